@@ -5,7 +5,7 @@ import { PLANTS, type Plant, type PlantedBug } from "./plants.ts";
 
 const SEEDS_MAX = 20;
 
-// These tests prove that the checks work: each of them plants one bug, which must be found.
+// Each test injects one bug that the checks must detect.
 for (const [plant, { seed: first = 1, found }] of Object.entries(PLANTS) as [Plant, PlantedBug][]) {
   test(`the checks find a planted bug: ${plant}`, async () => {
     for (let seed = first; seed < first + SEEDS_MAX; seed++) {

@@ -19,7 +19,7 @@ export interface ClusterOptions {
   readonly bug: PlantedBug | undefined;
 }
 
-/** Upstream's store takes a snapshot after 10000 writes. Here they are small, so that runs include some. */
+/** Upstream etcd takes a snapshot every 10000 writes. These limits are lower, so that runs include snapshots. */
 const LIMITS = { snapshotCount: 1500, logEntries_max: 500, segment_bytes_max: 4 << 20 };
 
 /** A whole cluster in one process. Its size depends on the seed. */
@@ -47,11 +47,11 @@ export class Cluster {
           limits: LIMITS,
         }),
     );
-    const store = this.members.map(({ url }) => url);
+    const etcdServers = this.members.map(({ url }) => url);
     const nodes = numbered("n", simulator.pick([2, 3]));
     const tamper = (call: Call) => bug?.request?.(call, simulator);
     this.apiServers = numbered("api", simulator.pick([1, 2, 2])).map((name, at) => {
-      const program = apiServer({ address: `10.0.0.${at + 1}`, etcdServers: rotated(store, at), nodes, tamper, onWrong });
+      const program = apiServer({ address: `10.0.0.${at + 1}`, etcdServers: rotated(etcdServers, at), nodes, tamper, onWrong });
       return new Supervisor(simulator, network, name, program);
     });
     const servers = this.apiServers.map(({ url }) => url);

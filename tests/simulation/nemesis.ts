@@ -151,7 +151,7 @@ export class Nemesis {
     }
   }
 
-  /** Starts members of the store again after they have ended, as a supervisor does, until the end of the run. */
+  /** Restarts exited etcd members until the end of the run, as a supervisor would. */
   supervise(): void {
     const { simulator, members } = this.targets;
     const waiting = new Set<SimMember>();

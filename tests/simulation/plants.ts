@@ -6,7 +6,7 @@ export interface PlantedBug {
   readonly request?: (call: Call, simulator: Simulator) => void;
   /** The name that all kubelets use. */
   readonly nodeName?: string;
-  /** A seed whose faults bring the bug to light. The search begins there. */
+  /** A seed whose faults expose the bug. The search starts there. */
   readonly seed?: number;
   /** Matches the messages of the checks that find the bug. */
   readonly found: RegExp;
@@ -16,7 +16,7 @@ const is = ({ info, userAgent }: Call, user: string, verb: string, resource: str
   userAgent.startsWith(user) && info.verb === verb && info.resource === resource;
 
 /** The request succeeds, but nothing is written. */
-const pretend = (call: Call) => call.query.set("dryRun", "All");
+const forceDryRun = (call: Call) => call.query.set("dryRun", "All");
 
 function rewrite(call: Call, change: (body: any) => void): void {
   const { body } = call;
@@ -30,7 +30,7 @@ function rewrite(call: Call, change: (body: any) => void): void {
 /** Bugs that are planted in a cluster to prove that the checks find them. */
 const BUGS = {
   "an API server that confirms writes it has not made": {
-    request: (call) => is(call, "admin", "create", "services") && pretend(call),
+    request: (call) => is(call, "admin", "create", "services") && forceDryRun(call),
     seed: 4,
     found: /then read nothing|which was confirmed at revision .* but is not there/,
   },
@@ -69,7 +69,8 @@ const BUGS = {
     found: /has counted/,
   },
   "a controller that forgets the endpoints of a Service": {
-    request: (call, simulator) => is(call, "kube-controller-manager", "update", "endpointslices") && simulator.chance(0.5) && pretend(call),
+    request: (call, simulator) =>
+      is(call, "kube-controller-manager", "update", "endpointslices") && simulator.chance(0.5) && forceDryRun(call),
     seed: 8,
     found: /service .* leads to/,
   },

@@ -8,7 +8,7 @@ import { simulateCluster } from "./in-worker.ts";
  */
 export function testSeeds(from: number, count: number): void {
   for (let seed = from; seed < from + count; seed++) {
-    test(`the cluster holds what it promises under faults: seed ${seed}`, async () => {
+    test(`the cluster keeps its invariants under faults: seed ${seed}`, async () => {
       const { containers } = await simulateCluster({ seed });
       assert.ok(containers > 0, "the cluster got work done");
     });

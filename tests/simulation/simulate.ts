@@ -25,7 +25,7 @@ export interface ClusterSimResult {
   readonly acknowledged: number;
   readonly containers: number;
   readonly revisions: number;
-  /** How long the cluster needed after the last fault until everything was as the users want it. */
+  /** The time from the last fault until the cluster reached the desired state. */
   readonly converged_ms: number;
   /** A hash of the whole run, which is always the same for the same seed. */
   readonly fingerprint: string;
@@ -36,8 +36,8 @@ const FAULTS_MS = 30_000;
 const USERS = 2;
 const CHECK_MS = 5_000;
 /**
- * The longest time-outs of upstream that can delay the cluster after the last fault: the back-off of crashing containers (5 min)
- * and of failed Jobs (6 min), and the time until pods leave a node that has vanished (5 min 50 s).
+ * The longest upstream timeouts that can delay convergence: the backoff of crashing containers (5 min) and failed Jobs (6 min), and pod
+ * eviction from an unreachable node (5 min 50 s).
  */
 const CONVERGE_MS_MAX = 420_000;
 

@@ -51,7 +51,7 @@ export class Controllers {
   /** Starts both programs with administrator rights, since their permissions are not compared. */
   static start(server: BenchApiServer, options: ControllersOptions): Controllers {
     const { maker, port = server.ports[0]!, nodeFlags = [] } = options;
-    const { folder: dir, identity } = server;
+    const { dir, identity } = server;
     const file = (name: string) => join(dir, name);
     const config = file(`${maker}.conf`);
     const credentials = { cert: identity.cert.toString(), key: identity.key.toString() };

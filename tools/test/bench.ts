@@ -16,7 +16,7 @@ const BENCHMARKS = [
   "api",
   "api-churn",
   "request-cost",
-  "store",
+  "etcd",
   "stability",
   "workloads",
   "page",

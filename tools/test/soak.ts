@@ -2,7 +2,7 @@
 import { buildComponents, exitWithUsage, flushAndExit, logToStderr, runMain } from "../lib/command.ts";
 import { installClusterTools } from "../lib/host.ts";
 
-const SOAK_TESTS = ["store", "cluster", "leaks", "tab"];
+const SOAK_TESTS = ["etcd", "cluster", "leaks", "tab"];
 const USAGE = `usage: npm run soak -- etcd [--minutes N] [--seed N] [--members N] [--report PATH]
        npm run soak -- cluster [--minutes N] [--seed N] [--report DIRECTORY] [--keep]
        npm run soak -- leaks [--pods N] [--containers N] [--events N] [--leader-changes N] [--connections N] [--rounds N] [--report PATH] [--keep]

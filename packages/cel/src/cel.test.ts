@@ -136,7 +136,7 @@ test("objects of declared types can be created", () => {
     );
 });
 
-test("an invalid expression is refused with the position of the error", () => {
+test("an invalid expression is rejected with the position of the error", () => {
   for (const [expression, wanted] of [
     ["self.foo", "1:5: undefined field 'foo'"],
     ["other > 1", "1:1: undeclared reference to 'other' (in container '')"],
@@ -167,7 +167,7 @@ test("an invalid expression is refused with the position of the error", () => {
   }
 });
 
-test("the parser goes on after characters that mean nothing, and the marks below wide characters are wide", () => {
+test("the parser continues after unrecognized characters, and error markers under wide characters are full-width", () => {
   const end = "expecting {'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
   assert.throws(() => evaluate("é"), {
     message: [
@@ -227,7 +227,7 @@ test("evaluations are charged for their work", () => {
     assert.equal(charged(expression), wanted, expression);
 });
 
-test("a hostile expression ends because of its cost limit", () => {
+test("a malicious expression is stopped by the cost limit", () => {
   const big = { list: Array.from({ length: 1000 }, (_, index) => index), text: "a".repeat(100_000) };
   const doubling = Array.from({ length: 60 }, (_, i) => `cel.bind(x${i + 1}, x${i} + x${i}, `).join("");
   for (const expression of [
@@ -244,7 +244,7 @@ test("a hostile expression ends because of its cost limit", () => {
   assert.throws(() => compile(`${"-".repeat(20_001)}${"(".repeat(300)}`, { variables: {} }), CompileError);
 });
 
-test("any text compiles or is refused, and every compiled expression returns a value or a known error", () => {
+test("any input compiles or is rejected, and every compiled expression returns a value or a known error", () => {
   const part = fc.constantFrom(
     ..."self . tags name [ ] ( ) { } ? : , 1 2.5 'a' + - * / % == != < && || ! in has all map exists x size ` \\ \" b' 0x .? [? true null".split(
       " ",

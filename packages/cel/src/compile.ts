@@ -37,7 +37,7 @@ export interface Program {
   readonly type: CelType;
   /** The variables that the expression uses. */
   readonly variables: ReadonlySet<string>;
-  /** Says why a conversion of a constant fails, such as `int('x')`. Kubernetes refuses such an expression. */
+  /** The error from converting a constant, such as `int('x')`. Kubernetes rejects such an expression. */
   readonly constantProblem: string | undefined;
   /**
    * Evaluates the program. Bindings are plain JSON or Values, and have the declared types. A missing binding causes an error only
@@ -86,12 +86,12 @@ function programOf(
   type: CelType,
   run: Run,
   variables: ReadonlyMap<string, Variable>,
-  { slots: slotCount, spokenOf, conversions }: Compiler,
+  { slots: slotCount, referencedVariables, conversions }: Compiler,
 ): Program {
   return {
     expression,
     type,
-    variables: spokenOf,
+    variables: referencedVariables,
     constantProblem: conversions.problem(),
     evaluate(bindings, { cost_max = CALL_COST_MAX, budget } = {}) {
       const slots = new Array<Value | undefined>(slotCount);

@@ -62,7 +62,7 @@ export class Compiler {
   readonly names = new Set<Node>();
   readonly conversions = new ConstantConversions();
   /** The variables that the expression uses. */
-  readonly spokenOf = new Set<string>();
+  readonly referencedVariables = new Set<string>();
   readonly functions: ReadonlyMap<string, readonly Overload[]>;
   /** If true, all elements of a list or map must have the same type, as in Kubernetes. */
   homogeneous: boolean;
@@ -182,7 +182,7 @@ export class Compiler {
   private identifier(name: string, at: number): Compiled {
     const variable = this.find(name);
     const bare = name.replace(/^\./, "");
-    if (variable && this.scopes[0].get(bare) === variable) this.spokenOf.add(bare);
+    if (variable && this.scopes[0].get(bare) === variable) this.referencedVariables.add(bare);
     if (!variable) return this.typeName(name) ?? this.issue(at, `undeclared reference to '${name}' (in container '')`);
     const { slot, type } = variable;
     return {

@@ -121,7 +121,7 @@ export function compileComprehension(compiler: Compiler, node: Comprehension): C
     return {
       type: resultType(node.macro, types, body.type),
       run(evaluation) {
-        const turns = turnsOf(range.run(evaluation), two);
+        const turns = iterationsOf(range.run(evaluation), two);
         const bind = (index: number): void => {
           evaluation.slots[firstSlot!] = turns[index]![0];
           if (two) evaluation.slots[secondSlot] = turns[index]![1];
@@ -159,7 +159,7 @@ function resultType(macro: Macro, [first]: [CelType, CelType], body: CelType): C
   return BOOL;
 }
 
-function turnsOf(range: Value, two: boolean): (readonly [Value, Value])[] {
+function iterationsOf(range: Value, two: boolean): (readonly [Value, Value])[] {
   if (range instanceof ListValue) return Array.from(range, (value, index) => (two ? [BigInt(index), value] : [value, value]));
   if (range instanceof MapValue) return Array.from(range.keys(), (key) => [key, range.get(key)!]);
   const type = range === null ? "Null" : typeNameOf(range).replace(/^./, (first) => first.toUpperCase());

@@ -31,7 +31,7 @@ const SUITES = [
 ];
 
 /** Matches the tests that are skipped: those with messages or enums, and those where Kubernetes behaves differently. */
-const NOT_HERE = /TestAllTypes|google\.protobuf\.(?!Timestamp\b|Duration\b)|cel\.expr|x\.y|NestedEnum/;
+const SKIPPED = /TestAllTypes|google\.protobuf\.(?!Timestamp\b|Duration\b)|cel\.expr|x\.y|NestedEnum/;
 
 /**
  * The tests that Kubernetes 1.36 fails, too. It has an older version of the functions for strings, allows no names in backquotes, and
@@ -140,7 +140,7 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
     let run = 0;
     for (const { name, original } of casesOf(suite)) {
       const { expr, bindings, resultMatcher } = original;
-      if (NOT_HERE.test(expr) || original.container !== "" || original.disableMacros || original.disableCheck) continue;
+      if (SKIPPED.test(expr) || original.container !== "" || original.disableMacros || original.disableCheck) continue;
       const values = Object.entries(bindings).map(([variable, { kind }]) => [variable, kind.value && toValue(kind.value)] as const);
       if (values.some(([variable, value]) => value === undefined || variable.includes("."))) continue;
       run++;

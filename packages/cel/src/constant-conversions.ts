@@ -1,4 +1,4 @@
-/** Kubernetes converts constants before an expression first runs. So it refuses `int('x')`, even in a branch that is never reached. */
+/** Kubernetes folds constant conversions before an expression first runs, so it rejects `int('x')` even in an unreachable branch. */
 import type { Node } from "./ast.ts";
 import { EvaluationError } from "./errors.ts";
 import { Evaluation } from "./evaluation.ts";

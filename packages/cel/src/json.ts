@@ -8,10 +8,7 @@ import { formatDuration, formatTimestamp, parseDuration, parseTimestamp } from "
 import { type CelType, DYN } from "./types.ts";
 import { Duration, ListValue, MapValue, Opaque, Optional, Timestamp, TypeValue, typeNameOf, Uint, type Value } from "./values.ts";
 
-/**
- * Converts JSON to a value of the declared type. Numbers become int or double according to the type. For dyn, whole numbers
- * become int.
- */
+/** Converts JSON to a value of the declared type. Numbers become int or double according to the type. For dyn, integers become int. */
 export function fromJson(json: unknown, type: CelType = DYN): Value {
   if (json === null || json === undefined) return null;
   switch (typeof json) {

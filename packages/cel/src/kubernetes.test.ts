@@ -51,7 +51,7 @@ test("a conversion of a constant that fails is found without running the express
   }
 });
 
-test("expressions that Kubernetes refuses don't compile", () => {
+test("expressions that Kubernetes rejects don't compile", () => {
   for (const [expression, wanted] of [
     ["cel.bind(x, 1, x)", "1:1: undeclared reference to 'cel'"],
     ["'abc'.reverse()", "1:14: found no matching overload for 'reverse' applied to 'string.()'"],

@@ -24,7 +24,7 @@ const KEYWORDS: Record<string, Value> = { true: true, false: false, null: null }
 const INT_MAX = 2n ** 63n;
 const UINT_MAX = 2n ** 64n;
 
-/** Skips what is no token, and adds errors about it to `issues`. */
+/** Skips unrecognized input and reports it in `issues`. */
 export function tokenize(text: string, issues: Issue[]): Token[] {
   const tokens: Token[] = [];
   let at = 0;
@@ -32,10 +32,10 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
     pattern.lastIndex = at;
     return pattern.exec(text);
   };
-  const refuse = (message: string, where: number): never => {
+  const reject = (message: string, where: number): never => {
     throw new CompileError(text, [{ at: where, message }]);
   };
-  const fail = (message: string, where: number): never => refuse(`Syntax error: ${message}`, where);
+  const fail = (message: string, where: number): never => reject(`Syntax error: ${message}`, where);
   const skip = (end: number) => {
     issues.push({ at, message: `Syntax error: token recognition error at: '${text.slice(at, end)}'` });
     at = end;
@@ -54,7 +54,7 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
       }
     } else if ((found = take(NUMBER)) && !(found[0].startsWith(".") && tokens.at(-1)?.kind === "ident")) {
       at += found[0].length;
-      tokens.push({ kind: "const", text: found[0], at: start, value: numberOf(found[0], refuse, start) });
+      tokens.push({ kind: "const", text: found[0], at: start, value: numberOf(found[0], reject, start) });
     } else if ((found = take(IDENT))) {
       at += found[0].length;
       const word = found[0];
@@ -89,7 +89,7 @@ function numberOf(literal: string, fail: (message: string, at: number) => never,
   return Number.isFinite(Number(literal)) ? Number(literal) : fail("invalid double literal", at);
 }
 
-/** Returns no value if the literal has no end. */
+/** Returns no value if the literal is unterminated. */
 function stringLiteral(
   text: string,
   start: number,

@@ -24,7 +24,7 @@ export function parse(text: string, binds = false): Node {
   const unknown: Issue[] = [];
   const tokens = tokenize(text, unknown);
   try {
-    const node = new Parser(text, tokens, binds).whole();
+    const node = new Parser(text, tokens, binds).parseAll();
     if (unknown.length === 0) return node;
   } catch (error) {
     if (!(error instanceof CompileError)) throw error;
@@ -49,7 +49,7 @@ class Parser {
     this.tokens = tokens;
   }
 
-  whole(): Node {
+  parseAll(): Node {
     const node = this.expression();
     if (this.peek.kind !== "end") this.unexpected("<EOF>");
     return node;
@@ -87,7 +87,7 @@ class Parser {
   }
 
   /** Returns whether the text ends where an expression could begin. */
-  private get isOver(): boolean {
+  private get atEnd(): boolean {
     return this.peek.kind === "end";
   }
 
@@ -96,9 +96,9 @@ class Parser {
   }
 
   /**
-   * Words the error as cel-go's parser does. That tries to go on: without the token if the next one fits, or as if a bracket or a colon
-   * were there.
-   * @param wanted what may come here, by default the beginning of an expression
+   * Formats the error like cel-go's parser, which tries to recover by dropping the token if the next one fits, or by assuming a missing
+   * bracket or colon.
+   * @param wanted the expected tokens, by default the start of an expression
    */
   private unexpected(wanted = EXPRESSION): never {
     const token = this.peek;
@@ -109,8 +109,8 @@ class Parser {
     if (isMissing) this.fail(token.at, `Syntax error: missing ${wanted} at '${token.text}'`);
     const issue = (at: Token) => ({ at: at.at, message: `Syntax error: mismatched input '${at.text}' expecting ${wanted}` });
     // After a token that can't begin an expression, the parser still looks for one.
-    const looksOn = wanted === EXPRESSION && next?.kind === "end" && !")]}".includes(token.text);
-    throw new CompileError(this.text, [issue(token), ...(looksOn ? [issue(next)] : [])]);
+    const keepsScanning = wanted === EXPRESSION && next?.kind === "end" && !")]}".includes(token.text);
+    throw new CompileError(this.text, [issue(token), ...(keepsScanning ? [issue(next)] : [])]);
   }
 
   private nested<T>(parse: () => T): T {
@@ -189,7 +189,7 @@ class Parser {
       if (chain > CHAIN_MAX) this.fail(token.at, `expression recursion limit exceeded: ${CHAIN_MAX}`);
       if (this.accept(".") || this.accept(".?")) node = this.selection(node, token);
       else if (this.accept("[") || this.accept("[?")) {
-        if (this.isOver) this.unexpected(EXPRESSION.replace("'!', ", "'!', '?', "));
+        if (this.atEnd) this.unexpected(EXPRESSION.replace("'!', ", "'!', '?', "));
         const index = this.expression();
         this.expect("]");
         node = { kind: "index", at: token.at, operand: node, index, optional: token.text === "[?" };
@@ -215,7 +215,7 @@ class Parser {
   private arguments(): Node[] {
     this.expect("(");
     const args: Node[] = [];
-    if (this.isOver) this.unexpected(EXPRESSION.replace("'(', ", "'(', ')', "));
+    if (this.atEnd) this.unexpected(EXPRESSION.replace("'(', ", "'(', ')', "));
     while (!this.is(")")) {
       args.push(this.expression());
       if (!this.accept(",")) break;
@@ -265,9 +265,9 @@ class Parser {
   private list(at: number, optionalFirst: boolean): Node {
     const elements: { node: Node; optional: boolean }[] = [];
     let optional = optionalFirst;
-    if (this.isOver) this.unexpected(FIRST_ELEMENT);
+    if (this.atEnd) this.unexpected(FIRST_ELEMENT);
     const isEmpty = this.accept(",");
-    while (!isEmpty && !this.is("]") && !this.is(",") && !this.isOver) {
+    while (!isEmpty && !this.is("]") && !this.is(",") && !this.atEnd) {
       if (this.accept("?")) optional = true;
       elements.push({ node: this.expression(), optional });
       optional = false;
@@ -279,9 +279,9 @@ class Parser {
 
   private map(at: number): Node {
     const entries: { key: Node; value: Node; optional: boolean }[] = [];
-    if (this.isOver) this.unexpected(FIRST_ENTRY);
+    if (this.atEnd) this.unexpected(FIRST_ENTRY);
     const isEmpty = this.accept(",");
-    while (!isEmpty && !this.is("}") && !this.is(",") && !this.isOver) {
+    while (!isEmpty && !this.is("}") && !this.is(",") && !this.atEnd) {
       const optional = this.accept("?") !== undefined;
       const key = this.expression();
       this.expect(":");
@@ -304,7 +304,7 @@ class Parser {
     while (this.accept(".")) name += `.${this.take().text}`;
     const open = this.expect("{");
     const fields: MessageField[] = [];
-    if (this.isOver) this.unexpected("{'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}");
+    if (this.atEnd) this.unexpected("{'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}");
     while (!this.is("}")) {
       const optional = this.accept("?") !== undefined;
       const field = this.take();

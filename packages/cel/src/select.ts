@@ -36,7 +36,7 @@ function lookUp(operand: Value, index: Value): Value | undefined {
   return at >= 0n && at < BigInt(operand.size) ? operand.at(Number(at)) : undefined;
 }
 
-/** Returns an index as an integer. Doubles and uints are allowed if they are whole numbers. */
+/** Returns an index as an integer. Doubles and uints are allowed if they are integral. */
 function position(index: Value): bigint {
   if (typeof index === "bigint") return index;
   if (index instanceof Uint) return index.value;

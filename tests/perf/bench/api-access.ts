@@ -1,4 +1,4 @@
-// An HTTP client with permanent TLS connections, to use the API without kubectl's start-up time.
+// An HTTP client with persistent TLS connections, which avoids kubectl's startup time.
 import { readFileSync } from "node:fs";
 import { Agent, request } from "node:https";
 import type { Socket } from "node:net";

@@ -1,5 +1,5 @@
-// Creates, changes and deletes objects for an hour (or the given number of minutes) while clients watch them. The memory of the
-// API server and of the store must not grow. The arguments are the minutes and the number of parallel calls:
+// Creates, updates and deletes objects for an hour (or the given number of minutes) while clients watch them. The memory of the API server
+// and etcd must not grow. The arguments are the minutes and the concurrency:
 //   npm run bench -- api-churn 60 8
 import { Pool } from "./api-client.ts";
 import { memory_mb } from "./api-load.ts";
@@ -45,7 +45,7 @@ export default async function churn(args: string[]): Promise<Record<string, unkn
   const minutes = Number(args[0] ?? 60);
   const workers = Number(args[1] ?? 8);
   const server = await BenchApiServer.start({ flags: ["--etcd-compaction-interval=1m"] });
-  const memories = { apiServer: new Memory(server.pids[0]!), store: new Memory(server.storePids[0]!) };
+  const memories = { apiServer: new Memory(server.pids[0]!), store: new Memory(server.etcdPids[0]!) };
   const pool = await Pool.open(server.ports, server.identity, workers);
   const watchers = await watchDelays(server.ports, server.identity, `${PATH}?watch=true`, WATCHERS);
   const sampler = setInterval(() => Object.values(memories).forEach((memory) => void memory.sample()), SAMPLE_MS);

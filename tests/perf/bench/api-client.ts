@@ -1,5 +1,5 @@
-// A small HTTP/1.1 client with permanent TLS connections, each for one request at a time. The load generator runs on the same
-// machine as the server that it measures, so it must use little processor time.
+// A minimal HTTP/1.1 client with persistent TLS connections and no pipelining. The load generator shares the host with the server under
+// test, so it must use little CPU.
 import { connect, type TLSSocket } from "node:tls";
 
 export interface Identity {

@@ -1,8 +1,8 @@
-// Helpers for the API benchmarks: they generate load, compute figures, and measure the server's processor time and memory.
+// Helpers for the API benchmarks: load generation, statistics, and the server's CPU time and memory.
 import { readFileSync } from "node:fs";
 import { percentile, round } from "./measure.ts";
 
-/** Linux counts the processor time of processes in steps of this length. */
+/** The resolution of Linux's per-process CPU accounting. */
 const TICK_MS = 10;
 
 /** Returns the user and system time of all these processes together. */
@@ -22,7 +22,7 @@ export interface Load {
   seconds: number;
   /** Stop after this many calls, even if the time has not passed. */
   calls?: number;
-  /** Processes whose processor time is counted. */
+  /** Processes whose CPU time is counted. */
   pids: readonly number[];
 }
 
@@ -51,7 +51,7 @@ export async function load(call: (n: number) => Promise<unknown>, options: Load)
   return { count: next, took_ms, seconds: (performance.now() - started) / 1000, cpu_ms: cpu_ms(pids) - cpuBefore_ms };
 }
 
-/** Computes the figures. `cpu_ms` is the server's processor time per request, which is meaningful even on a busy machine. */
+/** Computes the statistics. `cpu_ms` is the server's CPU time per request, which is meaningful even on a busy host. */
 export function figures({ took_ms, seconds, cpu_ms }: Measured): Record<string, number> {
   return {
     per_s: round(took_ms.length / seconds, 0),

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { childrenOf, commandLine } from "@flotilla/process/proc.ts";
 import { BenchApiServer } from "./api-server.ts";
 
-/** The command lines of the API servers and stores that this process has started, and that still run. */
+/** The command lines of the API servers and etcd members that this process started and that are still running. */
 const running = (): string[] =>
   childrenOf(process.pid)
     .map((pid) => commandLine(pid))
@@ -17,6 +17,6 @@ test("an API server that isn't ready in time leaves no process behind", async ()
   assert.deepEqual(running(), []);
 });
 
-test("an API server that ends is reported at once, with its reason", async () => {
+test("an API server that exits is reported immediately, with the reason", async () => {
   await assert.rejects(BenchApiServer.start({ store: "source", flags: ["--nonsense"] }), /has ended:\n.*unknown flag: --nonsense/);
 });

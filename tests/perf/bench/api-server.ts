@@ -1,4 +1,4 @@
-// Starts API servers for benchmarks, ours or upstream's, with one store and their own certificates.
+// Starts API servers for benchmarks, ours or upstream's, with a single etcd member and their own certificates.
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
@@ -12,8 +12,8 @@ import type { Identity } from "./api-client.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 /**
- * BENCH_DIST is a folder with the bundles of another build, BENCH_NODE_ARGS contains flags for the API servers' Node such as
- * --cpu-prof, and KUBE_APISERVER is the path of upstream's program if that is not on the PATH.
+ * BENCH_DIST is a directory with the bundles of another build, BENCH_NODE_ARGS has Node.js flags for the API servers such as --cpu-prof,
+ * and KUBE_APISERVER is the path of upstream's binary if it is not on the PATH.
  */
 const { BENCH_DIST = join(ROOT, "dist"), BENCH_NODE_ARGS = "", KUBE_APISERVER = "kube-apiserver" } = process.env;
 const STOP_MS_MAX = 5_000;
@@ -46,33 +46,33 @@ export interface BenchOptions {
 
 export class BenchApiServer {
   readonly ready_ms: number;
-  readonly folder: string;
+  readonly dir: string;
   readonly identity: Identity;
-  private readonly store: EtcdCluster;
+  private readonly etcd: EtcdCluster;
   private readonly replicas: Replica[];
 
-  private constructor(store: EtcdCluster, replicas: Replica[], ready_ms: number) {
-    const file = (name: string) => readFileSync(join(store.dir, name));
-    this.store = store;
-    this.folder = store.dir;
+  private constructor(etcd: EtcdCluster, replicas: Replica[], ready_ms: number) {
+    const file = (name: string) => readFileSync(join(etcd.dir, name));
+    this.etcd = etcd;
+    this.dir = etcd.dir;
     this.replicas = replicas;
     this.ready_ms = ready_ms;
     this.identity = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
   }
 
-  /** @throws Error with the end of a server's log if it isn't ready in time. Nothing goes on running then */
+  /** @throws Error with the tail of a server's log if it isn't ready in time. All processes are stopped in that case */
   static async start(options: BenchOptions = {}): Promise<BenchApiServer> {
     const { program = "ours", store: kind = "bundle", replicas: count = 1, flags = [], limit_ms = READY_MS_MAX } = options;
-    const store = await EtcdCluster.start(kind, 1);
+    const etcd = await EtcdCluster.start(kind, 1);
     const replicas: Replica[] = [];
     try {
-      writeCertificates(store.dir);
+      writeCertificates(etcd.dir);
       const started = performance.now();
-      for (let i = 0; i < count; i++) replicas.push(await startReplica(store, i, program, flags));
+      for (let i = 0; i < count; i++) replicas.push(await startReplica(etcd, i, program, flags));
       await Promise.all(replicas.map((replica) => untilReady(replica, limit_ms)));
-      return new BenchApiServer(store, replicas, performance.now() - started);
+      return new BenchApiServer(etcd, replicas, performance.now() - started);
     } catch (error) {
-      await stopAll(replicas, store);
+      await stopAll(replicas, etcd);
       throw error;
     }
   }
@@ -90,39 +90,39 @@ export class BenchApiServer {
     return this.replicas.map(({ process }) => process.pid!);
   }
 
-  get storePids(): number[] {
-    return this.store.members.flatMap(({ process }) => process?.pid ?? []);
+  get etcdPids(): number[] {
+    return this.etcd.members.flatMap(({ process }) => process?.pid ?? []);
   }
 
   stop(): Promise<void> {
-    return stopAll(this.replicas, this.store);
+    return stopAll(this.replicas, this.etcd);
   }
 }
 
 /** Stops the servers with SIGTERM first, so that Node can write a requested profile. */
-async function stopAll(replicas: readonly Replica[], store: EtcdCluster): Promise<void> {
+async function stopAll(replicas: readonly Replica[], etcd: EtcdCluster): Promise<void> {
   await Promise.all(
     replicas.map(({ process: child }) => {
-      if (hasEnded(child)) return undefined;
-      const ended = new Promise((resolve) => child.once("exit", resolve));
+      if (hasExited(child)) return undefined;
+      const exited = new Promise((resolve) => child.once("exit", resolve));
       const limit = setTimeout(() => child.kill("SIGKILL"), STOP_MS_MAX);
       child.kill("SIGTERM");
-      return ended.finally(() => clearTimeout(limit));
+      return exited.finally(() => clearTimeout(limit));
     }),
   );
-  await store.destroy();
+  await etcd.destroy();
 }
 
-const hasEnded = ({ exitCode, signalCode, pid }: ChildProcess): boolean => exitCode !== null || signalCode !== null || pid === undefined;
+const hasExited = ({ exitCode, signalCode, pid }: ChildProcess): boolean => exitCode !== null || signalCode !== null || pid === undefined;
 
-async function startReplica(store: EtcdCluster, index: number, program: Program, more: readonly string[]): Promise<Replica> {
+async function startReplica(etcd: EtcdCluster, index: number, program: Program, more: readonly string[]): Promise<Replica> {
   const [port, grpcPort] = (await freePorts(2)) as [number, number];
-  const file = (name: string) => join(store.dir, name);
+  const file = (name: string) => join(etcd.dir, name);
   const log = file(`apiserver-${index}.log`);
   const output = openSync(log, "a");
   const [command, ...args] = program === "ours" ? [...ownCommand(), `--grpc-port=${grpcPort}`] : [KUBE_APISERVER, ...UPSTREAM_FLAGS];
   const flags = [
-    `--etcd-servers=${store.members.map((member) => member.clientUrl).join(",")}`,
+    `--etcd-servers=${etcd.members.map((member) => member.clientUrl).join(",")}`,
     "--bind-address=127.0.0.1",
     `--advertise-address=127.0.0.${index + 1}`,
     `--secure-port=${port}`,
@@ -134,9 +134,9 @@ async function startReplica(store: EtcdCluster, index: number, program: Program,
     "--authorization-mode=Node,RBAC",
   ];
   const env = { ...process.env, ...componentEnv(INSTALL, "kube-apiserver") };
-  const child = spawn(command!, [...args, ...flags, ...more], { stdio: ["ignore", output, output], cwd: store.dir, env });
+  const child = spawn(command!, [...args, ...flags, ...more], { stdio: ["ignore", output, output], cwd: etcd.dir, env });
   closeSync(output);
-  child.on("error", () => {}); // the program doesn't exist, which `untilReady` reports
+  child.on("error", () => {}); // the binary doesn't exist, which `untilReady` reports
   return { port, grpcPort, log, process: child };
 }
 
@@ -160,7 +160,7 @@ function nodeFlags(): string[] {
   return nodeCommand(INSTALL, "kube-apiserver").filter((arg) => arg.startsWith("--"));
 }
 
-function writeCertificates(folder: string): void {
+function writeCertificates(dir: string): void {
   const env = { now_ms: Date.now(), random: systemRandom };
   const authorities = createClusterCas(env);
   const { apiserver } = issueControlPlane(authorities, { node: "cp1", address: "127.0.0.1", extra: ["localhost"] }, env);
@@ -174,7 +174,7 @@ function writeCertificates(folder: string): void {
     "sa.pub": authorities.serviceAccount.publicPem,
     "sa.key": authorities.serviceAccount.privatePem,
   };
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
 }
 
 async function untilReady({ port, process: child, log }: Replica, limit_ms: number): Promise<void> {
@@ -189,8 +189,8 @@ async function untilReady({ port, process: child, log }: Replica, limit_ms: numb
       probe.end();
     });
     if (code === 200) return agent.destroy();
-    if (hasEnded(child) || performance.now() > end) {
-      const why = hasEnded(child) ? "has ended" : `isn't ready after ${limit_ms} ms`;
+    if (hasExited(child) || performance.now() > end) {
+      const why = hasExited(child) ? "has ended" : `isn't ready after ${limit_ms} ms`;
       throw new Error(`the API server ${why}:\n${readFileSync(log, "utf8").trimEnd().split("\n").slice(-LOG_LINES).join("\n")}`);
     }
     await new Promise((resolve) => setTimeout(resolve, 10));

@@ -83,7 +83,7 @@ async function open(
   return sockets;
 }
 
-/** Opens one watch. Resolves when the server has answered, so that the watch is active. */
+/** Opens one watch. Resolves once the server has responded and the watch is established. */
 function openOne(port: number, identity: Identity, path: string, read: (chunk: Buffer) => void): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
     const socket = connectReading(port, identity, (chunk) => {

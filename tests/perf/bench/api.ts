@@ -1,6 +1,6 @@
-// Measures the API server with 32 TLS connections, objects of 1 KB and a store with one member: the performance of one server,
-// how it scales to three, and the cost of 5,000 idle watches. If upstream's kube-apiserver is installed (or named by
-// KUBE_APISERVER), it is measured in the same run on a real etcd. The goal is three times its rate for every kind of request.
+// Measures the API server with 32 TLS connections, 1 KB objects and a single etcd member: the performance of one server, scaling to three,
+// and the cost of 5,000 idle watches. If upstream's kube-apiserver is installed (or set in KUBE_APISERVER), it is measured in the same run
+// on upstream etcd. The goal is three times its rate for every request type.
 //   npm run bench -- api [etcd] [create get patch list labels delete alone scale idle]
 import { realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
 import { type Identity, Pool } from "./api-client.ts";
@@ -12,7 +12,7 @@ import { medians, percentile, round } from "./measure.ts";
 const CONNECTIONS = 32;
 const WATCHERS = 20;
 const SECONDS = 3;
-/** Both servers are measured so often, in turn. Each figure is the median of these runs. */
+/** Runs per server, alternating between the two. Each result is the median. */
 const RUNS = 3;
 const LISTED = 500;
 /** Among the first 2,000 objects, every twentieth has the label that the requests select. */
@@ -109,10 +109,10 @@ async function oneServer(which: BenchOptions, wanted: (phase: string) => boolean
 }
 
 async function listByLabel(pool: Pool, options: Load): Promise<Measured> {
-  const folder = "/api/v1/namespaces/kube-public/configmaps";
-  const create = (n: number) => pool.send("POST", folder, object(`l-${n}`, { part: n % LABELLED_EVERY === 0 ? "asked" : "other" }));
+  const collection = "/api/v1/namespaces/kube-public/configmaps";
+  const create = (n: number) => pool.send("POST", collection, object(`l-${n}`, { part: n % LABELLED_EVERY === 0 ? "asked" : "other" }));
   await load(create, { ...options, seconds: 60, calls: LABELLED_AMONG });
-  return load(() => pool.send("GET", `${folder}?labelSelector=part%3Dasked`), options);
+  return load(() => pool.send("GET", `${collection}?labelSelector=part%3Dasked`), options);
 }
 
 async function createAndWatch(pool: Pool, ports: readonly number[], identity: Identity, options: Load, collection = NAMESPACE) {
@@ -130,10 +130,7 @@ async function createAndWatch(pool: Pool, ports: readonly number[], identity: Id
   return { measured, delay };
 }
 
-/**
- * Measures the same reads and writes with one server and with three. On a machine with few cores, only the processor time is
- * meaningful.
- */
+/** Measures the same reads and writes with one server and with three. On a host with few cores, only CPU time is meaningful. */
 async function scale(store: "etcd" | "bundle"): Promise<Record<string, unknown>> {
   const out: Record<string, unknown> = {};
   for (const replicas of [1, REPLICAS]) {

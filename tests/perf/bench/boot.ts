@@ -1,5 +1,5 @@
-// Measures the time from `flotilla up` until six nodes are Ready and cluster DNS answers, with the processor time and memory of all
-// processes. A real Kubernetes with a single node is measured in the same run, if its programs are there: `boot 3 upstream` builds them.
+// Measures the time from `flotilla up` until six nodes are Ready and cluster DNS responds, and the CPU time and memory of all processes.
+// Single-node upstream Kubernetes is measured in the same run if its binaries exist: `boot 3 upstream` builds them.
 import { rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { bootUpstream, missingForNode } from "./upstream-cluster.ts";
 import { hasClusterPrograms, makeClusterPrograms } from "./upstream-programs.ts";
 import { clusterUsage, total } from "./usage.ts";
 
-/** After this time, components have stored the code that V8 has compiled for their start. */
+/** By this time, components have written their V8 compile cache. */
 const CODE_STORED_MS = 26_000;
 const PROGRAMS = join(homedir(), ".cache/flotilla-conformance");
 

@@ -1,4 +1,4 @@
-// Measures how soon faults begin and end, and the processor time of an experiment that only watches.
+// Measures the latency of injecting and recovering faults, and the CPU time of an experiment that only observes.
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TestCluster } from "../../support/cluster.ts";
@@ -54,7 +54,7 @@ const FAULTS: Record<string, { templateType: string; [field: string]: unknown }>
   },
 };
 const LASTING_S = 2;
-/** An experiment watches nothing but the cluster after this time, also on a busy machine. */
+/** After this time an experiment only observes the cluster, even on a busy host. */
 const START_S = 20;
 
 export default async function chaos(args: string[]): Promise<Record<string, unknown>> {
@@ -113,7 +113,7 @@ async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
   return Object.fromEntries(Object.keys(FAULTS).map((name, i) => [name, runs[0]!.proofs[i]!]));
 }
 
-/** The processor time of an experiment that only waits, and what it causes in the cluster. */
+/** The CPU time of an idle experiment, and the load it adds to the cluster. */
 async function watching(cluster: TestCluster, seconds: number): Promise<Record<string, unknown>> {
   const idle = await usageFor(cluster, seconds);
   const running = run(cluster, "watching", [{ templateType: "Suspend", deadline: `${seconds + START_S}s` }]);

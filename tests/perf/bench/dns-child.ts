@@ -15,17 +15,17 @@ for (let i = 0; i < 1000; i++) {
   api.seed(Services, { metadata, spec: { clusterIP, clusterIPs: [clusterIP], ports: [{ port: 80 }] } });
   api.seed(EndpointSlices, { metadata, addressType: "IPv4", endpoints: [{ addresses: [`10.244.${i >> 8}.${i & 255}`] }] });
 }
-const ports = { clock: systemClock, random: seededRandom(1), log: silentLogger, client: api };
-const factory = createInformerFactory(ports);
+const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, client: api };
+const factory = createInformerFactory(deps);
 const exchange = createExchange(systemClock);
 const dns = createDns(
-  { ...ports, informers: clusterInformers(factory), exchange, metrics: createMetrics(), readFile: () => "" },
+  { ...deps, informers: clusterInformers(factory), exchange, metrics: createMetrics(), readFile: () => "" },
   { domain: "cluster.local", ttl_seconds: 30, upstreams: [] },
 );
 factory.start(new AbortController().signal);
 await dns.synced();
 const begun = process.cpuUsage();
-const { port } = await listen(dns.handle, "127.0.0.1", 0, ports);
+const { port } = await listen(dns.handle, "127.0.0.1", 0, deps);
 process.stdout.write(`${port}\n`);
 process.on("SIGTERM", () => {
   const { user, system } = process.cpuUsage(begun);

@@ -1,4 +1,4 @@
-// Sends questions to the DNS server at a steady rate, and counts those without an answer.
+// Sends queries to the DNS server at a constant rate and counts the unanswered ones.
 import { spawn } from "node:child_process";
 import dgram from "node:dgram";
 import { once } from "node:events";

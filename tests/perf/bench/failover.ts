@@ -1,5 +1,5 @@
-// Measures how long writes fail after the store's leader, or the API server in use, is killed with SIGKILL. The writes take the
-// same path as kubectl's (load balancer, REST over TLS), and all settings have their defaults.
+// Measures how long writes fail after the etcd leader, or the API server in use, is killed with SIGKILL. Writes take the same path as
+// kubectl's (load balancer, REST over TLS), with default settings.
 import type { StatusReply } from "@flotilla/rpc/control";
 import { TestCluster } from "../../support/cluster.ts";
 import { ApiAccess } from "./api-access.ts";
@@ -25,10 +25,10 @@ async function components(cluster: TestCluster, prefix: string): Promise<Compone
   return (await cluster.status()).components.filter((c) => c.name.startsWith(prefix));
 }
 
-async function storeLeader_s(cluster: TestCluster): Promise<number> {
+async function etcdLeader_s(cluster: TestCluster): Promise<number> {
   const api = new ApiAccess(cluster.kubeconfig);
   const leader = (await components(cluster, "etcd")).find((c) => c.leader);
-  if (!leader) throw new Error("the store has no leader");
+  if (!leader) throw new Error("etcd has no leader");
   await api.write(`before-${leader.pid}`);
   process.kill(leader.pid, "SIGKILL");
   const took = await untilWritten_s(api, performance.now());
@@ -40,7 +40,7 @@ async function storeLeader_s(cluster: TestCluster): Promise<number> {
 async function apiServer_s(cluster: TestCluster): Promise<number> {
   const api = new ApiAccess(cluster.kubeconfig);
   for (const index of [0, 1, 2]) {
-    await settled(cluster);
+    await waitUntilHealthy(cluster);
     const victim = (await components(cluster, "kube-apiserver"))[index]!;
     await api.write(`before-${victim.pid}`);
     const socket = api.idleSocket();
@@ -60,7 +60,7 @@ async function apiServer_s(cluster: TestCluster): Promise<number> {
   throw new Error("no API server was the one that served us");
 }
 
-async function settled(cluster: TestCluster): Promise<void> {
+async function waitUntilHealthy(cluster: TestCluster): Promise<void> {
   for (let i = 0; i < 60; i++) {
     const { components: all } = await cluster.status();
     if (all.every((c) => c.state === "running") && all.some((c) => c.name.startsWith("etcd") && c.leader)) break;
@@ -74,18 +74,18 @@ export default async function failover(args: string[]): Promise<Record<string, u
   const cluster = new TestCluster("bench-failover");
   try {
     await cluster.flotilla(["up"]);
-    const store: number[] = [];
+    const etcd: number[] = [];
     const api: number[] = [];
     for (let i = 0; i < runs; i++) {
-      await settled(cluster);
-      store.push(await storeLeader_s(cluster));
+      await waitUntilHealthy(cluster);
+      etcd.push(await etcdLeader_s(cluster));
       api.push(await apiServer_s(cluster));
     }
     const rounded = (values: number[]) => values.map((s) => round(s, 3));
     return {
       runs,
-      store_leader_s: round(median(store), 3),
-      store_leader_s_all: rounded(store),
+      etcd_leader_s: round(median(etcd), 3),
+      etcd_leader_s_all: rounded(etcd),
       api_server_s: round(median(api), 3),
       api_server_s_all: rounded(api),
       goal_s: 0.5,

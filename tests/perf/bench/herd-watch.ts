@@ -3,7 +3,7 @@ import { median, percentile, round } from "./measure.ts";
 
 /** What a user notices of a busy cluster. */
 export interface Seen {
-  /** The median before, to tell apart what the rest of this machine does. */
+  /** The baseline median, to separate out other load on the host. */
   kubectl_get_idle_ms: number;
   kubectl_gets: number;
   kubectl_get_ms: number;
@@ -12,7 +12,7 @@ export interface Seen {
   /** When the slowest one began, in seconds after the first pod was created. */
   kubectl_get_slowest_at_s: number;
   kubectl_failed: number;
-  /** How often the scheduler, the controller manager and the store got another leader. */
+  /** Leader changes of the scheduler, the controller manager and etcd. */
   leader_changes: number;
   /** How often a node was declared NotReady, by itself or by the controller manager. */
   not_ready: number;
@@ -41,7 +41,7 @@ export class HerdWatch {
 
   static async start(cluster: TestCluster): Promise<HerdWatch> {
     const idle_ms: number[] = [];
-    await get(cluster); // the first call also fills kubectl's cache of the API's documents
+    await get(cluster); // the first call also fills kubectl's discovery cache
     for (let i = 0; i < IDLE_GETS; i++) idle_ms.push((await get(cluster)).took_ms);
     return new HerdWatch(cluster, await leaders(cluster), idle_ms);
   }

@@ -89,7 +89,7 @@ class Herd {
     return (performance.now() - at) / 1000;
   }
 
-  /** Asks only for one pod that doesn't run yet. A list of all pods four times a second would be a load of its own. */
+  /** Requests at most one pod that isn't running yet. Listing all pods four times a second would add significant load. */
   private async allRun(): Promise<boolean> {
     const { items } = await this.call("GET", `${PODS}?labelSelector=bench%3Dherd&fieldSelector=status.phase%21%3DRunning&limit=1`);
     return items.length === 0;
@@ -104,7 +104,7 @@ class Herd {
     await this.call("POST", PODS, pod(name));
   }
 
-  /** Repeats calls that get no answer, since the machine may be very busy. */
+  /** Retries failed requests, since the host may be overloaded. */
   private async call(method: string, path: string, body?: unknown): Promise<any> {
     for (let tries = 0; ; tries++) {
       const reply = await this.api.call(method, path, body).catch((error: Error) => error);
@@ -125,7 +125,7 @@ async function up(cluster: TestCluster, runtime: string, archive: string, rootfs
   if (runtime === "containerd") await cluster.flotilla(["image", "load", archive]);
 }
 
-/** Returns the processor time of a cluster's processes. That of a container runtime includes the programs that it runs. */
+/** Returns the CPU time of a cluster's processes. That of a container runtime includes its child processes. */
 function cpuByComponent(cluster: TestCluster): Record<string, number> {
   const sums: Record<string, number> = {};
   for (const { component, cpu_s } of clusterUsage(cluster.home)) sums[component] = (sums[component] ?? 0) + cpu_s;
@@ -137,8 +137,8 @@ export default async function bench([runtime = "process", count = "300", beside 
 > {
   if (!RUNTIMES.includes(runtime)) throw new Error(`the runtimes are ${RUNTIMES.join(", ")}`);
   const pods = Number(count);
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-herd-"));
-  const archive = join(folder, "busybox.tar");
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-herd-"));
+  const archive = join(dir, "busybox.tar");
   const rootfs = busyboxRootfs();
   const clusters: TestCluster[] = [];
   try {
@@ -152,7 +152,7 @@ export default async function bench([runtime = "process", count = "300", beside 
     await herd!.oneByOne(WARM_UP);
     await herd!.clear();
 
-    // `kubectl get` takes a part of the processor time, so it runs in both cases.
+    // `kubectl get` uses CPU too, so it runs in both cases.
     const calm = await HerdWatch.start(clusters[0]!);
     const one_s = await herd!.oneByOne(pods);
     await calm.end();
@@ -183,6 +183,6 @@ export default async function bench([runtime = "process", count = "300", beside 
     };
   } finally {
     for (const cluster of clusters) await cluster.destroy();
-    for (const path of [folder, rootfs]) rmSync(path, { recursive: true, force: true });
+    for (const path of [dir, rootfs]) rmSync(path, { recursive: true, force: true });
   }
 }

@@ -1,10 +1,10 @@
-// Measures the processor time and memory of an idle new cluster with six machines, for each component.
+// Measures the CPU time and memory of each component in a new, idle six-node cluster.
 import { TestCluster } from "../../support/cluster.ts";
 import { round } from "./measure.ts";
 import { clusterUsage, total, type Usage } from "./usage.ts";
 
-/** Time after which everything that belongs to the start is finished, such as acquiring leases and writing caches. */
-const SETTLE_S = 30;
+/** Time for startup work to finish, such as acquiring leases and writing caches. */
+const WARMUP_S = 30;
 
 export default async function idle(args: string[]): Promise<Record<string, unknown>> {
   const seconds = Number(args[0] ?? 60);
@@ -12,7 +12,7 @@ export default async function idle(args: string[]): Promise<Record<string, unkno
   try {
     await cluster.flotilla(["up"]);
     const ready = clusterUsage(cluster.home);
-    await pause(SETTLE_S);
+    await pause(WARMUP_S);
     const before = clusterUsage(cluster.home);
     const from_ms = performance.now();
     await pause(seconds);

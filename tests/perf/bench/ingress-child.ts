@@ -4,12 +4,12 @@ import { Balancer, createHandler, createHttp1, createHttp2, Forwarder, HostTable
 import { systemClock, systemRandom } from "@flotilla/process";
 
 const [port, backend] = process.argv.slice(2) as [string, string];
-const ports = { clock: systemClock, random: systemRandom, log: silentLogger };
+const deps = { clock: systemClock, random: systemRandom, log: silentLogger };
 const [one, two] = [createHttp1(systemClock), createHttp2(systemClock)];
 const addresses = [backend];
 const balancer = new Balancer(() => addresses, systemClock);
-const forwarder = new Forwarder({ ...ports, balancer, transports: { http: one, https: one, h2c: two, h2: two } });
-const handler = createHandler({ ...ports, forwarder, accessLog: () => {}, recordRequest: () => {} }, { useForwardedHeaders: false });
+const forwarder = new Forwarder({ ...deps, balancer, transports: { http: one, https: one, h2c: two, h2: two } });
+const handler = createHandler({ ...deps, forwarder, accessLog: () => {}, recordRequest: () => {} }, { useForwardedHeaders: false });
 const route: Route = {
   match: { path: { kind: "prefix", value: "/" } },
   rule: {
@@ -24,6 +24,6 @@ const routes = new HostTable<readonly Route[]>("one");
 routes.at("", () => [route]);
 const listeners = new HostTable<{ routes: typeof routes }>("one");
 listeners.at("", () => ({ routes }));
-await new PortServers(handler, ports, "127.0.0.1").update({
+await new PortServers(handler, deps, "127.0.0.1").update({
   entries: [{ port: Number(port), publicPort: 80, certificates: undefined, listeners, notFound: { code: 404, body: "" } }],
 });

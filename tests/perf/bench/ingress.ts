@@ -1,4 +1,4 @@
-// Measures what a request through the proxy for Ingresses costs. The processor time hardly depends on what else the machine does.
+// Measures the cost of a request through the ingress proxy. CPU time is largely independent of other load on the host.
 import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,4 +1,4 @@
-// Opens the live page with a pretended cluster, and measures how soon the first picture is there and how smoothly it moves.
+// Opens the dashboard with a simulated cluster, and measures the time to first render and the frame rate.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -6,7 +6,7 @@ import { launchBrowser } from "@flotilla/testing/browser.ts";
 import type { Page } from "playwright-core";
 import { serveFake } from "../../../learn/dashboard/src/testing/fake-server.ts";
 import { median, round } from "./measure.ts";
-import { firstPicture_ms, smoothness } from "./pictures.ts";
+import { firstRender_ms, smoothness } from "./rendering.ts";
 
 const OPENINGS = 7;
 const ROOT = join(import.meta.dirname, "../../..");
@@ -21,11 +21,11 @@ export default async function bench([workers = "1000", pods = "10", seconds = "1
     const firsts_ms: number[] = [];
     for (let at = 0; at < OPENINGS; at++) {
       const page = await browser.newPage();
-      firsts_ms.push(await firstPicture_ms(page, server.url));
+      firsts_ms.push(await firstRender_ms(page, server.url));
       await page.close();
     }
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
-    await firstPicture_ms(page, server.url);
+    await firstRender_ms(page, server.url);
     const measure = () => smoothness(page, Number(seconds));
     return { first_picture_ms: round(median(firsts_ms)), live: await measure(), dragged: await whileDragging(page, measure) };
   } finally {
@@ -34,7 +34,7 @@ export default async function bench([workers = "1000", pods = "10", seconds = "1
   }
 }
 
-/** Moves the time axis to and fro meanwhile. */
+/** Drags the timeline back and forth while `work` runs. */
 async function whileDragging<T>(page: Page, work: () => Promise<T>): Promise<T> {
   const axis = (await page.locator(".canvas canvas").boundingBox())!;
   let isDone = false;

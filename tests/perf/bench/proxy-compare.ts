@@ -1,5 +1,5 @@
-// Compares both modes of kube-proxy with HAProxy (mode tcp, one thread) for HTTP traffic, and prints the figures as JSON. It runs in a network
-// namespace of its own, without the rules that other programs have given this machine's kernel.
+// Compares both modes of kube-proxy with HAProxy (mode tcp, one thread) for HTTP traffic, and prints the results as JSON. It runs in its
+// own network namespace, so the host's netfilter rules don't apply.
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -30,7 +30,7 @@ frontend web
   http-request return status 200 content-type text/plain string "hello"
 `;
 
-const relayConfig = (backend: number, front: number) => `
+const relayConfig = (backend: number, frontend: number) => `
 global
   maxconn 4000
   nbthread 1
@@ -40,11 +40,11 @@ defaults
   timeout client 60s
   timeout server 60s
 listen relay
-  bind 127.0.0.1:${front}
+  bind 127.0.0.1:${frontend}
   server web 127.0.0.1:${backend}
 `;
 
-async function answers(port: number): Promise<void> {
+async function waitUntilServing(port: number): Promise<void> {
   for (let i = 0; i < 100; i++) {
     const reply = await fetch(`http://127.0.0.1:${port}/`, { signal: AbortSignal.timeout(1_000) }).catch(() => undefined);
     if (reply?.ok) return;
@@ -73,22 +73,22 @@ async function compare(haproxy: number, ours: number, runs: number, keepAlive: b
 }
 
 const runs = Number(process.argv[2]);
-const folder = mkdtempSync(join(tmpdir(), "flotilla-proxy-"));
+const dir = mkdtempSync(join(tmpdir(), "flotilla-proxy-"));
 const children: ChildProcess[] = [];
 const start = (command: string, ...words: string[]) => children.push(spawn(command, words, { stdio: ["ignore", "ignore", "inherit"] }));
 try {
   await ip("", "link set lo up");
   const [backend, haproxy, ours, kernel] = [8080, 8081, 8082, 8083];
-  writeFileSync(join(folder, "backend.cfg"), backendConfig(backend));
-  writeFileSync(join(folder, "relay.cfg"), relayConfig(backend, haproxy));
-  start("haproxy", "-db", "-q", "-f", join(folder, "backend.cfg"));
-  start("haproxy", "-db", "-q", "-f", join(folder, "relay.cfg"));
+  writeFileSync(join(dir, "backend.cfg"), backendConfig(backend));
+  writeFileSync(join(dir, "relay.cfg"), relayConfig(backend, haproxy));
+  start("haproxy", "-db", "-q", "-f", join(dir, "backend.cfg"));
+  start("haproxy", "-db", "-q", "-f", join(dir, "relay.cfg"));
   start(process.execPath, fileURLToPath(new URL("./proxy-child.ts", import.meta.url)), String(ours), `127.0.0.1:${backend}`);
-  for (const port of [backend, haproxy, ours]) await answers(port);
+  for (const port of [backend, haproxy, ours]) await waitUntilServing(port);
   const userspace = { keepAlive: await compare(haproxy, ours, runs, true), connections: await compare(haproxy, ours, runs, false) };
   // This comes last, since the kernel tracks all connections from now on, which would slow the others down.
   await forwardByKernel(kernel, `127.0.0.1:${backend}`);
-  await answers(kernel);
+  await waitUntilServing(kernel);
   const nftables = { keepAlive: await load(kernel, true), connections: await load(kernel, false) };
   const ratio = (ours: number, haproxy: number) => round(ours / haproxy);
   process.stdout.write(
@@ -107,7 +107,7 @@ try {
   );
 } finally {
   for (const child of children) child.kill("SIGTERM");
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(dir, { recursive: true, force: true });
 }
 
 /** Lets the kernel forward connections as kube-proxy does with --proxy-mode=nftables. */

@@ -2,7 +2,7 @@
 import { fileURLToPath } from "node:url";
 import { ok, run } from "../../support/run.ts";
 
-/** Root needs no user namespace, which some machines forbid. */
+/** Root needs no user namespace, which some hosts forbid. */
 const UNSHARE = process.getuid?.() === 0 ? ["--net"] : ["--user", "--map-root-user", "--net"];
 
 /** Requires wrk and haproxy, which Debian provides. @throws Error that names the missing program */

@@ -2,7 +2,7 @@
 import { runOne, runSearch } from "../../../services/apiserver/src/integration/cost/run.ts";
 
 const KB = 1024;
-/** The largest body is often refused at once, so smaller ones are measured, too. */
+/** The largest body is often rejected immediately, so smaller ones are measured too. */
 const FINAL_SIZES_BYTES = [480 * KB, 1_200 * KB, 2_900 * KB];
 const FINALISTS = 10;
 

@@ -1,5 +1,5 @@
-// Opens the site, whose cluster runs in the browser, and measures how soon it is there on a laptop and on a phone, how much has to be
-// loaded, and how smoothly pods move.
+// Opens the playground, whose cluster runs in the browser, and measures load time on a laptop and a phone, download size, and the frame
+// rate while pods change.
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,23 +8,23 @@ import { buildSite } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { median, round } from "./measure.ts";
-import { firstPicture_ms, marked_ms, smoothness } from "./pictures.ts";
+import { firstRender_ms, marked_ms, smoothness } from "./rendering.ts";
 
 const MACHINES = 6;
-/** On a busy machine, thirty pods may take long. */
+/** Thirty pods can take a long time on a busy host. */
 const LIMIT_MS = 180_000;
 const PODS = 30;
-/** How long pods are watched while they start, or while others take their place. */
+/** How long frames are measured while pods start or are replaced. */
 const MOVING_S = 6;
-/** A phone's processor is so much slower than this machine's. Lighthouse assumes the same. */
+/** The CPU slowdown factor for a phone. Lighthouse uses the same value. */
 const PHONE_SLOWNESS = 4;
-/** The renderer of a slow computer stands still for a part of each of these periods. */
+/** A throttled renderer is stopped for a fraction of each period. */
 const PERIOD_MS = 20;
 
 const LAPTOP: BrowserContextOptions = { viewport: { width: 1280, height: 800 } };
 const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 
-/** Runs in the browser before the page does. Keeps its worker, and marks when all machines are Ready. */
+/** An init script that keeps a reference to the worker and sets a mark when all nodes are Ready. */
 const MARK_READY = `
   const ready = new Set();
   Worker = class extends Worker {
@@ -44,14 +44,14 @@ const MARK_READY = `
 
 /** @param args how often the site is opened on each device */
 export default async function bench([openings = "5"]: string[] = []): Promise<Record<string, unknown>> {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-bench-site-"));
-  buildSite(folder);
-  const site = await serveDirectory(folder);
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-bench-site-"));
+  buildSite(dir);
+  const site = await serveDirectory(dir);
   const browser = await launchBrowser();
   try {
     return {
-      control_plane_kB: sizeOf(folder, /^cluster-.*\.js\.br$/),
-      all_scripts_kB: sizeOf(folder, /\.js\.br$/),
+      control_plane_kB: sizeOf(dir, /^cluster-.*\.js\.br$/),
+      all_scripts_kB: sizeOf(dir, /\.js\.br$/),
       laptop: await opened(browser, site.address, Number(openings), LAPTOP),
       phone: await opened(browser, site.address, Number(openings), PHONE, PHONE_SLOWNESS),
       moving: await movingPods(browser, site.address),
@@ -59,29 +59,29 @@ export default async function bench([openings = "5"]: string[] = []): Promise<Re
   } finally {
     await browser.close();
     site.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 }
 
-const sizeOf = (folder: string, names: RegExp): number =>
+const sizeOf = (dir: string, names: RegExp): number =>
   Math.round(
-    readdirSync(join(folder, "assets"))
+    readdirSync(join(dir, "assets"))
       .filter((name) => names.test(name))
-      .reduce((sum, name) => sum + statSync(join(folder, "assets", name)).size, 0) / 1000,
+      .reduce((sum, name) => sum + statSync(join(dir, "assets", name)).size, 0) / 1000,
   );
 
-/** Opens the site as often as wanted, each time as for the first time. Returns the medians. */
+/** Opens the playground repeatedly, each time in a new browser context. Returns the medians. */
 async function opened(browser: Browser, address: string, openings: number, device: BrowserContextOptions, slowness = 1) {
   const found: { first_ms: number; ready_ms: number; processor_ms: number }[] = [];
   for (let at = 0; at < openings; at++) {
     const context = await browser.newContext(device);
     const page = await context.newPage();
-    // From this page on, the browser keeps the process that draws the site.
+    // From this page on, the browser reuses the renderer process.
     await page.goto(`${address}THIRD_PARTY_NOTICES.txt`);
     const renderer = await newestRenderer(browser);
     const faster = slowDown(renderer.id, slowness);
     await page.addInitScript(MARK_READY);
-    const first_ms = await firstPicture_ms(page, address);
+    const first_ms = await firstRender_ms(page, address);
     const ready_ms = await marked_ms(page, "ready");
     faster();
     const { id, cpuTime } = await newestRenderer(browser);
@@ -93,7 +93,7 @@ async function opened(browser: Browser, address: string, openings: number, devic
   return { first_picture_ms: middle("first_ms"), ready_ms: middle("ready_ms"), processor_ms: middle("processor_ms") };
 }
 
-/** Returns the process that draws the newest page, and how many seconds of processor time it has had. */
+/** Returns the renderer process of the newest page and its CPU time in seconds. */
 async function newestRenderer(browser: Browser): Promise<{ id: number; cpuTime: number }> {
   const session = await browser.newBrowserCDPSession();
   const { processInfo } = await session.send("SystemInfo.getProcessInfo");
@@ -103,8 +103,8 @@ async function newestRenderer(browser: Browser): Promise<{ id: number; cpuTime: 
 }
 
 /**
- * Lets a process run only for a part of the time, with all its threads. The browser itself can only slow down the page, but not its
- * workers. Returns a function that ends it.
+ * Throttles a process and all its threads with SIGSTOP and SIGCONT. The browser's own throttling covers the page but not its workers.
+ * Returns a function that stops throttling.
  */
 function slowDown(pid: number, factor: number): () => void {
   if (factor === 1) return () => {};
@@ -123,12 +123,12 @@ function slowDown(pid: number, factor: number): () => void {
   };
 }
 
-/** Lets 30 pods start, and then others take their place all at once. */
+/** Starts 30 pods, then replaces all of them at once. */
 async function movingPods(browser: Browser, address: string) {
   const page = await browser.newPage(LAPTOP);
   page.setDefaultTimeout(LIMIT_MS);
   await page.addInitScript(MARK_READY);
-  await firstPicture_ms(page, address);
+  await firstRender_ms(page, address);
   await marked_ms(page, "ready");
   await apply(page, "first");
   const starting = await smoothness(page, MOVING_S);

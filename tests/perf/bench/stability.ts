@@ -1,5 +1,5 @@
-// Measures leader elections of the store with default settings, compared to real etcd: how soon writes succeed again after the
-// leader is killed, paused or terminated or hands over, and whether a busy machine causes unnecessary elections.
+// Measures our etcd's leader elections with default settings against upstream etcd: how soon writes recover after the leader is killed,
+// paused or terminated or transfers leadership, and whether a busy host causes spurious elections.
 import { type ChildProcess, spawn } from "node:child_process";
 import { cpus } from "node:os";
 import { MoveLeaderRequest, StatusResponse } from "@flotilla/rpc/etcd";
@@ -44,17 +44,17 @@ async function measure(kind: Kind, rounds: number, busy_s: number): Promise<Figu
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     await waitForLeader(clients);
-    await settled(clients);
+    await waitForStableLeader(clients);
     const busy = await underLoad(cluster, clients, busy_s);
     const many = async (once: () => Promise<number>) => {
       const took: number[] = [];
       for (let i = 0; i < rounds; i++) took.push(round(await once(), 0));
       return took;
     };
-    const transfer_all_ms = await many(() => handOver(clients));
-    const kill_all_ms = await many(() => lose(cluster, clients, "SIGKILL"));
-    const end_all_ms = await many(() => lose(cluster, clients, "SIGTERM"));
-    const stop_all_ms = await many(() => lose(cluster, clients, "SIGSTOP"));
+    const transfer_all_ms = await many(() => transferLeadership(clients));
+    const kill_all_ms = await many(() => signalLeader(cluster, clients, "SIGKILL"));
+    const end_all_ms = await many(() => signalLeader(cluster, clients, "SIGTERM"));
+    const stop_all_ms = await many(() => signalLeader(cluster, clients, "SIGSTOP"));
     return {
       kill_ms: median(kill_all_ms),
       kill_all_ms,
@@ -73,26 +73,26 @@ async function measure(kind: Kind, rounds: number, busy_s: number): Promise<Figu
 }
 
 /** Sends a signal to the leader. Returns the time until a write to another member succeeds. */
-async function lose(cluster: EtcdCluster, clients: EtcdClient[], signal: NodeJS.Signals): Promise<number> {
+async function signalLeader(cluster: EtcdCluster, clients: EtcdClient[], signal: NodeJS.Signals): Promise<number> {
   const leader = await waitForLeader(clients);
   const member = cluster.members[leader]!;
   const others = clients.filter((_, i) => i !== leader);
   await others[0]!.put("before", "x");
   const from = performance.now();
   member.process!.kill(signal);
-  const first = await Promise.any(others.map((c, i) => writesAgain(c, `after/${i}`)));
+  const first = await Promise.any(others.map((c, i) => retryWrite(c, `after/${i}`)));
   if (signal === "SIGSTOP") member.process!.kill("SIGCONT");
   else {
     await cluster.kill(member);
     clients[leader]!.close();
     cluster.run(member);
   }
-  await settled(clients);
+  await waitForStableLeader(clients);
   return first - from;
 }
 
 /** Transfers leadership to the next member. Returns the longest pause between writes to the third one. */
-async function handOver(clients: EtcdClient[]): Promise<number> {
+async function transferLeadership(clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   const ids = await Promise.all(clients.map(async (c) => (await status(c)).header!.memberId));
   const writer = clients[(leader + 2) % clients.length]!;
@@ -102,7 +102,7 @@ async function handOver(clients: EtcdClient[]): Promise<number> {
   await clients[leader]!.call("/etcdserverpb.Maintenance/MoveLeader", MoveLeaderRequest.encode({ targetID }).finish());
   await pause(300);
   const longest = await pauses();
-  await settled(clients);
+  await waitForStableLeader(clients);
   return longest;
 }
 
@@ -114,7 +114,7 @@ function writing(client: EtcdClient): () => Promise<number> {
   let longest = 0;
   const done = (async () => {
     for (let last = performance.now(); !stopped; ) {
-      await writesAgain(client, "steady");
+      await retryWrite(client, "steady");
       longest = Math.max(longest, performance.now() - last);
       last = performance.now();
     }
@@ -126,7 +126,7 @@ function writing(client: EtcdClient): () => Promise<number> {
   };
 }
 
-/** Keeps every processor busy and writes as much as possible, to find out whether that causes an election. */
+/** Saturates all CPUs and writes as fast as possible, to see whether that triggers an election. */
 async function underLoad(cluster: EtcdCluster, clients: EtcdClient[], seconds: number): Promise<Busy> {
   const leader = await waitForLeader(clients);
   const hogs: ChildProcess[] = cpus().map(() => spawn(process.execPath, ["-e", "for (;;);"], { stdio: "ignore" }));
@@ -161,7 +161,7 @@ async function underLoad(cluster: EtcdCluster, clients: EtcdClient[], seconds: n
 const status = async (c: EtcdClient) => StatusResponse.decode(await c.call("/etcdserverpb.Maintenance/Status", Buffer.alloc(0)));
 
 /** Waits until all members follow the same leader and have applied the same entries. */
-async function settled(clients: readonly EtcdClient[]): Promise<void> {
+async function waitForStableLeader(clients: readonly EtcdClient[]): Promise<void> {
   for (;;) {
     const all = await Promise.all(clients.map((c) => status(c).catch(() => undefined)));
     const first = all[0];
@@ -171,8 +171,8 @@ async function settled(clients: readonly EtcdClient[]): Promise<void> {
   await pause(500);
 }
 
-/** Repeats a write until it succeeds, with a time limit for each attempt. Returns when the first successful one ended. */
-async function writesAgain(client: EtcdClient, key: string): Promise<number> {
+/** Retries a write until it succeeds, with a timeout per attempt. Returns the time of success. */
+async function retryWrite(client: EtcdClient, key: string): Promise<number> {
   for (const until = performance.now() + 20_000; ; ) {
     try {
       const late = new Promise<never>((_, reject) => setTimeout(reject, ATTEMPT_MS, new Error("too late")));

@@ -1,5 +1,5 @@
-// Starts a real Kubernetes 1.20 with a single node: etcd, API server, controller manager, scheduler, kubelet with containerd, and
-// kube-proxy. The programs run side by side, which is faster than `kubeadm init`, where the kubelet starts them one after another.
+// Starts single-node upstream Kubernetes 1.20: etcd, API server, controller manager, scheduler, kubelet with containerd, and kube-proxy.
+// The components start in parallel, which is faster than `kubeadm init`, where the kubelet starts them sequentially.
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,13 +11,13 @@ import { ok, run } from "../../support/run.ts";
 const NODE = "10.99.0.2";
 const SERVICES = "10.96.0.0/12";
 const PODS = "10.244.0.0/16";
-const PATIENCE_MS = 120_000;
+const READY_TIMEOUT_MS = 120_000;
 
 /**
- * Gives the node a network of its own, and waits until it is killed. There is no route to other networks: the kubelet asks for the metadata
- * of cloud providers, and learns at once that there are none.
+ * Sets up the node's network namespace and sleeps until killed. There is no default route, so the kubelet's requests for cloud provider
+ * metadata fail fast.
  */
-const MACHINE = `set -e
+const NETNS_SCRIPT = `set -e
 ip link set lo up
 ip link add eth0 type veth peer name other
 ip link set other up
@@ -26,44 +26,44 @@ ip link set eth0 up
 echo ready
 exec sleep infinity`;
 
-/** Returns what is missing on this machine for a real node, besides the programs of Kubernetes. */
+/** Returns the prerequisites for an upstream node that the host lacks, apart from the Kubernetes binaries. */
 export async function missingForNode(): Promise<string[]> {
   const names = ["etcd", "containerd", "runc", "curl"];
   const found = await Promise.all(names.map((name) => run("which", [name])));
   return [...names.filter((_, i) => found[i]!.code !== 0), ...(process.getuid?.() === 0 ? [] : ["root's rights"])];
 }
 
-/** Starts a cluster, and resolves to the seconds until its node is Ready. Afterwards the machine is as it was before. */
+/** Starts a cluster and resolves to the seconds until its node is Ready. Restores the host afterwards. */
 export async function bootUpstream(programs: string): Promise<number> {
   const restore = rememberKernel();
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-upstream-"));
-  const machine = spawn("unshare", ["--net", "--mount", "sh", "-c", MACHINE], { stdio: ["ignore", "pipe", "inherit"] });
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-upstream-"));
+  const machine = spawn("unshare", ["--net", "--mount", "sh", "-c", NETNS_SCRIPT], { stdio: ["ignore", "pipe", "inherit"] });
   const children: ChildProcess[] = [];
   const inside = (command: string, ...args: string[]) => ["-t", String(machine.pid), "-n", "-m", "--", command, ...args];
   const start = (command: string, ...args: string[]) => {
-    const log = openSync(join(folder, `${command.split("/").at(-1)}.log`), "a");
-    const child = spawn("nsenter", inside(command, ...args), { cwd: folder, stdio: ["ignore", log, log] });
+    const log = openSync(join(dir, `${command.split("/").at(-1)}.log`), "a");
+    const child = spawn("nsenter", inside(command, ...args), { cwd: dir, stdio: ["ignore", log, log] });
     closeSync(log);
     children.push(child);
   };
-  const ask = (path: string) => {
-    const client = join(folder, "pki/apiserver-kubelet-client");
-    const access = ["--cacert", join(folder, "pki/ca.crt"), "--cert", `${client}.crt`, "--key", `${client}.key`];
+  const get = (path: string) => {
+    const client = join(dir, "pki/apiserver-kubelet-client");
+    const access = ["--cacert", join(dir, "pki/ca.crt"), "--cert", `${client}.crt`, "--key", `${client}.key`];
     return run("nsenter", inside("curl", "-s", ...access, `https://${NODE}:6443${path}`));
   };
   try {
     await new Promise((resolve) => machine.stdout!.once("data", resolve));
     const from_ms = performance.now();
-    const file = (name: string) => join(folder, name);
-    writeConfigs(folder);
+    const file = (name: string) => join(dir, name);
+    writeConfigs(dir);
     start("containerd", "-c", file("containerd.toml"));
     const phase = (...args: string[]) => ok(join(programs, "kubeadm"), ["init", "phase", ...args, `--apiserver-advertise-address=${NODE}`]);
     const common = [`--cert-dir=${file("pki")}`, "--kubernetes-version=v1.20.2"];
     await phase("certs", "all", ...common);
-    await phase("kubeconfig", "all", ...common, `--kubeconfig-dir=${folder}`, "--node-name=node");
+    await phase("kubeconfig", "all", ...common, `--kubeconfig-dir=${dir}`, "--node-name=node");
     start("etcd", `--data-dir=${file("etcd")}`);
     start(join(programs, "kube-apiserver"), ...apiServerFlags(file("pki")));
-    await until("the API server", async () => (await ask("/readyz")).stdout === "ok");
+    await until("the API server", async () => (await get("/readyz")).stdout === "ok");
     for (const name of ["controller-manager", "scheduler"]) {
       const config = file(`${name}.conf`);
       const access = ["kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig"].map((flag) => `--${flag}=${config}`);
@@ -83,40 +83,40 @@ export async function bootUpstream(programs: string): Promise<number> {
     );
     await until("the node", async () => {
       // This version crashes with newer releases of Go when it indents JSON, which it does for curl.
-      const { stdout } = await ask("/api/v1/nodes/node?pretty=false");
+      const { stdout } = await get("/api/v1/nodes/node?pretty=false");
       const { status } = JSON.parse(stdout) as KubeNode;
       return isConditionTrue(status?.conditions, "Ready");
     });
     return (performance.now() - from_ms) / 1000;
   } finally {
-    for (const child of [...children.reverse(), machine]) await end(child);
-    rmSync(folder, { recursive: true, force: true });
+    for (const child of [...children.reverse(), machine]) await terminate(child);
+    rmSync(dir, { recursive: true, force: true });
     await restore();
   }
 }
 
-function writeConfigs(folder: string): void {
-  mkdirSync(join(folder, "cni"));
+function writeConfigs(dir: string): void {
+  mkdirSync(join(dir, "cni"));
   const bridge = { type: "bridge", bridge: "cni0", isGateway: true, ipam: { type: "host-local", subnet: "10.244.0.0/24" } };
-  writeFileSync(join(folder, "cni/10-bridge.conflist"), JSON.stringify({ cniVersion: "0.4.0", name: "pods", plugins: [bridge] }));
+  writeFileSync(join(dir, "cni/10-bridge.conflist"), JSON.stringify({ cniVersion: "0.4.0", name: "pods", plugins: [bridge] }));
   const toml = [
     "version = 2",
-    `root = "${folder}/containerd"`,
-    `state = "${folder}/containerd-state"`,
+    `root = "${dir}/containerd"`,
+    `state = "${dir}/containerd-state"`,
     "[grpc]",
-    `address = "${folder}/containerd.sock"`,
+    `address = "${dir}/containerd.sock"`,
     '[plugins."io.containerd.grpc.v1.cri".cni]',
     'bin_dir = "/usr/lib/cni"',
-    `conf_dir = "${folder}/cni"`,
+    `conf_dir = "${dir}/cni"`,
   ];
-  writeFileSync(join(folder, "containerd.toml"), toml.join("\n"));
+  writeFileSync(join(dir, "containerd.toml"), toml.join("\n"));
   const kubelet = {
     apiVersion: "kubelet.config.k8s.io/v1beta1",
     kind: "KubeletConfiguration",
-    authentication: { x509: { clientCAFile: join(folder, "pki/ca.crt") } },
+    authentication: { x509: { clientCAFile: join(dir, "pki/ca.crt") } },
     failSwapOn: false,
   };
-  writeFileSync(join(folder, "kubelet.yaml"), JSON.stringify(kubelet));
+  writeFileSync(join(dir, "kubelet.yaml"), JSON.stringify(kubelet));
 }
 
 const apiServerFlags = (pki: string): string[] => [
@@ -146,19 +146,19 @@ const controllerFlags = (pki: string): string[] => [
 ];
 
 async function until(what: string, check: () => Promise<boolean>): Promise<void> {
-  const end_ms = performance.now() + PATIENCE_MS;
+  const end_ms = performance.now() + READY_TIMEOUT_MS;
   while (!(await check())) {
-    if (performance.now() > end_ms) throw new Error(`${what} of upstream's cluster isn't ready after ${PATIENCE_MS / 1000} s`);
+    if (performance.now() > end_ms) throw new Error(`${what} of upstream's cluster isn't ready after ${READY_TIMEOUT_MS / 1000} s`);
     await new Promise((resolve) => setTimeout(resolve, 250));
   }
 }
 
-/** Ends a process, by force if it takes longer than two seconds. */
-async function end(child: ChildProcess): Promise<void> {
+/** Sends SIGTERM, then SIGKILL after two seconds. */
+async function terminate(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
-  const ended = new Promise((resolve) => child.once("exit", resolve));
+  const exited = new Promise((resolve) => child.once("exit", resolve));
   child.kill();
   const timer = setTimeout(() => child.kill("SIGKILL"), 2_000);
-  await ended;
+  await exited;
   clearTimeout(timer);
 }

@@ -1,4 +1,4 @@
-// Builds upstream's programs for a cluster with one node, from Debian's source package of Kubernetes 1.20.
+// Builds upstream's binaries for a single-node cluster from Debian's source package of Kubernetes 1.20.
 import { existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { ok, run } from "../../support/run.ts";
@@ -16,22 +16,22 @@ const PACKAGES = {
 };
 const GO = "/usr/lib/go-1.19/bin";
 
-type Say = (text: string) => void;
+type Log = (text: string) => void;
 
-export const hasClusterPrograms = (folder: string): boolean => Object.keys(PACKAGES).every((name) => existsSync(join(folder, name)));
+export const hasClusterPrograms = (dir: string): boolean => Object.keys(PACKAGES).every((name) => existsSync(join(dir, name)));
 
-/** Builds those programs that are missing in the folder. On a small machine this takes ten minutes or more. */
-export async function makeClusterPrograms(folder: string, say: Say): Promise<void> {
-  const missing = Object.keys(PACKAGES).filter((name) => !existsSync(join(folder, name)));
+/** Builds the binaries that are missing from the directory. This takes ten minutes or more on a small host. */
+export async function makeClusterPrograms(dir: string, log: Log): Promise<void> {
+  const missing = Object.keys(PACKAGES).filter((name) => !existsSync(join(dir, name)));
   if (missing.length === 0) return;
   const path = [GO, process.env["PATH"]].join(delimiter);
   const go = await run("go", ["version"], { env: { PATH: path } }).catch(() => undefined);
   if (go?.code !== 0) {
-    throw new Error(`${folder} has no ${missing.join(", ")}, and there is no Go here to build them with: apt-get install golang-1.19-go`);
+    throw new Error(`${dir} has no ${missing.join(", ")}, and there is no Go here to build them with: apt-get install golang-1.19-go`);
   }
-  say(`building ${missing.join(", ")} in ${folder} (${go.stdout.trim()})`);
-  mkdirSync(folder, { recursive: true });
-  const work = join(folder, "source");
+  log(`building ${missing.join(", ")} in ${dir} (${go.stdout.trim()})`);
+  mkdirSync(dir, { recursive: true });
+  const work = join(dir, "source");
   const source = existsSync(join(work, "kubernetes/go.mod")) ? join(work, "kubernetes") : await unpackSource("kubernetes", work);
   const gopath = join(work, "go");
   mkdirSync(join(gopath, "src/k8s.io"), { recursive: true });
@@ -45,9 +45,9 @@ export async function makeClusterPrograms(folder: string, say: Say): Promise<voi
   const flags = Object.entries(variables).map(([name, value]) => `-X ${version}.${name}=${value}`);
   for (const [name, pkg] of Object.entries(PACKAGES)) {
     if (!missing.includes(name)) continue;
-    say(`building ${name}`);
+    log(`building ${name}`);
     if (name === "kube-apiserver") await describeTypes(cwd, gopath, build);
-    await build("build", "-ldflags", flags.join(" "), "-o", join(folder, name), `k8s.io/kubernetes/${pkg}`);
+    await build("build", "-ldflags", flags.join(" "), "-o", join(dir, name), `k8s.io/kubernetes/${pkg}`);
   }
 }
 
@@ -58,8 +58,8 @@ async function describeTypes(cwd: string, gopath: string, build: (...args: strin
   const tool = join(gopath, "bin/openapi-gen");
   await build("build", "-o", tool, "k8s.io/kubernetes/vendor/k8s.io/kube-openapi/cmd/openapi-gen");
   const marked = (await ok("grep", ["-rl", "--include=*.go", "+k8s:openapi-gen=", "staging/src/k8s.io"], { cwd })).trim().split("\n");
-  const folders = new Set(marked.map((file) => dirname(file).replace(/^staging\/src/, "k8s.io/kubernetes/vendor")));
-  const inputs = [...folders].filter((folder) => !/code-generator|sample-|\/examples/.test(folder)).join();
+  const dirs = new Set(marked.map((file) => dirname(file).replace(/^staging\/src/, "k8s.io/kubernetes/vendor")));
+  const inputs = [...dirs].filter((dir) => !/code-generator|sample-|\/examples/.test(dir)).join();
   const header = "vendor/k8s.io/code-generator/hack/boilerplate.go.txt";
   const report = join(gopath, "openapi-violations");
   await ok(tool, ["-i", inputs, "-p", output, "-O", "zz_generated.openapi", "-h", header, "-r", report, "-o", join(gopath, "src")], {

@@ -9,16 +9,16 @@ export interface Usage {
    * programs of pods.
    */
   component: string;
-  /** Processor time of the process and of its children that have ended. */
+  /** CPU time of the process and its exited children. */
   cpu_s: number;
   /** Proportional set size. A page that n processes share counts as one nth for each. */
   memory_mb: number;
 }
 
-/** Linux counts processor time in hundredths of a second, on every machine. */
+/** Linux always reports CPU time in hundredths of a second. */
 const TICKS_PER_S = 100;
 
-/** Returns the usage of every process whose command line contains the path of the cluster's folder. */
+/** Returns the usage of every process whose command line contains the cluster's directory. */
 export function clusterUsage(home: string): Usage[] {
   return readdirSync("/proc").flatMap((pid) => {
     if (!/^\d+$/.test(pid)) return [];
@@ -44,7 +44,7 @@ export function clusterUsage(home: string): Usage[] {
         },
       ];
     } catch {
-      return []; // the process ended meanwhile
+      return []; // the process has exited
     }
   });
 }

@@ -1,6 +1,6 @@
-// Measures how soon workloads have their pods, and how soon a namespace is deleted, with our scheduler and controller manager and
-// with upstream's. Each pair uses its own API server and store of ours. There are no kubelets, so a pod counts as soon as it has
-// a node. The argument is the number of rounds:
+// Measures how soon workloads get their pods and how soon a namespace is deleted, with our scheduler and controller manager and with
+// upstream's. Each pair uses its own Flotilla API server and etcd. There are no kubelets, so a pod counts once it is bound. The argument is
+// the number of rounds:
 //   npm run bench -- workloads 5
 import { eventually } from "@flotilla/testing";
 import { Controllers, type Implementation, NO_UPSTREAM, UPSTREAM } from "../../support/controllers.ts";
@@ -72,7 +72,7 @@ const CONTENT: [path: string, count: number, body: object][] = [
 ];
 
 /** One pair of scheduler and controller manager with its own API server. While one is measured, the others are idle. */
-class Stand {
+class Testbed {
   readonly seconds: Record<string, number[]> = {};
   readonly server: BenchApiServer;
   private readonly pool: Pool;
@@ -84,7 +84,7 @@ class Stand {
     this.controllers = controllers;
   }
 
-  static async start(contestant: Contestant): Promise<Stand> {
+  static async start(contestant: Contestant): Promise<Testbed> {
     const server = await BenchApiServer.start();
     const pool = await Pool.open(server.ports, server.identity, 8);
     const allocatable = { cpu: "64", memory: "256Gi", pods: "1000" };
@@ -96,10 +96,10 @@ class Stand {
       await pool.send("POST", "/api/v1/nodes", { metadata: { name: `n${i}`, labels }, status });
     }
     const nodeFlags = (process.env["BENCH_CONTROLLER_ARGS"] ?? "").split(" ").filter(Boolean);
-    const stand = new Stand(server, pool, Controllers.start(server, { ...contestant, nodeFlags }));
+    const testbed = new Testbed(server, pool, Controllers.start(server, { ...contestant, nodeFlags }));
     const { deployment200 } = TASKS;
-    await stand.place("warm-up", { ...deployment200!, pods: 5, spec: (app) => ({ ...deployment200!.spec(app), replicas: 5 }) });
-    return stand;
+    await testbed.place("warm-up", { ...deployment200!, pods: 5, spec: (app) => ({ ...deployment200!.spec(app), replicas: 5 }) });
+    return testbed;
   }
 
   async run(roundNumber: number): Promise<void> {
@@ -142,19 +142,19 @@ class Stand {
   private async removeNamespace(name: string): Promise<void> {
     const path = `/api/v1/namespaces/${name}`;
     await this.pool.send("DELETE", path);
-    const gone = () =>
+    const isDeleted = () =>
       this.pool.send("GET", path).then(
         () => false,
         (error: Error) => error.message.includes(": 404 "),
       );
-    await eventually(`${name} is gone`, gone, LIMIT_MS, 20);
+    await eventually(`${name} is gone`, isDeleted, LIMIT_MS, 20);
   }
 
   private note(name: string, seconds: number): void {
     (this.seconds[name] ??= []).push(seconds);
   }
 
-  /** Returns the processor time used so far by the API server, the controller manager and the scheduler, in seconds. */
+  /** Returns the CPU seconds used so far by the API server, the controller manager and the scheduler. */
   cpu(): Record<string, number> {
     const [manager, scheduler] = this.controllers.pids;
     const cpu_s = (pid: number) => round(cpu_ms([pid]) / 1000);
@@ -174,11 +174,11 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const hasUpstream = UPSTREAM.manager !== undefined && UPSTREAM.scheduler !== undefined;
   if (!hasUpstream) console.error(NO_UPSTREAM);
   const names = Object.keys(CONTESTANTS).filter((name) => (hasUpstream || name === "ours") && (only?.includes(name) ?? true));
-  const stands: Record<string, Stand> = {};
+  const testbeds: Record<string, Testbed> = {};
   try {
-    for (const name of names) stands[name] = await Stand.start(CONTESTANTS[name]!);
-    for (let i = 0; i < rounds; i++) for (const name of names) await stands[name]!.run(i);
-    const medians = (name: string) => Object.fromEntries(Object.entries(stands[name]!.seconds).map(([task, all]) => [task, median(all)]));
+    for (const name of names) testbeds[name] = await Testbed.start(CONTESTANTS[name]!);
+    for (let i = 0; i < rounds; i++) for (const name of names) await testbeds[name]!.run(i);
+    const medians = (name: string) => Object.fromEntries(Object.entries(testbeds[name]!.seconds).map(([task, all]) => [task, median(all)]));
     const rounded = (figures: Record<string, number>) => Object.fromEntries(Object.entries(figures).map(([k, v]) => [k, round(v)]));
     /** How many times as fast as the reference ours are. */
     const ratios = (reference: string) => {
@@ -189,11 +189,11 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
     return {
       rounds,
       ...Object.fromEntries(names.map((name) => [`${name}_s`, rounded(medians(name))])),
-      ...(stands["ours"] ? Object.fromEntries(references.map((name) => [`times_${name}`, ratios(name)])) : {}),
+      ...(testbeds["ours"] ? Object.fromEntries(references.map((name) => [`times_${name}`, ratios(name)])) : {}),
       goal_times: 1,
-      cpu_s: Object.fromEntries(names.map((name) => [name, stands[name]!.cpu()])),
+      cpu_s: Object.fromEntries(names.map((name) => [name, testbeds[name]!.cpu()])),
     };
   } finally {
-    await Promise.all(Object.values(stands).map((stand) => stand.stop()));
+    await Promise.all(Object.values(testbeds).map((testbed) => testbed.stop()));
   }
 }

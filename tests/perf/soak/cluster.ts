@@ -1,5 +1,5 @@
-// Breaks a whole cluster at random while DockerCoins and a Redis StatefulSet run on it. In the end everything must work again, and
-// every write that Redis has acknowledged must be there.
+// Injects random faults into a cluster that runs DockerCoins and a Redis StatefulSet. The cluster must recover, and no write that Redis
+// acknowledged may be lost.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -13,7 +13,7 @@ import { LEDGER, LedgerClient } from "./cluster/ledger.ts";
 const MACHINES = { controlPlanes: ["cp1", "cp2", "cp3"], workers: ["worker1", "worker2"] };
 const IMAGES = join(ROOT, "examples/dockercoins/dist/rootfs");
 const EXPERIMENT_LIMIT_MS = 15 * 60_000;
-/** Kubelets wait up to five minutes before they start a container again. */
+/** The kubelet's restart backoff is up to five minutes. */
 const HEALTHY_LIMIT_MS = 6 * 60_000;
 const SEEDS = 1_000_000;
 
@@ -24,15 +24,15 @@ export default async function soak(argv: string[]): Promise<number> {
       minutes: { type: "string", default: "60" },
       /** Seed of the first experiment; each further one uses the next number. */
       seed: { type: "string", default: String(Math.floor(Math.random() * SEEDS)) },
-      /** Folder for the reports of the experiments. */
+      /** Directory for the experiment reports. */
       report: { type: "string", default: "soak-cluster" },
       /** Leaves the cluster as it is if something went wrong. */
       keep: { type: "boolean", default: false },
     },
   });
   const cluster = new TestCluster("soak");
-  const folder = resolve(values.report);
-  mkdirSync(folder, { recursive: true });
+  const dir = resolve(values.report);
+  mkdirSync(dir, { recursive: true });
   let problems = ["the test itself has failed"];
   try {
     const ledger = await prepare(cluster);
@@ -40,7 +40,7 @@ export default async function soak(argv: string[]): Promise<number> {
     const until = performance.now() + Number(values.minutes) * 60_000;
     problems = [];
     for (let seed = Number(values.seed), first = true; first || performance.now() < until; seed++, first = false) {
-      problems.push(...(await runExperiment(cluster, seed, folder)));
+      problems.push(...(await runExperiment(cluster, seed, dir)));
       await healthy(cluster);
     }
     await ledger.stop();
@@ -54,7 +54,7 @@ export default async function soak(argv: string[]): Promise<number> {
     else await cluster.destroy();
   }
   console.log(problems.length > 0 ? `PROBLEMS\n${problems.join("\n")}` : "HEALTHY, with all data");
-  console.log(`reports: ${folder}`);
+  console.log(`reports: ${dir}`);
   return problems.length > 0 ? 1 : 0;
 }
 
@@ -75,15 +75,15 @@ async function prepare(cluster: TestCluster): Promise<LedgerClient> {
 }
 
 /** Runs the experiment of a seed. Resolves to what went wrong. */
-async function runExperiment(cluster: TestCluster, seed: number, folder: string): Promise<string[]> {
-  const file = join(folder, `soak-${seed}.yaml`);
+async function runExperiment(cluster: TestCluster, seed: number, dir: string): Promise<string[]> {
+  const file = join(dir, `soak-${seed}.yaml`);
   writeFileSync(file, JSON.stringify(randomExperiment(seed, MACHINES), null, 2));
   console.log(`seed ${seed}`);
-  const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--report", folder], {
+  const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--report", dir], {
     timeout_ms: EXPERIMENT_LIMIT_MS,
   });
   console.log(stdout + stderr);
-  // 2 and 3 mean that a fault found no target or had no effect, for example because another one had switched off its machine.
+  // Exit codes 2 and 3 mean that a fault had no target or no effect, for example because another fault had powered off its node.
   return code === 0 || code === 2 || code === 3 ? [] : [`seed ${seed}: the experiment has failed with ${code}; see ${file}`];
 }
 

@@ -1,5 +1,5 @@
-// Takes a cluster through thousands of pods, events, connections and changes of its leader, and counts in between what its processes
-// and machines have in use. Whatever grows with the cluster's history is a leak.
+// Runs thousands of pods, events, connections and etcd leader changes through a cluster, and periodically samples the resource usage of its
+// processes and nodes. Anything that grows with the cluster's history is a leak.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -8,10 +8,10 @@ import { TestCluster } from "../../support/cluster.ts";
 import { BUSYBOX, busyboxRootfs } from "../../support/images.ts";
 import { ApiAccess } from "../bench/api-access.ts";
 import { takeCensus } from "./leaks/census.ts";
-import { growingCollections, type Look } from "./leaks/collection-growth.ts";
+import { growingCollections, type Snapshot } from "./leaks/collection-growth.ts";
 import { makeConnections } from "./leaks/connections.ts";
 import { runContainers } from "./leaks/containers.ts";
-import { StoreLeaders } from "./leaks/etcd-leaders.ts";
+import { EtcdLeaders } from "./leaks/etcd-leaders.ts";
 import { growthOf, type Point } from "./leaks/growth.ts";
 import { reportOf } from "./leaks/report.ts";
 import { SimulatedNodes, send } from "./leaks/simulated-nodes.ts";
@@ -19,8 +19,8 @@ import { SimulatedNodes, send } from "./leaks/simulated-nodes.ts";
 /** How many pods there are at a time. */
 const SIMULATED_AT_ONCE = 100;
 const CONTAINERS_AT_ONCE = 10;
-/** After this time nothing that belongs to deleted objects should be left: events, their leases, and old revisions of the store. */
-const SETTLE_MS = 20_000;
+/** After this time nothing of deleted objects should remain: events, their leases, and old etcd revisions. */
+const CLEANUP_WAIT_MS = 20_000;
 const FLAGS = ["--apiserver-flag", "event-ttl=10s", "--apiserver-flag", "etcd-compaction-interval=10s"];
 
 export default async function soak(argv: string[]): Promise<number> {
@@ -54,16 +54,16 @@ export default async function soak(argv: string[]): Promise<number> {
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => void cleanUp().finally(() => process.exit(1)));
   let leaks = true;
   try {
-    const stand = await Stand.start(cluster, rootfs);
+    const testbed = await Testbed.start(cluster, rootfs);
     const points: Point[] = [];
-    const looks: Look[] = [];
-    const folders = new Set<string>();
+    const snapshots: Snapshot[] = [];
+    const dirs = new Set<string>();
     for (let round = 0; round <= rounds; round++) {
       const began_ms = performance.now();
       // The first round only fills caches and lets V8 compile what is used often.
       const share = round === 0 ? 0.5 : 1;
       const many = (count: number) => Math.ceil(count * share);
-      await stand.run(round, {
+      await testbed.run(round, {
         simulated: many(simulated),
         eventsPerPod,
         containers: many(containers),
@@ -71,23 +71,23 @@ export default async function soak(argv: string[]): Promise<number> {
         connections: many(perRound(values.connections)),
       });
       const work_s = (performance.now() - began_ms) / 1000;
-      await new Promise((done) => setTimeout(done, SETTLE_MS));
-      const isLook = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
-      const census = await takeCensus(join(cluster.stateDir, "leaks"), folders, isLook);
-      const store = { what: "store", unit: "disk space", value: await stand.leaders.size_bytes() } as const;
+      await new Promise((done) => setTimeout(done, CLEANUP_WAIT_MS));
+      const takesSnapshot = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
+      const census = await takeCensus(join(cluster.stateDir, "leaks"), dirs, takesSnapshot);
+      const store = { what: "store", unit: "disk space", value: await testbed.leaders.size_bytes() } as const;
       const pods = round * (simulated + containers);
-      if (isLook) looks.push({ pods, heaps: census.heaps });
+      if (takesSnapshot) snapshots.push({ pods, heaps: census.heaps });
       if (round > 0) points.push({ pods, readings: [...census.readings, store] });
       console.log(
         `round ${round} of ${rounds}: ${work_s.toFixed(0)} s of work, ${((performance.now() - began_ms) / 1000).toFixed(0)} s in all`,
       );
       if (points.length < 3) continue;
       const growths = growthOf(points);
-      const collections = growingCollections(looks);
+      const collections = growingCollections(snapshots);
       leaks = collections.length > 0 || growths.some((growth) => growth.leaks);
       writeFileSync(values.report, reportOf(growths, collections));
     }
-    stand.close();
+    testbed.close();
     console.log(readFileSync(values.report, "utf8"));
   } finally {
     if (values.keep && leaks) console.log(`The cluster is still there: FLOTILLA_HOME=${cluster.stateDir} --name leaks`);
@@ -106,20 +106,20 @@ interface Work {
 }
 
 /** A cluster with simulated nodes, and a Service with real pods. */
-class Stand {
-  readonly leaders: StoreLeaders;
+class Testbed {
+  readonly leaders: EtcdLeaders;
   private readonly api: ApiAccess;
   private readonly nodes: SimulatedNodes;
   private readonly service: { host: string; port: number };
 
-  private constructor(api: ApiAccess, nodes: SimulatedNodes, leaders: StoreLeaders, service: { host: string; port: number }) {
+  private constructor(api: ApiAccess, nodes: SimulatedNodes, leaders: EtcdLeaders, service: { host: string; port: number }) {
     this.api = api;
     this.nodes = nodes;
     this.leaders = leaders;
     this.service = service;
   }
 
-  static async start(cluster: TestCluster, rootfs: string): Promise<Stand> {
+  static async start(cluster: TestCluster, rootfs: string): Promise<Testbed> {
     await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "3", "--workers", "1", ...FLAGS]);
     await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
     await cluster.kubectl("create", "deployment", "web", `--image=${BUSYBOX}`, "--replicas=2", "--", "httpd", "-f", "-p", "80", "-h", "/");
@@ -130,11 +130,11 @@ class Stand {
     await eventually("the Service answers", async () => (await makeConnections(service.host, service.port, 1)) === 0);
     const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeout_ms: 30_000 });
     const machines = (await cluster.status()).machines.filter(({ role }) => role === "control-plane");
-    const leaders = new StoreLeaders(
+    const leaders = new EtcdLeaders(
       join(cluster.stateDir, "leaks"),
       machines.map(({ address }) => String(address)),
     );
-    return new Stand(api, await SimulatedNodes.create(api), leaders, service);
+    return new Testbed(api, await SimulatedNodes.create(api), leaders, service);
   }
 
   /** Does its work in a namespace of its own, which is deleted afterwards. */

@@ -26,8 +26,8 @@ export function checkAcknowledged(
     }
   }
   const deleted = new Map(acknowledged.flatMap((one) => (one.kind === "deleted" ? [[one.uid, one] as const] : [])));
-  const folders = ["deployments", "statefulsets", "jobs", "pods", "services"];
-  for (const { metadata } of folders.flatMap((folder) => written.objects(folder))) {
+  const resources = ["deployments", "statefulsets", "jobs", "pods", "services"];
+  for (const { metadata } of resources.flatMap((resource) => written.objects(resource))) {
     const one = deleted.get(metadata.uid!);
     if (one) return `${one.user} ${one.what}, which was confirmed, but ${metadata.name} is still there`;
   }

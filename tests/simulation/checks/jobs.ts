@@ -29,8 +29,8 @@ export function checkJobs(written: ObjectHistory): string | undefined {
 }
 
 /**
- * Whether the Job gives up a pod because it has too many, which can happen after a creation whose answer was lost. It removes its
- * finalizer then, as upstream does, and deletes the pod without counting it.
+ * Whether the Job controller discards a surplus pod, which can exist after a create whose response was lost. As upstream, it removes the
+ * finalizer and deletes the pod without counting it.
  */
 const isSurplus = ({ metadata, status }: Pod): boolean =>
   !metadata.finalizers?.includes(TRACKING_FINALIZER) &&

@@ -1,6 +1,6 @@
 import type { ContainerObserver, PodIdentity } from "@flotilla/playground/simulation";
 
-interface Place {
+interface Placement {
   readonly node: string;
   readonly uid: string;
 }
@@ -11,7 +11,7 @@ interface Place {
  */
 export class Running implements ContainerObserver {
   /** Where the pod of each name runs. */
-  private readonly places = new Map<string, Place>();
+  private readonly places = new Map<string, Placement>();
   /** How many containers have started in all. */
   count = 0;
   private readonly onWrong: (what: string) => void;

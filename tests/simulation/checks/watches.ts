@@ -46,13 +46,13 @@ export class Watcher {
     }
   }
 
-  /** Tells which change of a pod hasn't arrived yet. */
+  /** Reports pod changes that haven't been delivered yet. */
   missing(written: ObjectHistory): string[] {
     const last = written.changes("pods").at(-1)?.mod ?? 0;
     return last > this.revision ? [`${this.name} has seen nothing after ${this.revision}, but pods changed at ${last}`] : [];
   }
 
-  /** Compares each watch with the store's history: the changes came once, in order, and as what they were. */
+  /** Compares each watch with etcd's history: every event must arrive once, in order and with the right type. */
   check(written: ObjectHistory): string | undefined {
     const history = written.changes("pods").map(({ type, key, mod, prev }) => ({
       type: type === "delete" ? "DELETED" : prev === null ? "ADDED" : "MODIFIED",

@@ -17,7 +17,7 @@ export interface StaleRead {
   readonly read: number | "nothing";
 }
 
-export interface UserPorts {
+export interface UserDeps {
   readonly simulator: Simulator;
   readonly name: string;
   /** A client for each API server. */
@@ -34,21 +34,21 @@ const TIDY_MS = 10_000;
 const setUnschedulable = (client: ApiClient, node: string, unschedulable: boolean) =>
   client.patch(Nodes, node, { type: "merge", body: { spec: { unschedulable } } });
 
-/** Somebody who creates, changes and deletes workloads. Each user has objects of its own, so nobody else deletes them. */
+/** A simulated user who creates, updates and deletes workloads. Users never touch each other's objects. */
 export class User {
   readonly acknowledged: Acknowledged[] = [];
   readonly stale: StaleRead[] = [];
-  private readonly ports: UserPorts;
-  private readonly own = new Map<string, { type: ResourceType<KubeObject>; name: string }>();
+  private readonly deps: UserDeps;
+  private readonly owned = new Map<string, { type: ResourceType<KubeObject>; name: string }>();
   private stopped = false;
   private serial = 0;
 
-  constructor(ports: UserPorts) {
-    this.ports = ports;
+  constructor(deps: UserDeps) {
+    this.deps = deps;
   }
 
   async run(): Promise<void> {
-    const { simulator } = this.ports;
+    const { simulator } = this.deps;
     while (!this.stopped) {
       await simulator.sleep(simulator.between(...THINK_MS));
       await (simulator.chance(DRAIN) ? this.drain() : this.work());
@@ -61,8 +61,8 @@ export class User {
   }
 
   private async work(): Promise<void> {
-    const { simulator } = this.ports;
-    const known = [...this.own.values()];
+    const { simulator } = this.deps;
+    const known = [...this.owned.values()];
     if (known.length === 0 || (known.length < 4 && simulator.chance(0.5))) return this.create();
     const one = simulator.pick(known);
     if (simulator.chance(0.2)) return this.remove(one);
@@ -75,14 +75,14 @@ export class User {
   }
 
   private async create(): Promise<void> {
-    const { simulator, name } = this.ports;
+    const { simulator, name } = this.deps;
     const { type, make, beside = [] } = simulator.pick(WORKLOADS);
     const object = `${name}-${++this.serial}`;
-    // The object may exist although the answer was lost, so it counts as the user's own from the first attempt on.
-    this.own.set(`${type.resource}/${object}`, { type, name: object });
+    // The object may exist even if the response was lost, so it is tracked from the first attempt.
+    this.owned.set(`${type.resource}/${object}`, { type, name: object });
     await this.write(`creates ${type.resource}/${object}`, type, object, (client) => client.create(type, make(simulator, object)));
     for (const other of beside) {
-      this.own.set(`${other.type.resource}/${object}`, { type: other.type, name: object });
+      this.owned.set(`${other.type.resource}/${object}`, { type: other.type, name: object });
       await this.write(`creates ${other.type.resource}/${object}`, other.type, object, (c) =>
         c.create(other.type, other.make(simulator, object)),
       );
@@ -96,27 +96,27 @@ export class User {
     name: string,
     send: (client: ApiClient) => Promise<KubeObject>,
   ): Promise<void> {
-    const { simulator, clients } = this.ports;
+    const { simulator, clients } = this.deps;
     const written = await this.attempt(what, send(simulator.pick(clients)));
     if (!written) return;
     const revision = Number(written.metadata.resourceVersion);
-    this.acknowledged.push({ kind: "written", user: this.ports.name, what, uid: written.metadata.uid!, revision });
+    this.acknowledged.push({ kind: "written", user: this.deps.name, what, uid: written.metadata.uid!, revision });
     // Pods without a controller are also deleted by the cluster.
     if (type === (Pods as unknown)) return;
     const reads = clients.map((client) => client.get(type, name, { namespace: NAMESPACE }).catch((error: ApiError) => error));
     for (const seen of await Promise.all(reads)) {
       const read = seen instanceof Error ? (seen.code === 404 ? "nothing" : undefined) : Number(seen.metadata.resourceVersion);
       if (read === undefined || (read !== "nothing" && read >= revision)) continue;
-      this.stale.push({ user: this.ports.name, what, written: revision, read });
+      this.stale.push({ user: this.deps.name, what, written: revision, read });
     }
   }
 
   private async remove({ type, name }: { type: ResourceType<KubeObject>; name: string }): Promise<void> {
-    const { simulator, clients } = this.ports;
+    const { simulator, clients } = this.deps;
     const client = simulator.pick(clients);
     const found = await client.get(type, name, { namespace: NAMESPACE }).catch((error: ApiError) => error);
     if (found instanceof Error) {
-      if (found.code === 404) this.own.delete(`${type.resource}/${name}`);
+      if (found.code === 404) this.owned.delete(`${type.resource}/${name}`);
       return;
     }
     const what = `deletes ${type.resource}/${name}`;
@@ -127,13 +127,13 @@ export class User {
       client.delete(type, name, { namespace: NAMESPACE, propagationPolicy, preconditions: { uid } }).then(() => true),
     );
     if (!done) return;
-    this.own.delete(`${type.resource}/${name}`);
-    this.acknowledged.push({ kind: "deleted", user: this.ports.name, what, uid });
+    this.owned.delete(`${type.resource}/${name}`);
+    this.acknowledged.push({ kind: "deleted", user: this.deps.name, what, uid });
   }
 
   /** Takes a node out of service for a while, as `kubectl drain` and `kubectl uncordon` do. */
   private async drain(): Promise<void> {
-    const { simulator, clients, nodes } = this.ports;
+    const { simulator, clients, nodes } = this.deps;
     const client = simulator.pick(clients);
     const node = simulator.pick(nodes);
     if (!(await this.attempt(`cordons ${node}`, setUnschedulable(client, node, true)))) return this.uncordon(node);
@@ -151,7 +151,7 @@ export class User {
 
   /** Uncordons all nodes. A cordon that seemed to have failed may take effect late, so this is repeated. */
   private async tidy(): Promise<void> {
-    const { simulator, clients } = this.ports;
+    const { simulator, clients } = this.deps;
     for (let round = 0; round < TIDY_ROUNDS; round++) {
       const nodes = await clients[0]!.list(Nodes).catch(() => ({ items: [] }));
       for (const { metadata, spec } of nodes.items) if (spec?.unschedulable) await this.uncordon(metadata.name!);
@@ -160,12 +160,12 @@ export class User {
   }
 
   private async uncordon(node: string): Promise<void> {
-    const { simulator, clients } = this.ports;
+    const { simulator, clients } = this.deps;
     while (!(await this.attempt(`uncordons ${node}`, setUnschedulable(simulator.pick(clients), node, false)))) await simulator.sleep(1000);
   }
 
   private async attempt<T>(what: string, work: Promise<T>): Promise<T | undefined> {
-    const { simulator, name } = this.ports;
+    const { simulator, name } = this.deps;
     try {
       const result = await work;
       simulator.note(name, what);

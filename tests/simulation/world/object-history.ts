@@ -5,16 +5,16 @@ import type { SimMember, Simulator } from "@flotilla/etcd/virtual";
 
 const REGISTRY = "/registry/";
 /** Changes of these kinds are shown in the trace. */
-const TOLD = new Set(["pods", "deployments", "replicasets", "statefulsets", "jobs", "services", "nodes"]);
+const TRACED = new Set(["pods", "deployments", "replicasets", "statefulsets", "jobs", "services", "nodes"]);
 
 /**
- * Everything that was ever written to the store, in order. It is read from the members themselves, not through an API server, so
- * the checks have an independent view.
+ * Everything ever written to etcd, in order. It is read directly from the members, not through an API server, so the checks have an
+ * independent view.
  */
 export class ObjectHistory {
   private readonly oracle: Oracle;
   private readonly simulator: Simulator;
-  private told = 0;
+  private tracedCount = 0;
 
   constructor(simulator: Simulator) {
     this.simulator = simulator;
@@ -28,7 +28,7 @@ export class ObjectHistory {
       if (store) this.oracle.observe(member.name, store);
     }
     const { history } = this.oracle;
-    for (; this.told < history.length; this.told++) this.tell(history[this.told]!);
+    for (; this.tracedCount < history.length; this.tracedCount++) this.trace(history[this.tracedCount]!);
   }
 
   get revision(): number {
@@ -40,26 +40,26 @@ export class ObjectHistory {
   }
 
   /** Returns all changes of a kind, such as "pods". */
-  changes(folder: string): WatchedEvent[] {
-    const prefix = `${REGISTRY}${folder}/`;
+  changes(resource: string): WatchedEvent[] {
+    const prefix = `${REGISTRY}${resource}/`;
     return this.history.filter(({ key }) => key.startsWith(prefix));
   }
 
   /** Returns the objects of a kind as they are at the end of the history. */
-  objects<T = KubeObject>(folder: string): T[] {
+  objects<T = KubeObject>(resource: string): T[] {
     const newest = new Map<string, WatchedEvent>();
-    for (const event of this.changes(folder)) newest.set(event.key, event);
+    for (const event of this.changes(resource)) newest.set(event.key, event);
     return [...newest.values()].flatMap((event) => (event.type === "put" ? [objectOf<T>(event)] : []));
   }
 
-  private tell({ type, key, mod, value = "", prev }: WatchedEvent): void {
-    const [folder = "", ...name] = key.slice(REGISTRY.length).split("/");
-    if (!key.startsWith(REGISTRY) || !TOLD.has(folder)) return;
+  private trace({ type, key, mod, value = "", prev }: WatchedEvent): void {
+    const [resource = "", ...name] = key.slice(REGISTRY.length).split("/");
+    if (!key.startsWith(REGISTRY) || !TRACED.has(resource)) return;
     const done = type === "delete" ? "gone" : prev === null ? "created" : "changed";
     const [, phase] = /"phase":"(\w+)"/.exec(value) ?? [];
-    const ending = value.includes('"deletionTimestamp"') ? "ending" : undefined;
-    const state = [phase, ending].filter((word) => word !== undefined).join(", ");
-    this.simulator.note("store", `${mod} ${folder}/${name.join("/")} ${done}${state && type === "put" ? ` (${state})` : ""}`);
+    const terminating = value.includes('"deletionTimestamp"') ? "ending" : undefined;
+    const state = [phase, terminating].filter((word) => word !== undefined).join(", ");
+    this.simulator.note("store", `${mod} ${resource}/${name.join("/")} ${done}${state && type === "put" ? ` (${state})` : ""}`);
   }
 }
 

@@ -4,7 +4,7 @@ import type { Case, Change, CreatedObject } from "../../../services/apiserver/sr
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import { damaged, pick } from "./damage.ts";
 import { grown } from "./grow.ts";
-import { crowd, nextChange } from "./life.ts";
+import { crowd, nextChange } from "./lifecycle.ts";
 import { everyField } from "./sweep.ts";
 
 /** These change the server itself, so that one case would influence the next. They are only created in dry runs. */
@@ -51,9 +51,9 @@ export class CaseMaker {
     return `${this.objects.length} objects of ${this.byKind.length} kinds`;
   }
 
-  /** Makes cases as long as `goesOn` returns true. */
-  *cases(goesOn: () => boolean): Generator<Case> {
-    while (goesOn()) yield this.next();
+  /** Makes cases as long as `shouldContinue` returns true. */
+  *cases(shouldContinue: () => boolean): Generator<Case> {
+    while (shouldContinue()) yield this.next();
   }
 
   /** Makes a case for each value of each field: an object is created with it, and another one is changed to it in a dry run. */

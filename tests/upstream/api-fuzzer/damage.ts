@@ -1,4 +1,4 @@
-// Damages one field of an object in a way that users do: it is missing, empty, misspelled, of the wrong type or out of range.
+// Mutates one field of an object like a user error: missing, empty, misspelled, of the wrong type or out of range.
 import { type Random, randomInt } from "@flotilla/base";
 
 export type Path = readonly (string | number)[];
@@ -7,11 +7,11 @@ type Container = Record<string | number, unknown>;
 export const pick = <T>(random: Random, list: readonly T[]): T => list[randomInt(random, list.length)]!;
 
 /** Returns the paths of all fields and items, outer ones first. */
-export function places(value: unknown, path: Path = []): Path[] {
+export function fieldPaths(value: unknown, path: Path = []): Path[] {
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => {
     const here = [...path, Array.isArray(value) ? Number(key) : key];
-    return [here, ...places(inner, here)];
+    return [here, ...fieldPaths(inner, here)];
   });
 }
 
@@ -42,7 +42,7 @@ function replacements(old: unknown): unknown[] {
 /** Returns a copy of the object with one damaged field. The kind and version stay, since they are part of the URL. */
 export function damaged<T extends object>(object: T, random: Random): T {
   const copy = structuredClone(object);
-  const paths = places(copy).filter(([first]) => first !== "apiVersion" && first !== "kind");
+  const paths = fieldPaths(copy).filter(([first]) => first !== "apiVersion" && first !== "kind");
   if (paths.length === 0) return copy;
   const path = pick(random, paths);
   const last = path.at(-1)!;

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions, decodeBody } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
-import { altered, grown, seedlings } from "./grow.ts";
+import { altered, emptyObjects, grown } from "./grow.ts";
 
 const OBJECTS_PER_KIND = 20;
 
 test("an object grows by fields that its kind knows, with values of the right type", () => {
   const definitions = builtinDefinitions();
   const random = seededRandom(1);
-  for (const seedling of seedlings([])) {
+  for (const seedling of emptyObjects([])) {
     const [version, group = ""] = seedling.apiVersion.split("/").reverse();
     const definition = definitions.findKind(group, version!, seedling.kind)!;
     for (let count = 0; count < OBJECTS_PER_KIND; count++) {
@@ -40,7 +40,7 @@ test("an altered object has another value in one field", () => {
 
 test("kinds that no object has begin with an empty one", () => {
   const map = { apiVersion: "v1", kind: "ConfigMap", metadata: {} };
-  const kinds = seedlings([map]).map(({ apiVersion, kind }) => `${apiVersion}/${kind}`);
+  const kinds = emptyObjects([map]).map(({ apiVersion, kind }) => `${apiVersion}/${kind}`);
   assert.ok(kinds.includes("flowcontrol.apiserver.k8s.io/v1/FlowSchema"));
   assert.ok(!kinds.includes("v1/ConfigMap"));
 });

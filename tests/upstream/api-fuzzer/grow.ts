@@ -100,7 +100,7 @@ const isPlain = (field: Field, type: StructType): boolean =>
   field.ref === undefined && field.json !== "apiVersion" && field.json !== "kind" && !isChosen(field, type);
 
 /** Returns an object without any fields for each built-in kind that none of the given objects has. `grown` makes something of them. */
-export function seedlings(objects: readonly CreatedObject[]): CreatedObject[] {
+export function emptyObjects(objects: readonly CreatedObject[]): CreatedObject[] {
   const present = new Set(objects.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`));
   const absent = [...SCHEMAS.keys()].filter((name) => !present.has(name));
   return absent.map((name) => {

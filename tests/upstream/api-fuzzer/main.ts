@@ -1,34 +1,34 @@
-// Sends the same requests to upstream's kube-apiserver and to ours. It either makes seeded requests and reports what differs, or
-// repeats known cases and records upstream's answers.
+// A differential fuzzer for upstream's kube-apiserver and ours. It either generates seeded requests and reports the differences, or replays
+// known cases and records upstream's responses.
 import { parseArgs } from "node:util";
 import { ALLOWED, DESCRIPTIONS } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import type { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
 import { upstreamServer } from "../../../services/apiserver/src/integration/differential/reference.ts";
 import { discover } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import { CaseMaker } from "./case-maker.ts";
-import { Court } from "./court.ts";
-import { Hearing } from "./hearing.ts";
+import { Comparator } from "./comparator.ts";
+import { FuzzRun } from "./fuzz-run.ts";
 import { PLANTS, planted } from "./plants.ts";
 import { record } from "./record.ts";
 import { objectsOf, Servers } from "./servers.ts";
 import { transcribe } from "./transcript.ts";
 
-const USAGE = `usage: npm run compare -- api [flags] [FOLDER …]         compare the answers to seeded requests
-       npm run compare -- api --sweep [FOLDER …]        try every field of every built-in kind with each of its test values
-       npm run compare -- api --transcribe FILE [flags] [FOLDER …]
+const USAGE = `usage: npm run compare -- api [flags] [DIRECTORY …]         compare the answers to seeded requests
+       npm run compare -- api --sweep [DIRECTORY …]        try every field of every built-in kind with each of its test values
+       npm run compare -- api --transcribe FILE [flags] [DIRECTORY …]
                                                     only keep upstream's answers in this file
-       npm run compare -- api --replay FILE [FOLDER …]  compare ours with them, without upstream's program
+       npm run compare -- api --replay FILE [DIRECTORY …]  compare ours with them, without upstream's program
        npm run compare -- api --record FILE …           record upstream's answers to the cases in these files
-       npm run compare -- api --plants                  prove that the referee finds faults
+       npm run compare -- api --plants                  check that the fuzzer detects injected bugs
 
 KUBE_APISERVER names upstream's kube-apiserver, unless it is on the PATH. etcd is needed, too.
-The folders have YAML and JSON files with Kubernetes objects. By default, these are the repository's own examples.
+The directories contain YAML and JSON files with Kubernetes objects. By default, these are the repository's own examples.
 
   --requests N     how many requests are compared (default 5000, or all in the file)
   --minutes N      end after so many minutes, with what was compared until then
   --seed N         another seed gives other requests (default 1)
   --kind KIND      only objects of this kind
-  --output FILE    where a case of each difference is written (default referee.json)
+  --output FILE    where a case of each difference is written (default api-differences.json)
   --strict         report allowed differences, too, except for descriptions of table columns
   --no-shrink      write the cases as they were found, which is faster`;
 
@@ -37,7 +37,7 @@ const OPTIONS = {
   minutes: { type: "string", default: "Infinity" },
   seed: { type: "string", default: "1" },
   kind: { type: "string" },
-  output: { type: "string", default: "referee.json" },
+  output: { type: "string", default: "api-differences.json" },
   strict: { type: "boolean", default: false },
   "no-shrink": { type: "boolean", default: false },
   transcribe: { type: "string" },
@@ -51,12 +51,12 @@ const OPTIONS = {
 const NOT_WITH_SWEEP = /^--(requests|minutes|seed|transcribe|replay|record|plants)\b/;
 
 const REQUESTS = 5_000;
-/** In so many requests, each planted fault must show. */
+/** Each injected bug must be detected within this many requests. */
 const PLANT_REQUESTS = 1_000;
 
 const OWN_OBJECTS = ["examples", "services/apiserver/src/integration/kinds.yaml", "tests/upstream/api-fuzzer/objects.yaml"];
 
-export default async function referee(args: string[]): Promise<number> {
+export default async function fuzz(args: string[]): Promise<number> {
   const { values, positionals } = parseArgs({ args, allowPositionals: true, options: OPTIONS });
   const unfit = values.sweep && args.find((arg) => NOT_WITH_SWEEP.test(arg));
   if (unfit) throw new Error(`--sweep always sends the same requests to both servers, so it can't be used with ${unfit}`);
@@ -73,15 +73,16 @@ export default async function referee(args: string[]): Promise<number> {
   };
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, interrupted);
   const end = performance.now() + Number(values.minutes) * 60_000;
-  const goesOn = (asked: number) => asked < Number(values.requests ?? (values.replay ? Infinity : REQUESTS)) && performance.now() < end;
+  const shouldContinue = (sent: number) =>
+    sent < Number(values.requests ?? (values.replay ? Infinity : REQUESTS)) && performance.now() < end;
   const allowances = values.strict ? ALLOWED.filter(({ name }) => name === DESCRIPTIONS) : ALLOWED;
   try {
     if (values.replay) {
       const flotilla = await servers.startFlotilla(objects);
-      const hearing = new Hearing(new Court(undefined, flotilla, allowances), await discover(flotilla));
-      await hearing.replay(values.replay, goesOn);
-      hearing.print();
-      await hearing.writeCases(values.output, false);
+      const fuzzRun = new FuzzRun(new Comparator(undefined, flotilla, allowances), await discover(flotilla));
+      await fuzzRun.replay(values.replay, shouldContinue);
+      fuzzRun.print();
+      await fuzzRun.writeCases(values.output, false);
       return 0;
     }
     const upstream = await servers.startUpstream(program!, objects);
@@ -89,41 +90,41 @@ export default async function referee(args: string[]): Promise<number> {
     const chosen = objects.filter(({ kind }) => !values.kind || values.kind === kind);
     const maker = () => new CaseMaker(resources, chosen, Number(values.seed));
     if (values.transcribe) {
-      await transcribe(upstream, resources, maker(), goesOn, values.transcribe);
+      await transcribe(upstream, resources, maker(), shouldContinue, values.transcribe);
       return 0;
     }
     const flotilla = await servers.startFlotilla(objects);
-    const court = new Court(upstream, flotilla, allowances);
-    if (values.record) return await record(court, resources, positionals);
+    const comparator = new Comparator(upstream, flotilla, allowances);
+    if (values.record) return await record(comparator, resources, positionals);
     if (values.plants) return await findPlants(upstream, flotilla, resources, maker);
-    const hearing = new Hearing(court, resources);
-    await (values.sweep ? hearing.tryAll(maker().sweep()) : hearing.run(maker(), goesOn));
+    const fuzzRun = new FuzzRun(comparator, resources);
+    await (values.sweep ? fuzzRun.tryAll(maker().sweep()) : fuzzRun.run(maker(), shouldContinue));
     const requests = values.sweep ? "every field" : `seed ${values.seed}`;
     console.log(`upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${maker().description}`);
-    hearing.print();
-    await hearing.writeCases(values.output, !values["no-shrink"]);
+    fuzzRun.print();
+    await fuzzRun.writeCases(values.output, !values["no-shrink"]);
     return 0;
   } finally {
     servers.stop();
   }
 }
 
-/** Plants one fault after the other. Returns 1 if the answers to the same requests don't show one of them. */
+/** Injects one bug at a time. Returns 1 if any goes undetected. */
 async function findPlants(
   upstream: Client,
   flotilla: Client,
   resources: Awaited<ReturnType<typeof discover>>,
   maker: () => CaseMaker,
 ): Promise<number> {
-  const foundBy = async (court: Court) => {
-    const hearing = new Hearing(court, resources);
-    await hearing.run(maker(), (asked) => asked < PLANT_REQUESTS);
-    return hearing.found;
+  const foundBy = async (comparator: Comparator) => {
+    const fuzzRun = new FuzzRun(comparator, resources);
+    await fuzzRun.run(maker(), (sent) => sent < PLANT_REQUESTS);
+    return fuzzRun.found;
   };
-  const known = await foundBy(new Court(upstream, flotilla));
+  const known = await foundBy(new Comparator(upstream, flotilla));
   let missed = 0;
   for (const [name, change] of Object.entries(PLANTS)) {
-    const found = await foundBy(new Court(upstream, planted(flotilla, change)));
+    const found = await foundBy(new Comparator(upstream, planted(flotilla, change)));
     const [first] = [...found].filter((group) => !known.has(group));
     if (first === undefined) missed++;
     console.log(`${first === undefined ? "MISSED" : "found "}  ${name}${first === undefined ? "" : `: ${first}`}`);

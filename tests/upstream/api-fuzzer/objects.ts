@@ -1,4 +1,4 @@
-// Reads published Kubernetes objects from folders of YAML and JSON files: the raw material of the requests.
+// Reads published Kubernetes objects from directories of YAML and JSON files. They are the fuzzer's seed corpus.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
@@ -26,7 +26,7 @@ function documents(file: string): unknown[] {
     if (file.endsWith(".json")) return [JSON.parse(text)];
     return parseAllDocuments(text).map((document) => (document.errors.length > 0 ? undefined : document.toJS()));
   } catch {
-    // Many published files are templates, which are no YAML until somebody fills them in.
+    // Many published files are templates and not valid YAML.
     return [];
   }
 }
@@ -37,7 +37,7 @@ const isObject = (value: unknown): value is CreatedObject =>
   typeof (value as CreatedObject).apiVersion === "string" &&
   typeof (value as CreatedObject).kind === "string";
 
-/** Returns each different object of the files and folders once. The items of a List count one by one. */
+/** Returns the distinct objects in these files and directories. Lists are expanded into their items. */
 export function publishedObjects(paths: readonly string[]): CreatedObject[] {
   const found = new Map<string, CreatedObject>();
   for (const file of paths.flatMap((path) => [...files(path)])) {

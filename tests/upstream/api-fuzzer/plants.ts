@@ -1,6 +1,6 @@
-// Faults that the referee must find. Each changes requests on their way to our server, as if it read them wrongly.
+// Bugs that the fuzzer must detect. Each rewrites requests to our server, as if it had misread them.
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
-import type { Server } from "./court.ts";
+import type { Server } from "./comparator.ts";
 
 const inPath = (pattern: RegExp, instead: string) => (step: Step) => ({ ...step, path: step.path.replace(pattern, instead) });
 const isA = (type: string, change: (step: Step) => Step) => (step: Step) => (step.type?.includes(type) ? change(step) : step);

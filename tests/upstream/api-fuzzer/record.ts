@@ -1,44 +1,44 @@
-// Records upstream's answers to known cases. `npm test` repeats them without upstream's program.
+// Records upstream's responses to known cases. `npm test` replays them without upstream's binary.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Case, caseOf, type RecordedCase } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import { normal } from "../../../services/apiserver/src/integration/differential/compare.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
-import { forAll } from "./at-once.ts";
-import type { Court } from "./court.ts";
+import type { Comparator } from "./comparator.ts";
+import { forAll } from "./concurrent.ts";
 
 const FILE = fileURLToPath(new URL("../../../services/apiserver/src/integration/differential/recorded.jsonl", import.meta.url));
-/** Longer answers are left out, to keep the file small. */
+/** Longer responses are omitted to keep the file small. */
 const LENGTH_MAX = 2_000;
 const keyOf = (each: Case) => JSON.stringify(caseOf(each));
 
-/** Adds the cases of the files to the recorded ones. A case that is answered differently stays out until that is mended. */
-export async function record(court: Court, resources: ReadonlyMap<string, Resource>, files: readonly string[]): Promise<number> {
+/** Adds the cases in the files to the recorded ones. A case whose responses differ is omitted until that is fixed. */
+export async function record(comparator: Comparator, resources: ReadonlyMap<string, Resource>, files: readonly string[]): Promise<number> {
   const known = existsSync(FILE) ? readFileSync(FILE, "utf8").trim().split("\n") : [];
   const cases = new Map<string, Case>();
   for (const line of known) if (line !== "") cases.set(keyOf(JSON.parse(line)), JSON.parse(line));
   for (const file of files) {
     for (const each of JSON.parse(readFileSync(file, "utf8")) as Case[]) cases.set(keyOf(each), caseOf(each));
   }
-  const answers = await forAll(cases.values(), (each, index) => answerTo(court, resources, each, index));
+  const answers = await forAll(cases.values(), (each, index) => responseTo(comparator, resources, each, index));
   const recorded = answers.filter((each) => each !== undefined);
   writeFileSync(FILE, recorded.map((each) => `${JSON.stringify(each)}\n`).join(""));
   console.log(`${recorded.length} of ${cases.size} cases are recorded`);
   return 0;
 }
 
-/** Returns the case with upstream's answer, or undefined if it is left out. */
-async function answerTo(
-  court: Court,
+/** Returns the case with upstream's response, or undefined if it is omitted. */
+async function responseTo(
+  comparator: Comparator,
   resources: ReadonlyMap<string, Resource>,
   each: Case,
   index: number,
 ): Promise<RecordedCase | undefined> {
   const { create, changes } = each;
-  // No answer contains this name by chance. Each case has its own, since some deleted objects wait for a controller.
+  // No response contains this name by accident. It is unique per case, since some deleted objects wait for a controller.
   const name = `recorded-name-${index}`;
   const resource = resources.get(`${create.apiVersion}/${create.kind}`);
-  const verdicts = resource ? await court.try(each, resource, name) : [];
+  const verdicts = resource ? await comparator.try(each, resource, name) : [];
   const last = verdicts.at(-1);
   if (last === undefined || last.kind !== undefined || verdicts.length !== changes.length + 1) {
     console.log(`left out: ${keyOf(each).slice(0, 200)}\n  ${last?.differences[0] ?? "an earlier request already failed"}`);

@@ -5,13 +5,13 @@ import { customObjects, define } from "../../../services/apiserver/src/integrati
 import { Reference } from "../../../services/apiserver/src/integration/differential/reference.ts";
 import { prepare } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import { Harness } from "../../../services/apiserver/src/integration/harness.ts";
-import { seedlings } from "./grow.ts";
+import { emptyObjects } from "./grow.ts";
 import { publishedObjects } from "./objects.ts";
 
-/** Returns the objects of the files and folders, and an empty one for each kind that they don't have. */
-export function objectsOf(folders: readonly string[]) {
-  const published = [...publishedObjects(folders), ...customObjects()];
-  return [...published, ...seedlings(published)];
+/** Returns the objects in these files and directories, plus an empty one for each missing kind. */
+export function objectsOf(dirs: readonly string[]) {
+  const published = [...publishedObjects(dirs), ...customObjects()];
+  return [...published, ...emptyObjects(published)];
 }
 
 export class Servers {

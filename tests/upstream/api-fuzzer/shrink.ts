@@ -2,8 +2,8 @@
 
 import type { Case, Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
-import type { Court } from "./court.ts";
-import { at, places, remove } from "./damage.ts";
+import type { Comparator } from "./comparator.ts";
+import { at, fieldPaths, remove } from "./damage.ts";
 
 /** Each round tries to leave out every step and every field once. */
 const ROUNDS_MAX = 3;
@@ -16,14 +16,18 @@ export function signature({ kind, differences, upstream, flotilla }: Verdict): s
 }
 
 /** Returns the smallest case with the same signature, and its verdict. Returns undefined if the difference doesn't show again. */
-export async function shrink(court: Court, found: Case, resource: Resource): Promise<{ small: Case; verdict: Verdict } | undefined> {
-  const verdictOn = async (candidate: Case) => (await court.try(candidate, resource)).at(-1)!;
+export async function shrink(
+  comparator: Comparator,
+  found: Case,
+  resource: Resource,
+): Promise<{ small: Case; verdict: Verdict } | undefined> {
+  const verdictOn = async (candidate: Case) => (await comparator.try(candidate, resource)).at(-1)!;
   let verdict = await verdictOn(found);
   if (verdict.kind === undefined) return undefined;
   const wanted = signature(verdict);
   let small = found;
   const keeps = async (candidate: Case): Promise<boolean> => {
-    const verdicts = await court.try(candidate, resource);
+    const verdicts = await comparator.try(candidate, resource);
     const last = verdicts.at(-1)!;
     if (verdicts.length !== candidate.changes.length + 1 || last.kind === undefined || signature(last) !== wanted) return false;
     small = candidate;
@@ -43,7 +47,7 @@ export async function shrink(court: Court, found: Case, resource: Resource): Pro
     const bodies = [start.create, ...start.changes.map(({ body }) => body)];
     for (const [index, body] of bodies.entries()) {
       // Outer fields come first: if one can be left out, so can everything in it.
-      const paths = places(body).sort((a, b) => a.length - b.length);
+      const paths = fieldPaths(body).sort((a, b) => a.length - b.length);
       for (const path of paths) {
         if (["apiVersion", "kind"].includes(String(path[0])) || (path[0] === "metadata" && path.length === 1)) continue;
         if (at(index === 0 ? small.create : small.changes[index - 1]?.body, path) === undefined) continue;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { ALLOWED, DESCRIPTIONS } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import { Summary } from "./summary.ts";
 
-test("answers that only differ in upstream's descriptions are counted apart from all others", () => {
+test("responses that differ only in upstream's descriptions are counted separately", () => {
   const summary = new Summary();
   const other = ALLOWED.find(({ name }) => name !== DESCRIPTIONS)!.name;
   for (const allowed of [[], [], [], [DESCRIPTIONS], [DESCRIPTIONS, other]]) summary.add({ kind: undefined, allowed });

@@ -1,10 +1,10 @@
-// Counts how many answers are the same, differ in an allowed way, or differ otherwise.
+// Counts the responses that are identical, have allowed differences, or differ otherwise.
 import { ALLOWED, DESCRIPTIONS, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import { KINDS, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 
 const SAME = "the same to the last letter";
 const onlyIn = (name: string) => (name === NONDETERMINISTIC ? `${name} (allowed)` : `only ${name} differ (allowed)`);
-/** An answer with several allowed differences counts for the last of them in this list. */
+/** A response with several allowed differences counts toward the last of them in this list. */
 const OUTCOMES = [SAME, ...ALLOWED.map(({ name }) => onlyIn(name)), ...[...KINDS].reverse()];
 
 export class Summary {
@@ -16,7 +16,7 @@ export class Summary {
     this.counts.set(outcome, this.counts.get(outcome)! + 1);
   }
 
-  /** Returns a line for each outcome, and the share of equal answers among those that don't have upstream's own texts in them. */
+  /** Returns a line per outcome, and the share of identical responses among those without upstream's descriptions. */
   get lines(): string[] {
     const total = [...this.counts.values()].reduce((sum, count) => sum + count, 0);
     const others = total - this.counts.get(onlyIn(DESCRIPTIONS))!;

@@ -16,7 +16,7 @@ export interface Variants {
 }
 
 /** A struct within an object. */
-interface Place {
+interface StructLocation {
   path: Path;
   type: StructType;
   /** The field that holds the struct, such as "core/v1.Container.livenessProbe". Each one is visited in only one object. */
@@ -31,7 +31,7 @@ export function* everyField(objects: readonly CreatedObject[]): Generator<Varian
   for (const object of queue) {
     const schema = schemaOf(object);
     if (schema === undefined) continue;
-    for (const { path, type, holder } of placesIn(object, { path: [], type: schema, holder: schema.name })) {
+    for (const { path, type, holder } of structsIn(object, { path: [], type: schema, holder: schema.name })) {
       if (visited.has(holder)) continue;
       visited.add(holder);
       for (const field of type.fields.values()) {
@@ -44,7 +44,7 @@ export function* everyField(objects: readonly CreatedObject[]): Generator<Varian
   }
 }
 
-function* placesIn(tree: Tree, place: Place): Generator<Place> {
+function* structsIn(tree: Tree, place: StructLocation): Generator<StructLocation> {
   yield place;
   for (const { json, ref, container } of place.type.fields.values()) {
     if (ref === undefined) continue;
@@ -52,7 +52,7 @@ function* placesIn(tree: Tree, place: Place): Generator<Place> {
       container === "one" ? [[[json], tree[json]]] : Object.entries(tree[json] ?? {}).map(([key, value]) => [[json, key], value]);
     for (const [path, value] of inner) {
       if (isTree(value))
-        yield* placesIn(value, { path: [...place.path, ...path], type: structOf(ref), holder: `${place.type.name}.${json}` });
+        yield* structsIn(value, { path: [...place.path, ...path], type: structOf(ref), holder: `${place.type.name}.${json}` });
     }
   }
 }

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 import { CaseMaker } from "./case-maker.ts";
-import { Court } from "./court.ts";
-import { Hearing } from "./hearing.ts";
+import { Comparator } from "./comparator.ts";
+import { FuzzRun } from "./fuzz-run.ts";
 import { transcribe, transcript } from "./transcript.ts";
 
 const FILE = join(tmpdir(), `flotilla-transcript-${process.pid}.jsonl`);
@@ -15,7 +15,7 @@ after(() => rmSync(FILE, { force: true }));
 const RESOURCES = new Map([["v1/ConfigMap", { path: "/api/v1/namespaces/apidiff/configmaps" }]]);
 const OBJECTS = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a: "b" } }];
 
-/** Returns what was asked, but refuses patches. Their two causes come in another order each time. */
+/** Echoes requests but rejects patches, with two causes in varying order. */
 function server(words = "wrong") {
   const turns = new Map<string, number>();
   return {
@@ -30,14 +30,14 @@ function server(words = "wrong") {
 }
 
 const found = async (words: string) => {
-  const hearing = new Hearing(new Court(undefined, server(words)), RESOURCES);
-  await hearing.replay(FILE, () => true);
-  return hearing.found;
+  const fuzzRun = new FuzzRun(new Comparator(undefined, server(words)), RESOURCES);
+  await fuzzRun.replay(FILE, () => true);
+  return fuzzRun.found;
 };
 
-test("answers that were kept in a file are compared later, whichever of them a server gives", async () => {
+test("recorded responses are compared later, and any recorded variant matches", async () => {
   const maker = new CaseMaker(RESOURCES, OBJECTS, 1);
-  await transcribe(server(), RESOURCES, maker, (asked) => asked < 200, FILE);
+  await transcribe(server(), RESOURCES, maker, (sent) => sent < 200, FILE);
   let varied = 0;
   for await (const { answers } of transcript(FILE)) varied += answers.filter((all) => all.length === 2).length;
   assert.ok(varied > 20);

@@ -1,4 +1,4 @@
-// Keeps upstream's answers in a file, so that ours can be compared with them at any time, without upstream's program.
+// Records upstream's responses in a file, so that ours can be compared with them without upstream's binary.
 import { createReadStream, createWriteStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { type Case, stepsOf, urlsOf } from "../../../services/apiserver/src/integration/differential/cases.ts";
@@ -6,68 +6,68 @@ import type { ApiResponse } from "../../../services/apiserver/src/integration/di
 import { CaseRunner } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
-import { forAll } from "./at-once.ts";
 import type { CaseMaker } from "./case-maker.ts";
-import { ANSWERS_MAX, mayBeLate, type Server } from "./court.ts";
+import { ATTEMPTS_MAX, mayBeLate, type Server } from "./comparator.ts";
+import { forAll } from "./concurrent.ts";
 
-/** A case with upstream's answers to its requests. */
-export interface Heard {
+/** A case with upstream's responses. */
+export interface TranscriptEntry {
   tried: Case;
-  /** The object's name, which is part of many answers. */
+  /** The object's name, which appears in many responses. */
   name: string;
-  /** For each request all different answers that upstream gave when it was asked several times. */
+  /** For each request, the distinct responses that upstream returned across retries. */
   answers: ApiResponse[][];
 }
 
-/** So many times is upstream asked for a watch whose answer may be late. */
+/** The number of attempts for a watch that may lag. */
 const WATCHES_MAX = 2;
 
-const isRefused = ({ status }: ApiResponse) => status >= 400;
+const isRejected = ({ status }: ApiResponse) => status >= 400;
 /** The causes of an error come in any order, and some errors without causes name any of several problems. */
 const mayVary = ({ status, body }: ApiResponse) =>
   status === 500 || ((body as { details?: { causes?: unknown[] } } | undefined)?.details?.causes?.length ?? 0) > 1;
 
 /**
- * Sends the requests to upstream's server, and writes its answers to the file.
- * @param goesOn whether more requests follow after so many
+ * Sends the requests to upstream's server and writes its responses to the file.
+ * @param shouldContinue whether to continue after this many requests
  */
 export async function transcribe(
   upstream: Server,
   resources: ReadonlyMap<string, Resource>,
   maker: CaseMaker,
-  goesOn: (asked: number) => boolean,
+  shouldContinue: (sent: number) => boolean,
   file: string,
 ): Promise<void> {
   // Each case may wait until the file can take more.
   const output = createWriteStream(file).setMaxListeners(0);
-  let asked = 0;
+  let sent = 0;
   await forAll(
-    maker.cases(() => goesOn(asked)),
+    maker.cases(() => shouldContinue(sent)),
     async (tried, index) => {
       const name = `x${index}`;
-      const heard: Heard = { tried, name, answers: await answersTo(upstream, tried, resources, name) };
-      asked += heard.answers.length;
-      if (!output.write(`${JSON.stringify(heard)}\n`)) await new Promise<void>((resolve) => output.once("drain", resolve));
+      const entry: TranscriptEntry = { tried, name, answers: await responsesTo(upstream, tried, resources, name) };
+      sent += entry.answers.length;
+      if (!output.write(`${JSON.stringify(entry)}\n`)) await new Promise<void>((resolve) => output.once("drain", resolve));
     },
   );
   await new Promise<void>((resolve) => output.end(resolve));
-  console.log(`${asked} answers are in ${file}`);
+  console.log(`${sent} answers are in ${file}`);
 }
 
-async function answersTo(server: Server, tried: Case, resources: ReadonlyMap<string, Resource>, name: string): Promise<ApiResponse[][]> {
+async function responsesTo(server: Server, tried: Case, resources: ReadonlyMap<string, Resource>, name: string): Promise<ApiResponse[][]> {
   const resource = resources.get(`${tried.create.apiVersion}/${tried.create.kind}`)!;
-  const dialogue = new CaseRunner(server);
+  const runner = new CaseRunner(server);
   const answers: ApiResponse[][] = [];
   for (const step of stepsOf(tried, resource, name)) {
-    const first = await dialogue.ask(step);
+    const first = await runner.ask(step);
     const different = new Map([[JSON.stringify(first), first]]);
-    const times = isRefused(first) && mayVary(first) ? ANSWERS_MAX : mayBeLate(step) ? WATCHES_MAX : 1;
+    const times = isRejected(first) && mayVary(first) ? ATTEMPTS_MAX : mayBeLate(step) ? WATCHES_MAX : 1;
     for (let more = 1; more < times; more++) {
-      const next = await dialogue.ask(step);
+      const next = await runner.ask(step);
       different.set(JSON.stringify(next), next);
     }
     answers.push([...different.values()]);
-    if (step.method === "POST" && isRefused(first)) break;
+    if (step.method === "POST" && isRejected(first)) break;
   }
   const deletions = tried.dryRun ? [] : urlsOf(tried, resource, name);
   await Promise.all(deletions.map((url) => server.ask({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` })));
@@ -75,25 +75,25 @@ async function answersTo(server: Server, tried: Case, resources: ReadonlyMap<str
 }
 
 /** Yields the cases of the file. */
-export async function* transcript(file: string): AsyncGenerator<Heard> {
-  for await (const line of createInterface({ input: createReadStream(file) })) yield JSON.parse(line) as Heard;
+export async function* transcript(file: string): AsyncGenerator<TranscriptEntry> {
+  for await (const line of createInterface({ input: createReadStream(file) })) yield JSON.parse(line) as TranscriptEntry;
 }
 
-/** Answers the requests of one case as upstream did. If a request comes again, the next of its answers follows. */
-export class Testimony implements Pick<CaseRunner, "ask"> {
+/** Replays upstream's responses for one case. A repeated request gets the next recorded variant. */
+export class RecordedResponses implements Pick<CaseRunner, "ask"> {
   private readonly answers: readonly ApiResponse[][];
   private at = -1;
   private last: Step | undefined;
-  private again = 0;
+  private retry = 0;
 
   constructor(answers: readonly ApiResponse[][]) {
     this.answers = answers;
   }
 
   ask(step: Step): Promise<ApiResponse> {
-    if (step === this.last) this.again++;
-    else [this.last, this.again, this.at] = [step, 0, this.at + 1];
+    if (step === this.last) this.retry++;
+    else [this.last, this.retry, this.at] = [step, 0, this.at + 1];
     const all = this.answers[this.at]!;
-    return Promise.resolve(all[this.again % all.length]!);
+    return Promise.resolve(all[this.retry % all.length]!);
   }
 }

@@ -36,9 +36,9 @@ test("specs that the suite did not run count as failed, with what stopped it", (
 });
 
 test("results are kept from run to run, but not for another version of the suite", () => {
-  const folder = mkdtempSync(join(tmpdir(), "conformance-test-"));
+  const dir = mkdtempSync(join(tmpdir(), "conformance-test-"));
   try {
-    const open = (version: string) => new ResultFile(join(folder, "results/docker.json"), version, "docker");
+    const open = (version: string) => new ResultFile(join(dir, "results/docker.json"), version, "docker");
     const first = open("v1");
     first.add("a", { state: "failed", seconds: 1, reason: "no" }, "2026-01-01");
     first.add("b", { state: "passed", seconds: 1 }, "2026-01-01");
@@ -51,25 +51,25 @@ test("results are kept from run to run, but not for another version of the suite
     assert.equal(open("v1").results.specs["a"]?.state, "passed", "two runs at the same time keep each other's results");
     assert.deepEqual(open("v2").results.specs, {});
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 });
 
-test("a new machine continues with published results", () => {
-  const folder = mkdtempSync(join(tmpdir(), "conformance-test-"));
+test("a new host resumes from published results", () => {
+  const dir = mkdtempSync(join(tmpdir(), "conformance-test-"));
   try {
-    const published = join(folder, "results.jsonl");
+    const published = join(dir, "results.jsonl");
     assert.deepEqual(readPublished(published), []);
     publish(published, "v1.36.2", [docker, other]);
     assert.deepEqual(readPublished(published), [docker, other]);
     const open = (version: string, runtime: string) =>
-      new ResultFile(join(folder, `${runtime}.json`), version, runtime, readPublished(published));
+      new ResultFile(join(dir, `${runtime}.json`), version, runtime, readPublished(published));
     assert.deepEqual(Object.keys(open("v1.36.2", "process").results.specs), [POD.name]);
     assert.deepEqual(open("v1.37.0", "docker").results.specs, {});
     assert.equal(open("v1.36.2", "docker").add(JOB.name, { state: "passed", seconds: 1 }, "2026-01-03").attempts, 3);
     assert.equal(open("v1.36.2", "docker").results.specs[JOB.name]?.state, "passed", "newer results of this machine count");
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(dir, { recursive: true });
   }
 });
 
@@ -92,7 +92,7 @@ test("a run ends with a table by area and the reasons", () => {
   assert.match(text, /failed: \[sig-apps\] Job ends\n {2}late\n {2}logs\/sig-apps-Job-ends.log/);
 });
 
-test("a failure that depends on the machine is explained", () => {
+test("a host-dependent failure is explained", () => {
   const name = "[sig-node] PrivilegedPod [NodeConformance] should enable privileged commands [LinuxOnly]";
   const failed = { ...docker, specs: { [name]: { ...docker.specs[JOB.name]! } } };
   assert.match(summary([spec(name)], failed, "logs"), /It creates a dummy network interface/);

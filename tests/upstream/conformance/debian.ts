@@ -1,4 +1,4 @@
-// Gets files from Debian's archive without installing anything on this machine.
+// Downloads files from the Debian archive without installing anything on the host.
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ok } from "../../support/run.ts";
@@ -24,13 +24,13 @@ export async function unpackPackages(packages: readonly string[], root: string, 
   }
   link(root, "usr/bin/awk", "mawk");
   link(root, "bin/nc", "nc.openbsd");
-  for (const folder of ["etc", "root", "tmp", "var/tmp"]) mkdirSync(join(root, folder), { recursive: true });
-  for (const folder of ["tmp", "var/tmp"]) chmodSync(join(root, folder), 0o1777);
+  for (const dir of ["etc", "root", "tmp", "var/tmp"]) mkdirSync(join(root, dir), { recursive: true });
+  for (const dir of ["tmp", "var/tmp"]) chmodSync(join(root, dir), 0o1777);
   writeFileSync(join(root, "etc/passwd"), "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n");
   writeFileSync(join(root, "etc/group"), "root:x:0:\nnogroup:x:65534:\n");
 }
 
 function link(root: string, path: string, target: string): void {
-  const folder = join(root, path, "..");
-  if (existsSync(join(folder, target)) && !existsSync(join(root, path))) symlinkSync(target, join(root, path));
+  const dir = join(root, path, "..");
+  if (existsSync(join(dir, target)) && !existsSync(join(root, path))) symlinkSync(target, join(root, path));
 }

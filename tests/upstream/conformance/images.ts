@@ -1,5 +1,5 @@
-// Makes the images that the suite uses, for machines that can't pull them. They contain the suite's own programs and Debian packages.
-// BusyBox replaces nginx.
+// Builds the suite's images for hosts that can't pull them. They contain the suite's own binaries and Debian packages. BusyBox replaces
+// nginx.
 import { createHash } from "node:crypto";
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -56,26 +56,26 @@ const CONSUMER_PROGRAMS = ["resource-consumer", "consume-cpu"];
 const PACKET_PROGRAM = "regression-issue-74839";
 
 /**
- * Makes all images that can be made here, unless the folder `cache` has them already. Returns the folder with them.
- * @param named the images that the suite names, with registry and tag
+ * Builds all images that can be built here, unless `cache` already has them. Returns their directory.
+ * @param named the images that the suite references, with registry and tag
  */
-export async function makeImages(programs: string, cache: string, named: readonly string[], say: (text: string) => void): Promise<string> {
+export async function makeImages(programs: string, cache: string, named: readonly string[], log: (text: string) => void): Promise<string> {
   const source = readFileSync(fileURLToPath(import.meta.url));
   const versions = [...IMAGE_PROGRAMS, ...DRIVER_PROGRAMS, ...CONSUMER_PROGRAMS, PACKET_PROGRAM].map(
     (name) => statSync(join(programs, name), { throwIfNoEntry: false })?.mtimeMs,
   );
   const key = createHash("sha256").update([source, named, versions].join("\n")).digest("hex").slice(0, 12);
-  const folder = join(cache, `images-${key}`);
-  if (existsSync(folder)) return folder;
+  const dir = join(cache, `images-${key}`);
+  if (existsSync(dir)) return dir;
   const kinds = imageKinds(programs, cache);
   const images = named.flatMap((image) => {
     const [, name = "", kind = ""] =
       /^registry\.k8s\.io\/((?:e2e-test-images\/|sig-storage\/|build-image\/)?([^/:]+):.+)/.exec(image) ?? [];
     return kinds[kind] ? [{ name, ...kinds[kind] }] : [];
   });
-  say(`making ${images.length} images`);
-  await writeLayout(images, folder);
-  return folder;
+  log(`making ${images.length} images`);
+  await writeLayout(images, dir);
+  return dir;
 }
 
 /** Returns the file that tells the suite to name images of this registry instead of upstream's (KUBE_TEST_REPO_LIST). */
@@ -197,15 +197,15 @@ exec -a "$0" /bin/busybox "$@"
 `;
 
 function fillWebServer(root: string): void {
-  const folder = "/usr/share/nginx/html";
-  mkdirSync(join(root, folder), { recursive: true });
-  writeFileSync(join(root, folder, "index.html"), "<html><body><h1>It works!</h1></body></html>\n");
+  const dir = "/usr/share/nginx/html";
+  mkdirSync(join(root, dir), { recursive: true });
+  writeFileSync(join(root, dir, "index.html"), "<html><body><h1>It works!</h1></body></html>\n");
   mkdirSync(join(root, "usr/local/bin"), { recursive: true });
   const script = [
     "#!/bin/ash",
     "# The first process of a container gets no signal that it doesn't handle.",
     `trap 'kill "$server"; exit 0' TERM INT QUIT`,
-    `busybox httpd -f -vv -p 80 -h ${folder} & server=$!`,
+    `busybox httpd -f -vv -p 80 -h ${dir} & server=$!`,
     'wait "$server"',
     "",
   ];

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { serveLayout, writeLayout } from "./layout.ts";
 
-test("a registry serves the images of a folder, and images share their layers", async () => {
+test("a registry serves the images in a directory, and images share layers", async () => {
   const home = mkdtempSync(join(tmpdir(), "layout-test-"));
-  const folder = join(home, "cache/images");
+  const dir = join(home, "cache/images");
   const layer = {
     fill(root: string) {
       mkdirSync(join(root, "etc"));
@@ -19,9 +19,9 @@ test("a registry serves the images of a folder, and images share their layers", 
       { name: "e2e-test-images/one:1", layers: [layer], config: { Cmd: ["one"] } },
       { name: "two:2", layers: [layer, { fill: (root) => writeFileSync(join(root, "two"), "2") }], config: {} },
     ],
-    folder,
+    dir,
   );
-  const registry = await serveLayout(folder, 0);
+  const registry = await serveLayout(dir, 0);
   try {
     const get = (path: string) => fetch(`http://${registry.host}/v2/${path}`);
     const json = async (path: string): Promise<any> => (await get(path)).json();

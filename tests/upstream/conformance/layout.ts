@@ -1,4 +1,4 @@
-// Writes container images as a folder in the OCI image layout, and serves such a folder as a registry. This needs no container engine.
+// Writes container images in the OCI image layout and serves such a directory as a registry, without a container engine.
 import { createHash } from "node:crypto";
 import {
   createReadStream,
@@ -18,7 +18,7 @@ import { startRegistry, type TestRegistry } from "@flotilla/oci/testing/registry
 import { ok } from "../../support/run.ts";
 
 export interface Layer {
-  /** Writes the files of the layer into this folder, which stands for the root of the image. */
+  /** Writes the layer's files into this directory, which is the image's root. */
   fill(root: string): void | Promise<void>;
 }
 
@@ -43,9 +43,9 @@ const OCI = "application/vnd.oci.image";
 const NAME = "org.opencontainers.image.ref.name";
 const LONG = { timeout_ms: 600_000 };
 
-export async function writeLayout(images: readonly Image[], folder: string): Promise<void> {
-  mkdirSync(dirname(folder), { recursive: true });
-  const work = mkdtempSync(`${folder}-`);
+export async function writeLayout(images: readonly Image[], dir: string): Promise<void> {
+  mkdirSync(dirname(dir), { recursive: true });
+  const work = mkdtempSync(`${dir}-`);
   try {
     mkdirSync(join(work, "blobs/sha256"), { recursive: true });
     const addText = (mediaType: string, content: object): Descriptor => {
@@ -72,8 +72,8 @@ export async function writeLayout(images: readonly Image[], folder: string): Pro
     }
     writeFileSync(join(work, "oci-layout"), JSON.stringify({ imageLayoutVersion: "1.0.0" }));
     writeFileSync(join(work, "index.json"), JSON.stringify({ schemaVersion: 2, manifests }));
-    // Another run may have made the same folder in the meantime.
-    if (!existsSync(folder)) renameSync(work, folder);
+    // A concurrent run may have created the same directory.
+    if (!existsSync(dir)) renameSync(work, dir);
   } finally {
     rmSync(work, { recursive: true, force: true });
   }
@@ -95,14 +95,14 @@ async function writeLayer(layer: Layer, work: string): Promise<Descriptor> {
 }
 
 /**
- * Serves the images on this machine's own address, from which every runtime pulls without TLS.
- * @param port where it listens if that port is free. With the same port, Docker doesn't collect new names of the same images.
+ * Serves the images on the host's own address, from which every runtime pulls without TLS.
+ * @param port the preferred port. A stable port keeps Docker from accumulating tags for the same images.
  */
-export async function serveLayout(folder: string, port: number): Promise<TestRegistry> {
+export async function serveLayout(dir: string, port: number): Promise<TestRegistry> {
   const registry = await startRegistry(port).catch(() => startRegistry());
-  const blobs = join(folder, "blobs/sha256");
+  const blobs = join(dir, "blobs/sha256");
   for (const hex of readdirSync(blobs)) registry.pushFile(`sha256:${hex}`, join(blobs, hex));
-  const { manifests } = JSON.parse(readFileSync(join(folder, "index.json"), "utf8")) as { manifests: Descriptor[] };
+  const { manifests } = JSON.parse(readFileSync(join(dir, "index.json"), "utf8")) as { manifests: Descriptor[] };
   for (const { digest, annotations } of manifests)
     registry.pushText(annotations![NAME]!, readFileSync(join(blobs, digest.replace("sha256:", "")), "utf8"));
   return registry;

@@ -1,8 +1,8 @@
 import type { Spec } from "./suite.ts";
 
 /**
- * What `--all` leaves out, because a cluster without a cloud can't run it on any machine. The names of specs contain the suite's labels.
- * Of several reasons that fit a spec, the first one counts.
+ * What `--all` excludes because it can't run without a cloud provider on any host. Spec names contain the suite's labels. The first
+ * matching reason applies.
  */
 const LEFT_OUT: readonly [names: RegExp, reason: string][] = [
   [/\[sig-windows\]|\[Feature:Windows|\(ntfs\)/, "They need nodes with Windows."],

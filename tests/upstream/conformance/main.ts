@@ -17,7 +17,7 @@ import { listSpecs, type Spec, type Suite } from "./suite.ts";
 const HELP = `usage: npm run conformance -- [FOCUS] [options]
 Runs the Conformance specs of Kubernetes whose name matches the regular expression FOCUS; without it, all of them.
 
-  --programs FOLDER    where e2e.test is (default: CONFORMANCE_PROGRAMS, or ~/.cache/flotilla/conformance)
+  --programs DIR    where e2e.test is (default: CONFORMANCE_PROGRAMS, or ~/.cache/flotilla/conformance)
   --runtime RUNTIME    docker, process or containerd: what runs the containers of the new cluster (default: docker)
   --workers N          how many workers the new cluster has (default: 2)
   --kubeconfig FILE    a running cluster, instead of a new one
@@ -26,7 +26,7 @@ Runs the Conformance specs of Kubernetes whose name matches the regular expressi
   --resume             leaves out what has passed before, also on other machines; the rest runs (again)
   --minutes N          starts no more specs after N minutes
   --processes N        specs at a time (default: 4); those named [Serial] run afterwards, alone
-  --results FOLDER     keeps the results and a log for each spec (default: conformance-results)
+  --results DIR     keeps the results and a log for each spec (default: conformance-results)
   --page FILE          runs nothing, but writes the results so far into this Markdown page, and into
                        tests/upstream/conformance/results.jsonl, with which other machines can continue
   --list               only prints the names`;
@@ -71,9 +71,9 @@ export default async function conformance(argv: string[]): Promise<number> {
   if (forNew && values.kubeconfig !== undefined)
     throw new Error(`--${forNew} is for a new cluster, and --kubeconfig names one that already runs: give only one of them`);
   const programs = await findPrograms(resolve(values.programs));
-  const folder = resolve(values.results);
+  const dir = resolve(values.results);
   const all = await listSpecs(programs, CACHE);
-  const resultFile: ResultFileOf = (name, published) => new ResultFile(join(folder, `${name}.json`), programs.version, name, published);
+  const resultFile: ResultFileOf = (name, published) => new ResultFile(join(dir, `${name}.json`), programs.version, name, published);
   if (values.page !== undefined) {
     writePage(values.page, all, programs.version, resultFile);
     return 0;
@@ -99,14 +99,14 @@ export default async function conformance(argv: string[]): Promise<number> {
   const interruption = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => interruption.abort());
   const run = (suite: Omit<Suite, "programs" | "logs">) =>
-    runAll({ programs, logs: join(folder, name), ...suite }, specs, file, {
+    runAll({ programs, logs: join(dir, name), ...suite }, specs, file, {
       processes: Number(values.processes),
       until_ms,
       interrupted: interruption.signal,
     });
   if (values.kubeconfig !== undefined) await run({ kubeconfig: resolve(values.kubeconfig), environment: {} });
   else if (specs.length > 0) await onNewCluster({ runtime, workers, isForAll: values.all }, programs, resolve(values.programs), run);
-  console.log(summary(chosen, file.results, join(folder, name)));
+  console.log(summary(chosen, file.results, join(dir, name)));
   return chosen.some((spec) => file.results.specs[spec.name]?.state === "failed") ? 1 : 0;
 }
 
@@ -114,13 +114,13 @@ export default async function conformance(argv: string[]): Promise<number> {
 async function onNewCluster(
   { runtime, workers, isForAll }: { runtime: string; workers: string; isForAll: boolean },
   programs: Programs,
-  folder: string,
+  dir: string,
   run: (suite: Pick<Suite, "kubeconfig" | "environment">) => Promise<void>,
 ): Promise<void> {
-  const images = programs.hasImages ? await makeImages(folder, CACHE, await imagesOf(programs), console.error) : undefined;
+  const images = programs.hasImages ? await makeImages(dir, CACHE, await imagesOf(programs), console.error) : undefined;
   const registry = images === undefined ? undefined : await serveLayout(images, REGISTRY_PORT);
   const cluster = new TestCluster("conformance-run");
-  let endSnapshots = () => {};
+  let stopSnapshots = () => {};
   try {
     const environment: Record<string, string> = {};
     if (registry) {
@@ -132,16 +132,16 @@ async function onNewCluster(
     const stdin = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ${isForAll ? "dual" : "ipv4"}}\n`;
     const size = ["--control-planes", "1", "--workers", workers];
     await cluster.flotilla(["up", ...size, "--runtime", runtime, ...(isForAll ? FLAGS_FOR_ALL : []), "--config", "-"], { stdin });
-    endSnapshots = await addSnapshots(folder, cluster);
+    stopSnapshots = await addSnapshots(dir, cluster);
     await run({ kubeconfig: cluster.kubeconfig, environment });
   } finally {
-    endSnapshots();
+    stopSnapshots();
     await cluster.destroy();
     registry?.close();
   }
 }
 
-/** Writes the results of this machine and the published ones into the page, and publishes them all. */
+/** Merges this host's results with the published ones, and writes them to the page and the published file. */
 function writePage(page: string, specs: readonly Spec[], version: string, resultFile: ResultFileOf): void {
   const published = readPublished(PUBLISHED);
   const known = [...RUNTIMES, "other"].map((name) => resultFile(name, published).results);

@@ -1,4 +1,4 @@
-// Finds the programs of the suite, which come from upstream's release.
+// Locates the suite's binaries, which come from upstream's release.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { kubectl } from "@flotilla/testing/clients.ts";
@@ -10,28 +10,28 @@ export interface Programs {
   kubectl: string;
   /** The suite's version, such as "v1.36.2". */
   version: string;
-  /** Whether images can be made from the programs in this folder. Otherwise nodes pull them. */
+  /** Whether images can be built from the binaries in this directory. Otherwise nodes pull them. */
   hasImages: boolean;
 }
 
-/** @throws Error that says how to get the suite, if the folder doesn't have it */
-export async function findPrograms(folder: string): Promise<Programs> {
-  const e2e = join(folder, "e2e.test");
+/** @throws Error with download instructions if the directory doesn't contain the suite */
+export async function findPrograms(dir: string): Promise<Programs> {
+  const e2e = join(dir, "e2e.test");
   if (!existsSync(e2e)) {
     const archive = `https://dl.k8s.io/v1.36.2/kubernetes-test-linux-${process.arch === "x64" ? "amd64" : process.arch}.tar.gz`;
     throw new Error(
-      `${folder} has no e2e.test. Upstream's release contains it:
-  mkdir -p ${folder} && curl -L ${archive} | tar -xz -C ${folder} --strip-components=3 kubernetes/test/bin/e2e.test
-If you have it in another folder, name that by --programs or CONFORMANCE_PROGRAMS.`,
+      `${dir} has no e2e.test. Upstream's release contains it:
+  mkdir -p ${dir} && curl -L ${archive} | tar -xz -C ${dir} --strip-components=3 kubernetes/test/bin/e2e.test
+If you have it in another directory, set --programs or CONFORMANCE_PROGRAMS.`,
     );
   }
-  const own = join(folder, "kubectl");
+  const own = join(dir, "kubectl");
   const [, version = "of an unknown version"] = /"?\b(v1\.\d+\.\d+[^\s"]*)/.exec(await ok(e2e, ["-version"])) ?? [];
   return {
     e2e,
     kubectl: existsSync(own) ? own : kubectl(),
     version,
-    hasImages: IMAGE_PROGRAMS.every((name) => existsSync(join(folder, name))),
+    hasImages: IMAGE_PROGRAMS.every((name) => existsSync(join(dir, name))),
   };
 }
 

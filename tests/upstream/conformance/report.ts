@@ -6,7 +6,7 @@ import { logName, type Spec } from "./suite.ts";
 
 /** Failures whose reason is known. The pattern is matched with the spec's name, and with the suite's message in a second line. */
 const EXPLAINED: readonly [pattern: RegExp, reason: string][] = [
-  // What the machine lacks.
+  // Missing on the host.
   [/^\[sig-node\] PrivilegedPod /, "It creates a dummy network interface, which needs a kernel module."],
   [/^\[sig-node\] ImageVolume /, "With containerd, it needs version 2.1, the first that can mount images."],
   [/not equal to expected -997/, "They expect a negative oom_score_adj, which needs CAP_SYS_RESOURCE on the test host."],

@@ -1,4 +1,4 @@
-// Keeps the results of all runs, so that the suite can be run in parts, also on different machines.
+// Persists the results of all runs, so that the suite can be run incrementally and on different hosts.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Outcome } from "./suite.ts";
@@ -22,8 +22,8 @@ export class ResultFile {
   private readonly path: string;
 
   /**
-   * Reads the results of earlier runs, if they are of the same version.
-   * @param published results of other machines, which count where this one has none or older ones
+   * Reads the results of earlier runs of the same version.
+   * @param published results from other hosts, used where the local ones are missing or older
    */
   constructor(path: string, version: string, runtime: string, published: readonly Results[] = []) {
     this.path = path;

@@ -6,28 +6,25 @@ export interface Pace {
   processes: number;
   /** No spec starts after this time of performance.now(). */
   until_ms: number;
-  /** Aborts if the user has interrupted the run. The suite's processes have got the same signal then, and end, too. */
+  /** Aborted when the user interrupts the run. The suite's processes get the same signal and exit too. */
   interrupted: AbortSignal;
 }
 
 /**
- * So many specs run in one process. With more of them, results would be seen late. With fewer, more time would go into the start of the
- * process and into its report, which has 20 MB because it lists all specs.
+ * Specs per process. Larger batches delay results. Smaller ones spend more time on startup and on the report, which is 20 MB because it
+ * lists all specs.
  */
 const BATCH = 12;
 
-/**
- * Returns the names in an order in which neighbours are far apart. Specs with similar names take similarly long, and a batch of only slow
- * ones would end long after all others.
- */
+/** Interleaves the names. Specs with similar names take similar time, and a batch of only slow ones would finish long after the others. */
 function mixed(names: readonly string[]): string[] {
   const batches = Math.ceil(names.length / BATCH);
   return Array.from({ length: batches }, (_, batch) => names.filter((_, at) => at % batches === batch)).flat();
 }
 
 /**
- * Runs the specs that allow it in parallel, then the serial ones. Specs that failed in parallel are repeated alone, since the busy
- * machine may have been the cause.
+ * Runs the parallel specs, then the serial ones. Specs that failed in parallel are retried serially, since host load may have been the
+ * cause.
  */
 export async function runAll(
   suite: Suite,

@@ -3,12 +3,12 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { TestCluster } from "../../support/cluster.ts";
 
-/** Upstream's program, and a folder with the definitions of its kinds. Both come from external-snapshotter. */
+/** Upstream's binary and a directory with its CRDs, both from external-snapshotter. */
 const [PROGRAM, DEFINITIONS] = ["snapshot-controller", "snapshot-kinds"];
 
 /**
- * Adds snapshots of volumes to the cluster, if their controller is beside the suite. They are no part of Kubernetes, but the clusters of
- * upstream's own tests have them. Returns a function that ends the controller.
+ * Installs volume snapshot support if its controller is next to the suite. It isn't part of Kubernetes, but upstream's test clusters have
+ * it. Returns a function that stops the controller.
  */
 export async function addSnapshots(programs: string, cluster: TestCluster): Promise<() => void> {
   const program = join(programs, PROGRAM);

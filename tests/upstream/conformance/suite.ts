@@ -24,7 +24,7 @@ export interface Suite {
   kubeconfig: string;
   /** Additional environment variables for the suite. */
   environment: Record<string, string>;
-  /** Folder for the log of each spec. */
+  /** Directory for the per-spec logs. */
   logs: string;
 }
 
@@ -46,7 +46,7 @@ const SUITE_NAME = "Kubernetes e2e suite";
 /** The longest specs watch the kubelets' use of resources for 20 minutes, after they have started 100 pods on each node. */
 const SPEC_MINUTES_MAX = 30;
 
-/** Returns all specs of the suite, sorted by name. The suite needs seconds to list them, so the folder `cache` keeps the list. */
+/** Returns all specs, sorted by name. Listing them takes seconds, so the result is cached in the directory `cache`. */
 export async function listSpecs({ e2e }: Programs, cache: string): Promise<Spec[]> {
   const kept = join(cache, `specs-${Math.round(statSync(e2e).mtimeMs)}.json`);
   if (existsSync(kept)) return JSON.parse(readFileSync(kept, "utf8"));
@@ -69,7 +69,7 @@ const nameOf = ({ ContainerHierarchyTexts, LeafNodeText }: SpecReport): string =
 /** Returns a regular expression for the name. The suite compares it with a text in which several spaces are one. */
 const patternOf = (name: string): string => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\s+/g, "\\s+");
 
-/** Runs some specs one after another in a single process, because each start of the program takes two seconds of processor time. */
+/** Runs specs sequentially in a single process, because each start of the binary takes two CPU seconds. */
 export async function runSpecs(suite: Suite, names: readonly string[]): Promise<Map<string, Outcome>> {
   const { programs, kubeconfig, environment, logs } = suite;
   const flags = {
@@ -115,8 +115,8 @@ export function outcomeOf(report: SpecReport | undefined, problem: string): Outc
 }
 
 /**
- * Returns a failure's message as one line. Of an error of the API server, only its own message is shown.
- * Results are published, so the user's home folder is written as ~.
+ * Returns a failure message as one line. For an API error, only the status message is shown. Results are published, so the home directory
+ * is written as ~.
  */
 function reasonOf(message: string): string {
   const [, refusal] = /ErrStatus: [\s\S]*?Message: "((?:[^"\\]|\\.)*)"/.exec(message) ?? [];
@@ -133,15 +133,15 @@ function logOf({ State, CapturedGinkgoWriterOutput = "", Failure }: SpecReport):
 
 /** Calls the program with a flag for its JSON report, and reads that. A program that was killed leaves none. */
 async function withReport<T>(call: (flag: string) => Promise<T>): Promise<{ specs: SpecReport[]; before: string | undefined; result: T }> {
-  const folder = mkdtempSync(join(tmpdir(), "flotilla-conformance-"));
-  const file = join(folder, "report.json");
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-conformance-"));
+  const file = join(dir, "report.json");
   try {
     const result = await call(`-ginkgo.json-report=${file}`);
     const all = readReport(file);
     const before = all.find(({ LeafNodeType, Failure }) => LeafNodeType === "SynchronizedBeforeSuite" && Failure);
     return { specs: all.filter(({ LeafNodeType }) => LeafNodeType === "It"), before: before?.Failure?.Message, result };
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   }
 }
 

@@ -24,7 +24,7 @@ export class Api {
 
   /** Returns undefined if there is no such object. */
   async find(path: string): Promise<Json | undefined> {
-    return this.get(path).catch((error: ApiFailure) => {
+    return this.get(path).catch((error: ApiError) => {
       if (error.status === 404) return undefined;
       throw error;
     });
@@ -47,7 +47,7 @@ export class Api {
           const answer = Buffer.concat(chunks).toString();
           const status = response.statusCode!;
           if (status < 300) resolve(JSON.parse(answer));
-          else reject(new ApiFailure(`${method} ${path}: ${status} ${answer}`, status));
+          else reject(new ApiError(`${method} ${path}: ${status} ${answer}`, status));
         });
       });
       sent.on("error", reject);
@@ -56,7 +56,7 @@ export class Api {
   }
 }
 
-export class ApiFailure extends Error {
+export class ApiError extends Error {
   readonly status: number;
 
   constructor(message: string, status: number) {

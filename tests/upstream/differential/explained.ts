@@ -1,4 +1,4 @@
-// Differences from upstream's controllers and scheduler that are intended, or that depend on chance.
+// Differences from upstream's controllers and scheduler that are intentional or nondeterministic.
 import type { Json } from "./api.ts";
 
 interface Explanation {
@@ -39,21 +39,21 @@ const EXPLAINED: readonly Explanation[] = [
     },
   },
   {
-    why: "If a pod is refused before any node was looked at, upstream's message ends with an inner error of a plug-in, 'not found'. Ours tells that preemption is no help",
+    why: "If a pod is rejected before any node is evaluated, upstream's message ends with a plugin's internal error, 'not found'. Ours says that preemption doesn't help",
     resources: ["events", "pods"],
     apply(object) {
-      const told = object.reason === "FailedScheduling" ? [object] : (object.status?.conditions ?? []);
-      for (const each of told.filter(({ message }: Json) => message)) each.message = each.message.replace(NO_PREEMPTION, "");
+      const reports = object.reason === "FailedScheduling" ? [object] : (object.status?.conditions ?? []);
+      for (const each of reports.filter(({ message }: Json) => message)) each.message = each.message.replace(NO_PREEMPTION, "");
       return undefined;
     },
   },
   {
-    why: "While a pod's ResourceClaim doesn't exist, upstream's scheduler doesn't look at the pod and says nothing. Ours tells what is missing",
+    why: "While a pod's ResourceClaim doesn't exist, upstream's scheduler skips the pod silently. Ours reports what is missing",
     resources: ["events", "pods"],
     apply(object) {
-      const isTold = ({ message = "" }: Json) => /resourceclaim\.resource\.k8s\.io "[^"]*" not found/.test(message);
-      if (object.reason === "FailedScheduling") return isTold(object) ? "only-there" : undefined;
-      if (object.status?.conditions) object.status.conditions = object.status.conditions.filter((each: Json) => !isTold(each));
+      const reportsMissingClaim = ({ message = "" }: Json) => /resourceclaim\.resource\.k8s\.io "[^"]*" not found/.test(message);
+      if (object.reason === "FailedScheduling") return reportsMissingClaim(object) ? "only-there" : undefined;
+      if (object.status?.conditions) object.status.conditions = object.status.conditions.filter((each: Json) => !reportsMissingClaim(each));
       return undefined;
     },
   },

@@ -1,4 +1,4 @@
-import { type Api, ApiFailure, type Json } from "./api.ts";
+import { type Api, ApiError, type Json } from "./api.ts";
 
 const EVERY_MS = 150;
 const LEASE_EVERY_MS = 2_000;
@@ -14,9 +14,9 @@ function exitCode(image: string): number | undefined {
 }
 
 /**
- * Acts as the kubelets of all nodes, in the same way for both sides. The image of a container decides what happens to its pod:
- * `run` becomes ready, `unready` runs but never becomes ready, `stuck` never starts, `succeed`, `fail` and `exit-N` (an exit code)
- * end at once, and `linger` runs but doesn't end until its pod has the annotation `end`.
+ * A fake kubelet for all nodes, identical on both sides. A container's image determines its pod's behavior: `run` becomes ready, `unready`
+ * runs but never becomes ready, `stuck` never starts, `succeed`, `fail` and `exit-N` (an exit code) exit immediately, and `linger` doesn't
+ * terminate until its pod has the annotation `end`.
  */
 export class Kubelet {
   /** Names of nodes that no longer report. */
@@ -41,7 +41,7 @@ export class Kubelet {
     while (!this.stopped) {
       // If an object has changed meanwhile, the next round handles it.
       await this.round().catch((error: Error) => {
-        if (!(error instanceof ApiFailure) && !this.stopped) console.error(`fake kubelet: ${error.message}`);
+        if (!(error instanceof ApiError) && !this.stopped) console.error(`fake kubelet: ${error.message}`);
       });
       await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
     }
@@ -56,7 +56,7 @@ export class Kubelet {
     const pods = await this.api.list("api/v1/pods?fieldSelector=spec.nodeName!=");
     pods.sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, "en", { numeric: true }));
     for (const pod of pods) {
-      if (!this.silent.has(pod.spec.nodeName)) await this.sync(pod).catch(ignoreGone);
+      if (!this.silent.has(pod.spec.nodeName)) await this.sync(pod).catch(ignoreNotFoundOrConflict);
     }
   }
 
@@ -68,7 +68,7 @@ export class Kubelet {
       if (image === "linger" && !pod.metadata.annotations?.end) return;
       // With a grace period of 0 the pod has already been ended, and only a finalizer keeps it.
       if (!(pod.metadata.deletionGracePeriodSeconds > 0)) return;
-      // A kubelet tells how its containers have ended before it removes the pod.
+      // A kubelet reports the final container statuses before it deletes the pod.
       if (["Running", "Pending"].includes(pod.status.phase)) await this.api.patch(`${path}/status`, { status: this.status(pod, KILLED) });
       await this.api.remove(path, { gracePeriodSeconds: 0, preconditions: { uid } });
       return;
@@ -125,16 +125,16 @@ export class Kubelet {
   }
 
   private async renew(node: string): Promise<void> {
-    const folder = "apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
+    const leases = "apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
     const spec = { holderIdentity: node, leaseDurationSeconds: 40, renewTime: new Date().toISOString().replace("Z", "000Z") };
-    const found = await this.api.find(`${folder}/${node}`);
-    if (found) await this.api.patch(`${folder}/${node}`, { spec });
-    else await this.api.post(folder, { metadata: { name: node }, spec });
+    const found = await this.api.find(`${leases}/${node}`);
+    if (found) await this.api.patch(`${leases}/${node}`, { spec });
+    else await this.api.post(leases, { metadata: { name: node }, spec });
   }
 }
 
 const now = () => new Date().toISOString().replace(/\.\d+/, "");
 
-function ignoreGone(error: Error): void {
-  if (!(error instanceof ApiFailure) || (error.status !== 404 && error.status !== 409)) throw error;
+function ignoreNotFoundOrConflict(error: Error): void {
+  if (!(error instanceof ApiError) || (error.status !== 404 && error.status !== 409)) throw error;
 }

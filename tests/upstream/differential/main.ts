@@ -1,5 +1,5 @@
-// Compares upstream's kube-controller-manager and kube-scheduler with ours, each on its own API server and store of ours. The same
-// objects, created in the same order, must lead to the same state and the same events.
+// Compares upstream's kube-controller-manager and kube-scheduler with ours, each on its own Flotilla API server and etcd. The same objects,
+// created in the same order, must lead to the same state and events.
 import { NO_UPSTREAM, UPSTREAM, versionOf } from "../../support/controllers.ts";
 import { compareKubelets } from "./kubelets/main.ts";
 import { type Scenario, Stage } from "./scenario.ts";
@@ -17,11 +17,11 @@ const AT_ONCE = 6;
 const pause = () => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
 
 /** Waits until both sides agree for a while. Returns the differences that remain, except those already reported. */
-async function settle(observers: readonly [Observer, Observer], told: ReadonlySet<string>): Promise<string[]> {
+async function waitForAgreement(observers: readonly [Observer, Observer], reported: ReadonlySet<string>): Promise<string[]> {
   const end = performance.now() + LIMIT_MS;
   for (let sameSince: number | undefined; ; await pause()) {
     const [theirs, ours] = await Promise.all([observers[0].lines(), observers[1].lines()]);
-    const found = difference(theirs, ours).filter((line) => !told.has(line));
+    const found = difference(theirs, ours).filter((line) => !reported.has(line));
     const now = performance.now();
     if (found.length > 0) sameSince = undefined;
     else sameSince ??= now;
@@ -36,7 +36,7 @@ async function play(scenario: Scenario, sides: readonly [Side, Side]): Promise<s
   const stages = sides.map((side) => new Stage(side, namespace));
   const observers = stages.map((stage) => new Observer(stage, scenario)) as [Observer, Observer];
   const report: string[] = [];
-  const told = new Set<string>();
+  const reported = new Set<string>();
   try {
     await Promise.all(
       stages.map(async (stage) => {
@@ -48,8 +48,8 @@ async function play(scenario: Scenario, sides: readonly [Side, Side]): Promise<s
     );
     for (const [name, step] of Object.entries(scenario.steps)) {
       await Promise.all(stages.map(step));
-      const found = await settle(observers, told);
-      for (const line of found) told.add(line);
+      const found = await waitForAgreement(observers, reported);
+      for (const line of found) reported.add(line);
       if (found.length > 0) report.push(`  ${name}`, ...found.map((line) => `    ${line}`));
     }
   } catch (error) {
@@ -65,8 +65,8 @@ async function clear(stage: Stage): Promise<void> {
     await stage.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } }).catch(() => undefined);
   }
   if (await api.find(`api/v1/namespaces/${namespace}`)) await api.remove(`api/v1/namespaces/${namespace}`);
-  const gone = async () => !(await api.find(`api/v1/namespaces/${namespace}`));
-  await stage.until("the namespace is gone", gone).catch((error: Error) => console.error(error.message));
+  const isDeleted = async () => !(await api.find(`api/v1/namespaces/${namespace}`));
+  await stage.until("the namespace is gone", isDeleted).catch((error: Error) => console.error(error.message));
 }
 
 const USAGE = `usage: npm run compare -- controllers [WORD …]  controllers and scheduler: all scenarios, or those with one of these words
@@ -104,12 +104,12 @@ async function compareControllers(words: string[]): Promise<number> {
     console.log([`${report.length > 0 ? "DIFFERENT" : "same     "} ${scenario.name}`, ...report].join("\n"));
   };
   try {
-    const together = chosen.filter(({ alone }) => !alone);
+    const together = chosen.filter(({ serial: alone }) => !alone);
     const worker = async () => {
       for (let next = together.shift(); next; next = together.shift()) await run(next);
     };
     await Promise.all(Array.from({ length: AT_ONCE }, worker));
-    for (const scenario of chosen.filter(({ alone }) => alone)) await run(scenario);
+    for (const scenario of chosen.filter(({ serial: alone }) => alone)) await run(scenario);
   } finally {
     await Promise.all(sides.map((side) => side.stop()));
   }

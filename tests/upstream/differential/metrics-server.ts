@@ -18,7 +18,7 @@ export class MetricsServer {
 
   private constructor(side: Side) {
     this.side = side;
-    const file = (name: string) => readFileSync(join(side.folder, name));
+    const file = (name: string) => readFileSync(join(side.dir, name));
     this.server = createServer({ cert: file("apiserver.crt"), key: file("apiserver.key") }, (request, response) => {
       this.answer(request.url!).then(
         (answer) => response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(answer)),

@@ -73,7 +73,7 @@ export class Stage {
 export interface Scenario {
   name: string;
   /** Set if no other scenario may run at the same time, because this one needs or changes all nodes. */
-  alone?: boolean;
+  serial?: boolean;
   /** Set if the node of each pod is deterministic and must be equal on both sides. */
   comparesNodes?: boolean;
   steps: Record<string, (stage: Stage) => Promise<unknown>>;

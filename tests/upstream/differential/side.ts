@@ -30,12 +30,12 @@ export class Side {
   readonly api: Api;
   readonly kubelet: Kubelet;
   readonly maker: Implementation;
-  readonly folder: string;
+  readonly dir: string;
   private readonly stops: (() => unknown)[];
 
-  private constructor(maker: Implementation, folder: string, api: Api, kubelet: Kubelet, stops: (() => unknown)[]) {
+  private constructor(maker: Implementation, dir: string, api: Api, kubelet: Kubelet, stops: (() => unknown)[]) {
     this.maker = maker;
-    this.folder = folder;
+    this.dir = dir;
     this.api = api;
     this.kubelet = kubelet;
     this.stops = stops;
@@ -43,7 +43,7 @@ export class Side {
 
   static async start(maker: Implementation): Promise<Side> {
     const server = await BenchApiServer.start();
-    const { identity, folder } = server;
+    const { identity, dir } = server;
     const port = server.ports[0]!;
     const api = new Api(port, identity);
     for (const [i, name] of NODES.entries()) {
@@ -51,12 +51,12 @@ export class Side {
     }
     const flags = maker === "upstream" ? UPSTREAM_FLAGS : [];
     const controllers = Controllers.start(server, { maker, managerFlags: [...MANAGER_FLAGS, ...flags], schedulerFlags: flags });
-    // Ends all processes even if this program crashes.
-    process.once("exit", () => [...controllers.pids, ...server.pids, ...server.storePids].forEach(end));
+    // Kills all child processes even if this one crashes.
+    process.once("exit", () => [...controllers.pids, ...server.pids, ...server.etcdPids].forEach(end));
     await eventually("namespace kube-node-lease", () => api.find("api/v1/namespaces/kube-node-lease") as Promise<Json>);
     const kubelet = new Kubelet(api);
     const stops = [() => kubelet.stop(), () => controllers.stop(), () => api.close(), () => server.stop()];
-    return new Side(maker, folder, api, kubelet, stops);
+    return new Side(maker, dir, api, kubelet, stops);
   }
 
   async stop(): Promise<void> {
@@ -68,6 +68,6 @@ function end(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // The process has already ended.
+    // The process has already exited.
   }
 }

@@ -13,13 +13,13 @@ import {
 } from "@flotilla/playground/simulation";
 
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 64 << 20 };
-/** How much virtual time passes between two looks at the commands. */
+/** The virtual time between polls of a command. */
 const STEP_MS = 20;
 const STARTS_MS = 5000;
 
 /**
- * A cluster in this process and in virtual time, with one of each component. It is the one of the simulation, but without faults, and its
- * API server also answers HTTP. Its containers only pretend to run, so they have no logs and can't run other programs.
+ * An in-process cluster in virtual time, with one of each component. It is the simulation's cluster without faults, and its API server also
+ * serves HTTP. Containers are simulated, so they have no logs and don't support exec.
  */
 export class MemoryCluster {
   readonly simulator: Simulator;
@@ -41,10 +41,10 @@ export class MemoryCluster {
       ...{ address: "10.0.0.1", etcdServers: [member.url], nodes, tamper() {}, onWrong() {} },
       started: ({ metrics, handle }) => {
         const { clock } = this;
-        const ports = { clock, random: simulator.random, log: silent, metrics };
-        const front = new HttpHandler(ports, { requestTimeout_ms: 60_000, goawayChance: 0 }, handle);
-        this.http.on("request", (request, response) => void front.request(request, response));
-        this.http.on("upgrade", (request, socket, head) => void front.upgrade(request, socket, head));
+        const deps = { clock, random: simulator.random, log: silent, metrics };
+        const handler = new HttpHandler(deps, { requestTimeout_ms: 60_000, goawayChance: 0 }, handle);
+        this.http.on("request", (request, response) => void handler.request(request, response));
+        this.http.on("upgrade", (request, socket, head) => void handler.upgrade(request, socket, head));
       },
     });
     const machine = (name: string, program: Program) => new Supervisor(simulator, network, name, program);

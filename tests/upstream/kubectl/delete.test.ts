@@ -9,25 +9,25 @@ import { quickKubectl } from "../../support/quick-kubectl.ts";
 
 const POD = { apiVersion: "v1", kind: "Pod", metadata: { name: "web", namespace: "default", uid: "1" } };
 const PODS = { resource: "pods", singularResource: "pod", scope: "Namespaced", responseKind: { kind: "Pod" }, verbs: ["delete", "list"] };
-const ANSWERS: Record<string, object> = {
+const RESPONSES: Record<string, object> = {
   "/api": { items: [{ metadata: {}, versions: [{ version: "v1", resources: [PODS] }] }] },
   "/apis": { items: [] },
   "/api/v1/namespaces/default/pods": { kind: "PodList", apiVersion: "v1", metadata: {}, items: [POD] },
 };
 
 test("delete --all ignores objects that others have deleted since they were listed", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "kubectl-delete-"));
+  const dir = mkdtempSync(join(tmpdir(), "kubectl-delete-"));
   const server = createServer((request, response) => {
-    const answer = request.method === "GET" ? ANSWERS[request.url!.replace(/\?.*/, "")] : undefined;
+    const answer = request.method === "GET" ? RESPONSES[request.url!.replace(/\?.*/, "")] : undefined;
     const missing = { kind: "Status", apiVersion: "v1", status: "Failure", reason: "NotFound", code: 404, message: 'pods "web" not found' };
     response.writeHead(answer ? 200 : 404, { "content-type": "application/json" }).end(JSON.stringify(answer ?? missing));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => {
     server.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(dir, { recursive: true, force: true });
   });
-  const kubeconfig = join(folder, "kubeconfig");
+  const kubeconfig = join(dir, "kubeconfig");
   const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
   const contexts = [{ name: "a", context: { cluster: "a", user: "a" } }];
   writeFileSync(

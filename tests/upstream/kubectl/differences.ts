@@ -4,7 +4,7 @@ export const DIFFERENCES: readonly (readonly [command: RegExp, reason: string])[
   [/=Failed pod\/web|terminated\.reason|busybox=nowhere/, "no container and no image fails"],
   [
     /k8s-app=kube-dns|api-versions|api-resources --namespaced|kubectl get node|drain worker1$/,
-    "the cluster has no add-ons, and its nodes have no roles",
+    "the cluster has no addons, and its nodes have no roles",
   ],
   [/kube-root-ca|service,configmap --all|auth whoami|create token robot|csr/, "the cluster has no certificates and signs no tokens"],
   [/kubectl get pods -o wide|drain worker1 --ignore|kubectl get secrets$/, "pods may also run on cp1, and openssl is missing"],

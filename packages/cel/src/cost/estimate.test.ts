@@ -108,12 +108,12 @@ test("elements of a list that the expression has created use the root's declarat
 
 test("a program knows which variables it uses", () => {
   const variables = { self: SELF, oldSelf: SELF };
-  const spokenOf = (expression: string) => [...compileWithCost(expression, { variables }, "self").program.variables].sort();
-  assert.deepEqual(spokenOf("self.pods.all(oldSelf, oldSelf.name != '')"), ["self"]);
-  assert.deepEqual(spokenOf("self.name == oldSelf.name"), ["oldSelf", "self"]);
+  const referencedVariables = (expression: string) => [...compileWithCost(expression, { variables }, "self").program.variables].sort();
+  assert.deepEqual(referencedVariables("self.pods.all(oldSelf, oldSelf.name != '')"), ["self"]);
+  assert.deepEqual(referencedVariables("self.name == oldSelf.name"), ["oldSelf", "self"]);
 });
 
-test("any text quickly gets a finite cost or is refused", () => {
+test("any input quickly gets a finite cost or is rejected", () => {
   const part = fc.constantFrom(
     ..."self . name words numbers pods labels any [ ] ( ) { } ? : , 1 2.5 'a' + - * / == < && || ! in has all map exists filter cel bind x y size contains matches join .? [? true null".split(
       " ",

@@ -44,8 +44,8 @@ export function estimateLoop(estimator: Estimator, node: Comprehension): Estimat
     const body = estimator.estimate(node.body);
     const { start, turn, result, makes } = SHAPES[node.macro];
     // filter appends its variable, and reading the variable costs 1 more.
-    const perTurn = plus(plus(test, body.cost), node.macro === "filter" ? turn + 1 : turn);
-    const cost = plus(plus(range.cost, start + result), times(range.size.max, perTurn));
+    const perIteration = plus(plus(test, body.cost), node.macro === "filter" ? turn + 1 : turn);
+    const cost = plus(plus(range.cost, start + result), times(range.size.max, perIteration));
     if (makes === "bool") return estimator.made(node, cost, ONE);
     if (node.macro === "sortBy") {
       const sorting = comparesAll(range, body.type);

@@ -13,15 +13,15 @@ const BOOLS: Record<string, boolean> = Object.fromEntries([
 ]);
 const SECOND = 1_000_000_000n;
 
-function whole(value: number): bigint {
+function truncate(value: number): bigint {
   if (!Number.isFinite(value)) throw new EvaluationError("integer overflow");
   return BigInt(Math.trunc(value));
 }
 
 /** As in cel-go, doubles at the very limits of int64 count as out of range. */
-function wholeInt(value: number): bigint {
+function doubleToInt(value: number): bigint {
   if (value <= -(2 ** 63) || value >= 2 ** 63) throw new EvaluationError("integer overflow");
-  return int(whole(value));
+  return int(truncate(value));
 }
 
 const notConvertible = (type: string) => new EvaluationError(`type conversion error from 'string' to '${type}'`);
@@ -72,13 +72,13 @@ function textOfBytes(bytes: Uint8Array): string {
 export const CONVERSIONS: Library = [
   fn("int", "int -> int", ([value]) => value),
   fn("int", "uint -> int", ([value]) => int(value.value)),
-  fn("int", "double -> int", ([value]) => wholeInt(value)),
+  fn("int", "double -> int", ([value]) => doubleToInt(value)),
   fn("int", "string -> int", ([text]) => parsedInt(text, /^[+-]?\d+$/, "int", int)),
   fn("int", "timestamp -> int", ([time]) => (time.nanos - (((time.nanos % SECOND) + SECOND) % SECOND)) / SECOND),
   fn("int", "duration -> int", ([duration]) => duration.nanos),
   fn("uint", "uint -> uint", ([value]) => value),
   fn("uint", "int -> uint", ([value]) => uint(value)),
-  fn("uint", "double -> uint", ([value]) => uint(value >= 2 ** 64 || value < 0 ? -1n : whole(value))),
+  fn("uint", "double -> uint", ([value]) => uint(value >= 2 ** 64 || value < 0 ? -1n : truncate(value))),
   fn("uint", "string -> uint", ([text]) => parsedInt(text, /^\d+$/, "uint", uint)),
   fn("double", "double -> double", ([value]) => value),
   fn("double", "int -> double", ([value]) => Number(value)),

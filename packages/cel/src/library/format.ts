@@ -60,7 +60,7 @@ export function* clausesOf(text: string, count: number): Generator<string> {
 }
 
 /**
- * Says why a clause can't format a value of this type, or returns undefined.
+ * Returns an error message if the clause can't format a value of this type.
  * @param mayBeSpecial whether a string may be the name of a double, such as "NaN"
  */
 export function typeProblem(verb: string, type: string, mayBeSpecial: boolean): string | undefined {
@@ -101,7 +101,7 @@ function scientific(value: number | string, width = 6): string {
   return `${digits}×10${exponent.startsWith("-") ? "⁻" : ""}${raised}`.padStart(width);
 }
 
-/** Formats a number. As in Go, a tie is rounded to the even neighbour, while JavaScript rounds it up. */
+/** Formats a number, rounding half to even as Go does. JavaScript rounds ties up. */
 function toFixedEven(number: number, precision: number): string {
   // JavaScript writes larger numbers with an exponent.
   if (Math.abs(number) >= 1e21) return `${BigInt(number)}${(0).toFixed(precision).slice(1)}`;

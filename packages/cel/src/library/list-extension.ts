@@ -23,10 +23,10 @@ function chargeComparisons(evaluation: Evaluation, keys: readonly Value[]): void
 }
 
 function slice(list: ListValue, from: bigint, to: bigint, evaluation: Evaluation): ListValue {
-  const refuse = (why: string) => new EvaluationError(`cannot slice(${from}, ${to}), ${why}`);
-  if (from < 0n || to < 0n) throw refuse("negative indexes not supported");
-  if (from > to) throw refuse("start index must be less than or equal to end index");
-  if (to > BigInt(list.size)) throw refuse(`list is length ${list.size}`);
+  const reject = (why: string) => new EvaluationError(`cannot slice(${from}, ${to}), ${why}`);
+  if (from < 0n || to < 0n) throw reject("negative indexes not supported");
+  if (from > to) throw reject("start index must be less than or equal to end index");
+  if (to > BigInt(list.size)) throw reject(`list is length ${list.size}`);
   return made(
     evaluation,
     Array.from({ length: Number(to - from) }, (_, index) => list.at(Number(from) + index)),

@@ -38,10 +38,10 @@ export function quantityOf(text: string): QuantityValue {
 }
 
 const ofInt = (value: bigint): Quantity => ({ nanos: value * NANO, format: "DecimalSI" });
-const isWhole = ({ nanos }: Quantity): boolean => nanos % NANO === 0n && nanos / NANO < 2n ** 63n && nanos / NANO >= -(2n ** 63n);
+const isInteger = ({ nanos }: Quantity): boolean => nanos % NANO === 0n && nanos / NANO < 2n ** 63n && nanos / NANO >= -(2n ** 63n);
 
 function integer(quantity: Quantity): bigint {
-  if (!isWhole(quantity)) throw new EvaluationError("cannot convert value to integer");
+  if (!isInteger(quantity)) throw new EvaluationError("cannot convert value to integer");
   return quantity.nanos / NANO;
 }
 
@@ -49,7 +49,7 @@ export const QUANTITIES: Library = [
   fn("quantity", "string -> kubernetes.Quantity", ([text]) => quantityOf(text)),
   fn("isQuantity", "string -> bool", ([text]) => parsed(text) !== undefined),
   fn("sign", `${NAME} -> int`, ([{ quantity }]) => BigInt(compareQuantity(quantity, ofInt(0n)))),
-  method("isInteger", `${NAME} -> bool`, ([{ quantity }]) => isWhole(quantity)),
+  method("isInteger", `${NAME} -> bool`, ([{ quantity }]) => isInteger(quantity)),
   method("asInteger", `${NAME} -> int`, ([{ quantity }]) => integer(quantity)),
   method("asApproximateFloat", `${NAME} -> double`, ([{ quantity }]) => Number(quantity.nanos) / Number(NANO)),
   method("compareTo", `${NAME}, ${NAME} -> int`, ([a, b]) => BigInt(compareQuantity(a.quantity, b.quantity))),

@@ -63,13 +63,14 @@ function restoreManagers({ warnings }: AdmissionAttributes, object: KubeObject, 
 }
 
 /** Adapts admission to a subresource such as `scale`. Mutations of the Scale are written back to the parent object. */
-export function throughView(admission: Admission, view: ScaleView, shown: ResourceDefinition): Admission {
+export function throughView(admission: Admission, view: ScaleView, objectDefinition: ResourceDefinition): Admission {
   return {
     async mutate(attributes, object, old) {
       const part = view.get(object);
-      await admission.mutate({ ...attributes, shown }, part, old && view.get(old));
+      await admission.mutate({ ...attributes, objectDefinition }, part, old && view.get(old));
       view.set(object, part);
     },
-    validate: (attributes, object, old) => admission.validate({ ...attributes, shown }, object && view.get(object), old && view.get(old)),
+    validate: (attributes, object, old) =>
+      admission.validate({ ...attributes, objectDefinition }, object && view.get(object), old && view.get(old)),
   };
 }

@@ -15,7 +15,7 @@ export interface AdmissionAttributes {
   readonly wasNameless?: boolean;
   readonly subresource: string;
   /** Kind of the objects that plugins see, if it isn't the definition's own. For the subresource `scale` it is Scale. */
-  readonly shown?: ResourceDefinition;
+  readonly objectDefinition?: ResourceDefinition;
   /** The request's query, which has the options of a create or update. */
   readonly query?: URLSearchParams | undefined;
   /** The options of a deletion, as the client has sent them. */

@@ -81,7 +81,7 @@ function admit<T>(
   const name = call.info.name || (object.metadata?.name ?? "");
   return reserving(async (reservation) => {
     const attributes = admissionAttributes(call, { ...requested, namespace, name, subresource, reservation });
-    await admission.mutate({ ...attributes, shown: shownAs(requested.definition, kind) }, object, undefined);
+    await admission.mutate({ ...attributes, objectDefinition: shownAs(requested.definition, kind) }, object, undefined);
     const result = await check();
     await admission.validate(attributes, object, undefined);
     return result;

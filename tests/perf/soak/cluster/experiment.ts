@@ -4,7 +4,7 @@ import { type FaultStep, type Machines, randomFaults } from "./faults.ts";
 const FAULTS_MAX = 3;
 const DELAYS_S_MAX = 8;
 
-/** What must work before and after the faults: all machines, DockerCoins, and the Redis whose data is checked. */
+/** What must be healthy before and after the faults: all nodes, DockerCoins, and the Redis whose data is checked. */
 const STEADY_STATE = [
   { name: "nodes", ready: { kind: "Node" } },
   { name: "deployments", ready: { kind: "Deployment" } },

@@ -1,6 +1,6 @@
 import { type Random, randomInt } from "@flotilla/base";
 
-/** The machines of the cluster that the soak test breaks. */
+/** The nodes that the soak test targets. */
 export interface Machines {
   controlPlanes: readonly string[];
   workers: readonly string[];
@@ -16,7 +16,7 @@ export interface FaultStep {
 
 const COMPONENTS = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"];
 const APPLICATION = ["redis", "rng", "hasher", "worker", "webui", "ledger"];
-/** Long enough for Kubernetes to give up a machine, and short enough for many faults in an hour. */
+/** Long enough for Kubernetes to mark a node as lost, and short enough for many faults per hour. */
 const LASTING_S = [5, 10, 20, 40];
 
 /** Returns all kinds of faults that can hit the cluster, each with its details chosen at random. */

@@ -1,6 +1,6 @@
 import { Redis } from "../../../../examples/dockercoins/shared/redis.ts";
 
-/** A Redis that has every change on its disk before it acknowledges it. */
+/** A Redis that fsyncs every write before acknowledging it. */
 export const LEDGER = `
 apiVersion: apps/v1
 kind: StatefulSet
@@ -52,7 +52,7 @@ export class LedgerClient {
     await this.running;
   }
 
-  /** Returns the acknowledged numbers whose keys are gone or have another value. @throws Error if Redis doesn't answer */
+  /** Returns the acknowledged numbers whose keys are missing or have another value. @throws Error if Redis doesn't respond */
   async lost(): Promise<number[]> {
     const lost: number[] = [];
     for (let i = 0; i < this.acknowledged.length; i += KEYS_AT_ONCE) {

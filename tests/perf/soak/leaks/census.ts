@@ -7,7 +7,7 @@ import type { Reading, Unit } from "./growth.ts";
 import { type ClusterProcess, processesOf } from "./processes.ts";
 
 const HEAP_CHILD = fileURLToPath(new URL("heap-child.ts", import.meta.url));
-/** Folders down to this depth are counted on their own, such as `machines/worker1/var/lib/kubelet/pods`. */
+/** Directories up to this depth are counted separately, such as `machines/worker1/var/lib/kubelet/pods`. */
 const DEPTH_MAX = 6;
 const BLOCK_BYTES = 512;
 
@@ -19,16 +19,16 @@ export interface Census {
 
 /**
  * Counts everything that could grow with a cluster's history.
- * @param folders in which files are counted. The first look adds them. What is in a folder that was made later counts for its parent.
- * @param withCollections whether to list the large collections in the memory of each process, too
+ * @param dirs the directories whose files are counted, filled by the first call. Directories created later count toward their parent.
+ * @param withCollections whether to also list the large in-memory collections of each process
  */
-export async function takeCensus(home: string, folders: Set<string>, withCollections: boolean): Promise<Census> {
+export async function takeCensus(home: string, dirs: Set<string>, withCollections: boolean): Promise<Census> {
   const readings: Reading[] = [];
   const note = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
   const heaps = await heapsOf(processesOf(home), withCollections);
-  // Commands that ended meanwhile, such as those of the CLI, are left out.
+  // Processes that have exited in the meantime, such as CLI commands, are skipped.
   const all = processesOf(home).map((one) => (heaps.has(one.pid) ? one : { ...one, name: undefined }));
-  // A restarted component is another process, which begins anew.
+  // A restarted component is a new process and starts a new series.
   const nameOf = ({ name, pid }: ClusterProcess) => `${name} (${pid})`;
   for (const one of all) {
     const heap = heaps.get(one.pid);
@@ -52,10 +52,10 @@ export async function takeCensus(home: string, folders: Set<string>, withCollect
     for (const [unit, count] of await kernelObjects(one.pid)) note(machine, unit, count);
   }
   for (const [machine, one] of byNamespace(all, "mounts")) note(machine, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
-  note("cluster", "cgroups", countFolders("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
-  for (const [folder, { files, bytes }] of filesOf(home, folders)) {
-    note(folder, "files", files);
-    note(folder, "disk space", bytes);
+  note("cluster", "cgroups", countDirs("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
+  for (const [dir, { files, bytes }] of filesOf(home, dirs)) {
+    note(dir, "files", files);
+    note(dir, "disk space", bytes);
   }
   const named = all.filter(({ pid }) => heaps.has(pid)).map((one) => [nameOf(one), heaps.get(one.pid)!] as const);
   return { readings, heaps: new Map(named) };
@@ -63,7 +63,7 @@ export async function takeCensus(home: string, folders: Set<string>, withCollect
 
 const isApiServer = ({ name }: ClusterProcess): boolean => name?.startsWith("apiserver@") ?? false;
 
-/** Asks all Node processes of the cluster. Those of the same network namespace are asked one after another by one helper. */
+/** Queries all Node.js processes of the cluster. One helper per network namespace queries them sequentially. */
 async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean): Promise<Map<number, HeapFigures>> {
   const components = all.filter(({ name }) => name);
   const groups = [...Map.groupBy(components, ({ network }) => network).values()];
@@ -79,7 +79,7 @@ async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean)
   return new Map(lines.map((line) => JSON.parse(line) as HeapFigures).map((figures) => [figures.pid, figures]));
 }
 
-/** Returns a component of each namespace, by its machine. The namespaces of pods come and go. */
+/** Returns one component per namespace, labeled with its node. Pod namespaces are ephemeral. */
 function byNamespace(all: readonly ClusterProcess[], kind: "network" | "mounts"): [string, ClusterProcess][] {
   const groups = Map.groupBy(
     all.filter(({ name }) => name),
@@ -106,36 +106,36 @@ async function kernelObjects(pid: number): Promise<[Unit, number][]> {
 
 const linesOf = (file: string): number => readFileSync(file, "utf8").split("\n").length - 1;
 
-/** Counts the folders at any depth whose name begins like this, and all folders in them. */
-const countFolders = (path: string, beginning: string): number =>
+/** Recursively counts the directories with this name prefix and their subdirectories. */
+const countDirs = (path: string, beginning: string): number =>
   entriesOf(path)
     .filter((entry) => entry.isDirectory())
-    .map(({ name }) => (name.startsWith(beginning) ? 1 + countFolders(join(path, name), "") : countFolders(join(path, name), beginning)))
+    .map(({ name }) => (name.startsWith(beginning) ? 1 + countDirs(join(path, name), "") : countDirs(join(path, name), beginning)))
     .reduce((sum, count) => sum + count, 0);
 
-/** Counts the files and folders in the cluster's state, and the space that they take, by the folder to which they belong. */
-function filesOf(home: string, folders: Set<string>): Map<string, { files: number; bytes: number }> {
+/** Counts the entries in the cluster's state directory and their disk usage, grouped by directory. */
+function filesOf(home: string, dirs: Set<string>): Map<string, { files: number; bytes: number }> {
   const counts = new Map<string, { files: number; bytes: number }>();
-  const isFirst = folders.size === 0;
-  const walk = (folder: string, depth: number, above: string) => {
-    const path = relative(home, folder) || ".";
-    if (isFirst && depth <= DEPTH_MAX) folders.add(path);
-    const owner = folders.has(path) ? path : above;
+  const isFirst = dirs.size === 0;
+  const walk = (dir: string, depth: number, above: string) => {
+    const path = relative(home, dir) || ".";
+    if (isFirst && depth <= DEPTH_MAX) dirs.add(path);
+    const owner = dirs.has(path) ? path : above;
     const count = counts.get(owner) ?? { files: 0, bytes: 0 };
     counts.set(owner, count);
-    for (const entry of entriesOf(folder)) {
+    for (const entry of entriesOf(dir)) {
       count.files += 1;
-      if (entry.isDirectory()) walk(join(folder, entry.name), depth + 1, owner);
-      else count.bytes += (lstatSync(join(folder, entry.name), { throwIfNoEntry: false })?.blocks ?? 0) * BLOCK_BYTES;
+      if (entry.isDirectory()) walk(join(dir, entry.name), depth + 1, owner);
+      else count.bytes += (lstatSync(join(dir, entry.name), { throwIfNoEntry: false })?.blocks ?? 0) * BLOCK_BYTES;
     }
   };
   walk(home, 0, ".");
   return counts;
 }
 
-function entriesOf(folder: string): Dirent[] {
+function entriesOf(dir: string): Dirent[] {
   try {
-    return readdirSync(folder, { withFileTypes: true });
+    return readdirSync(dir, { withFileTypes: true });
   } catch {
     return []; // it was removed meanwhile
   }

@@ -1,7 +1,7 @@
 import type { HeapFigures } from "./collections.ts";
 
 /** The collections of each component at one moment. */
-export interface Look {
+export interface Snapshot {
   /** How many pods the cluster has had until then. */
   pods: number;
   heaps: ReadonlyMap<string, HeapFigures>;
@@ -10,7 +10,7 @@ export interface Look {
 export interface CollectionGrowth {
   process: string;
   kind: string;
-  /** The number of entries at each look. */
+  /** The number of entries in each snapshot. */
   sizes: number[];
   sample: string;
 }
@@ -18,23 +18,23 @@ export interface CollectionGrowth {
 /** Collections that grow up to a known size, recognized by their newest entry. */
 const LIMITED: readonly { sample: RegExp; max: number; what: string }[] = [
   { sample: /\{type,entry,previous,revision\}/, max: 2_200, what: "the changes that an API server keeps for watches that reconnect" },
-  { sample: /\{index,term,kind,data\}/, max: 20_001, what: "the log of the store in memory" },
+  { sample: /\{index,term,kind,data\}/, max: 20_001, what: "etcd's in-memory Raft log" },
   { sample: /→ Object \{(name,namespace,count|messages,last_ms|tokens,at_ms)/, max: 4_096, what: "events that may be repeated" },
   { sample: /→ Object \{allowed,reason\}/, max: 20_000, what: "an API server's decisions about who may do what" },
 ];
 
 const ENTRIES_PER_THOUSAND_MAX = 50;
 
-/** Returns the collections that have grown from each look to the next, the fastest first. */
-export function growingCollections(looks: readonly Look[]): CollectionGrowth[] {
-  if (looks.length < 3) return [];
+/** Returns the collections that grew between all consecutive snapshots, fastest first. */
+export function growingCollections(snapshots: readonly Snapshot[]): CollectionGrowth[] {
+  if (snapshots.length < 3) return [];
   const found: CollectionGrowth[] = [];
-  for (const [process, { collections }] of looks.at(-1)!.heaps) {
+  for (const [process, { collections }] of snapshots.at(-1)!.heaps) {
     for (const { id, kind, size, sample } of collections) {
-      const sizes = looks.map(({ heaps }) => heaps.get(process)?.collections.find((one) => one.id === id)?.size);
+      const sizes = snapshots.map(({ heaps }) => heaps.get(process)?.collections.find((one) => one.id === id)?.size);
       if (sizes.some((one) => one === undefined)) continue; // it is new, or was small before
-      const isGrowing = looks.slice(1).every(({ pods }, i) => {
-        const thousands = (pods - looks[i]!.pods) / 1000;
+      const isGrowing = snapshots.slice(1).every(({ pods }, i) => {
+        const thousands = (pods - snapshots[i]!.pods) / 1000;
         return (sizes[i + 1]! - sizes[i]!) / thousands > ENTRIES_PER_THOUSAND_MAX;
       });
       const isLimited = LIMITED.some((one) => one.sample.test(sample) && size <= one.max);

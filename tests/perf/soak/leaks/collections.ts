@@ -1,6 +1,6 @@
 /** A large Map, Set or array in another process. */
 export interface Collection {
-  /** The same at every look. */
+  /** Stable across snapshots. */
   id: number;
   kind: string;
   size: number;
@@ -25,7 +25,7 @@ export function collectionsOf(this: (Map<unknown, unknown> | Set<unknown> | unkn
   const SIZE_MIN = 20;
   const SAMPLE_MAX = 100;
   const where = globalThis as any;
-  // Weak references, so that this look doesn't keep anything alive.
+  // Weak references, so that sampling doesn't keep anything alive.
   where.flotillaSoak ??= { ids: new WeakMap(), last: 0 };
   const known: { ids: WeakMap<object, number>; last: number } = where.flotillaSoak;
   const sampleOf = (one: Map<unknown, unknown> | Set<unknown> | unknown[]): string => {

@@ -2,7 +2,7 @@ import { connect } from "node:net";
 
 const REQUEST = "GET / HTTP/1.0\r\n\r\n";
 const AT_A_TIME = 16;
-const ANSWER_MAX_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /** Makes connections to a Service, each for one request. Returns how many of them failed. */
 export async function makeConnections(host: string, port: number, count: number): Promise<number> {
@@ -20,7 +20,7 @@ export async function makeConnections(host: string, port: number, count: number)
 function request(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     let isAnswered = false;
-    const socket = connect({ host, port, timeout: ANSWER_MAX_MS }, () => socket.write(REQUEST));
+    const socket = connect({ host, port, timeout: TIMEOUT_MS }, () => socket.write(REQUEST));
     socket.on("data", () => (isAnswered = true));
     socket.on("timeout", () => socket.destroy());
     socket.on("error", () => {});

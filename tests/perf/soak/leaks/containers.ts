@@ -4,12 +4,12 @@ import type { ApiAccess } from "../../bench/api-access.ts";
 import { send } from "./simulated-nodes.ts";
 
 const LIMIT_MS = 300_000;
-const LOOK_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
-/** Half of the pods end by themselves. The others serve a page until they are deleted. */
+/** Half of the pods run to completion. The others serve HTTP until they are deleted. */
 const COMMANDS = [["true"], ["httpd", "-f", "-p", "80", "-h", "/www"]];
 
-/** What a pod has that leaves something on its machine if the clean-up forgets it: volumes of several kinds, a token, and a probe. */
+/** A pod with everything that incomplete cleanup could leak on its node: several volume types, a token, and a probe. */
 const podOf = (name: string, i: number) => ({
   metadata: { name, labels: { soak: "container" } },
   spec: {
@@ -37,7 +37,7 @@ const podOf = (name: string, i: number) => ({
   },
 });
 
-/** Runs pods with real containers, waits until each of them is ready or has ended, and deletes them. */
+/** Runs pods with real containers, waits until each is ready or has terminated, and deletes them. */
 export async function runContainers(api: ApiAccess, namespace: string, prefix: string, count: number): Promise<void> {
   const pods = `/api/v1/namespaces/${namespace}/pods`;
   const list = async (): Promise<any[]> => (await send(api, "GET", `${pods}?labelSelector=soak%3Dcontainer`)).items;
@@ -49,7 +49,7 @@ export async function runContainers(api: ApiAccess, namespace: string, prefix: s
     if (failed) console.error(`${failed.metadata.name} has failed: ${JSON.stringify(failed.status.containerStatuses)}`);
     return all.every((pod) => isDone(pod) || pod === failed);
   };
-  await eventually(`${count} pods with containers run`, started, LIMIT_MS, LOOK_MS);
+  await eventually(`${count} pods with containers run`, started, LIMIT_MS, POLL_INTERVAL_MS);
   await send(api, "DELETE", `${pods}?labelSelector=soak%3Dcontainer`);
-  await eventually(`${count} pods with containers are gone`, async () => (await list()).length === 0, LIMIT_MS, LOOK_MS);
+  await eventually(`${count} pods with containers are gone`, async () => (await list()).length === 0, LIMIT_MS, POLL_INTERVAL_MS);
 }

@@ -7,24 +7,24 @@ import { eventually } from "@flotilla/testing";
 
 const TIMEOUT_MS = 5000;
 
-/** Moves the leadership of a cluster's store from member to member. */
-export class StoreLeaders {
+/** Transfers etcd leadership from member to member. */
+export class EtcdLeaders {
   private readonly members: Channel[];
 
-  /** @param folder of the cluster's state, with the certificates of the first control plane */
-  constructor(folder: string, addresses: readonly string[]) {
-    const pki = (file: string) => readFileSync(join(folder, "machines/cp1/etc/kubernetes/pki/etcd", file), "utf8");
+  /** @param dir the cluster's state directory, with the certificates of the first control plane node */
+  constructor(dir: string, addresses: readonly string[]) {
+    const pki = (file: string) => readFileSync(join(dir, "machines/cp1/etc/kubernetes/pki/etcd", file), "utf8");
     const tls = { ca: pki("ca.crt"), cert: pki("healthcheck-client.crt"), key: pki("healthcheck-client.key") };
     this.members = addresses.map((address) => new Channel(`https://${address}:2379`, { clock: systemClock, dial: hotPathDial, tls }));
   }
 
   /** Lets the members lead in turn until the leader has changed `count` times. */
   async change(count: number): Promise<void> {
-    if (count > 0 && this.members.length < 2) throw new Error("only a store with several members can change its leader");
+    if (count > 0 && this.members.length < 2) throw new Error("a leader change needs several etcd members");
     for (let i = 0; i < count; i++) await eventually("another member leads", () => this.changeOnce());
   }
 
-  /** The size of the store at its largest member. */
+  /** The largest database size among the members. */
   async size_bytes(): Promise<number> {
     const statuses = await eventually("all members answer", () => this.statuses());
     return Math.max(...statuses.map(({ dbSize }) => Number(dbSize)));

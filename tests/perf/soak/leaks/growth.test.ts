@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { growingCollections, type Look } from "./collection-growth.ts";
+import { growingCollections, type Snapshot } from "./collection-growth.ts";
 import { collectionsOf } from "./collections.ts";
 import { growthOf, type Point, type Unit } from "./growth.ts";
 
@@ -47,14 +47,14 @@ test("what grows with every thousand pods is a leak, and noise or a cache that f
   );
 });
 
-test("a component that was restarted is left out, since it has begun anew", () => {
+test("a restarted component is excluded, since it starts a new series", () => {
   const before = points("heap", [1e6, 9e6], "kubelet (1)");
   const after = points("heap", [1e6, 2e6, 9e6, 20e6], "kubelet (2)").slice(2);
   assert.deepEqual(growthOf([...before, ...after]), []);
 });
 
-test("a collection that grows from look to look is found with its newest entry", () => {
-  const look = (pods: number, sizes: number[]): Look => {
+test("a collection that grows between snapshots is reported with its newest entry", () => {
+  const snapshot = (pods: number, sizes: number[]): Snapshot => {
     const collections = sizes.map((size, id) => ({
       id,
       kind: "Map",
@@ -63,7 +63,7 @@ test("a collection that grows from look to look is found with its newest entry",
     }));
     return { pods, heaps: new Map([["kubelet", { pid: 1, heap_bytes: 0, buffer_bytes: 0, collections }]]) };
   };
-  const found = growingCollections([look(1000, [100, 50, 1000]), look(2000, [1100, 60, 5000]), look(3000, [2100, 55, 9000])]);
+  const found = growingCollections([snapshot(1000, [100, 50, 1000]), snapshot(2000, [1100, 60, 5000]), snapshot(3000, [2100, 55, 9000])]);
   assert.deepEqual(found, [{ process: "kubelet", kind: "Map", sizes: [100, 1100, 2100], sample: "pod-0" }]);
 });
 

@@ -28,7 +28,7 @@ const CACHES: readonly { component: RegExp; unit: string; bytes: number; what: s
   { component: /^etcd@/, unit: "resident memory", bytes: 250e6, what: "both" },
   { component: /^(kubelet|scheduler|controller-manager)@/, unit: "heap", bytes: 18e6, what: "4,096 events that may be repeated" },
   { component: /\/etcd\/member$/, unit: "disk space", bytes: 520e6, what: "up to 200,000 entries of the log, 2 KB each" },
-  { component: /^recording/, unit: "disk space", bytes: 64e6, what: "the recording of the live page" },
+  { component: /^recording/, unit: "disk space", bytes: 64e6, what: "the recording of the dashboard" },
   { component: /^recording/, unit: "files", bytes: 1000, what: "its files" },
 ];
 

@@ -5,14 +5,14 @@
 import { type Collection, collectionsOf, type HeapFigures } from "./collections.ts";
 
 const INSPECTOR = "http://127.0.0.1:9229";
-const ANSWER_MAX_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Node opens its inspector on SIGUSR1. */
 async function open(pid: number): Promise<string> {
   process.kill(pid, "SIGUSR1");
-  const end_ms = performance.now() + ANSWER_MAX_MS;
+  const end_ms = performance.now() + TIMEOUT_MS;
   for (;;) {
     try {
       const [target] = (await (await fetch(`${INSPECTOR}/json/list`)).json()) as { webSocketDebuggerUrl: string }[];
@@ -24,7 +24,7 @@ async function open(pid: number): Promise<string> {
   }
 }
 
-/** Waits until the inspector is gone, since the next process needs its port. */
+/** Waits until the inspector has closed, since the next process needs its port. */
 async function closed(): Promise<void> {
   for (;;) {
     try {
@@ -36,7 +36,7 @@ async function closed(): Promise<void> {
   }
 }
 
-async function look(pid: number, withCollections: boolean): Promise<HeapFigures> {
+async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapFigures> {
   const socket = new WebSocket(await open(pid));
   await new Promise((resolve, reject) => {
     socket.onopen = resolve;
@@ -51,9 +51,9 @@ async function look(pid: number, withCollections: boolean): Promise<HeapFigures>
   let last = 0;
   const call = async (method: string, params: object = {}): Promise<any> => {
     last += 1;
-    const answer = new Promise<any>((resolve) => waiting.set(last, resolve));
+    const response = new Promise<any>((resolve) => waiting.set(last, resolve));
     socket.send(JSON.stringify({ id: last, method, params }));
-    const { result, error } = await answer;
+    const { result, error } = await response;
     if (error) throw new Error(`${method}: ${error.message}`);
     return result;
   };
@@ -85,9 +85,9 @@ const pids = process.argv
   .filter((pid) => !Number.isNaN(pid));
 for (const pid of pids) {
   try {
-    console.log(JSON.stringify(await look(pid, process.argv.includes("--collections"))));
+    console.log(JSON.stringify(await inspectHeap(pid, process.argv.includes("--collections"))));
   } catch (error) {
-    // A process that has ended meanwhile has no figures.
+    // The process may have exited.
     console.error(`${pid}: ${(error as Error).message}`);
   }
 }

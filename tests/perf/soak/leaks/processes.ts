@@ -18,13 +18,13 @@ interface Found extends ClusterProcess {
   isOurs: boolean;
 }
 
-/** Returns all processes of a cluster: those whose command line contains its folder, and all that they have started. */
+/** Returns the processes whose command line contains the cluster's directory, and their descendants. */
 export function processesOf(home: string): ClusterProcess[] {
   const all = new Map(
     readdirSync("/proc")
       .filter((name) => /^\d+$/.test(name))
       .flatMap((pid) => {
-        const found = look(Number(pid), home);
+        const found = readProcess(Number(pid), home);
         return found ? [[found.pid, found] as const] : [];
       }),
   );
@@ -32,11 +32,11 @@ export function processesOf(home: string): ClusterProcess[] {
   return [...all.values()].filter((one) => one.pid !== process.pid && isOurs(one));
 }
 
-function look(pid: number, home: string): Found | undefined {
-  const folder = `/proc/${pid}`;
+function readProcess(pid: number, home: string): Found | undefined {
+  const dir = `/proc/${pid}`;
   try {
-    const argv = readFileSync(`${folder}/cmdline`, "utf8").split("\0");
-    const status = readFileSync(`${folder}/status`, "utf8");
+    const argv = readFileSync(`${dir}/cmdline`, "utf8").split("\0");
+    const status = readFileSync(`${dir}/status`, "utf8");
     const field = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
     const bundle = basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
     const isOurs = argv.some((arg) => arg.includes(home));
@@ -47,12 +47,12 @@ function look(pid: number, home: string): Found | undefined {
       isOurs,
       name: bundle && isOurs ? `${basename(bundle, ".mjs")}${machine ? `@${machine}` : ""}` : undefined,
       threads: field("Threads"),
-      descriptors: readdirSync(`${folder}/fd`).length,
+      descriptors: readdirSync(`${dir}/fd`).length,
       resident_bytes: field("VmRSS") * 1024,
-      network: readlinkSync(`${folder}/ns/net`),
-      mounts: readlinkSync(`${folder}/ns/mnt`),
+      network: readlinkSync(`${dir}/ns/net`),
+      mounts: readlinkSync(`${dir}/ns/mnt`),
     };
   } catch {
-    return undefined; // the process has ended meanwhile
+    return undefined; // the process has exited
   }
 }

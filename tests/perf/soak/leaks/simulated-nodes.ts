@@ -5,12 +5,12 @@ const LABEL = "soak.flotilla.dev/simulated";
 const NODES = 4;
 /** Upstream's kubelets renew their lease this often. */
 const HEARTBEAT_MS = 10_000;
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 const LIMIT_MS = 180_000;
 
 /**
- * Nodes without a machine. Their pods have no containers, but are real for the rest of the cluster: the scheduler places them, and this
- * program reports for them what a kubelet would. Two cores can bear fifty of these pods in the time of one with a container.
+ * Fake nodes. Their pods have no containers but are real to the control plane: the scheduler binds them, and this class reports their
+ * status as a kubelet would. Two cores can process fifty such pods in the time of one with a container.
  */
 export class SimulatedNodes {
   private readonly api: ApiAccess;
@@ -56,15 +56,15 @@ export class SimulatedNodes {
       await Promise.all(placed.map((pod) => this.start(pod, eventsPerPod)));
       return all.length === count && all.every(({ status }) => status.phase === "Running");
     };
-    await eventually(`${count} simulated pods run`, started, LIMIT_MS, LOOK_MS);
+    await eventually(`${count} simulated pods run`, started, LIMIT_MS, POLL_INTERVAL_MS);
     await send(this.api, "DELETE", `${deployments}/${name}?propagationPolicy=Background`);
-    const gone = async () => {
+    const allDeleted = async () => {
       const all = await list();
-      const ending = all.filter(({ metadata }) => metadata.deletionTimestamp);
-      await Promise.all(ending.map(({ metadata }) => this.api.call("DELETE", `${pods}/${metadata.name}?gracePeriodSeconds=0`)));
+      const terminating = all.filter(({ metadata }) => metadata.deletionTimestamp);
+      await Promise.all(terminating.map(({ metadata }) => this.api.call("DELETE", `${pods}/${metadata.name}?gracePeriodSeconds=0`)));
       return all.length === 0;
     };
-    await eventually(`${count} simulated pods are gone`, gone, LIMIT_MS, LOOK_MS);
+    await eventually(`${count} simulated pods are gone`, allDeleted, LIMIT_MS, POLL_INTERVAL_MS);
   }
 
   close(): void {
@@ -108,19 +108,19 @@ const REASONS = ["Pulled", "Created", "Started", "Killing"];
 const micro = () => new Date().toISOString().replace("Z", "000Z");
 const now = () => new Date().toISOString().replace(/\.\d+/, "");
 
-/** How long a call is repeated. On a machine that is busy with other work, no API server may answer for many seconds. */
-const PATIENCE_MS = 120_000;
+/** How long a request is retried. On a busy host, all API servers may be unresponsive for many seconds. */
+const RETRY_TIMEOUT_MS = 120_000;
 
-/** Makes a call, again if the server is busy or the store changes its leader. @throws Error if the answer isn't 2xx */
+/** Sends a request, and retries if the server is busy or the etcd leader changes. @throws Error if the final status isn't 2xx */
 export async function send(api: ApiAccess, method: string, path: string, body?: object): Promise<any> {
   const began_ms = performance.now();
   for (let attempt = 1; ; attempt++) {
     const reply = await api.call(method, path, body).catch((error: Error) => ({ status: 0, body: error.message }));
     if (reply.status >= 200 && reply.status < 300) return reply.body;
-    // An earlier attempt may have done it, although its answer got lost.
+    // An earlier attempt may have succeeded although its response was lost.
     if (attempt > 1 && ((method === "POST" && reply.status === 409) || (method === "DELETE" && reply.status === 404))) return reply.body;
     const isFinal = reply.status >= 400 && reply.status < 500 && reply.status !== 429;
-    if (isFinal || performance.now() - began_ms > PATIENCE_MS)
+    if (isFinal || performance.now() - began_ms > RETRY_TIMEOUT_MS)
       throw new Error(`${method} ${path}: ${reply.status} ${JSON.stringify(reply.body)}`);
     await new Promise((resolve) => setTimeout(resolve, Math.min(100 * attempt, 2000)));
   }

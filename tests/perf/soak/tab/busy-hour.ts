@@ -1,5 +1,5 @@
-/** What breaks, over and over. Each of these is over before the next one begins. */
-const BREAKS = [
+/** The faults, which repeat in a cycle and don't overlap. */
+const FAULTS = [
   "kill etcd-leader",
   "kill scheduler-leader",
   "cut cp1 cp2 for 5s",
@@ -37,10 +37,10 @@ const WEB = {
 };
 
 /**
- * Returns a scenario in which parts of a cluster fail all the time and pods come and go, for this long.
- * @param speed how many times as fast as real time the cluster's time passes, if the browser can do it
+ * Returns a scenario of this length with constant component failures and pod churn.
+ * @param speed the ratio of cluster time to real time, if the browser can keep up
  */
 export function busyHour(minutes: number, speed: number): string {
-  const steps = Array.from({ length: (minutes * 60) / EVERY_S }, (_, at) => `after ${EVERY_S}s ${BREAKS[at % BREAKS.length]}`);
+  const steps = Array.from({ length: (minutes * 60) / EVERY_S }, (_, at) => `after ${EVERY_S}s ${FAULTS[at % FAULTS.length]}`);
   return JSON.stringify({ speed, objects: [WEB, VISITORS], steps });
 }

@@ -1,5 +1,5 @@
-/** Memory in use at a moment, in bytes, by whose it is. */
-export interface Look {
+/** A memory sample, in bytes by owner. */
+export interface Snapshot {
   minutes: number;
   memory: Record<string, number>;
 }
@@ -16,15 +16,15 @@ export interface Growth {
 const FILLING = 0.5;
 /** Memory counts as flat if it grows by less than this share in the rest of the time. */
 const GROWTH_MAX = 0.1;
-/** So much it may vary in any case. */
+/** Growth below this is treated as noise. */
 const NOISE_BYTES = 3e6;
 
 /** Judges whether memory stays flat in the second half of the time. */
-export function growthOf(looks: readonly Look[]): Growth[] {
-  const end = looks.at(-1)?.minutes ?? 0;
-  const late = looks.filter(({ minutes }) => minutes >= end * FILLING);
+export function growthOf(snapshots: readonly Snapshot[]): Growth[] {
+  const end = snapshots.at(-1)?.minutes ?? 0;
+  const late = snapshots.filter(({ minutes }) => minutes >= end * FILLING);
   const quarter = Math.ceil(late.length / 4);
-  return Object.keys(looks[0]?.memory ?? {}).map((what) => {
+  return Object.keys(snapshots[0]?.memory ?? {}).map((what) => {
     const sizes = late.map(({ memory }) => memory[what]!);
     const before_bytes = median(sizes.slice(0, quarter));
     const after_bytes = median(sizes.slice(-quarter));

@@ -7,7 +7,7 @@ export interface MeasuredTab {
   open(url: string): Promise<void>;
   /** Returns the value of an expression in the page as text. */
   evaluate(expression: string): Promise<string>;
-  /** Returns the memory in use after a garbage collection, in bytes, by whose it is. */
+  /** Returns the memory in use after a garbage collection, in bytes by owner. */
   memory(): Promise<Record<string, number>>;
   close(): Promise<void>;
 }
@@ -25,7 +25,7 @@ type Send = (method: "HeapProfiler.collectGarbage" | "Runtime.getHeapUsage") => 
 
 export async function openChromium(): Promise<MeasuredTab> {
   const browser = await launchBrowser();
-  // At a higher speed, moving pictures would take more of the processor than the cluster.
+  // At a higher speed, animations would use more CPU than the cluster.
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, serviceWorkers: "block", reducedMotion: "reduce" });
   const session = await page.context().newCDPSession(page);
   const worker = await workerOf(session);
@@ -63,7 +63,7 @@ async function workerOf(session: CDPSession): Promise<Send> {
     });
 }
 
-/** Firefox knows whose memory it is, as about:memory shows it. */
+/** Firefox attributes memory to its owner, as in about:memory. */
 export async function openFirefox(): Promise<MeasuredTab> {
   const tab = await launchFirefox({ system: true });
   return {

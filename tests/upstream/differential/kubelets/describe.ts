@@ -19,14 +19,14 @@ const CHANGING: [text: RegExp, same: string][] = [
   [/\d+(?= characters requested)/g, "<length with the namespace>"],
   // Upstream's kubelet can't run the cluster's own pods of its node.
   [/(?<=requested: \d+, used: )\d+/g, "<used>"],
-  // How long a pull, a back-off or a wait took.
+  // The duration of a pull, a backoff or a wait.
   [/\b(\d+h)?(\d+m)?\d+(\.\d+)?(ms|µs|s)\b/g, "<duration>"],
 ];
 
-/** Upstream reports this number for pods without a limit, on machines with version 1 of the control groups. */
+/** Upstream reports this value for pods without a limit on cgroup v1 hosts. */
 const NO_LIMIT = "9007199254740988Ki";
 
-/** Whether a probe meets a container that is just ending, or a mount a pod that is, is chance. */
+/** Errors from a probe or mount that races with termination. */
 const TOO_LATE =
   /probe errored .*(no running task|CONTAINER_EXITED|stopped state|ttrpc: closed|container not running)|probe failed: $|" not registered$/;
 
@@ -39,11 +39,11 @@ export function statusLines({ metadata, status }: Json): string[] {
   if (metadata.deletionTimestamp && ["Succeeded", "Failed"].includes(status.phase)) {
     for (const each of [status, ...(status.conditions ?? [])]) delete each.observedGeneration;
   }
-  // When a refused pod is deleted, upstream's kubelet describes it as if it had waited for its containers. Ours leaves it as it is.
+  // When a rejected pod is deleted, upstream's kubelet reports its containers as waiting. Ours leaves the status unchanged.
   if (metadata.deletionTimestamp && status.message?.startsWith("Pod was rejected")) return [`${metadata.name}: ${status.phase}`];
   for (const list of ["containerStatuses", "initContainerStatuses"]) {
     for (const each of status[list] ?? []) {
-      // Ours shows the back-off at once. Upstream's shows the container's end, and the back-off only if it syncs the pod meanwhile.
+      // Ours reports the backoff immediately. Upstream reports the terminated state, and the backoff only after another sync.
       if (each.lastState?.terminated && ["CrashLoopBackOff", "RunContainerError"].includes(each.state?.waiting?.reason))
         each.state = each.lastState;
       if (each.state?.terminated) delete each.lastState;

@@ -14,11 +14,11 @@ const MAKERS: readonly Maker[] = ["upstream", "ours"];
 const AT_ONCE = 50;
 /** The same when pods that seemed to differ are compared again. */
 const AT_ONCE_AGAIN = 15;
-/** Statuses of crashing pods change all the time. So a difference only counts if it is there in each of this many looks. */
-const LOOKS = 10;
-const LOOK_EVERY_MS = 2_000;
-/** A kubelet has done what it can when its pods have had no new kind of event, and no other phase, for so many looks. */
-const CALM_LOOKS = 3;
+/** The status of a crashing pod keeps changing, so a difference counts only if it persists for this many polls. */
+const POLLS = 10;
+const POLL_INTERVAL_MS = 2_000;
+/** A kubelet is considered stable after this many polls without a new event type or phase. */
+const STABLE_POLLS = 3;
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 class Comparison {
@@ -49,7 +49,7 @@ class Comparison {
 
   /** Creates these pods on both nodes. Returns the differences between them, and between their ends. */
   private async run(names: readonly string[]): Promise<string[]> {
-    // Upstream's kubelet starts all pods at once, which would leave ours no processor time. So they take turns.
+    // Upstream's kubelet starts all pods at once, which would starve ours of CPU, so they take turns.
     for (const namespace of MAKERS.toReversed()) {
       const items = names.map((name) => ({
         apiVersion: "v1",
@@ -58,7 +58,7 @@ class Comparison {
         spec: { terminationGracePeriodSeconds: 5, ...PODS[name], nodeName: NODE_OF[namespace] },
       }));
       await this.nodes.cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
-      if (namespace === "ours") await this.calm();
+      if (namespace === "ours") await this.waitUntilStable();
     }
     const lasting = await this.lasting();
     if (await this.change(names)) lasting.push(...(await this.lasting()).filter((line) => !lasting.includes(line)));
@@ -84,30 +84,30 @@ class Comparison {
     await Promise.all(MAKERS.map((namespace) => this.nodes.cluster.kubectl(verb, "pod", ...names, "-n", namespace, ...flags)));
   }
 
-  private async calm(): Promise<void> {
+  private async waitUntilStable(): Promise<void> {
     const seen = new Set<string>();
-    for (let calmLooks = 0; calmLooks < CALM_LOOKS; ) {
-      await pause(LOOK_EVERY_MS);
+    for (let stablePolls = 0; stablePolls < STABLE_POLLS; ) {
+      await pause(POLL_INTERVAL_MS);
       const before = seen.size;
-      for (const maker of MAKERS) for (const line of await this.look(maker)) if (/: (event|phase)/.test(line)) seen.add(`${maker} ${line}`);
-      calmLooks = seen.size > before ? 0 : calmLooks + 1;
+      for (const maker of MAKERS) for (const line of await this.poll(maker)) if (/: (event|phase)/.test(line)) seen.add(`${maker} ${line}`);
+      stablePolls = seen.size > before ? 0 : stablePolls + 1;
     }
   }
 
-  /** Waits until both kubelets are calm. Returns the differences that are then there in each of several looks. */
+  /** Waits until both kubelets are stable. Returns the differences that persist over several polls. */
   private async lasting(): Promise<string[]> {
-    await this.calm();
+    await this.waitUntilStable();
     let found: string[] | undefined;
-    for (let i = 0; i < LOOKS && found?.length !== 0; i++) {
-      if (found) await pause(LOOK_EVERY_MS);
-      const [theirs, ours] = (await Promise.all(MAKERS.map((maker) => this.look(maker)))) as [string[], string[]];
+    for (let i = 0; i < POLLS && found?.length !== 0; i++) {
+      if (found) await pause(POLL_INTERVAL_MS);
+      const [theirs, ours] = (await Promise.all(MAKERS.map((maker) => this.poll(maker)))) as [string[], string[]];
       const now = difference(theirs, ours);
       found = found?.filter((line) => now.includes(line)) ?? now;
     }
     return found!;
   }
 
-  private async look(namespace: Maker): Promise<string[]> {
+  private async poll(namespace: Maker): Promise<string[]> {
     const list = async (resource: string): Promise<Json[]> => (await this.nodes.cluster.json("get", resource, "-n", namespace)).items;
     const [pods, events] = await Promise.all([list("pods"), list("events")]);
     const present = new Set(pods.map(({ metadata }) => metadata.uid));

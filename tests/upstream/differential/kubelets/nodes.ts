@@ -48,31 +48,31 @@ export class Nodes {
     await this.replace(NODE_OF.upstream, program);
   }
 
-  /** Pauses the kubelet of a machine and starts upstream's in its place, with the same settings and rights. */
+  /** Pauses a node's kubelet and starts upstream's instead, with the same settings and credentials. */
   private async replace(machine: string, program: string): Promise<void> {
     const { cluster } = this;
     const pidOf = async (name: string) => (await cluster.status()).components.find((each) => each.name === `${name}-${machine}`)!.pid;
     const words = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
     const flag = (name: string) => words.find((word) => word.startsWith(`--${name}=`))!.slice(name.length + 3);
-    const folder = join(cluster.home, "upstream-kubelet");
-    mkdirSync(folder);
-    const config = join(folder, "config.json");
-    writeFileSync(config, JSON.stringify(configuration(folder, flag)));
+    const dir = join(cluster.home, "upstream-kubelet");
+    mkdirSync(dir);
+    const config = join(dir, "config.json");
+    writeFileSync(config, JSON.stringify(configuration(dir, flag)));
     await cluster.flotilla(["pause", `kubelet@${machine}`]);
-    // containerd stops working when somebody who has asked for its events doesn't read them. A new one doesn't know the paused kubelet.
+    // containerd hangs when an event subscriber stops reading. A restart drops the paused kubelet's subscription.
     await cluster.flotilla(["restart", `containerd@${machine}`]);
     const containerd = await eventually("the new containerd", () => pidOf("containerd"));
-    const log = openSync(join(folder, "log"), "a");
+    const log = openSync(join(dir, "log"), "a");
     const flags = ["kubeconfig", "hostname-override", "node-ip"].map((name) => `--${name}=${flag(name)}`);
     // What the kubelet mounts must be visible to containerd, so both are in the same namespaces.
     const inside = ["--target", String(containerd), "--net", "--uts", "--mount", "--"];
-    const args = [...inside, program, `--config=${config}`, `--root-dir=${join(folder, "root")}`, `--cert-dir=${folder}`, ...flags];
+    const args = [...inside, program, `--config=${config}`, `--root-dir=${join(dir, "root")}`, `--cert-dir=${dir}`, ...flags];
     this.kubelet = spawn("nsenter", args, { stdio: ["ignore", log, log] });
     await eventually(
       "upstream's kubelet has registered its node",
       async () => {
         if (this.kubelet!.exitCode !== null)
-          throw new Error(`upstream's kubelet ended:\n${readFileSync(join(folder, "log"), "utf8").slice(-3_000)}`);
+          throw new Error(`upstream's kubelet ended:\n${readFileSync(join(dir, "log"), "utf8").slice(-3_000)}`);
         const { status } = await cluster.json("get", "node", machine);
         const ready = status.conditions.find(({ type }: { type: string }) => type === "Ready");
         return status.daemonEndpoints.kubeletEndpoint.Port === PORT && ready.status === "True";
@@ -96,7 +96,7 @@ export class Nodes {
 }
 
 /** Returns a configuration for upstream's kubelet with the values that ours has as flags. */
-function configuration(folder: string, flag: (name: string) => string): object {
+function configuration(dir: string, flag: (name: string) => string): object {
   return {
     apiVersion: "kubelet.config.k8s.io/v1beta1",
     kind: "KubeletConfiguration",
@@ -104,7 +104,7 @@ function configuration(folder: string, flag: (name: string) => string): object {
     cgroupDriver: "cgroupfs",
     failCgroupV1: false,
     failSwapOn: false,
-    volumePluginDir: `${folder}/plugins`,
+    volumePluginDir: `${dir}/plugins`,
     enforceNodeAllocatable: [],
     port: PORT,
     healthzPort: PORT - 2,

@@ -1,7 +1,7 @@
 import { MetricsServer } from "../metrics-server.ts";
 import type { Scenario, Stage } from "../scenario.ts";
 import type { Side } from "../side.ts";
-import { replicated, settled } from "./templates.ts";
+import { replicated, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
 const HPA = "horizontalpodautoscalers";
@@ -23,20 +23,20 @@ export const AUTOSCALING: Scenario[] = [
     steps: {
       async "to its smallest size"(stage) {
         await stage.create(D, "d", replicated("d", 1));
-        await settled(stage, D, "d", { readyReplicas: 1 });
+        await waitForStatus(stage, D, "d", { readyReplicas: 1 });
         const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "d" };
         await stage.create(HPA, "h", { spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 4 } });
-        await settled(stage, D, "d", { readyReplicas: 2 });
+        await waitForStatus(stage, D, "d", { readyReplicas: 2 });
       },
       async "to its greatest"(stage) {
         await stage.patch(D, "d", { spec: { replicas: 6 } });
-        await settled(stage, D, "d", { readyReplicas: 4, replicas: 4 });
+        await waitForStatus(stage, D, "d", { readyReplicas: 4, replicas: 4 });
       },
     },
   },
   {
     name: "autoscaler: one container's usage, with a tolerance of its own",
-    alone: true,
+    serial: true,
     steps: {
       async "more, but tolerated"(stage) {
         servers.set(stage.side, await MetricsServer.start(stage.side));
@@ -44,7 +44,7 @@ export const AUTOSCALING: Scenario[] = [
         const resources = { requests: { cpu: "100m" } };
         body.spec.template.spec.containers = ["c", "other"].map((name) => ({ name, image: "run", resources }));
         await stage.create(D, "d", body);
-        await settled(stage, D, "d", { readyReplicas: 2 });
+        await waitForStatus(stage, D, "d", { readyReplicas: 2 });
         usage(stage, { c: "60m", other: "900m" });
         const target = { type: "Utilization", averageUtilization: 50 };
         await stage.create(HPA, "h", {
@@ -60,11 +60,11 @@ export const AUTOSCALING: Scenario[] = [
       },
       async "too much"(stage) {
         usage(stage, { c: "100m", other: "0" });
-        await settled(stage, D, "d", { readyReplicas: 4 });
+        await waitForStatus(stage, D, "d", { readyReplicas: 4 });
       },
       async "hardly anything"(stage) {
         usage(stage, { c: "10m", other: "0" });
-        await settled(stage, D, "d", { replicas: 1 });
+        await waitForStatus(stage, D, "d", { replicas: 1 });
       },
       async "the memory of whole pods, but never more of them"(stage) {
         const target = { type: "AverageValue", averageValue: "5Mi" };

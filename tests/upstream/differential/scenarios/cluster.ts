@@ -1,5 +1,5 @@
 import type { Scenario } from "../scenario.ts";
-import { replicated, settled, template } from "./templates.ts";
+import { replicated, template, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
 const PDB = "poddisruptionbudgets";
@@ -10,7 +10,7 @@ export const CLUSTER: Scenario[] = [
     steps: {
       async "a number, a share, a maximum"(stage) {
         await stage.create(D, "d", replicated("d", 4));
-        await settled(stage, D, "d", { readyReplicas: 4 });
+        await waitForStatus(stage, D, "d", { readyReplicas: 4 });
         const selector = { matchLabels: { app: "d" } };
         await stage.create(PDB, "number", { spec: { minAvailable: 3, selector } });
         await stage.untilStatus(PDB, "number", { disruptionsAllowed: 1 });
@@ -35,7 +35,7 @@ export const CLUSTER: Scenario[] = [
           const evicted = stage.api.post(stage.path("pods/eviction", metadata.name), eviction);
           answers.push(await evicted.then(() => 201).catch((error) => error.status));
         }
-        await settled(stage, D, "d", { readyReplicas: 4 });
+        await waitForStatus(stage, D, "d", { readyReplicas: 4 });
         await stage.untilStatus(PDB, "most", { disruptionsAllowed: 2 });
         await stage.create("configmaps", "answers", { data: { codes: answers.join(" ") } });
       },
@@ -65,13 +65,13 @@ export const CLUSTER: Scenario[] = [
     steps: {
       async "in the foreground"(stage) {
         await stage.create(D, "d", replicated("d", 2));
-        await settled(stage, D, "d", { readyReplicas: 2 });
+        await waitForStatus(stage, D, "d", { readyReplicas: 2 });
         await stage.remove(D, "d", { propagationPolicy: "Foreground" });
         await stage.untilGone(D, "d");
       },
       async "left alone"(stage) {
         await stage.create(D, "o", replicated("o", 1));
-        await settled(stage, D, "o", { readyReplicas: 1 });
+        await waitForStatus(stage, D, "o", { readyReplicas: 1 });
         await stage.remove(D, "o", { propagationPolicy: "Orphan" });
         await stage.untilGone(D, "o");
       },

@@ -1,6 +1,6 @@
 import type { Scenario } from "../scenario.ts";
 import { nodeObject } from "../side.ts";
-import { newImage, selector, settled, stamped, template } from "./templates.ts";
+import { newImage, selector, stamped, template, waitForStatus } from "./templates.ts";
 
 const DS = "daemonsets";
 const spec = (app: string, more: object = {}, pod: object = {}) => ({
@@ -17,33 +17,33 @@ const all = (count: number) => ({
 export const DAEMON_SETS: Scenario[] = [
   {
     name: "daemon set: updates, OnDelete, node selector",
-    alone: true,
+    serial: true,
     steps: {
       async create(stage) {
         await stage.create(DS, "d", spec("d"));
-        await settled(stage, DS, "d", all(3));
+        await waitForStatus(stage, DS, "d", all(3));
       },
       async "another template"(stage) {
         await stage.patch(DS, "d", stamped("2"));
-        await settled(stage, DS, "d", all(3));
+        await waitForStatus(stage, DS, "d", all(3));
       },
       async "one that never gets ready"(stage) {
         await stage.patch(DS, "d", newImage("unready"));
-        await settled(stage, DS, "d", { numberReady: 2, updatedNumberScheduled: 1 });
+        await waitForStatus(stage, DS, "d", { numberReady: 2, updatedNumberScheduled: 1 });
       },
       async "taken back"(stage) {
         await stage.patch(DS, "d", newImage("run"));
-        await settled(stage, DS, "d", all(3));
+        await waitForStatus(stage, DS, "d", all(3));
       },
       async "the new pod first"(stage) {
         await stage.patch(DS, "d", { spec: { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } } });
         await stage.patch(DS, "d", stamped("3"));
-        await settled(stage, DS, "d", all(3));
+        await waitForStatus(stage, DS, "d", all(3));
       },
       async "the old one stays if the new one never gets ready"(stage) {
         const onlyOnOne = { spec: { template: { spec: { nodeSelector: { "kubernetes.io/hostname": "n1" } } } } };
         await stage.patch(DS, "d", onlyOnOne);
-        await settled(stage, DS, "d", all(1));
+        await waitForStatus(stage, DS, "d", all(1));
         // The status is complete as soon as the new pod is ready. The next step must also wait until the old ones are gone.
         await stage.untilCount("pods", 1);
         // The status describes a node's oldest pod. Of two pods from the same second, the random names would decide which that is.
@@ -60,46 +60,46 @@ export const DAEMON_SETS: Scenario[] = [
           "o",
           spec("o", { updateStrategy: { type: "OnDelete" } }, { nodeSelector: { "kubernetes.io/hostname": "n1" } }),
         );
-        await settled(stage, DS, "o", all(1));
+        await waitForStatus(stage, DS, "o", all(1));
         await stage.patch(DS, "o", stamped("2"));
-        await settled(stage, DS, "o", { numberReady: 1, updatedNumberScheduled: 0 });
+        await waitForStatus(stage, DS, "o", { numberReady: 1, updatedNumberScheduled: 0 });
       },
       async "a pod fails"(stage) {
         const [pod] = await stage.api.list(`${stage.path("pods")}?labelSelector=app%3Do`);
         await stage.patch("pods/status", pod.metadata.name, { status: { phase: "Failed" } });
-        await settled(stage, DS, "o", all(1));
+        await waitForStatus(stage, DS, "o", all(1));
       },
     },
   },
   {
     name: "daemon set: nodes that come, go and are tainted",
-    alone: true,
+    serial: true,
     steps: {
       async "a node comes"(stage) {
         await stage.create(DS, "d", spec("d"));
-        await settled(stage, DS, "d", all(3));
+        await waitForStatus(stage, DS, "d", all(3));
         await stage.api.post("api/v1/nodes", nodeObject("n4", { labels: { scenario: stage.namespace } }));
-        await settled(stage, DS, "d", all(4));
+        await waitForStatus(stage, DS, "d", all(4));
       },
       async "taints that keep new pods away, or drive them out"(stage) {
         await stage.patch("nodes", "n4", { spec: { taints: [{ key: "a", value: "b", effect: "NoSchedule" }] } });
-        // Upstream doesn't look at a DaemonSet again if no pod has to come or go because of the taint.
+        // Upstream doesn't resync a DaemonSet unless the taint adds or removes a pod.
         await stage.patch(DS, "d", { metadata: { labels: { look: "again" } } });
-        await settled(stage, DS, "d", { desiredNumberScheduled: 3, currentNumberScheduled: 3, numberMisscheduled: 1 });
+        await waitForStatus(stage, DS, "d", { desiredNumberScheduled: 3, currentNumberScheduled: 3, numberMisscheduled: 1 });
       },
       async NoExecute(stage) {
         await stage.patch("nodes", "n4", { spec: { taints: [{ key: "a", value: "b", effect: "NoExecute" }] } });
-        await settled(stage, DS, "d", { desiredNumberScheduled: 3, currentNumberScheduled: 3, numberMisscheduled: 0 });
+        await waitForStatus(stage, DS, "d", { desiredNumberScheduled: 3, currentNumberScheduled: 3, numberMisscheduled: 0 });
       },
       async "unschedulable is tolerated"(stage) {
         await stage.patch("nodes", "n4", { spec: { taints: null, unschedulable: true } });
-        await settled(stage, DS, "d", all(4));
+        await waitForStatus(stage, DS, "d", all(4));
       },
       async "the node goes"(stage) {
         await stage.remove("nodes", "n4");
-        // Upstream looks at a DaemonSet again when the node's pod is collected, which takes more than a minute.
+        // Upstream resyncs the DaemonSet when the node's pod is garbage collected, which takes more than a minute.
         await stage.until("its pod is collected", async () => (await stage.list("pods")).length === 3, 150_000);
-        await settled(stage, DS, "d", all(3));
+        await waitForStatus(stage, DS, "d", all(3));
       },
     },
   },

@@ -1,7 +1,7 @@
 // Scenarios about which pods a controller deletes when it has too many.
 import type { Scenario, Stage } from "../scenario.ts";
-import { on, placed, podOf } from "./pods.ts";
-import { replicated, settled, template } from "./templates.ts";
+import { on, podOf, waitUntilRunning } from "./pods.ts";
+import { replicated, template, waitForStatus } from "./templates.ts";
 
 const readySince = (stage: Stage, name: string, lastTransitionTime: string) =>
   stage.patch("pods/status", name, { status: { conditions: [{ type: "Ready", status: "True", lastTransitionTime }] } });
@@ -14,11 +14,11 @@ export const DELETION_ORDER: Scenario[] = [
       async "two old pods share a node"(stage) {
         for (const [name, node] of Object.entries({ old1: "n1", old2: "n1", young: "n2" })) {
           await stage.create("pods", name, podOf(on(node), { app: "r" }));
-          await placed(stage, name);
+          await waitUntilRunning(stage, name);
           if (name !== "young") await readySince(stage, name, "2020-01-01T00:00:00Z");
         }
         await stage.create("replicasets", "r", replicated("r", 3));
-        await settled(stage, "replicasets", "r", { readyReplicas: 3 });
+        await waitForStatus(stage, "replicasets", "r", { readyReplicas: 3 });
       },
       async "scaled down"(stage) {
         await stage.patch("replicasets", "r", { spec: { replicas: 2 } });

@@ -1,5 +1,5 @@
 import type { Scenario } from "../scenario.ts";
-import { newImage, replicated, settled, stamped } from "./templates.ts";
+import { newImage, replicated, stamped, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
 const complete = (replicas: number) => ({ replicas, updatedReplicas: replicas, readyReplicas: replicas, availableReplicas: replicas });
@@ -11,19 +11,19 @@ export const DEPLOYMENTS: Scenario[] = [
     steps: {
       async create(stage) {
         await stage.create(D, "d", replicated("d", 1, "run", { revisionHistoryLimit: 1 }));
-        await settled(stage, D, "d", complete(1));
+        await waitForStatus(stage, D, "d", complete(1));
       },
       async "another template"(stage) {
         await stage.patch(D, "d", stamped("2"));
-        await settled(stage, D, "d", complete(1));
+        await waitForStatus(stage, D, "d", complete(1));
       },
       async "more templates than are kept"(stage) {
         await stage.patch(D, "d", stamped("3"));
-        await settled(stage, D, "d", complete(1));
+        await waitForStatus(stage, D, "d", complete(1));
       },
       async "back to the last template"(stage) {
         await stage.patch(D, "d", stamped("2"));
-        await settled(stage, D, "d", complete(1));
+        await waitForStatus(stage, D, "d", complete(1));
       },
       async deleted(stage) {
         await stage.remove(D, "d");
@@ -36,16 +36,16 @@ export const DEPLOYMENTS: Scenario[] = [
     steps: {
       async create(stage) {
         await stage.create(D, "d", replicated("d", 2, "run"));
-        await settled(stage, D, "d", complete(2));
+        await waitForStatus(stage, D, "d", complete(2));
       },
       async "a new template and size meanwhile"(stage) {
         await stage.patch(D, "d", { spec: { paused: true } });
         await stage.patch(D, "d", { spec: { replicas: 3, ...(stamped("2") as { spec: object }).spec } });
-        await settled(stage, D, "d", { replicas: 3, readyReplicas: 3, updatedReplicas: 0 });
+        await waitForStatus(stage, D, "d", { replicas: 3, readyReplicas: 3, updatedReplicas: 0 });
       },
       async resumed(stage) {
         await stage.patch(D, "d", { spec: { paused: false } });
-        await settled(stage, D, "d", complete(3));
+        await waitForStatus(stage, D, "d", complete(3));
       },
     },
   },
@@ -54,23 +54,23 @@ export const DEPLOYMENTS: Scenario[] = [
     steps: {
       async create(stage) {
         await stage.create(D, "d", replicated("d", 10, "run", { strategy: { rollingUpdate: { maxSurge: 3, maxUnavailable: 2 } } }));
-        await settled(stage, D, "d", complete(10));
+        await waitForStatus(stage, D, "d", complete(10));
       },
       async "a template that never gets ready"(stage) {
         await stage.patch(D, "d", newImage("unready"));
-        await settled(stage, D, "d", { replicas: 13, updatedReplicas: 5, readyReplicas: 8 });
+        await waitForStatus(stage, D, "d", { replicas: 13, updatedReplicas: 5, readyReplicas: 8 });
       },
       async "scaled up"(stage) {
         await stage.patch(D, "d", { spec: { replicas: 15 } });
-        await settled(stage, D, "d", { replicas: 18 });
+        await waitForStatus(stage, D, "d", { replicas: 18 });
       },
       async "scaled down"(stage) {
         await stage.patch(D, "d", { spec: { replicas: 5 } });
-        await settled(stage, D, "d", { replicas: 8 });
+        await waitForStatus(stage, D, "d", { replicas: 8 });
       },
       async "to nothing"(stage) {
         await stage.patch(D, "d", { spec: { replicas: 0 } });
-        await settled(stage, D, "d", { replicas: 0 });
+        await waitForStatus(stage, D, "d", { replicas: 0 });
       },
     },
   },
@@ -81,33 +81,33 @@ export const DEPLOYMENTS: Scenario[] = [
         await stage.create(D, "late", replicated("late", 2, "unready", { progressDeadlineSeconds: 2 }));
         await stage.untilCondition(D, "late", "Progressing", "False");
       },
-      async mended(stage) {
+      async fixed(stage) {
         await stage.patch(D, "late", newImage("run"));
-        await settled(stage, D, "late", complete(2));
+        await waitForStatus(stage, D, "late", complete(2));
       },
       async "all at once"(stage) {
         await stage.create(D, "again", replicated("again", 2, "run", { strategy: { type: "Recreate" } }));
-        await settled(stage, D, "again", complete(2));
+        await waitForStatus(stage, D, "again", complete(2));
         await stage.patch(D, "again", stamped("2"));
-        await settled(stage, D, "again", complete(2));
+        await waitForStatus(stage, D, "again", complete(2));
       },
       async "pods that take long to end are counted"(stage) {
         await stage.create(D, "slow", replicated("slow", 2, "linger"));
-        await settled(stage, D, "slow", complete(2));
+        await waitForStatus(stage, D, "slow", complete(2));
         await stage.patch(D, "slow", { spec: { replicas: 1 } });
-        await settled(stage, D, "slow", { ...complete(1), terminatingReplicas: 1 });
+        await waitForStatus(stage, D, "slow", { ...complete(1), terminatingReplicas: 1 });
         await stage.patch(D, "slow", newImage("run"));
-        await settled(stage, D, "slow", { ...complete(1), terminatingReplicas: 2 });
+        await waitForStatus(stage, D, "slow", { ...complete(1), terminatingReplicas: 2 });
       },
       async "until they have ended"(stage) {
         for (const { metadata } of await stage.list("pods")) {
           if (metadata.deletionTimestamp) await stage.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
         }
-        await settled(stage, D, "slow", { ...complete(1), terminatingReplicas: 0 });
+        await waitForStatus(stage, D, "slow", { ...complete(1), terminatingReplicas: 0 });
       },
       async "available only after a while"(stage) {
         await stage.create(D, "waits", replicated("waits", 1, "run", { minReadySeconds: 3 }));
-        await settled(stage, D, "waits", complete(1));
+        await waitForStatus(stage, D, "waits", complete(1));
       },
     },
   },

@@ -14,7 +14,7 @@ interface Case {
 
 const named = (...names: string[]) => names.map((name) => ({ name }));
 const pool = (name: string, resourceSliceCount = 1) => ({ name, generation: 1, resourceSliceCount });
-const coloured = (name: string, string: string) => ({ name, attributes: { "example.com/colour": { string } } });
+const colored = (name: string, string: string) => ({ name, attributes: { "example.com/colour": { string } } });
 const sized = (name: string, value: string) => ({ name, capacity: { size: { value } } });
 const size = (size: string) => ({ capacity: { requests: { size } } });
 const one = (request: Json = {}) => ({ requests: [request] });
@@ -38,11 +38,11 @@ const CASES: Record<string, Case> = {
   tainted: { slices: [{ devices: [{ name: "a", taints: [{ key: "k", effect: "NoSchedule" }] }, { name: "b" }] }], claims: [one(ALL)] },
   large: { slices: [{ devices: [sized("a", "1"), sized("b", "5")] }], claims: [one({ ...ALL, ...size("3") })] },
   mixed: {
-    slices: [{ devices: [coloured("a", "red"), coloured("b", "blue")] }],
+    slices: [{ devices: [colored("a", "red"), colored("b", "blue")] }],
     claims: [{ requests: [ALL], constraints: [{ matchAttribute: "example.com/colour" }] }],
   },
   greedy: { slices: [{ devices: named("a") }], claims: [{ requests: [{ count: 20 }, { count: 13 }] }] },
-  colourless: { slices: [{ devices: [coloured("a", "red"), { name: "b" }] }], claims: [one(RED), one(RED)] },
+  colourless: { slices: [{ devices: [colored("a", "red"), { name: "b" }] }], claims: [one(RED), one(RED)] },
   partition: {
     slices: [
       { pool: pool("p", 2), sharedCounters: [{ name: "card", counters: COUNTERS }] },
@@ -104,7 +104,7 @@ const FAILING: Case = { slices: [{ devices: [{ name: "a", ...SLOW }] }], claims:
 export const DEVICE_CHOICE: Scenario[] = [
   {
     name: "devices: which are chosen",
-    alone: true,
+    serial: true,
     comparesNodes: true,
     steps: {
       async "drivers and claims"(stage) {

@@ -1,5 +1,5 @@
 import type { Scenario, Stage } from "../scenario.ts";
-import { placed, podOf, refused } from "./pods.ts";
+import { podOf, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
 
 const CLAIMS = "resourceclaims";
 const TEMPLATES = "resourceclaimtemplates";
@@ -29,24 +29,24 @@ export const DEVICES: Scenario[] = [
         });
         for (const count of [1, 2]) await stage.create(TEMPLATES, `of-${count}`, { spec: { spec: devices(stage, count) } });
         await stage.create("pods", "one", using({ resourceClaimTemplateName: "of-1" }));
-        await placed(stage, "one");
+        await waitUntilRunning(stage, "one");
       },
       async "too few are left"(stage) {
         await stage.create("pods", "two", using({ resourceClaimTemplateName: "of-2" }));
-        await placed(stage, "two");
+        await waitUntilRunning(stage, "two");
         await stage.create("pods", "waits", using({ resourceClaimTemplateName: "of-1" }));
-        await refused(stage, "waits");
+        await waitUntilUnschedulable(stage, "waits");
       },
       async "given back"(stage) {
         await stage.remove("pods", "two");
-        await placed(stage, "waits");
+        await waitUntilRunning(stage, "waits");
         await stage.untilCount(CLAIMS, 2);
       },
       async "one claim for two pods"(stage) {
         await stage.create(CLAIMS, "shared", { spec: devices(stage, 1) });
         for (const name of ["left", "right"]) {
           await stage.create("pods", name, using({ resourceClaimName: "shared" }));
-          await placed(stage, name);
+          await waitUntilRunning(stage, name);
         }
       },
       async "used by nobody any more"(stage) {

@@ -1,6 +1,6 @@
 // Extended resources that the devices of a class provide.
 import type { Scenario } from "../scenario.ts";
-import { placed, podOf, refused } from "./pods.ts";
+import { podOf, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
 
 const CARD = "example.com/card";
 const IMPLICIT = "deviceclass.resource.kubernetes.io/card";
@@ -15,7 +15,7 @@ const wanting = (name: string, limits: Record<string, number>, more: object = {}
 export const EXTENDED_RESOURCES: Scenario[] = [
   {
     name: "devices: as extended resources",
-    alone: true,
+    serial: true,
     comparesNodes: true,
     steps: {
       async "a class, devices and a quota"(stage) {
@@ -32,15 +32,15 @@ export const EXTENDED_RESOURCES: Scenario[] = [
         const initContainers = [wanting("three", { [CARD]: 3 }), wanting("one", { [CARD]: 1 })];
         const containers = [wanting("named", { [CARD]: 2 }), wanting("implicit", { [IMPLICIT]: 1 })];
         await stage.create("pods", "many", podOf({ initContainers, containers }));
-        await placed(stage, "many");
+        await waitUntilRunning(stage, "many");
       },
       async "too few devices are left"(stage) {
         await stage.create("pods", "late", podOf({ containers: [wanting("c", { [CARD]: 3 })] }));
-        await refused(stage, "late");
+        await waitUntilUnschedulable(stage, "late");
       },
       async "the first pod is deleted"(stage) {
         await stage.remove("pods", "many");
-        await placed(stage, "late");
+        await waitUntilRunning(stage, "late");
       },
       async "everything is deleted"(stage) {
         await stage.remove("pods", "late");

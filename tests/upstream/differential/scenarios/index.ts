@@ -7,9 +7,9 @@ import { DEPLOYMENTS } from "./deployments.ts";
 import { DEVICE_CHOICE } from "./device-choice.ts";
 import { DEVICES } from "./devices.ts";
 import { EXTENDED_RESOURCES } from "./extended-resources.ts";
+import { INTERFERENCE } from "./interference.ts";
 import { JOB_POLICIES } from "./job-policies.ts";
 import { JOBS } from "./jobs.ts";
-import { MISHAPS } from "./mishaps.ts";
 import { NODES_THAT_FAIL } from "./nodes.ts";
 import { PLACEMENT } from "./placement.ts";
 import { POLICIES } from "./policies.ts";
@@ -27,7 +27,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ...DEPLOYMENTS,
   ...REPLICAS,
   ...DELETION_ORDER,
-  ...MISHAPS,
+  ...INTERFERENCE,
   ...STATEFUL_SETS,
   ...SERVICES,
   ...VOLUMES,

@@ -1,6 +1,6 @@
 import type { Scenario } from "../scenario.ts";
 import { nodeObject } from "../side.ts";
-import { replicated, settled } from "./templates.ts";
+import { replicated, waitForStatus } from "./templates.ts";
 
 /** Tolerations with a short time limit for the two taints that silent and unready nodes get. */
 const brief = ["not-ready", "unreachable"].map((name) => ({
@@ -13,7 +13,7 @@ const brief = ["not-ready", "unreachable"].map((name) => ({
 export const NODES_THAT_FAIL: Scenario[] = [
   {
     name: "node: silent, back, gone",
-    alone: true,
+    serial: true,
     steps: {
       async "pods on a node of their own"(stage) {
         const labels = { scenario: stage.namespace, own: "yes" };
@@ -22,7 +22,7 @@ export const NODES_THAT_FAIL: Scenario[] = [
         const body = replicated("d", 2);
         Object.assign(body.spec.template.spec, spec);
         await stage.create("replicasets", "d", body);
-        await settled(stage, "replicasets", "d", { readyReplicas: 2 });
+        await waitForStatus(stage, "replicasets", "d", { readyReplicas: 2 });
       },
       async "silent: its pods are driven out"(stage) {
         stage.side.kubelet.silent.add("n9");
@@ -45,7 +45,7 @@ export const NODES_THAT_FAIL: Scenario[] = [
         const time = new Date().toISOString().replace(/\.\d+/, "");
         const ready = { type: "Ready", status: "True", reason: "KubeletReady", lastHeartbeatTime: time, lastTransitionTime: time };
         await stage.patch("nodes/status", "n9", { status: { conditions: [ready] } });
-        await settled(stage, "replicasets", "d", { readyReplicas: 2 });
+        await waitForStatus(stage, "replicasets", "d", { readyReplicas: 2 });
       },
       async unschedulable(stage) {
         await stage.patch("nodes", "n9", { spec: { unschedulable: true } });

@@ -1,6 +1,6 @@
 import type { Scenario } from "../scenario.ts";
-import { asking, HOST, on, placed, podOf, refused } from "./pods.ts";
-import { replicated, settled } from "./templates.ts";
+import { HOST, on, podOf, requesting, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
+import { replicated, waitForStatus } from "./templates.ts";
 
 const spread = (app: string, more: object) => ({
   topologySpreadConstraints: [
@@ -22,13 +22,13 @@ export const PLACEMENT: Scenario[] = [
       },
       async "all open"(stage) {
         await stage.patch("pods", "p", { spec: { schedulingGates: null } });
-        await placed(stage, "p");
+        await waitUntilRunning(stage, "p");
       },
     },
   },
   {
     name: "scheduler: spreading among some nodes",
-    alone: true,
+    serial: true,
     comparesNodes: true,
     steps: {
       async "a tainted node counts, so there is no room"(stage) {
@@ -38,33 +38,33 @@ export const PLACEMENT: Scenario[] = [
           ["n1", "1"],
           ["n2", "2"],
         ] as const) {
-          await stage.create("pods", `first-${node}`, podOf(asking(cpu, on(node)), { app: "s" }));
-          await placed(stage, `first-${node}`);
+          await stage.create("pods", `first-${node}`, podOf(requesting(cpu, on(node)), { app: "s" }));
+          await waitUntilRunning(stage, `first-${node}`);
         }
         await stage.create("pods", "strict", podOf(spread("s", {}), { app: "s" }));
-        await refused(stage, "strict");
+        await waitUntilUnschedulable(stage, "strict");
       },
       async "it doesn't count"(stage) {
-        await stage.create("pods", "honors", podOf({ ...asking("1"), ...spread("s", { nodeTaintsPolicy: "Honor" }) }, { app: "s" }));
-        await placed(stage, "honors");
+        await stage.create("pods", "honors", podOf({ ...requesting("1"), ...spread("s", { nodeTaintsPolicy: "Honor" }) }, { app: "s" }));
+        await waitUntilRunning(stage, "honors");
       },
       async "nodes that the selector excludes do count"(stage) {
         const policy = { nodeAffinityPolicy: "Ignore" };
         await stage.create("pods", "ignores", podOf({ ...on("n1"), ...spread("s", policy) }, { app: "s" }));
-        await refused(stage, "ignores");
+        await waitUntilUnschedulable(stage, "ignores");
       },
       async "fewer places than wanted"(stage) {
         await stage.create("pods", "m1", podOf({ ...on("n1"), ...spread("m", { minDomains: 2 }) }, { app: "m" }));
-        await placed(stage, "m1");
+        await waitUntilRunning(stage, "m1");
         await stage.create("pods", "m2", podOf({ ...on("n1"), ...spread("m", { minDomains: 2 }) }, { app: "m" }));
-        await refused(stage, "m2");
+        await waitUntilUnschedulable(stage, "m2");
         await stage.patch("nodes", "n3", { spec: { taints: null } });
       },
       async "each template for itself"(stage) {
         const body = replicated("t", 3);
         Object.assign(body.spec.template.spec, spread("t", { matchLabelKeys: ["pod-template-hash"] }));
         await stage.create("deployments", "t", body);
-        await settled(stage, "deployments", "t", { readyReplicas: 3 });
+        await waitForStatus(stage, "deployments", "t", { readyReplicas: 3 });
       },
     },
   },

@@ -8,15 +8,15 @@ export const podOf = (spec: object = {}, labels: object = {}): Json => ({
   metadata: { labels },
   spec: { containers: [{ name: "c", image: "run" }], ...spec },
 });
-export const asking = (cpu: string, more: object = {}) => ({
+export const requesting = (cpu: string, more: object = {}) => ({
   containers: [{ name: "c", image: "run", resources: { requests: { cpu } } }],
   ...more,
 });
 export const on = (node: string) => ({ nodeSelector: { [HOST]: node } });
 
-export const placed = (stage: Stage, name: string) => stage.untilStatus("pods", name, { phase: "Running" });
-export async function refused(stage: Stage, name: string): Promise<void> {
-  const told = async () =>
+export const waitUntilRunning = (stage: Stage, name: string) => stage.untilStatus("pods", name, { phase: "Running" });
+export async function waitUntilUnschedulable(stage: Stage, name: string): Promise<void> {
+  const hasEvent = async () =>
     (await stage.list("events")).some(({ reason, involvedObject }) => reason === "FailedScheduling" && involvedObject.name === name);
-  await stage.until(`${name} is refused`, told);
+  await stage.until(`${name} is refused`, hasEvent);
 }

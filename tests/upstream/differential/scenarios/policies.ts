@@ -27,7 +27,7 @@ export const POLICIES: Scenario[] = [
         await checked("type", "apps", "deployments", ["object.spec.replicas > 'many'", "object.metadata.name + 1 > 2"]);
         await checked("unknown", "example.com", "things", ["object.spec.x == 1"]);
       },
-      async mended(stage) {
+      async fixed(stage) {
         const name = `${stage.namespace}-field`;
         await stage.patch(VAP, name, { spec: { validations: [{ expression: "object.spec.replicas > 1" }] } });
         await stage.until("seen", async () => {

@@ -1,6 +1,6 @@
 import type { Json } from "../api.ts";
 import type { Scenario } from "../scenario.ts";
-import { replicated, settled, template } from "./templates.ts";
+import { replicated, template, waitForStatus } from "./templates.ts";
 
 const RS = "replicasets";
 const RC = "replicationcontrollers";
@@ -15,12 +15,12 @@ export const REPLICAS: Scenario[] = [
         await stage.create("pods", "early", lone("r"));
         await stage.untilStatus("pods", "early", { phase: "Running" });
         await stage.create(RS, "r", replicated("r", 3));
-        await settled(stage, RS, "r", ready(3));
+        await waitForStatus(stage, RS, "r", ready(3));
       },
       async "a pod that loses its label"(stage) {
         await stage.patch("pods", "early", { metadata: { labels: { app: "free" } } });
         await stage.untilCount("pods", 4);
-        await settled(stage, RS, "r", ready(3));
+        await waitForStatus(stage, RS, "r", ready(3));
       },
       async "a pod too many"(stage) {
         await stage.create("pods", "extra", { ...lone("r"), spec: { ...lone("r").spec, schedulerName: "none" } });
@@ -28,7 +28,7 @@ export const REPLICAS: Scenario[] = [
       },
       async "scaled down"(stage) {
         await stage.patch(RS, "r", { spec: { replicas: 1 } });
-        await settled(stage, RS, "r", ready(1));
+        await waitForStatus(stage, RS, "r", ready(1));
       },
       async "deleted, its pods left alone"(stage) {
         await stage.remove(RS, "r", { propagationPolicy: "Orphan" });
@@ -36,7 +36,7 @@ export const REPLICAS: Scenario[] = [
       },
       async "adopted by the next"(stage) {
         await stage.create(RS, "r2", replicated("r", 1));
-        await settled(stage, RS, "r2", ready(1));
+        await waitForStatus(stage, RS, "r2", ready(1));
       },
     },
   },
@@ -51,7 +51,7 @@ export const REPLICAS: Scenario[] = [
       },
       async "no room any longer needed"(stage) {
         await stage.patch(RS, "r", { spec: { replicas: 1 } });
-        await settled(stage, RS, "r", ready(1));
+        await waitForStatus(stage, RS, "r", ready(1));
       },
     },
   },
@@ -60,7 +60,7 @@ export const REPLICAS: Scenario[] = [
     steps: {
       async create(stage) {
         await stage.create(RC, "c", { spec: { replicas: 2, template: template("c") } });
-        await settled(stage, RC, "c", ready(2));
+        await waitForStatus(stage, RC, "c", ready(2));
       },
       async "a pod that fails is replaced"(stage) {
         const before = await stage.list("pods");
@@ -68,7 +68,7 @@ export const REPLICAS: Scenario[] = [
         const isNew = (each: Json) => before.every((old) => old.metadata.uid !== each.metadata.uid);
         await stage.patch("pods/status", pod.metadata.name, { status: { phase: "Failed" } });
         await stage.until("another pod", async () => (await stage.list("pods")).some((each) => isNew(each)));
-        await settled(stage, RC, "c", ready(2));
+        await waitForStatus(stage, RC, "c", ready(2));
       },
       async "deleted in the foreground"(stage) {
         await stage.remove(RC, "c", { propagationPolicy: "Foreground" });

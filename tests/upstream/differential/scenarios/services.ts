@@ -1,7 +1,7 @@
 import type { Scenario } from "../scenario.ts";
 import { NODES } from "../side.ts";
 import { on, podOf } from "./pods.ts";
-import { replicated, settled, template } from "./templates.ts";
+import { replicated, template, waitForStatus } from "./templates.ts";
 
 const ports = [{ name: "http", port: 80, targetPort: 8080 }];
 
@@ -12,7 +12,7 @@ export const SERVICES: Scenario[] = [
       async "ready pods"(stage) {
         await stage.create("services", "s", { spec: { selector: { app: "d" }, ports } });
         await stage.create("deployments", "d", replicated("d", 2));
-        await settled(stage, "deployments", "d", { readyReplicas: 2 });
+        await waitForStatus(stage, "deployments", "d", { readyReplicas: 2 });
       },
       async "one that isn't ready"(stage) {
         await stage.create("pods", "late", { ...template("d", "unready"), metadata: { labels: { app: "d" } } });

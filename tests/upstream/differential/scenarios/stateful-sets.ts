@@ -1,5 +1,5 @@
 import type { Scenario } from "../scenario.ts";
-import { newImage, replicated, settled, stamped } from "./templates.ts";
+import { newImage, replicated, stamped, waitForStatus } from "./templates.ts";
 
 const S = "statefulsets";
 const ready = (replicas: number) => ({ replicas, readyReplicas: replicas });
@@ -18,33 +18,33 @@ export const STATEFUL_SETS: Scenario[] = [
     steps: {
       async create(stage) {
         await stage.create(S, "s", set("s", 3));
-        await settled(stage, S, "s", ready(3));
+        await waitForStatus(stage, S, "s", ready(3));
       },
       async "an update of the last pod alone"(stage) {
         await stage.patch(S, "s", {
           spec: { updateStrategy: { rollingUpdate: { partition: 2 } }, ...(stamped("2") as { spec: object }).spec },
         });
-        await settled(stage, S, "s", { ...ready(3), updatedReplicas: 1 });
+        await waitForStatus(stage, S, "s", { ...ready(3), updatedReplicas: 1 });
       },
       async "of all"(stage) {
         await stage.patch(S, "s", { spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } });
-        await settled(stage, S, "s", { ...ready(3), updatedReplicas: 3, currentReplicas: 3 });
+        await waitForStatus(stage, S, "s", { ...ready(3), updatedReplicas: 3, currentReplicas: 3 });
       },
       async "an update that never gets ready"(stage) {
         await stage.patch(S, "s", newImage("unready"));
-        await settled(stage, S, "s", { replicas: 3, readyReplicas: 2, updatedReplicas: 1 });
+        await waitForStatus(stage, S, "s", { replicas: 3, readyReplicas: 2, updatedReplicas: 1 });
       },
       async "taken back: the broken pod stays until somebody deletes it"(stage) {
         await stage.patch(S, "s", newImage("run"));
-        await settled(stage, S, "s", { replicas: 3, readyReplicas: 2 });
+        await waitForStatus(stage, S, "s", { replicas: 3, readyReplicas: 2 });
       },
       async "deleted by hand"(stage) {
         await stage.remove("pods", "s-2");
-        await settled(stage, S, "s", { ...ready(3), updatedReplicas: 3 });
+        await waitForStatus(stage, S, "s", { ...ready(3), updatedReplicas: 3 });
       },
       async "scaled down"(stage) {
         await stage.patch(S, "s", { spec: { replicas: 1 } });
-        await settled(stage, S, "s", ready(1));
+        await waitForStatus(stage, S, "s", ready(1));
       },
     },
   },
@@ -53,15 +53,15 @@ export const STATEFUL_SETS: Scenario[] = [
     steps: {
       async "in parallel"(stage) {
         await stage.create(S, "p", set("p", 3, "run", { podManagementPolicy: "Parallel", updateStrategy: { type: "OnDelete" } }));
-        await settled(stage, S, "p", ready(3));
+        await waitForStatus(stage, S, "p", ready(3));
       },
       async "another template waits"(stage) {
         await stage.patch(S, "p", stamped("2"));
-        await settled(stage, S, "p", { ...ready(3), updatedReplicas: 0 });
+        await waitForStatus(stage, S, "p", { ...ready(3), updatedReplicas: 0 });
       },
       async "for the deletion of a pod"(stage) {
         await stage.remove("pods", "p-1");
-        await settled(stage, S, "p", { ...ready(3), updatedReplicas: 1 });
+        await waitForStatus(stage, S, "p", { ...ready(3), updatedReplicas: 1 });
       },
       async "claims for volumes that nobody makes"(stage) {
         await stage.create(S, "v", set("v", 2, "run", { volumeClaimTemplates: claims }));
@@ -79,12 +79,12 @@ export const STATEFUL_SETS: Scenario[] = [
     steps: {
       async "from 3 on"(stage) {
         await stage.create(S, "n", set("n", 2, "run", { ordinals: { start: 3 }, minReadySeconds: 1 }));
-        await settled(stage, S, "n", { ...ready(2), availableReplicas: 2 });
+        await waitForStatus(stage, S, "n", { ...ready(2), availableReplicas: 2 });
       },
       async "from 2 on"(stage) {
         await stage.patch(S, "n", { spec: { ordinals: { start: 2 } } });
         await stage.untilGone("pods", "n-4");
-        await settled(stage, S, "n", { ...ready(2), availableReplicas: 2 });
+        await waitForStatus(stage, S, "n", { ...ready(2), availableReplicas: 2 });
       },
       async "claims are deleted when the set shrinks"(stage) {
         for (const ordinal of [0, 1]) {
@@ -101,7 +101,7 @@ export const STATEFUL_SETS: Scenario[] = [
         }
         const persistentVolumeClaimRetentionPolicy = { whenScaled: "Delete", whenDeleted: "Retain" };
         await stage.create(S, "c", set("c", 2, "run", { volumeClaimTemplates: claims, persistentVolumeClaimRetentionPolicy }));
-        await settled(stage, S, "c", ready(2));
+        await waitForStatus(stage, S, "c", ready(2));
         await stage.patch(S, "c", { spec: { replicas: 1 } });
         await stage.untilGone("persistentvolumeclaims", "data-c-1");
       },

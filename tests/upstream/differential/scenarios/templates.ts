@@ -21,7 +21,7 @@ export const newImage = (image: string): object => ({ spec: { template: { spec: 
 export const stamped = (stamp: string): object => ({ spec: { template: { metadata: { annotations: { stamp } } } } });
 
 /** Waits until the controller has handled the last change and the status has these values. */
-export async function settled(stage: Stage, resource: string, name: string, status: Record<string, number>): Promise<void> {
+export async function waitForStatus(stage: Stage, resource: string, name: string, status: Record<string, number>): Promise<void> {
   await stage.until(`${resource} ${name} comes to ${JSON.stringify(status)}`, async () => {
     const found = await stage.get(resource, name);
     const current = found.status ?? {};

@@ -96,7 +96,7 @@ export const VOLUMES: Scenario[] = [
   {
     name: "volumes: after their claim",
     steps: {
-      async "kept, and not deletable without a plug-in"(stage) {
+      async "kept, and not deletable without a plugin"(stage) {
         for (const [name, policy] of Object.entries({ retain: "Retain", delete: "Delete" })) {
           await volume(stage, name, "1Gi", {
             spec: { persistentVolumeReclaimPolicy: policy, hostPath: undefined, nfs: { server: "s", path: "/" } },

@@ -1,6 +1,6 @@
-// Pods that wait, and the changes in the cluster after which the scheduler must look at them again.
+// Pending pods, and the cluster events that must requeue them.
 import type { Scenario, Stage } from "../scenario.ts";
-import { asking, HOST, on, placed, podOf, refused } from "./pods.ts";
+import { HOST, on, podOf, requesting, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
 
 const RACK = "example.com/rack";
 
@@ -12,7 +12,7 @@ const spareNode = (stage: Stage, name: string) =>
     status: { allocatable: { cpu: "1", memory: "1Gi", pods: "10" } },
   });
 
-const told = (stage: Stage, words: string) =>
+const waitForEventMessage = (stage: Stage, words: string) =>
   stage.until(`an event says ${words}`, async () => (await stage.list("events")).some(({ message }) => message.includes(words)));
 
 /** Creates a pod that waits on this node for a volume that nobody creates. */
@@ -33,31 +33,31 @@ async function awaitingVolume(stage: Stage, name: string, node: string): Promise
 export const WAITING: Scenario[] = [
   {
     name: "scheduler: what ends the waiting",
-    alone: true,
+    serial: true,
     comparesNodes: true,
     steps: {
       async "nothing, if the node must have two names"(stage) {
         const matchFields = ["n1", "n2"].map((name) => ({ key: "metadata.name", operator: "In", values: [name] }));
         const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] } };
         await stage.create("pods", "torn", podOf({ affinity: { nodeAffinity } }));
-        await refused(stage, "torn");
+        await waitUntilUnschedulable(stage, "torn");
         await stage.remove("pods", "torn");
       },
       async "a class of devices for the pod's resource"(stage) {
         const containers = [{ name: "c", image: "run", resources: { limits: { "example.com/toy": "1" } } }];
         await stage.create("pods", "toy", podOf({ containers }));
-        await refused(stage, "toy");
+        await waitUntilUnschedulable(stage, "toy");
         await stage.create("deviceclasses", "toy", { spec: { extendedResourceName: "example.com/toy" } });
-        await told(stage, "cannot allocate all claims");
+        await waitForEventMessage(stage, "cannot allocate all claims");
         await stage.remove("pods", "toy");
         await stage.remove("deviceclasses", "toy");
       },
       async "its failure, if the pod is deleted and waits for a finalizer"(stage) {
         const pod = podOf({ nodeSelector: { [RACK]: "late" } });
         await stage.create("pods", "leaving", { ...pod, metadata: { finalizers: ["example.com/keep"] } });
-        await refused(stage, "leaving");
+        await waitUntilUnschedulable(stage, "leaving");
         await stage.remove("pods", "leaving");
-        // The collector of pods ends it: ours at once, and upstream's within 20 seconds.
+        // PodGC marks it as failed: ours immediately, upstream's within 20 seconds.
         await stage.untilStatus("pods", "leaving", { phase: "Failed" });
         await stage.patch("pods", "leaving", { metadata: { finalizers: null } });
       },
@@ -67,11 +67,11 @@ export const WAITING: Scenario[] = [
         const labelSelector = { matchLabels: { app: "s" } };
         const topologySpreadConstraints = [{ maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector }];
         await stage.create("pods", "first", podOf({ topologySpreadConstraints }, { app: "s" }));
-        await placed(stage, "first");
+        await waitUntilRunning(stage, "first");
         await stage.create("pods", "second", podOf({ topologySpreadConstraints }, { app: "s" }));
-        await refused(stage, "second");
+        await waitUntilUnschedulable(stage, "second");
         await stage.remove("nodes", "empty");
-        await placed(stage, "second");
+        await waitUntilRunning(stage, "second");
         await stage.patch("nodes", "n1", { metadata: { labels: { [RACK]: null } } });
       },
       async "nothing, if the pod that would even out the racks is only nominated"(stage) {
@@ -81,12 +81,12 @@ export const WAITING: Scenario[] = [
         await stage.create("priorityclasses", "boss", { value: 9 });
         await stage.create("pods", "victim", podOf({ nodeName: "left", tolerations, containers }));
         await stage.create("pods", "one", podOf({ nodeName: "right", tolerations }, { app: "b" }));
-        for (const name of ["victim", "one"]) await placed(stage, name);
-        await stage.create("pods", "boss", podOf(asking("1", { ...on("left"), tolerations, priorityClassName: "boss" }), { app: "b" }));
+        for (const name of ["victim", "one"]) await waitUntilRunning(stage, name);
+        await stage.create("pods", "boss", podOf(requesting("1", { ...on("left"), tolerations, priorityClassName: "boss" }), { app: "b" }));
         await stage.untilStatus("pods", "boss", { nominatedNodeName: "left" });
         const spread = { maxSkew: 1, topologyKey: RACK, whenUnsatisfiable: "DoNotSchedule", labelSelector: { matchLabels: { app: "b" } } };
-        await stage.create("pods", "two", podOf(asking("1", { tolerations, topologySpreadConstraints: [spread] }), { app: "b" }));
-        await refused(stage, "two");
+        await stage.create("pods", "two", podOf(requesting("1", { tolerations, topologySpreadConstraints: [spread] }), { app: "b" }));
+        await waitUntilUnschedulable(stage, "two");
       },
       async "these pods are deleted"(stage) {
         for (const name of ["two", "boss", "one", "victim"]) await stage.remove("pods", name, { gracePeriodSeconds: 0 });
@@ -97,14 +97,14 @@ export const WAITING: Scenario[] = [
         await stage.create("storageclasses", "never", { provisioner: "example.com/never", volumeBindingMode: "WaitForFirstConsumer" });
         await awaitingVolume(stage, "impatient", "n1");
         await stage.remove("pods", "impatient");
-        await told(stage, "pod does not exist any more");
+        await waitForEventMessage(stage, "pod does not exist any more");
       },
       async "the deletion of the node on which a pod waits for its volume"(stage) {
         await spareNode(stage, "doomed");
         await awaitingVolume(stage, "homeless", "doomed");
         await stage.remove("nodes", "doomed");
-        await told(stage, "failed to get node");
-        await told(stage, "didn't match Pod's node affinity");
+        await waitForEventMessage(stage, "failed to get node");
+        await waitForEventMessage(stage, "didn't match Pod's node affinity");
         await stage.remove("pods", "homeless");
         await stage.remove("storageclasses", "never");
       },

@@ -9,7 +9,7 @@ export async function changeAs(
   own: ResourceDefinition,
   view: ResourceDefinition,
   object: KubeObject,
-  change: (shown: KubeObject) => KubeObject,
+  change: (versioned: KubeObject) => KubeObject,
 ): Promise<boolean> {
   const before = JSON.stringify(object);
   const changed = change(cloneJson(await objectAs(object, own, view)));

@@ -6,15 +6,15 @@ import { admissionRequest, requestNamespace } from "./request.ts";
 import type { VersionedObjects } from "./shown.ts";
 
 /** Returns the CEL variables that are available to both webhooks and policies. */
-export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttributes, shown: VersionedObjects): Record<string, unknown> {
+export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttributes, versioned: VersionedObjects): Record<string, unknown> {
   const { definition, subresource, name, user } = attributes;
   const namespace = requestNamespace(attributes);
   const access = accessOf(authorizer, user);
   const { group, version, resource } = definition;
   return {
-    object: shown.object ?? null,
-    oldObject: shown.old ?? null,
-    request: admissionRequest(attributes, shown),
+    object: versioned.object ?? null,
+    oldObject: versioned.old ?? null,
+    request: admissionRequest(attributes, versioned),
     authorizer: new AuthorizerValue(access),
     "authorizer.requestResource": new ResourceCheck(access, { group, version, resource, subresource, namespace, name }),
   };

@@ -99,10 +99,10 @@ async function applyMutation(
   request: MutatedRequest,
 ): Promise<boolean> {
   const { attributes, object } = request;
-  const { shown, definition } = attributes;
+  const { objectDefinition, definition } = attributes;
   const value = evaluatePatch(application.compiled, patch, await namesFor(deps, request, application));
-  const view = shown ?? application.view;
-  return changeAs(shown ?? definition, view, object, (seen) => patched(patchType, view, seen, value));
+  const view = objectDefinition ?? application.view;
+  return changeAs(objectDefinition ?? definition, view, object, (seen) => patched(patchType, view, seen, value));
 }
 
 /** Creates an error with the message of the first problem and all problems as causes. Its code is always 403, as in upstream. */

@@ -33,7 +33,7 @@ export const internalError = (message: string): ApiError =>
 export async function callWebhook(
   deps: WebhookDeps,
   invocation: Invocation,
-  { shown, verdict }: Selection,
+  { versioned, verdict }: Selection,
   { attributes, object }: Subject,
 ): Promise<AdmissionResponse | undefined> {
   const { clock, webhookMetrics: metrics } = deps;
@@ -51,8 +51,8 @@ export async function callWebhook(
   const started_ms = clock.monotonic();
   let response: AdmissionResponse;
   try {
-    const { view } = shown;
-    const request = admissionRequest(attributes, { view, object: asSent(view, shown.object), old: asSent(view, shown.old) });
+    const { view } = versioned;
+    const request = admissionRequest(attributes, { view, object: asSent(view, versioned.object), old: asSent(view, versioned.old) });
     response = await postReview(deps, type, hook, request);
   } catch (error) {
     if (!(error instanceof Error)) throw error;

@@ -74,7 +74,7 @@ export interface Subject {
 
 export interface Selection {
   /** The request's objects, in the version in which the webhook gets them. */
-  shown: VersionedObjects;
+  versioned: VersionedObjects;
   /** Result of the match conditions: "match", or the error of a condition that couldn't be evaluated. */
   verdict: Exclude<Verdict, "no match">;
 }
@@ -94,8 +94,8 @@ export function selects(
   if (!view || !objectMatches(hook.objectSelector, object, old)) return undefined;
   const namespace = attributes.definition.namespaced ? cachedNamespace(deps.store, attributes.namespace) : undefined;
   if (!namespaceMatches(hook.namespaceSelector, attributes, namespace, object, old)) return undefined;
-  return toVersionedObjects(attributes, view, object, old).then((shown) => {
-    const verdict = hook.conditions.check(() => bindingsOf(deps.authorizer, attributes, shown));
-    return verdict === "no match" ? undefined : { shown, verdict };
+  return toVersionedObjects(attributes, view, object, old).then((versioned) => {
+    const verdict = hook.conditions.check(() => bindingsOf(deps.authorizer, attributes, versioned));
+    return verdict === "no match" ? undefined : { versioned, verdict };
   });
 }

@@ -61,7 +61,7 @@ async function mutateBy(deps: WebhookDeps, invocation: Invocation, selection: Se
       const name = JSON.stringify(invocation.hook.name);
       throw internalError(`admission webhook ${name} attempted to modify the object, which is not supported for this operation`);
     }
-    changed = await patchInPlace(attributes, selection.shown.view, object, patch);
+    changed = await patchInPlace(attributes, selection.versioned.view, object, patch);
     annotatePatch(attributes, invocation, patch);
     return changed;
   } finally {
@@ -72,14 +72,14 @@ async function mutateBy(deps: WebhookDeps, invocation: Invocation, selection: Se
 
 /** Applies the patch to the object in place. Returns whether the object has changed. */
 async function patchInPlace(
-  { shown, definition }: AdmissionAttributes,
+  { objectDefinition, definition }: AdmissionAttributes,
   view: ResourceDefinition,
   object: KubeObject,
   patch: unknown[],
 ): Promise<boolean> {
   try {
-    return await changeAs(shown ?? definition, shown ?? view, object, (seen) =>
-      applyOperations(shown ?? view, withNulls(view, seen, false), patch),
+    return await changeAs(objectDefinition ?? definition, objectDefinition ?? view, object, (seen) =>
+      applyOperations(objectDefinition ?? view, withNulls(view, seen, false), patch),
     );
   } catch (error) {
     if (!(error instanceof JsonPatchError)) throw error;

@@ -5,10 +5,10 @@ import type { Json } from "../../api.ts";
 /** The specs of pods by their names. */
 export type Pods = Readonly<Record<string, Json>>;
 
-/** Returns a script that waits until it is told to stop, and then ends with this code. */
-export const endsWith = (code: number): string => `trap 'exit ${code}' TERM; sleep 86400 & wait`;
-export const FOREVER = endsWith(0);
-export const DEAF = "trap '' TERM; sleep 86400";
+/** Returns a script that waits for SIGTERM and then exits with this code. */
+export const exitsOnSigterm = (code: number): string => `trap 'exit ${code}' TERM; sleep 86400 & wait`;
+export const FOREVER = exitsOnSigterm(0);
+export const IGNORES_SIGTERM = "trap '' TERM; sleep 86400";
 
 export const container = (script: string, more: object = {}): Json => ({
   name: "c",
@@ -24,8 +24,8 @@ export const exec = (script: string): object => ({ exec: { command: ["sh", "-c",
 export const pod = (script: string, spec: object = {}, more: object = {}): Json => ({ containers: [container(script, more)], ...spec });
 export const once = (script: string, more: object = {}): Json => pod(script, { restartPolicy: "Never" }, more);
 
-/** Returns a pod that writes the output of its script into its termination message. So its status tells what the container has seen. */
-export const tells = (script: string, spec: object = {}, more: object = {}): Json => ({
+/** Returns a pod that writes its script's output to the termination message, so that it appears in the status. */
+export const printing = (script: string, spec: object = {}, more: object = {}): Json => ({
   ...once(`(${script}) > /dev/termination-log 2>&1`, more),
   ...spec,
 });

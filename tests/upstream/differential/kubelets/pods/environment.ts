@@ -1,5 +1,5 @@
-// Pods that tell their variables, their arguments and their names.
-import { each, environment, FOREVER, init, once, type Pods, pod, tells, variables } from "./build.ts";
+// Pods that print their environment variables, arguments and hostnames.
+import { each, environment, FOREVER, init, once, type Pods, pod, printing, variables } from "./build.ts";
 
 const field = (fieldPath: string) => ({ valueFrom: { fieldRef: { fieldPath } } });
 const resource = (name: string, divisor = "1") => ({ valueFrom: { resourceFieldRef: { resource: name, divisor } } });
@@ -33,7 +33,7 @@ const VARIABLES: Record<string, object> = {
 function fromFile(lines: string, key: object = {}) {
   const written = init(`printf "${lines}" > /v/env`, { volumeMounts: [{ name: "v", mountPath: "/v" }] });
   const fileKeyRef = { volumeName: "v", path: "env", key: "K", ...key };
-  return tells(
+  return printing(
     OWN_VARIABLES,
     { initContainers: [written], volumes: [{ name: "v", emptyDir: {} }] },
     variables({ valueFrom: { fileKeyRef } }),
@@ -63,9 +63,9 @@ const RESOLVERS: Record<string, object> = {
 };
 
 export const ENVIRONMENT: Pods = {
-  ...each("variables", VARIABLES, (more) => tells(OWN_VARIABLES, {}, more)),
-  "variables-of-services": tells("env | grep ^KUBERNETES_ | busybox sort", { enableServiceLinks: false }),
-  "variables-of-the-pod": tells(
+  ...each("variables", VARIABLES, (more) => printing(OWN_VARIABLES, {}, more)),
+  "variables-of-services": printing("env | grep ^KUBERNETES_ | busybox sort", { enableServiceLinks: false }),
+  "variables-of-the-pod": printing(
     OWN_VARIABLES,
     { resources: { limits: { cpu: "500m", memory: "70Mi" } } },
     variables(resource("limits.memory")),
@@ -79,14 +79,14 @@ export const ENVIRONMENT: Pods = {
   "no-such-config-map-key": environment({ valueFrom: { configMapKeyRef: { ...ref, key: "nothing" } } }),
   "no-such-config-map-at-all": pod(FOREVER, {}, { envFrom: [{ configMapRef: { name: "nothing" } }] }),
 
-  arguments: tells('echo "$0|$1|$2"', {}, { args: ["$(E0)", "$$(E0)", "$(E1)"], ...variables({ value: "a" }) }),
+  arguments: printing('echo "$0|$1|$2"', {}, { args: ["$(E0)", "$$(E0)", "$(E1)"], ...variables({ value: "a" }) }),
   "arguments-without-a-command": once("", { command: undefined, args: ["sh", "-c", "exit 5"] }),
   "command-of-the-image": once("", { command: undefined }),
-  "working-folder": tells("pwd", {}, { workingDir: "/www" }),
-  "new-working-folder": tells("pwd", {}, { workingDir: "/not/there" }),
-  terminal: tells("test -t 0; echo $? $TERM", {}, { tty: true, stdin: true }),
+  "working-folder": printing("pwd", {}, { workingDir: "/www" }),
+  "new-working-folder": printing("pwd", {}, { workingDir: "/not/there" }),
+  terminal: printing("test -t 0; echo $? $TERM", {}, { tty: true, stdin: true }),
 
-  ...each("names", NAMES, (spec) => tells("hostname; cat /etc/hosts", spec)),
+  ...each("names", NAMES, (spec) => printing("hostname; cat /etc/hosts", spec)),
   "names-too-long": pod(FOREVER, { hostname: "h".repeat(50), subdomain: "sub", setHostnameAsFQDN: true }),
-  ...each("resolver", RESOLVERS, (spec) => tells("cat /etc/resolv.conf", spec)),
+  ...each("resolver", RESOLVERS, (spec) => printing("cat /etc/resolv.conf", spec)),
 };

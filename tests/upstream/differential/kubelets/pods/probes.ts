@@ -1,5 +1,5 @@
-// Pods with probes and hooks. Most of them ask a web server in their own container.
-import { container, DEAF, each, exec, FOREVER, once, type Pods, pod, probed, sidecar } from "./build.ts";
+// Pods with probes and lifecycle hooks. Most target a web server in their own container.
+import { container, each, exec, FOREVER, IGNORES_SIGTERM, once, type Pods, pod, probed, sidecar } from "./build.ts";
 
 const SERVER = `echo ok > /www/index.html; mkdir /www/folder; echo ok > /www/folder/index.html; httpd -p 80 -h /www; ${FOREVER}`;
 const ports = [{ name: "web", containerPort: 80 }];
@@ -45,7 +45,7 @@ export const PROBES: Pods = {
     { startupProbe: { ...fails, failureThreshold: 1000 }, readinessProbe: passes, livenessProbe: fails },
   ),
   "one-of-two-not-ready": { containers: [container(FOREVER), container(FOREVER, { name: "other", readinessProbe: fails })] },
-  "not-alive-and-deaf": once(DEAF, { livenessProbe: { ...fails, terminationGracePeriodSeconds: 1 } }),
+  "not-alive-and-deaf": once(IGNORES_SIGTERM, { livenessProbe: { ...fails, terminationGracePeriodSeconds: 1 } }),
   "not-started-once": once(FOREVER, { startupProbe: fails }),
   "sidecar-started": pod(FOREVER, { initContainers: [sidecar(FOREVER, { startupProbe: passes, readinessProbe: passes })] }),
   ...each("post-start", HOOKS, (postStart) => once(FOREVER, { lifecycle: { postStart } })),

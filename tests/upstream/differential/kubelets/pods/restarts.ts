@@ -1,5 +1,5 @@
-// Pods whose containers end, with every policy for restarts.
-import { container, DEAF, each, endsWith, exec, FOREVER, init, once, type Pods, pod, sidecar } from "./build.ts";
+// Pods whose containers exit, with each restart policy.
+import { container, each, exec, exitsOnSigterm, FOREVER, IGNORES_SIGTERM, init, once, type Pods, pod, sidecar } from "./build.ts";
 
 const POLICIES = { always: "Always", "on-failure": "OnFailure", never: "Never" };
 const other = (script: string, more: object = {}) => container(script, { name: "other", ...more });
@@ -21,7 +21,7 @@ const WITH_EACH_POLICY: Pods = {
   "deadline-in-init": pod(FOREVER, { activeDeadlineSeconds: 12, initContainers: [init(FOREVER)] }),
   "own-policy-never": pod("exit 1", {}, { restartPolicy: "Never" }),
   "own-policy-always": pod(first(0, FOREVER), shared, { restartPolicy: "Always", ...mount }),
-  "not-alive": pod(endsWith(0), {}, { livenessProbe: { ...exec("exit 1"), periodSeconds: 2, failureThreshold: 1 } }),
+  "not-alive": pod(exitsOnSigterm(0), {}, { livenessProbe: { ...exec("exit 1"), periodSeconds: 2, failureThreshold: 1 } }),
 };
 
 export const RESTARTS: Pods = {
@@ -45,8 +45,8 @@ export const RESTARTS: Pods = {
   "sidecar-before-init": pod(FOREVER, { initContainers: [sidecar(FOREVER), init("exit 0")] }),
   "sidecar-after-init-that-fails": { ...once(FOREVER), initContainers: [init("exit 1"), sidecar(FOREVER)] },
   "sidecar-before-init-that-fails": { ...once(FOREVER), initContainers: [sidecar(FOREVER), init("sleep 1; exit 1")] },
-  "sidecar-ends-badly": { ...once("sleep 1"), initContainers: [sidecar(endsWith(9))] },
-  "sidecar-is-deaf": { ...once("sleep 1"), terminationGracePeriodSeconds: 2, initContainers: [sidecar(DEAF)] },
+  "sidecar-ends-badly": { ...once("sleep 1"), initContainers: [sidecar(exitsOnSigterm(9))] },
+  "sidecar-is-deaf": { ...once("sleep 1"), terminationGracePeriodSeconds: 2, initContainers: [sidecar(IGNORES_SIGTERM)] },
   "init-without-an-image": pod(FOREVER, { initContainers: [init("exit 0", { image: "x:1", imagePullPolicy: "Never" })] }),
   "init-without-its-secret": pod(FOREVER, { initContainers: [init("exit 0", { envFrom: [{ secretRef: { name: "nothing" } }] })] }),
   "init-leaves-a-message": pod(FOREVER, { initContainers: [init("printf done > /dev/termination-log")] }),
@@ -54,7 +54,7 @@ export const RESTARTS: Pods = {
   "message-and-log": once("echo log; printf file > /dev/termination-log; exit 1", { terminationMessagePolicy: "FallbackToLogsOnError" }),
   "highest-exit-code": once("exit 255"),
   "both-fail": { restartPolicy: "Never", containers: [container("exit 1"), other("exit 2")] },
-  "no-grace-period": pod(DEAF, { terminationGracePeriodSeconds: 1 }),
+  "no-grace-period": pod(IGNORES_SIGTERM, { terminationGracePeriodSeconds: 1 }),
   "log-of-a-success": once("echo fine", { terminationMessagePolicy: "FallbackToLogsOnError" }),
   "log-without-a-line-break": once("printf half; exit 1", { terminationMessagePolicy: "FallbackToLogsOnError" }),
 };

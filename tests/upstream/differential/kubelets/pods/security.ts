@@ -1,5 +1,5 @@
-// Pods that tell their rights and their limits, or that the kubelet refuses.
-import { container, each, FOREVER, init, type Pods, pod, tells } from "./build.ts";
+// Pods that print their privileges and limits, or that the kubelet rejects.
+import { container, each, FOREVER, init, type Pods, pod, printing } from "./build.ts";
 
 const RIGHTS = "id; grep -e ^Cap[EB] -e ^NoNewPrivs -e ^Seccomp: /proc/self/status";
 
@@ -43,15 +43,17 @@ const required = (matchExpressions: object[]) => ({
 });
 
 export const SECURITY: Pods = {
-  ...each("rights", CONTEXTS, ([ofPod, securityContext]) => tells(RIGHTS, { securityContext: ofPod }, { securityContext })),
-  "read-only-root": tells("touch /x", {}, { securityContext: { readOnlyRootFilesystem: true } }),
-  "hidden-parts-of-proc": tells("grep -e ' /proc/' -e ' /sys/[a-e]' -e ' /sys/firm' /proc/mounts | busybox cut -d ' ' -f 2 | busybox sort"),
-  "shared-processes": tells("cat /proc/1/comm", { shareProcessNamespace: true }),
-  "safe-setting": tells("cat /proc/sys/kernel/shm_rmid_forced", sysctl("kernel.shm_rmid_forced", "1")),
-  "safe-setting-with-slashes": tells("cat /proc/sys/net/ipv4/tcp_keepalive_time", sysctl("net/ipv4/tcp_keepalive_time", "99")),
+  ...each("rights", CONTEXTS, ([ofPod, securityContext]) => printing(RIGHTS, { securityContext: ofPod }, { securityContext })),
+  "read-only-root": printing("touch /x", {}, { securityContext: { readOnlyRootFilesystem: true } }),
+  "hidden-parts-of-proc": printing(
+    "grep -e ' /proc/' -e ' /sys/[a-e]' -e ' /sys/firm' /proc/mounts | busybox cut -d ' ' -f 2 | busybox sort",
+  ),
+  "shared-processes": printing("cat /proc/1/comm", { shareProcessNamespace: true }),
+  "safe-setting": printing("cat /proc/sys/kernel/shm_rmid_forced", sysctl("kernel.shm_rmid_forced", "1")),
+  "safe-setting-with-slashes": printing("cat /proc/sys/net/ipv4/tcp_keepalive_time", sysctl("net/ipv4/tcp_keepalive_time", "99")),
   "unknown-setting": pod(FOREVER, sysctl("vm.swappiness", "1")),
 
-  ...each("limits", RESOURCES, ([ofPod, resources]) => tells(LIMITS, { resources: ofPod }, { resources })),
+  ...each("limits", RESOURCES, ([ofPod, resources]) => printing(LIMITS, { resources: ofPod }, { resources })),
   "too-much-memory-wanted": pod(FOREVER, {}, wants({ memory: "1000Ti" })),
   "no-such-device": pod(FOREVER, {}, wants({ "example.com/nothing": "1" })),
   "init-too-large": pod(FOREVER, { initContainers: [init("exit 0", wants({ cpu: "1000" }))] }),

@@ -1,7 +1,7 @@
-// Pods that tell what their volumes contain, or can't get them.
-import { container, each, FOREVER, init, mounted, type Pods, pod, tells, variables } from "./build.ts";
+// Pods that print the contents of their volumes, or fail to mount them.
+import { container, each, FOREVER, init, mounted, type Pods, pod, printing, variables } from "./build.ts";
 
-/** Prints the permissions, the owner and the content of everything in /v. The name of one folder contains a time, and is left out. */
+/** Prints the mode, owner and content of everything in /v, except the directory with a timestamp in its name. */
 const LIST = `for f in $(busybox find -L /v ! -path '*/..2*' | busybox sort); do
   busybox stat -L -c '%n %a %u:%g' $f; test -f $f && head -c 30 $f | grep -v -e ^eyJ -e ^-----; done; true`;
 const TYPE = "grep ' /v ' /proc/mounts | busybox cut -d ' ' -f 3,4 | busybox cut -d , -f 1";
@@ -79,11 +79,11 @@ const MISSING: Record<string, object> = {
 const shared = { volumes: [{ name: "v", emptyDir: {} }] };
 const at = (mountPath: string, more: object = {}) => ({ volumeMounts: [{ name: "v", mountPath, ...more }] });
 const after = (prepare: string, script: string, more: object) =>
-  tells(script, { ...shared, initContainers: [init(prepare, at("/v"))] }, more);
+  printing(script, { ...shared, initContainers: [init(prepare, at("/v"))] }, more);
 
 export const VOLUMES: Pods = {
   ...each("volume", SEEN, ({ volume, mount, securityContext, script = LIST }) =>
-    tells(script, { securityContext, volumes: [{ name: "v", ...volume }] }, at("/v", mount)),
+    printing(script, { securityContext, volumes: [{ name: "v", ...volume }] }, at("/v", mount)),
   ),
   ...each("missing", MISSING, (volume) => mounted(volume)),
   "missing-but-unused": pod(FOREVER, { volumes: [{ name: "v", secret: { secretName: "nothing" } }] }),
@@ -101,7 +101,7 @@ export const VOLUMES: Pods = {
   "sub-path-by-a-link-that-leaves": after("busybox ln -s /etc /v/l", LIST, at("/v", { subPath: "l" })),
   "volume-at-a-relative-path": after("echo x > /v/f", LIST, at("v")),
   "volume-in-place-of-hosts": after("echo mine > /v/f", "cat /etc/hosts", at("/etc/hosts", { subPath: "f" })),
-  "account-files": tells("cd /var/run/secrets/kubernetes.io/serviceaccount; busybox stat -L -c '%n %a' *; cat namespace"),
-  "account-files-unwanted": tells("ls /var/run/secrets", { automountServiceAccountToken: false }),
-  "own-files": tells("busybox stat -c '%n %a %u:%g' /etc/hosts /dev/termination-log"),
+  "account-files": printing("cd /var/run/secrets/kubernetes.io/serviceaccount; busybox stat -L -c '%n %a' *; cat namespace"),
+  "account-files-unwanted": printing("ls /var/run/secrets", { automountServiceAccountToken: false }),
+  "own-files": printing("busybox stat -c '%n %a %u:%g' /etc/hosts /dev/termination-log"),
 };

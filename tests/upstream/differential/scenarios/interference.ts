@@ -1,7 +1,7 @@
-// Scenarios in which a controller's writes are refused, or somebody else changes the objects that it keeps.
+// Scenarios in which a controller's writes are rejected, or another client modifies the objects it manages.
 import type { Scenario, Stage } from "../scenario.ts";
 import { podOf } from "./pods.ts";
-import { replicated, selector, settled, stamped, template } from "./templates.ts";
+import { replicated, selector, stamped, template, waitForStatus } from "./templates.ts";
 
 const D = "deployments";
 const HPA = "horizontalpodautoscalers";
@@ -13,7 +13,7 @@ async function forbid(stage: Stage, resource: string): Promise<void> {
   await stage.until("the quota is counted", async () => Boolean((await stage.get("resourcequotas", "q")).status?.used));
 }
 
-export const MISHAPS: Scenario[] = [
+export const INTERFERENCE: Scenario[] = [
   {
     name: "mishap: a quota refuses replica sets",
     steps: {
@@ -41,16 +41,16 @@ export const MISHAPS: Scenario[] = [
     steps: {
       async "two templates"(stage) {
         await stage.create(D, "d", replicated("d", 1));
-        await settled(stage, D, "d", ONE);
+        await waitForStatus(stage, D, "d", ONE);
         const [{ metadata }] = await stage.list("replicasets");
         const annotations = { "deployment.kubernetes.io/revision-history": Array(500).fill("100").join(",") };
         await stage.patch("replicasets", metadata.name, { metadata: { annotations } });
         await stage.patch(D, "d", stamped("2"));
-        await settled(stage, D, "d", ONE);
+        await waitForStatus(stage, D, "d", ONE);
       },
       async "back to the first"(stage) {
         await stage.patch(D, "d", { spec: { template: { metadata: { annotations: null } } } });
-        await settled(stage, D, "d", ONE);
+        await waitForStatus(stage, D, "d", ONE);
       },
     },
   },
@@ -91,7 +91,7 @@ export const MISHAPS: Scenario[] = [
         });
         body.spec.template.spec.nodeName = "n1";
         await stage.create("statefulsets", "s", body);
-        await settled(stage, "statefulsets", "s", { readyReplicas: 1 });
+        await waitForStatus(stage, "statefulsets", "s", { readyReplicas: 1 });
       },
       // If the policy were there from the start, upstream's first write to the claim could meet a conflict.
       async "the claim is to go with it"(stage) {
@@ -106,7 +106,7 @@ export const MISHAPS: Scenario[] = [
       },
       async "the stateful set is looked at again"(stage) {
         await stage.patch("statefulsets", "s", { spec: { revisionHistoryLimit: 5 } });
-        await settled(stage, "statefulsets", "s", {});
+        await waitForStatus(stage, "statefulsets", "s", {});
       },
     },
   },
@@ -123,7 +123,7 @@ export const MISHAPS: Scenario[] = [
         };
         for (const [name, each] of Object.entries(metrics)) {
           await stage.create(D, name, replicated(name, 1));
-          await settled(stage, D, name, ONE);
+          await waitForStatus(stage, D, name, ONE);
           const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name };
           await stage.create(HPA, name, { spec: { scaleTargetRef, maxReplicas: 2, metrics: [each] } });
         }

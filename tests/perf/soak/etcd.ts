@@ -1,5 +1,5 @@
-// Runs real members of the store under load while injecting faults of all kinds, in many runs with different seeds. It checks the
-// clients' histories and the watch streams, and writes a report with a timeline of every run.
+// Runs real etcd members under load and all fault types, in many runs with different seeds. Checks the client histories and watch streams,
+// and writes a report with a timeline of every run.
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { reportOf } from "../../../services/etcd/src/integration/report.ts";
@@ -7,22 +7,19 @@ import { type HistoryOutcome, runHistory } from "../../../services/etcd/src/inte
 
 const RUN_MS = 40_000;
 
-export default async function store(argv: string[]): Promise<number> {
+export default async function soak(argv: string[]): Promise<number> {
   const { values } = parseArgs({
     args: argv,
     options: {
       minutes: { type: "string", default: "10" },
-      /**
-       * Seed of the first run; each further run uses the next number. On the same machine, a seed leads to the same faults at
-       * about the same times.
-       */
+      /** Seed of the first run; later runs increment it. On the same host, a seed gives the same faults at about the same times. */
       seed: { type: "string", default: "1" },
       /** With 0, runs with three and five members alternate. */
       members: { type: "string", default: "0" },
       clients: { type: "string", default: "10" },
       seconds: { type: "string", default: String(RUN_MS / 1000) },
       faults: { type: "string" },
-      report: { type: "string", default: "soak-store.md" },
+      report: { type: "string", default: "soak-etcd.md" },
     },
   });
   const until = performance.now() + Number(values.minutes) * 60_000;

@@ -1,7 +1,7 @@
 // Chooses the requests in the life of an object: how it is created, changed by all kinds of patches and managers, read and scaled.
 import { type Random, randomInt } from "@flotilla/base";
 import type { Change, CreatedObject } from "../../../services/apiserver/src/integration/differential/cases.ts";
-import { at, damaged, type Path, pick, places } from "./damage.ts";
+import { at, damaged, fieldPaths, type Path, pick } from "./damage.ts";
 import { altered, grown, statusOf } from "./grow.ts";
 
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
@@ -22,14 +22,14 @@ const nested = (path: Path, value: unknown): unknown => path.reduceRight<unknown
 
 function mergePatch(object: CreatedObject, random: Random): unknown {
   const inside = (path: Path) => path.every((key) => typeof key === "string") && path[0] !== "metadata";
-  const paths = places(object).filter(inside);
+  const paths = fieldPaths(object).filter(inside);
   if (paths.length === 0 || randomInt(random, 10) === 0) return { metadata: { labels: { a: "b" } } };
   const path = pick(random, paths);
   return nested(path, at(object, path));
 }
 
 function jsonPatch(object: CreatedObject, source: CreatedObject, random: Random): unknown {
-  const paths = places(object).filter(([first, second]) => first !== "metadata" || second === "labels");
+  const paths = fieldPaths(object).filter(([first, second]) => first !== "metadata" || second === "labels");
   const path = pick(random, paths);
   const pointer = path.map((key) => `/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
   const value = at(source, path) ?? null;
@@ -79,7 +79,7 @@ function deletion(random: Random): Change {
   return { method: "DELETE", path: "", ...(body === undefined ? {} : { body, type: "application/json" }) };
 }
 
-/** Asks only what would happen, or in the name of another user. */
+/** Sometimes turns the request into a dry run or an impersonated request. */
 function inAnotherWay(change: Change, random: Random): Change {
   const choice = randomInt(random, 20);
   if (choice === 0) return { ...change, as: pick(random, ["jane", "system:node:n"]) };

@@ -1,13 +1,13 @@
-// Makes seeded requests for published objects, and groups the answers that differ.
+// Sends seeded requests for published objects, and groups the responses that differ.
 import { writeFileSync } from "node:fs";
 import { type Case, type CreatedObject, KINDS, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
-import { forAll } from "./at-once.ts";
 import type { CaseMaker, NamedCase } from "./case-maker.ts";
-import type { Court } from "./court.ts";
+import type { Comparator } from "./comparator.ts";
+import { forAll } from "./concurrent.ts";
 import { shrink, signature } from "./shrink.ts";
 import { Summary } from "./summary.ts";
-import { Testimony, transcript } from "./transcript.ts";
+import { RecordedResponses, transcript } from "./transcript.ts";
 
 const GROUPS_SHOWN_MAX = 60;
 /** Shrinking a case takes some hundred requests. */
@@ -19,31 +19,31 @@ interface Group {
   verdict: Verdict;
 }
 
-export class Hearing {
-  private readonly court: Court;
+export class FuzzRun {
+  private readonly comparator: Comparator;
   private readonly resources: ReadonlyMap<string, Resource>;
   private readonly groups = new Map<string, Group>();
   private readonly summary = new Summary();
 
-  constructor(court: Court, resources: ReadonlyMap<string, Resource>) {
-    this.court = court;
+  constructor(comparator: Comparator, resources: ReadonlyMap<string, Resource>) {
+    this.comparator = comparator;
     this.resources = resources;
   }
 
-  /** @param goesOn whether more requests follow after so many */
-  run(maker: CaseMaker, goesOn: (asked: number) => boolean): Promise<void> {
-    return this.tryAll(maker.cases(() => goesOn(this.court.requests)));
+  /** @param shouldContinue whether to continue after this many requests */
+  run(maker: CaseMaker, shouldContinue: (sent: number) => boolean): Promise<void> {
+    return this.tryAll(maker.cases(() => shouldContinue(this.comparator.requests)));
   }
 
   async tryAll(cases: Iterable<NamedCase>): Promise<void> {
-    await forAll(cases, async (tried) => this.countAll(tried, await this.court.tryPatiently(tried, this.resourceOf(tried.create))));
+    await forAll(cases, async (tried) => this.countAll(tried, await this.comparator.tryWithRetries(tried, this.resourceOf(tried.create))));
   }
 
-  /** Compares our answers with those in a file of `transcribe`. */
-  async replay(file: string, goesOn: (asked: number) => boolean): Promise<void> {
+  /** Compares our responses with those recorded by `transcribe`. */
+  async replay(file: string, shouldContinue: (sent: number) => boolean): Promise<void> {
     await forAll(transcript(file), async ({ tried, name, answers }) => {
-      if (!goesOn(this.court.requests)) return;
-      this.countAll(tried, await this.court.try(tried, this.resourceOf(tried.create), name, new Testimony(answers)));
+      if (!shouldContinue(this.comparator.requests)) return;
+      this.countAll(tried, await this.comparator.try(tried, this.resourceOf(tried.create), name, new RecordedResponses(answers)));
     });
   }
 
@@ -89,7 +89,7 @@ export class Hearing {
     for (const [group, { count, example, verdict }] of this.sorted) {
       const isLate = performance.now() >= end;
       const first = { small: example, verdict };
-      const shrunk = isLate ? first : await shrink(this.court, example, this.resourceOf(example.create));
+      const shrunk = isLate ? first : await shrink(this.comparator, example, this.resourceOf(example.create));
       if (!shrunk) console.log(`did not happen again, so it probably depends on the time: ${group}`);
       const found = shrunk ?? first;
       const { kind: difference, differences, upstream, flotilla } = found.verdict;

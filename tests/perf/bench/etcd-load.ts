@@ -1,7 +1,7 @@
-// Generates load on the store with parallel clients, and measures the throughput and the latency.
+// Generates load on etcd with concurrent clients, and measures throughput and latency.
 import { EtcdClient } from "../../../services/etcd/src/testing/client.ts";
+import { guardedPut, page, watchPrefix } from "./etcd-requests.ts";
 import { percentile, round } from "./measure.ts";
-import { guardedPut, page, watchPrefix } from "./store-requests.ts";
 
 const VALUE = "x".repeat(1024);
 const WORKERS = 100;

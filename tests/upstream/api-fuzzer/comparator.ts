@@ -1,4 +1,4 @@
-// Sends the requests of a case to upstream's kube-apiserver and to ours, and compares the answers.
+// Sends the requests of a case to upstream's kube-apiserver and to ours, and compares the responses.
 import { setTimeout as sleep } from "node:timers/promises";
 import { ALLOWED, CRASHES, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import { type Case, judge, stepsOf, urlsOf, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
@@ -7,37 +7,34 @@ import { CaseRunner } from "../../../services/apiserver/src/integration/differen
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 
-/**
- * Go visits the members of an object in random order. So upstream finds problems in another order each time, and some errors name only
- * the first one.
- */
-export const ANSWERS_MAX = 8;
+/** Go iterates over maps in random order, so upstream finds validation errors in varying order, and some errors report only the first. */
+export const ATTEMPTS_MAX = 8;
 
 /**
- * Upstream's cache may lag a moment behind its store. So a watch from version 0 may start with an older version of the object, and any
- * watch may end before it has shown anything. A moment later, the same watch shows everything.
+ * Upstream's watch cache may lag behind etcd. A watch from version 0 may then start with an older version of the object, and any watch may
+ * time out before delivering an event. A retry delivers everything.
  */
 export const mayBeLate = ({ path }: Step): boolean => path.includes("watch=1");
 
 /**
- * How long the referee waits before each request when it repeats a case. Without a pause, all requests usually arrive within the same
- * second of upstream's clock. With a pause, each arrives in a second of its own, and upstream's caches know the requests before it.
+ * The delay before each request when a case is retried. Without one, all requests usually arrive within the same second of upstream's
+ * clock. With one, each arrives in a different second, and upstream's caches have caught up.
  */
 const PAUSES_MS = [0, 1_000];
 
 const accepted = ({ status }: Verdict["upstream"]) => status < 400;
 
 export type Server = Pick<Client, "ask">;
-export type Speaker = Pick<CaseRunner, "ask">;
+export type Responder = Pick<CaseRunner, "ask">;
 
-export class Court {
+export class Comparator {
   private readonly upstream: Server | undefined;
   private readonly flotilla: Server;
   private readonly allowances: typeof ALLOWED;
   private names = 0;
   requests = 0;
 
-  /** @param upstream undefined if its answers are known already */
+  /** @param upstream undefined if its responses are recorded */
   constructor(upstream: Server | undefined, flotilla: Server, allowances = ALLOWED) {
     this.upstream = upstream;
     this.flotilla = flotilla;
@@ -45,15 +42,15 @@ export class Court {
   }
 
   /**
-   * Creates the object under this name, makes the changes, and deletes it again. Returns the verdict on each request, up
-   * to the first that only one server accepted: after that, the servers have different objects.
-   * @param upstream gives upstream's answers to these requests
+   * Creates the object under this name, applies the changes, and deletes it. Returns a verdict per request, up to the first that only one
+   * server accepted: after that, their states diverge.
+   * @param upstream supplies upstream's responses
    */
   async try(
     tried: Case,
     resource: Resource,
     name = `x${this.names++}`,
-    upstream: Speaker = new CaseRunner(this.upstream!),
+    upstream: Responder = new CaseRunner(this.upstream!),
   ): Promise<Verdict[]> {
     const verdicts: Verdict[] = [];
     const flotilla = new CaseRunner(this.flotilla);
@@ -61,7 +58,7 @@ export class Court {
       for (const step of stepsOf(tried, resource, name)) {
         this.requests++;
         const [theirs, ours] = await Promise.all([upstream.ask(step), flotilla.ask(step)]);
-        const verdict = await this.again(upstream, step, judge(theirs, ours, this.allowances));
+        const verdict = await this.retry(upstream, step, judge(theirs, ours, this.allowances));
         verdicts.push(verdict);
         if (accepted(verdict.upstream) !== accepted(verdict.flotilla)) break;
         if (step.method === "POST" && !accepted(verdict.upstream)) break;
@@ -73,10 +70,10 @@ export class Court {
   }
 
   /**
-   * Like `try`, but a case with differences is repeated on upstream's server. If that gives our answer to a request this time, the
-   * difference is allowed. Our server is never asked twice, so an answer that upstream never gives stays a difference, however rare it is.
+   * Like `try`, but a case with differences is retried on upstream's server. If upstream then returns our response, the difference is
+   * allowed. Our server is never retried, so a response that upstream never returns remains a difference, however rare.
    */
-  async tryPatiently(tried: Case, resource: Resource): Promise<Verdict[]> {
+  async tryWithRetries(tried: Case, resource: Resource): Promise<Verdict[]> {
     const name = `x${this.names++}`;
     const verdicts = await this.try(tried, resource, name);
     if (!this.upstream || !this.allowances.some((allowed) => allowed.name === NONDETERMINISTIC)) return verdicts;
@@ -102,11 +99,14 @@ export class Court {
     await Promise.all(servers.flatMap((server) => requests.map((request) => server.ask(request))));
   }
 
-  /** Asks upstream's server again if both refuse a request with different words, or if a watch differs, since it may have several answers. */
-  private async again(upstream: Speaker, step: Step, first: Verdict): Promise<Verdict> {
+  /**
+   * Retries on upstream's server if both reject a request with different messages or a watch differs, since its response may be
+   * nondeterministic.
+   */
+  private async retry(upstream: Responder, step: Step, first: Verdict): Promise<Verdict> {
     if (first.kind === undefined) return first;
     if (!mayBeLate(step) && (accepted(first.upstream) || accepted(first.flotilla))) return first;
-    for (let answer = 1; answer < ANSWERS_MAX; answer++) {
+    for (let answer = 1; answer < ATTEMPTS_MAX; answer++) {
       const verdict = judge(await upstream.ask(step), first.flotilla, this.allowances);
       if (verdict.kind === undefined) return verdict;
     }

@@ -1,13 +1,13 @@
-// Measures how long the store is unavailable after its leader is killed, after a leadership transfer, and while a member with
-// much data restarts.
+// Measures how long etcd is unavailable after its leader is killed, after a leadership transfer, and while a member with a large data set
+// restarts.
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster, type Kind } from "../../../services/etcd/src/testing/processes.ts";
-import { memberId, moveLeader, putMany } from "./store-requests.ts";
+import { memberId, moveLeader, putMany } from "./etcd-requests.ts";
 
 const ATTEMPT_MS = 200;
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Kills the leader while a client writes to the other members in turn, and starts it again afterwards. */
+/** Kills the leader while clients write to the other members, and restarts it afterwards. */
 export async function killLeader_ms(cluster: EtcdCluster, clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   const others = clients.filter((_, i) => i !== leader);
@@ -51,7 +51,7 @@ const KEYS = 200_000;
 const KEYS_PER_TXN = 100;
 const VALUE = "v".repeat(256);
 
-/** Returns the time from the restart of a killed follower until it answers with all 200,000 keys. */
+/** Returns the time from the restart of a killed follower until it serves all 200,000 keys. */
 export async function restart_s(cluster: EtcdCluster, clients: EtcdClient[]): Promise<number> {
   const leader = await waitForLeader(clients);
   let next = 0;
@@ -72,7 +72,7 @@ export async function restart_s(cluster: EtcdCluster, clients: EtcdClient[]): Pr
   cluster.run(cluster.members[victim]!);
   const client = new EtcdClient(cluster.members[victim]!.clientUrl);
   try {
-    // A serializable read is answered by the member itself, without asking the leader.
+    // A serializable read is served locally, without contacting the leader.
     while ((await client.value("restart/last", true).catch(() => undefined)) !== "x") await pause(10);
     return (performance.now() - started) / 1000;
   } finally {
@@ -84,8 +84,8 @@ const EARLIER_WRITES = 50_000;
 const EARLIER_VALUE = "x".repeat(1024);
 
 /**
- * Measures the same restart in a new cluster, after a fixed number of single writes. The other parts of the benchmark run for a fixed
- * time, so the faster store has more data after them.
+ * Measures the same restart in a new cluster, after a fixed number of single writes. The other phases run for a fixed time, so the faster
+ * implementation ends up with more data.
  */
 export async function restartWithSameData_s(kind: Kind): Promise<number> {
   const cluster = await EtcdCluster.start(kind);
@@ -104,7 +104,7 @@ export async function restartWithSameData_s(kind: Kind): Promise<number> {
   }
 }
 
-/** Repeats a write until it succeeds, with a time limit for each attempt. Returns when the first successful one ended. */
+/** Retries a write until it succeeds, with a timeout per attempt. Returns the time of success. */
 async function retry(client: EtcdClient, key: string): Promise<number> {
   const until = performance.now() + 20_000;
   for (;;) {

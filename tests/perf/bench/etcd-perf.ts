@@ -1,10 +1,10 @@
-// Runs the real `etcdctl check perf` against three members and measures their memory and processor time.
+// Runs upstream's `etcdctl check perf` against three members and measures their memory and CPU time.
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster, type Kind } from "../../../services/etcd/src/testing/processes.ts";
+import { termOf } from "./etcd-requests.ts";
 import { median, round } from "./measure.ts";
-import { termOf } from "./store-requests.ts";
 
 export type PerfLoad = "m" | "l" | "xl";
 
@@ -15,7 +15,7 @@ export interface PerfFigures {
   /** Median of the three members' memory (proportional set size), two seconds after the load. */
   readonly memory_mb: number;
   readonly leaderMemory_mb: number;
-  /** Processor time of all three members together. */
+  /** Total CPU time of the three members. */
   readonly cpu_us_per_write: number;
   /** Number of elections during the load. There should be none. */
   readonly elections: number;

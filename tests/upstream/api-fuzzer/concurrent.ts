@@ -1,4 +1,4 @@
-/** Many requests only wait, above all watches. So many are sent at once. */
+/** The concurrency is high because many requests, especially watches, mostly wait. */
 const WORKERS = 64;
 
 /** Calls `work` for each item, for several at once. Returns the results in the order of the items. */

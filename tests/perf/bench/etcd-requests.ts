@@ -1,4 +1,4 @@
-// Requests to the store with the same form as those of etcd's clients, especially of Kubernetes' API server.
+// etcd requests in the form that its clients send, in particular kube-apiserver.
 
 import { Reader } from "@flotilla/base/protobuf/reader.ts";
 import { frame, Writer } from "@flotilla/rpc/transport";

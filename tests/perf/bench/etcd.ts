@@ -1,14 +1,14 @@
-// Compares the store with real etcd in the same run, each with three members and the same flags and clients. `--quick` leaves out
-// `etcdctl check perf`, which takes a minute for each load and kind, and so reduces the time from ten minutes to four.
+// Compares our etcd with upstream etcd in the same run, each with three members and the same flags and clients. `--quick` skips `etcdctl
+// check perf`, which takes a minute per load and implementation, and cuts the run from ten minutes to four.
 import { spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster, hasRealEtcd, type Kind, realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
+import { killLeader_ms, restart_s, restartWithSameData_s, transfer_ms } from "./etcd-failover.ts";
+import { clientLoad, type LoadFigures } from "./etcd-load.ts";
+import { checkPerf, type PerfFigures, type PerfLoad } from "./etcd-perf.ts";
 import { median, medians, round } from "./measure.ts";
-import { killLeader_ms, restart_s, restartWithSameData_s, transfer_ms } from "./store-failover.ts";
-import { clientLoad, type LoadFigures } from "./store-load.ts";
-import { checkPerf, type PerfFigures, type PerfLoad } from "./store-perf.ts";
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const LOAD_S = 2;
@@ -26,12 +26,12 @@ interface Figures extends LoadFigures {
   checkPerf: Partial<Record<PerfLoad, PerfFigures>>;
 }
 
-export default async function store(args: string[] = []): Promise<Record<string, unknown>> {
+export default async function bench(args: string[] = []): Promise<Record<string, unknown>> {
   const quick = args.includes("--quick");
   spawnSync(process.execPath, [join(ROOT, "tools/build/main.ts"), "etcd"], { stdio: ["ignore", "ignore", "inherit"] });
   const kinds: Kind[] = hasRealEtcd() ? ["bundle", "etcd"] : ["bundle"];
   const perf: Partial<Record<Kind, Figures["checkPerf"]>> = { bundle: {}, etcd: {} };
-  // The two kinds alternate with each load, so that other work on the machine affects both equally.
+  // The two implementations alternate for each load, so that other work on the host affects both equally.
   for (const load of quick ? [] : LOADS) for (const kind of kinds) perf[kind]![load] = await checkPerf(kind, load);
   const runs: Partial<Record<Kind, Omit<Figures, "checkPerf">[]>> = { bundle: [], etcd: [] };
   for (let run = 0; run < RUNS; run++)

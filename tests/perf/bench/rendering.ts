@@ -1,9 +1,9 @@
-// What benchmarks measure in a browser: how soon something is there, and how smoothly it moves.
+// Browser measurements: time to first render and frame rate.
 import type { Page } from "playwright-core";
 import { median, percentile, round } from "./measure.ts";
 
-/** Runs in the browser before the page does. Marks when the machines are drawn for the first time. */
-const MARK_FIRST_PICTURE = `
+/** An init script that sets a performance mark when the nodes are first rendered. */
+const MARK_FIRST_RENDER = `
   const look = () => requestAnimationFrame(() => (document.querySelector(".machine") ? performance.mark("drawn") : look()));
   look();`;
 
@@ -17,7 +17,7 @@ const markedAt = (name: string) => `new Promise((resolve) => {
   look();
 })`;
 
-/** Returns the times between the pictures that the browser draws. */
+/** Returns the intervals between animation frames. */
 const measureFrames = (seconds: number) => `new Promise((resolve) => {
   const frames = [];
   const begin = performance.now();
@@ -35,9 +35,9 @@ const measureFrames = (seconds: number) => `new Promise((resolve) => {
 /** Resolves to the time from the request for the page until a mark was set in it. */
 export const marked_ms = (page: Page, name: string): Promise<number> => page.evaluate(markedAt(name));
 
-/** Opens a page. Returns the time from the request for it until the machines are drawn. */
-export async function firstPicture_ms(page: Page, url: string): Promise<number> {
-  await page.addInitScript(MARK_FIRST_PICTURE);
+/** Opens a page. Returns the time from navigation until the nodes are rendered. */
+export async function firstRender_ms(page: Page, url: string): Promise<number> {
+  await page.addInitScript(MARK_FIRST_RENDER);
   await page.goto(url, { waitUntil: "commit" });
   return marked_ms(page, "drawn");
 }
@@ -57,7 +57,7 @@ export async function smoothness(page: Page, seconds: number) {
     frames_per_second: round(frames_ms.length / seconds, 1),
     median_ms: round(median(frames_ms)),
     p99_ms: round(percentile(frames_ms, 0.99)),
-    // Processor time of the page itself. Unlike the times above, it hardly depends on what else the machine does.
+    // CPU time of the page itself. Unlike the times above, it is largely independent of other load on the host.
     cpu_percent: round(((after_s - before_s) / seconds) * 100, 1),
   };
 }

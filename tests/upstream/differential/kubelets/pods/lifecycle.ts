@@ -1,7 +1,21 @@
-// Pods that start, end and fail in many ways. Each one shows a single behavior.
-import { container, DEAF, endsWith, environment, exec, FOREVER, init, mounted, once, type Pods, pod, probed, sidecar } from "./build.ts";
+// Pods that start, terminate and fail in various ways. Each tests a single behavior.
+import {
+  container,
+  environment,
+  exec,
+  exitsOnSigterm,
+  FOREVER,
+  IGNORES_SIGTERM,
+  init,
+  mounted,
+  once,
+  type Pods,
+  pod,
+  probed,
+  sidecar,
+} from "./build.ts";
 
-export const LIVES: Pods = {
+export const LIFECYCLE: Pods = {
   runs: pod(FOREVER),
   succeeds: once("exit 0"),
   fails: once("exit 3"),
@@ -73,8 +87,8 @@ export const LIVES: Pods = {
   "post-start-fails": pod(FOREVER, {}, { lifecycle: { postStart: exec("echo why; exit 4") } }),
   "pre-stop-fails": pod(FOREVER, {}, { lifecycle: { preStop: exec("echo why; exit 4") } }),
   "pre-stop-too-long": pod(FOREVER, { terminationGracePeriodSeconds: 2 }, { lifecycle: { preStop: exec("sleep 60") } }),
-  "deaf-to-signals": pod(DEAF, { terminationGracePeriodSeconds: 2 }),
-  "ends-badly": pod(endsWith(7)),
+  "deaf-to-signals": pod(IGNORES_SIGTERM, { terminationGracePeriodSeconds: 2 }),
+  "ends-badly": pod(exitsOnSigterm(7)),
 
   guaranteed: pod(FOREVER, {}, { resources: { limits: { cpu: "100m", memory: "50Mi" } } }),
   burstable: pod(FOREVER, {}, { resources: { requests: { cpu: "10m" }, limits: { memory: "50Mi" } } }),
