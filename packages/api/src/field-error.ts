@@ -223,15 +223,15 @@ function sorted(name: string, value: unknown): unknown {
 
 /** Returns as many errors as a response may have. If there are more, the last one says so. */
 function shownErrors(errors: readonly FieldError[]): FieldError[] {
-  const shown: FieldError[] = [];
+  const reported: FieldError[] = [];
   let chars = 0;
   for (const error of errors) {
     if (error.message === OMITTED.message) continue;
-    shown.push(error);
+    reported.push(error);
     chars += error.field.length + error.message.length;
-    if (shown.length >= MESSAGES_MAX || chars >= MESSAGES_CHARS_MAX) break;
+    if (reported.length >= MESSAGES_MAX || chars >= MESSAGES_CHARS_MAX) break;
   }
-  return shown.length < errors.length ? [...shown, OMITTED] : shown;
+  return reported.length < errors.length ? [...reported, OMITTED] : reported;
 }
 
 /** Returns an error with status 422 and one cause for each field error. kubectl prints the causes. */

@@ -45,8 +45,8 @@ export interface ControlPlaneCerts {
 const SERVICE_NAMES = ["kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local"];
 const LOCAL = ["localhost", "127.0.0.1", "::1"];
 
-export function issueControlPlane(authorities: ClusterCas, names: ControlPlaneNames, env: IssueEnv): ControlPlaneCerts {
-  const { ca, etcdCa } = authorities;
+export function issueControlPlane(cas: ClusterCas, names: ControlPlaneNames, env: IssueEnv): ControlPlaneCerts {
+  const { ca, etcdCa } = cas;
   const { node, address } = names;
   const user = (commonName: string, ...organizations: string[]) =>
     issue(ca, { subject: { commonName, organizations }, usages: ["client"] }, env);
@@ -73,19 +73,19 @@ export function issueControlPlane(authorities: ClusterCas, names: ControlPlaneNa
 }
 
 /** Issues the admin certificate. Its group system:masters bypasses RBAC. */
-export function issueAdmin(authorities: ClusterCas, env: IssueEnv): KeyPair {
-  return issue(authorities.ca, { subject: { commonName: "kubernetes-admin", organizations: ["system:masters"] }, usages: ["client"] }, env);
+export function issueAdmin(cas: ClusterCas, env: IssueEnv): KeyPair {
+  return issue(cas.ca, { subject: { commonName: "kubernetes-admin", organizations: ["system:masters"] }, usages: ["client"] }, env);
 }
 
 export function issueKubelet(
-  authorities: ClusterCas,
+  cas: ClusterCas,
   node: { name: string; addresses: readonly string[] },
   env: IssueEnv,
 ): { client: KeyPair; serving: KeyPair } {
   const subject = { commonName: `system:node:${node.name}`, organizations: ["system:nodes"] };
   return {
-    client: issue(authorities.ca, { subject, usages: ["client"] }, env),
-    serving: issue(authorities.ca, { subject, altNames: [node.name, ...node.addresses, ...LOCAL], usages: ["server"] }, env),
+    client: issue(cas.ca, { subject, usages: ["client"] }, env),
+    serving: issue(cas.ca, { subject, altNames: [node.name, ...node.addresses, ...LOCAL], usages: ["server"] }, env),
   };
 }
 

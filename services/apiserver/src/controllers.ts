@@ -72,7 +72,7 @@ export class Controllers {
     await retried(() => new ReservationRepair(ctx, network).start(signal));
     hooks.finish("start-service-ip-repair-controllers");
     // The server is ready when its caches show what the steps above have written.
-    await retried(() => ctx.store.fresh());
+    await retried(() => ctx.store.waitUntilFresh());
 
     aggregator.start(ctx, signal);
     hooks.finish(...AGGREGATOR_HOOKS);

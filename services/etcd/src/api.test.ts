@@ -39,15 +39,15 @@ after(async () => {
 
 const b = (text: string) => Buffer.from(text);
 type Call<Q, R> = (request: Q, callback: (error: ServiceError | null, response: R) => void) => unknown;
-const ask = <Q, R>(call: Call<Q, R>, request: Q): Promise<R> =>
+const send = <Q, R>(call: Call<Q, R>, request: Q): Promise<R> =>
   new Promise((resolve, reject) => void call(request, (error, response) => (error ? reject(error) : resolve(response))));
 
 const put = (key: string, value: string, over: Partial<rpc.PutRequest> = {}): Promise<PutResponse> =>
-  ask<rpc.PutRequest, PutResponse>(kv.put.bind(kv), rpc.PutRequest.create({ key: b(key), value: b(value), ...over }));
+  send<rpc.PutRequest, PutResponse>(kv.put.bind(kv), rpc.PutRequest.create({ key: b(key), value: b(value), ...over }));
 const get = (key: string, over: Partial<rpc.RangeRequest> = {}): Promise<RangeResponse> =>
-  ask<rpc.RangeRequest, RangeResponse>(kv.range.bind(kv), rpc.RangeRequest.create({ key: b(key), ...over }));
+  send<rpc.RangeRequest, RangeResponse>(kv.range.bind(kv), rpc.RangeRequest.create({ key: b(key), ...over }));
 const txn = (request: Parameters<typeof rpc.TxnRequest.create>[0]): Promise<TxnResponse> =>
-  ask<rpc.TxnRequest, TxnResponse>(kv.txn.bind(kv), rpc.TxnRequest.create(request));
+  send<rpc.TxnRequest, TxnResponse>(kv.txn.bind(kv), rpc.TxnRequest.create(request));
 
 async function fails(run: Promise<unknown>, error: keyof typeof ERRORS): Promise<void> {
   const [code, message] = ERRORS[error];
@@ -96,8 +96,8 @@ test("invalid requests get etcd's errors", async () => {
   await fails(txn({ success: Array.from({ length: 129 }, () => twice) }), "tooManyOps");
   await fails(put("big", "x".repeat(1_600_000)), "requestTooLarge");
   await put("k", "v");
-  await ask<rpc.CompactionRequest, rpc.CompactionResponse>(kv.compact.bind(kv), { revision: now, physical: false });
-  await fails(ask<rpc.CompactionRequest, rpc.CompactionResponse>(kv.compact.bind(kv), { revision: now, physical: false }), "compacted");
+  await send<rpc.CompactionRequest, rpc.CompactionResponse>(kv.compact.bind(kv), { revision: now, physical: false });
+  await fails(send<rpc.CompactionRequest, rpc.CompactionResponse>(kv.compact.bind(kv), { revision: now, physical: false }), "compacted");
   await fails(get("k", { revision: now - 1 }), "compacted");
   const unknown = grpcJsClient(KVService, new URL(cluster.members[0]!.clientUrl).host);
   await assert.rejects(
@@ -118,7 +118,7 @@ test("invalid requests get etcd's errors", async () => {
 test("a watch from the past gets every event once, with the previous value, and then new events", async () => {
   const first = (await put("w/a", "1")).header!.revision;
   await put("w/a", "2");
-  await ask<rpc.DeleteRangeRequest, rpc.DeleteRangeResponse>(kv.deleteRange.bind(kv), rpc.DeleteRangeRequest.create({ key: b("w/a") }));
+  await send<rpc.DeleteRangeRequest, rpc.DeleteRangeResponse>(kv.deleteRange.bind(kv), rpc.DeleteRangeRequest.create({ key: b("w/a") }));
   const stream = watches.watch();
   const got: string[] = [];
   const received = (count: number) => until(() => got.length >= count);
@@ -146,7 +146,7 @@ test("a watch from the past gets every event once, with the previous value, and 
 test("a watch on a compacted revision is canceled with that reason", async () => {
   await put("c", "1");
   const { revision } = (await put("c", "2")).header!;
-  await ask<rpc.CompactionRequest, rpc.CompactionResponse>(kv.compact.bind(kv), { revision, physical: true });
+  await send<rpc.CompactionRequest, rpc.CompactionResponse>(kv.compact.bind(kv), { revision, physical: true });
   const stream = watches.watch();
   const cancelled = new Promise<WatchResponse>((resolve) => stream.on("data", (r: WatchResponse) => r.canceled && resolve(r)));
   stream.on("error", () => {});
@@ -156,7 +156,7 @@ test("a watch on a compacted revision is canceled with that reason", async () =>
 });
 
 test("a key is deleted when its lease expires", async () => {
-  const { ID } = await ask<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>(leases.leaseGrant.bind(leases), { TTL: 1, ID: "0" });
+  const { ID } = await send<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>(leases.leaseGrant.bind(leases), { TTL: 1, ID: "0" });
   await put("leased", "x", { lease: ID });
   assert.equal((await get("leased")).kvs[0]!.lease, ID);
   await until(async () => (await get("leased")).kvs.length === 0);

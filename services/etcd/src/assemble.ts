@@ -41,14 +41,14 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
   const onDiskFailure = (error: Error) => deps.exit(walFailure(error, config.dataDir), error);
   const values = openSlabFile(join(config.dataDir, "member"), log);
   const start = await prepareStart(config, { disk, log, random, clock, peerTls, onDiskFailure, values }, minLeaseTtl_s(config));
-  const { self, clusterId, machine, wal } = start;
+  const { self, clusterId, stateMachine, wal } = start;
 
   const metrics = new Metrics();
   wal.onSync = () => {
     const from = clock.monotonic();
     return () => metrics.sync.observe((clock.monotonic() - from) / 1000);
   };
-  const nameOf = (id: number) => machine.members.get(id)?.name;
+  const nameOf = (id: number) => stateMachine.members.get(id)?.name;
   const links = new Peers({ self, urls: config.advertisePeerUrls, clusterId, dataId: start.dataId, clock, log, tls: peerTls });
   const peers = injection.transport(links, nameOf);
   const leaderChanged = (leader: number) => {

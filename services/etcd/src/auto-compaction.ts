@@ -15,15 +15,15 @@ const PERIODS = 10;
 export function autoCompact(config: EtcdConfig["compaction"], replica: Replica, clock: Clock): Timer {
   if (!config) return { cancel() {} };
   const compact = (revision: number) => {
-    if (!replica.isLeader || revision <= replica.machine.store.compacted) return;
+    if (!replica.isLeader || revision <= replica.stateMachine.store.compacted) return;
     replica.propose("compact", encode(CompactionRequest, { revision }), undefined, () => {});
   };
   if (config.mode === "revision") {
-    return clock.setInterval(() => compact(replica.machine.store.revision - config.revisions), REVISION_CHECK_MS);
+    return clock.setInterval(() => compact(replica.stateMachine.store.revision - config.revisions), REVISION_CHECK_MS);
   }
   const samples: number[] = [];
   return clock.setInterval(() => {
-    samples.push(replica.machine.store.revision);
+    samples.push(replica.stateMachine.store.revision);
     if (samples.length > PERIODS) compact(samples.shift()!);
   }, config.retention_ms / PERIODS);
 }

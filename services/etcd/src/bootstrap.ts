@@ -19,7 +19,7 @@ import { openWal } from "./storage/wal-reader.ts";
 export interface InitialState {
   readonly self: NodeId;
   readonly clusterId: string;
-  readonly machine: StateMachine;
+  readonly stateMachine: StateMachine;
   readonly snapshot: SnapshotMeta;
   readonly hardState: HardState | undefined;
   readonly entries: readonly Entry[];
@@ -68,8 +68,8 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
     segment_bytes_max: deps.segment_bytes_max,
   };
   const newest = files.newest(ttl_s_min, deps.values);
-  const machine = new StateMachine(ttl_s_min, deps.values);
-  if (newest) machine.restore(newest.machine);
+  const stateMachine = new StateMachine(ttl_s_min, deps.values);
+  if (newest) stateMachine.restore(newest.stateMachine);
   const snapshot = newest?.header?.meta ?? EMPTY_SNAPSHOT;
   const opened = await openWal(walOptions, snapshot.index);
   if (opened) {
@@ -77,11 +77,11 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
     const entries = entriesAfter(snapshot, opened.contents.entries);
     log.info("restarting from the data directory", { snapshot: snapshot.index, entries: entries.length, term: hardState?.term });
     // A member that hasn't received its first snapshot doesn't know the other members yet, so it has to fetch them.
-    const peers = machine.members.size > 0 ? [...machine.members.values()] : (await requireRemoteMembers(config, deps)).members;
+    const peers = stateMachine.members.size > 0 ? [...stateMachine.members.values()] : (await requireRemoteMembers(config, deps)).members;
     return {
       self: Number(meta.memberId),
       clusterId: meta.clusterId,
-      machine,
+      stateMachine,
       snapshot,
       hardState: hardState,
       dataId: meta.dataId,
@@ -136,7 +136,7 @@ const freshDataId = (random: Random) => Buffer.from(random.bytes(8)).toString("h
 
 /** Creates the data directory of a new cluster. Its initial state is `machine`, which is empty or restored from a snapshot. */
 export async function bootstrapCluster(
-  machine: StateMachine,
+  stateMachine: StateMachine,
   members: readonly Member[],
   self: Member,
   token: string,
@@ -147,18 +147,18 @@ export async function bootstrapCluster(
   const ids = members.map((m) => m.id);
   const clusterId = String(clusterIdOf(ids, token));
   const first: SnapshotMeta = { ...BOOTSTRAP, conf: confOf(members) };
-  machine.members = new Map(members.map((m) => [m.id, m]));
-  machine.applied = first.index;
-  machine.appliedTerm = first.term;
+  stateMachine.members = new Map(members.map((m) => [m.id, m]));
+  stateMachine.applied = first.index;
+  stateMachine.appliedTerm = first.term;
   const file = await files.create(first.index, first.term);
-  for (const chunk of exportSnapshot(machine, first, clusterId)) await file.write(chunk);
+  for (const chunk of exportSnapshot(stateMachine, first, clusterId)) await file.write(chunk);
   await file.commit();
   const hardState = { term: first.term, vote: 0, commit: first.index };
   const meta = { memberId: String(self.id), clusterId, dataId };
   const walOptions = { disk, dir: walDir || pathOf(dir, "wal"), onFailure, segment_bytes_max, meta };
   const wal = await createWal(walOptions, first.index + 1, hardState);
   log.info("new cluster", { clusterId, member: self.id, members: members.map((m) => m.name) });
-  return { self: self.id, clusterId, machine, snapshot: first, hardState, entries: [], wal, files, peers: members, dataId };
+  return { self: self.id, clusterId, stateMachine, snapshot: first, hardState, entries: [], wal, files, peers: members, dataId };
 }
 
 /**
@@ -180,12 +180,12 @@ async function join(
   const dataId = freshDataId(deps.random);
   const wal = await createWal({ ...walOptions, meta: { memberId: String(self.id), clusterId: remote.clusterId, dataId } }, 1, undefined);
   deps.log.info("joining", { clusterId: remote.clusterId, member: self.id });
-  const machine = new StateMachine(ttl_s_min, deps.values);
+  const stateMachine = new StateMachine(ttl_s_min, deps.values);
   return {
     self: self.id,
     clusterId: remote.clusterId,
     dataId,
-    machine,
+    stateMachine,
     snapshot: EMPTY_SNAPSHOT,
     hardState: undefined,
     entries: [],

@@ -53,7 +53,7 @@ export function httpApi(deps: HttpDeps): RequestListener {
       json(response, reason ? 503 : 200, { health: reason ? "false" : "true", reason });
     };
     const excluded = new Set(query.getAll("exclude"));
-    for (const set of replica.machine.alarms.values()) {
+    for (const set of replica.stateMachine.alarms.values()) {
       for (const alarm of set) if (!excluded.has(ALARM_NAMES[alarm]!)) return respond(`ALARM ${ALARM_NAMES[alarm]}`);
     }
     const serializable = query.get("serializable") === "true";
@@ -66,7 +66,7 @@ function checksOf({ replica, after }: HttpDeps): Record<"corruption" | "serializ
   return {
     corruption: {
       name: "data_corruption",
-      run: (done) => done(replica.machine.hasAlarm(CORRUPT) ? "alarm activated: CORRUPT" : undefined),
+      run: (done) => done(replica.stateMachine.hasAlarm(CORRUPT) ? "alarm activated: CORRUPT" : undefined),
     },
     // A process that can serve this request can also read its local state.
     serializable: { name: "serializable_read", run: (done) => done(undefined) },
@@ -99,8 +99,8 @@ function probe(
   const excluded = query.getAll("exclude");
   const [check, ...rest] = checks.filter((c) => !excluded.includes(c.name));
   if (!check) {
-    const shown = failed || query.has("verbose") ? lines.join("") : "";
-    return send(response, failed ? 503 : 200, "text/plain; charset=utf-8", `${shown}${failed ? `${name} check failed\n` : "ok\n"}`);
+    const details = failed || query.has("verbose") ? lines.join("") : "";
+    return send(response, failed ? 503 : 200, "text/plain; charset=utf-8", `${details}${failed ? `${name} check failed\n` : "ok\n"}`);
   }
   check.run((failure) => {
     lines.push(failure === undefined ? `[+]${check.name} ok\n` : `[-]${check.name} failed: ${failure}\n`);

@@ -128,8 +128,8 @@ function createReplica(deps: MemberDeps, config: EtcdConfig, start: InitialState
   });
   const boot = randomInt(random, 2 ** 20);
   const ticker = new Ticker(clock, tick_ms, tickBatchSize(config.leaseReads));
-  const { wal, machine } = start;
-  return new Replica({ clock, random, log, node, wal, peers, machine, defer, ticker }, boot, config.election_ms);
+  const { wal, stateMachine } = start;
+  return new Replica({ clock, random, log, node, wal, peers, stateMachine, defer, ticker }, boot, config.election_ms);
 }
 
 function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
@@ -170,14 +170,19 @@ function replicaEvents(deps: MemberDeps, config: EtcdConfig, components: Compone
 }
 
 /** Serves the API of etcd to clients. */
-function serveClients(deps: MemberDeps, config: EtcdConfig, { self, clusterId, machine }: InitialState, { replica, peers }: Components) {
+function serveClients(
+  deps: MemberDeps,
+  config: EtcdConfig,
+  { self, clusterId, stateMachine }: InitialState,
+  { replica, peers }: Components,
+) {
   const { clock, random } = deps;
   const memberId = String(self);
   const tokens = createTokens(config.authToken, config.authTokenTtl_s, clock);
-  machine.tokens = tokens instanceof SimpleTokens ? tokens : undefined;
+  stateMachine.tokens = tokens instanceof SimpleTokens ? tokens : undefined;
   const passwords = new Passwords(deps.bcrypt, random, config.passwordCost);
   const context: ApiContext = {
-    access: new Access({ machine, clock, tokens, passwords, certAuth: config.clientCertAuth }),
+    access: new Access({ stateMachine, clock, tokens, passwords, certAuth: config.clientCertAuth }),
     ...{ replica, peers, clock, random, clusterId, memberId },
     header: new HeaderWriter(clusterId, memberId),
     limits: { request_bytes_max: config.request_bytes_max, txnOps_max: config.txnOps_max, quota_bytes: config.quota_bytes },
@@ -206,7 +211,7 @@ function servePeerApi(deps: MemberDeps, { self, clusterId, entries }: InitialSta
   const logged = publishedDataIds(entries);
   const service = servePeers(router, {
     replica,
-    dataIdOf: (member) => replica.machine.members.get(member)?.dataId ?? logged.get(member),
+    dataIdOf: (member) => replica.stateMachine.members.get(member)?.dataId ?? logged.get(member),
     clusterId,
     heardFrom: (member, urls) => peers.heardFrom(member, urls),
     receive: (from, messages) => deps.receive(from, messages, step),
@@ -224,7 +229,7 @@ function servePeerApi(deps: MemberDeps, { self, clusterId, entries }: InitialSta
 function transferOnDiskStall(replica: Replica, log: Logger): void {
   const to = successor(replica.node);
   if (to === undefined || !replica.node.transferLeader(to)) return;
-  log.warn("disk is stalled, transferring leadership", { to: replica.machine.members.get(to)?.name ?? to });
+  log.warn("disk is stalled, transferring leadership", { to: replica.stateMachine.members.get(to)?.name ?? to });
   replica.schedule();
 }
 

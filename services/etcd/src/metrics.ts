@@ -51,19 +51,19 @@ export class Metrics {
   }
 
   private server({ replica, self, quota_bytes }: MetricsOptions): string[] {
-    const { node, machine, proposals } = replica;
-    const { auth } = machine;
+    const { node, stateMachine, proposals } = replica;
+    const { auth } = stateMachine;
     return [
       gauge("etcd_server_has_leader", "Whether or not a leader exists. 1 is existence, 0 is not.", node.leader === 0 ? 0 : 1),
       gauge("etcd_server_is_leader", "Whether or not this member is a leader. 1 if is, 0 otherwise.", node.role === "leader" ? 1 : 0),
       gauge(
         "etcd_server_is_learner",
         "Whether or not this member is a learner. 1 if is, 0 otherwise.",
-        machine.members.get(self)?.isLearner ? 1 : 0,
+        stateMachine.members.get(self)?.isLearner ? 1 : 0,
       ),
       counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen.", this.leaderChanges),
       gauge("etcd_server_proposals_committed_total", "The total number of consensus proposals committed.", node.log.committed),
-      gauge("etcd_server_proposals_applied_total", "The total number of consensus proposals applied.", machine.applied),
+      gauge("etcd_server_proposals_applied_total", "The total number of consensus proposals applied.", stateMachine.applied),
       gauge("etcd_server_proposals_pending", "The current number of pending proposals to commit.", proposals.size),
       counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.", proposals.failed),
       gauge("etcd_server_quota_backend_bytes", "Current backend storage quota size in bytes.", quota_bytes),
@@ -83,8 +83,8 @@ export class Metrics {
   }
 }
 
-function storeMetrics({ machine }: Replica): string[] {
-  const { store, watch, counts } = machine;
+function storeMetrics({ stateMachine }: Replica): string[] {
+  const { store, watch, counts } = stateMachine;
   return [
     gauge("etcd_mvcc_db_total_size_in_bytes", "Total size of the underlying database physically allocated in bytes.", store.bytes),
     gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Total size of the underlying database logically in use in bytes.", store.bytes),
@@ -100,8 +100,8 @@ function storeMetrics({ machine }: Replica): string[] {
   ];
 }
 
-function leaseMetrics({ machine }: Replica): string[] {
-  const { counts } = machine;
+function leaseMetrics({ stateMachine }: Replica): string[] {
+  const { counts } = stateMachine;
   return [
     counter("etcd_debugging_lease_granted_total", "The total number of granted leases.", counts.granted),
     counter("etcd_debugging_lease_revoked_total", "The total number of revoked leases.", counts.revoked + counts.expired),

@@ -80,7 +80,7 @@ function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: Ret
     workers,
     admit: (pod) => admitter.admit(pod),
     admitStatic: (pod) => admitter.admitStatic(pod),
-    shown: (uid, pod) => status.reconcile(uid, pod),
+    onReconcile: (uid, pod) => status.reconcile(uid, pod),
     mirrorChanged() {
       for (const worker of workers.all()) if (isStaticPod(worker.pod)) worker.wake();
       status.resync();

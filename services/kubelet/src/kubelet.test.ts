@@ -277,12 +277,12 @@ test("a restarted kubelet adopts running pods, and stops those that were deleted
 });
 
 test("a pod's tokens are dropped when it is removed", async () => {
-  let asked = 0;
+  let callCount = 0;
   const createSubresource = h.api.createSubresource.bind(h.api);
   h.api.createSubresource = (async (...call: Parameters<typeof createSubresource>) => {
     if (call[2] !== "token") return createSubresource(...call);
-    asked += 1;
-    return { status: { token: `token-${asked}`, expirationTimestamp: new Date(Date.now() + 3_600_000).toISOString() } };
+    callCount += 1;
+    return { status: { token: `token-${callCount}`, expirationTimestamp: new Date(Date.now() + 3_600_000).toISOString() } };
   }) as typeof h.api.createSubresource;
   const pod = await h.api.create(Pods, makePod("with-token"));
   const { workerDeps } = h.kubelet.kubelet.components;

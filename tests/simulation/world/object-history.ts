@@ -24,7 +24,7 @@ export class ObjectHistory {
   /** Must be called after each event. @throws Violation if two members have different histories */
   observe(members: readonly SimMember[]): void {
     for (const member of members) {
-      const store = member.running?.replica.machine.store;
+      const store = member.running?.replica.stateMachine.store;
       if (store) this.oracle.observe(member.name, store);
     }
     const { history } = this.oracle;

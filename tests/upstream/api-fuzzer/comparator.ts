@@ -57,7 +57,7 @@ export class Comparator {
     try {
       for (const step of stepsOf(tried, resource, name)) {
         this.requests++;
-        const [theirs, ours] = await Promise.all([upstream.ask(step), flotilla.ask(step)]);
+        const [theirs, ours] = await Promise.all([upstream.send(step), flotilla.send(step)]);
         const verdict = await this.retry(upstream, step, judge(theirs, ours, this.allowances));
         verdicts.push(verdict);
         if (accepted(verdict.upstream) !== accepted(verdict.flotilla)) break;
@@ -83,7 +83,7 @@ export class Comparator {
       const upstream = new CaseRunner(this.upstream);
       for (const [index, step] of steps.entries()) {
         await sleep(pause_ms);
-        const verdict = judge(await upstream.ask(step), verdicts[index]!.flotilla, this.allowances);
+        const verdict = judge(await upstream.send(step), verdicts[index]!.flotilla, this.allowances);
         const isExplained = verdicts[index]!.kind !== undefined && verdict.kind === undefined && !verdict.allowed.includes(CRASHES);
         if (isExplained) verdicts[index] = { ...verdict, allowed: [...verdict.allowed, NONDETERMINISTIC] };
         // If the object can't be created again, for example because a finalizer has kept the first one, this is another case.
@@ -96,7 +96,7 @@ export class Comparator {
 
   private async remove(urls: readonly string[], servers: readonly Server[]): Promise<void> {
     const requests = urls.map((url): Step => ({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` }));
-    await Promise.all(servers.flatMap((server) => requests.map((request) => server.ask(request))));
+    await Promise.all(servers.flatMap((server) => requests.map((request) => server.send(request))));
   }
 
   /**
@@ -107,7 +107,7 @@ export class Comparator {
     if (first.kind === undefined) return first;
     if (!mayBeLate(step) && (accepted(first.upstream) || accepted(first.flotilla))) return first;
     for (let answer = 1; answer < ATTEMPTS_MAX; answer++) {
-      const verdict = judge(await upstream.ask(step), first.flotilla, this.allowances);
+      const verdict = judge(await upstream.send(step), first.flotilla, this.allowances);
       if (verdict.kind === undefined) return verdict;
     }
     return first;

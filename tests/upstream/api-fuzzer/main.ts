@@ -133,6 +133,6 @@ async function findPlants(
 }
 
 async function versionOf(server: Client): Promise<string> {
-  const { body } = await server.ask({ method: "GET", path: "/version" });
+  const { body } = await server.send({ method: "GET", path: "/version" });
   return (body as { gitVersion: string }).gitVersion;
 }

@@ -22,4 +22,4 @@ export const PLANTS: Record<string, (step: Step) => Step> = {
   "a dry run stores the object": inPath(/([?&])dryRun=All/, "$1"),
 };
 
-export const planted = (server: Server, change: (step: Step) => Step): Server => ({ ask: (step) => server.ask(change(step)) });
+export const planted = (server: Server, change: (step: Step) => Step): Server => ({ send: (step) => server.send(change(step)) });

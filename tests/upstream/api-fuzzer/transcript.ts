@@ -59,18 +59,18 @@ async function responsesTo(server: Server, tried: Case, resources: ReadonlyMap<s
   const runner = new CaseRunner(server);
   const answers: ApiResponse[][] = [];
   for (const step of stepsOf(tried, resource, name)) {
-    const first = await runner.ask(step);
+    const first = await runner.send(step);
     const different = new Map([[JSON.stringify(first), first]]);
     const times = isRejected(first) && mayVary(first) ? ATTEMPTS_MAX : mayBeLate(step) ? WATCHES_MAX : 1;
     for (let more = 1; more < times; more++) {
-      const next = await runner.ask(step);
+      const next = await runner.send(step);
       different.set(JSON.stringify(next), next);
     }
     answers.push([...different.values()]);
     if (step.method === "POST" && isRejected(first)) break;
   }
   const deletions = tried.dryRun ? [] : urlsOf(tried, resource, name);
-  await Promise.all(deletions.map((url) => server.ask({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` })));
+  await Promise.all(deletions.map((url) => server.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` })));
   return answers;
 }
 
@@ -90,7 +90,7 @@ export class RecordedResponses implements Pick<CaseRunner, "ask"> {
     this.answers = answers;
   }
 
-  ask(step: Step): Promise<ApiResponse> {
+  send(step: Step): Promise<ApiResponse> {
     if (step === this.last) this.retry++;
     else [this.last, this.retry, this.at] = [step, 0, this.at + 1];
     const all = this.answers[this.at]!;

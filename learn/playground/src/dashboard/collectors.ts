@@ -76,7 +76,7 @@ function members({ clock, live, unknown }: Sources): Collector<Playground> {
         }
         const { id, role: kind, term, lastIndex: last, committed, applied } = node.status();
         const role: MemberEntry["role"] = kind === "pre-candidate" ? "follower" : kind;
-        const { revision } = running.replica.machine.store;
+        const { revision } = running.replica.stateMachine.store;
         live.set(key, { role, id: id.toString(16), term, last, committed, applied, revision, dbBytes: 0 });
         if (before && before.role !== role) live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
       }

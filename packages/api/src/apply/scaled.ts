@@ -22,11 +22,11 @@ function ownedPath({ scale, versions }: ResourceDefinition, { apiVersion, fields
 
 /** Returns the Scale of the object, with those of its managers that own the number of replicas. */
 export function scaleWithManagers(def: ResourceDefinition, object: KubeObject): KubeObject {
-  const shown = def.scale!.get(object);
+  const scale = def.scale!.get(object);
   const owners = managersOf(object).filter((entry) => ownedPath(def, entry));
   const entries = owners.map((owner) => ({ ...owner, apiVersion: SCALE_VERSION, fieldsV1: setOf(IN_SCALE) }));
-  writeManagers(shown, entries);
-  return shown;
+  writeManagers(scale, entries);
+  return scale;
 }
 
 /**

@@ -26,16 +26,16 @@ const AGE: PrinterColumn = {
 
 /** Returns the columns before the first one whose path fails to parse. Upstream drops the later ones too. */
 export function columnsOf(columns: readonly PrinterColumn[] | undefined): TableColumn<KubeObject>[] {
-  const shown = [nameColumn<KubeObject>()];
+  const tableColumns = [nameColumn<KubeObject>()];
   for (const column of columns && columns.length > 0 ? columns : [AGE]) {
     try {
-      shown.push(columnOf(column));
+      tableColumns.push(columnOf(column));
     } catch {
       // The parser of JSONPath throws plain errors for all malformed paths.
       break;
     }
   }
-  return shown;
+  return tableColumns;
 }
 
 /** @throws Error if the path fails to parse */

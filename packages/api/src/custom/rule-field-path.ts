@@ -7,7 +7,7 @@ const ESCAPES: Record<string, string> = { a: "\x07", b: "\b", f: "\f", n: "\n", 
 /** Returns the path as messages print it (`.spec.a.b[key]`), or undefined if the schema has no such field. */
 export function ruleFieldPath(schema: Structural, path: string): string | undefined {
   let at: Structural | undefined = schema;
-  let shown = "";
+  let formatted = "";
   for (STEP.lastIndex = 0; STEP.lastIndex < path.length; ) {
     const step = STEP.exec(path);
     if (!step || !at) return undefined;
@@ -15,8 +15,8 @@ export function ruleFieldPath(schema: Structural, path: string): string | undefi
     const isMap: boolean = at.properties.size === 0 && at.additional !== undefined;
     const next: Structural | undefined = memberOf(at, name);
     if (!next && !isMap) return undefined;
-    shown += isMap ? `[${name}]` : `.${name}`;
+    formatted += isMap ? `[${name}]` : `.${name}`;
     at = next;
   }
-  return shown === "" ? undefined : shown;
+  return formatted === "" ? undefined : formatted;
 }

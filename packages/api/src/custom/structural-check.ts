@@ -19,9 +19,9 @@ const WITHOUT_TYPE: Record<Level, string> = {
 const EMBEDDED = "x-kubernetes-embedded-resource";
 const PRESERVE = "x-kubernetes-preserve-unknown-fields";
 const INT_OR_STRING = "x-kubernetes-int-or-string";
-const JUNCTIONS = ["allOf", "anyOf", "oneOf"] as const;
+const JUNCTORS = ["allOf", "anyOf", "oneOf"] as const;
 /** Keywords that define fields, with the value that they must have inside allOf, anyOf, oneOf and not. */
-const OUTSIDE_LOGIC: Record<string, "empty" | "undefined" | "false"> = {
+const FORBIDDEN_IN_JUNCTORS: Record<string, "empty" | "undefined" | "false"> = {
   type: "empty",
   default: "undefined",
   title: "empty",
@@ -47,7 +47,7 @@ const isEmpty = (value: unknown): boolean =>
   value === undefined || value === "" || value === false || (Array.isArray(value) && value.length === 0);
 /** Whether a schema uses a keyword. For some keywords, even an empty string counts. */
 const usesKeyword = (schema: JsonSchema, key: string): boolean =>
-  OUTSIDE_LOGIC[key] === "undefined" ? schema[key] !== undefined : !isEmpty(schema[key]);
+  FORBIDDEN_IN_JUNCTORS[key] === "undefined" ? schema[key] !== undefined : !isEmpty(schema[key]);
 
 /** Adds the errors sorted by message, as upstream does. */
 export function validateStructural(schema: JsonSchema, path: string, errors: FieldErrors): void {
@@ -117,10 +117,10 @@ function isPlainMetadata(schema: JsonSchema): boolean {
  * @param skipsFirst the same for the anyOf in the first item of allOf
  */
 function values(schema: JsonSchema, skipsAnyOf: boolean, skipsFirst: boolean, path: string, errors: FieldErrors): void {
-  for (const key of JUNCTIONS) {
+  for (const key of JUNCTORS) {
     if (key === "anyOf" && skipsAnyOf) continue;
-    for (const [index, part] of ((schema[key] ?? []) as JsonSchema[]).entries())
-      onlyValues(part, skipsFirst && key === "allOf" && index === 0, `${path}.${key}[${index}]`, errors);
+    for (const [index, subschema] of ((schema[key] ?? []) as JsonSchema[]).entries())
+      onlyValues(subschema, skipsFirst && key === "allOf" && index === 0, `${path}.${key}[${index}]`, errors);
   }
   if (isObject(schema["not"])) onlyValues(schema["not"], false, `${path}.not`, errors);
   const { pattern } = schema;
@@ -133,16 +133,16 @@ function values(schema: JsonSchema, skipsAnyOf: boolean, skipsFirst: boolean, pa
 }
 
 /** Checks a schema inside allOf, anyOf, oneOf or not. */
-function onlyValues(part: JsonSchema, skipsAnyOf: boolean, path: string, errors: FieldErrors): void {
-  const { items, additionalProperties } = part;
-  const properties: Record<string, JsonSchema> = part["properties"] ?? {};
-  values(part, skipsAnyOf, false, path, errors);
+function onlyValues(subschema: JsonSchema, skipsAnyOf: boolean, path: string, errors: FieldErrors): void {
+  const { items, additionalProperties } = subschema;
+  const properties: Record<string, JsonSchema> = subschema["properties"] ?? {};
+  values(subschema, skipsAnyOf, false, path, errors);
   if (isObject(items)) onlyValues(items, false, `${path}.items`, errors);
   for (const [name, property] of Object.entries(properties)) onlyValues(property, false, `${path}.properties[${name}]`, errors);
   if (additionalProperties !== undefined && additionalProperties !== false)
     errors.forbidden(`${path}.additionalProperties`, "must be undefined to be structural");
-  for (const [key, instead] of Object.entries(OUTSIDE_LOGIC))
-    if (usesKeyword(part, key)) errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
+  for (const [key, instead] of Object.entries(FORBIDDEN_IN_JUNCTORS))
+    if (usesKeyword(subschema, key)) errors.forbidden(`${path}.${key}`, `must be ${instead} to be structural`);
   if (properties["metadata"]) errors.forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context");
 }
 
@@ -151,23 +151,23 @@ function onlyValues(part: JsonSchema, skipsAnyOf: boolean, path: string, errors:
  * @param path of `schema`
  * @param at path of `part`
  */
-function hasDefinitions(part: JsonSchema, schema: JsonSchema, path: string, at: string, errors: FieldErrors): void {
-  for (const [inner, junctor] of logicParts(part)) isDefined(inner, schema, path, `${at}.${junctor}`, errors);
+function hasDefinitions(subschema: JsonSchema, schema: JsonSchema, path: string, at: string, errors: FieldErrors): void {
+  for (const [inner, junctor] of junctorSchemas(subschema)) isDefined(inner, schema, path, `${at}.${junctor}`, errors);
 }
 
-function* logicParts(part: JsonSchema): Generator<[JsonSchema, string]> {
-  if (isObject(part["not"])) yield [part["not"], "not"];
-  for (const key of JUNCTIONS)
-    for (const [index, inner] of ((part[key] ?? []) as JsonSchema[]).entries()) yield [inner, `${key}[${index}]`];
+function* junctorSchemas(subschema: JsonSchema): Generator<[JsonSchema, string]> {
+  if (isObject(subschema["not"])) yield [subschema["not"], "not"];
+  for (const key of JUNCTORS)
+    for (const [index, inner] of ((subschema[key] ?? []) as JsonSchema[]).entries()) yield [inner, `${key}[${index}]`];
 }
 
-function isDefined(part: JsonSchema, schema: JsonSchema | undefined, path: string, at: string, errors: FieldErrors): void {
+function isDefined(subschema: JsonSchema, schema: JsonSchema | undefined, path: string, at: string, errors: FieldErrors): void {
   if (schema === undefined) return errors.required(path, `because it is defined in ${at}`);
-  hasDefinitions(part, schema, path, at, errors);
+  hasDefinitions(subschema, schema, path, at, errors);
   const itemsOf = ({ items }: JsonSchema) => (isObject(items) ? items : undefined);
-  const items = itemsOf(part);
+  const items = itemsOf(subschema);
   if (items) isDefined(items, itemsOf(schema), `${path}.items`, `${at}.items`, errors);
-  for (const [name, property] of Object.entries((part["properties"] ?? {}) as Record<string, JsonSchema>)) {
+  for (const [name, property] of Object.entries((subschema["properties"] ?? {}) as Record<string, JsonSchema>)) {
     const key = `properties[${name}]`;
     isDefined(property, ownMember(schema["properties"], name) as JsonSchema | undefined, `${path}.${key}`, `${at}.${key}`, errors);
   }

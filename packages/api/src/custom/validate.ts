@@ -112,8 +112,8 @@ function validateEnum(schema: JsonSchema, value: unknown, path: string, errors: 
   const values: unknown[] | undefined = schema["enum"];
   // As in upstream, null is rejected even if it is in the enum.
   if (!values || (value !== null && values.some((allowed) => jsonEqual(allowed, value)))) return;
-  const shown = values.map((allowed) => (typeof allowed === "string" ? allowed : JSON.stringify(allowed)));
-  errors.notSupported(path, value, shown);
+  const formatted = values.map((allowed) => (typeof allowed === "string" ? allowed : JSON.stringify(allowed)));
+  errors.notSupported(path, value, formatted);
 }
 
 function validateString(schema: JsonSchema, format: string, value: string, path: string, errors: FieldErrors): void {
@@ -132,8 +132,8 @@ function validateNumber(schema: JsonSchema, value: Int64, path: string, errors: 
   const format = numberFormat(type, schema["format"]);
   const fits = (what: string, number: Int64): boolean => {
     if (schema["x-kubernetes-int-or-string"] || isInRange(type, format, number)) return true;
-    const shown = format ? `with format ${format}` : "(default format)";
-    errors.invalid("<nil>", "", `${what} value must be of type ${type} ${shown} in ${path}`);
+    const formatted = format ? `with format ${format}` : "(default format)";
+    errors.invalid("<nil>", "", `${what} value must be of type ${type} ${formatted} in ${path}`);
     return false;
   };
   // A bound that doesn't fit the type, such as 1.5 for an integer, rejects every value.

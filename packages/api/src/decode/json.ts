@@ -48,8 +48,8 @@ function syntaxMessage(text: string, error: SyntaxError): string {
   if (/end of JSON input|Unterminated/.test(error.message) || Number(at) < 0 || Number(at) >= text.length)
     return "unexpected end of JSON input";
   const char = text.charAt(Number(at));
-  const shown = char === "'" ? `'\\''` : char === '"' ? `'"'` : `'${char}'`;
-  return `invalid character ${shown} looking for beginning of value`;
+  const quoted = char === "'" ? `'\\''` : char === '"' ? `'"'` : `'${char}'`;
+  return `invalid character ${quoted} looking for beginning of value`;
 }
 
 /** Names the type of a JSON value as Go's decoder does in its errors. */

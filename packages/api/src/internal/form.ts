@@ -40,13 +40,13 @@ const indented = (value: unknown): string => escapedAsInGo(JSON.stringify(value,
 function struct(type: StructType, value: Record<string, unknown>): Record<string, unknown> {
   const layout = layoutOf(type);
   if (layout === undefined) return inGoOrder(type, value);
-  const shown: Record<string, unknown> = {};
+  const result: Record<string, unknown> = {};
   for (const { name, field, pointer } of layout) {
     const member = value[field.json] ?? asSent(value, field.json);
-    if (name === undefined) Object.assign(shown, struct(structOf(field.ref!), (member ?? {}) as Record<string, unknown>));
-    else shown[name] = memberOf(type, field, pointer, member, value);
+    if (name === undefined) Object.assign(result, struct(structOf(field.ref!), (member ?? {}) as Record<string, unknown>));
+    else result[name] = memberOf(type, field, pointer, member, value);
   }
-  return shown;
+  return result;
 }
 
 function memberOf(type: StructType, field: Field, pointer: boolean, member: unknown, parent: Record<string, unknown>): unknown {

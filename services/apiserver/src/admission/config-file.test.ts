@@ -40,17 +40,17 @@ test("PodSecurity reads its defaults and exemptions inline or from a referenced 
     .seed("namespaces", { metadata: { name: "ns" } })
     .seed("namespaces", { metadata: { name: "free", labels } });
   const plugin = podSecurity({ store, settings: own });
-  const answer = (what: object, spec: object = {}) => {
+  const admissionResult = (what: object, spec: object = {}) => {
     const containers = [{ name: "c", image: "i", securityContext: { privileged: true } }];
     return admit(plugin, { resource: "pods", ...what }, { metadata: { name: "x" }, spec: { containers, ...spec } });
   };
-  assert.match(await answer({}), /violates PodSecurity "baseline:latest": privileged/);
-  assert.equal(await answer({ namespace: "free" }), "", "a label replaces the default");
+  assert.match(await admissionResult({}), /violates PodSecurity "baseline:latest": privileged/);
+  assert.equal(await admissionResult({ namespace: "free" }), "", "a label replaces the default");
   const annotations: Record<string, string> = {};
-  assert.equal(await answer({ namespace: "kube-system", annotations }), "");
+  assert.equal(await admissionResult({ namespace: "kube-system", annotations }), "");
   assert.deepEqual(annotations, { "pod-security.kubernetes.io/exempt": "namespace" });
-  assert.equal(await answer({ user: { name: "root", groups: [] } }), "");
-  assert.equal(await answer({}, { runtimeClassName: "sandboxed" }), "");
+  assert.equal(await admissionResult({ user: { name: "root", groups: [] } }), "");
+  assert.equal(await admissionResult({}, { runtimeClassName: "sandboxed" }), "");
 });
 
 test("invalid files and unsupported plugin settings are rejected", async () => {

@@ -21,21 +21,21 @@ export function checkServiceEndpoints(
   slices: readonly EndpointSlice[],
 ): Verdict | undefined {
   const { namespace, name, port = 443 } = serviceOf(api);
-  const shown = `service/${name} in ${JSON.stringify(namespace)}`;
-  if (!service) return unavailable("ServiceNotFound", `${shown} is not present`);
+  const serviceRef = `service/${name} in ${JSON.stringify(namespace)}`;
+  if (!service) return unavailable("ServiceNotFound", `${serviceRef} is not present`);
   if (service.spec?.type === "ExternalName") return undefined;
   const found = service.spec?.ports?.find((each) => each.port === port);
-  if (!found) return unavailable("ServicePortError", `${shown} is not listening on port ${port}`);
+  if (!found) return unavailable("ServicePortError", `${serviceRef} is not listening on port ${port}`);
   // A Service without a selector may have no EndpointSlices. Then its cluster IP is used.
   if (slices.length === 0)
-    return service.spec?.selector ? unavailable("EndpointsNotFound", `cannot find endpointslices for ${shown}`) : undefined;
+    return service.spec?.selector ? unavailable("EndpointsNotFound", `cannot find endpointslices for ${serviceRef}`) : undefined;
   const ready = slices.some(({ ports, endpoints }) => {
     const open = ports?.some((each) => (each.name ?? "") === (found.name ?? ""));
     return open && endpoints?.some(({ conditions }) => conditions?.ready !== false);
   });
   return ready
     ? undefined
-    : unavailable("MissingEndpoints", `endpoints for ${shown} have no addresses with port name ${JSON.stringify(found.name ?? "")}`);
+    : unavailable("MissingEndpoints", `endpoints for ${serviceRef} have no addresses with port name ${JSON.stringify(found.name ?? "")}`);
 }
 
 /** Returns the Service reference of an extension server's APIService. Local APIServices have none. */

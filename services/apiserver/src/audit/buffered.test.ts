@@ -24,7 +24,7 @@ class HeldSink implements Sink {
 
   async end(error?: Error): Promise<void> {
     this.ends.shift()!(error);
-    await settled();
+    await nextTick();
   }
 
   async close(): Promise<void> {
@@ -33,7 +33,7 @@ class HeldSink implements Sink {
   }
 }
 
-const settled = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 function setup(more: Partial<BatchOptions> = {}) {
   const clock = new FakeClock();
@@ -44,7 +44,7 @@ function setup(more: Partial<BatchOptions> = {}) {
   let id = 0;
   const record = async (count: number) => {
     for (let i = 0; i < count; i++) assert.equal(await backend.record(eventOf(++id)), true);
-    await settled();
+    await nextTick();
   };
   return { clock, sink, losses, backend, record };
 }
@@ -54,13 +54,13 @@ test("a full batch is sent immediately, any other after its waiting time", async
   await record(4);
   assert.deepEqual(sink.batches, ["1 2 3"]);
   clock.advance(999);
-  await settled();
+  await nextTick();
   assert.equal(sink.batches.length, 1);
   clock.advance(1);
-  await settled();
+  await nextTick();
   assert.deepEqual(sink.batches, ["1 2 3", "4"]);
   clock.advance(10_000);
-  await settled();
+  await nextTick();
   assert.equal(sink.batches.length, 2, "nothing is sent of nothing");
 });
 

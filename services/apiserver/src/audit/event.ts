@@ -81,9 +81,9 @@ export function eventOf(
 
 /** A webhook's patch may contain parts of a Secret, so it is only recorded where the body of the request is. */
 function annotationsOf({ annotations }: Outcome, bodies: boolean): Record<string, string> {
-  const shown: Record<string, string> = {};
-  for (const [key, value] of Object.entries(annotations ?? {})) if (bodies || !key.startsWith(PATCH_ANNOTATION)) shown[key] = value;
-  return shown;
+  const included: Record<string, string> = {};
+  for (const [key, value] of Object.entries(annotations ?? {})) if (bodies || !key.startsWith(PATCH_ANNOTATION)) included[key] = value;
+  return included;
 }
 
 const userOf = ({ name, uid, groups, extra }: User) => ({ username: name, ...(uid ? { uid } : {}), groups, ...(extra ? { extra } : {}) });

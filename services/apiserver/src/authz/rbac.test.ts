@@ -47,9 +47,9 @@ test("each of a hundred roles that all select each other counts once", () => {
 
 test("decisions about very long paths are not cached", () => {
   const authorizer = new RbacAuthorizer(new MemoryStore() as never);
-  const ask = (path: string) => authorizer.authorize({ ...checkOf(jane, "get", { resource: "" }), isResource: false, path });
-  for (let i = 0; i < 100; i++) ask(`/${i}${"x".repeat(10_000)}`);
-  ask("/short");
+  const send = (path: string) => authorizer.authorize({ ...checkOf(jane, "get", { resource: "" }), isResource: false, path });
+  for (let i = 0; i < 100; i++) send(`/${i}${"x".repeat(10_000)}`);
+  send("/short");
   assert.equal((authorizer as unknown as { decisions: Map<string, unknown> }).decisions.size, 1);
 });
 

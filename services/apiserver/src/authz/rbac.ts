@@ -140,9 +140,9 @@ function addGrants(into: Map<string, Grant[]>, binding: RoleBinding | ClusterRol
     const namespace = subject.namespace || own;
     const key = keyOfSubject(subject, namespace);
     if (key === undefined) continue;
-    const shown = subject.kind === "ServiceAccount" ? `${subject.name}/${namespace}` : subject.name;
+    const subjectName = subject.kind === "ServiceAccount" ? `${subject.name}/${namespace}` : subject.name;
     const grant = rules
-      ? { rules, reason: `${source} of ${kind} "${name}" to ${subject.kind} "${shown}"` }
+      ? { rules, reason: `${source} of ${kind} "${name}" to ${subject.kind} "${subjectName}"` }
       : { rules: [], reason: `${kind.toLowerCase()}.rbac.authorization.k8s.io "${name}" not found`, broken: true };
     const list = into.get(key);
     if (list) list.push(grant);

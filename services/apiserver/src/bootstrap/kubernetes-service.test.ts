@@ -16,7 +16,7 @@ test("the endpoints are the running servers, and a server that stops is removed 
   const network = { families: ["IPv4" as const], addresses: new ServiceAddresses(ctx), ports };
   const hooks = new Map([["services", serviceHook(network)]]);
   const server = (address: string) => new KubernetesService({ ...ctx, hooks }, { address, port: 6443, serviceRanges });
-  const told = () =>
+  const published = () =>
     (cachedObject(store, "endpoints", "default", "kubernetes")?.subsets ?? []).flatMap((s) => s.addresses!.map(({ ip }) => ip));
 
   const [first, second, other] = [server("10.0.0.1"), server("10.0.0.2"), new AbortController()];
@@ -24,10 +24,10 @@ test("the endpoints are the running servers, and a server that stops is removed 
   void second.start(other.signal);
   await run(1_000);
   assert.equal(cachedObject(store, "services", "default", "kubernetes")!.spec!.clusterIP, "10.96.0.1");
-  assert.deepEqual(told(), ["10.0.0.1", "10.0.0.2"]);
+  assert.deepEqual(published(), ["10.0.0.1", "10.0.0.2"]);
   store.unseed("endpoints", "kubernetes", "default");
   await run(11_000);
-  assert.deepEqual(told(), ["10.0.0.1", "10.0.0.2"], "somebody deleted them");
+  assert.deepEqual(published(), ["10.0.0.1", "10.0.0.2"], "somebody deleted them");
   // The last server has to remove itself, since no other one is left that could write the endpoints.
   for (const [controllers, one, left] of [
     [other, second, ["10.0.0.1"]],
@@ -36,6 +36,6 @@ test("the endpoints are the running servers, and a server that stops is removed 
     controllers.abort();
     void one.leave();
     await run(100);
-    assert.deepEqual(told(), left);
+    assert.deepEqual(published(), left);
   }
 });

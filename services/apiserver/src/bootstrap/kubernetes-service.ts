@@ -74,7 +74,7 @@ export class KubernetesService {
       const entry = store.cache(LEASES).get(this.key);
       if (!entry) return;
       await store.remove(entry.key, entry.revision);
-      await store.fresh();
+      await store.waitUntilFresh();
       await this.writeEndpoints();
     };
     const left = leave().catch((error: Error) => log.warn("could not leave the kubernetes endpoints", { error: error.message }));

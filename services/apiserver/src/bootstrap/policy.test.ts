@@ -20,8 +20,8 @@ function may(name: string, permission: string, groups: string[] = []): boolean {
   if (what.startsWith("/"))
     return authorizer.authorize({ ...checkOf(user, verb, { resource: "" }), isResource: false, path: what }).allowed;
   const [group, resource = "", subresource = ""] = what.split("/");
-  const asked = { group: group === "core" ? "" : group!, resource, subresource, namespace: "ns", name: "x" };
-  return authorizer.authorize(checkOf(user, verb, asked)).allowed;
+  const attributes = { group: group === "core" ? "" : group!, resource, subresource, namespace: "ns", name: "x" };
+  return authorizer.authorize(checkOf(user, verb, attributes)).allowed;
 }
 
 /** The user-facing roles, from least to most privileged. */

@@ -18,5 +18,5 @@ export async function ensureServiceRange(ctx: SyncedServerContext, ranges: reado
     status: { conditions: [{ ...ready, lastTransitionTime: rfc3339(ctx.clock.now()) }] },
   });
   // Wait for the cache to sync, since addresses are allocated from the cached ServiceCIDRs.
-  await ctx.store.fresh();
+  await ctx.store.waitUntilFresh();
 }

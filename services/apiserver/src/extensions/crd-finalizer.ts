@@ -60,7 +60,7 @@ async function isEmptied(ctx: ServerContext, instances: ResourceDefinition, sign
 
 /** Deletes all instances. @returns how many there were */
 async function deleteAll(ctx: ServerContext, def: ResourceDefinition): Promise<number> {
-  await ctx.store.fresh();
+  await ctx.store.waitUntilFresh();
   const entries = [...cacheOf(ctx, def).scan(keyPrefix(def, ""))];
   const pending = entries.filter(({ object }) => object.metadata.deletionTimestamp === undefined).values();
   const worker = async () => {

@@ -21,7 +21,7 @@ export function startNaming(ctx: ServerContext, signal: AbortSignal): void {
       if (!crd || !next(crd)) return;
       await writeStatus(ctx, name, next);
       // Sync the cache, so that the next CRD is checked against the names that were just accepted.
-      await store.fresh();
+      await store.waitUntilFresh();
     },
   });
   // If a CRD releases names, others in its group may get them, so those with rejected names are requeued.

@@ -220,10 +220,10 @@ class Run {
     try {
       if (program.evaluate(bindings, { budget: this.budget }) === true) return;
     } catch (error) {
-      const shown = rule.message?.trim() || rule.rule.trim();
-      if (!(error instanceof CostError)) return fail(runProblem((error as Error).message, shown));
+      const ruleText = rule.message?.trim() || rule.rule.trim();
+      if (!(error instanceof CostError)) return fail(runProblem((error as Error).message, ruleText));
       this.budgetExceeded = true;
-      return fail(this.budget.left <= 0 ? `validation ${OUT_OF_BUDGET}` : `'${error.message}': ${CALL_TOO_COSTLY} rule: ${shown}`);
+      return fail(this.budget.left <= 0 ? `validation ${OUT_OF_BUDGET}` : `'${error.message}': ${CALL_TOO_COSTLY} rule: ${ruleText}`);
     }
     this.report(schema, compiled, visit, bindings);
   }

@@ -157,7 +157,7 @@ class RuleChecks {
     try {
       return compile();
     } catch (error) {
-      this.errors.invalid(at, shown(rule), compileProblem(error, what));
+      this.errors.invalid(at, ruleForError(rule), compileProblem(error, what));
       return undefined;
     }
   }
@@ -183,7 +183,7 @@ const multiplied = (a: number | undefined, b: number | undefined): number | unde
   a === undefined || b === undefined ? undefined : a * b;
 
 /** Returns the rule in the form in which upstream prints it in errors. */
-const shown = ({
+const ruleForError = ({
   rule,
   message = "",
   messageExpression = "",

@@ -58,7 +58,7 @@ class Held {
     this.fairness = fairness;
   }
 
-  ask(user: string, call = callOf(user)): void {
+  send(user: string, call = callOf(user)): void {
     const work = () =>
       new Promise<Reply>((resolve) => {
         this.started.push(user);
@@ -69,23 +69,23 @@ class Held {
 
   async finish(count: number): Promise<void> {
     for (const end of this.ends.splice(0, count)) end();
-    await settled();
+    await nextTick();
   }
 }
 
-const settled = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 const count = (users: string[], user: string) => users.filter((one) => one === user).length;
 
 test("a client that sends too many requests doesn't starve another client of the same level", async () => {
   const { fairness } = setup();
   const held = new Held(fairness);
-  for (let i = 0; i < 400; i++) held.ask("flood");
-  await settled();
+  for (let i = 0; i < 400; i++) held.send("flood");
+  await nextTick();
   const running = held.started.length;
   assert.ok(running < SEATS + 1, `${running} run at once`);
   assert.ok(held.failed.length > 0, "the flood's own queues overflow");
-  for (let i = 0; i < 5; i++) held.ask("calm");
-  await settled();
+  for (let i = 0; i < 5; i++) held.send("calm");
+  await nextTick();
   assert.equal(held.failed.filter((line) => line.startsWith("calm")).length, 0, "calm is never turned away");
   await held.finish(running);
   await held.finish(running);
@@ -95,10 +95,10 @@ test("a client that sends too many requests doesn't starve another client of the
 test("each level keeps seats that no other level may use", async () => {
   const { fairness } = setup(100);
   const held = new Held(fairness);
-  for (let i = 0; i < 300; i++) held.ask("flood");
-  held.ask("node", callOf("system:node:a", "/api/v1/nodes/a", ["system:nodes", "system:authenticated"]));
-  held.ask("admin", callOf("admin", "/api/v1/nodes/a", ["system:masters"]));
-  await settled();
+  for (let i = 0; i < 300; i++) held.send("flood");
+  held.send("node", callOf("system:node:a", "/api/v1/nodes/a", ["system:nodes", "system:authenticated"]));
+  held.send("admin", callOf("admin", "/api/v1/nodes/a", ["system:masters"]));
+  await nextTick();
   assert.deepEqual([count(held.started, "node"), count(held.started, "admin")], [1, 1]);
   const seats = [...fairness.levels.values()].reduce((sum, level) => sum + level.seatsRunning, 0);
   assert.ok(seats <= 100, `${seats} seats are taken`);
@@ -107,8 +107,8 @@ test("each level keeps seats that no other level may use", async () => {
 test("a level without queues rejects requests that find no free seat", async () => {
   const { fairness } = setup(10);
   const held = new Held(fairness);
-  for (let i = 0; i < 20; i++) held.ask("nobody", callOf("nobody", undefined, []));
-  await settled();
+  for (let i = 0; i < 20; i++) held.send("nobody", callOf("nobody", undefined, []));
+  await nextTick();
   assert.ok(held.started.length < 10);
   assert.equal(held.started.length + held.failed.length, 20);
   assert.match(held.failed[0]!, /Too many requests, please try again later\./);
@@ -117,11 +117,11 @@ test("a level without queues rejects requests that find no free seat", async () 
 test("a request that waits too long is rejected, and a canceled request leaves its queue", async () => {
   const { clock, fairness } = setup(10);
   const held = new Held(fairness);
-  for (let i = 0; i < 20; i++) held.ask("a");
-  await settled();
+  for (let i = 0; i < 20; i++) held.send("a");
+  await nextTick();
   const running = held.started.length;
   clock.advance(1001);
-  await settled();
+  await nextTick();
   assert.equal(held.failed.length, 20 - running);
   await held.finish(running);
   for (const level of fairness.levels.values()) assert.deepEqual([level.seatsRunning, level.waitingCount], [0, 0]);
@@ -165,8 +165,8 @@ test("a level's queues may change while requests wait in them", async () => {
     store.seed("prioritylevelconfigurations", levelOf("mine", queueing(64)));
     store.seed("flowschemas", schemaOf("all", "mine"));
     const held = new Held(fairness);
-    for (let i = 0; i < 60; i++) held.ask(`user-${i}`);
-    await settled();
+    for (let i = 0; i < 60; i++) held.send(`user-${i}`);
+    await nextTick();
     const running = held.started.length;
     assert.ok(running > 0 && running < 60, what);
     store.seed("prioritylevelconfigurations", levelOf("mine", changed));
@@ -180,10 +180,10 @@ test("a deleted level finishes its requests and then disappears", async () => {
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(8)));
   store.seed("flowschemas", schemaOf("all", "mine"));
   const held = new Held(fairness);
-  for (let i = 0; i < 20; i++) held.ask("a");
-  await settled();
+  for (let i = 0; i < 20; i++) held.send("a");
+  await nextTick();
   store.unseed("prioritylevelconfigurations", "mine");
-  held.ask("b");
+  held.send("b");
   assert.equal(fairness.levels.get("mine")!.quiescing, true);
   for (let i = 0; i < 21; i++) await held.finish(1);
   assert.equal(held.started.length, 21);
@@ -196,9 +196,9 @@ test("mandatory objects apply even if they are deleted, and a subject without a 
   const subjects = [{ kind: "User" }, { kind: "Group" }, { kind: "ServiceAccount" }];
   store.seed("flowschemas", schemaOf("broken", "mine", [{ ...EVERYTHING[0], subjects }, {}]), schemaOf("dangling", "nowhere"));
   const held = new Held(fairness);
-  for (let i = 0; i < 30; i++) held.ask("admin", callOf("admin", undefined, ["system:masters"]));
-  held.ask("jane");
-  await settled();
+  for (let i = 0; i < 30; i++) held.send("admin", callOf("admin", undefined, ["system:masters"]));
+  held.send("jane");
+  await nextTick();
   assert.deepEqual([count(held.started, "admin"), count(held.started, "jane")], [30, 1]);
   assert.equal(fairness.levels.get("catch-all")!.running, 1);
 });
@@ -208,8 +208,8 @@ test("a level with millions of queues keeps only those in use", async () => {
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(10_000_000, 2)));
   store.seed("flowschemas", schemaOf("all", "mine"));
   const held = new Held(fairness);
-  for (let i = 0; i < 200; i++) held.ask(`user-${i}`);
-  await settled();
+  for (let i = 0; i < 200; i++) held.send(`user-${i}`);
+  await nextTick();
   const level = fairness.levels.get("mine")!;
   assert.ok(level.queues.size > 150 && level.queues.size <= 200, `${level.queues.size}`);
   for (let i = 0; i < 200; i++) await held.finish(1);
@@ -257,9 +257,9 @@ test("the debugging pages show levels, queues and waiting requests", async () =>
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(2)));
   store.seed("flowschemas", schemaOf("all", "mine"));
   const held = new Held(fairness);
-  for (let i = 0; i < 12; i++) held.ask("jane");
-  held.ask("admin", callOf("admin", undefined, ["system:masters"]));
-  await settled();
+  for (let i = 0; i < 12; i++) held.send("jane");
+  held.send("admin", callOf("admin", undefined, ["system:masters"]));
+  await nextTick();
   const running = count(held.started, "jane");
   const page = (name: string, query = "") => {
     const path = `/debug/api_priority_and_fairness/${name}`;

@@ -8,9 +8,9 @@ import { RequestMetrics, servedBy } from "./metrics.ts";
 test("unknown subresources don't increase label cardinality", async () => {
   const pods = { subresources: [{ name: "log" }] } as unknown as Pick<ResourceDefinition, "subresources">;
   const metrics = new RequestMetrics(new FakeClock(), servedBy({ find: (_, __, resource) => (resource === "pods" ? pods : undefined) }));
-  const ask = (path: string) => metrics.begin(parseRequestInfo("GET", `/api/v1/namespaces/a/pods/x/${path}`, new URLSearchParams()))(404);
-  ask("log");
-  for (let i = 0; i < 100; i++) ask(`made-up-${i}`);
+  const send = (path: string) => metrics.begin(parseRequestInfo("GET", `/api/v1/namespaces/a/pods/x/${path}`, new URLSearchParams()))(404);
+  send("log");
+  for (let i = 0; i < 100; i++) send(`made-up-${i}`);
   const text = await metrics.registry.metrics();
   assert.equal(text.match(/^apiserver_request_total\{/gm)?.length, 2);
   assert.match(text, /subresource="log"/);
@@ -19,17 +19,17 @@ test("unknown subresources don't increase label cardinality", async () => {
 test("requests are counted with upstream's metric names and labels", async () => {
   const clock = new FakeClock();
   const metrics = new RequestMetrics(clock, ({ resource }) => resource === "pods");
-  const ask = (method: string, path: string, code: number, took_ms = 10) => {
+  const send = (method: string, path: string, code: number, took_ms = 10) => {
     const [pathname, query] = path.split("?") as [string, string?];
     const done = metrics.begin(parseRequestInfo(method, pathname, new URLSearchParams(query)));
     clock.advance(took_ms);
     done(code);
   };
-  ask("GET", "/api/v1/namespaces/a/pods/x", 200);
-  ask("GET", "/api/v1/namespaces/b/pods/y", 200, 300);
-  ask("POST", "/api/v1/namespaces/a/pods", 201);
-  for (let i = 0; i < 100; i++) ask("GET", `/api/v1/made-up-${i}`, 404);
-  ask("GET", "/version", 200);
+  send("GET", "/api/v1/namespaces/a/pods/x", 200);
+  send("GET", "/api/v1/namespaces/b/pods/y", 200, 300);
+  send("POST", "/api/v1/namespaces/a/pods", 201);
+  for (let i = 0; i < 100; i++) send("GET", `/api/v1/made-up-${i}`, 404);
+  send("GET", "/version", 200);
   const open = metrics.begin(parseRequestInfo("GET", "/api/v1/pods", new URLSearchParams("watch=1")));
   const text = await metrics.registry.metrics();
   open(200);

@@ -118,8 +118,8 @@ export const apiVersionOf = (def: ResourceDefinition): string => (def.group === 
 
 function listJson(def: ResourceDefinition, entries: readonly StoredObject[], metadata: ListMetadata): Buffer {
   // Lists of custom resources always have this field, as upstream's.
-  const shown = def.custom ? { continue: "", ...metadata } : metadata;
-  const head = JSON.stringify({ kind: def.listKind, apiVersion: apiVersionOf(def), metadata: shown });
+  const listMeta = def.custom ? { continue: "", ...metadata } : metadata;
+  const head = JSON.stringify({ kind: def.listKind, apiVersion: apiVersionOf(def), metadata: listMeta });
   const start = Buffer.from(`${head.slice(0, -1)},"items":[`);
   // This server writes kind and apiVersion first, so they can be cut off without parsing the object.
   const opening = Buffer.from(def.custom ? "{" : `{"kind":"${def.kind}","apiVersion":"${apiVersionOf(def)}",`);

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { send, warningHeaders } from "./respond.ts";
 
 /** Returns the body that a client gets for a small JSON document. */
-async function answer(url: string, userAgent: string, contentType = "application/json"): Promise<string> {
+async function responseBody(url: string, userAgent: string, contentType = "application/json"): Promise<string> {
   let sent = "";
   const response = { writeHead: () => {}, end: (bytes: Buffer) => (sent = String(bytes)) };
   const request = { url, headers: { "user-agent": userAgent } };
@@ -14,12 +14,12 @@ async function answer(url: string, userAgent: string, contentType = "application
 
 test("JSON is pretty-printed for interactive clients and on request", async () => {
   const [plain, indented] = ['{"a":1}\n', '{\n  "a": 1\n}'];
-  assert.equal(await answer("/api", "kubectl/v1.36.0"), plain);
-  assert.equal(await answer("/api", "curl/8.5.0"), indented);
-  assert.equal(await answer("/api?limit=1&pretty=true", "kubectl/v1.36.0"), indented);
-  assert.equal(await answer("/api?pretty=false", "curl/8.5.0"), plain);
-  assert.equal(await answer("/openapi/v2", "curl/8.5.0"), plain);
-  assert.equal(await answer("/metrics", "curl/8.5.0", "text/plain"), plain);
+  assert.equal(await responseBody("/api", "kubectl/v1.36.0"), plain);
+  assert.equal(await responseBody("/api", "curl/8.5.0"), indented);
+  assert.equal(await responseBody("/api?limit=1&pretty=true", "kubectl/v1.36.0"), indented);
+  assert.equal(await responseBody("/api?pretty=false", "curl/8.5.0"), plain);
+  assert.equal(await responseBody("/openapi/v2", "curl/8.5.0"), plain);
+  assert.equal(await responseBody("/metrics", "curl/8.5.0", "text/plain"), plain);
 });
 
 test("warnings that are too long together are cut off, and the last ones are omitted", () => {

@@ -8,10 +8,10 @@ const TIMEOUT_MS = 180_000;
 export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
 
 /** Polls until the response matches, since admission picks up a new configuration asynchronously. */
-export async function eventually<T>(ask: () => Promise<T>, wanted: (reply: T) => boolean): Promise<T> {
+export async function eventually<T>(poll: () => Promise<T>, wanted: (reply: T) => boolean): Promise<T> {
   const end = performance.now() + TIMEOUT_MS;
   for (;;) {
-    const reply = await ask();
+    const reply = await poll();
     if (wanted(reply) || performance.now() > end) return reply;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }

@@ -90,7 +90,7 @@ test("a missing service makes the group unavailable", async () => {
 
 test("every replica forwards requests to the extension server with the user's identity", async () => {
   /** The requests that the extension server received, without the API servers' probes, which may come at any time. */
-  const asked = () => server.asked.filter(({ path }) => path !== "/apis/widgets.example.com/v1");
+  const proxiedRequests = () => server.received.filter(({ path }) => path !== "/apis/widgets.example.com/v1");
   await admin.post(API_SERVICES, apiService({ namespace: "default", name: "widgets", port: server.port }));
   await available("True Passed");
   assert.match(await run("get", "--raw", "/apis/widgets.example.com"), /"groupVersion":"widgets.example.com\/v1"/);
@@ -105,14 +105,14 @@ test("every replica forwards requests to the extension server with the user's id
     headers: { "Impersonate-User": "jane", "Impersonate-Group": ["system:masters", "dev"], "Impersonate-Extra-Scopes": "a" },
   });
   assert.equal(json.size, 3);
-  const { user, groups, extra, certificate } = asked().at(-1)!;
+  const { user, groups, extra, certificate } = proxiedRequests().at(-1)!;
   assert.deepEqual([user, groups, extra, certificate], ["jane", "system:masters, dev, system:authenticated", "a", "front-proxy-client"]);
   // The extension server must get exactly the path that was authorized here.
-  const before = asked().length;
+  const before = proxiedRequests().length;
   assert.equal((await admin.request("/apis/widgets.example.com/v1/namespaces/default/widgets/w1%2Fstatus")).status, 404);
-  assert.equal(asked().length, before);
+  assert.equal(proxiedRequests().length, before);
   await admin.request("/apis/widgets.example.com/v1/namespaces/other/../default/widgets/w1");
-  assert.equal(asked().at(-1)!.path, "/apis/widgets.example.com/v1/namespaces/default/widgets/w1");
+  assert.equal(proxiedRequests().at(-1)!.path, "/apis/widgets.example.com/v1/namespaces/default/widgets/w1");
   const refused = await Caller.named(harness, "nobody").request("/apis/widgets.example.com/v1/namespaces/default/widgets");
   assert.equal(refused.status, 403);
 });
@@ -131,19 +131,19 @@ test("watches and upgrades are forwarded", { timeout: TIMEOUT_MS }, async () => 
   const tls = { ca: harness.authorities.ca.cert, ...issueAdmin(harness.authorities, { now_ms: Date.now(), random: systemRandom }) };
   const options = { ...tls, host: "127.0.0.1", port: harness.port(0), agent: false as const };
   const event = await new Promise<string>((resolve, reject) => {
-    const asking = request({ ...options, path: "/apis/widgets.example.com/v1/widgets?watch=true" }, (response) => {
+    const outgoing = request({ ...options, path: "/apis/widgets.example.com/v1/widgets?watch=true" }, (response) => {
       response.once("data", (chunk: Buffer) => {
         resolve(chunk.toString());
-        asking.destroy();
+        outgoing.destroy();
       });
     });
-    asking.on("error", reject).end();
+    outgoing.on("error", reject).end();
   });
   assert.match(event, /"type":"ADDED"/);
   const echoed = await new Promise<string>((resolve, reject) => {
     const headers = { connection: "Upgrade", upgrade: "echo" };
-    const asking = request({ ...options, path: "/apis/widgets.example.com/v1/namespaces/default/widgets/w1/echo", headers });
-    asking.on("upgrade", (_, socket, head) => {
+    const outgoing = request({ ...options, path: "/apis/widgets.example.com/v1/namespaces/default/widgets/w1/echo", headers });
+    outgoing.on("upgrade", (_, socket, head) => {
       let text = head.toString();
       socket.on("data", (chunk: Buffer) => {
         text += chunk.toString();
@@ -154,7 +154,7 @@ test("watches and upgrades are forwarded", { timeout: TIMEOUT_MS }, async () => 
       });
       socket.write("ping");
     });
-    asking.on("error", reject).end();
+    outgoing.on("error", reject).end();
   });
   assert.equal(echoed, "hello kubernetes-adminping");
 });

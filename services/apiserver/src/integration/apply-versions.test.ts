@@ -77,7 +77,7 @@ before(async () => {
   await harness.start(1);
   admin = Caller.admin(harness);
   await hooks.start(harness);
-  hooks.answers.set("/convert", convert);
+  hooks.handlers.set("/convert", convert);
   await define("both", [versionOf("v1"), versionOf("v2")]);
 });
 after(() => {
@@ -117,18 +117,18 @@ test("the status and the scale know the owners in other versions", async () => {
 
 test("the webhook isn't called while all managers use the storage version", async () => {
   const { v1 } = widget("alone");
-  const asked = hooks.asked.length;
+  const callsBefore = hooks.received.length;
   await v1.apply("a", { spec: { size: 1, chroma: "red" } });
   await v1.apply("a", { spec: { size: 1 } });
   await v1.merge("b", { spec: { size: 2 } });
-  assert.equal(hooks.asked.length, asked);
+  assert.equal(hooks.received.length, callsBefore);
 });
 
 test("while the webhook fails, an apply is rejected, and an update succeeds without managers", async (context) => {
   const { v1, v2 } = widget("failure");
   await v2.apply("b", { spec: { replicas: 1 } });
-  hooks.answers.set("/convert", () => ({ result: { status: "Failure", message: "no way" } }));
-  context.after(() => hooks.answers.set("/convert", convert));
+  hooks.handlers.set("/convert", () => ({ result: { status: "Failure", message: "no way" } }));
+  context.after(() => hooks.handlers.set("/convert", convert));
   const refused = await v1.apply("a", { spec: { chroma: "red" } });
   assert.deepEqual([refused.status, refused.json.message], [500, "conversion webhook for example.com/v1, Kind=Widget failed: no way"]);
   const updated = await v1.merge("a", { spec: { chroma: "red" } });

@@ -51,7 +51,7 @@ before(async () => {
   await harness.start(1);
   admin = Caller.admin(harness);
   await hooks.start(harness);
-  hooks.answers.set("/convert", ({ objects, desiredAPIVersion }) => ({
+  hooks.handlers.set("/convert", ({ objects, desiredAPIVersion }) => ({
     result: { status: "Success" },
     convertedObjects: objects.map((object: object) => convert(object, desiredAPIVersion)),
   }));
@@ -97,7 +97,7 @@ test("watches of a converted version get every change in order", async () => {
 });
 
 test("a failing webhook is reported, and affects only the versions that need it", async () => {
-  hooks.answers.set("/convert", () => ({ result: { status: "Failure", message: "no way" } }));
+  hooks.handlers.set("/convert", () => ({ result: { status: "Failure", message: "no way" } }));
   await admin.post(hosts("v1"), { metadata: { name: "d" }, spec: { host: "d", port: 2 } });
   const failed = await admin.request(hosts("v2", "/d"));
   assert.equal(failed.status, 500);

@@ -34,7 +34,7 @@ describe("the same requests to upstream's kube-apiserver and to this one", { ski
     test(name, async () => {
       const unexplained: string[] = [];
       for (const step of steps) {
-        const [their, our] = await Promise.all([theirs.ask(step), ours.ask(step)]);
+        const [their, our] = await Promise.all([theirs.send(step), ours.send(step)]);
         const found = differences(their, our).filter((line) => !ALLOWED.some(({ difference }) => difference?.test(line)));
         unexplained.push(...found.map((line) => `${step.method} ${step.path} ${JSON.stringify(step.body) ?? ""}\n  ${line}`));
       }

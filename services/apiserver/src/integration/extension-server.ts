@@ -11,7 +11,7 @@ interface Widget {
 
 /** A small extension server for widgets.example.com/v1. It accepts only front proxies with a known certificate. */
 export class ExtensionServer {
-  readonly asked: { path: string; user: string; groups: string; extra: string | undefined; certificate: string | undefined }[] = [];
+  readonly received: { path: string; user: string; groups: string; extra: string | undefined; certificate: string | undefined }[] = [];
   private readonly widgets = new Map<string, Widget>();
   private server!: Server;
   healthy = true;
@@ -31,7 +31,7 @@ export class ExtensionServer {
       const certificate = (request.socket as TLSSocket).getPeerCertificate().subject?.CN;
       const header = (key: string) => [request.headers[key] ?? []].flat().join(",");
       const [user, groups] = [header("x-remote-user"), header("x-remote-group")];
-      this.asked.push({ path: url.pathname, user, groups, extra: header("x-remote-extra-scopes"), certificate: String(certificate) });
+      this.received.push({ path: url.pathname, user, groups, extra: header("x-remote-extra-scopes"), certificate: String(certificate) });
       const chunks: Buffer[] = [];
       request.on("data", (chunk: Buffer) => chunks.push(chunk));
       request.on("end", () => {
@@ -42,7 +42,7 @@ export class ExtensionServer {
           return;
         }
         const body = chunks.length > 0 ? JSON.parse(Buffer.concat(chunks).toString()) : undefined;
-        const reply = this.answer(request.method!, url.pathname, body);
+        const reply = this.respond(request.method!, url.pathname, body);
         response.writeHead(reply ? 200 : 404, { "content-type": "application/json" });
         response.end(
           JSON.stringify(
@@ -68,7 +68,7 @@ export class ExtensionServer {
     this.server?.close();
   }
 
-  private answer(method: string, path: string, body: Widget | undefined): object | undefined {
+  private respond(method: string, path: string, body: Widget | undefined): object | undefined {
     const root = "/apis/widgets.example.com/v1";
     if (path === root) {
       const verbs = ["create", "delete", "deletecollection", "get", "list", "watch"];
@@ -88,11 +88,11 @@ export class ExtensionServer {
       this.widgets.set(key, { ...body, metadata: { ...body.metadata, namespace, uid: randomUUID() } });
       return whole(this.widgets.get(key)!);
     }
-    const asked = [...this.widgets].filter(
+    const matching = [...this.widgets].filter(
       ([, { metadata }]) => (namespace === "" || metadata.namespace === namespace) && (name === "" || metadata.name === name),
     );
-    if (method === "DELETE") for (const [key] of asked) this.widgets.delete(key);
-    const items = asked.map(([, widget]) => whole(widget));
+    if (method === "DELETE") for (const [key] of matching) this.widgets.delete(key);
+    const items = matching.map(([, widget]) => whole(widget));
     return name === "" ? { kind: "WidgetList", apiVersion: "widgets.example.com/v1", metadata: {}, items } : items[0];
   }
 }

@@ -8,8 +8,8 @@ export type Review = { uid: string; [field: string]: any };
 
 /** A webhook server over TLS, with one handler per path. */
 export class HookServer {
-  readonly asked: { path: string; request: Review }[] = [];
-  readonly answers = new Map<string, (request: Review) => object | Promise<object>>();
+  readonly received: { path: string; request: Review }[] = [];
+  readonly handlers = new Map<string, (request: Review) => object | Promise<object>>();
   private server!: Server;
 
   async start(harness: Harness, names: string[] = []): Promise<void> {
@@ -22,8 +22,8 @@ export class HookServer {
       request.on("end", async () => {
         const review = readJson<any>(Buffer.concat(chunks).toString());
         const path = request.url!.split("?")[0]!;
-        this.asked.push({ path, request: review.request });
-        const reply = await this.answers.get(path)?.(review.request);
+        this.received.push({ path, request: review.request });
+        const reply = await this.handlers.get(path)?.(review.request);
         if (!reply) return void response.writeHead(404).end();
         const { apiVersion, kind } = review;
         response.setHeader("content-type", "application/json");

@@ -65,11 +65,11 @@ before(async () => {
   client = createClient(ports, { ...servers, tls, credentials: { kind: "none" }, userAgent: "test" });
   admin = Caller.admin(harness);
   await hooks.start(harness);
-  hooks.answers.set("/convert", ({ objects, desiredAPIVersion }) => ({
+  hooks.handlers.set("/convert", ({ objects, desiredAPIVersion }) => ({
     result: { status: "Success" },
     convertedObjects: objects.map((object: object) => ({ ...object, apiVersion: desiredAPIVersion })),
   }));
-  hooks.answers.set("/copy", ({ object }) => patch({ op: "add", path: "/spec/hooked", value: object.spec.count }));
+  hooks.handlers.set("/copy", ({ object }) => patch({ op: "add", path: "/spec/hooked", value: object.spec.count }));
   const webhook = { clientConfig: hooks.clientConfig(harness, "/convert"), conversionReviewVersions: ["v1"] };
   const names = { plural: "meters", singular: "meter", kind: "Meter", listKind: "MeterList" };
   const spec = { group: GROUP, scope: "Namespaced", names, versions: [version("v1", true), version("v2", false)] };
@@ -102,7 +102,7 @@ const meter = (name: string, count: bigint): any => ({
     tags: [normalizeInt64(count)],
   },
 });
-const asked = async (path: string, method: string, type: string, body: unknown): Promise<any> => {
+const sendJson = async (path: string, method: string, type: string, body: unknown): Promise<any> => {
   const text = typeof body === "string" ? body : JSON.stringify(body);
   const reply = await admin.request(path, { method, body: text, headers: { "content-type": type } });
   assert.ok(reply.status < 300, reply.text);
@@ -112,22 +112,23 @@ const asked = async (path: string, method: string, type: string, body: unknown):
 /** Each route stores a meter with this count under the name "m", where one with another count already is. */
 const ROUTES: Record<string, (count: bigint) => Promise<unknown>> = {
   "JSON body": async (count) =>
-    asked(meters("/m"), "PUT", "application/json", { ...(await live()), ...meter("m", count), metadata: (await live()).metadata }),
+    sendJson(meters("/m"), "PUT", "application/json", { ...(await live()), ...meter("m", count), metadata: (await live()).metadata }),
   "YAML body": async (count) => {
     const { resourceVersion } = (await live()).metadata;
     const yaml = `metadata: {name: m, resourceVersion: "${resourceVersion}"}\nspec: {count: ${count}, text: "${count}", free: {deep: [id: ${count}]}, tags: [${count}]}`;
-    return asked(meters("/m"), "PUT", "application/yaml", yaml);
+    return sendJson(meters("/m"), "PUT", "application/yaml", yaml);
   },
   "JSON patch": (count) => {
     const { spec } = meter("m", count);
     const operations = Object.keys(spec).map((key) => ({ op: "add", path: `/spec/${key}`, value: spec[key] }));
-    return asked(meters("/m"), "PATCH", "application/json-patch+json", [
+    return sendJson(meters("/m"), "PATCH", "application/json-patch+json", [
       ...operations,
       { op: "test", path: "/spec/count", value: spec.count },
     ]);
   },
-  "merge patch": (count) => asked(meters("/m"), "PATCH", "application/merge-patch+json", { spec: meter("m", count).spec }),
-  "server-side apply": (count) => asked(meters("/m?fieldManager=a&force=true"), "PATCH", "application/apply-patch+yaml", meter("m", count)),
+  "merge patch": (count) => sendJson(meters("/m"), "PATCH", "application/merge-patch+json", { spec: meter("m", count).spec }),
+  "server-side apply": (count) =>
+    sendJson(meters("/m?fieldManager=a&force=true"), "PATCH", "application/apply-patch+yaml", meter("m", count)),
   gRPC: (count) => client.patch(Meters, "m", { type: "merge", body: { spec: meter("m", count).spec } }, { namespace: "default" }),
 };
 const live = async (): Promise<any> => readJson((await admin.request(meters("/m"))).text);
@@ -155,7 +156,7 @@ test("a custom resource keeps its numbers by every route, through webhooks, rule
 test("every read path preserves all digits", async () => {
   await admin.post(meters(), meter("r", MOST));
   const path = meters("/r");
-  const status = await asked(`${path}/status`, "PATCH", "application/merge-patch+json", `{"status":{"seen":${MOST - 1n}}}`);
+  const status = await sendJson(`${path}/status`, "PATCH", "application/merge-patch+json", `{"status":{"seen":${MOST - 1n}}}`);
   assert.equal(status.status.seen, MOST - 1n);
   const accept = async (type: string, from = path) => (await admin.request(from, { headers: { accept: type } })).text;
   assert.match(await accept("application/json", meters()), new RegExp(`"count":${MOST}\\b`));
@@ -210,7 +211,7 @@ test("fields of built-in kinds keep their numbers in JSON, protobuf and strategi
     assert.deepEqual([spec.startingDeadlineSeconds, spec.jobTemplate.spec.template.spec.terminationGracePeriodSeconds], [MOST, MOST]);
   }
   const body = `{"spec":{"startingDeadlineSeconds":${MOST - 1n}}}`;
-  const patched = await asked(`${path}/j`, "PATCH", "application/strategic-merge-patch+json", body);
+  const patched = await sendJson(`${path}/j`, "PATCH", "application/strategic-merge-patch+json", body);
   assert.equal(patched.spec.startingDeadlineSeconds, MOST - 1n);
   const tooLarge = await admin.request(`${path}/j`, {
     method: "PATCH",

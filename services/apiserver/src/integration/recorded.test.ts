@@ -42,8 +42,8 @@ describe("responses of upstream's kube-apiserver to the same requests", () => {
         const name = `x${index}`;
         let reply: ApiResponse | undefined;
         const runner = new CaseRunner(client);
-        for (const step of stepsOf(recorded, resource, name)) reply = await runner.ask(step);
-        for (const url of urlsOf(recorded, resource, name)) await client.ask({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
+        for (const step of stepsOf(recorded, resource, name)) reply = await runner.send(step);
+        for (const url of urlsOf(recorded, resource, name)) await client.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
         // The name of the object is part of some responses.
         const renamed = JSON.parse(JSON.stringify(recorded.upstream).replaceAll("<name>", name)) as ApiResponse;
         const { differences } = judge(renamed, reply!);

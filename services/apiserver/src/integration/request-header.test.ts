@@ -89,17 +89,17 @@ describe("a front proxy in front of the API server", () => {
       "requestheader-username-headers",
     ]);
     assert.equal(json.data["requestheader-allowed-names"], '["front-proxy-client"]');
-    const settled = (holds: (data: Record<string, string>) => boolean) =>
+    const waitForData = (predicate: (data: Record<string, string>) => boolean) =>
       eventually("it is repaired", async () => {
         const { data } = (await admin.request(CONFIG)).json as { data?: Record<string, string> };
-        return data && holds(data) && data;
+        return data && predicate(data) && data;
       });
     await admin.delete(CONFIG);
-    assert.deepEqual(await settled(() => true), json.data);
+    assert.deepEqual(await waitForData(() => true), json.data);
     const other = createCa("another-replica", env()).cert;
     const changed = { "client-ca-file": other, "requestheader-allowed-names": '["other"]', "requestheader-group-headers": "spoilt" };
     await admin.merge(CONFIG, { data: changed });
-    const both = await settled((data) => data["requestheader-allowed-names"] === '["other","front-proxy-client"]');
+    const both = await waitForData((data) => data["requestheader-allowed-names"] === '["other","front-proxy-client"]');
     assert.equal(both["requestheader-group-headers"], '["X-Remote-Group"]');
     assert.equal(both["client-ca-file"]!.match(/BEGIN CERTIFICATE/g)!.length, 2);
     assert.ok(both["client-ca-file"]!.replaceAll("\n", "").includes(other.replaceAll("\n", "")));

@@ -41,8 +41,8 @@ describe("attacks on the API server by users who have some permissions", () => {
     const smuggled = { metadata: { name: "x", namespace: "victim" }, data: {} };
     await refused(400, tenant.post("/api/v1/namespaces/own/configmaps", smuggled), /does not match the namespace/);
     const local = { spec: { user: "tenant", resourceAttributes: { namespace: "victim", verb: "get", resource: "secrets" } } };
-    const asked = await tenant.post("/apis/authorization.k8s.io/v1/namespaces/own/localsubjectaccessreviews", local);
-    assert.equal(asked.status, 422, asked.text);
+    const accessReview = await tenant.post("/apis/authorization.k8s.io/v1/namespaces/own/localsubjectaccessreviews", local);
+    assert.equal(accessReview.status, 422, accessReview.text);
   });
 
   test("a role that names an object gives no access to others of its kind", async () => {

@@ -22,11 +22,11 @@ describe("admission webhook requests and responses", () => {
   const harness = new Harness({ flags: (dir) => [`--audit-policy-file=${dir}/policy.json`, `--audit-log-path=${dir}/audit.log`] });
   const hooks = new HookServer();
   let admin: Caller;
-  const seenBy = (hook: string) => hooks.asked.findLast(({ path }) => path === hook)?.request;
-  const patching = (...operations: object[]) => hooks.answers.set("/mutating", () => patch(...operations));
+  const seenBy = (hook: string) => hooks.received.findLast(({ path }) => path === hook)?.request;
+  const patching = (...operations: object[]) => hooks.handlers.set("/mutating", () => patch(...operations));
   const reset = () => {
-    hooks.asked.length = 0;
-    for (const path of ["/mutating", "/validating"]) hooks.answers.set(path, () => ({ allowed: true }));
+    hooks.received.length = 0;
+    for (const path of ["/mutating", "/validating"]) hooks.handlers.set(path, () => ({ allowed: true }));
   };
   const configure = async (resource: string, object: object) =>
     assert.equal((await admin.post(`${CONFIGURATIONS}/${resource}`, { metadata: { name: "all" }, ...object })).status, 201);
@@ -69,7 +69,7 @@ describe("admission webhook requests and responses", () => {
     const local = await admin.post(`${AUTHORIZATION}/namespaces/missing/localsubjectaccessreviews`, REVIEW);
     assert.equal(local.json.status.allowed, true, local.text);
     reset();
-    hooks.answers.set("/validating", () => ({ allowed: false }));
+    hooks.handlers.set("/validating", () => ({ allowed: false }));
     const token = await admin.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token: "t" } });
     assert.match(token.json.message, /^admission webhook "a.example.com" denied the request/);
   });

@@ -35,8 +35,8 @@ describe("admission webhooks of a running server", () => {
 
   test("a mutating webhook changes the object, and a validating one sees the change and rejects with its own message", async () => {
     const path = await createNamespace(admin, "hooked");
-    hooks.answers.set("/label", () => patch({ op: "add", path: "/metadata/labels", value: { seen: "yes" } }));
-    hooks.answers.set("/check", ({ object }: Review) =>
+    hooks.handlers.set("/label", () => patch({ op: "add", path: "/metadata/labels", value: { seen: "yes" } }));
+    hooks.handlers.set("/check", ({ object }: Review) =>
       object?.data?.forbidden
         ? { allowed: false, status: { message: "no such data", code: 422, reason: "Invalid" } }
         : { allowed: true, warnings: [`labels: ${JSON.stringify(object?.metadata?.labels)}`], auditAnnotations: { seen: "1" } },
@@ -62,7 +62,7 @@ describe("admission webhooks of a running server", () => {
       [refused.json.code, refused.json.reason, refused.json.message],
       [422, "Invalid", 'admission webhook "check.example.com" denied the request: no such data'],
     );
-    const last = hooks.asked.findLast(({ path }) => path === "/check")!.request;
+    const last = hooks.received.findLast(({ path }) => path === "/check")!.request;
     assert.equal(last.operation, "CREATE");
     assert.deepEqual(last.resource, { group: "", version: "v1", resource: "configmaps" });
     assert.deepEqual(last.kind, { group: "", version: "v1", kind: "ConfigMap" });
@@ -72,9 +72,9 @@ describe("admission webhooks of a running server", () => {
     assert.equal((await admin.post(`${path}/configmaps`, configMap("gone"))).status, 201);
     const patched = await admin.delete(`${path}/configmaps/gone`);
     assert.match(patched.json.message, /attempted to modify the object, which is not supported for this operation/);
-    hooks.answers.set("/label", () => ({ allowed: true }));
+    hooks.handlers.set("/label", () => ({ allowed: true }));
     assert.equal((await admin.delete(`${path}/configmaps/gone`)).status, 200);
-    const deletion = hooks.asked.findLast(({ path }) => path === "/check")!.request;
+    const deletion = hooks.received.findLast(({ path }) => path === "/check")!.request;
     assert.deepEqual([deletion.operation, deletion.object, deletion.oldObject.metadata.name], ["DELETE", null, "gone"]);
     await remove("mutating", "label");
     await remove("validating", "check");
@@ -94,7 +94,7 @@ describe("admission webhooks of a running server", () => {
     );
     await remove("validating", "broken");
 
-    hooks.answers.set("/slow", () => new Promise((resolve) => setTimeout(resolve, 5_000, { allowed: true })));
+    hooks.handlers.set("/slow", () => new Promise((resolve) => setTimeout(resolve, 5_000, { allowed: true })));
     const slow = { name: "slow.example.com", clientConfig: hooks.clientConfig(harness, "/slow"), timeoutSeconds: 1, ...only("broken") };
     await configure("Validating", "slow", slow);
     const late = await eventually(
@@ -120,7 +120,7 @@ describe("admission webhooks of a running server", () => {
 
   test("match conditions select requests by expression, and webhooks with side effects prevent dry runs", async () => {
     const path = await createNamespace(admin, "conditioned");
-    hooks.answers.set("/never", () => ({ allowed: false }));
+    hooks.handlers.set("/never", () => ({ allowed: false }));
     await configure("Validating", "conditioned", {
       name: "conditioned.example.com",
       clientConfig: hooks.clientConfig(harness, "/never"),
@@ -145,16 +145,16 @@ describe("admission webhooks of a running server", () => {
       ({ status }) => status !== 201,
     );
     assert.match(dry.json.message, /denied the request/);
-    assert.equal(hooks.asked.findLast(({ path }) => path === "/never")!.request.dryRun, true);
+    assert.equal(hooks.received.findLast(({ path }) => path === "/never")!.request.dryRun, true);
     await remove("validating", "effects");
   });
 
   test("a webhook is called again after a later one has changed the object", async () => {
     const path = await createNamespace(admin, "again");
-    hooks.answers.set("/count", ({ object }: Review) =>
+    hooks.handlers.set("/count", ({ object }: Review) =>
       patch({ op: "add", path: "/data/count", value: String(Object.keys(object.data).filter((key) => key !== "count").length) }),
     );
-    hooks.answers.set("/add", ({ object }: Review) =>
+    hooks.handlers.set("/add", ({ object }: Review) =>
       object.data.added ? { allowed: true } : patch({ op: "add", path: "/data/added", value: "1" }),
     );
     const hook = (name: string, path: string, more: object = {}) => ({
@@ -183,10 +183,10 @@ describe("admission webhooks of a running server", () => {
     const deployments = path.replace("/api/v1/", "/apis/apps/v1/").concat("/deployments");
     const spec = { replicas: 1, selector: { matchLabels: { a: "b" } }, template };
     assert.equal((await admin.post(deployments, { metadata: { name: "d" }, spec })).status, 201);
-    hooks.answers.set("/cap", ({ object }: Review) =>
+    hooks.handlers.set("/cap", ({ object }: Review) =>
       object.spec.replicas > 5 ? patch({ op: "replace", path: "/spec/replicas", value: 5 }) : { allowed: true },
     );
-    hooks.answers.set("/odd", ({ object }: Review) => ({
+    hooks.handlers.set("/odd", ({ object }: Review) => ({
       allowed: object.spec.replicas !== 3,
       status: { message: "three is one too many" },
     }));
@@ -205,12 +205,12 @@ describe("admission webhooks of a running server", () => {
     });
     const scaled = await eventually(
       () => admin.merge(`${deployments}/d/scale`, { spec: { replicas: 9 } }),
-      ({ json }) => json.spec?.replicas === 5 && hooks.asked.some(({ path }) => path === "/odd"),
+      ({ json }) => json.spec?.replicas === 5 && hooks.received.some(({ path }) => path === "/odd"),
     );
     assert.equal(scaled.json.spec.replicas, 5, scaled.text);
     assert.equal((await admin.request(`${deployments}/d`)).json.spec.replicas, 5);
     assert.deepEqual((await admin.request(`${deployments}/d`)).json.spec.selector, { matchLabels: { a: "b" } });
-    const { kind, resource, subResource, object, oldObject } = hooks.asked.findLast(({ path }) => path === "/odd")!.request;
+    const { kind, resource, subResource, object, oldObject } = hooks.received.findLast(({ path }) => path === "/odd")!.request;
     assert.deepEqual(kind, { group: "autoscaling", version: "v1", kind: "Scale" });
     assert.deepEqual([resource.resource, subResource], ["deployments", "scale"]);
     assert.deepEqual([object.kind, object.apiVersion, object.spec.replicas, oldObject.kind], ["Scale", "autoscaling/v1", 5, "Scale"]);

@@ -58,7 +58,7 @@ export class Allocator {
     let chosen = this.choose(others);
     if (chosen === undefined) {
       // Numbers may have become free that the cache doesn't show yet.
-      await this.store.fresh();
+      await this.store.waitUntilFresh();
       chosen = this.choose(others);
     }
     if (chosen === undefined) return undefined;

@@ -12,9 +12,9 @@ describe("the webhook client", () => {
   const pair = issue(authority, { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
   const caBundle = Buffer.from(authority.cert).toString("base64");
   const client = new WebhookClient(new MemoryStore(), systemClock, systemRandom);
-  let asked = 0;
+  let requestCount = 0;
   const server = createServer({ cert: pair.cert, key: pair.key }, (request, response) => {
-    asked++;
+    requestCount++;
     request.resume();
     const path = request.url!.split("?")[0];
     if (path === "/never") return;
@@ -47,19 +47,19 @@ describe("the webhook client", () => {
     const note = (error: unknown) => lost.push(error);
     process.on("unhandledRejection", note);
     assert.deepEqual(await post("/"), { ok: true });
-    const before = asked;
+    const before = requestCount;
     await assert.rejects(post("/never", 50), /\?timeout=50ms": context deadline exceeded/);
     await new Promise((resolve) => setTimeout(resolve, 200));
     process.off("unhandledRejection", note);
     assert.deepEqual(lost, []);
-    assert.equal(asked, before + 1);
+    assert.equal(requestCount, before + 1);
   });
 
   test("if a kept connection was closed, the request is retried once on a new one", async () => {
     assert.deepEqual(await post("/"), { ok: true });
-    const before = asked;
+    const before = requestCount;
     await assert.rejects(post("/close"), /EOF/);
-    assert.ok(asked - before <= 2);
+    assert.ok(requestCount - before <= 2);
   });
 
   test("dropping the connections of unused webhooks doesn't interrupt running requests", async () => {

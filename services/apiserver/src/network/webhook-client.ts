@@ -60,9 +60,9 @@ export class WebhookClient {
    * @throws WebhookError with the messages of Go's HTTP client
    */
   async post(target: WebhookTarget, body: object, timeout_ms: number, signal?: AbortSignal): Promise<unknown> {
-    const shown = urlText(target, timeout_ms);
-    const url = new URL(shown);
-    const fail = (kind: Failure, why: string) => new WebhookError(kind, `failed to call webhook: Post "${shown}": ${why}`);
+    const displayText = urlText(target, timeout_ms);
+    const url = new URL(displayText);
+    const fail = (kind: Failure, why: string) => new WebhookError(kind, `failed to call webhook: Post "${displayText}": ${why}`);
     let address: Address;
     try {
       address = target.service
@@ -175,9 +175,9 @@ function urlText({ url, service }: WebhookTarget, timeout_ms: number): string {
 function rejection(status: number, text: string): string {
   const own = statusMessage(text) ?? REJECTIONS[status];
   if (own !== undefined) return own;
-  const shown = text.slice(0, 200).trim();
-  if (status === 403) return shown;
-  if (status >= 500) return `an error on the server (${JSON.stringify(shown)}) has prevented the request from succeeding`;
+  const displayText = text.slice(0, 200).trim();
+  if (status === 403) return displayText;
+  if (status >= 500) return `an error on the server (${JSON.stringify(displayText)}) has prevented the request from succeeding`;
   return `the server responded with the status code ${status} but did not return more information`;
 }
 

@@ -7,11 +7,11 @@ const SERVICES = "/api/v1/namespaces/ns/services";
 const policyOf = (object: KubeObject) => (object as Service).spec?.internalTrafficPolicy;
 
 test("only the status of an ExternalName Service shows its internalTrafficPolicy", async () => {
-  const { ask, watch } = apiRig();
+  const { ask: send, watch } = apiRig();
   const { seen, stop } = await watch(`${SERVICES}?watch=1`, policyOf);
   const spec = { type: "ExternalName", externalName: "example.com", internalTrafficPolicy: "Local" };
-  const created = await ask("POST", SERVICES, { apiVersion: "v1", kind: "Service", metadata: { name: "a" }, spec });
-  const shown = [created, await ask("GET", `${SERVICES}/a`), ...(await ask("GET", SERVICES)), await ask("GET", `${SERVICES}/a/status`)];
+  const created = await send("POST", SERVICES, { apiVersion: "v1", kind: "Service", metadata: { name: "a" }, spec });
+  const shown = [created, await send("GET", `${SERVICES}/a`), ...(await send("GET", SERVICES)), await send("GET", `${SERVICES}/a/status`)];
   assert.deepEqual(shown.map(policyOf), [undefined, undefined, undefined, "Local"]);
   assert.deepEqual(seen, ["ADDED undefined"]);
   stop();

@@ -2,22 +2,22 @@
 import { finishesDeletion, jsonText, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import type { Reply, StoredObject, WatchSink } from "../request/reply.ts";
 
-type Show = (object: KubeObject) => KubeObject;
+type Redact = (object: KubeObject) => KubeObject;
 
 /** @param def a definition that has the function `withoutHidden` */
 export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply: Reply): Reply {
-  const shown = def.withoutHidden;
-  if (!shown) return reply;
+  const redact = def.withoutHidden;
+  if (!redact) return reply;
   switch (reply.type) {
     case "object": {
       const { code, definition } = reply;
-      const object = shown(reply.object as KubeObject);
+      const object = redact(reply.object as KubeObject);
       return object === reply.object || showsAll(def, verb, object) ? reply : { type: "object", code, definition, object };
     }
     case "list":
-      return { ...reply, entries: reply.entries.map((entry) => shownEntry(entry, shown)) };
+      return { ...reply, entries: reply.entries.map((entry) => redactEntry(entry, redact)) };
     case "watch":
-      return { ...reply, source: { start: (sink) => reply.source.start(showingSink(sink, shown)) } };
+      return { ...reply, source: { start: (sink) => reply.source.start(redactingSink(sink, redact)) } };
     default:
       return reply;
   }
@@ -30,13 +30,13 @@ function showsAll(def: ResourceDefinition, verb: string, object: KubeObject): bo
 }
 
 /** Few objects have hidden fields, so their encodings aren't shared between clients. */
-function shownEntry(entry: StoredObject, shown: Show): StoredObject {
-  const object = shown(entry.object);
+function redactEntry(entry: StoredObject, redact: Redact): StoredObject {
+  const object = redact(entry.object);
   return object === entry.object ? entry : { object, json: Buffer.from(jsonText(object)), variant: (_, make) => make() };
 }
 
-const showingSink = (sink: WatchSink, shown: Show): WatchSink => ({
-  event: (type, entry) => sink.event(type, shownEntry(entry, shown)),
+const redactingSink = (sink: WatchSink, redact: Redact): WatchSink => ({
+  event: (type, entry) => sink.event(type, redactEntry(entry, redact)),
   bookmark: (revision, initial) => sink.bookmark(revision, initial),
   error: (status) => sink.error(status),
   flush: () => sink.flush(),

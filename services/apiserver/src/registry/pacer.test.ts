@@ -5,12 +5,12 @@ import { apiRig } from "./testing/api.ts";
 
 /** Returns whether a dry run yielded to the event loop before its response. */
 async function yields(step_ms: number): Promise<boolean> {
-  const { clock, ask } = apiRig();
+  const { clock, ask: send } = apiRig();
   let now_ms = 0;
   clock.monotonic = () => (now_ms += step_ms);
   let turned = false;
   const turn = setImmediate(() => (turned = true));
-  const created = await ask("POST", "/api/v1/namespaces/ns/configmaps?dryRun=All", { metadata: { name: "a" } });
+  const created = await send("POST", "/api/v1/namespaces/ns/configmaps?dryRun=All", { metadata: { name: "a" } });
   clearImmediate(turn);
   assert.equal(created.metadata.name, "a");
   return turned;

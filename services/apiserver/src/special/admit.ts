@@ -48,7 +48,11 @@ export function trackSender(
   { manager }: WriteOptions,
 ): void {
   const { subresource } = call.info;
-  trackManagedFields(shownAs(def, kind), object, undefined, { manager, now_ms: clock.now(), ...(subresource ? { subresource } : {}) });
+  trackManagedFields(definitionForKind(def, kind), object, undefined, {
+    manager,
+    now_ms: clock.now(),
+    ...(subresource ? { subresource } : {}),
+  });
 }
 
 /**
@@ -81,7 +85,7 @@ function admit<T>(
   const name = call.info.name || (object.metadata?.name ?? "");
   return reserving(async (reservation) => {
     const attributes = admissionAttributes(call, { ...requested, namespace, name, subresource, reservation });
-    await admission.mutate({ ...attributes, objectDefinition: shownAs(requested.definition, kind) }, object, undefined);
+    await admission.mutate({ ...attributes, objectDefinition: definitionForKind(requested.definition, kind) }, object, undefined);
     const result = await check();
     await admission.validate(attributes, object, undefined);
     return result;
@@ -89,7 +93,7 @@ function admit<T>(
 }
 
 /** Returns a definition with which admission plugins can read and change an object of another kind than the resource's. */
-const shownAs = (definition: ResourceDefinition, kind: ExpectedKind): ResourceDefinition => ({
+const definitionForKind = (definition: ResourceDefinition, kind: ExpectedKind): ResourceDefinition => ({
   ...definition,
   ...kind,
   subresources: [],

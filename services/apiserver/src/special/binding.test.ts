@@ -21,8 +21,8 @@ function rig() {
 }
 
 test("a binding for another pod or version binds nothing, and neither does a dry run", async () => {
-  const { ask, node } = rig();
-  const bind = (metadata: object, query = "") => ask("POST", `${NS}/pods/a/binding${query}`, { metadata, target });
+  const { ask: send, node } = rig();
+  const bind = (metadata: object, query = "") => send("POST", `${NS}/pods/a/binding${query}`, { metadata, target });
   assert.equal(await bind({ name: "b" }), "BadRequest: name in URL does not match name in Binding object");
   assert.match(await bind({ name: "a", resourceVersion: "99" }), /^Conflict: .*ResourceVersion in precondition: 99/);
   assert.equal((await bind({ name: "a" }, "?dryRun=All")).status, "Success");
@@ -30,10 +30,10 @@ test("a binding for another pod or version binds nothing, and neither does a dry
 });
 
 test("admission doesn't take a request to the resource bindings for a new pod", async () => {
-  const { ask, node, ctx } = rig();
+  const { ask: send, node, ctx } = rig();
   const seen: string[] = [];
   ctx.admission.validate = async ({ definition, name }: AdmissionAttributes) => void seen.push(`${definition.resource} ${name}`);
-  await ask("POST", `${NS}/bindings`, { metadata: { name: "a" }, target });
+  await send("POST", `${NS}/bindings`, { metadata: { name: "a" }, target });
   assert.deepEqual(seen, ["bindings a"]);
   assert.equal(await node(), "n");
 });

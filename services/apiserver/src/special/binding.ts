@@ -47,7 +47,7 @@ export async function bindPod(ctx: ServerContext, call: Call, def: ResourceDefin
   const pods = ctx.definitions.get("", "v1", "pods");
   const { namespace } = call.info;
   // A real write would find out whether the cache is stale.
-  if (options.dryRun) await ctx.store.fresh();
+  if (options.dryRun) await ctx.store.waitUntilFresh();
   await modifyStored(ctx, pods, namespace, name, (current) => {
     const unmet = unmetPrecondition(binding, current);
     if (unmet) throw failedPrecondition(pods, name, upstreamKey(pods, keyOf(pods, namespace, name), options.dryRun), unmet);

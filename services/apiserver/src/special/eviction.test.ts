@@ -49,9 +49,9 @@ function rig(budget: object, status: object) {
 
 test("of several concurrent evictions, only as many succeed as the budget allows", async () => {
   const { evict, left } = rig({ minAvailable: 2 }, { disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4 });
-  const answers = await Promise.all(NAMES.map((name) => evict(name)));
-  assert.deepEqual(answers.filter((answer) => answer === "evicted").length, 2);
-  assert.match(answers.find((answer) => answer !== "evicted")!, /^429 The disruption budget web/);
+  const responses = await Promise.all(NAMES.map((name) => evict(name)));
+  assert.deepEqual(responses.filter((response) => response === "evicted").length, 2);
+  assert.match(responses.find((response) => response !== "evicted")!, /^429 The disruption budget web/);
   assert.equal(left(), 2);
 });
 

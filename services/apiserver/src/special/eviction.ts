@@ -65,7 +65,7 @@ export async function evictPod(ctx: ServerContext, call: Call, pods: ResourceDef
       // The pod has changed since the budget was checked. If it is
       // healthy now, its eviction counts as a disruption, so check again.
       if (!isConflict(error) || given || permit === "any") throw error;
-      await ctx.store.fresh();
+      await ctx.store.waitUntilFresh();
     }
   }
   throw conflict(pods, name, MODIFIED);

@@ -23,7 +23,7 @@ interface Answer {
 }
 
 /** Sends a review. Returns its status, or the causes of the error. */
-async function ask(resource: string, spec: object, user: User = { name: "jane", groups: [] }, metadata: object = {}) {
+async function send(resource: string, spec: object, user: User = { name: "jane", groups: [] }, metadata: object = {}) {
   const definition = ctx.definitions.get("authorization.k8s.io", "v1", resource);
   const call = {
     info: { verb: "create", namespace: definition.namespaced ? "ns" : "" },
@@ -44,7 +44,7 @@ async function ask(resource: string, spec: object, user: User = { name: "jane", 
 
 test("a review only allows what the names in a role allow", async () => {
   const pods = (verb: string, name?: string) => ({ resourceAttributes: { namespace: "ns", verb, resource: "pods", name } });
-  const allowed = async (spec: object) => ((await ask("selfsubjectaccessreviews", spec)) as Answer["status"]).allowed;
+  const allowed = async (spec: object) => ((await send("selfsubjectaccessreviews", spec)) as Answer["status"]).allowed;
   assert.deepEqual(
     [await allowed(pods("list", "a")), await allowed(pods("list")), await allowed(pods("delete", "a"))],
     [true, false, false],
@@ -54,7 +54,7 @@ test("a review only allows what the names in a role allow", async () => {
 test("a selector for a node can't be smuggled into the value of another field", async () => {
   const node = { name: "system:node:n1", groups: ["system:nodes"] };
   const list = (requirements: object[]) =>
-    ask("selfsubjectaccessreviews", { resourceAttributes: { verb: "list", resource: "pods", fieldSelector: { requirements } } }, node);
+    send("selfsubjectaccessreviews", { resourceAttributes: { verb: "list", resource: "pods", fieldSelector: { requirements } } }, node);
   const own = { key: "spec.nodeName", operator: "In", values: ["n1"] };
   assert.equal(((await list([own])) as Answer["status"]).allowed, true);
   const trick = { key: "status.phase", operator: "In", values: ["x,spec.nodeName=n1"] };
@@ -65,7 +65,7 @@ test("malformed selectors and metadata are rejected", async () => {
   const at = "spec.resourceAttributes";
   const selector = { rawSelector: "a=b", requirements: [{ key: "", operator: "In" }] };
   const spec = { resourceAttributes: { verb: "list", resource: "pods", fieldSelector: selector, labelSelector: {} } };
-  const causes = (await ask("selfsubjectaccessreviews", spec, undefined, { name: "x" })) as string[];
+  const causes = (await send("selfsubjectaccessreviews", spec, undefined, { name: "x" })) as string[];
   // As in upstream, the message also shows who owns the fields.
   assert.match(causes.pop()!, /^metadata: Invalid value: {"name":"x","managedFields":\[.*\]}: must be empty$/);
   assert.deepEqual(causes, [
@@ -75,7 +75,7 @@ test("malformed selectors and metadata are rejected", async () => {
     `${at}.labelSelector.requirements: Required value: when ${at}.labelSelector is specified, requirements or rawSelector is required`,
   ]);
   const local = { user: "jane", resourceAttributes: { namespace: "ns", verb: "get", resource: "pods" } };
-  assert.ok("allowed" in ((await ask("localsubjectaccessreviews", local, undefined, { namespace: "ns" })) as object));
+  assert.ok("allowed" in ((await send("localsubjectaccessreviews", local, undefined, { namespace: "ns" })) as object));
 });
 
 test("the errors of a label selector come requirement by requirement", async () => {
@@ -84,13 +84,13 @@ test("the errors of a label selector come requirement by requirement", async () 
     { key: "b", operator: "In" },
   ];
   const spec = { resourceAttributes: { verb: "list", resource: "pods", labelSelector: { requirements } } };
-  const causes = (await ask("selfsubjectaccessreviews", spec)) as string[];
+  const causes = (await send("selfsubjectaccessreviews", spec)) as string[];
   const fields = causes.map((cause) => /requirements[^:]*/.exec(cause)![0]);
   assert.deepEqual(fields, ["requirements[0].values[0]", "requirements[1].values"]);
 });
 
 test("a rules review reports an incomplete list", async () => {
-  const rules = (user: User) => ask("selfsubjectrulesreviews", { namespace: "ns" }, user);
+  const rules = (user: User) => send("selfsubjectrulesreviews", { namespace: "ns" }, user);
   assert.deepEqual(await rules({ name: "jane", groups: ["dev"] }), {
     resourceRules: [rule],
     nonResourceRules: [],

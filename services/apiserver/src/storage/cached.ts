@@ -106,7 +106,7 @@ const RESTRICTING: ReadonlySet<keyof Kinds> = new Set([
 export interface CacheReader {
   cache(resource: string): WatchCache;
   /** Resolves when the caches hold every write acknowledged before this call. */
-  fresh(): Promise<void>;
+  waitUntilFresh(): Promise<void>;
 }
 
 /** Returns the objects of a kind in a namespace, sorted by name. With "" as the namespace, returns those of all namespaces. */

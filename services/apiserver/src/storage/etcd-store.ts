@@ -138,18 +138,18 @@ export class EtcdStore {
   }
 
   /** Resolves when the caches hold every write acknowledged before this call. */
-  fresh(): Promise<void> {
+  waitUntilFresh(): Promise<void> {
     if (this.restored) return Promise.reject(apiError("ServiceUnavailable", this.restored.message, { retryAfterSeconds: 1 }));
-    return this.readIndex.fresh();
+    return this.readIndex.waitUntilFresh();
   }
 
   /**
    * Resolves when the caches have reached a revision that a client requests.
    * @throws ApiError Timeout with upstream's message "Too large resource version"
    */
-  reach(revision: number): Promise<true> {
+  waitForRevision(revision: number): Promise<true> {
     // Only etcd knows whether the revision exists. If it does and the watch is stalled, this read reopens the watch.
-    if (revision > this.revision) this.fresh().catch((error) => this.log.debug("could not read the revision of etcd", { error }));
+    if (revision > this.revision) this.waitUntilFresh().catch((error) => this.log.debug("could not read the revision of etcd", { error }));
     return this.waitFor(revision);
   }
 
@@ -185,7 +185,7 @@ export class EtcdStore {
    * all caches at once, since after a restart all clients reconnect.
    * @throws ApiError Expired if etcd has compacted these changes, or if there are too many
    */
-  recall(resource: string, revision: number): Promise<void> {
+  backfillHistory(resource: string, revision: number): Promise<void> {
     const run = async () => {
       const to = this.cache(resource).forgottenRevision;
       if (revision >= to) return;
@@ -195,7 +195,7 @@ export class EtcdStore {
         if (cache.forgottenRevision > to || cache.forgottenRevision < revision) continue;
         const known = cache.forgottenRevision;
         const past = (byResource.get(storageResource) ?? []).filter((change) => change.revision <= known);
-        cache.recall(
+        cache.backfillHistory(
           revision,
           past.map((change) => changeOf(change, (kv) => this.entryOf(kv))),
         );

@@ -1,5 +1,5 @@
 /**
- * Shows stored objects in the API version that a client uses. Only this file converts objects. If a webhook has to convert some of them,
+ * Converts stored objects to the API version that a client uses. Only this file converts objects. If a webhook has to convert some of them,
  * the functions return a promise, so no caller can continue with an object that is still in another version.
  */
 import { groupVersion, jsonText, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
@@ -19,22 +19,22 @@ export function viewsOf(def: ResourceDefinition, entries: Iterable<Entry>): Iter
   let known = views.get(def);
   if (!known) views.set(def, (known = new WeakMap()));
   const all = [...entries];
-  const foreign: Entry[] = [];
+  const needWebhook: Entry[] = [];
   for (const entry of all) {
     if (known.has(entry)) continue;
-    if (convert && !isIn(def, entry.object)) foreign.push(entry);
+    if (convert && !isIn(def, entry.object)) needWebhook.push(entry);
     else known.set(entry, viewFrom(def, entry, fromStored(entry.object)));
   }
-  if (convert && foreign.length > 0) convertEntries(def, convert, foreign, known);
-  const shown = all.map((entry) => known.get(entry)!);
-  return shown.some((view) => view instanceof Promise) ? Promise.all(shown) : (shown as Entry[]);
+  if (convert && needWebhook.length > 0) convertEntries(def, convert, needWebhook, known);
+  const result = all.map((entry) => known.get(entry)!);
+  return result.some((view) => view instanceof Promise) ? Promise.all(result) : (result as Entry[]);
 }
 
 /** Returns one stored object in the API version of `def`. */
 export function viewOf(def: ResourceDefinition, entry: Entry): Entry | Promise<Entry> {
   if (!def.storage?.fromStored) return entry;
-  const shown = viewsOf(def, [entry]);
-  return shown instanceof Promise ? shown.then(([view]) => view!) : (shown as Entry[])[0]!;
+  const result = viewsOf(def, [entry]);
+  return result instanceof Promise ? result.then(([view]) => view!) : (result as Entry[])[0]!;
 }
 
 /** Converts all entries in one webhook call. `known` holds a promise for each of them until the response arrives. */
@@ -52,9 +52,9 @@ function convertEntries(
   for (const [index, entry] of entries.entries()) {
     const view = converted.then(
       (objects) => {
-        const made = viewFrom(def, entry, objects[index]!);
-        known.set(entry, made);
-        return made;
+        const convertedEntry = viewFrom(def, entry, objects[index]!);
+        known.set(entry, convertedEntry);
+        return convertedEntry;
       },
       (error) => {
         known.delete(entry);
@@ -84,16 +84,16 @@ export function storedBytes(def: ResourceDefinition, object: KubeObject): Buffer
   return storage.convert([object], storage.version).then(([stored]) => encodeForStorage(stored!));
 }
 
-/** Converts an object that isn't stored yet into another group or version of its kind, as admission shows it to webhooks and policies. */
+/** Converts an object that isn't stored yet into another group or version of its kind, for admission webhooks and policies. */
 export function objectAs(object: KubeObject, from: ResourceDefinition, to: ResourceDefinition): KubeObject | Promise<KubeObject> {
   if (from === to) return object;
-  const show = (stored: KubeObject): KubeObject => {
-    const shown = to.storage?.fromStored?.(stored) ?? stored;
-    return { ...shown, apiVersion: groupVersion(to.group, to.version), kind: to.kind };
+  const toTargetVersion = (stored: KubeObject): KubeObject => {
+    const result = to.storage?.fromStored?.(stored) ?? stored;
+    return { ...result, apiVersion: groupVersion(to.group, to.version), kind: to.kind };
   };
   const { convert, toStored } = from.storage ?? {};
-  if (convert) return convert([object], to.version).then(([converted]) => show(converted!));
+  if (convert) return convert([object], to.version).then(([converted]) => toTargetVersion(converted!));
   // Versions of a custom resource differ only in their names. The stored one may lack fields that both others have.
-  if (from.custom) return show({ ...object, apiVersion: groupVersion(to.group, to.version) });
-  return show(toStored?.(object) ?? object);
+  if (from.custom) return toTargetVersion({ ...object, apiVersion: groupVersion(to.group, to.version) });
+  return toTargetVersion(toStored?.(object) ?? object);
 }

@@ -161,7 +161,7 @@ export class WatchCache {
   }
 
   /** Adds older changes that were read from etcd, from `revision` up to `forgottenRevision`. Watches may then begin at `revision`. */
-  recall(revision: number, changes: Change[]): void {
+  backfillHistory(revision: number, changes: Change[]): void {
     assert(revision <= this.forgotten, "what is known is not recalled again");
     assert((changes.at(-1)?.revision ?? 0) <= this.forgotten, "recalled changes end where the history begins");
     this.history = [...changes, ...this.history];

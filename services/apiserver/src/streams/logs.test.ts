@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { optionsOf } from "./logs.ts";
 
-const ask = (query: string) => optionsOf({ info: { name: "web" } as never, query: new URLSearchParams(query) }).toString();
+const send = (query: string) => optionsOf({ info: { name: "web" } as never, query: new URLSearchParams(query) }).toString();
 
 test("the log options of a query are translated to those of the kubelet", () => {
-  assert.equal(ask("follow=true&tailLines=0&limitBytes=3&sinceSeconds=5"), "follow=true&tailLines=0&limitBytes=3&sinceSeconds=5");
-  assert.equal(ask("follow=false&timestamps&sinceTime=2020-01-01T00:00:00Z"), "timestamps=true&sinceTime=2020-01-01T00%3A00%3A00Z");
-  assert.equal(ask("stream=Stderr"), "stream=Stderr");
-  assert.equal(ask("stream=All&tailLines=1"), "tailLines=1");
+  assert.equal(send("follow=true&tailLines=0&limitBytes=3&sinceSeconds=5"), "follow=true&tailLines=0&limitBytes=3&sinceSeconds=5");
+  assert.equal(send("follow=false&timestamps&sinceTime=2020-01-01T00:00:00Z"), "timestamps=true&sinceTime=2020-01-01T00%3A00%3A00Z");
+  assert.equal(send("stream=Stderr"), "stream=Stderr");
+  assert.equal(send("stream=All&tailLines=1"), "tailLines=1");
 });
 
 const REFUSED: [query: string, reason: string, message: string | RegExp][] = [
@@ -21,4 +21,4 @@ const REFUSED: [query: string, reason: string, message: string | RegExp][] = [
   ["stream=stdout", "Invalid", /stream: Unsupported value: "stdout": supported values: "All", "Stdout", "Stderr"/],
   ["stream=Stdout&tailLines=1", "Invalid", /`tailLines` and specific `stream` are mutually exclusive for now/],
 ];
-for (const [query, reason, message] of REFUSED) test(`?${query} is refused`, () => assert.throws(() => ask(query), { reason, message }));
+for (const [query, reason, message] of REFUSED) test(`?${query} is refused`, () => assert.throws(() => send(query), { reason, message }));

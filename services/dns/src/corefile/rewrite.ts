@@ -25,11 +25,11 @@ export function readRewrite({ args, block, line }: Directive): Rewrite | undefin
   const [kind, from, to] = KINDS.includes(words[1] ?? "") ? (words.slice(1) as [string, string, string]) : ["exact", words[1], words[2]];
   if (from === undefined || to === undefined) throw new CorefileError(line, "rewrite name needs what to replace, and by what");
   const old = normalize(from);
-  const fresh = normalize(to);
+  const replacement = normalize(to);
   const rules: { [kind: string]: (name: string) => string | undefined } = {
-    exact: (name) => (name === old ? fresh : undefined),
+    exact: (name) => (name === old ? replacement : undefined),
     prefix: (name) => (name.startsWith(from) ? to + name.slice(from.length) : undefined),
-    suffix: (name) => (name.endsWith(old) ? name.slice(0, name.length - old.length) + fresh : undefined),
+    suffix: (name) => (name.endsWith(old) ? name.slice(0, name.length - old.length) + replacement : undefined),
     substring: (name) => (name.includes(from) ? name.replaceAll(from, to) : undefined),
   };
   const apply = rules[kind];

@@ -10,20 +10,20 @@ import { Access } from "./access.ts";
 function behind(token: string) {
   const clock = new FakeClock();
   const tokens = new SimpleTokens(clock, 300);
-  const machine = { applied: 7, auth: { enabled: false, revision: 3 } };
-  const access = new Access({ machine: machine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
+  const stateMachine = { applied: 7, auth: { enabled: false, revision: 3 } };
+  const access = new Access({ stateMachine: stateMachine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
   const users: string[] = [];
   const fail = (error: unknown) => users.push(String(error));
   access.run({ headers: { token }, session: undefined, canceled: false, fail }, (who) => users.push(who.user));
-  return { clock, tokens, machine, users };
+  return { clock, tokens, machine: stateMachine, users };
 }
 
 test("a member that doesn't know yet that authentication is on waits for the token's log entry", () => {
-  const { clock, tokens, machine, users } = behind("abc.9");
+  const { clock, tokens, machine: stateMachine, users } = behind("abc.9");
   clock.advance(50);
   assert.deepEqual(users, []);
-  machine.auth.enabled = true;
-  machine.applied = 9;
+  stateMachine.auth.enabled = true;
+  stateMachine.applied = 9;
   tokens.assign("abc.9", "root");
   clock.advance(50);
   assert.deepEqual(users, ["root"]);
@@ -39,8 +39,8 @@ test("without authentication, a token from before a restore is eventually ignore
 test("requests that wait for the verification of a JWT keep their order, and later ones don't wait", async () => {
   const clock = new FakeClock();
   const tokens = new JwtTokens(clock, { method: "HS256", privateKey: Buffer.from("secret"), publicKey: undefined, ttl_ms: 60_000 });
-  const machine = { auth: { enabled: true, revision: 3 } };
-  const access = new Access({ machine: machine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
+  const stateMachine = { auth: { enabled: true, revision: 3 } };
+  const access = new Access({ stateMachine: stateMachine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
   const log: string[] = [];
   const run = (name: string, token: string, canceled = false) => {
     const fail = (error: unknown) => log.push(`${name} ${error}`);

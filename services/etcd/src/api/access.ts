@@ -10,7 +10,7 @@ import { rpcError, toRpcError } from "../errors.ts";
 import type { StateMachine } from "../node/state-machine.ts";
 
 export interface AccessOptions {
-  readonly machine: StateMachine;
+  readonly stateMachine: StateMachine;
   readonly clock: Clock;
   readonly tokens: SimpleTokens | JwtTokens;
   readonly passwords: Passwords;
@@ -42,9 +42,9 @@ export class Access {
 
   /** Runs `action` for the caller, synchronously if the user is known already. An error that `action` throws fails the call. */
   run(call: Caller, action: (who: AuthInfo) => void): void {
-    const { machine, tokens, certAuth } = this.options;
+    const { stateMachine, tokens, certAuth } = this.options;
     const token = call.headers["token"] ?? call.headers["authorization"];
-    if (!machine.auth.enabled) {
+    if (!stateMachine.auth.enabled) {
       // Another member may have issued the token just after authentication was enabled, which this member doesn't know yet. If
       // it ignored the token, the write would reach the log without a user, and fail there.
       if (token !== undefined && this.isAhead(token)) return this.retryLater(call, token, action, 0);
@@ -52,7 +52,7 @@ export class Access {
     }
     if (token === undefined) return action(certAuth ? this.byCertificate(call.session) : ANONYMOUS);
     if (tokens instanceof JwtTokens) return this.runWithJwt(call, tokens, token, action);
-    const who = tokens.verify(token, machine.auth.revision);
+    const who = tokens.verify(token, stateMachine.auth.revision);
     if (who) return action(who);
     if (this.isAhead(token)) return this.retryLater(call, token, action, 0);
     throw rpcError("invalidAuthToken");
@@ -65,8 +65,8 @@ export class Access {
 
   /** Returns an authorizer for the current permissions, or undefined while authentication is disabled. */
   authorizer(who: AuthInfo): Authorizer | undefined {
-    const { machine } = this.options;
-    return machine.auth.enabled ? new Authorizer(machine.auth, machine.lessor, who) : undefined;
+    const { stateMachine } = this.options;
+    return stateMachine.auth.enabled ? new Authorizer(stateMachine.auth, stateMachine.lessor, who) : undefined;
   }
 
   private runWithJwt(call: Caller, tokens: JwtTokens, token: string, action: (who: AuthInfo) => void): void {
@@ -84,20 +84,20 @@ export class Access {
 
   /** Whether the log entry that issued the token has not been applied here yet. JSON Web Tokens have no such entry. */
   private isAhead(token: string): boolean {
-    const { machine, tokens } = this.options;
-    return !(tokens instanceof JwtTokens) && tokenIndex(token) > machine.applied;
+    const { stateMachine, tokens } = this.options;
+    return !(tokens instanceof JwtTokens) && tokenIndex(token) > stateMachine.applied;
   }
 
   /** Retries shortly, because another member issued the token and its log entry has not been applied here yet. */
   private retryLater(call: Caller, token: string, action: (who: AuthInfo) => void, waited_ms: number): void {
-    const { machine, clock } = this.options;
+    const { stateMachine, clock } = this.options;
     clock.setTimeout(() => {
       if (call.canceled) return;
       try {
         if (!this.isAhead(token)) return this.run(call, action);
         if (waited_ms < CATCH_UP_MS) return this.retryLater(call, token, action, waited_ms + POLL_MS);
         // Without authentication, tokens don't matter: this one may come from before a restore.
-        if (!machine.auth.enabled) return action(ANONYMOUS);
+        if (!stateMachine.auth.enabled) return action(ANONYMOUS);
         throw rpcError("invalidAuthToken");
       } catch (error) {
         call.fail(toRpcError(error));
@@ -115,6 +115,6 @@ export class Access {
       user = (Array.isArray(CN) ? CN[0] : CN) ?? "";
       this.certificateNames.set(session, user);
     }
-    return user === "" ? ANONYMOUS : { user, revision: this.options.machine.auth.revision };
+    return user === "" ? ANONYMOUS : { user, revision: this.options.stateMachine.auth.revision };
   }
 }

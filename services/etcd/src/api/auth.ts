@@ -16,7 +16,7 @@ type Response = MessageFns<any>;
 
 /** Serves etcdserverpb.Auth: changes are replicated through the log, and queries are linearizable reads. */
 export function serveAuth(router: Router, c: ApiContext): void {
-  const { machine } = c.replica;
+  const { stateMachine } = c.replica;
   const { passwords } = c.access.options;
   const method = (name: string, run: (request: Buffer, call: UnaryCall, who: AuthInfo) => Promise<void>) =>
     router.unary(`/etcdserverpb.Auth/${name}`, authenticated(c, run));
@@ -31,7 +31,7 @@ export function serveAuth(router: Router, c: ApiContext): void {
   const query = (name: string, response: Response, respond: (request: Buffer, auth: AuthStore, who: AuthInfo) => object) =>
     method(name, async (request, call, who) => {
       await linearizable(c);
-      reply(c, call, response, respond(request, machine.auth, who));
+      reply(c, call, response, respond(request, stateMachine.auth, who));
     });
   const asAdmin = (name: string, response: Response, respond: (request: Buffer, auth: AuthStore) => object) =>
     query(name, response, (request, auth, who) => {
@@ -100,11 +100,11 @@ export function serveAuth(router: Router, c: ApiContext): void {
  * @throws RpcError if authentication is off, or the name or the password is wrong
  */
 async function authenticate(c: ApiContext, { name, password }: pb.AuthenticateRequest): Promise<string> {
-  const { machine } = c.replica;
+  const { stateMachine } = c.replica;
   const { passwords, tokens } = c.access.options;
   await linearizable(c);
   for (;;) {
-    const { auth } = machine;
+    const { auth } = stateMachine;
     if (!auth.enabled) throw rpcError("authNotEnabled");
     const { revision } = auth;
     const user = auth.findUser(name);
@@ -113,13 +113,13 @@ async function authenticate(c: ApiContext, { name, password }: pb.AuthenticateRe
     const hash = user?.hash ?? auth.findUser(ROOT)?.hash ?? "";
     if (!(await passwords.matches(password, hash)) || !user) throw rpcError("authFailed");
     if (tokens instanceof JwtTokens) {
-      if (machine.auth.revision === revision) return tokens.issue({ user: name, revision });
+      if (stateMachine.auth.revision === revision) return tokens.issue({ user: name, revision });
       continue;
     }
     const command: AuthCommand = { op: "authenticate", name, prefix: tokenPrefix(c.random) };
     const result = await proposed(c, { user: "", revision: 0 }, "auth", Buffer.from(JSON.stringify(command)));
     // If the auth store changed during the check, the password may have changed too, so the loop checks it again.
-    if (machine.auth.revision === revision && result.kind === "token") return result.token;
+    if (stateMachine.auth.revision === revision && result.kind === "token") return result.token;
   }
 }
 

@@ -19,8 +19,8 @@ type Change = Omit<ConfEntry, "origin" | "sequence">;
 
 /** Serves etcdserverpb.Cluster. */
 export function serveCluster(router: Router, c: ApiContext): void {
-  const { machine } = c.replica;
-  const members = () => [...machine.members.values()].sort((a, b) => a.id - b.id).map(toWire);
+  const { stateMachine } = c.replica;
+  const members = () => [...stateMachine.members.values()].sort((a, b) => a.id - b.id).map(toWire);
   const method = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
     router.unary(`/etcdserverpb.Cluster/${name}`, authenticated(c, run));
   /** Defines a method that changes the membership, which only an administrator may do. */
@@ -28,7 +28,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
     router.unary(
       `/etcdserverpb.Cluster/${name}`,
       authenticated(c, async (request, call, who) => {
-        machine.auth.requireAdmin(who);
+        stateMachine.auth.requireAdmin(who);
         await run(request, call);
       }),
     );
@@ -47,7 +47,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
     const { peerURLs, isLearner } = decode(rpc.MemberAddRequest, request);
     checkUrls(peerURLs);
     await linearizable(c);
-    const all = [...machine.members.values()];
+    const all = [...stateMachine.members.values()];
     if (all.some((m) => m.peerURLs.some((url) => peerURLs.includes(url)))) throw rpcError("peerUrlExists");
     if (isLearner && all.filter((m) => m.isLearner).length >= LEARNERS_MAX) throw rpcError("tooManyLearners");
     const id = memberId(peerURLs, c.clusterId, String(c.clock.now()));
@@ -77,7 +77,7 @@ export function serveCluster(router: Router, c: ApiContext): void {
     checkUrls(peerURLs);
     await linearizable(c);
     const { id } = mustExist(c.replica, Number(ID));
-    if ([...machine.members.values()].some((m) => m.id !== id && m.peerURLs.some((url) => peerURLs.includes(url))))
+    if ([...stateMachine.members.values()].some((m) => m.id !== id && m.peerURLs.some((url) => peerURLs.includes(url))))
       throw rpcError("peerUrlExists");
     await new Promise<void>((resolve, reject) => {
       c.replica.propose("publish", Buffer.from(JSON.stringify({ id, peerURLs })), undefined, (r) =>
@@ -98,7 +98,7 @@ async function propose(c: ApiContext, entry: Change): Promise<void> {
   } catch (error) {
     // This member may learn of the leader's removal, and close the connection to it, before the leader's response arrives.
     const [step] = entry.steps;
-    if (step?.op !== "remove" || c.replica.machine.members.has(step.id)) throw error;
+    if (step?.op !== "remove" || c.replica.stateMachine.members.has(step.id)) throw error;
   }
   // The response lists the members, so it has to wait until this member has applied the change.
   await linearizable(c);
@@ -111,10 +111,10 @@ async function propose(c: ApiContext, entry: Change): Promise<void> {
 export function proposeChange(replica: Replica, entry: Change): Promise<void> {
   if (!replica.isLeader) throw rpcError("notLeader");
   const [step] = entry.steps;
-  if (step?.op === "add-voter" && replica.machine.members.get(step.id)?.isLearner && !isCaughtUp(replica, step.id)) {
+  if (step?.op === "add-voter" && replica.stateMachine.members.get(step.id)?.isLearner && !isCaughtUp(replica, step.id)) {
     throw rpcError("learnerNotReady");
   }
-  const isNew = step !== undefined && !replica.machine.members.has(step.id);
+  const isNew = step !== undefined && !replica.stateMachine.members.has(step.id);
   if (isNew && step.op !== "remove") mayAdd(replica, step.op === "add-voter");
   if (step?.op === "remove" && replica.node.conf.voters.includes(step.id)) mayRemove(replica, step.id);
   return replica.proposeConf(entry);
@@ -130,7 +130,7 @@ const isActive = (replica: Replica, id: number) =>
   id === replica.node.status().id || replica.node.progress?.get(id)?.recentlyActive === true;
 
 /** Returns whether the member has ever run: a member publishes its name when it starts. */
-const isStarted = (replica: Replica, id: number) => replica.machine.members.get(id)?.name !== "";
+const isStarted = (replica: Replica, id: number) => replica.stateMachine.members.get(id)?.name !== "";
 
 /**
  * etcd's strict reconfiguration check. A new voter raises the quorum before it starts, so the started members must form that quorum without
@@ -158,7 +158,7 @@ function mayRemove(replica: Replica, leaving: number): void {
 const quorum = (count: number) => (count === 0 ? 0 : Math.floor(count / 2) + 1);
 
 function mustExist(replica: Replica, id: number): Member {
-  const member = replica.machine.members.get(id);
+  const member = replica.stateMachine.members.get(id);
   if (!member) throw rpcError("memberNotFound");
   return member;
 }

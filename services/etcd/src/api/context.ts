@@ -24,7 +24,7 @@ export interface ApiContext {
   readonly limits: { request_bytes_max: number; txnOps_max: number; quota_bytes: number };
 }
 
-export const headerOf = (c: ApiContext, revision = c.replica.machine.store.revision) => ({
+export const headerOf = (c: ApiContext, revision = c.replica.stateMachine.store.revision) => ({
   clusterId: c.clusterId,
   memberId: c.memberId,
   revision,

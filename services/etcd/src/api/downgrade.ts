@@ -14,18 +14,18 @@ const CANCEL = 2;
  * etcd 3.5, it only records the announcement: the cluster's version changes when the last member has been replaced.
  */
 export async function downgrade(c: ApiContext, request: Buffer, call: UnaryCall, who: AuthInfo): Promise<void> {
-  const { machine } = c.replica;
-  machine.auth.requireAdmin(who);
+  const { stateMachine } = c.replica;
+  stateMachine.auth.requireAdmin(who);
   const { action, version } = decode(rpc.DowngradeRequest, request);
   await linearizable(c);
   const announce = (target: string) => proposed(c, who, "downgrade", Buffer.from(JSON.stringify({ target })));
   if ((action as number) === CANCEL) {
-    if (machine.downgrade === "") throw rpcError("noInflightDowngrade");
+    if (stateMachine.downgrade === "") throw rpcError("noInflightDowngrade");
     await announce("");
   } else {
     const target = clusterVersion(version);
     if (target !== oneMinorBelow(CLUSTER_VERSION)) throw rpcError("invalidDowngradeTarget");
-    if (machine.downgrade !== "") throw rpcError("downgradeInProcess");
+    if (stateMachine.downgrade !== "") throw rpcError("downgradeInProcess");
     if ((action as number) !== VALIDATE) await announce(target);
   }
   reply(c, call, rpc.DowngradeResponse, { version: CLUSTER_VERSION });

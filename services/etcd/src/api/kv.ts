@@ -12,7 +12,7 @@ import { checkQuota } from "./quota.ts";
 
 /** Serves etcdserverpb.KV: reads come from the MVCC store, and writes go through the Raft log. */
 export function serveKv(router: Router, c: ApiContext): void {
-  const { machine } = c.replica;
+  const { stateMachine } = c.replica;
   const write = (call: UnaryCall, kind: CommandKind, request: Buffer, decoded: unknown, respond: (r: Result) => void) => {
     if (request.length > c.limits.request_bytes_max) throw rpcError("requestTooLarge");
     // The log keeps the payload in memory, so the payload must not share the connection's buffer.
@@ -54,7 +54,7 @@ export function serveKv(router: Router, c: ApiContext): void {
       const prev = op.prevKv && result.kind === "put" ? result.prev : undefined;
       call.replyFramed(
         framed(64 + (prev ? prev.key.length + prev.size : 0), (w) => {
-          writePut(c.header.write(w, machine.store.revision, c.replica.node.term), prev);
+          writePut(c.header.write(w, stateMachine.store.revision, c.replica.node.term), prev);
         }),
       );
     });
@@ -67,7 +67,7 @@ export function serveKv(router: Router, c: ApiContext): void {
       if (result.kind !== "delete") return;
       call.replyFramed(
         framed(64, (w) => {
-          c.header.write(w, machine.store.revision, c.replica.node.term);
+          c.header.write(w, stateMachine.store.revision, c.replica.node.term);
           writeDelete(w, result.deleted, op.prevKv ? result.prev : []);
         }),
       );
@@ -80,7 +80,7 @@ export function serveKv(router: Router, c: ApiContext): void {
     if (isReadOnly(op)) {
       return read(call, isSerializable(op), (who) => {
         c.access.authorizer(who)?.txn(op);
-        sendTxn(c, call, txn(machine, op));
+        sendTxn(c, call, txn(stateMachine, op));
       });
     }
     if (writesValues(op) && !checkQuota(c, call, request.length)) return;
@@ -91,16 +91,16 @@ export function serveKv(router: Router, c: ApiContext): void {
 
   router.unary("/etcdserverpb.KV/Compact", (request, call) => {
     c.access.run(call, (who) => {
-      machine.auth.requireUser(who);
+      stateMachine.auth.requireUser(who);
       write(call, "compact", request, compactOf(request), () => {
-        call.replyFramed(framed(48, (w) => c.header.write(w, machine.store.revision, c.replica.node.term)));
+        call.replyFramed(framed(48, (w) => c.header.write(w, stateMachine.store.revision, c.replica.node.term)));
       });
     });
   });
 }
 
 function sendRange(c: ApiContext, call: UnaryCall, who: AuthInfo, q: RangeRequest): void {
-  const { store, auth, counts } = c.replica.machine;
+  const { store, auth, counts } = c.replica.stateMachine;
   counts.ranges++;
   try {
     auth.requireRead(who, q);

@@ -17,14 +17,14 @@ const FORWARD_WAIT_MS = 100;
 /** Serves etcdserverpb.Lease. Grants and revocations go through the log, while only the leader measures the remaining time. */
 export function serveLease(router: Router, c: ApiContext): void {
   const { replica } = c;
-  const { machine } = replica;
+  const { stateMachine } = replica;
 
   router.unary("/etcdserverpb.Lease/LeaseGrant", (request, call) => {
     const grant = decode(rpc.LeaseGrantRequest, request);
     const ID = grant.ID === "0" ? newLeaseId(c) : grant.ID;
     const payload = encode(rpc.LeaseGrantRequest, { TTL: grant.TTL, ID });
     c.access.run(call, (who) => {
-      machine.auth.requireUser(who);
+      stateMachine.auth.requireUser(who);
       propose(c, who, "lease-grant", payload, undefined, (result) => {
         if (result instanceof Error) call.fail(result);
         else if (result.kind === "lease-grant") reply(c, call, rpc.LeaseGrantResponse, { ID: result.id, TTL: result.ttl_s });
@@ -75,7 +75,7 @@ export function serveLease(router: Router, c: ApiContext): void {
     // Listing the attached keys requires read permission on them.
     if (keys) c.access.authorizer(who)?.leaseKeys(ID);
     const { ttl_s, granted_s } = await onLeader(c, "LeaseTimeToLive", ID, leaseTimes);
-    const attached = keys && ttl_s >= 0 ? [...(machine.lessor.get(ID)?.keys ?? [])].sort() : [];
+    const attached = keys && ttl_s >= 0 ? [...(stateMachine.lessor.get(ID)?.keys ?? [])].sort() : [];
     reply(c, call, rpc.LeaseTimeToLiveResponse, {
       ID,
       TTL: ttl_s,
@@ -87,7 +87,7 @@ export function serveLease(router: Router, c: ApiContext): void {
 
   const list = async (_request: Buffer, call: UnaryCall) => {
     await linearizable(c);
-    reply(c, call, rpc.LeaseLeasesResponse, { leases: [...machine.lessor.all()].map(({ id }) => ({ ID: id })) });
+    reply(c, call, rpc.LeaseLeasesResponse, { leases: [...stateMachine.lessor.all()].map(({ id }) => ({ ID: id })) });
   };
   router.unary("/etcdserverpb.Lease/LeaseLeases", authenticated(c, list));
 }
@@ -115,6 +115,6 @@ async function onLeader(c: ApiContext, method: string, id: string, local: typeof
 export function newLeaseId(c: ApiContext): string {
   for (;;) {
     const id = String(randomInt(c.random, 2 ** 52) + 1);
-    if (!c.replica.machine.lessor.has(id)) return id;
+    if (!c.replica.stateMachine.lessor.has(id)) return id;
   }
 }

@@ -16,16 +16,16 @@ const TRANSFER_TIMEOUT_MS = 3000;
 /** Serves etcdserverpb.Maintenance. */
 export function serveMaintenance(router: Router, c: ApiContext): void {
   const { replica } = c;
-  const { machine } = replica;
+  const { stateMachine } = replica;
   const method = (name: string, run: (request: Buffer, call: UnaryCall, who: AuthInfo) => Promise<void>) =>
     router.unary(`/etcdserverpb.Maintenance/${name}`, authenticated(c, run));
   const admin = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
     method(name, async (request, call, who) => {
-      machine.auth.requireAdmin(who);
+      stateMachine.auth.requireAdmin(who);
       await run(request, call);
     });
 
-  const alarms = () => [...machine.alarms].flatMap(([id, set]) => [...set].map((alarm) => ({ memberID: String(id), alarm })));
+  const alarms = () => [...stateMachine.alarms].flatMap(([id, set]) => [...set].map((alarm) => ({ memberID: String(id), alarm })));
 
   method("Status", async (_request, call) => {
     const status = replica.node.status();
@@ -33,21 +33,21 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
     for (const { memberID, alarm } of alarms()) errors.push(`memberID:${memberID} alarm:${ALARM_NAMES[alarm]} `);
     reply(c, call, rpc.StatusResponse, {
       version: SERVER_VERSION,
-      dbSize: machine.store.bytes,
-      dbSizeInUse: machine.store.bytes,
+      dbSize: stateMachine.store.bytes,
+      dbSizeInUse: stateMachine.store.bytes,
       leader: String(status.leader),
       raftIndex: status.committed,
       raftTerm: status.term,
-      raftAppliedIndex: machine.applied,
+      raftAppliedIndex: stateMachine.applied,
       errors,
-      isLearner: machine.members.get(status.id)?.isLearner ?? false,
+      isLearner: stateMachine.members.get(status.id)?.isLearner ?? false,
     });
   });
 
   method("Alarm", async (request, call, who) => {
     const { action, memberID, alarm } = decode(rpc.AlarmRequest, request);
     if (action === 0) return reply(c, call, rpc.AlarmResponse, { alarms: alarms() });
-    machine.auth.requireAdmin(who);
+    stateMachine.auth.requireAdmin(who);
     const targets = memberID === "0" ? alarms().filter((a) => alarm === 0 || a.alarm === alarm) : [{ memberID, alarm }];
     for (const target of targets) {
       const entry = { memberId: Number(target.memberID), alarm: target.alarm, on: action === 1 };
@@ -58,15 +58,15 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
     reply(c, call, rpc.AlarmResponse, { alarms: targets });
   });
 
-  // Defragmenting does nothing, because the store has no free pages.
+  // Defragmenting does nothing, because the MVCC store has no free pages.
   admin("Defragment", async (_request, call) => reply(c, call, rpc.DefragmentResponse, {}));
 
-  admin("Hash", async (_request, call) => reply(c, call, rpc.HashResponse, { hash: hashKv(machine.store, 0) }));
+  admin("Hash", async (_request, call) => reply(c, call, rpc.HashResponse, { hash: hashKv(stateMachine.store, 0) }));
 
   admin("HashKV", async (request, call) => {
     try {
       const { revision } = decode(rpc.HashKVRequest, request);
-      reply(c, call, rpc.HashKVResponse, { hash: hashKv(machine.store, revision), compactRevision: machine.store.compacted });
+      reply(c, call, rpc.HashKVResponse, { hash: hashKv(stateMachine.store, revision), compactRevision: stateMachine.store.compacted });
     } catch (error) {
       throw toRpcError(error);
     }

@@ -76,8 +76,8 @@ export class ClientRouter extends Router {
   }
 
   private get isLearner(): boolean {
-    const { machine, node } = this.replica;
-    return machine.members.get(node.status().id)?.isLearner === true;
+    const { stateMachine, node } = this.replica;
+    return stateMachine.members.get(node.status().id)?.isLearner === true;
   }
 }
 

@@ -22,7 +22,7 @@ export function serveSnapshot(router: Router, c: ApiContext): void {
       };
       call.onMessage = () =>
         c.access.run(call, (who) => {
-          c.replica.machine.auth.requireAdmin(who);
+          c.replica.stateMachine.auth.requireAdmin(who);
           stream(c, call, client).catch((error) => call.fail(error));
         });
     },
@@ -31,7 +31,7 @@ export function serveSnapshot(router: Router, c: ApiContext): void {
 }
 
 async function stream(c: ApiContext, call: StreamCall, client: { closed: boolean; wake: () => void }): Promise<void> {
-  const { machine } = c.replica;
+  const { stateMachine } = c.replica;
   const turn = () => new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
   const send = async (blob: Buffer, remainingBytes: number) => {
     call.send(encode(rpc.SnapshotResponse, { header: headerOf(c), remainingBytes, blob }));
@@ -42,9 +42,9 @@ async function stream(c: ApiContext, call: StreamCall, client: { closed: boolean
   };
   // Versions of keys are immutable, and `hold` keeps them from being compacted. So the snapshot stays consistent during later
   // writes.
-  const release = machine.store.hold();
+  const release = stateMachine.store.hold();
   try {
-    const buckets = bucketsOf(machine, versionsByRevision(machine.store));
+    const buckets = bucketsOf(stateMachine, versionsByRevision(stateMachine.store));
     const hash = createHash("sha256");
     let remaining = boltSize(buckets);
     for (const chunk of writeBolt(buckets)) {

@@ -67,7 +67,7 @@ class WatchSession implements WatchSink {
     const open = this.byWatcher.get(watcher);
     if (!open) return;
     open.sentEvents = true;
-    const { revision } = this.c.replica.machine.store;
+    const { revision } = this.c.replica.stateMachine.store;
     if (open.fragment) return this.sendFragments(open, versions, revision);
     const events = this.cache.join(versions, open.prevKv, revision);
     this.send(open.id, revision, (w) => w.raw(events), events.length);
@@ -77,20 +77,21 @@ class WatchSession implements WatchSink {
     const open = this.byWatcher.get(watcher);
     if (!open) return;
     this.forget(open);
-    this.send(open.id, this.c.replica.machine.store.revision, (w) => {
+    this.send(open.id, this.c.replica.stateMachine.store.revision, (w) => {
       w.bool(0x20, true).int(0x28, revision).text(0x32, COMPACTED);
     });
   }
 
   close(): void {
-    for (const { watcher } of this.open.values()) this.c.replica.machine.watch.cancel(watcher);
+    for (const { watcher } of this.open.values()) this.c.replica.stateMachine.watch.cancel(watcher);
     this.open.clear();
     this.byWatcher.clear();
   }
 
   progressDue(): void {
     for (const open of this.open.values()) {
-      if (open.progress && !open.sentEvents && open.watcher.state === "synced") this.send(open.id, this.c.replica.machine.store.revision);
+      if (open.progress && !open.sentEvents && open.watcher.state === "synced")
+        this.send(open.id, this.c.replica.stateMachine.store.revision);
       open.sentEvents = false;
     }
   }
@@ -111,7 +112,7 @@ class WatchSession implements WatchSink {
   private admit(request: WatchCreateRequest): void {
     const reject = (error: unknown) => {
       if (!(error instanceof RpcError)) return this.call.fail(error);
-      const { revision } = this.c.replica.machine.store;
+      const { revision } = this.c.replica.stateMachine.store;
       this.send(-1, revision, (w) => w.bool(0x18, true).bool(0x20, true).text(0x32, goError(error.code, error.message)));
     };
     const { call } = this;
@@ -126,7 +127,7 @@ class WatchSession implements WatchSink {
     try {
       this.c.access.run(caller, (who) => {
         const range = rangeOf(request);
-        this.c.replica.machine.auth.requireRead(who, range);
+        this.c.replica.stateMachine.auth.requireRead(who, range);
         this.create(request, range);
       });
     } catch (error) {
@@ -135,7 +136,7 @@ class WatchSession implements WatchSink {
   }
 
   private create(request: WatchCreateRequest, { key, end }: KeyRange): void {
-    const { store, watch } = this.c.replica.machine;
+    const { store, watch } = this.c.replica.stateMachine;
     let id = request.watchId;
     if (id === 0) {
       while (this.open.has(this.next)) this.next++;
@@ -168,14 +169,14 @@ class WatchSession implements WatchSink {
   private cancel(id: number): void {
     const open = this.open.get(id);
     if (!open) return;
-    this.c.replica.machine.watch.cancel(open.watcher);
+    this.c.replica.stateMachine.watch.cancel(open.watcher);
     this.forget(open);
-    this.send(id, this.c.replica.machine.store.revision, (w) => w.bool(0x20, true));
+    this.send(id, this.c.replica.stateMachine.store.revision, (w) => w.bool(0x20, true));
   }
 
   /** Sends the current revision if every watch of the stream has received all events up to it. Otherwise it sends nothing. */
   private progress(): void {
-    const { store, watch } = this.c.replica.machine;
+    const { store, watch } = this.c.replica.stateMachine;
     watch.publish();
     for (const { watcher } of this.open.values()) if (watcher.state !== "synced") return;
     this.send(-1, store.revision);

@@ -21,7 +21,7 @@ const EXPIRED_PER_ROUND_MAX = 1000;
  */
 export async function renewLease(replica: Replica, id: string, clock: Clock): Promise<LeaseTimes> {
   await replica.confirmLeader();
-  const { lessor } = replica.machine;
+  const { lessor } = replica.stateMachine;
   const lease = lessor.get(id);
   // A lease whose revocation has been proposed can no longer be renewed.
   if (!lease || lease.revoking) return { ttl_s: -1, granted_s: 0 };
@@ -34,7 +34,7 @@ export async function renewLease(replica: Replica, id: string, clock: Clock): Pr
  */
 export async function leaseTimes(replica: Replica, id: string, clock: Clock): Promise<LeaseTimes> {
   await replica.confirmLeader();
-  const { lessor } = replica.machine;
+  const { lessor } = replica.stateMachine;
   const lease = lessor.get(id);
   return lease ? { ttl_s: lessor.remaining_s(lease, clock.monotonic()), granted_s: lease.ttl_s } : { ttl_s: -1, granted_s: 0 };
 }
@@ -54,7 +54,7 @@ export class LeaseExpiry {
     const passed_ms = now_ms - this.checked_ms;
     if (passed_ms < EXPIRY_EVERY_MS) return;
     this.checked_ms = now_ms;
-    const { lessor } = this.replica.machine;
+    const { lessor } = this.replica.stateMachine;
     // While this process was paused, it couldn't receive renewals. They may be waiting at its sockets now.
     if (passed_ms > 2 * EXPIRY_EVERY_MS) lessor.postpone(passed_ms - EXPIRY_EVERY_MS);
     for (const lease of lessor.expired(now_ms, EXPIRED_PER_ROUND_MAX)) {

@@ -52,7 +52,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
     checkCluster(call.headers);
     const from: NodeId = Number(call.headers[PEER_HEADERS.member]);
     const rejectIfRemoved = () => {
-      if (replica.machine.removed.has(from)) throw rpcError("memberRemoved");
+      if (replica.stateMachine.removed.has(from)) throw rpcError("memberRemoved");
     };
     rejectIfRemoved();
     // A member with a different data directory id has lost its disk, and with it its votes and acknowledged entries (Raft paper, figure 2).
@@ -79,7 +79,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
     deps.receiveSnapshot(call);
   });
   router.unary(`${PEER_PATH}/Members`, (_request, call) => {
-    call.reply(encodeMembers(clusterId, [...replica.machine.members.values()]));
+    call.reply(encodeMembers(clusterId, [...replica.stateMachine.members.values()]));
   });
   router.unary(`${PEER_PATH}/ChangeMembers`, (request, call) => {
     checkReachable(call);
@@ -99,7 +99,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
   router.unary(`${PEER_PATH}/LeaseTimeToLive`, lease(leaseTimes));
   return {
     disconnectRemoved() {
-      for (const [call, from] of exchanges) if (replica.machine.removed.has(from)) call.fail(rpcError("memberRemoved"));
+      for (const [call, from] of exchanges) if (replica.stateMachine.removed.has(from)) call.fail(rpcError("memberRemoved"));
     },
   };
 }

@@ -13,7 +13,7 @@ export interface ReplicaDeps {
   readonly node: RawNode;
   readonly wal: Wal;
   readonly peers: PeerTransport;
-  readonly machine: StateMachine;
+  readonly stateMachine: StateMachine;
   readonly ticker: Ticker;
   /** Runs `fn` after the events that are already waiting (setImmediate). */
   readonly defer: (fn: () => void) => void;

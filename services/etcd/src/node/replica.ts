@@ -26,7 +26,7 @@ const READYS_PER_TURN_MAX = 16;
  */
 export class Replica {
   readonly node: RawNode;
-  readonly machine: StateMachine;
+  readonly stateMachine: StateMachine;
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly roles = new RoleHistory();
@@ -53,7 +53,7 @@ export class Replica {
   constructor(deps: ReplicaDeps, boot: number, election_ms: number) {
     this.deps = deps;
     this.node = deps.node;
-    this.machine = deps.machine;
+    this.stateMachine = deps.stateMachine;
     this.self = deps.node.status().id;
     this.proposals = new Proposals(this.self, boot);
     this.reads = new Reads(boot);
@@ -154,7 +154,7 @@ export class Replica {
   private runOnce(): void {
     this.scheduled = false;
     if (this.stopped) return;
-    const { node, machine } = this;
+    const { node, stateMachine } = this;
     this.detectPause();
     if (this.isLeaderReachable()) {
       this.proposals.flush(node);
@@ -162,8 +162,8 @@ export class Replica {
     }
     for (let n = 0; n < READYS_PER_TURN_MAX && node.hasReady(); n++) this.handle(node.ready());
     this.detectLeaderChange();
-    machine.watch.publish();
-    const lagging = machine.watch.lagging > 0 && machine.watch.catchUp();
+    stateMachine.watch.publish();
+    const lagging = stateMachine.watch.lagging > 0 && stateMachine.watch.catchUp();
     if (lagging || node.hasReady()) this.schedule();
   }
 
@@ -178,12 +178,12 @@ export class Replica {
   }
 
   private handle(ready: Ready): void {
-    const { node, machine, deps } = this;
+    const { node, stateMachine, deps } = this;
     if (ready.snapshot) {
-      machine.restore(this.events.takeInstalled(ready.snapshot.index));
-      this.proposals.snapshotInstalled(machine.appliedTerm);
-      if (this.leads) machine.lessor.promote(deps.clock.monotonic(), this.extend_ms);
-      deps.peers.sync(machine.members.values());
+      stateMachine.restore(this.events.takeInstalled(ready.snapshot.index));
+      this.proposals.snapshotInstalled(stateMachine.appliedTerm);
+      if (this.leads) stateMachine.lessor.promote(deps.clock.monotonic(), this.extend_ms);
+      deps.peers.sync(stateMachine.members.values());
       this.events.membersChanged();
     }
     this.send(ready.messages);
@@ -194,7 +194,7 @@ export class Replica {
     for (const entry of ready.committed) this.apply(entry);
     if (ready.committed.length > 0) this.events.applied(deps.clock.monotonic() - from_ms);
     for (const { id, index } of ready.reads) this.reads.indexed(id, index);
-    if (ready.reads.length > 0 || ready.committed.length > 0 || ready.snapshot) this.reads.release(machine.applied);
+    if (ready.reads.length > 0 || ready.committed.length > 0 || ready.snapshot) this.reads.release(stateMachine.applied);
     if (ready.reads.length > 0 && this.isLeaderReachable()) this.reads.flush(node, deps.clock.monotonic());
   }
 
@@ -228,10 +228,10 @@ export class Replica {
   }
 
   private apply(entry: Entry): void {
-    const { machine } = this;
-    machine.applied = entry.index;
-    if (entry.term > machine.appliedTerm) {
-      machine.appliedTerm = entry.term;
+    const { stateMachine } = this;
+    stateMachine.applied = entry.index;
+    if (entry.term > stateMachine.appliedTerm) {
+      stateMachine.appliedTerm = entry.term;
       this.proposals.termStarted(entry.term);
     }
     if (entry.kind === "conf") return this.applyConf(entry);
@@ -240,8 +240,8 @@ export class Replica {
     const pending = command.origin === this.self ? this.proposals.take(command.sequence) : undefined;
     let result: Result | Error;
     try {
-      result = machine.apply(command, pending?.decoded, this.deps.clock.monotonic());
-      if (command.kind === "publish") this.deps.peers.sync(machine.members.values());
+      result = stateMachine.apply(command, pending?.decoded, this.deps.clock.monotonic());
+      if (command.kind === "publish") this.deps.peers.sync(stateMachine.members.values());
     } catch (error) {
       // Every member rejects the command with the same error, so this counts as its result.
       result = toRpcError(error) as Error;
@@ -263,16 +263,16 @@ export class Replica {
     const pending = change.origin === this.self ? this.proposals.take(change.sequence) : undefined;
     try {
       this.node.applyConf({ steps: change.steps });
-      this.machine.applyConf(change);
+      this.stateMachine.applyConf(change);
     } catch (error) {
       pending?.done(error as Error);
       return;
     }
-    this.deps.peers.sync(this.machine.members.values());
+    this.deps.peers.sync(this.stateMachine.members.values());
     this.events.membersChanged();
     this.deps.log.info("membership changed", { steps: change.steps, voters: this.node.conf.voters });
     pending?.done({ kind: "done" });
-    if (this.machine.removed.has(this.self)) this.removal.removed();
+    if (this.stateMachine.removed.has(this.self)) this.removal.removed();
   }
 
   private tick(ticks: number, passed_ms: number): void {
@@ -286,7 +286,7 @@ export class Replica {
       this.proposals.expire(now_ms, this.node.term);
     }
     this.reads.tick(now_ms);
-    if (this.machine.store.sweep(SWEEP_VERSIONS) || this.proposals.queued || this.node.hasReady()) this.schedule();
+    if (this.stateMachine.store.sweep(SWEEP_VERSIONS) || this.proposals.queued || this.node.hasReady()) this.schedule();
   }
 
   private detectLeaderChange(): void {
@@ -295,14 +295,14 @@ export class Replica {
     const leads = node.role === "leader";
     if (leads !== this.leads) {
       this.leads = leads;
-      if (leads) this.machine.lessor.promote(deps.clock.monotonic(), this.extend_ms);
-      else this.machine.lessor.demote();
+      if (leads) this.stateMachine.lessor.promote(deps.clock.monotonic(), this.extend_ms);
+      else this.stateMachine.lessor.demote();
     }
     if (node.leader === this.leader) return;
     this.leader = node.leader;
     this.deadLeader = NONE;
     if (node.leader !== NONE) {
-      deps.log.info("leader elected", { leader: this.machine.members.get(node.leader)?.name ?? node.leader, term: node.term });
+      deps.log.info("leader elected", { leader: this.stateMachine.members.get(node.leader)?.name ?? node.leader, term: node.term });
       this.reads.restart();
     } else deps.log.info("leader lost", { term: node.term });
     this.events.leaderChanged(node.leader);
@@ -315,7 +315,7 @@ export class Replica {
     this.deadLeader = id;
     if (!node.suspectLeader(id)) return;
     const delay_ms = campaignDelay_ms(this.self, node.conf, id, deps.random);
-    deps.log.info("leader's process has exited", { leader: this.machine.members.get(id)?.name ?? id, campaignIn_ms: delay_ms });
+    deps.log.info("leader's process has exited", { leader: this.stateMachine.members.get(id)?.name ?? id, campaignIn_ms: delay_ms });
     this.campaignIn(delay_ms);
   }
 

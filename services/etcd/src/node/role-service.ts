@@ -6,18 +6,18 @@ import type { Replica } from "./replica.ts";
 /** Serves flotilla.control.v1.Member. */
 export function serveRole(router: Router, replica: Replica): void {
   router.unary(MemberService.getRole.path, (_request, call) => {
-    const { machine, node, roles } = replica;
+    const { stateMachine, node, roles } = replica;
     const { id, role, term, lastIndex, committed } = node.status();
     const reply = encode(RoleReply, {
       id: String(id),
       role,
-      learner: machine.members.get(id)?.isLearner,
+      learner: stateMachine.members.get(id)?.isLearner,
       term,
       last: lastIndex,
       committed,
-      applied: machine.applied,
-      revision: machine.store.revision,
-      dbBytes: machine.store.bytes,
+      applied: stateMachine.applied,
+      revision: stateMachine.store.revision,
+      dbBytes: stateMachine.store.bytes,
       changes: roles.changes.map((change) => ({ role: change.role, term: change.term, atMs: change.at_ms })),
     });
     call.reply(reply);

@@ -15,7 +15,7 @@ const conf = { voters: [1], outgoing: [], learners: [], learnersNext: [] };
 const meta = (index: number) => ({ index, term: 3, conf });
 const op = (key: string, value: string, lease = "0") => ({ key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false });
 
-function machine(writes: number): StateMachine {
+function stateMachine(writes: number): StateMachine {
   const m = new StateMachine(2);
   m.members.set(1, { id: 1, name: "a", peerURLs: ["http://a:1"], clientURLs: [], isLearner: false });
   m.lessor.grant("77", 60, 0);
@@ -31,7 +31,7 @@ function read(chunks: Iterable<Buffer>): SnapshotImporter {
 }
 
 test("a snapshot restores everything, without writes that happened during its export", () => {
-  const original = machine(3000);
+  const original = stateMachine(3000);
   const hash = hashKv(original.store, 0);
   const { revision } = original.store;
   const chunks = exportSnapshot(original, meta(9), "5");
@@ -44,7 +44,7 @@ test("a snapshot restores everything, without writes that happened during its ex
   }
   const importer = read(collected);
   assert.ok(importer.complete);
-  const copy = importer.machine;
+  const copy = importer.stateMachine;
   assert.deepEqual([copy.store.revision, copy.store.compacted, copy.applied], [revision, revision >> 1, 9]);
   assert.equal(hashKv(copy.store, 0), hash);
   assert.deepEqual([...copy.members], [...original.members]);
@@ -52,7 +52,7 @@ test("a snapshot restores everything, without writes that happened during its ex
 });
 
 test("a snapshot that isn't read to its end releases the store", () => {
-  const m = machine(100);
+  const m = stateMachine(100);
   exportSnapshot(m, meta(9), "5").return(undefined);
   const before = m.store.history.length;
   m.store.sweep(1000);
@@ -65,7 +65,7 @@ test("loading falls back to an older snapshot if one is corrupt, and old ones ar
     const files = new SnapshotFiles(nodeDisk(), dir, silentLogger);
     for (const index of [10, 20, 30]) {
       const file = await files.create(index, 3);
-      for (const chunk of exportSnapshot(machine(50), meta(index), "5")) await file.write(chunk);
+      for (const chunk of exportSnapshot(stateMachine(50), meta(index), "5")) await file.write(chunk);
       await file.commit();
     }
     assert.equal(files.prune(), 20);

@@ -32,8 +32,8 @@ export interface SnapshotHeader {
  * Yields the state machine's current state in chunks. Commands that are applied between two chunks don't change the result. The store pins
  * all versions of this revision until the generator has finished or its `return` is called.
  */
-export function exportSnapshot(machine: StateMachine, meta: SnapshotMeta, clusterId: string): Generator<Buffer> {
-  const { store } = machine;
+export function exportSnapshot(stateMachine: StateMachine, meta: SnapshotMeta, clusterId: string): Generator<Buffer> {
+  const { store } = stateMachine;
   const { revision, compacted } = store;
   const header: SnapshotHeader = {
     format: 1,
@@ -41,13 +41,13 @@ export function exportSnapshot(machine: StateMachine, meta: SnapshotMeta, cluste
     meta,
     revision,
     compacted,
-    members: [...machine.members.values()],
-    removed: [...machine.removed],
-    alarms: [...machine.alarms].map(([id, set]) => [id, [...set]]),
-    auth: machine.auth.export(),
-    downgrade: machine.downgrade,
+    members: [...stateMachine.members.values()],
+    removed: [...stateMachine.removed],
+    alarms: [...stateMachine.alarms].map(([id, set]) => [id, [...set]]),
+    auth: stateMachine.auth.export(),
+    downgrade: stateMachine.downgrade,
   };
-  const leases = [...machine.lessor.all()].map((l) => [l.id, l.ttl_s]);
+  const leases = [...stateMachine.lessor.all()].map((l) => [l.id, l.ttl_s]);
   const release = store.hold();
   const chunks = (function* (): Generator<Buffer> {
     try {
@@ -74,13 +74,13 @@ export function exportSnapshot(machine: StateMachine, meta: SnapshotMeta, cluste
 
 /** Builds a state machine from the records of a snapshot. */
 export class SnapshotImporter {
-  readonly machine: StateMachine;
+  readonly stateMachine: StateMachine;
   header: SnapshotHeader | undefined;
   private versions = 0;
   private finished = false;
 
   constructor(ttl_s_min: number, values?: SlabFile) {
-    this.machine = new StateMachine(ttl_s_min, values);
+    this.stateMachine = new StateMachine(ttl_s_min, values);
   }
 
   get complete(): boolean {
@@ -104,30 +104,30 @@ export class SnapshotImporter {
   }
 
   private take(type: number, payload: Buffer): void {
-    const { machine } = this;
+    const { stateMachine } = this;
     if (type === SNAPSHOT.header) {
       const header = JSON.parse(payload.toString()) as SnapshotHeader;
       this.header = header;
-      machine.members = new Map(header.members.map((m) => [m.id, m]));
-      machine.removed = new Set(header.removed);
-      machine.alarms = new Map(header.alarms.map(([id, list]) => [id, new Set(list)]));
-      machine.auth = AuthStore.from(header.auth);
-      machine.downgrade = header.downgrade ?? "";
-      machine.applied = header.meta.index;
-      machine.appliedTerm = header.meta.term;
+      stateMachine.members = new Map(header.members.map((m) => [m.id, m]));
+      stateMachine.removed = new Set(header.removed);
+      stateMachine.alarms = new Map(header.alarms.map(([id, list]) => [id, new Set(list)]));
+      stateMachine.auth = AuthStore.from(header.auth);
+      stateMachine.downgrade = header.downgrade ?? "";
+      stateMachine.applied = header.meta.index;
+      stateMachine.appliedTerm = header.meta.term;
     } else if (!this.header) throw new Error("snapshot has no header");
     else if (type === SNAPSHOT.leases) {
-      for (const [id, ttl_s] of JSON.parse(payload.toString()) as [string, number][]) machine.lessor.import(id, ttl_s);
-    } else if (type === SNAPSHOT.versions) this.versions += decodeVersions(payload, machine.store);
+      for (const [id, ttl_s] of JSON.parse(payload.toString()) as [string, number][]) stateMachine.lessor.import(id, ttl_s);
+    } else if (type === SNAPSHOT.versions) this.versions += decodeVersions(payload, stateMachine.store);
     else if (type === SNAPSHOT.end) this.finish((JSON.parse(payload.toString()) as { versions: number }).versions);
   }
 
   private finish(versions: number): void {
     if (versions !== this.versions) throw new Error(`snapshot has ${this.versions} of ${versions} versions`);
-    const { machine, header } = this;
-    machine.store.finishImport(header!.revision, header!.compacted);
-    machine.store.forEach({ key: "", end: "\0" }, 0, (v) => {
-      if (v.lease !== "0" && machine.lessor.has(v.lease)) machine.lessor.attach(v.lease, v.key);
+    const { stateMachine, header } = this;
+    stateMachine.store.finishImport(header!.revision, header!.compacted);
+    stateMachine.store.forEach({ key: "", end: "\0" }, 0, (v) => {
+      if (v.lease !== "0" && stateMachine.lessor.has(v.lease)) stateMachine.lessor.attach(v.lease, v.key);
       return true;
     });
     this.finished = true;

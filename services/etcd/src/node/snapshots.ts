@@ -44,7 +44,7 @@ export class Snapshots {
   private writing = false;
   private readonly sending = new Set<NodeId>();
   /** A snapshot that was received from the leader, until Raft accepts it. */
-  private received: { index: number; machine: StateMachine } | undefined;
+  private received: { index: number; stateMachine: StateMachine } | undefined;
 
   constructor(options: SnapshotsOptions) {
     this.options = options;
@@ -55,7 +55,7 @@ export class Snapshots {
   applied(): void {
     const { replica, snapshotCount, log } = this.options;
     this.trimLog();
-    if (this.writing || replica.machine.applied - this.last < snapshotCount) return;
+    if (this.writing || replica.stateMachine.applied - this.last < snapshotCount) return;
     this.writing = true;
     this.write()
       .catch((error) => log.error("snapshot failed", { error }))
@@ -66,23 +66,23 @@ export class Snapshots {
 
   /** Drops old entries from memory. They are still on disk, and a follower that needs them gets a snapshot instead. */
   private trimLog(): void {
-    const { node, machine } = this.options.replica;
+    const { node, stateMachine } = this.options.replica;
     const { offset, bytes } = node.log;
-    const count = machine.applied - offset;
+    const count = stateMachine.applied - offset;
     if (count > (this.options.logEntries_max ?? LOG_ENTRIES_MAX) || (bytes > LOG_BYTES_MAX && count > 1))
       node.compact(offset + (count >> 1));
   }
 
   private meta(): SnapshotMeta {
-    const { machine, node } = this.options.replica;
-    return { index: machine.applied, term: machine.appliedTerm, conf: node.conf };
+    const { stateMachine, node } = this.options.replica;
+    return { index: stateMachine.applied, term: stateMachine.appliedTerm, conf: node.conf };
   }
 
   private async write(): Promise<void> {
     const { replica, files, log, purgeWal, clusterId } = this.options;
     const meta = this.meta();
     this.last = meta.index;
-    const chunks = exportSnapshot(replica.machine, meta, clusterId);
+    const chunks = exportSnapshot(replica.stateMachine, meta, clusterId);
     try {
       await this.copy(chunks, await files.create(meta.index, meta.term));
     } finally {
@@ -90,7 +90,7 @@ export class Snapshots {
     }
     const oldest = files.prune();
     purgeWal(oldest);
-    log.info("snapshot written", { index: meta.index, revision: replica.machine.store.revision });
+    log.info("snapshot written", { index: meta.index, revision: replica.stateMachine.store.revision });
   }
 
   private async copy(chunks: Generator<Buffer>, file: SnapshotWriter): Promise<void> {
@@ -150,7 +150,7 @@ export class Snapshots {
     const head = new Writer();
     head.message(0x0a, () => writeMessage(head, message));
     call.write(frame(head.finish()), false);
-    const chunks = exportSnapshot(replica.machine, message.snapshot, clusterId);
+    const chunks = exportSnapshot(replica.stateMachine, message.snapshot, clusterId);
     for (const chunk of chunks) {
       if (closed) {
         chunks.return(undefined);
@@ -174,7 +174,7 @@ export class Snapshots {
     let message: InstallSnapshot | undefined;
     let file: SnapshotWriter | undefined;
     let closed = false;
-    const importer = new SnapshotImporter(this.options.ttl_s_min, this.options.replica.machine.values);
+    const importer = new SnapshotImporter(this.options.ttl_s_min, this.options.replica.stateMachine.values);
     let work: Promise<void> = Promise.resolve();
     const then = (step: () => Promise<void>) => {
       work = work.then(() => (closed ? undefined : step()));
@@ -209,8 +209,8 @@ export class Snapshots {
         replica.step([message]);
         // Raft has rejected the snapshot if its log doesn't begin there now. An earlier one may still be waiting for the next Ready.
         if (replica.node.log.offset === index) {
-          this.received?.machine.store.discard();
-          this.received = { index, machine: importer.machine };
+          this.received?.stateMachine.store.discard();
+          this.received = { index, stateMachine: importer.stateMachine };
         }
         call.send(Buffer.alloc(0));
         call.end();
@@ -219,8 +219,8 @@ export class Snapshots {
       closed = true;
       // The last step may still be writing to the file.
       const cleanUp = () => {
-        if (this.received?.machine !== importer.machine && replica.machine.store !== importer.machine.store)
-          importer.machine.store.discard();
+        if (this.received?.stateMachine !== importer.stateMachine && replica.stateMachine.store !== importer.stateMachine.store)
+          importer.stateMachine.store.discard();
         return file?.abort();
       };
       work.then(cleanUp, cleanUp).catch((error) => log.warn("failed to remove snapshot", { error: (error as Error).message }));
@@ -232,7 +232,7 @@ export class Snapshots {
     if (received?.index !== index) throw new Error(`Raft accepted a snapshot at ${index} that was not received`);
     this.received = undefined;
     this.last = index;
-    return received.machine;
+    return received.stateMachine;
   }
 
   private yield(): Promise<void> {

@@ -42,8 +42,8 @@ const TOMBSTONE = 0x74;
  * Returns the state machine's current state as the buckets of etcd's bbolt backend.
  * @param versions the store's versions, sorted by revision
  */
-export function bucketsOf(machine: StateMachine, versions: readonly Version[]): Bucket[] {
-  const { lessor, members, alarms, auth, store } = machine;
+export function bucketsOf(stateMachine: StateMachine, versions: readonly Version[]): Bucket[] {
+  const { lessor, members, alarms, auth, store } = stateMachine;
   const { users, roles } = auth.export();
   const lists: [string, [Buffer, Buffer][]][] = [
     [BUCKETS.alarm, [...alarms].flatMap(([id, set]) => [...set].map((alarm): [Buffer, Buffer] => [alarmOf(id, alarm), EMPTY]))],
@@ -59,12 +59,12 @@ export function bucketsOf(machine: StateMachine, versions: readonly Version[]): 
     [BUCKETS.cluster, [[Buffer.from("clusterVersion"), Buffer.from(CLUSTER_VERSION)]]],
     [BUCKETS.lease, [...lessor.all()].map(({ id, ttl_s }) => [leaseKey(id), new Writer().id(0x08, id).int(0x10, ttl_s).finish()])],
     [BUCKETS.members, [...members.values()].map((m) => [Buffer.from(m.id.toString(16)), Buffer.from(memberJson(m))])],
-    [BUCKETS.removed, [...machine.removed].map((id) => [Buffer.from(id.toString(16)), Buffer.from("removed")])],
+    [BUCKETS.removed, [...stateMachine.removed].map((id) => [Buffer.from(id.toString(16)), Buffer.from("removed")])],
     [
       BUCKETS.meta,
       [
-        [Buffer.from(META_KEYS.index), uint64(machine.applied)],
-        [Buffer.from(META_KEYS.term), uint64(machine.appliedTerm)],
+        [Buffer.from(META_KEYS.index), uint64(stateMachine.applied)],
+        [Buffer.from(META_KEYS.term), uint64(stateMachine.appliedTerm)],
         ...(store.compacted > 0
           ? [META_KEYS.scheduled, META_KEYS.finished].map((key): [Buffer, Buffer] => [Buffer.from(key), revisionKey(store.compacted, 0)])
           : []),

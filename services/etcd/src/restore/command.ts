@@ -106,12 +106,12 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
   if (disk.list(dataDir).length > 0) throw new Error(`data-dir "${dataDir}" exists`);
   if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0) throw new Error(`wal-dir "${f["wal-dir"]}" exists`);
   log.info("restoring snapshot", { path, dataDir });
-  const machine = importDatabase(databaseIn(open(path), f["skip-hash-check"]), TTL_S_MIN);
-  const { store } = machine;
+  const stateMachine = importDatabase(databaseIn(open(path), f["skip-hash-check"]), TTL_S_MIN);
+  const { store } = stateMachine;
   store.finishImport(store.revision + f["bump-revision"], store.compacted);
   if (f["mark-compacted"] && store.revision > store.compacted) store.compact(store.revision);
   const onFailure = (error: Error) => log.error("the write-ahead log cannot be written", { error });
-  const { wal, clusterId } = await bootstrapCluster(machine, members, self, f["initial-cluster-token"], {
+  const { wal, clusterId } = await bootstrapCluster(stateMachine, members, self, f["initial-cluster-token"], {
     disk,
     log,
     onFailure,

@@ -17,15 +17,15 @@ import { BoltReader } from "./bolt/reader.ts";
 export function importDatabase(data: Buffer, ttl_s_min: number): StateMachine {
   const db = new BoltReader(data);
   if (!db.buckets().includes(BUCKETS.key)) throw new Error("not a database of etcd: it has no keys");
-  const machine = new StateMachine(ttl_s_min);
-  machine.store = new Store();
+  const stateMachine = new StateMachine(ttl_s_min);
+  stateMachine.store = new Store();
   db.forEach(BUCKETS.lease, (_key, value) => {
     const { id, ttl_s } = leaseOf(value);
-    machine.lessor.import(id, ttl_s);
+    stateMachine.lessor.import(id, ttl_s);
   });
-  importKeys(db, machine);
-  machine.auth = AuthStore.from(authOf(db));
-  return machine;
+  importKeys(db, stateMachine);
+  stateMachine.auth = AuthStore.from(authOf(db));
+  return stateMachine;
 }
 
 function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {

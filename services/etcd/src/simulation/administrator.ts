@@ -121,7 +121,7 @@ export class Administrator {
       await simulator.sleep(RETRY_MS);
       const via = simulator.pick(members.filter((m) => m !== victim && m.kind !== "removed"));
       removed =
-        (await this.send(via, "Cluster/MemberRemove", request)) !== undefined || via.running?.replica.machine.removed.has(id) === true;
+        (await this.send(via, "Cluster/MemberRemove", request)) !== undefined || via.running?.replica.stateMachine.removed.has(id) === true;
     }
     simulator.note("adm", `has removed ${victim.name}, which had lost its disk`);
     victim.retire();
@@ -131,7 +131,7 @@ export class Administrator {
   /** A lost disk can only be detected if all others know the data directory id, and they must form a quorum without it. */
   private isReplaceable(id: number): boolean {
     const others = this.deps.members.filter((m) => m.kind !== "removed" && m.id !== id);
-    const knows = (m: SimMember) => m.running?.replica.machine.members.get(id)?.dataId !== undefined;
+    const knows = (m: SimMember) => m.running?.replica.stateMachine.members.get(id)?.dataId !== undefined;
     return id !== 0 && others.length >= 2 && others.every((m) => knows(m) && m.node!.conf.voters.length === others.length + 1);
   }
 }

@@ -39,13 +39,13 @@ const BUGS = {
   },
   "a watch that drops an event": {
     member({ replica }, simulator) {
-      wrapSinks(replica.machine.watch, (versions) => (simulator.chance(0.02) ? versions.slice(1) : versions));
+      wrapSinks(replica.stateMachine.watch, (versions) => (simulator.chance(0.02) ? versions.slice(1) : versions));
     },
     found: /is missing|was never delivered|was reported before/,
   },
   "a watch that sends an event twice": {
     member({ replica }, simulator) {
-      wrapSinks(replica.machine.watch, (versions) => (simulator.chance(0.02) ? [...versions, ...versions.slice(-1)] : versions));
+      wrapSinks(replica.stateMachine.watch, (versions) => (simulator.chance(0.02) ? [...versions, ...versions.slice(-1)] : versions));
     },
     found: /was delivered twice/,
   },
@@ -59,8 +59,8 @@ const BUGS = {
     found: /has lost lease/,
   },
   "a page of a list that is read at another revision": {
-    member({ replica: { machine } }) {
-      const { store } = machine;
+    member({ replica: { stateMachine } }) {
+      const { store } = stateMachine;
       const forEach = store.forEach.bind(store);
       store.forEach = (range, _revision, visit) => forEach(range, 0, visit);
     },
@@ -68,13 +68,13 @@ const BUGS = {
   },
   "a leader that forgets renewals": {
     member({ replica }) {
-      const { machine } = replica;
-      const become = machine.restore.bind(machine);
+      const { stateMachine } = replica;
+      const become = stateMachine.restore.bind(stateMachine);
       const forget = () => {
-        machine.lessor.renew = (id) => machine.lessor.get(id)!.ttl_s;
+        stateMachine.lessor.renew = (id) => stateMachine.lessor.get(id)!.ttl_s;
       };
       forget();
-      machine.restore = (other) => {
+      stateMachine.restore = (other) => {
         become(other);
         forget();
       };
@@ -82,17 +82,17 @@ const BUGS = {
     found: /has lost lease|after it was renewed/,
   },
   "a lease that leaves a key behind": {
-    member({ replica: { machine } }) {
-      const revoke = machine.lessor.revoke.bind(machine.lessor);
-      machine.lessor.revoke = (id) => revoke(id).slice(0, 1);
+    member({ replica: { stateMachine } }) {
+      const revoke = stateMachine.lessor.revoke.bind(stateMachine.lessor);
+      stateMachine.lessor.revoke = (id) => revoke(id).slice(0, 1);
     },
     found: /was not deleted|has another revision|writes revision/,
   },
   "a member that applies a command differently": {
-    member({ replica: { machine } }, simulator) {
-      const apply = machine.apply.bind(machine);
+    member({ replica: { stateMachine } }, simulator) {
+      const apply = stateMachine.apply.bind(stateMachine);
       let broken = false;
-      machine.apply = (command, decoded, now_ms) => {
+      stateMachine.apply = (command, decoded, now_ms) => {
         if (command.kind !== "put" || broken || !simulator.chance(0.01)) return apply(command, decoded, now_ms);
         broken = true;
         throw new Error("skipped");
@@ -120,7 +120,7 @@ export type BugName = keyof typeof BUGS;
 export const INJECTED_BUGS: Readonly<Record<BugName, InjectedBug>> = BUGS;
 
 /** Changes the events that a hub sends to its watchers. */
-function wrapSinks(hub: Member["replica"]["machine"]["watch"], change: (versions: Version[]) => Version[]): void {
+function wrapSinks(hub: Member["replica"]["stateMachine"]["watch"], change: (versions: Version[]) => Version[]): void {
   const watch = hub.watch.bind(hub);
   hub.watch = (spec, sink) => {
     const wrapped: WatchSink = {

@@ -165,7 +165,7 @@ class EtcdSimulation {
       if (this.violation) throw new ViolationError(this.violation);
       this.checker.observe(this.members);
       for (const m of this.members) {
-        const store = m.running?.replica.machine.store;
+        const store = m.running?.replica.stateMachine.store;
         if (store) this.oracle.observe(m.name, store);
       }
     });
@@ -177,24 +177,24 @@ class EtcdSimulation {
    */
   private validate(): void {
     const leader = this.members.find(
-      (m) => m.node?.role === "leader" && m.running!.replica.machine.store.revision === this.oracle.revision,
+      (m) => m.node?.role === "leader" && m.running!.replica.stateMachine.store.revision === this.oracle.revision,
     );
     if (!leader) throw new ViolationError("liveness: no leader");
     // Only the leader's member list counts, because a partitioned member may not know that it was removed.
-    const names = [...leader.running!.replica.machine.members.values()].map((m) => m.peerURLs[0]);
-    const first = leader.running!.replica.machine;
+    const names = [...leader.running!.replica.stateMachine.members.values()].map((m) => m.peerURLs[0]);
+    const first = leader.running!.replica.stateMachine;
     // The checks for a lost disk only protect members that have published their URLs and their data directory.
     for (const m of first.members.values()) {
       if (m.clientURLs.length === 0 || !m.dataId) throw new ViolationError(`liveness: ${m.peerURLs[0]} has never published its URLs`);
     }
     for (const m of this.members) {
       if (!names.includes(m.url)) continue;
-      const machine = m.running?.replica.machine;
-      if (!machine) throw new ViolationError(`liveness: ${m.name} does not run`);
-      if (machine.store.revision !== this.oracle.revision) {
-        throw new ViolationError(`liveness: ${m.name} is at revision ${machine.store.revision} of ${this.oracle.revision}`);
+      const stateMachine = m.running?.replica.stateMachine;
+      if (!stateMachine) throw new ViolationError(`liveness: ${m.name} does not run`);
+      if (stateMachine.store.revision !== this.oracle.revision) {
+        throw new ViolationError(`liveness: ${m.name} is at revision ${stateMachine.store.revision} of ${this.oracle.revision}`);
       }
-      if (machine.store.compacted === first.store.compacted && hashKv(machine.store, 0) !== hashKv(first.store, 0)) {
+      if (stateMachine.store.compacted === first.store.compacted && hashKv(stateMachine.store, 0) !== hashKv(first.store, 0)) {
         throw new ViolationError(`${m.name} and ${leader.name} have different hashes`);
       }
     }

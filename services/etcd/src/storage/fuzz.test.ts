@@ -100,17 +100,17 @@ test("a record's length is used only if its checksum is valid, and never beyond 
 
 /** Returns a snapshot that contains each kind of state. */
 function snapshotPieces(): Buffer[] {
-  const machine = new StateMachine(2);
-  machine.members.set(1, { id: 1, name: "m1", peerURLs: ["http://a:1"], clientURLs: [], isLearner: false });
-  machine.lessor.grant("77", 60, 0);
+  const stateMachine = new StateMachine(2);
+  stateMachine.members.set(1, { id: 1, name: "m1", peerURLs: ["http://a:1"], clientURLs: [], isLearner: false });
+  stateMachine.lessor.grant("77", 60, 0);
   for (let i = 0; i < 12; i++) {
-    machine.store.begin();
+    stateMachine.store.begin();
     const value = `value ${i}`.repeat(1 + (i % 3));
-    machine.store.put(`key${i % 5}`, value as never, i % 2 ? "77" : "0");
-    machine.store.commit();
+    stateMachine.store.put(`key${i % 5}`, value as never, i % 2 ? "77" : "0");
+    stateMachine.store.commit();
   }
   const meta = { index: 9, term: 2, conf: { voters: [1], outgoing: [], learners: [], learnersNext: [] } };
-  return [...exportSnapshot(machine, meta, "5")];
+  return [...exportSnapshot(stateMachine, meta, "5")];
 }
 
 test("a corrupt snapshot stream is rejected", () => {
@@ -119,7 +119,7 @@ test("a corrupt snapshot stream is rejected", () => {
   const load = (bytes: Buffer) => {
     const importer = new SnapshotImporter(2);
     for (let at = importer.read(bytes, 0); at !== 0; ) at = importer.read(bytes, at);
-    return importer.complete ? importer.machine.store.revision : "incomplete";
+    return importer.complete ? importer.stateMachine.store.revision : "incomplete";
   };
   assert.equal(load(complete), 13);
   fuzz(load, [complete], { errors: ["Error"] });
@@ -150,7 +150,7 @@ test("a corrupt snapshot file is not loaded", async () => {
       const files = new SnapshotFiles(memoryDisk(new Map([[name, bytes]])), "/snap", silentLogger);
       try {
         const newest = files.newest(2);
-        if (newest) assert.equal(newest.machine.store.revision, 13);
+        if (newest) assert.equal(newest.stateMachine.store.revision, 13);
       } catch (error) {
         assert.equal((error as Error).name, "CorruptSnapshotError");
       }

@@ -246,7 +246,7 @@ export class SimMember {
       clients: member.clients,
       enter: gate.enter,
       receive: (from, messages) => {
-        if (member.replica.machine.removed.has(from)) return false;
+        if (member.replica.stateMachine.removed.has(from)) return false;
         try {
           member.replica.step(messages);
         } catch (error) {
@@ -259,7 +259,7 @@ export class SimMember {
   }
 
   private nameOf(id: number): string {
-    return id === 0 ? "no leader" : (this.running?.replica.machine.members.get(id)?.name ?? String(id));
+    return id === 0 ? "no leader" : (this.running?.replica.stateMachine.members.get(id)?.name ?? String(id));
   }
 
   private configure(): EtcdConfig {

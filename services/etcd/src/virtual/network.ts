@@ -81,7 +81,7 @@ export class SimNetwork {
     return connection;
   }
 
-  /** Opens a connection as a real client does: it is established after a moment, or refused if no process listens there. */
+  /** Opens a connection as a real client does: it is established after a short delay, or refused if no process listens there. */
   dial(from: string, url: string, events: ConnectionEvents, caller: Enter): SimConnection {
     const connection = this.connect(from, url, "clients", caller);
     if (connection) {

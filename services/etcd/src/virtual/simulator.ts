@@ -23,7 +23,7 @@ export const flushAllMicrotasks: FlushMicrotasks = () => new Promise((resolve) =
 const TAIL_LINES = 60;
 
 /**
- * Provides virtual time and randomness for the simulation. Events happen one at a time. Events of the same moment happen in the
+ * Provides virtual time and randomness for the simulation. Events happen one at a time. Events with the same timestamp happen in the
  * order in which they were scheduled, so the seed determines the whole run.
  */
 export class Simulator {
@@ -177,7 +177,7 @@ export class SimulatorClock implements Clock {
   private readonly simulator: Timeline;
   private readonly timers = new Set<Timer>();
   private fault: ClockFault = { rate: 1, offset_ms: 0 };
-  /** The moment at which the current rate began, in the time of this clock and in virtual time. */
+  /** The time at which the current rate began, in the time of this clock and in virtual time. */
   private base_ms: number;
   private baseSimulated_ms: number;
   private hasStopped = false;

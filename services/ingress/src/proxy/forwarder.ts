@@ -156,13 +156,13 @@ export class Forwarder {
 }
 
 /** Returns the rule's default backend, with ingress-nginx's headers that describe the error. */
-function errorBackend({ rule: { defaultBackend }, request, url: place }: Call, code: number): Backend | undefined {
+function errorBackend({ rule: { defaultBackend }, request, url }: Call, code: number): Backend | undefined {
   if (!defaultBackend) return undefined;
   const { target, headers: about } = defaultBackend;
   const errorHeaders = [
     ["X-Code", String(code)],
     ["X-Format", headerOf(request, "accept") ?? ""],
-    ["X-Original-URI", `${place.path}${place.search}`],
+    ["X-Original-URI", `${url.path}${url.search}`],
   ] as const;
   return { weight: 1, target, requestHeaders: { set: [...errorHeaders, ...about] } };
 }

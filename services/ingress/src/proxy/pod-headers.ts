@@ -19,8 +19,8 @@ const PROXY_HEADERS = new Set([
 
 /** Returns the headers of the upstream request, including ingress-nginx's X-Forwarded-* headers. */
 export function podHeaders(call: Call, backend: Backend): HeaderList {
-  const { request, url: place, rule, client } = call;
-  const host = headerOf(request, "host") ?? headerOf(request, ":authority") ?? place.host;
+  const { request, url, rule, client } = call;
+  const host = headerOf(request, "host") ?? headerOf(request, ":authority") ?? url.host;
   const headers = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || PROXY_HEADERS.has(name) || name.startsWith(":"));
   headers.push(
     "Host",
@@ -34,13 +34,13 @@ export function podHeaders(call: Call, backend: Backend): HeaderList {
     "X-Forwarded-Host",
     host,
     "X-Forwarded-Port",
-    String(place.port),
+    String(url.port),
     "X-Forwarded-Proto",
-    place.scheme,
+    url.scheme,
     "X-Forwarded-Scheme",
-    place.scheme,
+    url.scheme,
     "X-Scheme",
-    place.scheme,
+    url.scheme,
   );
   if (hasBody(request) && request.headers["content-length"] === undefined) headers.push("Transfer-Encoding", "chunked");
   if (!call.authHeaders && !rule.requestHeaders && !backend.requestHeaders) return headers;

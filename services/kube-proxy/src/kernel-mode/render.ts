@@ -159,7 +159,7 @@ function chainsOf({ table }: Layer, network: NetworkConfig, timeouts: readonly n
     chain("translate", [`${service} vmap @sticky`, ...choose, `meta mark and ${PROXY_MARK} != 0 ${forward}`]),
     chain("prerouting", ["type nat hook prerouting priority dstnat", "jump translate"]),
     chain("output", ["type nat hook output priority -100", "jump translate"]),
-    // Runs before other programs' SNAT rules, since the first SNAT decision wins.
+    // Runs before the SNAT rules of other software, since the first SNAT decision wins.
     chain("postrouting", [
       "type nat hook postrouting priority 90",
       `meta mark and ${PROXY_MARK} == 0 accept`,
@@ -173,7 +173,7 @@ function chainsOf({ table }: Layer, network: NetworkConfig, timeouts: readonly n
       ...(pods.length > 0 ? [`${table} saddr { ${pods.join(", ")} } ${keep}`] : []),
       "masquerade",
     ]),
-    // Removes our bits from the packet's mark, since later rules of other programs may use the same bits.
+    // Removes our bits from the packet's mark, since later rules of other software may use the same bits.
     chain("unmark", ["type filter hook postrouting priority 110", `meta mark and ${PROXY_MARK} != 0 meta mark set 0`]),
     ...[...new Map(restricted.flatMap((rule) => (rule.sources ? [[sourceChain(rule), rule.sources] as const] : [])))].map(
       ([name, sources]) => {

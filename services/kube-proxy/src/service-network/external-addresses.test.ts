@@ -73,7 +73,7 @@ test("the rules of a kube-proxy that was killed are removed", async () => {
   assert.equal(rules.size, 0);
 });
 
-test("rules of other programs with the same priority stay", async () => {
+test("rules of other software with the same priority stay", async () => {
   const foreign = "priority 9600 from all lookup vpn";
   const { rules, addresses } = fakeRouting([foreign]);
   await addresses.removeLeftovers();

@@ -48,7 +48,7 @@ export class ExternalAddresses {
         this.routing.log.debug("could not list the routing rules", { family, error: errorMessage(error) });
         return "";
       });
-      // Other programs may use the same priority, but they don't look up our table.
+      // Other software may use the same priority, but it doesn't look up our table.
       const rules = text.split("\n").filter((line) => line.startsWith(`${TABLE}:`) && line.trimEnd().endsWith(` lookup ${TABLE}`));
       if (rules.length > 0) await this.routing.outside(ANY[family], ...rules.map(() => `rule delete priority ${TABLE} lookup ${TABLE}`));
     }

@@ -46,10 +46,10 @@ before(async () => {
 after(() => h.stop());
 
 test("a critical pod starts after the pods that it preempted have terminated", async () => {
-  const asking = (cpu: string) => [{ name: "app", image: "app:v1", imagePullPolicy: "IfNotPresent", resources: { requests: { cpu } } }];
-  await h.api.create(Pods, makePod("plain", { containers: asking("1500m") } as never));
+  const requesting = (cpu: string) => [{ name: "app", image: "app:v1", imagePullPolicy: "IfNotPresent", resources: { requests: { cpu } } }];
+  await h.api.create(Pods, makePod("plain", { containers: requesting("1500m") } as never));
   await eventually("plain runs", () => h.pod("plain")?.status?.phase === "Running");
-  await h.api.create(Pods, makePod("critical", { priority: CRITICAL, containers: asking("1") } as never));
+  await h.api.create(Pods, makePod("critical", { priority: CRITICAL, containers: requesting("1") } as never));
   await eventually("critical runs", () => h.pod("critical")?.status?.phase === "Running");
   const { phase, reason, message, conditions } = h.pod("plain")!.status!;
   assert.deepEqual([phase, reason, message], ["Failed", "Preempting", "Preempted in order to admit critical pod"]);

@@ -65,10 +65,10 @@ async function ensureKey(directory: string, nodeName: string): Promise<Pending> 
   const path = join(directory, "kubelet-client.pending.json");
   const known = await readFile(path, "utf8").catch(undefinedIfMissing);
   if (known) return JSON.parse(known) as Pending;
-  const fresh = createNodeCsr(nodeName);
+  const created = createNodeCsr(nodeName);
   await mkdir(directory, { recursive: true });
-  await writeFile(path, JSON.stringify(fresh), { mode: 0o600 });
-  return fresh;
+  await writeFile(path, JSON.stringify(created), { mode: 0o600 });
+  return created;
 }
 
 /** Submits a CSR and waits until it is signed. Resolves to undefined if the signal aborts. @throws Error if it is denied or fails */

@@ -35,7 +35,7 @@ test("the certificate is rotated in the last third of its lifetime, with retries
   assert.deepEqual(api.all(CertificateSigningRequests), []);
 
   /** Waits for the next CSR, which the kubelet then polls twice a second, and sets its status. */
-  const answer = async (count: number, status: (csr: string) => object) => {
+  const respond = async (count: number, status: (csr: string) => object) => {
     while (api.all(CertificateSigningRequests).length < count) {
       clock.advance(HOUR_MS / 2);
       await clock.advanceAsync(0);
@@ -50,9 +50,9 @@ test("the certificate is rotated in the last third of its lifetime, with retries
     );
     await clock.advanceAsync(1_000);
   };
-  await answer(1, () => ({ conditions: [{ type: "Failed", status: "True", message: "not now" }] }));
+  await respond(1, () => ({ conditions: [{ type: "Failed", status: "True", message: "not now" }] }));
   let cert = "";
-  await answer(2, (csr) => {
+  await respond(2, (csr) => {
     cert = sign(csr);
     return { certificate: Buffer.from(cert).toString("base64") };
   });

@@ -6,7 +6,7 @@ import type { KubeletConfig } from "../config.ts";
 import { parseThresholds } from "../eviction/thresholds.ts";
 import type { KUBELET_FLAGS } from "../flags.ts";
 import { VERIFICATION_POLICIES } from "../images/pull-records.ts";
-import { firstAddress } from "../node/machine.ts";
+import { firstAddress } from "../node/machine-info.ts";
 import { parseTaint, UNINITIALIZED } from "../node/registration.ts";
 import { shutdownSteps } from "../node/shutdown.ts";
 import { bytes } from "../pods/quantity.ts";

@@ -142,7 +142,7 @@ class Output {
   full = false;
   private rest: Buffer = Buffer.alloc(0);
   private left_bytes: number;
-  private fresh = true;
+  private atLineStart = true;
   private readonly options: LogOptions;
   private readonly deps: LogDeps;
 
@@ -174,9 +174,9 @@ class Output {
     const parsed = parseLogLine(line);
     if (!parsed || (this.options.stream && parsed.stream !== this.options.stream)) return;
     if (this.options.since_ms !== undefined && Date.parse(parsed.time) < this.options.since_ms) return;
-    if (this.options.timestamps && this.fresh) parts.push(Buffer.from(`${parsed.time} `));
+    if (this.options.timestamps && this.atLineStart) parts.push(Buffer.from(`${parsed.time} `));
     parts.push(parsed.text);
-    this.fresh = parsed.text.at(-1) === NEWLINE;
+    this.atLineStart = parsed.text.at(-1) === NEWLINE;
   }
 
   private async send(parts: Buffer[]): Promise<void> {

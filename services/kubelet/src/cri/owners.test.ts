@@ -4,11 +4,11 @@ import { Owners } from "./owners.ts";
 
 test("an ID that was removed during a list call is dropped by the next one", async () => {
   const owners = new Owners<string>();
-  const answer = Promise.withResolvers<{ id: string }[]>();
-  const late = owners.learn(["main"], () => answer.promise, true);
+  const response = Promise.withResolvers<{ id: string }[]>();
+  const late = owners.learn(["main"], () => response.promise, true);
   owners.set("new", "main");
   owners.delete("old");
-  answer.resolve([{ id: "old" }]);
+  response.resolve([{ id: "old" }]);
   await late;
   assert.deepEqual([owners.get("old"), owners.get("new")], ["main", "main"]);
 

@@ -8,7 +8,7 @@ import { LABEL } from "./labels.ts";
 import { runPleg } from "./pleg.ts";
 import { PodCache } from "./pod-cache.ts";
 
-const settled = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Runs the generator with one pod whose only container runs. */
 async function setUp(hasEvents: boolean) {
@@ -33,7 +33,7 @@ async function setUp(hasEvents: boolean) {
     const before = lists;
     for (let i = 0; i < seconds * 10; i++) {
       clock.advance(100);
-      await settled();
+      await nextTick();
     }
     return lists - before;
   };
@@ -50,7 +50,7 @@ test("with runtime events, relists are rare, but immediate when a container exit
   const { runtime, changes, id, pass, stop } = await setUp(true);
   assert.ok((await pass(30)) <= 3);
   runtime.exit(id, 1);
-  await settled();
+  await nextTick();
   assert.deepEqual(changes, ["u"]);
   await stop();
 });
@@ -68,7 +68,7 @@ test("when the stream of events breaks, the pods are listed immediately and ever
   const { runtime, changes, id, pass, stop } = await setUp(true);
   runtime.breakEvents();
   runtime.exit(id, 1); // no event is delivered
-  await settled();
+  await nextTick();
   assert.deepEqual(changes, ["u"]);
   const lists = await pass(20);
   assert.ok(lists >= 2 && lists <= 4, `${lists} lists`);

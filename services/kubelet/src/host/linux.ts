@@ -10,7 +10,7 @@ import { DeviceManager } from "../devices/manager.ts";
 import type { HostStats } from "../eviction/host-stats.ts";
 import { observe } from "../eviction/observe.ts";
 import type { Exec } from "../exec.ts";
-import { readMachine, readResources } from "../node/machine.ts";
+import { readMachineInfo, readResources } from "../node/machine-info.ts";
 import { PodNetwork } from "../node/network.ts";
 import { createNodePlugins } from "../plugins/node-plugins.ts";
 import { createProbeClient } from "../probes/client.ts";
@@ -33,7 +33,7 @@ export interface LinuxDeps extends BaseDeps {
 /** Returns the Linux node on which this process runs. */
 export function createLinuxHost({ clock, random, log, runtime, exec, bindMount }: LinuxDeps, config: KubeletConfig): Host {
   const { nodeName, rootDirectory } = config;
-  const machine = readMachine(nodeName);
+  const machine = readMachineInfo(nodeName);
   return {
     machine,
     resources: readResources("/"),

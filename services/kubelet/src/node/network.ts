@@ -111,9 +111,9 @@ export class PodNetwork {
 
   /** Reads the routes that an earlier kubelet has set. */
   private async present(families: ReadonlySet<IpFamily>): Promise<PodRoute[]> {
-    const shown = [...families].map((family) =>
+    const outputs = [...families].map((family) =>
       this.deps.exec("ip", [family === "IPv6" ? "-6" : "-4", "route", "show", "proto", ROUTE_PROTOCOL]),
     );
-    return (await Promise.all(shown)).flatMap(parseRoutes);
+    return (await Promise.all(outputs)).flatMap(parseRoutes);
   }
 }

@@ -13,7 +13,7 @@ const REPORT_PERIOD_MS = 300_000;
 
 /**
  * How long a kubelet that has just started may take to reach its runtime and to set up the network. A node that was ready stays so
- * meanwhile. Otherwise each restart would take all its pods out of their Services for a moment.
+ * meanwhile. Otherwise each restart would briefly remove all its pods from their Services.
  */
 const STARTING_MS = 10_000;
 

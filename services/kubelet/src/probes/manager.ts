@@ -9,7 +9,7 @@ import { initialState, type ProbeKind, type ProbeSpec, type ProbeState, probeOf,
 const KINDS: ProbeKind[] = ["startup", "liveness", "readiness"];
 
 /**
- * A process needs a moment before it listens. If every probe waited for its period, a container would become ready up to a period late. So
+ * A process needs some time before it listens. If every probe waited for its period, a container would become ready up to a period late. So
  * in a container's first seconds, a failed startup or readiness network probe is followed by extra ones after 100, 200, 400 ms and so on.
  * They only count if they succeed, so thresholds and events match upstream.
  */
@@ -144,7 +144,7 @@ export class ProbeManager implements ProbeResults {
     worker.timer = this.deps.clock.setTimeout(() => void this.probe(probed, worker, isExtra), delay_ms);
   }
 
-  /** @param isExtra can't be derived from the clock, because the timer of a regular probe may fire a moment before it is due */
+  /** @param isExtra can't be derived from the clock, because the timer of a regular probe may fire slightly before it is due */
   private async probe(probed: ProbedContainer, worker: ProbeWorker, isExtra: boolean): Promise<void> {
     const { period_ms, timeout_ms } = schedule(worker.spec);
     const startup = this.result(probed.containerId, "startup");

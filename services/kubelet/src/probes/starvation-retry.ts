@@ -5,7 +5,7 @@ import type { ProbeResult } from "./handler.ts";
 const TIMEOUT_MULTIPLIER = 10;
 /** If the timeout itself fires late by this factor, the node is CPU-starved. */
 const LATE = 1.5;
-/** Timers may fire a moment too early. */
+/** Timers may fire slightly early. */
 const EARLY = 0.95;
 
 export interface StarvationRetryDeps {

@@ -139,15 +139,15 @@ test("the other endpoints show pods, configuration and logs", async () => {
 test("queries return the logs of the node's services, if the kubelet allows it", async () => {
   const lines = [1, 2, 3].map((second) => `{"time":"2025-01-01T00:00:0${second}.5Z","msg":"sync ${second}"}\n`);
   writeFileSync(join(h.root, "kubelet.log"), lines.join(""));
-  const ask = (query: string) => get(`/logs/?${query}`);
-  assert.deepEqual(await ask("query=kubelet"), [200, lines.join("")]);
-  assert.deepEqual(await ask("query=kubelet&tailLines=1&untilTime=2025-01-01T00:00:03Z"), [200, lines[1]]);
-  assert.deepEqual(await ask("query=kubelet&pattern=sync.[13]&sinceTime=2025-01-01T00:00:02Z"), [200, lines[2]]);
-  assert.deepEqual(await ask("query=/kubelet.log"), [200, lines.join("")]);
-  assert.deepEqual(await ask("query=nothing"), [200, "\nlog not found for nothing\n"]);
-  assert.deepEqual(await ask("query=/../../etc/passwd"), [200, "\nlog not found for /../../etc/passwd\n"]);
-  assert.deepEqual(await ask("tailLines=3"), [400, "query: Required value: cannot be empty with options"]);
-  assert.deepEqual(await ask("query=a%20b"), [400, 'query: Invalid value: "a b": input contains unsupported characters']);
+  const queryLogs = (query: string) => get(`/logs/?${query}`);
+  assert.deepEqual(await queryLogs("query=kubelet"), [200, lines.join("")]);
+  assert.deepEqual(await queryLogs("query=kubelet&tailLines=1&untilTime=2025-01-01T00:00:03Z"), [200, lines[1]]);
+  assert.deepEqual(await queryLogs("query=kubelet&pattern=sync.[13]&sinceTime=2025-01-01T00:00:02Z"), [200, lines[2]]);
+  assert.deepEqual(await queryLogs("query=/kubelet.log"), [200, lines.join("")]);
+  assert.deepEqual(await queryLogs("query=nothing"), [200, "\nlog not found for nothing\n"]);
+  assert.deepEqual(await queryLogs("query=/../../etc/passwd"), [200, "\nlog not found for /../../etc/passwd\n"]);
+  assert.deepEqual(await queryLogs("tailLines=3"), [400, "query: Required value: cannot be empty with options"]);
+  assert.deepEqual(await queryLogs("query=a%20b"), [400, 'query: Invalid value: "a b": input contains unsupported characters']);
 });
 
 test("metrics have the names that dashboards expect", async () => {

@@ -18,7 +18,7 @@ export interface PodConfigDeps {
   /** Starts a static pod. */
   admitStatic(pod: Pod): void;
   /** Called with each new version of a pod from the API. `uid` is that of the pod on this node, which differs for mirror pods. */
-  shown(uid: string, pod: Pod): void;
+  onReconcile(uid: string, pod: Pod): void;
   /** Called when a mirror pod was created, changed or deleted. */
   mirrorChanged(): void;
 }
@@ -55,7 +55,7 @@ export class PodConfig {
     this.deps.podManager.api?.subscribe({
       add: (pod) => this.seen(pod),
       update: (pod, old) => {
-        this.deps.shown((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid, pod);
+        this.deps.onReconcile((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid, pod);
         if (pod.metadata.uid !== old.metadata.uid) {
           this.deps.workers.remove(old.metadata.uid);
           this.seen(pod);

@@ -54,12 +54,12 @@ export function containerStatuses(
 ): ContainerStatus[] {
   const initialized = initContainers(pod).length === 0;
   // No container of a deleted pod is started anymore, so it doesn't matter why one couldn't be.
-  const shown = pod.metadata.deletionTimestamp ? { ...input, startFailure: () => undefined } : input;
+  const effectiveInput = pod.metadata.deletionTimestamp ? { ...input, startFailure: () => undefined } : input;
   return LISTS[list](pod).map((container) => {
     const instances = observed.containers.filter((c) => c.name === container.name);
     const before = previous.find((s) => s.name === container.name);
     const waiting: State = { waiting: { reason: initialized ? "ContainerCreating" : "PodInitializing" } };
-    const status = statusOf(pod, container, instances, shown, before, waiting, list);
+    const status = statusOf(pod, container, instances, effectiveInput, before, waiting, list);
     // The field "started" reports the startup probe, which ephemeral containers can't have.
     if (list === "ephemeral") delete status.started;
     return status;

@@ -57,12 +57,12 @@ export class StatusManager {
   /** Returns a pod's newest status. It contains the conditions that other clients have set, since readiness gates refer to them. */
   current(pod: Pod): PodStatus {
     const known = this.entries.get(pod.metadata.uid)?.status;
-    const shown = this.deps.apiPod(pod)?.status;
-    if (known) return shown ? withForeign(known, shown) : known;
+    const apiStatus = this.deps.apiPod(pod)?.status;
+    if (known) return apiStatus ? withUnownedConditions(known, apiStatus) : known;
     // A static pod may have the same UID as an earlier one if its manifest was changed and then reverted. The mirror pod may still show the
     // earlier pod's terminal phase, which must not terminate the new one.
-    if (isStaticPod(pod) && isTerminalPhase(shown?.phase)) return pod.status ?? {};
-    return shown ?? pod.status ?? {};
+    if (isStaticPod(pod) && isTerminalPhase(apiStatus?.phase)) return pod.status ?? {};
+    return apiStatus ?? pod.status ?? {};
   }
 
   set(pod: Pod, status: PodStatus): void {
@@ -206,10 +206,10 @@ function ownConditions({ conditions = [] }: PodStatus, own: PodStatus) {
 const kubeletOwnedStatus = (status: PodStatus, own: PodStatus): PodStatus => ({ ...status, conditions: ownConditions(status, own) });
 
 /** Adds the conditions of other clients as the API has them. */
-function withForeign(status: PodStatus, shown: PodStatus): PodStatus {
+function withUnownedConditions(status: PodStatus, apiStatus: PodStatus): PodStatus {
   const own = ownConditions(status, status);
-  const foreign = (shown.conditions ?? []).filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type));
-  return { ...status, conditions: [...own, ...foreign] };
+  const unowned = (apiStatus.conditions ?? []).filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type));
+  return { ...status, conditions: [...own, ...unowned] };
 }
 
 /** Returns the strategic merge patch directives that delete the removed items of a list. `key` is the merge key. */

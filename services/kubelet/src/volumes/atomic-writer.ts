@@ -43,16 +43,16 @@ export async function writeAtomically(
     await chmod(directory, mode | (gid === undefined ? 0 : 0o2000));
   }
   if (current !== undefined && (await same(join(directory, current), files))) return false;
-  const fresh = `..${version}`;
-  await rm(join(directory, fresh), { recursive: true, force: true });
-  await mkdir(join(directory, fresh), { mode: 0o755 });
-  for (const [path, entry] of files) await writeEntry(join(directory, fresh, path), entry, gid);
+  const newDataDir = `..${version}`;
+  await rm(join(directory, newDataDir), { recursive: true, force: true });
+  await mkdir(join(directory, newDataDir), { mode: 0o755 });
+  for (const [path, entry] of files) await writeEntry(join(directory, newDataDir, path), entry, gid);
   const next = join(directory, "..data_tmp");
   await unlink(next).catch(undefinedIfMissing);
-  await symlink(fresh, next);
+  await symlink(newDataDir, next);
   await rename(next, join(directory, DATA));
   await linkNames(directory, new Set([...files.keys()].map((path) => path.split("/")[0]!)), gid);
-  if (current !== undefined && current !== fresh && isVersion(current))
+  if (current !== undefined && current !== newDataDir && isVersion(current))
     await rm(join(directory, current), { recursive: true, force: true });
   return true;
 }

@@ -15,7 +15,7 @@ export function onHost(mounts: Readonly<Record<string, string>>, path: string): 
 
 /** Translates a host path to the path on this node. The inverse of `onHost`. */
 export const onMachine = (mounts: Readonly<Record<string, string>>, path: string): string =>
-  onHost(Object.fromEntries(Object.entries(mounts).map(([machine, host]) => [host, machine])), path);
+  onHost(Object.fromEntries(Object.entries(mounts).map(([nodePath, host]) => [host, nodePath])), path);
 
 /**
  * Checks the type of a hostPath, and creates the file or directory for the *OrCreate types. @throws Error with upstream's message

@@ -45,14 +45,14 @@ function machine(t: TestContext) {
 
 test("all files but those of ConfigMaps get a tmpfs, and are written to the disk if it is rejected", async (t) => {
   const { kubelet } = machine(t);
-  const asked: string[] = [];
+  const calls: string[] = [];
   const refuse: Exec = async (_command, args) => {
-    if (!args.includes("-onoswap")) asked.push(`${args[2]} ${args.at(-1)!.split("/").at(-1)}`);
+    if (!args.includes("-onoswap")) calls.push(`${args[2]} ${args.at(-1)!.split("/").at(-1)}`);
     throw new Error("permission denied");
   };
   const mounted = await kubelet(refuse).mount(pod, sources);
   await kubelet(refuse).mount(pod, sources);
-  assert.deepEqual(asked.sort(), ["-osize=1048576 downward", "-osize=1048576 projected", "-osize=1048576 secret"]);
+  assert.deepEqual(calls.sort(), ["-osize=1048576 downward", "-osize=1048576 projected", "-osize=1048576 secret"]);
   assert.equal(readFileSync(join(mounted.get("secret")!.path, "k"), "utf8"), "v");
 });
 
@@ -82,21 +82,21 @@ test("a Secret never reaches the disk, comes back after a reboot, and is unmount
 
 test("a pod with a user namespace only gets a tmpfs if the kernel supports ID-mapped mounts for it", () => {
   const own = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], hostUsers: false } };
-  const answers = ["5.15.0-91-generic", "6.2.9", "6.3.0", "6.12.1"].map((kernel) => canUseTmpfs(own, kernel));
-  assert.deepEqual(answers, [false, false, true, true]);
+  const results = ["5.15.0-91-generic", "6.2.9", "6.3.0", "6.12.1"].map((kernel) => canUseTmpfs(own, kernel));
+  assert.deepEqual(results, [false, false, true, true]);
   assert.equal(canUseTmpfs(pod, "5.15.0"), true);
 });
 
 test("a tmpfs is mounted with noswap if the kernel supports it, which is tried only once", async () => {
   const commands = async (hasNoSwap: boolean) => {
-    const asked: string[] = [];
+    const calls: string[] = [];
     const mount = tmpfsMounter(async (_command, args) => {
-      asked.push(args.slice(2).join(" "));
+      calls.push(args.slice(2).join(" "));
       if (!hasNoSwap && args.includes("-onoswap")) throw new Error("bad option");
       return "";
     });
     assert.deepEqual([await mount("/a", 0), await mount("/b", 0)], [true, true]);
-    return asked;
+    return calls;
   };
   assert.deepEqual(await commands(true), ["-onoswap tmpfs /a", "-onoswap tmpfs /b"]);
   assert.deepEqual(await commands(false), ["-onoswap tmpfs /a", "tmpfs /a", "tmpfs /b"]);

@@ -3,7 +3,7 @@ import type { Authorizer } from "../../authz/authorizer.ts";
 import type { User } from "../../request/call.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 import { admissionRequest, requestNamespace } from "./request.ts";
-import type { VersionedObjects } from "./shown.ts";
+import type { VersionedObjects } from "./versioned-objects.ts";
 
 /** Returns the CEL variables that are available to both webhooks and policies. */
 export function bindingsOf(authorizer: Authorizer, attributes: AdmissionAttributes, versioned: VersionedObjects): Record<string, unknown> {

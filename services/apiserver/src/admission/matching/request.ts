@@ -1,6 +1,6 @@
 import type { ResourceDefinition } from "@flotilla/api";
 import type { AdmissionAttributes } from "../plugin.ts";
-import type { VersionedObjects } from "./shown.ts";
+import type { VersionedObjects } from "./versioned-objects.ts";
 
 const OPTIONS: Record<string, string> = { CREATE: "CreateOptions", UPDATE: "UpdateOptions", DELETE: "DeleteOptions" };
 

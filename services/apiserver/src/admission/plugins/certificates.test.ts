@@ -56,20 +56,20 @@ test("client certificates for the group system:masters are rejected", async () =
     const lines = Buffer.from(der).toString("base64");
     return Buffer.from(`-----BEGIN CERTIFICATE REQUEST-----\n${lines}\n-----END CERTIFICATE REQUEST-----\n`).toString("base64");
   };
-  const ask = (der: string, signer = SIGNER) => admit(certificateSubjectRestriction(), REQUESTS, requestOf({}, pem(der), signer));
-  assert.match(await ask("O=system:masters"), /signer with system:masters group is not allowed/);
-  assert.equal(await ask("O=developers"), "");
-  assert.equal(await ask("O=system:masters", "example.com/own"), "");
+  const send = (der: string, signer = SIGNER) => admit(certificateSubjectRestriction(), REQUESTS, requestOf({}, pem(der), signer));
+  assert.match(await send("O=system:masters"), /signer with system:masters group is not allowed/);
+  assert.equal(await send("O=developers"), "");
+  assert.equal(await send("O=system:masters", "example.com/own"), "");
 });
 
 test("neither text in front of the request nor another encoding hides the group system:masters", async () => {
-  const ask = (before: string, organization: string) => {
+  const send = (before: string, organization: string) => {
     const { csr } = createCsr({ commonName: "jane", organizations: [organization] });
     return admit(certificateSubjectRestriction(), REQUESTS, requestOf({}, Buffer.from(before + csr).toString("base64")));
   };
   for (const before of ["a\n", "ab\n", "abc\n", "a=\n"]) {
-    assert.match(await ask(before, "system:masters"), /system:masters group is not allowed/);
-    assert.equal(await ask(before, "developers"), "");
+    assert.match(await send(before, "system:masters"), /system:masters group is not allowed/);
+    assert.equal(await send(before, "developers"), "");
   }
-  assert.match(await ask("", "system:masters".replace(/./g, "\0$&")), /system:masters group is not allowed/);
+  assert.match(await send("", "system:masters".replace(/./g, "\0$&")), /system:masters group is not allowed/);
 });

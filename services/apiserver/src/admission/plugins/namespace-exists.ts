@@ -7,7 +7,7 @@ export function namespaceExists({ store }: { store: CacheReader }): AdmissionPlu
     name: "NamespaceExists",
     async validate({ namespace, definition }) {
       if (namespace === "" || !definition.namespaced || cachedNamespace(store, namespace)) return;
-      await store.fresh();
+      await store.waitUntilFresh();
       if (!cachedNamespace(store, namespace)) throw notFound({ group: "", resource: "namespaces" }, namespace);
     },
   };

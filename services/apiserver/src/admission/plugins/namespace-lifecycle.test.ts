@@ -16,7 +16,7 @@ test("objects are only created in a namespace that exists and isn't being delete
 
 test("a newly created namespace is found even if the cache is stale", async () => {
   const store = new MemoryStore();
-  store.fresh = async () => void store.seed("namespaces", { metadata: { name: "ns" } });
+  store.waitUntilFresh = async () => void store.seed("namespaces", { metadata: { name: "ns" } });
   assert.equal(await admit(namespaceLifecycle({ store }), PODS, podOf({})), "");
 });
 

@@ -21,7 +21,7 @@ export function namespaceLifecycle({ store }: { store: CacheReader }): Admission
       let found = cachedNamespace(store, namespace);
       if (!found) {
         // The namespace may have just been created through another API server.
-        await store.fresh();
+        await store.waitUntilFresh();
         found = cachedNamespace(store, namespace);
       }
       if (!found) throw notFound(NAMESPACES, namespace);

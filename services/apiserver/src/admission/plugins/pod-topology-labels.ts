@@ -8,7 +8,7 @@ const TOPOLOGY = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"
 export function podTopologyLabels({ store }: { store: CacheReader }): AdmissionPlugin {
   const copy = async (nodeName: string | undefined, object: KubeObject) => {
     if (!nodeName) return;
-    if (!cachedObject(store, "nodes", "", nodeName)) await store.fresh();
+    if (!cachedObject(store, "nodes", "", nodeName)) await store.waitUntilFresh();
     const labels = cachedObject(store, "nodes", "", nodeName)?.metadata.labels ?? {};
     const known = TOPOLOGY.flatMap((name) => (labels[name] === undefined ? [] : [[name, labels[name]]]));
     if (known.length > 0) object.metadata.labels = { ...object.metadata.labels, ...Object.fromEntries(known) };

@@ -78,10 +78,10 @@ const TABLE: [string, Promise<string>, RegExp | ""][] = [
   ],
 ];
 
-for (const [name, answer, expected] of TABLE) {
+for (const [name, response, expected] of TABLE) {
   test(`${expected === "" ? "allowed" : "refused"}: ${name}`, async () => {
-    if (expected === "") assert.equal(await answer, "");
-    else assert.match(await answer, expected);
+    if (expected === "") assert.equal(await response, "");
+    else assert.match(await response, expected);
   });
 }
 

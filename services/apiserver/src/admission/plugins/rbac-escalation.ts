@@ -72,7 +72,7 @@ async function checkBinding(
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const find = () => cachedObject(store, resource, kind === "ClusterRole" ? "" : attributes.namespace, name);
   // The role may have just been created through another API server.
-  if (!find()) await store.fresh();
+  if (!find()) await store.waitUntilFresh();
   const role = find();
   // Upstream names the missing role together with the resource of the binding.
   if (!role) throw notFound(attributes.definition, name);

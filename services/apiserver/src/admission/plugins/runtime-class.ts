@@ -29,7 +29,7 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       if (name === "") throw errorWithoutReason("resource name may not be empty");
       const problems = pathSegmentErrors(name);
       if (problems.length > 0) throw errorWithoutReason(invalidName(name, problems));
-      if (!find(name)) await store.fresh();
+      if (!find(name)) await store.waitUntilFresh();
       const found = find(name);
       if (!found) throw forbiddenError(attributes, object, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
       const conflict = conflictOf(spec, found);

@@ -18,7 +18,7 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
     const get = () => cachedObject(store, "serviceaccounts", namespace, name);
     const known = get();
     if (known) return known;
-    await store.fresh();
+    await store.waitUntilFresh();
     return get();
   };
   const accountOf = async (attributes: AdmissionAttributes, pod: Pod, name: string) => {

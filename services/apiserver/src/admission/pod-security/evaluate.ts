@@ -7,10 +7,10 @@ import { RESTRICTED } from "./restricted.ts";
 export function findViolations(wanted: LevelVersion, subject: Subject): Finding[] {
   if (wanted.level === "privileged") return [];
   const minor = minorOf(wanted);
-  const hold = (check: Check) => minor >= check.since;
-  const stricter = wanted.level === "restricted" ? RESTRICTED.filter(hold) : [];
+  const appliesToVersion = (check: Check) => minor >= check.since;
+  const stricter = wanted.level === "restricted" ? RESTRICTED.filter(appliesToVersion) : [];
   const overridden = new Set(stricter.flatMap(({ overrides }) => overrides ?? []));
-  return [...BASELINE.filter((check) => hold(check) && !overridden.has(check.id)), ...stricter]
+  return [...BASELINE.filter((check) => appliesToVersion(check) && !overridden.has(check.id)), ...stricter]
     .map((check) => check.find(subject, minor))
     .filter((finding) => finding !== undefined);
 }

@@ -26,8 +26,8 @@ const one = (securityContext?: object, more: object = {}) => ({ containers: [con
 
 function check(level: string, spec: object, expected: string, version = "latest"): void {
   test(`${level}:${version}: ${JSON.stringify(spec)}`, async () => {
-    const answer = await admit(pluginFor({ enforce: level, "enforce-version": version }), { resource: "pods" }, pod(spec));
-    assert.equal(answer, expected && `pods "x" is forbidden: violates PodSecurity "${level}:${version}": ${expected}`);
+    const response = await admit(pluginFor({ enforce: level, "enforce-version": version }), { resource: "pods" }, pod(spec));
+    assert.equal(response, expected && `pods "x" is forbidden: violates PodSecurity "${level}:${version}": ${expected}`);
   });
 }
 
@@ -100,9 +100,9 @@ check(
 
 test("an older version of a level has fewer checks", async () => {
   const plugin = pluginFor({ enforce: "restricted", "enforce-version": "v1.18" });
-  const answer = await admit(plugin, { resource: "pods" }, pod(one({ runAsNonRoot: true })));
+  const response = await admit(plugin, { resource: "pods" }, pod(one({ runAsNonRoot: true })));
   assert.equal(
-    answer,
+    response,
     'pods "x" is forbidden: violates PodSecurity "restricted:v1.18": allowPrivilegeEscalation != false (container "c" must set securityContext.allowPrivilegeEscalation=false)',
   );
 });

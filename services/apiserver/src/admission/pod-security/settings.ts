@@ -39,6 +39,6 @@ export function ignoredLabels(
     checking.includes(mode) ? sameLevel(policy[mode], defaults[mode]) : defaults[mode].level === "privileged";
   if (checking.length === 0 || MODES.every(isDefault)) return [];
   const labeled = checking.filter((mode) => LABEL + mode in labels || `${LABEL}${mode}-version` in labels);
-  const shown = labeled.map((mode) => `${mode}=${showLevel(policy[mode])}`).join(", ");
-  return [`namespace ${JSON.stringify(name)} is exempt from Pod Security, and the policy (${shown}) will be ignored`];
+  const policyText = labeled.map((mode) => `${mode}=${showLevel(policy[mode])}`).join(", ");
+  return [`namespace ${JSON.stringify(name)} is exempt from Pod Security, and the policy (${policyText}) will be ignored`];
 }

@@ -13,7 +13,7 @@ import { cachedNamespace } from "../../storage/cached.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { bindingsOf } from "../matching/environment.ts";
 import { matchedView, namespaceMatches, objectMatches } from "../matching/rules.ts";
-import { toVersionedObjects } from "../matching/shown.ts";
+import { toVersionedObjects } from "../matching/versioned-objects.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 import { type CompiledMatch, type Constraints, constraintsOf } from "./compiled.ts";
 import { paramDefinition, paramsOf } from "./params.ts";
@@ -124,6 +124,6 @@ export async function namesFor(
 
 /** Expressions don't see a namespace's type, field managers and owners. */
 function shownNamespace({ metadata, spec = {}, status = {} }: KubeObject): object {
-  const { managedFields: _, ownerReferences: __, ...shown } = metadata;
-  return { metadata: shown, spec, status };
+  const { managedFields: _, ownerReferences: __, ...visibleMetadata } = metadata;
+  return { metadata: visibleMetadata, spec, status };
 }

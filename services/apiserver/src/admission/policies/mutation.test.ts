@@ -95,8 +95,8 @@ for (const [expression, problem] of REFUSED) {
   test(`refuses ${expression}, unless errors are ignored`, async () => {
     const mutations = [configuration(expression)];
     const object = pod();
-    const answer = await admit(rig([{ mutations }]), PODS, object);
-    assert.ok(answer.startsWith(`policy 'p0' with binding 'b0' denied request: ${problem}`), answer);
+    const response = await admit(rig([{ mutations }]), PODS, object);
+    assert.ok(response.startsWith(`policy 'p0' with binding 'b0' denied request: ${problem}`), response);
     assert.equal(await admit(rig([{ mutations, failurePolicy: "Ignore" }]), PODS, object), "");
     assert.deepEqual(object, pod());
   });

@@ -128,13 +128,13 @@ test("parameters are found by name or by selector; parameterNotFoundAction decid
     paramKind: { apiVersion: "v1", kind: "ConfigMap" },
     validations: [{ expression: "object.spec.replicas <= int(params.data.max)" }],
   };
-  const ask = (paramRef: object) => admit(rig(spec, { paramRef }, store()), DEPLOYMENTS, deployment(4));
+  const send = (paramRef: object) => admit(rig(spec, { paramRef }, store()), DEPLOYMENTS, deployment(4));
   const no = `${BY}failed expression: object.spec.replicas <= int(params.data.max)`;
-  assert.equal(await ask({ name: "limits", parameterNotFoundAction: "Deny" }), no);
-  assert.equal(await ask({ selector: { matchLabels: { for: "p" } }, parameterNotFoundAction: "Deny" }), no);
-  assert.equal(await ask({ name: "other", parameterNotFoundAction: "Allow" }), "");
+  assert.equal(await send({ name: "limits", parameterNotFoundAction: "Deny" }), no);
+  assert.equal(await send({ selector: { matchLabels: { for: "p" } }, parameterNotFoundAction: "Deny" }), no);
+  assert.equal(await send({ name: "other", parameterNotFoundAction: "Allow" }), "");
   assert.match(
-    await ask({ name: "other", parameterNotFoundAction: "Deny" }),
+    await send({ name: "other", parameterNotFoundAction: "Deny" }),
     /no params found for policy binding with `Deny` parameterNotFoundAction/,
   );
 });
@@ -175,13 +175,13 @@ test("updates see the old and the new object, deletions only the old one", async
 });
 
 test("errors in the configuration or in an audit annotation reject the request even if the binding only warns", async () => {
-  const ask = (spec: Spec, binding = {}) => admit(rig(spec, { validationActions: ["Warn"], ...binding }), DEPLOYMENTS, deployment(1));
+  const send = (spec: Spec, binding = {}) => admit(rig(spec, { validationActions: ["Warn"], ...binding }), DEPLOYMENTS, deployment(1));
   const unknown = { ...SMALL, paramKind: { apiVersion: "v1", kind: "Unknown" } };
-  assert.match(await ask(unknown), /Policy 'p' denied request: failed to configure policy: .* '\/v1, Kind=Unknown'/);
-  assert.equal(await ask({ ...unknown, failurePolicy: "Ignore" }), "");
+  assert.match(await send(unknown), /Policy 'p' denied request: failed to configure policy: .* '\/v1, Kind=Unknown'/);
+  assert.equal(await send({ ...unknown, failurePolicy: "Ignore" }), "");
   const paramRef = { name: "none", parameterNotFoundAction: "Deny" };
-  assert.match(await ask({ ...SMALL, paramKind: { apiVersion: "v1", kind: "ConfigMap" } }, { paramRef }), /failed to configure binding/);
-  assert.match(await ask({ auditAnnotations: [{ key: "k", valueExpression: "string(object.nothing)" }] }), /no such key: nothing/);
+  assert.match(await send({ ...SMALL, paramKind: { apiVersion: "v1", kind: "ConfigMap" } }, { paramRef }), /failed to configure binding/);
+  assert.match(await send({ auditAnnotations: [{ key: "k", valueExpression: "string(object.nothing)" }] }), /no such key: nothing/);
 });
 
 test("an expression sees the options of the request, and a Namespace's name as its namespace", async () => {

@@ -52,7 +52,7 @@ test("a dry run charges nothing", async () => {
 test("of many concurrent pods exactly as many as fit are admitted, with few writes", async () => {
   const { plugin, store, usedOf } = rig(quota({ pods: "10" }, { pods: "3" }));
   const responses = await Promise.all(Array.from({ length: 40 }, () => admit(plugin, PODS, pod())));
-  assert.equal(responses.filter((answer) => answer === "").length, 7);
+  assert.equal(responses.filter((response) => response === "").length, 7);
   assert.deepEqual(usedOf("q"), { pods: "10" });
   assert.ok(store.writes <= 3, `${store.writes} writes`);
 });
@@ -63,7 +63,7 @@ test("two servers together never admit more than the quota allows", async () => 
   const responses = await Promise.all(
     Array.from({ length: 60 }, (_, i) => admit(i % 2 ? plugin : other, { resource: "configmaps" }, { metadata: {} })),
   );
-  assert.equal(responses.filter((answer) => answer === "").length, 25);
+  assert.equal(responses.filter((response) => response === "").length, 25);
   assert.deepEqual(usedOf("q"), { "count/configmaps": "25" });
 });
 

@@ -10,7 +10,7 @@ import { type CacheReader, cachedNamespace, cachedObjects } from "../../storage/
 import { bindingsOf } from "../matching/environment.ts";
 import { MatchConditions, type Verdict } from "../matching/match-conditions.ts";
 import { isExempt, matchedView, namespaceMatches, objectMatches } from "../matching/rules.ts";
-import { toVersionedObjects, type VersionedObjects } from "../matching/shown.ts";
+import { toVersionedObjects, type VersionedObjects } from "../matching/versioned-objects.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 
 /** Validating webhooks have the same fields except for reinvocationPolicy. */

@@ -17,13 +17,13 @@ const CLAIMS = {
  * Authenticates with the token of the Secret `old`. Returns the user's name, the Secrets marked as used, and the annotations and warnings.
  */
 async function use(secret: object, { account = {}, claims = {} }: { account?: object; claims?: object } = {}) {
-  const { make, store, ask, used } = tokenRig();
+  const { make, store, send, used } = tokenRig();
   const token = signed({ ...CLAIMS, ...claims });
   const metadata = { name: "old", namespace: "ns", uid: "s2", ...secret };
   store.seed("secrets", { metadata, data: { token: Buffer.from(token).toString("base64") } });
   store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" }, ...account });
   const output: AuthenticationOutput = { annotations: {}, warnings: [] };
-  const user = await ask(make(), token, output);
+  const user = await send(make(), token, output);
   return { user: user?.name, used, notes: output.annotations, warnings: output.warnings.length };
 }
 

@@ -27,34 +27,34 @@ test("a token is rejected as soon as a bound object is deleted or replaced", asy
     ["nodes", undefined, "w1", { node: NODE }],
     ["serviceaccounts", "ns", "default", {}],
   ] as const) {
-    const { make, store, ask } = tokenRig();
+    const { make, store, send } = tokenRig();
     const tokens = make();
     const { token } = await tokens.issue({ ...SPEC, ...binding });
-    assert.equal(nameOf(await ask(tokens, token)), "system:serviceaccount:ns:default", resource);
+    assert.equal(nameOf(await send(tokens, token)), "system:serviceaccount:ns:default", resource);
     store.unseed(resource, name, namespace);
-    assert.equal(await ask(tokens, token), undefined, `${resource} is deleted`);
+    assert.equal(await send(tokens, token), undefined, `${resource} is deleted`);
     store.seed(resource, { metadata: { name, namespace, uid: "new" } });
-    assert.equal(await ask(tokens, token), undefined, `${resource} is replaced`);
+    assert.equal(await send(tokens, token), undefined, `${resource} is replaced`);
   }
 });
 
 test("a pod keeps its token for a minute after its grace period, and the node of a pod need not exist", async () => {
-  const { make, store, ask, clock } = tokenRig();
+  const { make, store, send, clock } = tokenRig();
   const tokens = make();
   const { token } = await tokens.issue({ ...SPEC, pod: POD, node: NODE });
   store.unseed("nodes", "w1");
   store.seed("pods", { metadata: { ...POD, namespace: "ns", deletionTimestamp: new Date(clock.now()).toISOString() } });
   clock.advance(59_000);
-  assert.ok(await ask(tokens, token));
+  assert.ok(await send(tokens, token));
   clock.advance(2_000);
-  assert.equal(await ask(tokens, token), undefined);
+  assert.equal(await send(tokens, token), undefined);
 });
 
 test("the user of a token has its ID, its pod and its node as extra fields", async () => {
-  const { make, ask } = tokenRig();
+  const { make, send } = tokenRig();
   const tokens = make();
   const { token, id } = await tokens.issue({ ...SPEC, pod: POD, node: NODE });
-  assert.deepEqual((await ask(tokens, token))?.extra, {
+  assert.deepEqual((await send(tokens, token))?.extra, {
     "authentication.kubernetes.io/credential-id": [`JTI=${id}`],
     "authentication.kubernetes.io/node-name": ["w1"],
     "authentication.kubernetes.io/node-uid": ["n1"],
@@ -64,7 +64,7 @@ test("the user of a token has its ID, its pod and its node as extra fields", asy
 });
 
 test("a stale token is accepted, annotated in the audit log and counted", async () => {
-  const { make, ask, clock, registry } = tokenRig();
+  const { make, send, clock, registry } = tokenRig();
   const tokens = make();
   const { token } = await tokens.issue({ ...SPEC, pod: POD, expiration_seconds: 100_000, warnAfter_seconds: 3607 });
   const counted = async () => {
@@ -75,12 +75,12 @@ test("a stale token is accepted, annotated in the audit log and counted", async 
   };
   const output: AuthenticationOutput = { annotations: {}, warnings: [] };
   clock.advance(3_607_000);
-  assert.ok(await ask(tokens, token, output));
+  assert.ok(await send(tokens, token, output));
   assert.deepEqual([output.annotations, await counted()], [{}, [1, 0]]);
   clock.advance(5_000);
-  assert.ok(await ask(tokens, token, output));
+  assert.ok(await send(tokens, token, output));
   const text = "subject: system:serviceaccount:ns:default, seconds after warning threshold: 5";
   assert.deepEqual([output.annotations, await counted()], [{ "authentication.k8s.io/stale-token": text }, [1, 1]]);
   clock.advance(100_000_000);
-  assert.equal(await ask(tokens, token), undefined);
+  assert.equal(await send(tokens, token), undefined);
 });

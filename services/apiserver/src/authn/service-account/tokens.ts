@@ -145,7 +145,7 @@ export class ServiceAccountTokens {
   private async find<T>(lookup: () => T | undefined): Promise<T | undefined> {
     const found = lookup();
     if (found) return found;
-    await this.deps.store.fresh();
+    await this.deps.store.waitUntilFresh();
     return lookup();
   }
 }

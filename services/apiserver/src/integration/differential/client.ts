@@ -22,7 +22,7 @@ export class Client {
     this.agent = new Agent({ keepAlive: true, ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") });
   }
 
-  ask(step: Step): Promise<ApiResponse> {
+  send(step: Step): Promise<ApiResponse> {
     const { method, path, body, type, accept, as } = step;
     const sent = body === undefined || typeof body === "string" ? body : JSON.stringify(body);
     const headers = {
@@ -41,7 +41,7 @@ export class Client {
       });
       call.on("error", (error: NodeJS.ErrnoException) => {
         // A server may close an idle connection just when it is used again. It hasn't seen the request then.
-        if (call.reusedSocket && error.code === "ECONNRESET") resolve(this.ask(step));
+        if (call.reusedSocket && error.code === "ECONNRESET") resolve(this.send(step));
         // A Go server closes the connection if a request makes it panic.
         else if (error.code === "ECONNRESET") resolve({ status: 500, type: "", warning: "", body: NO_RESPONSE });
         else reject(new Error(`${method} ${path} at port ${this.port}: ${error.message}`, { cause: error }));
@@ -52,7 +52,7 @@ export class Client {
 
   async ready(): Promise<void> {
     for (let attempt = 0; attempt < READY_ATTEMPTS_MAX; attempt++) {
-      const status = await this.ask({ method: "GET", path: "/readyz" }).then(
+      const status = await this.send({ method: "GET", path: "/readyz" }).then(
         (reply) => reply.status,
         () => 0,
       );

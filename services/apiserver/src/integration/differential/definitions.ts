@@ -14,7 +14,7 @@ export const customObjects = (): CreatedObject[] =>
 /** Creates the definitions that are among the objects. Resolves when the server serves their kinds. */
 export async function define(server: Client, objects: readonly CreatedObject[]): Promise<void> {
   for (const definition of objects.filter(({ kind }) => kind === "CustomResourceDefinition")) {
-    const { status } = await server.ask({ method: "POST", path: PATH, body: definition });
+    const { status } = await server.send({ method: "POST", path: PATH, body: definition });
     if (status === 201) await served(server, definition);
   }
 }
@@ -25,10 +25,10 @@ async function served(server: Client, { metadata, spec }: CreatedObject): Promis
   const { group, names, versions } = spec as { group: string; names: { plural: string }; versions: { name: string; served: boolean }[] };
   const version = versions.find((each) => each.served)?.name;
   for (let attempt = 0; version !== undefined && attempt < ATTEMPTS_MAX; attempt++) {
-    const get = async <T>(path: string) => ((await server.ask({ method: "GET", path })).body ?? {}) as T;
+    const get = async <T>(path: string) => ((await server.send({ method: "GET", path })).body ?? {}) as T;
     const { groups = [] } = await get<{ groups?: { name: string }[] }>("/apis");
     const { resources = [] } = await get<{ resources?: { name: string }[] }>(`/apis/${group}/${version}`);
-    const { status } = await server.ask({ method: "GET", path: `/apis/${group}/${version}/${names.plural}` });
+    const { status } = await server.send({ method: "GET", path: `/apis/${group}/${version}/${names.plural}` });
     // Discovery may learn about the group later than about its resources.
     if (status === 200 && has(groups, group) && has(resources, names.plural)) return;
     await new Promise((resolve) => setTimeout(resolve, 100));

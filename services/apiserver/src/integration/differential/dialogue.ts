@@ -15,14 +15,14 @@ export class CaseRunner {
     this.server = server;
   }
 
-  async ask(step: Step): Promise<ApiResponse> {
+  async send(step: Step): Promise<ApiResponse> {
     const path = step.path.replaceAll("<version>", this.version).replaceAll("<continue>", encodeURIComponent(this.next));
     const sent = step.body as { metadata?: { resourceVersion?: unknown } } | null | undefined;
     const body = sent?.metadata?.resourceVersion === "<version>" && {
       ...sent,
       metadata: { ...sent.metadata, resourceVersion: this.version },
     };
-    const reply = await this.server.ask({ ...step, path, ...(body && { body }) });
+    const reply = await this.server.send({ ...step, path, ...(body && { body }) });
     const { metadata } = (reply.body ?? {}) as { metadata?: { resourceVersion?: string; continue?: string } };
     this.version ||= metadata?.resourceVersion ?? "";
     this.next = metadata?.continue ?? this.next;

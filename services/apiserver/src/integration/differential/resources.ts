@@ -22,7 +22,7 @@ interface Discovered {
 
 /** Returns a resource for each `apiVersion/kind` whose objects can be created. */
 export async function discover(client: Client): Promise<Map<string, Resource>> {
-  const get = async (path: string) => (await client.ask({ method: "GET", path })).body;
+  const get = async (path: string) => (await client.send({ method: "GET", path })).body;
   const found = new Map<string, Resource>();
   const add = async (groupVersion: string, base: string) => {
     const { resources } = (await get(base)) as { resources: Discovered[] };
@@ -56,7 +56,7 @@ const DEFAULTS = { type: "Container", default: { cpu: "2" }, defaultRequest: { c
 
 /** Creates the namespaces, with the service account that pods need. */
 export async function prepare(client: Client): Promise<void> {
-  const post = (path: string, body: object) => client.ask({ method: "POST", path: `/api/v1/namespaces${path}`, body });
+  const post = (path: string, body: object) => client.send({ method: "POST", path: `/api/v1/namespaces${path}`, body });
   for (const name of [NAMESPACE, LIMITS, LIMITED]) {
     await post("", { metadata: { name } });
     await post(`/${name}/serviceaccounts`, { metadata: { name: "default" } });
@@ -65,5 +65,5 @@ export async function prepare(client: Client): Promise<void> {
   await post(`/${LIMITED}/resourcequotas`, { metadata: { name: "quota" }, spec: { hard: HARD } });
   const used = Object.fromEntries(Object.keys(HARD).map((name) => [name, "0"]));
   const path = `/api/v1/namespaces/${LIMITED}/resourcequotas/quota/status`;
-  await client.ask({ method: "PATCH", path, body: { status: { hard: HARD, used } }, type: "application/merge-patch+json" });
+  await client.send({ method: "PATCH", path, body: { status: { hard: HARD, used } }, type: "application/merge-patch+json" });
 }

@@ -26,8 +26,8 @@ export async function getEntry(
   resourceVersion?: string | null,
 ): Promise<Entry> {
   const revision = parseRevision(resourceVersion);
-  if (revision === undefined) await ctx.store.fresh();
-  else if (revision > 0) await ctx.store.reach(revision);
+  if (revision === undefined) await ctx.store.waitUntilFresh();
+  else if (revision > 0) await ctx.store.waitForRevision(revision);
   const entry = cacheOf(ctx, def).get(keyOf(def, namespace, name));
   if (!entry) throw notFound(def, name);
   return viewOf(def, entry);

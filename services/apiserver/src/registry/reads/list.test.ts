@@ -14,12 +14,12 @@ const map = (name: string, labels = {}, namespace = "ns") => ({
 const names = (list: { metadata: { name: string } }[]) => list.map(({ metadata }) => metadata.name).join(" ");
 
 test("a list has the objects of the namespace that match, sorted by name", async () => {
-  const { store, ask } = apiRig();
+  const { store, ask: send } = apiRig();
   store.seed("configmaps", map("c", { app: "x" }), map("a", { app: "x" }), map("b"), map("a", { app: "x" }, "other"));
-  assert.equal(names(await ask("GET", MAPS)), "a b c");
-  assert.equal(names(await ask("GET", `${MAPS}?labelSelector=app%3Dx`)), "a c");
-  assert.equal(names(await ask("GET", `${MAPS}?fieldSelector=metadata.name%3Db`)), "b");
-  assert.equal(names(await ask("GET", "/api/v1/configmaps?fieldSelector=metadata.name%3Da")), "a a");
+  assert.equal(names(await send("GET", MAPS)), "a b c");
+  assert.equal(names(await send("GET", `${MAPS}?labelSelector=app%3Dx`)), "a c");
+  assert.equal(names(await send("GET", `${MAPS}?fieldSelector=metadata.name%3Db`)), "b");
+  assert.equal(names(await send("GET", "/api/v1/configmaps?fieldSelector=metadata.name%3Da")), "a a");
 });
 
 test("a page has a remainingItemCount, and its token continues after it", async () => {
@@ -51,15 +51,15 @@ test("with a selector, a page is filled with matches, and has no remainingItemCo
 });
 
 test("a list that accepts any version comes in one page, and a limit counts for all others", async () => {
-  const { store, ask } = apiRig();
+  const { store, ask: send } = apiRig();
   store.seed("configmaps", ...["a", "b", "c"].map((name) => map(name)));
-  assert.equal(names(await ask("GET", `${MAPS}?limit=1&resourceVersion=0`)), "a b c");
-  assert.equal(names(await ask("GET", `${MAPS}?limit=1&resourceVersion=${store.revision}`)), "a");
-  assert.equal(names(await ask("GET", `${MAPS}?limit=1&resourceVersion=1&resourceVersionMatch=NotOlderThan`)), "a");
+  assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=0`)), "a b c");
+  assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=${store.revision}`)), "a");
+  assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=1&resourceVersionMatch=NotOlderThan`)), "a");
 });
 
 test("options that contradict each other are rejected", async () => {
-  const { ask } = apiRig();
+  const { ask: send } = apiRig();
   for (const [query, error] of [
     ["resourceVersionMatch=Exact", /resourceVersionMatch is forbidden unless resourceVersion is provided/],
     ["resourceVersionMatch=Exact&resourceVersion=0", /"exact" is forbidden for resourceVersion "0"/],
@@ -69,7 +69,7 @@ test("options that contradict each other are rejected", async () => {
     ["continue=x", /^BadRequest: invalid continue token/],
     ["labelSelector=%3D%3D", /^BadRequest/],
   ] as const)
-    assert.match(await ask("GET", `${MAPS}?${query}`), error);
+    assert.match(await send("GET", `${MAPS}?${query}`), error);
 });
 
 test("a token expires with its revision, even if no object has changed, and the error has one for the latest revision", async () => {
@@ -102,7 +102,7 @@ test("an object that is written while a webhook converts a list keeps its spec",
   await new Promise(setImmediate);
   const revision = rig.store.revision;
   rig.store.seed(PREFIX, host("a", 81), host("c"));
-  webhook.answer();
+  webhook.respond();
   const reply = await listing;
   assert.ok(reply.type === "list");
   // The list shows its own revision. A watch from there gets the later changes.

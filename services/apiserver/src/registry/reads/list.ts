@@ -70,11 +70,11 @@ async function planOf(ctx: ServerContext, def: ResourceDefinition, query: URLSea
     if (revision) throw apiError("BadRequest", "specifying resource version is not allowed when using continue");
     const { revision: at, after } = decodeContinue(token);
     if (at !== LATEST) return { revision: at, exact: true, after: filter.prefix + after, limit };
-    await ctx.store.fresh();
+    await ctx.store.waitUntilFresh();
     return { revision: 0, exact: false, after: filter.prefix + after, limit };
   }
-  if (revision === undefined) await ctx.store.fresh();
-  else if (revision > 0) await ctx.store.reach(revision);
+  if (revision === undefined) await ctx.store.waitUntilFresh();
+  else if (revision > 0) await ctx.store.waitForRevision(revision);
   // resourceVersion=0 means that any version will do. As in upstream's watch cache, such a list comes in one page.
   if (revision === 0) return { revision: 0, exact: false, after: "", limit: def.strategy.isUncached ? limit : 0 };
   const exact = match === "Exact" || (match === "" && limit > 0 && revision !== undefined);

@@ -34,7 +34,7 @@ export class ViewQueue {
     return !this.def.storage?.fromStored;
   }
 
-  /** Whether everything that was added has been shown. Otherwise a bookmark would promise events that the client hasn't got yet. */
+  /** Whether everything that was added has been sent. Otherwise a bookmark would promise events that the client hasn't got yet. */
   get idle(): boolean {
     return !this.converting;
   }
@@ -48,7 +48,7 @@ export class ViewQueue {
     const views = viewsOf(this.def, entries);
     if (!(views instanceof Promise)) return run(views);
     this.converting = true;
-    // If the webhook fails, `converting` stays true, so nothing that comes later is shown.
+    // If the webhook fails, `converting` stays true, so nothing that comes later is sent.
     this.convert(views, run).catch((error) => this.watch.end(error));
   }
 

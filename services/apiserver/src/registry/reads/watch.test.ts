@@ -13,7 +13,7 @@ const map = (name: string, app = "x") => ({
 });
 const address = (object: object) => (object as { spec: { address?: string } }).spec.address;
 /** Lets the webhook's responses reach the watches. */
-const settle = async () => {
+const flush = async () => {
   for (let i = 0; i < 5; i++) await new Promise(setImmediate);
 };
 
@@ -90,8 +90,8 @@ test("while a webhook converts an object, later changes wait and keep their orde
   rig.store.unseed(PREFIX, "b", "ns");
   assert.deepEqual(seen, []);
   for (let i = 0; i < 2; i++) {
-    webhook.answer();
-    await settle();
+    webhook.respond();
+    await flush();
   }
   assert.deepEqual(seen, ["ADDED a:80", "ADDED b:80", "MODIFIED a:81", "ADDED c:80", "DELETED b:80"]);
   assert.deepEqual(webhook.sizes, [1, 4], "what came meanwhile is converted together");
@@ -105,8 +105,8 @@ test("a bookmark never promises events that the client hasn't got yet", async ()
   rig.store.seed(PREFIX, host("a"));
   await rig.clock.advanceAsync(60_000);
   assert.deepEqual(seen, []);
-  webhook.answer();
-  await settle();
+  webhook.respond();
+  await flush();
   await rig.clock.advanceAsync(60_000);
   assert.deepEqual(seen, ["ADDED a:80", `BOOKMARK ${rig.store.revision}`]);
 });
@@ -117,7 +117,7 @@ test("a watch whose objects can't be converted is closed", async () => {
   const { seen, sink } = await rig.watch(HOSTS, address);
   webhook.convert = () => Promise.reject(new Error("no answer"));
   rig.store.seed(PREFIX, host("a"), host("b"));
-  await settle();
+  await flush();
   assert.deepEqual([seen, sink.ended, rig.store.cache(PREFIX).watchers], [[], true, 0]);
 });
 

@@ -37,10 +37,10 @@ async function planOf(ctx: ServerContext, call: Call, def: ResourceDefinition): 
   checkMatch(query, sendInitial);
   const revision = parseRevision(query.get("resourceVersion"));
   const filter = filterOf(def, call.info.namespace, call.info.name, query);
-  if (revision === undefined) await ctx.store.fresh();
-  else if (revision > 0 && isTrue(sendInitial)) await ctx.store.reach(revision);
+  if (revision === undefined) await ctx.store.waitUntilFresh();
+  else if (revision > 0 && isTrue(sendInitial)) await ctx.store.waitForRevision(revision);
   const initial = sendInitial !== null ? isTrue(sendInitial) : !revision;
-  if (!initial && revision) await recall(ctx, def, revision);
+  if (!initial && revision) await backfillHistory(ctx, def, revision);
   return {
     filter,
     initial,
@@ -67,10 +67,10 @@ function checkMatch(query: URLSearchParams, sendInitial: string | null): void {
 /**
  * Backfills older changes from etcd if a watch starts before the cached history. If they were compacted, the watch fails when it starts.
  */
-async function recall(ctx: ServerContext, def: ResourceDefinition, revision: number): Promise<void> {
+async function backfillHistory(ctx: ServerContext, def: ResourceDefinition, revision: number): Promise<void> {
   if (revision >= cacheOf(ctx, def).forgottenRevision) return;
   try {
-    await ctx.store.recall(storageName(def), revision);
+    await ctx.store.backfillHistory(storageName(def), revision);
   } catch (error) {
     if (!isApiError(error, "Expired")) throw error;
   }

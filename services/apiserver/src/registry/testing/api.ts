@@ -104,7 +104,7 @@ export class ConversionWebhook {
   }
 
   /** Unblocks the pending requests. */
-  answer(): void {
+  respond(): void {
     for (const resolve of this.waiting.splice(0)) resolve();
   }
 }

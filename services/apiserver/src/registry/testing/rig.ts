@@ -25,7 +25,7 @@ export function serverRig() {
   const run = async (delta_ms: number) => {
     for (let step = 0; step < 20; step++) {
       await clock.advanceAsync(delta_ms / 20);
-      for (let answer = 0; answer < 10; answer++) await new Promise(setImmediate);
+      for (let tick = 0; tick < 10; tick++) await new Promise(setImmediate);
     }
   };
   return { clock, store, ctx, run, stop: new AbortController() };

@@ -29,7 +29,7 @@ export async function removeUnreadable(ctx: ServerContext, call: Call, def: Reso
   const { group, resource } = def;
   const decision = ctx.authorizer.authorize(checkOf(call.user, VERB, { group, resource, namespace, name }));
   if (!decision.allowed) throw forbidden(def, name, `not permitted to do ${JSON.stringify(VERB)}, reason: ${decision.reason}`);
-  await ctx.store.fresh();
+  await ctx.store.waitUntilFresh();
   const value = cacheOf(ctx, def).unreadableValues.get(keyOf(def, namespace, name));
   if (!value) {
     const errors = new FieldErrors();

@@ -21,19 +21,19 @@ function rig() {
 }
 
 test("an administrator finds an object that can't be read in the error of the list, and can delete it", async () => {
-  const { ask } = rig();
-  assert.match(await ask("GET", SECRETS), /^InternalError: .*unable to transform key "\/registry\/secrets\/ns\/bad"/);
-  assert.match(await ask("DELETE", `${SECRETS}/bad`), /^InternalError/);
-  assert.equal((await ask("DELETE", `${SECRETS}/bad`, IGNORE)).status, "Success");
-  assert.equal((await ask("GET", SECRETS)).length, 1);
+  const { ask: send } = rig();
+  assert.match(await send("GET", SECRETS), /^InternalError: .*unable to transform key "\/registry\/secrets\/ns\/bad"/);
+  assert.match(await send("DELETE", `${SECRETS}/bad`), /^InternalError/);
+  assert.equal((await send("DELETE", `${SECRETS}/bad`, IGNORE)).status, "Success");
+  assert.equal((await send("GET", SECRETS)).length, 1);
 });
 
 test("the option that ignores read errors needs its own permission, and never deletes other objects", async () => {
-  const { ask, ctx } = rig();
-  assert.match(await ask("DELETE", `${SECRETS}/good`, IGNORE), /^Invalid: .*is exclusively used to delete corrupt object/);
-  assert.match(await ask("DELETE", SECRETS, IGNORE), /^Invalid: .*is not allowed with DELETECOLLECTION/);
+  const { ask: send, ctx } = rig();
+  assert.match(await send("DELETE", `${SECRETS}/good`, IGNORE), /^Invalid: .*is exclusively used to delete corrupt object/);
+  assert.match(await send("DELETE", SECRETS, IGNORE), /^Invalid: .*is not allowed with DELETECOLLECTION/);
   assert.match(
-    await ask("DELETE", `${SECRETS}/bad`, { ...IGNORE, gracePeriodSeconds: 0 }),
+    await send("DELETE", `${SECRETS}/bad`, { ...IGNORE, gracePeriodSeconds: 0 }),
     /cannot be set together with .gracePeriodSeconds/,
   );
   const requested: string[] = [];
@@ -41,27 +41,27 @@ test("the option that ignores read errors needs its own permission, and never de
     requested.push(verb);
     return { allowed: false, denied: false, reason: "no" };
   };
-  assert.match(await ask("DELETE", `${SECRETS}/bad`, IGNORE), /^Forbidden: .*not permitted to do "unsafe-delete-ignore-read-errors"/);
+  assert.match(await send("DELETE", `${SECRETS}/bad`, IGNORE), /^Forbidden: .*not permitted to do "unsafe-delete-ignore-read-errors"/);
   assert.deepEqual(requested, ["unsafe-delete-ignore-read-errors"]);
 });
 
 test("a collection is deleted in one namespace, never in all of them", async () => {
-  const { store, ask } = apiRig();
+  const { store, ask: send } = apiRig();
   for (const namespace of ["ns", "other"]) store.seed("secrets", { ...secret("a"), metadata: { name: "a", namespace } });
-  assert.match(await ask("DELETE", "/api/v1/secrets"), /^MethodNotAllowed/);
-  await ask("DELETE", SECRETS);
+  assert.match(await send("DELETE", "/api/v1/secrets"), /^MethodNotAllowed/);
+  await send("DELETE", SECRETS);
   assert.deepEqual(
-    (await ask("GET", "/api/v1/secrets")).map(({ metadata }: { metadata: { namespace: string } }) => metadata.namespace),
+    (await send("GET", "/api/v1/secrets")).map(({ metadata }: { metadata: { namespace: string } }) => metadata.namespace),
     ["other"],
   );
 });
 
 test("with a limit, only one page of a collection is deleted", async () => {
-  const { store, ask } = apiRig();
+  const { store, ask: send } = apiRig();
   for (const name of ["a", "b", "c"]) store.seed("secrets", { ...secret(name), metadata: { name, namespace: "ns" } });
-  assert.equal((await ask("DELETE", `${SECRETS}?limit=2`)).length, 2);
+  assert.equal((await send("DELETE", `${SECRETS}?limit=2`)).length, 2);
   assert.deepEqual(
-    (await ask("GET", SECRETS)).map(({ metadata }: { metadata: { name: string } }) => metadata.name),
+    (await send("GET", SECRETS)).map(({ metadata }: { metadata: { name: string } }) => metadata.name),
     ["c"],
   );
 });

@@ -104,10 +104,10 @@ for (const [what, method, uri, body, type, arrange, error] of FAILURES) {
     const w = await setup();
     const before = w.reserved();
     arrange(w);
-    const answer = await w
+    const response = await w
       .ask(method, uri, method === "DELETE" ? undefined : body, type || undefined)
       .catch((failure: Error) => failure.message);
-    assert.match(String(answer), error);
+    assert.match(String(response), error);
     assert.deepEqual(w.reserved(), before);
   });
 }

@@ -25,10 +25,10 @@ function withSmallStore() {
 
 test("an object that is only too large with its field managers is stored without them", async () => {
   assert.equal((await withSmallStore().ask("POST", MAPS, configMap(100))).metadata.managedFields, undefined);
-  const { ask } = withSmallStore();
-  assert.equal((await ask("POST", MAPS, configMap(1))).metadata.managedFields.length, 1);
-  assert.equal((await ask("PATCH", `${MAPS}/a`, configMap(100), MERGE)).metadata.managedFields, undefined);
-  await assert.rejects(ask("PATCH", `${MAPS}/a`, configMap(1000), MERGE), /too large/);
+  const { ask: send } = withSmallStore();
+  assert.equal((await send("POST", MAPS, configMap(1))).metadata.managedFields.length, 1);
+  assert.equal((await send("PATCH", `${MAPS}/a`, configMap(100), MERGE)).metadata.managedFields, undefined);
+  await assert.rejects(send("PATCH", `${MAPS}/a`, configMap(1000), MERGE), /too large/);
 });
 
 test("an applied object never loses its field managers", async () => {
@@ -41,8 +41,8 @@ test("very many field managers or owners don't keep the server busy", { timeout:
   const names = Array.from({ length: 22_000 }, (_, index) => `n${index}`);
   const managedFields = names.map((manager) => ({ manager, operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} }));
   const ownerReferences = names.map((uid) => ({ apiVersion: "v1", kind: "Pod", name: "a", uid }));
-  const { ask } = apiRig();
-  assert.equal((await ask("POST", MAPS, { metadata: { name: "b", managedFields } })).metadata.name, "b");
-  const created = await ask("POST", MAPS, { metadata: { name: "a", ownerReferences } });
+  const { ask: send } = apiRig();
+  assert.equal((await send("POST", MAPS, { metadata: { name: "b", managedFields } })).metadata.name, "b");
+  const created = await send("POST", MAPS, { metadata: { name: "a", ownerReferences } });
   assert.equal(created.metadata.ownerReferences.length, names.length);
 });

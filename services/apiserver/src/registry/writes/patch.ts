@@ -94,7 +94,7 @@ async function apply(ctx: ServerContext, call: Call, def: ResourceDefinition, op
     checkIdentity(def, object, { namespace, name });
     return createInstead(ctx, call, def, { object }, { ...options, applied: true });
   };
-  await ctx.store.fresh();
+  await ctx.store.waitUntilFresh();
   if (cacheOf(ctx, def).get(keyOf(def, namespace, name))) return upsert(update, create);
   return create().catch((error) => {
     if (!isAlreadyExists(error)) throw error;

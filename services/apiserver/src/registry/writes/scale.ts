@@ -55,10 +55,10 @@ export async function scale(ctx: ServerContext, call: Call, def: ResourceDefinit
   // Admission plugins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
   const admitting: ServerContext = { ...ctx, admission: throughView(ctx.admission, view, scales) };
   const reply = await modify(admitting, call, def, options, (current) => {
-    const shown = scaleWithManagers(def, current);
+    const currentScale = scaleWithManagers(def, current);
     // An apply would have a conflict with this made-up number.
-    if (!isApply && view.whyUnreadable?.(current)) shown["spec"] = { replicas: NO_REPLICAS };
-    const wanted = change(shown);
+    if (!isApply && view.whyUnreadable?.(current)) currentScale["spec"] = { replicas: NO_REPLICAS };
+    const wanted = change(currentScale);
     if (def.custom && replicasOf(wanted) === NO_REPLICAS)
       throw apiError("BadRequest", `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`);
     // The validation of a custom resource checks the number where it is stored.

@@ -86,7 +86,7 @@ async function retryOnRecordConflict<T extends Outcome>(
     const result = await write();
     if (result && (result.ok || (result.current?.revision ?? 0) !== revision)) return result;
     // The cache didn't show the change yet.
-    await store.fresh();
+    await store.waitUntilFresh();
   }
   throw apiError("ServerTimeout", "the addresses and ports change too often, please try again", { retryAfterSeconds: 1 });
 }

@@ -12,39 +12,39 @@ const map = (data: object, metadata: object = {}) => ({
 });
 
 test("an update with an old resourceVersion is a conflict, and one without any replaces the object", async () => {
-  const { ask } = apiRig();
-  const first = await ask("POST", MAPS, map({ n: "1" }));
-  await ask("PUT", `${MAPS}/a`, { ...first, data: { n: "2" } });
-  assert.match(await ask("PUT", `${MAPS}/a`, { ...first, data: { n: "3" } }), /^Conflict: .*the object has been modified/);
-  assert.deepEqual((await ask("PUT", `${MAPS}/a`, map({ n: "4" }))).data, { n: "4" });
-  assert.match(await ask("PUT", `${MAPS}/b`, map({}, { name: "b" })), /^NotFound/);
+  const { ask: send } = apiRig();
+  const first = await send("POST", MAPS, map({ n: "1" }));
+  await send("PUT", `${MAPS}/a`, { ...first, data: { n: "2" } });
+  assert.match(await send("PUT", `${MAPS}/a`, { ...first, data: { n: "3" } }), /^Conflict: .*the object has been modified/);
+  assert.deepEqual((await send("PUT", `${MAPS}/a`, map({ n: "4" }))).data, { n: "4" });
+  assert.match(await send("PUT", `${MAPS}/b`, map({}, { name: "b" })), /^NotFound/);
 });
 
 test("an update with another UID is a conflict, because it targets a deleted object", async () => {
-  const { ask } = apiRig();
-  const { metadata } = await ask("POST", MAPS, map({ n: "1" }));
-  const answer = await ask("PUT", `${MAPS}/a`, map({ n: "2" }, { uid: "other" }));
-  assert.match(answer, /^Conflict: .*Precondition failed: UID in precondition: other, UID in object meta: /);
-  assert.ok(answer.endsWith(metadata.uid));
+  const { ask: send } = apiRig();
+  const { metadata } = await send("POST", MAPS, map({ n: "1" }));
+  const response = await send("PUT", `${MAPS}/a`, map({ n: "2" }, { uid: "other" }));
+  assert.match(response, /^Conflict: .*Precondition failed: UID in precondition: other, UID in object meta: /);
+  assert.ok(response.endsWith(metadata.uid));
 });
 
 test("some kinds can be created by an update, if the user may create them, and some reject updates without a resourceVersion", async () => {
-  const { ask, ctx } = apiRig();
+  const { ask: send, ctx } = apiRig();
   const leases = "/apis/coordination.k8s.io/v1/namespaces/ns/leases";
   const lease = { kind: "Lease", apiVersion: "coordination.k8s.io/v1", metadata: { name: "l", namespace: "ns" }, spec: {} };
   const { authorize } = ctx.authorizer;
   ctx.authorizer.authorize = ({ verb }) => ({ allowed: false, denied: false, reason: verb });
-  assert.match(await ask("PUT", `${leases}/l`, lease), /^Forbidden: .* cannot create resource "leases"/);
+  assert.match(await send("PUT", `${leases}/l`, lease), /^Forbidden: .* cannot create resource "leases"/);
   ctx.authorizer.authorize = authorize;
-  assert.ok((await ask("PUT", `${leases}/l`, lease)).metadata.uid);
+  assert.ok((await send("PUT", `${leases}/l`, lease)).metadata.uid);
   assert.match(
-    await ask("PUT", `${leases}/l`, lease),
+    await send("PUT", `${leases}/l`, lease),
     /^Invalid: .*metadata.resourceVersion: Invalid value: 0: must be specified for an update/,
   );
 });
 
 test("an update of the status leaves the spec as it is, and the other way round", async () => {
-  const { ask } = apiRig();
+  const { ask: send } = apiRig();
   const pods = "/api/v1/namespaces/ns/pods";
   const pod = {
     kind: "Pod",
@@ -52,65 +52,65 @@ test("an update of the status leaves the spec as it is, and the other way round"
     metadata: { name: "p", namespace: "ns" },
     spec: { containers: [{ name: "c", image: "i" }] },
   };
-  const made = await ask("POST", pods, pod);
+  const made = await send("POST", pods, pod);
   const changed = { ...made, spec: { ...made.spec, activeDeadlineSeconds: 9 }, status: { ...made.status, phase: "Running" } };
-  const status = await ask("PUT", `${pods}/p/status`, changed);
+  const status = await send("PUT", `${pods}/p/status`, changed);
   assert.deepEqual([status.status.phase, status.spec.activeDeadlineSeconds], ["Running", undefined]);
-  const spec = await ask("PUT", `${pods}/p`, { ...status, spec: changed.spec, status: { phase: "Failed" } });
+  const spec = await send("PUT", `${pods}/p`, { ...status, spec: changed.spec, status: { phase: "Failed" } });
   assert.deepEqual([spec.status.phase, spec.spec.activeDeadlineSeconds], ["Running", 9]);
 });
 
 test("concurrent patches all take effect", async () => {
-  const { ask } = apiRig();
-  await ask("POST", MAPS, map({}));
+  const { ask: send } = apiRig();
+  await send("POST", MAPS, map({}));
   const keys = Array.from({ length: 10 }, (_, i) => `k${i}`);
-  await Promise.all(keys.map((key) => ask("PATCH", `${MAPS}/a`, { data: { [key]: "1" } }, MERGE)));
-  assert.deepEqual(Object.keys((await ask("GET", `${MAPS}/a`)).data).sort(), keys);
+  await Promise.all(keys.map((key) => send("PATCH", `${MAPS}/a`, { data: { [key]: "1" } }, MERGE)));
+  assert.deepEqual(Object.keys((await send("GET", `${MAPS}/a`)).data).sort(), keys);
 });
 
 test("concurrent applies of a new object all succeed", async () => {
-  const { ask } = apiRig();
-  const apply = (key: string) => ask("PATCH", `${MAPS}/a?fieldManager=${key}`, { ...map({ [key]: "1" }) }, "application/apply-patch+yaml");
-  const answers = await Promise.all(["x", "y", "z"].map(apply));
+  const { ask: send } = apiRig();
+  const apply = (key: string) => send("PATCH", `${MAPS}/a?fieldManager=${key}`, { ...map({ [key]: "1" }) }, "application/apply-patch+yaml");
+  const responses = await Promise.all(["x", "y", "z"].map(apply));
   assert.deepEqual(
-    answers.map(({ kind }) => kind),
+    responses.map(({ kind }) => kind),
     ["ConfigMap", "ConfigMap", "ConfigMap"],
   );
-  assert.deepEqual(Object.keys((await ask("GET", `${MAPS}/a`)).data).sort(), ["x", "y", "z"]);
+  assert.deepEqual(Object.keys((await send("GET", `${MAPS}/a`)).data).sort(), ["x", "y", "z"]);
 });
 
 test("an update that changes nothing isn't written", async () => {
-  const { ask, store } = apiRig();
-  const made = await ask("POST", MAPS, map({ n: "1" }));
+  const { ask: send, store } = apiRig();
+  const made = await send("POST", MAPS, map({ n: "1" }));
   const { writes } = store;
-  assert.equal((await ask("PUT", `${MAPS}/a`, made)).metadata.resourceVersion, made.metadata.resourceVersion);
+  assert.equal((await send("PUT", `${MAPS}/a`, made)).metadata.resourceVersion, made.metadata.resourceVersion);
   assert.equal(store.writes, writes);
 });
 
 test("the first update of a claim is written even if it changes nothing, as in upstream, but not the second", async () => {
-  const { ask } = apiRig();
+  const { ask: send } = apiRig();
   const claims = "/api/v1/namespaces/ns/persistentvolumeclaims";
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  const made = await ask("POST", claims, { ...map({}), kind: "PersistentVolumeClaim", data: undefined, spec });
+  const made = await send("POST", claims, { ...map({}), kind: "PersistentVolumeClaim", data: undefined, spec });
   const versions = [made.metadata.resourceVersion];
-  for (let i = 0; i < 2; i++) versions.push((await ask("PATCH", `${claims}/a`, {}, MERGE)).metadata.resourceVersion);
+  for (let i = 0; i < 2; i++) versions.push((await send("PATCH", `${claims}/a`, {}, MERGE)).metadata.resourceVersion);
   assert.notEqual(versions[1], versions[0]);
   assert.equal(versions[2], versions[1]);
 });
 
 test("a dry run shows the result and writes nothing", async () => {
-  const { ask, store } = apiRig();
-  await ask("POST", MAPS, map({ n: "1" }));
+  const { ask: send, store } = apiRig();
+  await send("POST", MAPS, map({ n: "1" }));
   const { writes } = store;
-  assert.deepEqual((await ask("PATCH", `${MAPS}/a?dryRun=All`, { data: { n: "2" } }, MERGE)).data, { n: "2" });
+  assert.deepEqual((await send("PATCH", `${MAPS}/a?dryRun=All`, { data: { n: "2" } }, MERGE)).data, { n: "2" });
   assert.equal(store.writes, writes);
 });
 
 test("a terminating object is deleted when an update removes its last finalizer", async () => {
-  const { ask } = apiRig();
-  await ask("POST", MAPS, map({}, { finalizers: ["example.com/a"] }));
-  const marked = await ask("DELETE", `${MAPS}/a`);
+  const { ask: send } = apiRig();
+  await send("POST", MAPS, map({}, { finalizers: ["example.com/a"] }));
+  const marked = await send("DELETE", `${MAPS}/a`);
   assert.ok(marked.metadata.deletionTimestamp);
-  await ask("PATCH", `${MAPS}/a`, { metadata: { finalizers: null } }, MERGE);
-  assert.match(await ask("GET", `${MAPS}/a`), /^NotFound/);
+  await send("PATCH", `${MAPS}/a`, { metadata: { finalizers: null } }, MERGE);
+  assert.match(await send("GET", `${MAPS}/a`), /^NotFound/);
 });

@@ -15,19 +15,19 @@ function rig(validate: (service: Service) => Promise<void> | void) {
 
 test("validating admission sees the address, the IP family and the node port that a Service gets", async () => {
   let seen: Service["spec"] | undefined;
-  const { ask } = rig(({ spec }) => void (seen = spec));
-  const { spec } = (await ask("POST", SERVICES, service("a"))) as Service;
+  const { ask: send } = rig(({ spec }) => void (seen = spec));
+  const { spec } = (await send("POST", SERVICES, service("a"))) as Service;
   assert.ok(spec?.clusterIP && spec.ipFamilies && spec.ports?.[0]?.nodePort);
   assert.deepEqual(seen, spec);
 });
 
 test("a Service gets another address if its own is taken while admission checks it", async () => {
   let taken: string | undefined;
-  const { ask, reserved } = rig(async ({ metadata, spec }) => {
+  const { ask: send, reserved } = rig(async ({ metadata, spec }) => {
     if (metadata.name === "a")
-      taken = ((await ask("POST", SERVICES, service("b", { clusterIP: spec?.clusterIP }))) as Service).spec?.clusterIP;
+      taken = ((await send("POST", SERVICES, service("b", { clusterIP: spec?.clusterIP }))) as Service).spec?.clusterIP;
   });
-  const { spec } = (await ask("POST", SERVICES, service("a"))) as Service;
+  const { spec } = (await send("POST", SERVICES, service("a"))) as Service;
   assert.notEqual(spec?.clusterIP, taken);
   assert.deepEqual(reserved().addresses, [spec?.clusterIP, taken].sort());
 });

@@ -6,7 +6,7 @@ test("reads that arrive while a request to etcd is running share the next one", 
   const requests: (() => void)[] = [];
   const index = new ReadIndex(() => new Promise((resolve) => requests.push(resolve)));
   const order: string[] = [];
-  const read = (name: string) => index.fresh().then(() => order.push(name));
+  const read = (name: string) => index.waitUntilFresh().then(() => order.push(name));
   const first = read("first");
   const later = [read("second"), read("third")];
   assert.equal(requests.length, 1, "one question for the first; the others may not rely on it");
@@ -23,7 +23,7 @@ test("reads that arrive while a request to etcd is running share the next one", 
 test("if a request to etcd fails, only the reads that wait for it fail", async () => {
   let fail = true;
   const index = new ReadIndex(() => (fail ? Promise.reject(new Error("down")) : Promise.resolve()));
-  await assert.rejects(index.fresh(), /down/);
+  await assert.rejects(index.waitUntilFresh(), /down/);
   fail = false;
-  await index.fresh();
+  await index.waitUntilFresh();
 });

@@ -17,7 +17,7 @@ export class ReadIndex {
   }
 
   /** Resolves when the cache is up to date. Rejects with the error of `sync`. */
-  fresh(): Promise<void> {
+  waitUntilFresh(): Promise<void> {
     if (!this.running) return this.begin();
     this.next ??= this.running.then(
       () => this.begin(),

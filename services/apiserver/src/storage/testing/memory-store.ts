@@ -44,9 +44,9 @@ export class MemoryStore implements Used {
     return cache;
   }
 
-  async fresh(): Promise<void> {}
+  async waitUntilFresh(): Promise<void> {}
 
-  async reach(): Promise<true> {
+  async waitForRevision(): Promise<true> {
     return true;
   }
 
@@ -61,7 +61,7 @@ export class MemoryStore implements Used {
   }
 
   /** This store keeps no history beside that of its caches. */
-  async recall(_resource: string, revision: number): Promise<void> {
+  async backfillHistory(_resource: string, revision: number): Promise<void> {
     throw apiError("Expired", `revision ${revision} has been compacted`);
   }
 

@@ -99,13 +99,13 @@ async function resign(session: Session, { key, rev }: pb.LeaderKey): Promise<voi
 /** Sends the current leader, then everything that it and its successors proclaim, until the call ends. */
 async function observe(session: Session, prefix: string, call: StreamCall): Promise<void> {
   const send = (kv: Version) => call.send(encode(pb.LeaderResponse, { header: headerOf(session.c), kv: toWire(kv) }));
-  const { machine } = session.c.replica;
+  const { stateMachine } = session.c.replica;
   call.open();
   for (;;) {
     const leader = await session.oldest(prefix);
     if (!leader) {
       // The next key that is put belongs to the next leader, which the next round of the loop looks up.
-      await session.next({ key: prefix, end: endOf(prefix) }, machine.store.revision + 1, "put");
+      await session.next({ key: prefix, end: endOf(prefix) }, stateMachine.store.revision + 1, "put");
       continue;
     }
     send(leader);

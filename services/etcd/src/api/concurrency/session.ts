@@ -70,7 +70,7 @@ export class Session {
    * @throws CanceledError if the call closes first
    */
   next(keys: { key: Bytes; end: Bytes | undefined }, start: number, wanted: "put" | "delete" | "any"): Promise<Version | "compacted"> {
-    const { watch } = this.c.replica.machine;
+    const { watch } = this.c.replica.stateMachine;
     return new Promise((resolve, reject) => {
       if (this.closed) return reject(new CanceledError());
       const done = (event: Version | "compacted" | undefined) => {
@@ -91,7 +91,7 @@ export class Session {
 
   private async range(keys: { key: Bytes; end: Bytes | undefined }, createRevision_max: number, descending: boolean): Promise<Version[]> {
     await linearizable(this.c);
-    const { store, auth } = this.c.replica.machine;
+    const { store, auth } = this.c.replica.stateMachine;
     auth.requireRead(this.who, keys);
     try {
       return range(store, {

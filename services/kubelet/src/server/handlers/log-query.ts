@@ -23,7 +23,7 @@ const OPTIONS = ["sinceTime", "untilTime", "tailLines", "pattern", "boot"];
 const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/;
 
 /**
- * Reads the parameters of a request. Returns undefined if it has none, and then wants the list of files.
+ * Parses the query parameters. Returns undefined if there are none, which is a request for the directory listing.
  * @throws HttpError 400 with upstream's messages
  */
 export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery | undefined> {
@@ -106,7 +106,7 @@ export async function* logLines(path: string, { since_ms, until_ms, tailLines, p
     if (time) at_ms = Date.parse(time[0]);
     if ((since_ms > Number.NEGATIVE_INFINITY && at_ms < since_ms) || at_ms > until_ms || (pattern && !pattern.test(line))) continue;
     last.push(line);
-    // To remove one line at a time would be slow in long logs.
+    // Removing one line at a time would be slow in long logs.
     if (last.length > 2 * tailLines) last = last.slice(last.length - tailLines);
   }
   yield* last.slice(Math.max(0, last.length - tailLines));

@@ -1,5 +1,5 @@
 import type { KubeletConfig } from "../../config.ts";
-import { readMachine, readResources } from "../../node/machine.ts";
+import { readMachineInfo, readResources } from "../../node/machine-info.ts";
 import type { WorkerDeps } from "../../worker/deps.ts";
 import { respond, respondJson } from "../http.ts";
 import type { Route } from "../routes.ts";
@@ -22,7 +22,7 @@ export function statsRoutes(
   const processes = new ProcessMeter(deps.clock, deps.runtime);
   const volumes = new VolumeMetrics(deps.clock);
   const { cpus, memory_bytes } = readResources("/");
-  const machine = { ...readMachine(config.nodeName), cpus, memory_bytes };
+  const machine = { ...readMachineInfo(config.nodeName), cpus, memory_bytes };
   const input = { nodeName: config.nodeName, startedAt_ms: deps.clock.now(), memory_bytes, rootDirectory: config.rootDirectory };
   const methods = ["GET", "HEAD"];
   return [

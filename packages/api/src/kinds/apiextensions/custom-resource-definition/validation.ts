@@ -135,16 +135,16 @@ const PARTS = ["schema", "subresources", "additionalPrinterColumns", "selectable
 function validateVersions(versions: Spec["versions"], given: Spec["versions"] | undefined, errors: FieldErrors): void {
   // What all versions have in common belongs to the definition itself in its internal form.
   const own = PARTS.filter((name) => given?.some((version) => !jsonEqual(version[name], given[0]?.[name])));
-  const shown = given?.map(({ name, served, storage, deprecated, deprecationWarning, ...parts }) => {
+  const badValue = given?.map(({ name, served, storage, deprecated, deprecationWarning, ...parts }) => {
     const different = Object.fromEntries(own.map((part) => [part, parts[part]]));
     const version = { name, served, storage, deprecated, deprecationWarning, ...different };
     return internalForm("apiextensions/v1.CustomResourceDefinitionVersion", version);
   });
   if (new Set(versions.map(({ name }) => name)).size < versions.length) {
-    errors.invalid("spec.versions", shown, "must contain unique version names");
+    errors.invalid("spec.versions", badValue, "must contain unique version names");
   }
   if (versions.filter(({ storage }) => storage).length !== 1) {
-    errors.invalid("spec.versions", shown, "must have exactly one version marked as storage version");
+    errors.invalid("spec.versions", badValue, "must have exactly one version marked as storage version");
   }
   // Upstream still has the field of v1beta1 for the only version, and fills it with the first name.
   const first = versions[0]?.name;

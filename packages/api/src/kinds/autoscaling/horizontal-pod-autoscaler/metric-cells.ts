@@ -21,7 +21,7 @@ function formatMetric(spec: MetricSpec, status: MetricStatus | undefined): strin
     case "Object":
       return valueOrAverage(spec.object?.target, status?.object?.current);
     case "Pods":
-      return `${shown(status?.pods?.current, "averageValue")}/${spec.pods?.target.averageValue ?? ""}`;
+      return `${format(status?.pods?.current, "averageValue")}/${spec.pods?.target.averageValue ?? ""}`;
     case "Resource":
       return `${spec.resource?.name}: ${usage(spec.resource?.target, status?.resource?.current)}`;
     case "ContainerResource":
@@ -32,16 +32,16 @@ function formatMetric(spec: MetricSpec, status: MetricStatus | undefined): strin
 }
 
 /** Upstream distinguishes an unknown metric from one whose status lacks the value. */
-const shown = (current: Current | undefined, name: "value" | "averageValue"): string =>
+const format = (current: Current | undefined, name: "value" | "averageValue"): string =>
   current === undefined ? UNKNOWN : (current[name] ?? "<nil>");
 
 function valueOrAverage(target: Target | undefined, current: Current | undefined): string {
   if (target?.averageValue !== undefined) return `${current?.averageValue ?? UNKNOWN}/${target.averageValue} (avg)`;
-  return `${shown(current, "value")}/${target?.value ?? "<nil>"}`;
+  return `${format(current, "value")}/${target?.value ?? "<nil>"}`;
 }
 
 function usage(target: Target | undefined, current: Current | undefined): string {
-  if (target?.averageValue !== undefined) return `${shown(current, "averageValue")}/${target.averageValue}`;
+  if (target?.averageValue !== undefined) return `${format(current, "averageValue")}/${target.averageValue}`;
   const percent = (value: number | undefined, without: string): string => (value === undefined ? without : `${value}%`);
   return `${percent(current?.averageUtilization, UNKNOWN)}/${percent(target?.averageUtilization, "<auto>")}`;
 }

@@ -106,7 +106,7 @@ function readAnnotations(annotations: Record<string, string> = {}) {
 
 /** Upstream writes the behavior with its internal names, and with null for what isn't set. */
 function behaviorToV1({ scaleUp, scaleDown }: Behavior): Json {
-  const shown = (rules: Behavior["scaleUp"]) =>
+  const format = (rules: Behavior["scaleUp"]) =>
     rules && {
       StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
       SelectPolicy: rules.selectPolicy ?? null,
@@ -114,7 +114,7 @@ function behaviorToV1({ scaleUp, scaleDown }: Behavior): Json {
         rules.policies?.map(({ type, value, periodSeconds }) => ({ Type: type, Value: value, PeriodSeconds: periodSeconds })) ?? null,
       Tolerance: rules.tolerance ?? null,
     };
-  return { ScaleUp: shown(scaleUp) ?? null, ScaleDown: shown(scaleDown) ?? null };
+  return { ScaleUp: format(scaleUp) ?? null, ScaleDown: format(scaleDown) ?? null };
 }
 
 /** Turns internal names such as "ScaleUp" into those of version v2. Clients may use either. */

@@ -1,4 +1,4 @@
-/** A moment as local time. Months count from 1, and weekdays from Sunday as 0. */
+/** An instant in local time. Months count from 1, and weekdays from Sunday as 0. */
 export interface LocalTime {
   year: number;
   month: number;
@@ -32,14 +32,14 @@ export class Zone {
   }
 
   local(at_ms: number): LocalTime {
-    const shown = new Date(this.shifted_ms(at_ms));
+    const localDate = new Date(this.shifted_ms(at_ms));
     return {
-      year: shown.getUTCFullYear(),
-      month: shown.getUTCMonth() + 1,
-      day: shown.getUTCDate(),
-      weekday: shown.getUTCDay(),
-      hour: shown.getUTCHours(),
-      minute: shown.getUTCMinutes(),
+      year: localDate.getUTCFullYear(),
+      month: localDate.getUTCMonth() + 1,
+      day: localDate.getUTCDate(),
+      weekday: localDate.getUTCDay(),
+      hour: localDate.getUTCHours(),
+      minute: localDate.getUTCMinutes(),
     };
   }
 

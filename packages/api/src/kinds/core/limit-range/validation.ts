@@ -56,7 +56,8 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
   const [max, min, limited, requested, ratio] = LISTS.map(value);
   const text = (quantity: Quantity) => formatQuantity(quantity);
   const above = (a: Quantity | undefined, b: Quantity | undefined): boolean => !!a && !!b && compareQuantity(a, b) > 0;
-  const report = (list: string, shown: Quantity, problem: string) => errors.invalid(`${field}.${list}[${name}]`, text(shown), problem);
+  const report = (list: string, badValue: Quantity, problem: string) =>
+    errors.invalid(`${field}.${list}[${name}]`, text(badValue), problem);
   if (min && max && above(min, max)) report("min", min, `min value ${text(min)} is greater than max value ${text(max)}`);
   if (min && requested && above(min, requested)) {
     report("defaultRequest", requested, `min value ${text(min)} is greater than default request value ${text(requested)}`);

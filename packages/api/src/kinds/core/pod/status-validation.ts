@@ -90,8 +90,8 @@ function validateAddresses(name: "podIPs" | "hostIPs", list: readonly { ip?: str
   const wrong = ips.findIndex((ip) => parseIp(ip) === undefined);
   if (wrong >= 0) errors.internal(`status.${name}`, `failed to check for dual stack with error:invalid IP[${wrong}]: ${ips[wrong]}`);
   if (wrong >= 0 || ips.length > 2 || ips[0]?.includes(":") === ips[1]?.includes(":")) {
-    const shown = ips.map((ip) => ({ IP: ip }));
-    errors.invalid(`status.${name}`, shown, "may specify no more than one IP for each IP family");
+    const badValue = ips.map((ip) => ({ IP: ip }));
+    errors.invalid(`status.${name}`, badValue, "may specify no more than one IP for each IP family");
   }
 }
 

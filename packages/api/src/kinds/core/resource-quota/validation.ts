@@ -99,13 +99,13 @@ function validateSelector({ scopes, scopeSelector, hard = {} }: Spec, errors: Fi
   const at = "spec.scopeSelector.matchExpressions";
   const names: string[] = [];
   const unsupported = unsupportedCounts(hard);
-  let shown: unknown;
+  let badValue: unknown;
   for (const { scopeName, operator, values = [] } of scopeSelector?.matchExpressions ?? []) {
     names.push(scopeName);
     if (!SCOPES.includes(scopeName)) errors.invalid(`${at}.scopeName`, scopeName, "unsupported scope");
     for (let left = unsupported(scopeName); left > 0; left--) {
-      shown ??= internalForm("core/v1.ScopeSelector", scopeSelector);
-      errors.invalid(at, shown, "unsupported scope applied to resource");
+      badValue ??= internalForm("core/v1.ScopeSelector", scopeSelector);
+      errors.invalid(at, badValue, "unsupported scope applied to resource");
     }
     if (!CLASS_SCOPES.includes(scopeName) && SCOPES.includes(scopeName) && operator !== "Exists") {
       const problem =

@@ -1,4 +1,4 @@
-/** Shows workloads with spec.replicas as autoscaling/v1 Scale. */
+/** Exposes workloads with spec.replicas as autoscaling/v1 Scale. */
 import { ageColumn, column, defineResource, nameColumn } from "../../../define.ts";
 import type { ResourceDefinition, ScaleView } from "../../../definition.ts";
 import { virtualType } from "../../../resource-type.ts";

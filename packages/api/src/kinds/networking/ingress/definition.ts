@@ -34,7 +34,7 @@ const HOSTS_SHOWN = 3;
 /** Shows the first hosts. If more rules follow, upstream counts all other rules, also those without a host. */
 function hosts({ spec }: Ingress): string {
   const rules = spec?.rules ?? [];
-  const shown = rules.filter(({ host }) => host).slice(0, HOSTS_SHOWN);
-  const hasMore = shown.length === HOSTS_SHOWN && shown.at(-1) !== rules.at(-1);
-  return (shown.map(({ host }) => host).join(",") || "*") + (hasMore ? ` + ${rules.length - HOSTS_SHOWN} more...` : "");
+  const listed = rules.filter(({ host }) => host).slice(0, HOSTS_SHOWN);
+  const hasMore = listed.length === HOSTS_SHOWN && listed.at(-1) !== rules.at(-1);
+  return (listed.map(({ host }) => host).join(",") || "*") + (hasMore ? ` + ${rules.length - HOSTS_SHOWN} more...` : "");
 }

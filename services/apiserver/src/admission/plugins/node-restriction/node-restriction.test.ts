@@ -32,9 +32,9 @@ const user = { name: "system:node:w1", groups: ["system:nodes", "system:authenti
 
 function check(name: string, what: What, object: object | undefined, old: object | undefined, expected: string | RegExp): void {
   test(name, async () => {
-    const answer = await admit(plugin, { user, ...what }, object, old);
-    if (typeof expected === "string") assert.equal(answer, expected);
-    else assert.match(answer, expected);
+    const response = await admit(plugin, { user, ...what }, object, old);
+    if (typeof expected === "string") assert.equal(response, expected);
+    else assert.match(response, expected);
   });
 }
 

@@ -53,7 +53,7 @@ async function checkOwner({ node, store, reject }: NodeWrite, pod: Pod, who: str
   if (owner.controller !== true) reject(`${who} can only create pods with a controller owner reference set to itself`);
   if (owner.blockOwnerDeletion) reject(`${who} must not set blockOwnerDeletion on an owner reference`);
   const find = () => cachedObject(store, "nodes", "", node);
-  if (!find()) await store.fresh();
+  if (!find()) await store.waitUntilFresh();
   const found = find();
   if (!found) throw notFound({ group: "", resource: "node" }, node);
   const { uid } = found.metadata;
@@ -62,7 +62,7 @@ async function checkOwner({ node, store, reject }: NodeWrite, pod: Pod, who: str
 
 async function checkEviction({ attributes, node, store, reject }: NodeWrite): Promise<void> {
   const find = () => cachedObject(store, "pods", attributes.namespace, attributes.name);
-  if (!find()) await store.fresh();
+  if (!find()) await store.waitUntilFresh();
   const pod = find();
   if (!pod) throw notFound({ group: "", resource: "pod" }, attributes.name);
   if (pod.spec?.nodeName !== node) reject(`node ${node} can only evict pods with spec.nodeName set to itself`);

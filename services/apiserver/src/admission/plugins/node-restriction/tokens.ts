@@ -22,7 +22,7 @@ export async function checkToken(write: NodeWrite): Promise<void> {
   if (!reference.uid) return reject("node requested token with a pod binding without a uid");
   const podName = reference.name;
   const find = () => cachedObject(store, "pods", attributes.namespace, podName);
-  if (find()?.metadata.uid !== reference.uid) await store.fresh();
+  if (find()?.metadata.uid !== reference.uid) await store.waitUntilFresh();
   const pod = find();
   if (!pod) throw notFound({ group: "", resource: "pod" }, reference.name);
   if (pod.metadata.uid !== reference.uid) {

@@ -39,7 +39,7 @@ export function tokenRig() {
         issuers: issuers.length > 0 ? issuers : ["https://api"],
         audiences: ["api"],
       }),
-    async ask(
+    async send(
       tokens: ServiceAccountTokens,
       token: string,
       output: AuthenticationOutput = { annotations: {}, warnings: [] },

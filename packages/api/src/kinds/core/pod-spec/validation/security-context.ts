@@ -142,10 +142,10 @@ export function validateContainerSecurity(
   validateSeccomp(context.seccompProfile, `${field}.seccompProfile`, errors);
   if (context.allowPrivilegeEscalation === false) {
     const cannot = "cannot set `allowPrivilegeEscalation` to false and ";
-    const shown = internalForm("core/v1.SecurityContext", context);
-    if (context.privileged) errors.invalid(field, shown, `${cannot}\`privileged\` to true`);
+    const badValue = internalForm("core/v1.SecurityContext", context);
+    if (context.privileged) errors.invalid(field, badValue, `${cannot}\`privileged\` to true`);
     const admin = (context.capabilities?.add ?? []).some((name) => name === "CAP_SYS_ADMIN");
-    if (admin) errors.invalid(field, shown, `${cannot}\`capabilities.Add\` CAP_SYS_ADMIN`);
+    if (admin) errors.invalid(field, badValue, `${cannot}\`capabilities.Add\` CAP_SYS_ADMIN`);
   }
   validateWindowsOptions(context.windowsOptions, `${field}.windowsOptions`, errors);
   validateAppArmor(context.appArmorProfile, `${field}.appArmorProfile`, errors);

@@ -70,11 +70,11 @@ export function portalName(
   volume: string,
   { initiatorName, targetPortal = "" }: Source,
   field: string,
-  shown: string,
+  badValue: string,
   errors: FieldErrors,
 ): void {
   const rule = "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.";
-  if (initiatorName !== undefined && `${volume}:${targetPortal}`.length > PORTAL_NAME_MAX) errors.invalid(field, shown, rule);
+  if (initiatorName !== undefined && `${volume}:${targetPortal}`.length > PORTAL_NAME_MAX) errors.invalid(field, badValue, rule);
 }
 
 export function iscsi(source: Source, field: string, errors: FieldErrors, inVolume = false): void {

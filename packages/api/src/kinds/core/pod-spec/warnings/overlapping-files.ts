@@ -54,14 +54,14 @@ const COMPARED_MAX = 250;
 const WARNINGS_MAX = 100;
 
 function overlaps(volume: string, kind: string, files: readonly File[]): string[] {
-  const shown = ({ path, source }: File) => `${JSON.stringify(path)}${source ? ` (${source})` : ""}`;
+  const formatted = ({ path, source }: File) => `${JSON.stringify(path)}${source ? ` (${source})` : ""}`;
   const isWithin = ({ path }: File, outer: File) => (path[outer.path.length] ?? "/") === "/" && path.startsWith(outer.path);
   const warnings: string[] = [];
   const earlier: File[] = [];
   for (const file of files.filter(({ path }) => path)) {
     if (warnings.length >= WARNINGS_MAX) break;
     for (const other of earlier.filter((one) => isWithin(file, one) || isWithin(one, file)))
-      warnings.push(`volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${shown(file)} with ${shown(other)}`);
+      warnings.push(`volume ${JSON.stringify(volume)} (${kind}): overlapping paths: ${formatted(file)} with ${formatted(other)}`);
     if (earlier.length < COMPARED_MAX) earlier.push(file);
   }
   return warnings;

@@ -9,8 +9,8 @@ type Port = NonNullable<Container["ports"]>[number] & { hostPort: number; hostIP
 /** Upstream shows the port as Go prints its structure. */
 function withoutHostPort({ field, name = "", hostPort, containerPort, protocol, hostIP }: Port): string[] {
   if (hostIP === "" || hostPort !== 0) return [];
-  const shown = `{Name:${name} HostPort:${hostPort} ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
-  return [`${field}: hostIP set without hostPort: ${shown}`];
+  const formatted = `{Name:${name} HostPort:${hostPort} ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
+  return [`${field}: hostIP set without hostPort: ${formatted}`];
 }
 
 /** @param other an earlier port with the same number and protocol */

@@ -5,7 +5,7 @@ import type { HostResources } from "./capacity.ts";
 import type { MachineInfo } from "./status.ts";
 
 /** Reads the properties of the node that don't change while it runs. */
-export function readMachine(hostname: string): MachineInfo & { appArmor: boolean } {
+export function readMachineInfo(hostname: string): MachineInfo & { appArmor: boolean } {
   return {
     hostname,
     machineID: read("/etc/machine-id"),
