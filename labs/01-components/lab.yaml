@@ -30,7 +30,7 @@ spec:
     - name: freeze
       probes: [{name: site, every_ms: 100, http: {service: site}}]
       record:
-        # The address of the site is found out while the API servers still work.
+        # Look up the application's address while the API servers are still available.
         - {name: reached, value: "true", when: probe.site.ok > 0}
         - {name: frozen, value: seen.servers, when: "components.filter(c, c.component == 'kube-apiserver').all(c, c.state == 'paused')"}
         - {name: pages, value: probe.site.ok}

@@ -21,7 +21,7 @@ spec:
         metadata: {labels: {app: $app}}
         spec:
           containers: [{name: web, image: "lab/web:v1"}]
-          # Pods wait for a lost node for five minutes by default. That would be too long for a lab.
+          # Pods tolerate an unreachable node for five minutes by default, which is too long for a lab.
           tolerations:
           - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 2}
           - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 2}

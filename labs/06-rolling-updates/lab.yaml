@@ -22,7 +22,7 @@ spec:
           containers:
           - name: web
             image: lab/web:v1
-            # A pod that has to end answers for one more second, until no node sends it requests any more.
+            # A terminating pod keeps serving for one more second, until no node routes requests to it.
             env: [{name: DRAIN, value: "1"}]
             readinessProbe: {httpGet: {path: /, port: 80}, periodSeconds: 1}
     EOF

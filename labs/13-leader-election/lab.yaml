@@ -26,7 +26,7 @@ spec:
         - {name: oldTerm, value: term, when: etcdLeader == seen.oldLeader}
         - {name: newLeader, value: etcdLeader, when: etcdLeader != '' && term > seen.oldTerm}
         - {name: newTerm, value: term, when: etcdLeader == seen.newLeader}
-        # The gap is over when writes succeed again.
+        # The outage ends when writes succeed again.
         - {name: gap, value: probe.writes.gap, when: now - at.newLeader > 1.0 && probe.writes.silence < 0.3}
       solution: flotilla kill etcd-leader
 

@@ -9,7 +9,7 @@ spec:
     app: [library, museum, theatre, cinema, harbour]
     kilobytes: [700, 800, 900, 1000]
   observe: [configmaps]
-  # The store gets a limit of 20 MB more than it has, so that it is full within a minute.
+  # The etcd quota is set 20 MB above the current database size, so that it is reached within a minute.
   setUp: |
     kubectl create deployment $app --image=lab/web:v1
     kubectl expose deployment $app --port=80 --type=NodePort

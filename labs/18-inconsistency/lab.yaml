@@ -10,8 +10,8 @@ spec:
     before: [112, 125, 131, 144, 158]
     after: [17, 23, 38, 46, 59]
   observe: [pods]
-  # A small store of its own. Before its members start, each gets its data from a backup, and that of the liar lacks one write. The
-  # second template is for pods that replace one of them.
+  # A separate etcd cluster. Each member is restored from a backup before it starts, and the backup of `liar` lacks one write. The
+  # second template is for replacement pods.
   setUp: |
     all=store-0=http://store-0.store:2380,store-1=http://store-1.store:2380,store-2=http://store-2.store:2380
     kubectl apply -f - <<EOF
@@ -95,7 +95,7 @@ spec:
     - name: write
       predict:
         - {name: heals, is: seen.heals}
-      # The number of different hashes, after the learner's write has arrived everywhere.
+      # The number of different hashes, after the learner's write has been replicated to all members.
       command: |
         if kubectl exec $liar -- etcdctl get sale --print-value-only | grep -q .; then
           kubectl exec $liar -- etcdctl endpoint hashkv --cluster | cut -d' ' -f2 | sort -u | wc -l

@@ -10,8 +10,8 @@ spec:
     second: [ben, hugo, leo, omar]
     seats: [400, 500, 600, 700, 800]
   observe: [pods]
-  # The store and the second seller are on a control plane, so that a paused worker only stops the first one. Both tolerate a machine
-  # that is away, because an eviction would end the experiment.
+  # etcd and the second seller run on a control plane node, so that pausing a worker only stops the first seller. Both tolerate an
+  # unreachable node, because an eviction would end the experiment.
   setUp: |
     plane="$(kubectl get nodes -l node-role.kubernetes.io/control-plane -o jsonpath='{.items[0].metadata.name}')"
     worker="$(kubectl get nodes -l '!node-role.kubernetes.io/control-plane' -o jsonpath='{.items[0].metadata.name}')"

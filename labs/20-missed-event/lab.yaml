@@ -8,7 +8,7 @@ spec:
     moved: [alba, brisa, cometa]
     platform: [7, 8, 9, 11, 12]
     cancelled: [duero, estrella, faro, gaviota]
-  # API servers make the cluster's store forget the past every five minutes. A young cluster hasn't done so yet.
+  # API servers compact etcd every five minutes. A new cluster has not been compacted yet.
   setUp: |
     flotilla etcdctl compaction "$(flotilla etcdctl get none -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')"
     kubectl apply -f - <<EOF
@@ -59,7 +59,7 @@ spec:
         answer train="$(echo "$events" | sed -n 's/^train.//p')" platform="$(echo "$events" | tail -n 1)"
 
     - name: longer
-      # The station cancels a train and forgets the past, once. Then it is asked for what has happened since the beginning.
+      # The station cancels a train and compacts its history, once. Then all events since the beginning are requested.
       command: |
         kubectl exec station -- sh -euc "
           if test \$(etcdctl del train/$cancelled) = 1; then

@@ -35,7 +35,7 @@ spec:
           containers:
           - name: etcd
             image: lab/store:v1
-            # Data that was restored takes the place of the old data at the next start.
+            # Restored data replaces the old data at the next start.
             command: [sh, -euc]
             args:
             - |
@@ -96,7 +96,7 @@ spec:
       solution: kubectl exec deployment/store -- etcdctl snapshot save /data/backup
 
     - name: move
-      # The addresses and revisions that the store and the proxy know.
+      # The addresses and revisions in etcd and in the proxy.
       command: &both |
         kubectl exec proxy -- sh -ec '
           etcdctl get address --print-value-only
@@ -119,7 +119,7 @@ spec:
         - {name: notices, is: seen.notices}
       record:
         - {name: moved, value: "int(output.split(' ')[1])", when: "output.split(' ')[0] == my.address && int(output.split(' ')[1]) < seen.known"}
-        # The revision tells, because the learner may have written the address before the restart, too.
+        # Compare revisions, because the learner may have written the address before the restart, too.
         - {name: notices, value: "int(output.split(' ')[3]) == seen.moved", when: now > at.moved + 8.0}
         - {name: waits, value: "int(output.split(' ')[3])"}
         - {name: believed, value: "output.split(' ')[2]"}

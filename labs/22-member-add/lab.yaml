@@ -9,7 +9,7 @@ spec:
     member: [lima, quito, bogota, madrid, sevilla]
     stock: [17, 23, 38, 46, 59, 64, 72, 85]
   observe: [pods, deployments]
-  # A small store of its own, in pods: the cluster's data can't be harmed, whatever the learner does.
+  # A separate etcd cluster in pods, so that the learner can't damage the cluster's own data.
   setUp: |
     kubectl apply -f - <<EOF
     apiVersion: v1

@@ -8,8 +8,8 @@ spec:
   values:
     shop: [bakery, florist, bookshop, pharmacy, butcher]
   observe: [pods]
-  # The kubelets begin as those before Kubernetes 1.35 did. The API server that the shop's kubelet asks first stops learning of changes,
-  # and is frozen until everybody has left it: only programs that start later ask it again.
+  # The kubelets start up as they did before Kubernetes 1.35. The API server that the shop's kubelet tries first stops receiving updates,
+  # and is paused until all clients have failed over: only processes that start later connect to it again.
   setUp: |
     rm -f worker
     flotilla up --kubelet-flag feature-gates=WatchListClient=false >/dev/null 2>&1
@@ -96,7 +96,7 @@ spec:
         answer behind="$(flotilla status | sed -n 's/^kube-apiserver@\([a-z0-9]*\) .*not ready.*/\1/p')"
 
     - name: move
-      # The machines from which somebody has tried to write invoices in the last five seconds.
+      # The nodes from which a pod has tried to write invoices in the last five seconds.
       command: &writers |
         kubectl exec store -- timeout 5 etcdctl watch invoice/ --prefix | sed -n 's/^invoice.*\///p' | sort -u | tr '\n' ' '
       record:

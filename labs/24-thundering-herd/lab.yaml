@@ -38,7 +38,7 @@ spec:
     # 3 MB of wool in all.
     wool="$(head -c 22500 /dev/urandom | base64 -w 0)"
     for i in $(seq 100); do
-      echo --- # kubectl takes a text that begins with a brace for JSON
+      echo --- # kubectl takes input that begins with a brace for JSON
       echo "{apiVersion: lab.example/v1, kind: Sheep, metadata: {name: sheep-$i}, wool: $wool}"
     done | kubectl create -f - >/dev/null
     kubectl apply -f - <<EOF
@@ -50,7 +50,7 @@ spec:
         while true; do kubectl get sheep -o name --watch >/dev/null; sleep 0.2; done
       careful: |
         path=/apis/lab.example/v1/namespaces/$namespace/sheep
-        # The last version in a text, or "gone" if the server no longer knows what has happened since the version that was asked for.
+        # The last resourceVersion in a response, or "gone" if the requested resourceVersion has expired.
         version() { sed -n 's/.*"resourceVersion":"\([0-9]*\)".*/\1/p; s/.*too old resource version.*/gone/p' | tail -n 1; }
         seen=gone
         while true; do
@@ -77,7 +77,7 @@ spec:
             command: [sh, -c, 'exec sh /scripts/\$KIND']
             env:
             - {name: KIND, value: forgetful}
-            # All shepherds use the same API server, also if there are several.
+            # All shepherds use the same API server, even if there are several.
             - {name: KUBERNETES_SERVICE_HOST, value: $server}
             - {name: KUBERNETES_SERVICE_PORT, value: "6443"}
             volumeMounts: [{name: kubectl, mountPath: /bin/kubectl}, {name: scripts, mountPath: /scripts}]
@@ -99,7 +99,7 @@ spec:
       solution: answer lists=0 store=5
 
     - name: restart
-      # How often the shepherds have listed the flock since the server's start, how often it was read from the store, and how many
+      # How often the shepherds have listed the flock since the server's start, how often it was read from etcd, and how many
       # shepherds are watching.
       command: &count |
         kubectl exec deployment/shepherd -- kubectl get --raw /metrics | awk '

@@ -12,7 +12,7 @@ spec:
   setUp: |
     kubectl="$(readlink -f "$(command -v kubectl)")"
     kubectl apply -f - <<EOF
-    # The whole team has three requests at a time, as if the API servers had no power left for more.
+    # The team is limited to three concurrent requests, as if the API servers were at capacity.
     apiVersion: flowcontrol.apiserver.k8s.io/v1
     kind: PriorityLevelConfiguration
     metadata: {name: lab-team}
@@ -124,7 +124,7 @@ spec:
 
     - name: rollout
       probes: [{name: site, every_ms: 200, http: {service: $shop}}]
-      # Whether the team gets an answer from the API.
+      # Whether the team gets a response from the API server.
       command: &team |
         if kubectl --as=ops get deployments --request-timeout=5s >/dev/null 2>&1; then echo yes; else echo no; fi
       record:

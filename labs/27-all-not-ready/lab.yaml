@@ -22,7 +22,7 @@ spec:
         spec:
           containers: [{name: web, image: "lab/web:v1"}]
           # Five minutes by default, which would be too long for a lab. Kubelets send heartbeats up to ten seconds apart. With less
-          # than that, the first silent node would lose its pods before the last one is missed.
+          # than that, the first unreachable node would lose its pods before the last one is marked NotReady.
           tolerations:
           - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
           - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 20}

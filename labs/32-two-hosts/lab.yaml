@@ -22,7 +22,7 @@ spec:
     - name: join
       predict:
         - {name: pods, is: seen.pods}
-      # The node's state, and the number of its pods that run.
+      # The node's state, and the number of its running pods.
       command: |
         ask() { flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf get "$@" --no-headers 2>/dev/null || true; }
         ask node $worker | grep -w Ready && ask pods -A --field-selector=spec.nodeName=$worker,status.phase=Running | wc -l

@@ -80,7 +80,7 @@ async function startDaemon(settings: Settings, hostEnv: HostEnvironment, clock: 
   child.unref();
   const deadline_ms = clock.monotonic() + START_TIMEOUT_MS;
   while (!(await acceptsConnections(settings.controlSocket))) {
-    // flotillad exits with 0 if another one was started at the same moment. We then wait for that one.
+    // flotillad exits with 0 if another one was started concurrently. We then wait for that one.
     const failed = child.signalCode !== null || (child.exitCode ?? 0) !== 0;
     if (failed || clock.monotonic() > deadline_ms) {
       child.kill();

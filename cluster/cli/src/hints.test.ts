@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rewriteHints } from "./hints.ts";
 
-test("a hint can be copied, since it calls the program as the user did and names the cluster", () => {
+test("a hint can be copied, since it invokes the CLI as the user did and names the cluster", () => {
   for (const [text, cluster, spelt] of [
     ["stopped; go on with: flotilla start", "flotilla", "stopped; go on with: npx flotilla start"],
     ["go on with: flotilla start\n", "b", "go on with: npx flotilla start --name b\n"],

@@ -84,7 +84,7 @@ export function chooseFile(files: readonly string[]): string {
   return files.find((file) => existsSync(file)) ?? files.at(-1)!;
 }
 
-/** The name of the extension with which our contexts say which cluster has written them. */
+/** The name of the extension that records which cluster wrote a context. */
 const OWNER_EXTENSION = "flotilla";
 
 interface ContextExtensions {

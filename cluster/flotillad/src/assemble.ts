@@ -37,7 +37,7 @@ export interface FlotilladDeps extends BaseDeps {
   exit: () => void;
 }
 
-/** Deletes the cluster in a state directory. @throws Error that says what remains */
+/** Deletes the cluster in a state directory. @throws Error that lists the remaining resources */
 export function deleteCluster(deps: BaseDeps, config: Pick<FlotilladConfig, "stateDir" | "dockerEndpoint" | "isRoot">): Promise<void> {
   const layout = clusterLayout(config.stateDir);
   const hostLink = config.isRoot

@@ -13,7 +13,7 @@ export interface Classroom extends Namespaced<KubeObject> {
     linkVersions?: Record<string, number>;
     /** A duration such as "30m". */
     idleTimeout: string;
-    /** Pauses all clusters, also those in use. */
+    /** Pauses all clusters, including those in use. */
     paused?: boolean;
   };
   status?: ClassroomStatus;

@@ -10,7 +10,7 @@ export interface Sources {
   log: Logger;
   /** Receives their results. */
   live: LiveTable;
-  /** Node status from the API, which is merged into the machine entries. */
+  /** Node status from the API, which is merged into the node entries. */
   nodes: Map<string, NodeState>;
   /** The sections of the cluster's state that are currently unavailable. */
   unknown: Set<ClusterEntry["unknown"][number]>;

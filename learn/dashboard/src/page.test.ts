@@ -288,7 +288,7 @@ test("when flotillad restarts, the dashboard shows a warning and reconnects", ()
     await page.locator(".lost").waitFor({ state: "detached" });
   }));
 
-test("a saved file shows the cluster at any moment, without a server", async () => {
+test("a saved file shows the cluster at any point in time, without a server", async () => {
   const start = Date.UTC(2026, 0, 2, 3, 4, 5);
   const end = start + 30_000;
   const cluster = new FakeCluster(start, { controlPlanes: 3, workers: 2, podsPerWorker: 2 });

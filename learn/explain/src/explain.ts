@@ -61,7 +61,7 @@ class Session {
       same.alike++;
       return;
     }
-    // A ReplicaSet only repeats what its Deployment says.
+    // A ReplicaSet only repeats its Deployment's findings.
     if (owner && this.found.some((other) => other.about.metadata.uid === owner && other.text.en === finding.text.en)) return;
     // Several rules may find the same event. Only the first, most specific rule reports it.
     const fresh = finding.evidence.filter((evidence) => !this.shown.has(keyOf(evidence)) && !this.isRepeated(evidence));

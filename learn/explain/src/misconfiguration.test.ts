@@ -29,12 +29,12 @@ check(
   ],
 );
 
-check("a Service before a program that only its own pod can reach", BEFORE_8080("{port: 80, loopbackOnly: true}"), [
+check("a Service whose backend listens only on loopback", BEFORE_8080("{port: 80, loopbackOnly: true}"), [
   ANSWERS,
   "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
 ]);
 
-check("a Service whose port has a name, and a program that listens there", BEFORE_8080("{port: 8080}", "{port: 80, targetPort: http}"), [
+check("a Service with a named target port on which the backend listens", BEFORE_8080("{port: 8080}", "{port: 80, targetPort: http}"), [
   ANSWERS,
 ]);
 

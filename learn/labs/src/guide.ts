@@ -4,7 +4,7 @@ import type { Language } from "./lab.ts";
 export interface Section {
   title: string;
   text: string;
-  /** What is asked, by the question's name. */
+  /** The question texts, by name. */
   questions: Record<string, string>;
   hints: string[];
   /** Shown when the step is done. */
@@ -27,7 +27,7 @@ const QUESTION = /^- `([a-zA-Z]+)`: (.*)$/gm;
 
 /**
  * Reads a lab's text. It is Markdown: "# title", an introduction, and for each step "## title" with its text, questions in the
- * form "- `name`: text", and the parts "### Hints" and "### What happened".
+ * form "- `name`: text", and the subsections "### Hints" and "### What happened".
  * @throws Error that names what is missing
  */
 export function readGuide(text: string, language: Language): Guide {

@@ -10,7 +10,7 @@
 //   GET    /stream                  WebSocket: Frame after Frame as JSON, the first one full
 //   GET    /history?from=A&to=B     History
 //   GET    /table?at=A              a full Frame: the cluster as it was at that time
-//   GET    /object?key=K&at=A       a whole Kubernetes object as it was at that time (without `at`: now)
+//   GET    /object?key=K&at=A       a full Kubernetes object as it was at that time (without `at`: now)
 //   GET    /trace?request=ID        Trace
 //   GET    /file?from=A&to=B        an HTML file with the dashboard and an Excerpt, for viewing without a cluster
 //   GET    /logs?key=K&lines=N      the last lines of a log as text: of a process, or of a pod (and `container=C`)
@@ -20,7 +20,7 @@
 //   GET    /yaml?type=T&namespace=N&name=X   Outcome<string>: an object as it is now. Only `values=true` shows the values of a Secret.
 //   POST   /edit                    EditRequest -> Outcome<ActionReply>
 //   POST   /apply                   {"text": "…"}, which may be several YAML documents -> Outcome<ActionReply>
-//   GET    /why?type=T&namespace=N&name=X    Explanation[]: what `flotilla why` says about an object (without one: what is wrong in the cluster)
+//   GET    /why?type=T&namespace=N&name=X    Explanation[]: the output of `flotilla why` for an object (without one: what is wrong in the cluster)
 //   GET    /experiments             ExperimentFile[]: the experiments that come with Flotilla
 //   GET    /experiment              ExperimentRun: the newest experiment, whether it was started here or by a command
 //   POST   /experiment              ExperimentRequest -> ActionReply: starts one
@@ -38,7 +38,7 @@ import type { Key } from "./entries.ts";
 import type { ClusterEvent, RequestServed } from "./events.ts";
 
 export interface History {
-  /** The earliest moment that is still recorded. */
+  /** The earliest timestamp that is still recorded. */
   start: number;
   /** Events between `from` and `to`, oldest first. */
   events: ClusterEvent[];

@@ -4,7 +4,7 @@ import type { ClusterEvent } from "./events.ts";
 import { changeTable, type Frame, fullFrame } from "./frame.ts";
 import { TRACE_MS, traceRequest } from "./trace.ts";
 
-/** An object as it was from this moment on. */
+/** A version of an object, valid from this timestamp on. */
 export interface ObjectVersion {
   at: number;
   key: string;
@@ -16,7 +16,7 @@ export interface ObjectVersion {
 export interface Excerpt {
   from: number;
   to: number;
-  /** In order of time. The first one is the whole table at `from`. */
+  /** In order of time. The first one is the full table at `from`. */
   frames: Frame[];
   events: ClusterEvent[];
   /** Whether events of the least important rows were left out. */
@@ -32,7 +32,7 @@ export interface Past {
 }
 
 /**
- * Returns the whole table at a moment. Before the first frame, it is the table of that one.
+ * Returns the full table at a timestamp. Earlier timestamps are clamped to the first frame.
  * @param frames in order of time, the first one full
  */
 export function tableAt(frames: Iterable<Frame>, at: number): Frame {
@@ -46,7 +46,7 @@ export function tableAt(frames: Iterable<Frame>, at: number): Frame {
   return fullFrame(table, Math.max(at, last));
 }
 
-/** Returns an object as it was at a moment, or undefined if it didn't exist. */
+/** Returns an object as it was at a timestamp, or undefined if it didn't exist. */
 export function objectAt(versions: readonly ObjectVersion[], key: string, at: number): unknown {
   return versions.findLast((version) => version.key === key && version.at <= at)?.object ?? undefined;
 }

@@ -11,7 +11,7 @@ export interface Frame {
   entries: Record<Key, Entry | null>;
   events: ClusterEvent[];
 }
-/** The table of entries at one moment. */
+/** The table of entries at one point in time. */
 export type Table = ReadonlyMap<Key, Entry>;
 
 /** Returns the table after a frame. Entries that didn't change stay the same objects. */

@@ -105,7 +105,7 @@ test("a recording stays within its size limit by dropping its oldest data", asyn
   assert.deepEqual(Object.keys((await recording.table(60_000)).entries).length, 50);
 });
 
-test("with 10,000 pods, a change of one pod is a small frame, and any moment is read back quickly", async () => {
+test("with 10,000 pods, a change of one pod is a small frame, and any point in time is read back quickly", async () => {
   const { files } = disk();
   const live = new LiveTable(() => {});
   const recording = new Recording(files, () => live.table);

@@ -49,7 +49,7 @@ export class Recording implements Past {
   /** @throws Error if the disk is full */
   add(frame: Frame): void {
     const { events, ...rest } = frame;
-    // If a frame is lost here, the recording is wrong until the next file, which begins with the whole table.
+    // If a frame is lost here, the recording is wrong until the next file, which begins with a full frame.
     if (Object.keys(frame.entries).length > 0) this.frames.append(frame.at, JSON.stringify({ ...rest, events: [] }));
     for (const event of events) this.events.append(frame.at, JSON.stringify(event));
   }
@@ -68,12 +68,12 @@ export class Recording implements Past {
     this.objects.append(at, line);
   }
 
-  /** Returns the whole table at a moment. Before the first moment that is recorded, it is the table of that one. */
+  /** Returns the full table at a timestamp. Earlier timestamps are clamped to the start of the recording. */
   async table(at: number): Promise<Frame> {
     return tableAt(parsed<Frame>(await this.frames.around(at)), at);
   }
 
-  /** Returns an object as it was at a moment, or undefined if it didn't exist or isn't recorded. */
+  /** Returns an object as it was at a timestamp, or undefined if it didn't exist or isn't recorded. */
   async object(key: string, at: number): Promise<unknown> {
     const mark = `"key":${JSON.stringify(key)},`;
     const lines = (await this.objects.around(at)).filter((line) => line.includes(mark));

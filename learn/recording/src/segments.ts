@@ -55,7 +55,7 @@ export class Segments {
     this.write(`${line}\n`);
   }
 
-  /** Returns the lines of the file that contains this moment, or of the first one if the moment is before it. */
+  /** Returns the lines of the file that contains this timestamp, or of the first file if the timestamp precedes it. */
   async around(at: number): Promise<string[]> {
     const segment = this.known.findLast(({ start }) => start <= at) ?? this.known[0];
     return segment ? linesOf(await this.files.read(segment.start)) : [];
@@ -99,7 +99,7 @@ export class Segments {
     try {
       this.files.append(segment.start, text);
     } catch (error) {
-      // A part of the text may have been written, so the next line must begin in a new file.
+      // The write may have been partial, so the next line must begin in a new file.
       this.current = undefined;
       throw error;
     }

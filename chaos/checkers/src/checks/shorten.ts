@@ -132,7 +132,7 @@ function observationsOf({ input, output }: KvOperation): Observation[] {
     return step.kind === "get" && response?.kind === "get" ? [seen(step.key, response)] : [];
   });
   const compared = input.compare.flatMap(({ key, target, result = "equal", operand }): Observation[] => {
-    // A failed comparison says nothing more if the transaction has read the key.
+    // A failed comparison adds no information if the transaction has read the key.
     if (!output.succeeded) return read.some((observation) => observation.key === key) ? [] : [{ key, kind: "other" }];
     if (result !== "equal") return [{ key, kind: "other" }];
     if (target === "value") return [{ key, value: String(operand), kind: "present" }];

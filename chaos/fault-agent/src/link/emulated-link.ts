@@ -63,7 +63,7 @@ export class EmulatedLink {
     this.shaper = rateBytes > 0 ? new Shaper({ ...packets, rateBytes, queueBytes }) : undefined;
   }
 
-  /** Returns the copies of a frame that arrive. @param struck is called for each impairment */
+  /** Returns the copies of a frame that arrive. @param onImpairment is called for each impairment */
   send(now_ms: number, frame: Buffer, struck: (impairment: Impairment) => void): DelayedFrame[] {
     const { correlated, packets } = this;
     if (correlated.loss.strikes(this.fault.lossPermille)) {

@@ -74,7 +74,7 @@ test("the wizard only uses the named Service, and sends HTTP only to HTTP ports"
   }
 });
 
-test("the wizard says which Service and port get the requests", async () => {
+test("the wizard reports which Service and port get the requests", async () => {
   assert.match((await experiment({ ...web, app: "frontend", action: "kill" })).note, /Deployment frontend.* port 80 of the Service web/);
   const { spec } = await experiment({ ...web, app: "lonely", action: "kill", path: "/metrics" });
   assert.equal(spec.load[0]!.http!.url, "http://lonely.shop.svc:9187/metrics");

@@ -117,7 +117,7 @@ function onlyHttpPort(services: readonly App[]): App["http"] {
   return { whyNot: `several Services select its pods (${services.map(({ name }) => name).join(", ")}; choose one with --app)` };
 }
 
-/** Says what the experiment will hit and check, so that no choice is made silently. */
+/** Describes what the experiment will hit and check, so that no choice is made silently. */
 export function describeApp({ text, http }: App, path: string): string {
   const hit = `The experiment targets a pod of the ${text}`;
   if (!("whyNot" in http)) return `${hit}, and sends HTTP requests for ${path} to port ${http.port} of the Service ${http.service}.\n`;

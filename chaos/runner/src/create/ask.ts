@@ -1,7 +1,7 @@
 import { APP_ACTIONS, type App, type AppAnswers, composeApp, describeApp } from "./app.ts";
 import { ACTIONS, type Answers, compose, LOADS, TARGETS } from "./compose.ts";
 
-/** Asks a question and resolves to the answer; undefined if nobody can answer. */
+/** Prompts the user and resolves to the input. Undefined in non-interactive mode. */
 export type Ask = ((question: string) => Promise<string>) | undefined;
 
 export class AnswerError extends Error {
@@ -30,7 +30,7 @@ export type Given = Partial<Record<keyof typeof FLAGS, string>>;
 /**
  * Completes the answers that were given by flags, and writes the experiment.
  * @param findApps finds the applications of a namespace
- * @throws AnswerError if an answer is wrong, or missing and nobody can be asked
+ * @throws AnswerError if an answer is invalid, or missing in non-interactive mode
  */
 export async function create(given: Given, ask: Ask, findApps: (namespace: string) => Promise<Record<string, App>>) {
   const targets = { ...TARGETS, app: { text: "your own application" } };

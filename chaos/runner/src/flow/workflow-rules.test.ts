@@ -4,7 +4,7 @@ import { FieldErrors } from "@flotilla/api";
 import { checkRules } from "../kinds/rules.ts";
 import { WORKFLOW } from "./schema.ts";
 
-/** What `kubectl apply` says about a Workflow. The API server also adds the wrong names to the messages. */
+/** The errors that `kubectl apply` reports for a Workflow. The API server also adds the invalid names to the messages. */
 function problems(templates: object[], entry = "a"): string[] {
   const errors = new FieldErrors();
   checkRules(WORKFLOW, { entry, templates }, "spec", errors);

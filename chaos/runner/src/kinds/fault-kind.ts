@@ -30,7 +30,7 @@ export interface FaultContext {
 /** Chaos Mesh's keys for a fault's own selector and for the one in its `target` field. */
 export type SelectorKey = "." | ".Target";
 
-/** What a strike will hit. The measurements depend on it: only a killed leader is followed by an election. */
+/** What an injection affects. The measurements depend on it: only a killed leader is followed by an election. */
 export interface Hits {
   /** Components whose leader is hit, such as "etcd". */
   leaders: string[];

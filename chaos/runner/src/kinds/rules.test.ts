@@ -6,7 +6,7 @@ import { FAULT_KINDS } from "./index.ts";
 
 const one = { mode: "one", selector: {} };
 
-/** Specs that would otherwise be accepted and then do nothing, or something other than they say. */
+/** Specs that would otherwise be accepted and then do nothing, or something unintended. */
 const WRONG: [kind: string, spec: object, error: string][] = [
   [
     "PodChaos",

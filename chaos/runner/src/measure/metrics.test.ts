@@ -26,7 +26,7 @@ const seen: Observations = {
   waited_ms: {},
 };
 
-test("metrics are measured from the moment of injection", () => {
+test("metrics are measured from the time of injection", () => {
   assert.deepEqual(measure(seen), { election: 230, firstWrite: 900, recovery: 2100, longestGap: 900, failedRequests: 8 });
 });
 

@@ -21,7 +21,7 @@ export interface Observations {
   waited_ms: { detection?: number; endpoints?: number; election?: number };
 }
 
-/** What is measured in each run. Times are in milliseconds since the fault took effect, unless they say otherwise. */
+/** What is measured in each run. Times are in milliseconds since the fault took effect, unless noted otherwise. */
 export interface Metrics {
   /** Until the failed node is NotReady. */
   detection?: number;

@@ -18,6 +18,7 @@ export interface HistoryResult extends HistoryVerdict {
 export interface Proof {
   what: string;
   effect: string;
+  /** Whether the fault took effect. The name is part of the JSON report. */
   struck: boolean;
   /** How long after the start of the step the target was hit. */
   delay_ms: number;

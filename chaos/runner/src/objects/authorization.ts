@@ -6,7 +6,7 @@ import { GROUP } from "./types.ts";
 
 /**
  * The controller acts as a cluster administrator, so the API server must check that the author of an object may do what it describes.
- * Chaos Mesh has a webhook that sends a SubjectAccessReview for each target namespace. This policy asks the same authorizer from CEL,
+ * Chaos Mesh has a webhook that sends a SubjectAccessReview for each target namespace. This policy calls the same authorizer from CEL,
  * so it also works while the controller is down. An author needs these permissions:
  *
  *   a fault that selects pods         create that kind of fault in each namespace of its selectors

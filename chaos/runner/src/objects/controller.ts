@@ -24,7 +24,7 @@ interface Injections {
   deleted: Set<string>;
 }
 
-/** The strikes that are possible now, and why there are none for the other targets. */
+/** The injections that are possible now, and why there are none for the other targets. */
 interface Found {
   strikes: readonly Strike[];
   whyNot: string;
@@ -239,7 +239,7 @@ export class FaultController {
       begun.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), { once: true });
       return applied(begun.struck ? begun.effect : strike.what);
     } catch (error) {
-      // The record may say "Injected" for the fault of an earlier process, which has ended with it.
+      // The record may still be "Injected" for a fault that ended when the previous process exited.
       return recorded({ ...record, phase: "Not Injected" }, "Apply", errorMessage(error), true, clock.now());
     }
   }

@@ -9,7 +9,7 @@ export interface Result {
   runs: { metrics: { [K in MetricName]?: number | null } }[];
 }
 
-/** With fewer runs, the spread says nothing about the noise. */
+/** With fewer runs, the spread is no estimate of the noise. */
 const RUNS_MIN = 3;
 
 /**
@@ -29,7 +29,7 @@ export function compare(results: readonly [Result, Result], names: readonly [str
 export const valuesOf = ({ runs }: Result, name: keyof Metrics): number[] =>
   runs.flatMap(({ metrics }) => (metrics[name] === null ? Number.POSITIVE_INFINITY : (metrics[name] ?? [])));
 
-/** Says how much more or less the second takes, and whether that is more than noise. */
+/** Describes how much slower or faster the second is, and whether the difference exceeds the noise. */
 export function compareMetric(a: readonly number[], b: readonly number[]): { text: string; isReal: boolean } {
   if (a.length < RUNS_MIN || b.length < RUNS_MIN) return { text: `too few runs to tell (use --runs ${RUNS_MIN} or more)`, isReal: false };
   const [low, high] = Math.max(...a) < Math.min(...b) ? [a, b] : [b, a];

@@ -132,7 +132,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   return { seed, metrics, waited_ms, proofs, lostWrites, findings, stuck, histories, aborted, load: load.summary(), observations, events };
 }
 
-/** Starts observing the cluster's recovery from a strike. */
+/** Starts observing the cluster's recovery from an injection. */
 async function watchStrike(strike: Strike, observer: RecoveryObserver, load: HostLoad): Promise<Watched> {
   const watched = await observer.expect(strike);
   if (!consumesCpu(strike)) return watched;

@@ -64,7 +64,7 @@ class WorkflowRun {
     return { proofs: this.proofs, failure: this.failure };
   }
 
-  /** Reports the steps for which a deadline has left no time. The experiment says nothing about their faults and checks. */
+  /** Reports the steps for which a deadline has left no time. Their faults and checks remain untested. */
   private reportSkipped({ steps }: WorkflowPlan): void {
     for (const { step, children, end } of steps) {
       if (end !== "DeadlineExceed") continue;
@@ -95,7 +95,7 @@ class WorkflowRun {
   private begin({ name, template }: StepSlot): void {
     const { clock, progress } = this.deps;
     const { templateType: type, children = [], deadline } = this.template(template);
-    // The deadline of a fault says how long its effect lasts, so `runFault` waits for it.
+    // The deadline of a fault determines how long its effect lasts, so `runFault` waits for it.
     const ownDeadline = FAULT_KINDS.some((kind) => kind.name === type) ? undefined : deadline;
     const deadline_ms = ownDeadline ? clock.monotonic() + durationToMs(ownDeadline) : undefined;
     this.steps.set(name, { name, uid: name, template, type, children, deadline_ms, end: undefined });

@@ -16,9 +16,9 @@ export interface RecoveryObserverDeps {
   over: AbortSignal;
 }
 
-/** Callbacks that notify `RecoveryObserver` about a strike. */
+/** Callbacks that notify `RecoveryObserver` about an injection. */
 export interface Watched {
-  /** Call it when the strike is done, with the Unix time at which it was. Returns that time on the monotonic clock. */
+  /** Call it after the injection, with its Unix time. Returns that time on the monotonic clock. */
   struck: (unix_ms: number) => number;
   /** Call when the fault is healed. */
   healed: () => void;
@@ -44,14 +44,14 @@ export class RecoveryObserver {
     this.deps = deps;
   }
 
-  /** Starts observing the recovery from a strike. Call just before the strike. */
+  /** Starts observing the recovery from an injection. Call just before injecting. */
   async expect({ hits }: Strike): Promise<Watched> {
     const { clock, view, over } = this.deps;
     const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.deps) })));
     const healed = new AbortController();
     const ended = AbortSignal.any([healed.signal, over]);
     const struck = Promise.withResolvers<number | undefined>();
-    // If the injection fails, `struck` is never called.
+    // If the injection fails, `injected` is never called.
     over.addEventListener("abort", () => struck.resolve(undefined), { once: true });
     for (const { component, old } of leaders) this.elections.push(this.election(component, old, struck.promise, ended));
     if (hits.machines.length + hits.pods.length > 0) {

@@ -25,7 +25,7 @@ export class Replacements {
   /** How many ready pods each owner had before. */
   private readonly wanted = new Map<string, number>();
 
-  /** Adds what a strike will hit. `pods` are those before the strike. */
+  /** Adds the targets of an injection. `pods` is the state before the injection. */
   expect(pods: readonly Pod[], hits: Hits): void {
     for (const machine of hits.machines) this.machines.add(machine);
     for (const uid of hits.pods) this.lost.add(uid);

@@ -64,7 +64,7 @@ export class Cluster {
   readonly tunnels: TunnelSockets;
   private readonly mappings: PortMappings;
   readonly serviceProxy: ServiceProxy;
-  /** The API's port on the host, held from the moment it is chosen until the relay listens on it. */
+  /** The API's port on the host, reserved from its allocation until the relay listens on it. */
   private heldPort: HeldPort | undefined;
   private readonly hostServices: HostServices;
   private client: ApiClient | undefined;

@@ -37,7 +37,7 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
 /**
  * Returns all processes of a container: those in its main process's PID namespace. If that is the node's namespace, only the main process
  * is returned. If the pod's containers share it, they are distinguished by mount namespace.
- * @param machine the file of the node's PID namespace
+ * @param machine the path of the node's PID namespace
  */
 export function processesOf({ main }: PodContainer, machine: string | undefined): ProcessId[] {
   const namespace = namespaceOf(main.pid, "pid");

@@ -21,7 +21,7 @@ const nameOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.
 
 /**
  * Evicts all pods from a node and waits until they are gone. Disruption budgets are respected.
- * @throws Error that says which pods can't be evicted. The node is schedulable again in this case
+ * @throws Error that lists the pods that can't be evicted. The node is schedulable again in this case
  */
 export async function drain(client: ApiClient, clock: Clock, node: string, deadline_ms: number): Promise<void> {
   const pods = async () => (await client.list(Pods, { fieldSelector: `spec.nodeName=${node}` })).items;

@@ -2,7 +2,7 @@ import { isConditionTrue, type Node as KubeNode, Nodes } from "@flotilla/api";
 import type { Sources } from "../collector.ts";
 import type { ObjectView } from "./view.ts";
 
-/** Tracks node conditions. The process collector merges them into the machine entries. */
+/** Tracks node conditions. The process collector merges them into the node entries. */
 export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
   return {
     type: Nodes,

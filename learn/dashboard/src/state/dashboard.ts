@@ -1,6 +1,6 @@
 // The dashboard's state. All views render from these signals.
 //
-// 1. `latest` is the live cluster. `table` is what is displayed: the same, or the cluster at `moment`.
+// 1. `latest` is the live cluster. `table` is what is displayed: the same, or the cluster at `selectedTime`.
 // 2. Views never change the cluster directly: they call act(), inject() and heal(), and see the result in later frames.
 import { applyFrame, type ClusterEvent, type Frame, type Key, type Table, type Trace, tableAt } from "@flotilla/recording";
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
@@ -37,7 +37,7 @@ export interface Dashboard extends Guide, Terminals, Actions {
   compared: ReadonlySignal<Table | undefined>;
   /** The displayed time. Undefined: live. */
   moment: Signal<number | undefined>;
-  /** The value of `moment` at the end of the timeline. Undefined for a live cluster. */
+  /** The value of `selectedTime` at the end of the timeline. Undefined for a live cluster. */
   end: number | undefined;
   comparedMoment: Signal<number | undefined>;
   events: EventLog;
@@ -45,11 +45,11 @@ export interface Dashboard extends Guide, Terminals, Actions {
   eventsVersion: ReadonlySignal<number>;
   /** The incidents up to the displayed time. */
   incidents: ReadonlySignal<readonly Incident[]>;
-  /** The earliest recorded moment. */
+  /** The earliest recorded timestamp. */
   start: ReadonlySignal<number>;
   /** Whether the server left out events of minor rows. */
   thinned: ReadonlySignal<boolean>;
-  /** Loads the events since this moment, if they are not there yet. */
+  /** Loads the events since this timestamp, unless they are already loaded. */
   loadSince(from: number): void;
   selected: Signal<Selected | undefined>;
   /** The open side panel, which replaces the selection's details. */

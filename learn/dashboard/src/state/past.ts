@@ -15,7 +15,7 @@ export interface Past {
   /** Called when a connection starts. Events missed while disconnected must be loaded from the history. */
   connected(at: number): void;
   loadSince(from: number): void;
-  /** Returns a signal with the table at `moment`, or undefined while `moment` is. */
+  /** Returns a signal with the table at `selectedTime`, or undefined while that is undefined. */
   tableAt(moment: ReadonlySignal<number | undefined>): ReadonlySignal<Table | undefined>;
 }
 

@@ -47,7 +47,7 @@ export interface Requests {
   trace(request: string): Promise<Trace>;
   /** Undefined if the server has no logs for this key. */
   logs(key: Key): Promise<string | undefined>;
-  /** The last lines of a log at a moment, or as it is now. Empty if there are none. */
+  /** The last lines of a log at a given time, or its current ones. Empty if there are none. */
   lines(key: Key, until?: number): Promise<LogLine[]>;
   kinds(): Promise<ObjectKind[]>;
   /** @param namespace none means all */

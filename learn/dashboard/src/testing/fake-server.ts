@@ -13,7 +13,7 @@ import { FakeExperiments } from "./fake-experiments.ts";
 import { FakeLabs } from "./fake-labs.ts";
 import { FakeObjects } from "./fake-objects.ts";
 
-/** What `flotilla why` says about a pod whose image doesn't exist. */
+/** The output of `flotilla why` for a pod whose image doesn't exist. */
 const explain = (name: string): Explanation[] => [
   {
     object: `pod/${name || "web-1"}`,

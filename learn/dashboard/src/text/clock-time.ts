@@ -18,7 +18,7 @@ const numbers = memoizeByLocale((locale) => new Intl.NumberFormat(locale));
 /** "12,345" */
 export const formatInteger = (value: number, locale: string): string => numbers(locale).format(value);
 
-/** "12:03:04.120" of a moment, in the time zone of the browser. */
+/** Formats a timestamp as "12:03:04.120", in the browser's time zone. */
 export const clockTime = (at: number, locale: string): string => exact(locale).format(at);
 
 /** "12:03:04", and for whole minutes "12:03". */

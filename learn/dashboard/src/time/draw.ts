@@ -14,7 +14,7 @@ export interface Picture {
   marks: readonly Mark[];
   picked?: Mark["event"];
   trace?: Trace;
-  /** The moment with which the shown one is compared. */
+  /** The time with which the selected time is compared. */
   compared?: number;
   now: number;
   texts: Texts;

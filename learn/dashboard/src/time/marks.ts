@@ -76,7 +76,7 @@ function appearanceOf(event: ClusterEvent): Partial<Mark> {
 export const rowOfStep = ({ what }: TraceStep): EventRow =>
   what === "received" || what === "written" ? "requests" : what === "endpoint" ? "endpoints" : "pods";
 
-/** The mark nearest to a moment in a row, if one is near enough. Labeled and bad marks are preferred, as they are drawn over others. */
+/** The mark nearest to a timestamp in a row, if one is near enough. Labeled and bad marks are preferred, as they are drawn over others. */
 export function markNear(marks: readonly Mark[], row: EventRow, at: number, reach_ms: number): Mark | undefined {
   const distance = (mark: Mark) => {
     const outside = Math.max(mark.at - at, at - (mark.until ?? mark.at), 0);

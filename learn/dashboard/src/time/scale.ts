@@ -22,7 +22,7 @@ const STEPS_MS = [
 ];
 const TICK_PX = 90;
 
-/** Round moments for the labels of the axis. */
+/** Round timestamps for the axis labels. */
 export function ticksOf(view: View): number[] {
   const least = (view.span_ms / view.width_px) * TICK_PX;
   const step = STEPS_MS.find((candidate) => candidate >= least) ?? STEPS_MS.at(-1)!;

@@ -133,7 +133,7 @@ export async function applyAddons(
 /** Key of an object in the record. Keys of a ConfigMap may contain neither "/" nor ":". */
 const keyOf = ({ kind, metadata }: KubeObject): string => `${kind}.${metadata.name}`.replaceAll(/[^-._a-zA-Z0-9]/g, "_");
 
-/** Creates or updates one addon. If a user has deleted or modified it, it is skipped, and the result says which. */
+/** Creates or updates one addon. If a user has deleted or modified it, it is skipped, and the result reports which. */
 async function put(
   client: ApiClient,
   clock: Clock,
@@ -173,7 +173,7 @@ const NAMESPACE_TIMEOUT_MS = 10_000;
 
 /** Creates an object. Resolves to false if it exists already. */
 async function create(client: ApiClient, clock: Clock, type: ResourceType<KubeObject>, object: KubeObject): Promise<boolean> {
-  // A namespace such as kube-public is created a moment after the API server starts to respond.
+  // A namespace such as kube-public is created shortly after the API server starts to respond.
   const options = { timeout_ms: NAMESPACE_TIMEOUT_MS, interval_ms: 100, isRetriable: isNotFound };
   try {
     await retry(clock, options, () => client.create(type, object, { fieldManager: "flotilla" }));

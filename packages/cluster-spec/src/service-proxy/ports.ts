@@ -9,7 +9,7 @@ const NUMBER = /^\d+$/;
 
 export const tcpPorts = ({ spec }: Service): PortOfService[] => (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
 
-/** Guesses whether a port expects TLS, since only `appProtocol` would say so for certain. */
+/** Guesses whether a port expects TLS, since only `appProtocol` is authoritative. */
 export function isTls({ appProtocol, name = "", port = 0 }: PortOfService): boolean {
   if (appProtocol) return /(https|wss)$/i.test(appProtocol);
   return /^https\b/.test(name) || ((port === 443 || port === 8443) && !/^http\b/.test(name));

@@ -77,7 +77,7 @@ test("a Workflow creates the faults of its steps one after another, and deletes 
   end();
 });
 
-test("a node says whether its fault has an effect, also after its end", async () => {
+test("a node reports whether its fault took effect, even after it has ended", async () => {
   const { api, pass, conditions, end } = await rig([{ name: "all", templateType: "Serial", children: ["a"] }, fault("a", "5s")]);
   const [{ metadata }] = api.all(PodChaos) as [ChaosObject];
   const body = { status: { conditions: [{ type: "AllInjected", status: "True" }] } };
@@ -100,7 +100,7 @@ test("the abort annotation aborts a Workflow", async () => {
   end();
 });
 
-test("a status check that fails aborts its Workflow if the template says so", async () => {
+test("a status check that fails aborts its Workflow if the template requests it", async () => {
   const http = { url: "http://web", method: "GET", criteria: { statusCode: "200" } } as const;
   const thresholds = { timeoutSeconds: 1, intervalSeconds: 1, failureThreshold: 1, successThreshold: 1, recordsHistoryLimit: 1 };
   const statusCheck = { mode: "Synchronous", type: "HTTP", http, ...thresholds } as const;

@@ -14,7 +14,7 @@ interface Area {
 }
 type Color = readonly number[];
 
-/** Returns the picture with other pixels in an area. */
+/** Returns a copy of the screenshot with an area overwritten. */
 function changed({ x, y, width, height }: Area, color: (x: number, y: number) => Color): PNG {
   const copy = new PNG({ width: picture.width, height: picture.height });
   copy.data.set(picture.data);

@@ -5,12 +5,12 @@ import { PNG } from "pngjs";
 const SHRINK = 6;
 /** The smallest color difference that counts. 1 is black against white. */
 const THRESHOLD = 0.15;
-/** Different pixels are counted in squares with this side, so that small defects aren't outweighed by the size of the picture. */
+/** Different pixels are counted in squares with this side, so that small defects aren't outweighed by the size of the image. */
 const WINDOW = 8;
 /** More different pixels than this in one square are a defect. */
 export const LIMIT = 5;
 
-/** Returns how many pixels differ in the square of the picture that differs most. Letters that are drawn a little differently count as 0. */
+/** Returns how many pixels differ in the square that differs most. Small differences in font rendering count as 0. */
 export function differenceOf(a: PNG, b: PNG): number {
   if (a.width !== b.width || a.height !== b.height) return Number.POSITIVE_INFINITY;
   const [small, other] = [shrink(a), shrink(b)];

@@ -1,12 +1,12 @@
 export default `
-APIService: Leads the requests of a group and version to a server.
-APIServiceSpec: Which group and version, and which server.
-  service: The server; nothing for this API server itself.
+APIService: Registers the server for an API group version.
+APIServiceSpec: The group version and its backend.
+  service: Backend Service; unset if served locally.
   group: The group.
   version: The version.
-  insecureSkipTLSVerify: Don't check the server's certificate.
-  groupPriorityMinimum: Rank of the group; greater goes first.
-  versionPriority: Rank of the version in its group; greater goes first.
-APIServiceStatus: Whether the server can be reached.
-APIServiceCondition: One aspect: Available.
+  insecureSkipTLSVerify: Skip TLS certificate verification.
+  groupPriorityMinimum: Priority of the group; higher is preferred.
+  versionPriority: Priority of the version in its group; higher is preferred.
+APIServiceStatus: Availability of the backend.
+APIServiceCondition: An APIService condition: Available.
 `;

@@ -1,23 +1,23 @@
 export default `
-TokenReview: Asks whether a token is valid, and whose it is.
+TokenReview: Authenticates a bearer token.
 TokenReviewSpec: The token.
   token: The token.
-  audiences: Who it must be for. Default: the API server.
-TokenReviewStatus: The answer.
+  audiences: Accepted audiences. Default: the API server.
+TokenReviewStatus: The result.
   authenticated: Whether the token is valid.
-  user: Whose it is.
-  audiences: Which of the audiences asked for it is for.
-TokenRequest: Asks for a token of a service account.
-TokenRequestSpec: What the token is to be.
-  audiences: Who it is for.
-  boundObjectRef: Object that it ends with.
+  user: The authenticated user.
+  audiences: Requested audiences that the token is valid for.
+TokenRequest: Requests a service account token.
+TokenRequestSpec: Token parameters.
+  audiences: Intended audiences.
+  boundObjectRef: The token is valid only while this object exists.
 TokenRequestStatus: The token.
   token: The token.
-  expirationTimestamp: When it ends.
-BoundObjectReference: Object that a token ends with.
-SelfSubjectReview: Asks who the caller is.
-SelfSubjectReviewStatus: The answer.
-  userInfo: Who the caller is.
+  expirationTimestamp: When it expires.
+BoundObjectReference: Object that a token is bound to.
+SelfSubjectReview: Returns the caller's identity.
+SelfSubjectReviewStatus: The result.
+  userInfo: The caller's identity.
 UserInfo: A user.
-  uid: Identifier of the user that no other one had.
+  uid: Unique ID of the user.
 `;

@@ -1,20 +1,20 @@
 export default `
-SubjectAccessReview: Asks whether a user may do something.
-LocalSubjectAccessReview: Asks whether a user may do something in one namespace.
-SelfSubjectAccessReview: Asks whether the caller may do something.
-SubjectAccessReviewSpec: Who, and what.
+SubjectAccessReview: Checks whether a user is authorized for an action.
+LocalSubjectAccessReview: Checks a user's authorization in one namespace.
+SelfSubjectAccessReview: Checks whether the caller is authorized for an action.
+SubjectAccessReviewSpec: The user and the action.
   resourceAttributes: A request for a resource.
-  nonResourceAttributes: A request for another path.
+  nonResourceAttributes: A non-resource request.
   user: The user.
   uid: Identifier of the user.
-SelfSubjectAccessReviewSpec = SubjectAccessReviewSpec: What.
-SubjectAccessReviewStatus: The answer.
+SelfSubjectAccessReviewSpec = SubjectAccessReviewSpec: The action.
+SubjectAccessReviewStatus: The result.
   allowed: Whether it is allowed.
-  denied: Whether it is forbidden outright; mostly it is only not allowed.
-  reason: Why.
-  evaluationError: What went wrong on the way to the answer.
+  denied: Whether an authorizer explicitly denied it, rather than having no opinion.
+  reason: Reason for the decision.
+  evaluationError: Error during authorization, if any.
 ResourceAttributes: A request for a resource.
-  verb: What is done, such as get or create.
+  verb: API verb, such as get or create.
   group: Group of the resource.
   version: Version of the resource.
   resource: The resource.
@@ -23,25 +23,25 @@ ResourceAttributes: A request for a resource.
   fieldSelector: Field selector of the request.
   labelSelector: Label selector of the request.
 FieldSelectorAttributes: Field selector of a request.
-  rawSelector: As text.
-  requirements: As requirements.
+  rawSelector: Serialized selector.
+  requirements: Parsed selector.
 LabelSelectorAttributes = FieldSelectorAttributes: Label selector of a request.
-NonResourceAttributes: A request for a path that is no resource.
-  verb: The HTTP method, in small letters.
-SelfSubjectRulesReview: Asks for everything that the caller may do in a namespace.
-SelfSubjectRulesReviewSpec: Where.
+NonResourceAttributes: A request for a non-resource URL.
+  verb: Lowercase HTTP method.
+SelfSubjectRulesReview: Lists the caller's permissions in a namespace.
+SelfSubjectRulesReviewSpec: The namespace to check.
   namespace: The namespace.
-SubjectRulesReviewStatus: The answer.
-  resourceRules: What may be done to resources.
-  nonResourceRules: What may be done to other paths.
-  incomplete: Whether there may be more.
-  evaluationError: What went wrong on the way to the answer.
-ResourceRule: What may be done to resources.
-  verbs: What may be done; * for everything.
+SubjectRulesReviewStatus: The result.
+  resourceRules: Permissions on resources.
+  nonResourceRules: Permissions on non-resource URLs.
+  incomplete: Whether rules may be missing.
+  evaluationError: Error during authorization, if any.
+ResourceRule: Permissions on resources.
+  verbs: Allowed verbs; * for all.
   apiGroups: Groups of the resources; * for all.
   resources: The resources; * for all.
-  resourceNames: Only objects of these names.
-NonResourceRule: What may be done to paths.
+  resourceNames: Restricts the rule to these names.
+NonResourceRule: Permissions on non-resource URLs.
   verbs: HTTP methods; * for all.
-  nonResourceURLs: The paths; * for all, or at the end of one.
+  nonResourceURLs: URL paths; * for all, or as a suffix.
 `;

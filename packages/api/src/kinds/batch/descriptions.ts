@@ -1,68 +1,68 @@
 export default `
-Job: Runs pods until so many of them have ended well.
-JobSpec: Which pods, how many successes, and what to do about failures.
-  parallelism: How many pods at most run at once. Default: 1.
-  completions: How many must succeed. Nothing: one success ends the job.
-  activeDeadlineSeconds: The job is failed and its pods ended after so many seconds.
-  podFailurePolicy: Which failures count, and which fail the job at once.
+Job: Runs pods until a given number of them succeed.
+JobSpec: Pod template, completions and failure handling.
+  parallelism: Maximum concurrent pods. Default: 1.
+  completions: Number of pods that must succeed. If unset, one success completes the Job.
+  activeDeadlineSeconds: Seconds after which the Job fails and its pods are terminated.
+  podFailurePolicy: Which pod failures count, and which fail the Job immediately.
   successPolicy: When an indexed job has succeeded before all indexes have.
-  backoffLimit: How many failures are tried again before the job fails. Default: 6.
-  backoffLimitPerIndex: How many failures of one index are tried again.
+  backoffLimit: Retries before the Job fails. Default: 6.
+  backoffLimitPerIndex: Retries per index.
   maxFailedIndexes: How many indexes may fail before the job fails.
-  selector: Labels of its pods. Mostly made by the server.
-  manualSelector: True leaves selector and labels to the user.
-  template: The pod; its restartPolicy must be Never or OnFailure.
-  ttlSecondsAfterFinished: The job is deleted so many seconds after it has ended.
-  completionMode: NonIndexed, or Indexed to give each pod a number. Default: NonIndexed.
-  suspend: True runs no pods, and ends those that run. Default: false.
-  podReplacementPolicy: When a failed pod is replaced: TerminatingOrFailed, or Failed to wait for its end.
-  managedBy: Controller that is to look after the job, if not the usual one.
-JobStatus: How far a job is.
+  selector: Label selector for its pods. Usually generated.
+  manualSelector: Disables generation of the selector and labels.
+  template: Pod template; restartPolicy must be Never or OnFailure.
+  ttlSecondsAfterFinished: Seconds until a finished Job is deleted.
+  completionMode: NonIndexed, or Indexed to give each pod a completion index. Default: NonIndexed.
+  suspend: Stops creating pods and terminates active ones. Default: false.
+  podReplacementPolicy: When a pod is replaced: TerminatingOrFailed, or Failed to wait until it has terminated.
+  managedBy: Controller that reconciles the Job, if not the built-in one.
+JobStatus: Observed state of a Job.
   conditions: Latest observations, such as Complete or Failed.
-  startTime: When it began, or went on after being suspended.
-  completionTime: When it had succeeded.
-  active: How many pods run.
-  succeeded: How many pods succeeded.
-  failed: How many pods failed.
-  terminating: How many pods are ending.
+  startTime: When it started or was last resumed.
+  completionTime: When it completed.
+  active: Number of active pods.
+  succeeded: Number of succeeded pods.
+  failed: Number of failed pods.
+  terminating: Number of terminating pods.
   completedIndexes: Indexes that succeeded, such as 1,3-5.
-  failedIndexes: Indexes that failed for good.
-  uncountedTerminatedPods: Ended pods that are still to be counted.
-  ready: How many running pods are ready.
-JobCondition: One aspect of its state.
-UncountedTerminatedPods: Ended pods that are still to be counted.
-  succeeded: UIDs of those that succeeded.
-  failed: UIDs of those that failed.
-JobTemplateSpec: The job that is made from it.
+  failedIndexes: Indexes that failed permanently.
+  uncountedTerminatedPods: Terminated pods not yet counted.
+  ready: Number of ready pods.
+JobCondition: A status condition.
+UncountedTerminatedPods: Terminated pods not yet counted.
+  succeeded: UIDs of succeeded pods.
+  failed: UIDs of failed pods.
+JobTemplateSpec: Template for Jobs.
   metadata: Labels and annotations of the jobs.
-  spec: What the jobs are to do.
-PodFailurePolicy: What to do about failed pods; the first rule that fits counts.
-PodFailurePolicyRule: When, and what then.
+  spec: Spec of the Jobs.
+PodFailurePolicy: Handling of failed pods; the first matching rule applies.
+PodFailurePolicyRule: A match and its action.
   action: FailJob, FailIndex, Ignore or Count.
-  onExitCodes: The rule fits by a container's exit code.
-  onPodConditions: The rule fits by a condition of the pod.
-PodFailurePolicyOnExitCodesRequirement: Exit codes that fit.
-  containerName: Look at this container only.
+  onExitCodes: Matches container exit codes.
+  onPodConditions: Matches pod conditions.
+PodFailurePolicyOnExitCodesRequirement: Exit codes to match.
+  containerName: Match only this container.
   operator: In or NotIn.
   values: The exit codes, in order.
-PodFailurePolicyOnPodConditionsPattern: A condition that fits.
+PodFailurePolicyOnPodConditionsPattern: A pod condition to match.
   status: The condition's status. Default: True.
-SuccessPolicy: When a job has succeeded early; one rule is enough.
+SuccessPolicy: When a Job succeeds early; any one rule suffices.
 SuccessPolicyRule: When a job has succeeded early.
   succeededIndexes: Indexes that must have succeeded.
-  succeededCount: How many of them must have.
-CronJob: Makes jobs at times given by a schedule.
-CronJobSpec: When, and which job.
-  schedule: Minute, hour, day of the month, month and day of the week, in cron's form.
+  succeededCount: How many of them must succeed.
+CronJob: Creates Jobs on a cron schedule.
+CronJobSpec: Schedule and Job template.
+  schedule: Cron expression: minute, hour, day of month, month, day of week.
   timeZone: Time zone of the schedule, such as Europe/Berlin. Default: the controller manager's.
-  startingDeadlineSeconds: A job that could not be made for so many seconds is left out.
-  concurrencyPolicy: While the last job still runs: Allow another, Forbid it, or Replace the last. Default: Allow.
-  suspend: True makes no further jobs. Default: false.
-  jobTemplate: The job.
-  successfulJobsHistoryLimit: How many jobs that succeeded are kept. Default: 3.
-  failedJobsHistoryLimit: How many jobs that failed are kept. Default: 1.
-CronJobStatus: What was done so far.
-  active: Jobs that run.
-  lastScheduleTime: When a job was last made.
+  startingDeadlineSeconds: A run that is late by more seconds than this is skipped.
+  concurrencyPolicy: If the previous Job is still active: Allow, Forbid or Replace. Default: Allow.
+  suspend: Stops creating Jobs. Default: false.
+  jobTemplate: Job template.
+  successfulJobsHistoryLimit: Number of successful Jobs to keep. Default: 3.
+  failedJobsHistoryLimit: Number of failed Jobs to keep. Default: 1.
+CronJobStatus: Observed state.
+  active: Active Jobs.
+  lastScheduleTime: When a Job was last scheduled.
   lastSuccessfulTime: When a job last succeeded.
 `;

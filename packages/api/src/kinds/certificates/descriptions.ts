@@ -1,15 +1,15 @@
 export default `
-CertificateSigningRequest: Asks for a certificate.
-CertificateSigningRequestSpec: What certificate. It cannot change.
-  request: PKCS#10 request in PEM, in base64.
-  signerName: Who is to sign it.
-  expirationSeconds: How long it is to be valid; at least 600.
-  usages: What it is to be used for.
-  username: Who asked. Set by the server.
-  uid: UID of who asked. Set by the server.
-  groups: Groups of who asked. Set by the server.
-  extra: Further facts about who asked. Set by the server.
-CertificateSigningRequestStatus: What became of it.
-  certificate: The certificates, in PEM, in base64.
+CertificateSigningRequest: Requests a certificate from a signer.
+CertificateSigningRequestSpec: The request. Immutable.
+  request: PEM PKCS#10 request, base64-encoded.
+  signerName: The requested signer.
+  expirationSeconds: Requested validity in seconds; at least 600.
+  usages: Requested key usages.
+  username: Requester's name. Set by the server.
+  uid: Requester's UID. Set by the server.
+  groups: Requester's groups. Set by the server.
+  extra: Requester's extra attributes. Set by the server.
+CertificateSigningRequestStatus: Approval state and issued certificate.
+  certificate: PEM certificate chain, base64-encoded.
 CertificateSigningRequestCondition: Approved, Denied or Failed.
 `;

@@ -1,11 +1,11 @@
 export default `
-Lease: Says who holds something, and until when.
-LeaseSpec: Who holds it.
-  holderIdentity: Who holds it.
-  leaseDurationSeconds: How long it holds after the last renewal.
-  acquireTime: Since when.
+Lease: An expiring lock, for leader election and heartbeats.
+LeaseSpec: Holder and timing.
+  holderIdentity: The current holder.
+  leaseDurationSeconds: Seconds that it is valid after the last renewal.
+  acquireTime: When it was acquired.
   renewTime: When it was last renewed.
-  leaseTransitions: How often it changed hands.
-  strategy: How the holder is chosen.
-  preferredHolder: Who should hold it next.
+  leaseTransitions: Number of holder changes.
+  strategy: Leader election strategy.
+  preferredHolder: Preferred next holder.
 `;

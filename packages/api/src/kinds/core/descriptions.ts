@@ -1,35 +1,35 @@
 /** Descriptions of the core kinds, except for pods and volumes. */
 export default `
 Namespace: A scope for names: most objects belong to one, and authorization and quotas apply per namespace.
-NamespaceSpec: What must happen before a namespace goes.
-  finalizers: Who must be done first; "kubernetes" stands for the removal of everything inside.
-NamespaceStatus: How far a namespace is.
-  phase: Active, or Terminating while it is being emptied.
-NamespaceCondition: One aspect of a namespace's removal.
+NamespaceSpec: Finalizers of a namespace.
+  finalizers: Must be empty before removal; "kubernetes" waits for all contents to be deleted.
+NamespaceStatus: Observed state.
+  phase: Active, or Terminating during deletion.
+NamespaceCondition: A condition of namespace deletion.
 Node: A machine that runs pods.
-NodeSpec: What a node is to be.
-  podCIDR: Range of addresses for its pods.
-  podCIDRs: Ranges of addresses for its pods, at most one of each family.
-  providerID: The cloud's name for the machine, as provider://id.
-  unschedulable: No new pods are placed here. Default: false.
-  taints: What keeps pods away that do not tolerate it.
+NodeSpec: Desired state of a node.
+  podCIDR: CIDR for its pod IPs.
+  podCIDRs: CIDRs for its pod IPs, at most one per IP family.
+  providerID: The cloud provider's instance ID, as provider://id.
+  unschedulable: Cordons the node: no new pods are scheduled. Default: false.
+  taints: Taints, which repel pods that don't tolerate them.
   configSource: No longer used.
   externalID: No longer used.
-NodeStatus: How a node is; written by its kubelet.
-  capacity: All that it has of each resource.
-  allocatable: What pods may have of each resource.
+NodeStatus: Node status, reported by its kubelet.
+  capacity: Total resources.
+  allocatable: Resources available to pods.
   phase: No longer used.
-  addresses: Where it can be reached.
+  addresses: The node's addresses.
   daemonEndpoints: Ports of its daemons.
   nodeInfo: Versions and identifiers of its software and hardware.
-  images: Images that it has.
+  images: Images on the node.
   volumesInUse: Attached volumes that are mounted.
   volumesAttached: Volumes that are attached.
   config: No longer used.
   runtimeHandlers: Handlers of its container runtime.
-  features: What its container runtime can do.
-  declaredFeatures: What the kubelet can do beyond what every kubelet can. A pod that needs one of these is only placed where it is named.
-NodeCondition: One aspect of a node's state, such as Ready or MemoryPressure.
+  features: Features of its container runtime.
+  declaredFeatures: Optional features that the kubelet supports. Pods that need one are only scheduled to nodes that declare it.
+NodeCondition: A node condition, such as Ready or MemoryPressure.
   lastHeartbeatTime: When it was last reported.
 NodeAddress: An address of a node.
   type: Hostname, InternalIP, ExternalIP, InternalDNS or ExternalDNS.
@@ -38,7 +38,7 @@ NodeDaemonEndpoints: Ports of a node's daemons.
   kubeletEndpoint: Where the kubelet listens.
 DaemonEndpoint: A port of a daemon.
   Port: Number of the port.
-NodeSystemInfo: What a node is made of.
+NodeSystemInfo: System information of a node.
   machineID: Identifier of the installation.
   systemUUID: Identifier of the hardware.
   bootID: Identifier of the current boot.
@@ -55,156 +55,156 @@ NodeSwapStatus: Swap memory of a node.
 NodeConfigSource: No longer used.
   configMap: The ConfigMap.
 ConfigMapNodeConfigSource: No longer used.
-  kubeletConfigKey: The entry to take.
+  kubeletConfigKey: Key in the ConfigMap.
 NodeConfigStatus: No longer used.
-  assigned: The configuration to reach.
+  assigned: The assigned configuration.
   active: The configuration in use.
   lastKnownGood: The configuration to fall back to.
 NodeRuntimeHandler: A handler of a container runtime.
-  features: What it can do.
-NodeRuntimeHandlerFeatures: What a handler can do.
-  recursiveReadOnlyMounts: Whether it can make mounts read-only all the way down.
-  userNamespaces: Whether it can give containers a user namespace.
-NodeFeatures: What a container runtime can do.
-  supplementalGroupsPolicy: Whether it obeys the pod's policy for groups.
+  features: Supported features.
+NodeRuntimeHandlerFeatures: Features of a runtime handler.
+  recursiveReadOnlyMounts: Whether it supports recursive read-only mounts.
+  userNamespaces: Whether it supports user namespaces.
+NodeFeatures: Features of a container runtime.
+  supplementalGroupsPolicy: Whether it supports supplementalGroupsPolicy.
 AttachedVolume: A volume attached to a node.
-  devicePath: Where it is.
+  devicePath: Device path.
 ContainerImage: An image on a node.
-  names: Names that it is known by.
-  sizeBytes: Its size.
-Taint: What keeps pods away from a node.
+  names: Tags and digests.
+  sizeBytes: Size in bytes.
+Taint: Repels pods without a matching toleration.
   key: The taint's key.
   value: The taint's value.
-  effect: NoSchedule, PreferNoSchedule, or NoExecute, which also makes running pods go.
+  effect: NoSchedule, PreferNoSchedule, or NoExecute, which also evicts running pods.
   timeAdded: When it was added.
-Service: One address for a group of pods, and balance among them.
-ServiceSpec: Which pods, which ports, and who can reach them.
+Service: A stable address that load-balances across a set of pods.
+ServiceSpec: Selector, ports and type of a Service.
   ports: Ports of the service.
-  selector: Labels of the pods. Without a selector, another controller must write the endpoints.
-  clusterIP: Address of the service in the cluster; given by the server, or asked for, or None for a headless service.
-  clusterIPs: Addresses of the service in the cluster, at most one of each family.
-  type: ClusterIP, NodePort (a port on each node too), LoadBalancer (a balancer outside too) or ExternalName (an alias).
-  externalIPs: Further addresses that nodes take traffic for.
+  selector: Label selector for the pods. Without one, endpoints must be managed separately.
+  clusterIP: Virtual IP in the cluster. Allocated if unset; None makes the Service headless.
+  clusterIPs: Cluster IPs, at most one per IP family.
+  type: ClusterIP, NodePort (adds a port on each node), LoadBalancer (adds a load balancer) or ExternalName (a DNS alias).
+  externalIPs: Additional IPs that nodes accept traffic for.
   sessionAffinity: ClientIP sends a client to the same pod each time. Default: None.
-  loadBalancerIP: Deprecated: address wanted for the balancer.
-  loadBalancerSourceRanges: Clients that the balancer lets in.
-  externalName: Name that ExternalName stands for.
-  externalTrafficPolicy: Cluster, or Local for pods on the same node only, which keeps the client's address.
-  healthCheckNodePort: Port on each node that tells the balancer whether there are local pods.
-  publishNotReadyAddresses: Show pods also while they are not ready.
-  sessionAffinityConfig: Details of sessionAffinity.
-  ipFamilies: Families of its addresses: IPv4, IPv6.
+  loadBalancerIP: Deprecated: requested load balancer IP.
+  loadBalancerSourceRanges: Client CIDRs that the load balancer allows.
+  externalName: CNAME target for type ExternalName.
+  externalTrafficPolicy: Cluster, or Local for node-local endpoints only, which preserves the source IP.
+  healthCheckNodePort: Node port for the load balancer's health check of local endpoints.
+  publishNotReadyAddresses: Publish endpoints even if they are not ready.
+  sessionAffinityConfig: Session affinity settings.
+  ipFamilies: IP families: IPv4, IPv6.
   ipFamilyPolicy: SingleStack, PreferDualStack or RequireDualStack.
   allocateLoadBalancerNodePorts: Whether a LoadBalancer also gets node ports. Default: true.
-  loadBalancerClass: Which balancer's controller is to take it.
-  internalTrafficPolicy: Cluster, or Local for pods on the same node only.
-  trafficDistribution: A preference, such as PreferSameZone, for near pods.
+  loadBalancerClass: Selects the load balancer implementation.
+  internalTrafficPolicy: Cluster, or Local for node-local endpoints only.
+  trafficDistribution: Routing preference, such as PreferSameZone.
 ServicePort: A port of a service.
   name: Name of the port; needed when there are several.
   port: Port of the service.
   targetPort: Number or name of the pods' port. Default: the same as port.
-  nodePort: Port on each node; given by the server or asked for.
-ServiceStatus: What outside systems did for a service.
-  loadBalancer: Where its balancer is.
-LoadBalancerStatus: Where a balancer is.
+  nodePort: Port on each node. Allocated if unset.
+ServiceStatus: Observed state of a Service.
+  loadBalancer: Load balancer status.
+LoadBalancerStatus: Load balancer status.
   ingress: Its addresses.
-LoadBalancerIngress: An address of a balancer.
+LoadBalancerIngress: A load balancer address.
   ipMode: VIP keeps the destination address, Proxy does not.
   ports: State of each port.
-PortStatus: State of a balancer's port.
-SessionAffinityConfig: Details of session affinity.
-  clientIP: Details for ClientIP.
-ClientIPConfig: Details for ClientIP.
-  timeoutSeconds: How long a client is remembered. Default: 10800.
+PortStatus: Status of a load balancer port.
+SessionAffinityConfig: Session affinity settings.
+  clientIP: Settings for ClientIP.
+ClientIPConfig: Settings for ClientIP.
+  timeoutSeconds: Affinity timeout in seconds. Default: 10800.
 Endpoints: Addresses behind a service. Deprecated: see EndpointSlice.
   subsets: Groups of addresses with the same ports.
 EndpointSubset: Addresses with the same ports.
-  addresses: Those that are ready.
-  notReadyAddresses: Those that are not.
+  addresses: Ready addresses.
+  notReadyAddresses: Unready addresses.
   ports: Their ports.
-EndpointAddress: One address.
-  nodeName: Node that it is on.
-  targetRef: Object, mostly a pod, that it belongs to.
-EndpointPort: A port of the addresses.
+EndpointAddress: An endpoint address.
+  nodeName: Node that hosts it.
+  targetRef: The backing object, usually a pod.
+EndpointPort: An endpoint port.
   name: Name of the service's port.
-ConfigMap: Settings that are not secret, as entries of text.
-  immutable: True keeps the data from ever changing.
-  data: Entries of text.
-  binaryData: Entries of bytes, in base64.
-Secret: Data that few should see, such as passwords and keys.
-  immutable: True keeps the data from ever changing.
-  data: Entries, in base64.
-  stringData: Entries as text; only for writing: they land in data.
-  type: What the Secret is for, such as Opaque or kubernetes.io/tls. It cannot change.
+ConfigMap: Non-confidential configuration as key-value pairs.
+  immutable: If true, the data cannot be updated.
+  data: UTF-8 values by key.
+  binaryData: Binary values, base64-encoded.
+Secret: Sensitive data, such as passwords and keys.
+  immutable: If true, the data cannot be updated.
+  data: Values by key, base64-encoded.
+  stringData: Write-only plain-text values, merged into data.
+  type: Secret type, such as Opaque or kubernetes.io/tls. Immutable.
 ServiceAccount: An identity for processes in pods.
   secrets: Secrets that its pods may use.
-  imagePullSecrets: Credentials for registries that its pods get.
+  imagePullSecrets: Registry credentials added to its pods.
   automountServiceAccountToken: Whether its pods get its token mounted.
 Event: Something that happened to an object.
-  involvedObject: What it happened to.
-  reason: What happened, in one word.
-  message: What happened, in a sentence.
-  source: Who saw it.
+  involvedObject: The affected object.
+  reason: Machine-readable reason.
+  message: Human-readable message.
+  source: Reporting component.
   firstTimestamp: When it first happened.
   lastTimestamp: When it last happened.
-  count: How often it happened.
+  count: Number of occurrences.
   type: Normal or Warning.
   eventTime: When it was first seen.
-  series: How it went on.
-  action: What was done about it.
-  related: Another object that has to do with it.
-  reportingComponent: Controller that tells of it.
+  series: Set if the event repeats.
+  action: The action taken.
+  related: A secondary object.
+  reportingComponent: Reporting controller.
   reportingInstance: Instance of that controller.
-EventSeries: How an event went on.
-  count: How often it happened.
+EventSeries: A repeating event.
+  count: Number of occurrences.
   lastObservedTime: When it last happened.
-EventSource: Who saw an event.
+EventSource: The reporter of an event.
   component: Name of the component.
   host: Node that it runs on.
-ObjectReference: An object.
+ObjectReference: Reference to an object.
   apiVersion: Group and version of the object.
   kind: Kind of the object.
-  fieldPath: A part of it, such as spec.containers{name}.
+  fieldPath: A field within it, such as spec.containers{name}.
 LocalObjectReference: An object in the same namespace.
 SecretReference: A Secret.
-LimitRange: Smallest, greatest and default resources of pods, containers and claims in a namespace.
+LimitRange: Minimum, maximum and default resources of pods, containers and PVCs in a namespace.
 LimitRangeSpec: The limits.
-  limits: One entry for each kind of thing.
-LimitRangeItem: The limits of one kind of thing.
+  limits: One entry per type.
+LimitRangeItem: Limits for one type.
   type: Pod, Container or PersistentVolumeClaim.
-  max: The most of each resource.
-  min: The least of each resource.
+  max: Maximum per resource.
+  min: Minimum per resource.
   default: Limits for containers that have none.
   defaultRequest: Requests for containers that have none.
-  maxLimitRequestRatio: How many times the request the limit may be.
-ResourceQuota: How much a namespace may have altogether.
-ResourceQuotaSpec: How much of what.
-  hard: The most of each resource or number of objects.
-  scopes: Count only pods that all of these hold for.
-  scopeSelector: Count only pods that these requirements hold for.
-ResourceQuotaStatus: How much is used.
-  hard: The most that holds now.
-  used: What is used now.
-ScopeSelector: Requirements for pods to be counted.
+  maxLimitRequestRatio: Maximum ratio of limit to request.
+ResourceQuota: Limits total resource usage in a namespace.
+ResourceQuotaSpec: Limits and scopes.
+  hard: Hard limits on resources and object counts.
+  scopes: Count only objects that match all these scopes.
+  scopeSelector: Count only objects that match this selector.
+ResourceQuotaStatus: Enforced limits and usage.
+  hard: Enforced limits.
+  used: Current usage.
+ScopeSelector: Selects objects by quota scope.
   matchExpressions: The requirements.
-ScopedResourceSelectorRequirement: A requirement for pods to be counted.
+ScopedResourceSelectorRequirement: A requirement on a quota scope.
   scopeName: Such as PriorityClass or Terminating.
   operator: In, NotIn, Exists or DoesNotExist.
-ReplicationController: Keeps a number of equal pods running. Deployments do more.
-ReplicationControllerSpec: Which pods, and how many.
-  selector: Labels of its pods. Default: those of the template.
-ReplicationControllerStatus: How many there are.
-  fullyLabeledReplicas: How many have all labels of the template.
-ReplicationControllerCondition: One aspect of its state.
-Binding: Puts a pod on a node.
+ReplicationController: Keeps a number of identical pods running. Prefer a Deployment.
+ReplicationControllerSpec: Pod template and replica count.
+  selector: Pod selector. Default: the template's labels.
+ReplicationControllerStatus: Observed replica counts.
+  fullyLabeledReplicas: Number of pods with all labels of the template.
+ReplicationControllerCondition: A status condition.
+Binding: Binds a pod to a node.
   target: The node.
 ComponentStatus: Health of a control plane component. Deprecated.
-  conditions: What it says of itself.
-ComponentCondition: Whether it is well.
+  conditions: Health conditions.
+ComponentCondition: A health condition.
   type: Healthy.
-  message: Its answer.
+  message: Health check response.
 TopologySelectorTerm: Requirements on a node's labels.
   matchLabelExpressions: The requirements.
 TopologySelectorLabelRequirement: Values that a node's label may have.
-  values: The values; one must be the node's.
+  values: The label must have one of these values.
 `;

@@ -1,25 +1,25 @@
 export default `
-EndpointSlice: Addresses behind a service, or a part of them.
-  addressType: IPv4, IPv6 or FQDN. It cannot change.
-  endpoints: The addresses.
+EndpointSlice: A subset of a Service's endpoints.
+  addressType: IPv4, IPv6 or FQDN. Immutable.
+  endpoints: The endpoints.
   ports: Their ports.
-Endpoint: One address.
-  addresses: The address; further ones mean the same.
-  conditions: Whether it can be used.
-  targetRef: Object, mostly a pod, that it belongs to.
+Endpoint: An endpoint address.
+  addresses: Addresses of the endpoint, all equivalent.
+  conditions: Readiness of the endpoint.
+  targetRef: The backing object, usually a pod.
   deprecatedTopology: No longer used.
-  nodeName: Node that it is on.
+  nodeName: Node that hosts it.
   zone: Zone that it is in.
-  hints: Who should use it.
-EndpointConditions: Whether an address can be used.
-  ready: Whether it takes new traffic.
-  serving: Whether it could, even while it is ending.
-  terminating: Whether it is ending.
-EndpointHints: Who should use an address.
+  hints: Topology hints for routing.
+EndpointConditions: Readiness of an endpoint.
+  ready: Whether it should receive new traffic.
+  serving: Like ready, but regardless of termination.
+  terminating: Whether it is terminating.
+EndpointHints: Topology hints for routing.
   forZones: Clients in these zones.
   forNodes: Clients on these nodes.
 ForZone: A zone.
 ForNode: A node.
-EndpointPort: A port of the addresses.
+EndpointPort: An endpoint port.
   name: Name of the service's port.
 `;

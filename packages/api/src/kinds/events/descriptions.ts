@@ -1,19 +1,19 @@
 export default `
 Event: Something that happened to an object.
   eventTime: When it was first seen.
-  series: How it went on.
-  reportingController: Controller that tells of it, as domain/name.
+  series: Set if the event repeats.
+  reportingController: Reporting controller, as domain/name.
   reportingInstance: Instance of that controller.
-  action: What was done about it.
-  regarding: What it happened to.
-  related: Another object that has to do with it.
-  note: What happened, in a sentence.
+  action: The action taken.
+  regarding: The affected object.
+  related: A secondary object.
+  note: Human-readable message.
   type: Normal or Warning.
   deprecatedSource: As in core/v1.
   deprecatedFirstTimestamp: As in core/v1.
   deprecatedLastTimestamp: As in core/v1.
   deprecatedCount: As in core/v1.
-EventSeries: How an event went on.
-  count: How often it happened.
+EventSeries: A repeating event.
+  count: Number of occurrences.
   lastObservedTime: When it last happened.
 `;

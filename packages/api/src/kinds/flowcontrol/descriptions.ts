@@ -1,19 +1,19 @@
 export default `
-FlowSchema: Sorts requests into priority levels.
-FlowSchemaSpec: Which requests, and which level.
-  priorityLevelConfiguration: The level.
-  matchingPrecedence: Rank; the schema with the smallest number that fits counts. Default: 1000.
-  distinguisherMethod: What tells one flow from another.
-FlowSchemaStatus: What the server found.
-FlowSchemaCondition: One aspect, such as Dangling.
-FlowDistinguisherMethod: What tells one flow from another.
+FlowSchema: Classifies API requests into priority levels.
+FlowSchemaSpec: Matching rules and priority level.
+  priorityLevelConfiguration: The priority level.
+  matchingPrecedence: The matching FlowSchema with the lowest value applies. Default: 1000.
+  distinguisherMethod: How requests are divided into flows.
+FlowSchemaStatus: Status reported by the control plane.
+FlowSchemaCondition: A condition, such as Dangling.
+FlowDistinguisherMethod: How requests are divided into flows.
   type: ByUser or ByNamespace.
 PriorityLevelConfigurationReference: A priority level.
-PolicyRulesWithSubjects: Requests, by who does what.
-  subjects: Who.
+PolicyRulesWithSubjects: Matches requests by subject and action.
+  subjects: Subjects to match.
   resourceRules: Requests for resources.
-  nonResourceRules: Requests for other paths.
-Subject: Who makes a request.
+  nonResourceRules: Non-resource requests.
+Subject: The sender of a request.
   kind: User, Group or ServiceAccount.
   user: The user.
   group: The group.
@@ -22,34 +22,34 @@ UserSubject: A user; * for all.
 GroupSubject: A group; * for all.
 ServiceAccountSubject: A service account; * for all of the namespace.
 ResourcePolicyRule: Requests for resources.
-  verbs: What is done; * for everything.
+  verbs: Verbs to match; * for all.
   apiGroups: Groups of the resources; * for all.
   resources: The resources; * for all.
-  clusterScope: Whether requests without namespace are meant.
+  clusterScope: Whether requests without a namespace match.
   namespaces: Namespaces of the requests; * for all.
-NonResourcePolicyRule: Requests for paths that are no resources.
+NonResourcePolicyRule: Matches non-resource requests.
   verbs: HTTP methods; * for all.
   nonResourceURLs: The paths; * for all.
-PriorityLevelConfiguration: A share of the API server's attention.
-PriorityLevelConfigurationSpec: How big a share.
+PriorityLevelConfiguration: A priority level: a share of the API server's concurrency.
+PriorityLevelConfigurationSpec: Concurrency settings.
   type: Exempt from limits, or Limited.
-  limited: Details of Limited.
-  exempt: Details of Exempt.
-PriorityLevelConfigurationStatus: What the server found.
-PriorityLevelConfigurationCondition: One aspect of its state.
-LimitedPriorityLevelConfiguration: How many requests at once.
-  nominalConcurrencyShares: Share of all requests at once, compared with other levels. Default: 30.
-  limitResponse: What happens to requests beyond it.
-  lendablePercent: How much of the share others may borrow. Default: 0.
-  borrowingLimitPercent: How much may be borrowed from others.
+  limited: Settings for Limited.
+  exempt: Settings for Exempt.
+PriorityLevelConfigurationStatus: Status reported by the control plane.
+PriorityLevelConfigurationCondition: A status condition.
+LimitedPriorityLevelConfiguration: Concurrency limits of a level.
+  nominalConcurrencyShares: Share of the server's concurrency, relative to other levels. Default: 30.
+  limitResponse: Handling of requests over the limit.
+  lendablePercent: Percentage of its seats that other levels can borrow. Default: 0.
+  borrowingLimitPercent: Borrowing limit, as a percentage of its seats.
 ExemptPriorityLevelConfiguration: A level without limits.
-  nominalConcurrencyShares: Share that others can't count on. Default: 0.
-  lendablePercent: How much of the share others may borrow. Default: 0.
-LimitResponse: What happens to requests beyond the limit.
+  nominalConcurrencyShares: Concurrency share reserved for this level. Default: 0.
+  lendablePercent: Percentage of its seats that other levels can borrow. Default: 0.
+LimitResponse: Handling of requests over the limit.
   type: Queue or Reject.
-  queuing: Details of Queue.
-QueuingConfiguration: How requests wait.
-  queues: How many queues. Default: 64.
-  handSize: How many queues a flow may choose from. Default: 8.
-  queueLengthLimit: How many requests a queue holds. Default: 50.
+  queuing: Settings for Queue.
+QueuingConfiguration: Queuing parameters.
+  queues: Number of queues. Default: 64.
+  handSize: Queues per flow in shuffle sharding. Default: 8.
+  queueLengthLimit: Maximum requests per queue. Default: 50.
 `;

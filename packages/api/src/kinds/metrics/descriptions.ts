@@ -1,12 +1,12 @@
 export default `
-NodeMetrics: What a node used lately.
+NodeMetrics: Recent resource usage of a node.
   timestamp: When it was measured.
-  window: Over how long.
-  usage: What was used.
-PodMetrics: What a pod used lately.
+  window: Sampling window.
+  usage: Resource usage.
+PodMetrics: Recent resource usage of a pod.
   timestamp: When it was measured.
-  window: Over how long.
-  containers: What its containers used.
-ContainerMetrics: What a container used.
-  usage: What was used.
+  window: Sampling window.
+  containers: Usage per container.
+ContainerMetrics: Resource usage of a container.
+  usage: Resource usage.
 `;

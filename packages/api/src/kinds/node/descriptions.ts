@@ -1,11 +1,11 @@
 export default `
-RuntimeClass: A way to run containers.
-  handler: Name of the handler at the container runtime. It cannot change.
-  overhead: What a pod needs beyond its containers.
+RuntimeClass: A container runtime configuration.
+  handler: Name of the CRI runtime handler. Immutable.
+  overhead: Resource overhead per pod.
   scheduling: Nodes that have the handler.
-Overhead: What a pod needs beyond its containers.
-  podFixed: The same for every pod.
+Overhead: Resource overhead per pod.
+  podFixed: Fixed overhead per pod.
 Scheduling: Nodes that have a handler.
   nodeSelector: Labels of such nodes.
-  tolerations: Taints of such nodes that pods put up with.
+  tolerations: Tolerations added to the pods.
 `;

@@ -1,17 +1,17 @@
 export default `
-DeviceClass: Devices that claims may ask for by one name.
-DeviceClassSpec: Which devices belong to the class, and their settings.
-  selectors: What a device must be like to belong to the class. All must hold.
-  config: Settings that the driver gets for devices of the class.
-  extendedResourceName: Name of an extended resource by which pods may ask for such devices too.
-ResourceClaim: Devices that a pod asks for.
-ResourceClaimSpec: What is asked for. It cannot change.
+DeviceClass: A category of devices that claims can request.
+DeviceClassSpec: Device selectors and configuration.
+  selectors: Selectors that a device of this class must all match.
+  config: Driver configuration for devices of the class.
+  extendedResourceName: Extended resource name under which pods can also request these devices.
+ResourceClaim: A request for devices.
+ResourceClaimSpec: The request. Immutable.
   devices: The devices.
-ResourceClaimStatus: What the claim has got.
-  allocation: The devices that it has got.
+ResourceClaimStatus: Allocation status.
+  allocation: The allocated devices.
   reservedFor: Pods that may use them; at most 256.
-  devices: What drivers say of the devices.
-ResourceClaimTemplate: Each pod that names it gets a ResourceClaim of its own.
+  devices: Device status reported by drivers.
+ResourceClaimTemplate: Template from which each pod gets its own ResourceClaim.
 ResourceSlice: Devices of one pool, as their driver publishes them.
 ResourceSliceSpec: The devices, and the nodes that can use them.
   driver: Name of the driver.
@@ -19,121 +19,121 @@ ResourceSliceSpec: The devices, and the nodes that can use them.
   nodeName: The only node that can use them.
   nodeSelector: Nodes that can use them.
   allNodes: Whether all nodes can use them.
-  perDeviceNodeSelection: Whether each device says itself which nodes can use it.
-  sharedCounters: Amounts that several devices share.
+  perDeviceNodeSelection: Whether node access is specified per device.
+  sharedCounters: Counters shared by several devices.
   devices: The devices; at most 128.
-DeviceClaim: Devices that are asked for.
-  requests: What is asked for; at most 32.
-  constraints: What must hold for devices of several requests together.
-  config: Settings that the drivers get.
-DeviceRequest: Devices of one kind.
-  exactly: What is asked for.
-  firstAvailable: Alternatives; the first one that can be had is taken.
+DeviceClaim: Requested devices.
+  requests: Device requests; at most 32.
+  constraints: Constraints across the devices of several requests.
+  config: Driver configuration.
+DeviceRequest: A request for devices.
+  exactly: A request without alternatives.
+  firstAvailable: Alternatives; the first satisfiable one is used.
 ExactDeviceRequest: Devices of one class.
   deviceClassName: The class.
-  selectors: What the devices must be like besides.
-  allocationMode: ExactCount, or All for every device that fits. Default: ExactCount.
-  count: How many, for ExactCount. Default: 1.
-  adminAccess: Whether devices that others use are wanted as well, to watch over them.
-  tolerations: Taints of devices that are no obstacle.
-  capacity: How much is needed of a device that several claims share.
+  selectors: Additional device selectors.
+  allocationMode: ExactCount, or All for every matching device. Default: ExactCount.
+  count: Device count, for ExactCount. Default: 1.
+  adminAccess: Requests admin access, even to devices in use, such as for monitoring.
+  tolerations: Tolerated device taints.
+  capacity: Capacity required from a shared device.
 DeviceSubRequest = ExactDeviceRequest: One of several alternatives.
-DeviceSelector: What a device must be like.
+DeviceSelector: Selects devices.
   cel: The condition, as a CEL expression.
 CELDeviceSelector: A condition on devices.
-  expression: CEL that yields true for a device that fits. It knows device.driver, device.attributes and device.capacity.
-DeviceConstraint: What must hold for devices of several requests together.
-  requests: The requests; nothing means all.
+  expression: CEL that is true for a matching device. It can use device.driver, device.attributes and device.capacity.
+DeviceConstraint: Constraints across the devices of several requests.
+  requests: The requests; unset means all.
   matchAttribute: All devices must have the same value of this attribute.
   distinctAttribute: All devices must have different values of this attribute.
-DeviceClassConfiguration: Settings that a driver gets.
-  opaque: The settings, which only the driver understands.
-DeviceClaimConfiguration = DeviceClassConfiguration: Settings that a driver gets for some requests.
-  requests: The requests; nothing means all.
-OpaqueDeviceConfiguration: Settings that only the driver understands.
+DeviceClassConfiguration: Driver configuration.
+  opaque: Driver-specific configuration.
+DeviceClaimConfiguration = DeviceClassConfiguration: Driver configuration for some requests.
+  requests: The requests; unset means all.
+OpaqueDeviceConfiguration: Driver-specific configuration.
   driver: Name of the driver.
-  parameters: The settings, an object of any form.
-DeviceToleration: A taint of devices that is no obstacle.
-  effect: The effect that is tolerated; nothing means all.
+  parameters: Parameters, as an arbitrary object.
+DeviceToleration: Tolerates a device taint.
+  effect: The effect that is tolerated; unset means all.
   tolerationSeconds: How long a pod may stay when its device gets such a taint. Unset: forever.
-CapacityRequirements: How much is needed of a device.
-  requests: Amounts by the names of capacities.
-ResourceClaimConsumerReference: Who may use the devices of a claim.
+CapacityRequirements: Capacity required from a device.
+  requests: Quantities by capacity name.
+ResourceClaimConsumerReference: A consumer of a claim.
   resource: Its resource, such as pods.
-AllocationResult: What a claim has got.
+AllocationResult: The allocation of a claim.
   devices: The devices.
-  nodeSelector: Nodes where they can be used; nothing means all.
-  allocationTimestamp: When they were given to the claim.
-DeviceAllocationResult: The devices that a claim has got.
+  nodeSelector: Nodes where they can be used; unset means all.
+  allocationTimestamp: When they were allocated.
+DeviceAllocationResult: The allocated devices.
   results: The devices.
-  config: Settings that their drivers get.
-DeviceRequestAllocationResult: A device that a claim has got.
+  config: Driver configuration.
+DeviceRequestAllocationResult: An allocated device.
   request: The request that it is for.
   driver: Name of its driver.
   pool: Its pool.
   device: Its name in the pool.
-  adminAccess: Whether the claim only watches over it.
+  adminAccess: Whether it is allocated for admin access.
   tolerations: Taints that were tolerated.
   bindingConditions: Conditions that must become true before the pod is bound.
-  bindingFailureConditions: Conditions that say that the device can't be had after all.
-  shareID: Tells this share of the device from others.
-  consumedCapacity: How much of the device the claim takes.
-DeviceAllocationConfiguration = DeviceClaimConfiguration: Settings, and where they are from.
+  bindingFailureConditions: Conditions that indicate a binding failure.
+  shareID: ID of this share of the device.
+  consumedCapacity: Device capacity that the claim consumes.
+DeviceAllocationConfiguration = DeviceClaimConfiguration: Configuration and its source.
   source: FromClass or FromClaim.
-  opaque: The settings, which only the driver understands.
-AllocatedDeviceStatus = DeviceRequestAllocationResult: What a driver says of a device that a claim has got.
-  data: Anything else, in the driver's own form.
-  networkData: What is known of a network device.
+  opaque: Driver-specific configuration.
+AllocatedDeviceStatus = DeviceRequestAllocationResult: Driver-reported status of an allocated device.
+  data: Driver-specific data.
+  networkData: Network interface details.
 NetworkDeviceData: A network device.
   interfaceName: Name of the interface in the pod.
   ips: Its addresses.
   hardwareAddress: Its MAC address.
 ResourceClaimTemplateSpec: The claim that each pod gets.
-ResourcePool: Devices that belong together.
-  generation: Rises when the pool's slices change; only those of the highest generation count.
+ResourcePool: A pool of devices.
+  generation: Incremented when the pool changes; slices of older generations are ignored.
   resourceSliceCount: How many slices the pool has.
-Device: A device, and what is known of it.
-  attributes: Its properties by name.
-  capacity: Its amounts by name, such as memory.
-  consumesCounters: What it takes of counters that it shares with other devices.
+Device: A device and its attributes.
+  attributes: Attributes by name.
+  capacity: Capacities by name, such as memory.
+  consumesCounters: Shared counters that it consumes.
   nodeName: The only node that can use it.
   nodeSelector: Nodes that can use it.
   allNodes: Whether all nodes can use it.
-  taints: Keep claims away that do not tolerate them.
-  bindsToNode: Whether a claim that has it can be used on the chosen node alone.
+  taints: Taints, which repel claims that don't tolerate them.
+  bindsToNode: Whether its allocation is restricted to the chosen node.
   bindingConditions: Conditions that must become true before a pod with the device is bound.
-  bindingFailureConditions: Conditions that say that the device can't be had after all.
-  allowMultipleAllocations: Whether several claims may have it at once.
-  nodeAllocatableResourceMappings: What it takes of the node's own resources.
-DeviceAttribute: A property. Exactly one of its fields is set.
+  bindingFailureConditions: Conditions that indicate a binding failure.
+  allowMultipleAllocations: Whether several claims can share it.
+  nodeAllocatableResourceMappings: Node allocatable resources that it consumes.
+DeviceAttribute: An attribute. Set exactly one field.
   int: An integer.
-  bool: Yes or no.
-  string: A text of at most 64 characters.
+  bool: A boolean.
+  string: A string of at most 64 characters.
   version: A version such as 1.2.3.
-  ints: Several integers.
-  bools: Several truth values.
-  strings: Several texts.
-  versions: Several versions.
-DeviceCapacity: An amount that a device has.
-  requestPolicy: In which portions claims may take it.
-CapacityRequestPolicy: In which portions an amount may be taken.
-  default: The portion of claims that name none.
-  validValues: The portions that there are.
-  validRange: The range that portions lie in.
-CapacityRequestPolicyRange: A range of amounts.
-  min: The smallest.
-  max: The greatest.
-  step: Amounts are the smallest and multiples of this.
-DeviceCounterConsumption: What a device takes of a set of counters.
+  ints: A list of integers.
+  bools: A list of booleans.
+  strings: A list of strings.
+  versions: A list of versions.
+DeviceCapacity: A capacity of a device.
+  requestPolicy: Quantities that claims can request.
+CapacityRequestPolicy: Allowed request quantities.
+  default: Quantity for requests that specify none.
+  validValues: Allowed quantities.
+  validRange: Allowed range.
+CapacityRequestPolicyRange: A range of quantities.
+  min: Minimum.
+  max: Maximum.
+  step: Step size, counted from min.
+DeviceCounterConsumption: A device's consumption from a counter set.
   counterSet: Name of the set.
-  counters: Amounts by counter.
-Counter: An amount.
-CounterSet: Amounts that several devices share.
-  counters: The amounts by name.
-DeviceTaint: Keeps claims away from a device.
-  effect: NoSchedule, NoExecute to remove pods that use it as well, or None.
+  counters: Quantities by counter.
+Counter: A quantity.
+CounterSet: Counters shared by several devices.
+  counters: Counters by name.
+DeviceTaint: Repels claims without a matching toleration.
+  effect: NoSchedule, NoExecute (also evicts pods that use it) or None.
   timeAdded: When it was set.
-NodeAllocatableResourceMapping: How a device counts against the node's own resources.
-  capacityKey: The capacity that counts.
-  allocationMultiplier: What it is multiplied by.
+NodeAllocatableResourceMapping: Maps a device to node allocatable resources.
+  capacityKey: Name of the capacity.
+  allocationMultiplier: Multiplier for the quantity.
 `;

@@ -1,7 +1,7 @@
 export default `
-PriorityClass: A name for a priority of pods.
-  value: The priority; higher goes first. It cannot change.
-  globalDefault: Whether pods without class get this one.
-  description: What it is for.
-  preemptionPolicy: Whether such pods may displace others: PreemptLowerPriority or Never.
+PriorityClass: A named pod priority.
+  value: The priority; higher is scheduled first. Immutable.
+  globalDefault: Whether it applies to pods without a PriorityClass.
+  description: When to use this class.
+  preemptionPolicy: Whether its pods can preempt others: PreemptLowerPriority or Never.
 `;

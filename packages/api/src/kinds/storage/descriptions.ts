@@ -1,58 +1,58 @@
 export default `
-StorageClass: A kind of storage that volumes can be made of.
-  provisioner: Who makes the volumes.
+StorageClass: A class of storage for dynamic provisioning.
+  provisioner: Provisioner of the volumes.
   parameters: Settings for the provisioner.
-  reclaimPolicy: What becomes of volumes whose claim goes: Delete or Retain. Default: Delete.
+  reclaimPolicy: Reclaim policy of provisioned volumes: Delete or Retain. Default: Delete.
   mountOptions: Options for mounting, such as ro or soft.
-  allowVolumeExpansion: Whether claims may grow.
-  volumeBindingMode: Immediate, or WaitForFirstConsumer to choose when a pod is placed. Default: Immediate.
-  allowedTopologies: Where volumes may be made.
-VolumeAttachment: A volume that is to be, or is, attached to a node.
-VolumeAttachmentSpec: What is to be attached where, and by whom.
-  attacher: CSI driver that does it.
+  allowVolumeExpansion: Whether PVCs can be expanded.
+  volumeBindingMode: Immediate, or WaitForFirstConsumer to bind when a pod is scheduled. Default: Immediate.
+  allowedTopologies: Topologies where volumes can be provisioned.
+VolumeAttachment: A request to attach a volume to a node.
+VolumeAttachmentSpec: The volume, node and attacher.
+  attacher: CSI driver that attaches it.
   source: The volume.
   nodeName: The node.
-VolumeAttachmentSource: A volume: one of these.
+VolumeAttachmentSource: The volume. Set exactly one field.
   persistentVolumeName: Name of a PersistentVolume.
-  inlineVolumeSpec: A volume's description, where there is no PersistentVolume.
-VolumeAttachmentStatus: How far it is.
+  inlineVolumeSpec: Spec of an inline volume, which has no PersistentVolume.
+VolumeAttachmentStatus: Observed state.
   attached: Whether it is attached.
   attachmentMetadata: What the driver needs for mounting.
-  attachError: What went wrong with attaching.
-  detachError: What went wrong with detaching.
-VolumeError: What went wrong.
-  time: When.
+  attachError: Last attach error.
+  detachError: Last detach error.
+VolumeError: A volume operation error.
+  time: When it occurred.
   errorCode: The gRPC code of the error.
-CSIDriver: What a CSI driver can do and needs.
-CSIDriverSpec: What a CSI driver can do and needs.
+CSIDriver: Capabilities and requirements of a CSI driver.
+CSIDriverSpec: Capabilities and requirements of a CSI driver.
   attachRequired: Whether volumes must be attached before they are mounted. Default: true.
-  podInfoOnMount: Whether the driver is told of the pod on mounting. Default: false.
+  podInfoOnMount: Whether pod information is passed on mount. Default: false.
   volumeLifecycleModes: Persistent, Ephemeral or both. Default: Persistent.
-  storageCapacity: Whether the scheduler goes by the capacity that the driver tells of. Default: false.
-  fsGroupPolicy: Whether owners of files are changed: ReadWriteOnceWithFSType, File or None.
+  storageCapacity: Whether the scheduler considers the driver's reported capacity. Default: false.
+  fsGroupPolicy: Whether fsGroup changes file ownership: ReadWriteOnceWithFSType, File or None.
   tokenRequests: Tokens of the pod's service account that the driver gets.
-  requiresRepublish: Whether mounting is called again and again, for content that changes. Default: false.
+  requiresRepublish: Whether NodePublishVolume is called periodically to refresh content. Default: false.
   seLinuxMount: Whether volumes can be mounted with an SELinux label. Default: false.
-  nodeAllocatableUpdatePeriodSeconds: Seconds after which a node updates how many volumes it can hold; at least 10. Without it, this happens only once.
-  serviceAccountTokenInSecrets: Whether tokens of the pod's service account are handed to the driver as secrets. Needs tokenRequests. Default: false.
+  nodeAllocatableUpdatePeriodSeconds: Seconds between updates of a node's volume limit; at least 10. If unset, it is read only once.
+  serviceAccountTokenInSecrets: Whether service account tokens are passed to the driver as secrets. Requires tokenRequests. Default: false.
   preventPodSchedulingIfMissing: Whether pods with volumes of the driver are kept off nodes that do not have it.
 TokenRequest: A token that a driver gets.
-  audience: Who the token is for.
+  audience: Token audience.
 CSINode: CSI drivers of a node.
 CSINodeSpec: CSI drivers of a node.
   drivers: The drivers.
 CSINodeDriver: A CSI driver of a node.
-  nodeID: The driver's name for the node.
-  topologyKeys: Labels that say where the node is.
-  allocatable: How many volumes the node can have.
-VolumeNodeResources: How many volumes a node can have.
-  count: The number.
-CSIStorageCapacity: How much storage of a class there is in some part of the cluster.
+  nodeID: The driver's node ID.
+  topologyKeys: Topology label keys.
+  allocatable: The node's volume limit.
+VolumeNodeResources: A node's volume limit.
+  count: Maximum number of volumes.
+CSIStorageCapacity: Available capacity of a StorageClass in a topology segment.
   nodeTopology: Nodes that can reach it.
   storageClassName: The class.
-  capacity: How much there is.
-  maximumVolumeSize: The greatest volume.
-VolumeAttributesClass: Properties that a volume can be given while it is in use, such as its speed.
-  driverName: The CSI driver that knows the properties. It cannot change.
-  parameters: The properties, in the driver's words. They cannot change.
+  capacity: Available capacity.
+  maximumVolumeSize: Maximum volume size.
+VolumeAttributesClass: Mutable volume attributes, such as IOPS.
+  driverName: The CSI driver. Immutable.
+  parameters: Driver-specific attributes. Immutable.
 `;

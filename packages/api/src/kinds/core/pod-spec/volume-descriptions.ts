@@ -3,11 +3,11 @@ Volume: Storage that the containers of a pod may mount: a name and one source.
   name: Name of the volume, unique in the pod.
   hostPath: A file or directory of the node.
   emptyDir: An empty directory that lives as long as the pod.
-  gcePersistentDisk: Deprecated: a disk of Google Compute Engine.
-  awsElasticBlockStore: Deprecated: a disk of AWS.
+  gcePersistentDisk: Deprecated: a GCE persistent disk.
+  awsElasticBlockStore: Deprecated: an AWS EBS volume.
   gitRepo: Deprecated: a copy of a git repository.
-  secret: The entries of a Secret as files.
-  nfs: A directory of an NFS server.
+  secret: A Secret's keys as files.
+  nfs: An NFS export.
   iscsi: A disk of an iSCSI target.
   glusterfs: Deprecated: a Glusterfs volume.
   persistentVolumeClaim: The volume that a claim in the same namespace is bound to.
@@ -19,7 +19,7 @@ Volume: Storage that the containers of a pod may mount: a name and one source.
   downwardAPI: Fields of the pod as files.
   fc: A Fibre Channel disk.
   azureFile: Deprecated: an Azure file share.
-  configMap: The entries of a ConfigMap as files.
+  configMap: A ConfigMap's keys as files.
   vsphereVolume: Deprecated: a vSphere disk.
   quobyte: Deprecated: a Quobyte volume.
   azureDisk: Deprecated: an Azure data disk.
@@ -28,51 +28,51 @@ Volume: Storage that the containers of a pod may mount: a name and one source.
   portworxVolume: Deprecated: a Portworx volume.
   scaleIO: Deprecated: a ScaleIO volume.
   storageos: Deprecated: a StorageOS volume.
-  csi: A volume that a CSI driver makes for the pod alone.
-  ephemeral: A volume by a claim that is made with the pod and goes with it.
+  csi: An inline ephemeral CSI volume.
+  ephemeral: A volume backed by a PVC that is created and deleted with the pod.
   image: The content of a container image.
-VolumeMount: A volume and where it appears in the container.
+VolumeMount: A volume mount in a container.
   name: Name of the volume.
-  recursiveReadOnly: Whether mounts below are read-only too: Disabled, IfPossible or Enabled.
+  recursiveReadOnly: Whether submounts are read-only too: Disabled, IfPossible or Enabled.
   mountPath: Path in the container.
   subPath: Path in the volume to mount instead of its root.
-  mountPropagation: How later mounts are seen: None, HostToContainer or Bidirectional.
-  subPathExpr: As subPath, with $(NAME) for variables of the environment.
+  mountPropagation: Mount propagation: None, HostToContainer or Bidirectional.
+  subPathExpr: Like subPath, but expands $(NAME) environment variables.
 VolumeMountStatus: A mount of a container.
   mountPath: Path in the container.
-  recursiveReadOnly: Whether mounts below are read-only too.
-  volumeStatus: Further facts about the mounted volume.
-VolumeStatus: Further facts about a mounted volume.
+  recursiveReadOnly: Whether submounts are read-only too.
+  volumeStatus: Status of the mounted volume.
+VolumeStatus: Status of a mounted volume.
   image: The image of an image volume.
-ImageVolumeStatus: The image that a volume was made from.
+ImageVolumeStatus: The image behind a volume.
   imageRef: The image with its digest.
-VolumeDevice: A block volume and where it appears in the container.
+VolumeDevice: A raw block volume in a container.
   name: Name of the claim's volume in the pod.
   devicePath: Path of the device in the container.
-KeyToPath: An entry and the file that it becomes.
-  key: The entry.
+KeyToPath: Maps a key to a file.
+  key: The key.
   path: Relative path of the file.
   mode: Permissions of the file.
 HostPathVolumeSource: A file or directory of the node.
   path: Path on the node.
-  type: What must be there, or is made: Directory, DirectoryOrCreate, File, FileOrCreate, Socket, CharDevice, BlockDevice. Default: nothing is checked.
+  type: Required path type: Directory, DirectoryOrCreate, File, FileOrCreate, Socket, CharDevice, BlockDevice. Default: no check.
 EmptyDirVolumeSource: An empty directory.
-  medium: "" for the node's disk, Memory for its memory.
-  sizeLimit: The most it may hold.
-SecretVolumeSource: The entries of a Secret as files.
+  medium: "" for the node's disk, Memory for tmpfs.
+  sizeLimit: Maximum size.
+SecretVolumeSource: A Secret's keys as files.
   secretName: Name of the Secret.
-  items: Entries to show, and where; nothing means all of them.
+  items: Keys to project, with their paths. Default: all keys.
   defaultMode: Permissions of the files. Default: 0644.
-ConfigMapVolumeSource: The entries of a ConfigMap as files.
+ConfigMapVolumeSource: A ConfigMap's keys as files.
   name: Name of the ConfigMap.
-  items: Entries to show, and where; nothing means all of them.
+  items: Keys to project, with their paths. Default: all keys.
   defaultMode: Permissions of the files. Default: 0644.
-SecretProjection = SecretVolumeSource: The entries of a Secret among other files.
-ConfigMapProjection = ConfigMapVolumeSource: The entries of a ConfigMap among other files.
+SecretProjection = SecretVolumeSource: A Secret in a projected volume.
+ConfigMapProjection = ConfigMapVolumeSource: A ConfigMap in a projected volume.
 DownwardAPIVolumeSource: Fields of the pod as files.
   items: The files.
   defaultMode: Permissions of the files. Default: 0644.
-DownwardAPIProjection = DownwardAPIVolumeSource: Fields of the pod among other files.
+DownwardAPIProjection = DownwardAPIVolumeSource: Pod fields in a projected volume.
 DownwardAPIVolumeFile: A file with a field of the pod.
   path: Relative path of the file.
   fieldRef: The field.
@@ -82,14 +82,14 @@ ProjectedVolumeSource: Several sources in one directory.
   sources: The sources.
   defaultMode: Permissions of the files. Default: 0644.
 VolumeProjection: One source of a projected volume.
-  secret: Entries of a Secret.
+  secret: Keys of a Secret.
   downwardAPI: Fields of the pod.
-  configMap: Entries of a ConfigMap.
+  configMap: Keys of a ConfigMap.
   serviceAccountToken: A token of the pod's service account.
   clusterTrustBundle: Certificates of a ClusterTrustBundle.
   podCertificate: A private key and a certificate for the pod.
 ServiceAccountTokenProjection: A token that is renewed while the pod runs.
-  audience: Who the token is for. Default: the API server.
+  audience: Token audience. Default: the API server.
   expirationSeconds: How long a token is valid; at least 600. Default: 3600.
   path: Relative path of the file.
 ClusterTrustBundleProjection: Certificates as a file.
@@ -97,19 +97,19 @@ ClusterTrustBundleProjection: Certificates as a file.
   signerName: All bundles of this signer.
   path: Relative path of the file.
 PodCertificateProjection: A private key and a certificate for the pod, renewed while it runs.
-  signerName: Signer who is asked for the certificate.
+  signerName: Signer that issues the certificate.
   keyType: Type of the private key, such as ED25519 or ECDSAP256.
-  maxExpirationSeconds: How long the certificate may be valid at most.
+  maxExpirationSeconds: Maximum certificate lifetime in seconds.
   credentialBundlePath: Relative path of one file with the key and the certificates.
   keyPath: Relative path of the key's file.
   certificateChainPath: Relative path of the certificates' file.
-  userAnnotations: Further facts for the signer.
+  userAnnotations: Annotations passed to the signer.
 ImageVolumeSource: The content of an image.
   reference: The image.
   pullPolicy: When it is pulled: Always, Never or IfNotPresent.
-EphemeralVolumeSource: A claim made with the pod.
-  volumeClaimTemplate: What the claim is to be.
-PersistentVolumeClaimTemplate: What a claim made from it is to be.
+EphemeralVolumeSource: A PVC created with the pod.
+  volumeClaimTemplate: Template for the PVC.
+PersistentVolumeClaimTemplate: Template for a PVC.
   spec: The claim's spec.
 PersistentVolumeClaimVolumeSource: The volume of a claim.
   claimName: Name of the claim.
@@ -117,26 +117,26 @@ GitRepoVolumeSource: A copy of a git repository.
   repository: URL of the repository.
   revision: Commit to check out.
   directory: Directory to clone into.
-NFSVolumeSource: A directory of an NFS server.
-  server: Host name or address of the server.
+NFSVolumeSource: An NFS export.
+  server: Hostname or address of the server.
   path: Path that the server exports.
 LocalVolumeSource: A disk or directory of one node.
   path: Path on the node.
-CSIVolumeSource: A volume that a CSI driver makes for a pod.
+CSIVolumeSource: An inline ephemeral CSI volume.
   driver: Name of the driver.
   volumeAttributes: Settings for the driver.
-  nodePublishSecretRef: Secret for the driver's call on the node.
+  nodePublishSecretRef: Secret for NodePublishVolume.
 CSIPersistentVolumeSource: A volume of a CSI driver.
   driver: Name of the driver.
-  volumeHandle: The driver's name for the volume.
+  volumeHandle: The driver's volume ID.
   volumeAttributes: Settings for the driver.
-  controllerPublishSecretRef: Secret for attaching.
-  nodeStageSecretRef: Secret for preparing on the node.
-  nodePublishSecretRef: Secret for mounting.
-  controllerExpandSecretRef: Secret for growing.
-  nodeExpandSecretRef: Secret for growing on the node.
-AWSElasticBlockStoreVolumeSource: A disk of AWS.
-GCEPersistentDiskVolumeSource: A disk of Google Compute Engine.
+  controllerPublishSecretRef: Secret for ControllerPublishVolume.
+  nodeStageSecretRef: Secret for NodeStageVolume.
+  nodePublishSecretRef: Secret for NodePublishVolume.
+  controllerExpandSecretRef: Secret for ControllerExpandVolume.
+  nodeExpandSecretRef: Secret for NodeExpandVolume.
+AWSElasticBlockStoreVolumeSource: An AWS EBS volume.
+GCEPersistentDiskVolumeSource: A GCE persistent disk.
   pdName: Name of the disk.
 AzureDiskVolumeSource: An Azure data disk.
   kind: Shared, Dedicated or Managed.
@@ -151,15 +151,15 @@ AzureFilePersistentVolumeSource = AzureFileVolumeSource: An Azure file share.
 CephFSVolumeSource: A CephFS directory.
   monitors: Addresses of the monitors.
   path: Directory to mount.
-  user: User to act as.
+  user: Ceph user.
   secretFile: File with the user's key.
 CephFSPersistentVolumeSource = CephFSVolumeSource: A CephFS directory.
 CinderVolumeSource: A volume of OpenStack Cinder.
 CinderPersistentVolumeSource = CinderVolumeSource: A volume of OpenStack Cinder.
 FCVolumeSource: A Fibre Channel disk.
   targetWWNs: World wide names of the target.
-  lun: Number of the unit.
-  wwids: World wide identifiers, instead of target and unit.
+  lun: Logical unit number.
+  wwids: WWIDs, instead of targetWWNs and lun.
 FlexVolumeSource: A volume of an exec-based plugin.
   driver: Name of the plugin.
   options: Settings for the plugin.
@@ -175,9 +175,9 @@ GlusterfsPersistentVolumeSource = GlusterfsVolumeSource: A Glusterfs volume.
 ISCSIVolumeSource: A disk of an iSCSI target.
   targetPortal: Address of the target.
   iqn: Qualified name of the target.
-  lun: Number of the unit.
+  lun: Logical unit number.
   iscsiInterface: Interface of the initiator. Default: default.
-  portals: Further addresses of the target.
+  portals: Additional addresses of the target.
   chapAuthDiscovery: Use CHAP for discovery.
   chapAuthSession: Use CHAP for the session.
   initiatorName: Name of the initiator.
@@ -195,7 +195,7 @@ RBDVolumeSource: A Rados block device.
   monitors: Addresses of the monitors.
   image: Name of the image.
   pool: Name of the pool. Default: rbd.
-  user: User to act as. Default: admin.
+  user: RADOS user. Default: admin.
   keyring: File with the user's key.
 RBDPersistentVolumeSource = RBDVolumeSource: A Rados block device.
 ScaleIOVolumeSource: A ScaleIO volume.
@@ -213,14 +213,14 @@ VsphereVirtualDiskVolumeSource: A vSphere disk.
   volumePath: Path of the disk.
   storagePolicyName: Name of the storage policy.
   storagePolicyID: Identifier of the storage policy.
-PersistentVolume: A piece of storage of the cluster, made by an administrator or a provisioner.
-PersistentVolumeSpec: Where a volume is, how much it holds, who may use it.
-  capacity: How much it holds, as storage.
-  gcePersistentDisk: Deprecated: a disk of Google Compute Engine.
-  awsElasticBlockStore: Deprecated: a disk of AWS.
-  hostPath: A directory of the node; for trials on one node.
+PersistentVolume: Cluster storage, created by an administrator or a provisioner.
+PersistentVolumeSpec: Source, capacity and access modes of a volume.
+  capacity: Storage capacity.
+  gcePersistentDisk: Deprecated: a GCE persistent disk.
+  awsElasticBlockStore: Deprecated: an AWS EBS volume.
+  hostPath: A directory on the node; for single-node testing.
   glusterfs: Deprecated: a Glusterfs volume.
-  nfs: A directory of an NFS server.
+  nfs: An NFS export.
   rbd: Deprecated: a Rados block device.
   iscsi: A disk of an iSCSI target.
   cinder: Deprecated: a volume of OpenStack Cinder.
@@ -239,44 +239,44 @@ PersistentVolumeSpec: Where a volume is, how much it holds, who may use it.
   storageos: Deprecated: a StorageOS volume.
   csi: A volume of a CSI driver.
   accessModes: How it can be mounted: ReadWriteOnce, ReadOnlyMany, ReadWriteMany, ReadWriteOncePod.
-  claimRef: The claim that it is bound to, or kept for.
-  persistentVolumeReclaimPolicy: What happens when the claim goes: Retain, Delete or Recycle (deprecated). Default: Retain.
-  storageClassName: The class that it belongs to; empty for none.
+  claimRef: The claim that it is bound to or reserved for.
+  persistentVolumeReclaimPolicy: Action once its claim is deleted: Retain, Delete or Recycle (deprecated). Default: Retain.
+  storageClassName: Its StorageClass; empty for none.
   mountOptions: Options for mounting, such as ro or soft.
   volumeMode: Filesystem or Block. Default: Filesystem.
   nodeAffinity: Nodes that can reach it.
   volumeAttributesClassName: Name of its VolumeAttributesClass.
-PersistentVolumeStatus: How far a volume is.
+PersistentVolumeStatus: Observed state of a volume.
   phase: Pending, Available, Bound, Released or Failed.
   lastPhaseTransitionTime: When the phase last changed.
 VolumeNodeAffinity: Nodes that can reach a volume.
-  required: What such a node must be.
+  required: Node selector that must match.
 PersistentVolumeClaim: A user's request for storage, to be bound to a volume.
-PersistentVolumeClaimSpec: What kind of volume is wanted.
-  accessModes: How it must be mountable.
+PersistentVolumeClaimSpec: Requirements for the volume.
+  accessModes: Required access modes.
   selector: Labels that the volume must have.
-  resources: How much it must hold.
+  resources: Requested storage.
   volumeName: The volume that it is bound to.
-  storageClassName: The class wanted; empty for volumes without class, nothing for the default class.
+  storageClassName: StorageClass name; empty for no class, unset for the default class.
   volumeMode: Filesystem or Block. Default: Filesystem.
-  dataSource: A snapshot or claim that the volume starts as a copy of.
-  dataSourceRef: As dataSource, for any kind of object.
-  volumeAttributesClassName: Name of the VolumeAttributesClass wanted.
-PersistentVolumeClaimStatus: How far a claim is.
+  dataSource: Snapshot or PVC to populate the volume from.
+  dataSourceRef: Like dataSource, for any kind.
+  volumeAttributesClassName: Requested VolumeAttributesClass.
+PersistentVolumeClaimStatus: Observed state of a claim.
   phase: Pending, Bound or Lost.
-  accessModes: How its volume can be mounted.
-  capacity: How much its volume holds.
-  allocatedResources: How much is set aside for it, also while it grows.
-  allocatedResourceStatuses: How far a change of size is.
-  currentVolumeAttributesClassName: The class that holds now.
-  modifyVolumeStatus: How far a change of class is.
-PersistentVolumeClaimCondition: One aspect of a claim's state, such as Resizing.
-VolumeResourceRequirements: How much storage is wanted.
-  limits: The most it may be.
-  requests: The least it must be.
-ModifyVolumeStatus: How far a change of class is.
-  targetVolumeAttributesClassName: The class to reach.
+  accessModes: Access modes of the bound volume.
+  capacity: Capacity of the bound volume.
+  allocatedResources: Allocated storage, including a pending expansion.
+  allocatedResourceStatuses: Status of a resize.
+  currentVolumeAttributesClassName: The class in effect.
+  modifyVolumeStatus: Status of a VolumeAttributesClass change.
+PersistentVolumeClaimCondition: A PVC condition, such as Resizing.
+VolumeResourceRequirements: Storage requests and limits.
+  limits: Maximum size.
+  requests: Minimum size.
+ModifyVolumeStatus: Status of a VolumeAttributesClass change.
+  targetVolumeAttributesClassName: The class being applied.
   status: Pending, InProgress or Infeasible.
 TypedLocalObjectReference: An object in the same namespace.
-TypedObjectReference: An object, perhaps in another namespace.
+TypedObjectReference: Reference to an object, possibly in another namespace.
 `;

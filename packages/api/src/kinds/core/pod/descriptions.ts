@@ -1,196 +1,196 @@
 export default `
-Pod: Containers that run together on one node, sharing network and volumes: the smallest thing that is scheduled.
-  spec: What is to run, and how.
-  status: How it runs; written by the kubelet of its node.
-PodSpec: What a pod is to run, where and how.
+Pod: Containers that run together on one node, sharing network and volumes: the unit of scheduling.
+  spec: Desired state of the pod.
+  status: Observed state, reported by the kubelet.
+PodSpec: Desired state of a pod.
   volumes: Volumes that the pod's containers may mount.
-  initContainers: Containers that run one after the other, each to its end, before the others start. With restartPolicy Always one is a sidecar: it keeps running.
-  containers: The containers of the pod: at least one. They cannot be added to or taken from later.
-  ephemeralContainers: Containers put into the running pod to look into it; only through the pod's subresource of that name.
-  restartPolicy: When ended containers start again: Always, OnFailure or Never. Default: Always.
-  terminationGracePeriodSeconds: Seconds between asking the processes to end and killing them. Default: 30.
-  activeDeadlineSeconds: The pod is failed and ended after so many seconds on its node.
-  dnsPolicy: Where names are resolved: ClusterFirst, ClusterFirstWithHostNet, Default (as the node does) or None (as dnsConfig says).
+  initContainers: Containers that run to completion, in order, before the others start. One with restartPolicy Always is a sidecar and keeps running.
+  containers: The pod's containers: at least one. None can be added or removed later.
+  ephemeralContainers: Debug containers, added to the running pod through the ephemeralcontainers subresource.
+  restartPolicy: When containers are restarted: Always, OnFailure or Never. Default: Always.
+  terminationGracePeriodSeconds: Seconds between the stop signal and SIGKILL. Default: 30.
+  activeDeadlineSeconds: Seconds after its start at which the pod is killed and marked failed.
+  dnsPolicy: DNS resolution: ClusterFirst, ClusterFirstWithHostNet, Default (the node's resolver) or None (only dnsConfig).
   nodeSelector: Labels that the node must have.
-  serviceAccountName: The service account that the pod acts as. Default: "default".
-  serviceAccount: Old name of serviceAccountName.
+  serviceAccountName: The service account that the pod runs as. Default: "default".
+  serviceAccount: Deprecated: use serviceAccountName.
   automountServiceAccountToken: Whether the service account's token is mounted into the containers.
-  nodeName: The node that runs the pod. The scheduler sets it; a pod made with it is not scheduled.
-  hostNetwork: Use the node's network instead of an own one.
-  hostPID: See the node's processes.
-  hostIPC: Share the node's inter-process communication.
-  shareProcessNamespace: Let all containers of the pod see each other's processes.
-  securityContext: Rights and users of all containers; a container's own settings go first.
+  nodeName: The pod's node. Set by the scheduler; setting it on creation bypasses scheduling.
+  hostNetwork: Use the node's network namespace.
+  hostPID: Use the node's PID namespace.
+  hostIPC: Use the node's IPC namespace.
+  shareProcessNamespace: Share one PID namespace among the pod's containers.
+  securityContext: Pod-level security settings, which containers can override.
   imagePullSecrets: Secrets with credentials for the image registries.
-  hostname: Host name of the pod. Default: its name.
-  hostnameOverride: Host name that the containers see in place of hostname. DNS does not know it.
-  subdomain: With it the full host name is hostname.subdomain.namespace.svc and the cluster's domain.
-  affinity: Rules about nodes and other pods that decide where the pod may or should run.
-  schedulerName: Which scheduler places the pod. Default: default-scheduler.
-  tolerations: Taints of nodes that the pod puts up with.
-  hostAliases: Further lines for the pod's hosts file.
+  hostname: Hostname of the pod. Default: its name.
+  hostnameOverride: Overrides the hostname inside the containers. No DNS record is created.
+  subdomain: Makes the FQDN <hostname>.<subdomain>.<namespace>.svc.<cluster domain>.
+  affinity: Node affinity, pod affinity and pod anti-affinity rules.
+  schedulerName: Scheduler for the pod. Default: default-scheduler.
+  tolerations: Node taints that the pod tolerates.
+  hostAliases: Extra entries for the pod's /etc/hosts.
   priorityClassName: Name of the PriorityClass that gives the pod its priority.
-  priority: The priority as a number, from its class: higher goes first, and may displace lower.
-  dnsConfig: DNS settings beside those of dnsPolicy.
-  readinessGates: Further conditions that must be true for the pod to be ready.
-  runtimeClassName: RuntimeClass that says which container runtime runs the pod.
-  enableServiceLinks: Whether the namespace's services stand in the containers' environment. Default: true.
-  preemptionPolicy: Whether the pod may displace others of lower priority: PreemptLowerPriority or Never.
-  overhead: What the pod needs beyond its containers, from its RuntimeClass.
+  priority: Priority, from the PriorityClass. Higher is scheduled first and can preempt lower.
+  dnsConfig: DNS settings merged with those of dnsPolicy.
+  readinessGates: Additional conditions that must be true for the pod to be ready.
+  runtimeClassName: RuntimeClass that selects the runtime handler.
+  enableServiceLinks: Whether the namespace's Services are injected as environment variables. Default: true.
+  preemptionPolicy: Whether it can preempt lower-priority pods: PreemptLowerPriority or Never.
+  overhead: Resource overhead of the sandbox, from the RuntimeClass.
   topologySpreadConstraints: How pods like this one are spread over zones, nodes and other domains.
-  setHostnameAsFQDN: Use the full domain name as host name. Default: false.
-  os: The operating system that the containers are made for.
+  setHostnameAsFQDN: Use the FQDN as the hostname. Default: false.
+  os: Operating system that the containers require.
   hostUsers: False gives the pod a user namespace of its own. Default: true.
-  schedulingGates: The pod is not scheduled while there are any; they can only be taken away.
-  resourceClaims: Resource claims that must be met before the pod starts.
-  resources: What all containers of the pod together need and may use.
+  schedulingGates: Gates that block scheduling. After creation they can only be removed.
+  resourceClaims: ResourceClaims that must be allocated before the pod starts.
+  resources: Pod-level resource requests and limits.
   schedulingGroup: The group of pods that this one is scheduled with.
 PodSchedulingGroup: Pods that are scheduled together.
   podGroupName: Name of the PodGroup.
-PodStatus: What is known of a pod's life.
-  phase: Summary of its life: Pending, Running, Succeeded, Failed or Unknown.
-  nominatedNodeName: Node where lower pods were displaced to make room for this one.
+PodStatus: Observed state of a pod.
+  phase: Lifecycle phase: Pending, Running, Succeeded, Failed or Unknown.
+  nominatedNodeName: Node on which pods were preempted for this one.
   hostIP: IP address of the pod's node.
   hostIPs: All IP addresses of the pod's node.
   podIP: IP address of the pod.
-  podIPs: IP addresses of the pod, at most one of each family.
-  startTime: When the kubelet took the pod in hand.
+  podIPs: IP addresses of the pod, at most one per IP family.
+  startTime: When the kubelet accepted the pod.
   initContainerStatuses: State of each init container.
   containerStatuses: State of each container.
   ephemeralContainerStatuses: State of each ephemeral container.
   qosClass: Guaranteed, Burstable or BestEffort, from the containers' requests and limits.
-  resize: How far a change of the containers' resources has come.
-  resourceClaimStatuses: The claims that were made for the pod.
-  extendedResourceClaimStatus: The claim that was made for extended resources which a device driver offers.
-  allocatedResources: Requests of the whole pod that the node has granted.
-  resources: Requests and limits that are in force for the whole pod.
-  nodeAllocatableResourceClaimStatuses: What the pod's claims take of the node's own resources.
-PodExtendedResourceClaimStatus: A claim that was made for extended resources.
-  requestMappings: Which request of the claim stands for which resource of a container.
+  resize: Status of an in-place resize.
+  resourceClaimStatuses: ResourceClaims generated for the pod.
+  extendedResourceClaimStatus: The claim generated for extended resources backed by DRA.
+  allocatedResources: Pod-level requests that the node has allocated.
+  resources: Pod-level requests and limits in effect.
+  nodeAllocatableResourceClaimStatuses: Node allocatable resources consumed by the pod's claims.
+PodExtendedResourceClaimStatus: A claim generated for extended resources.
+  requestMappings: Maps container resources to the claim's requests.
   resourceClaimName: Name of the claim.
-ContainerExtendedResourceRequest: A container's extended resource and the request that stands for it.
+ContainerExtendedResourceRequest: Maps a container's extended resource to a request.
   containerName: Name of the container.
   resourceName: Name of the extended resource.
   requestName: Name of the request in the claim.
-NodeAllocatableResourceClaimStatus: What a claim takes of the node's own resources.
+NodeAllocatableResourceClaimStatus: Node allocatable resources consumed by a claim.
   resourceClaimName: Name of the claim.
   containers: Names of the containers that use the claim.
-  resources: How much of each resource it takes.
-PodCondition: One aspect of a pod's state, such as Ready or PodScheduled.
-PodTemplate: A pod's description, kept for making pods from it.
-PodTemplateSpec: What pods made from a template are to be.
+  resources: Quantity of each resource.
+PodCondition: A pod condition, such as Ready or PodScheduled.
+PodTemplate: A stored template for creating pods.
+PodTemplateSpec: Template for creating pods.
   metadata: Labels and annotations of the pods.
-  spec: What the pods are to run.
-SecurityContext: Rights and users of a container.
-  capabilities: Kernel capabilities to add or drop.
-  privileged: All rights of root on the node. Default: false.
+  spec: Spec of the pods.
+SecurityContext: Security settings of a container.
+  capabilities: Linux capabilities to add or drop.
+  privileged: Run with root's full privileges on the node. Default: false.
   seLinuxOptions: SELinux label of the container.
   windowsOptions: Settings for Windows.
   runAsUser: User ID of the processes. Default: the image's.
   runAsGroup: Group ID of the processes.
   runAsNonRoot: Refuse to start when it would run as root.
-  readOnlyRootFilesystem: Mount the root file system read-only. Default: false.
-  allowPrivilegeEscalation: Whether a process may get more rights than its parent.
+  readOnlyRootFilesystem: Mount the root filesystem read-only. Default: false.
+  allowPrivilegeEscalation: Whether a process can gain privileges, as with setuid.
   procMount: How /proc is mounted: Default or Unmasked.
-  seccompProfile: System calls that are allowed.
+  seccompProfile: Seccomp profile.
   appArmorProfile: AppArmor profile of the container.
-PodSecurityContext: Rights and users of all containers of a pod.
+PodSecurityContext: Pod-level security settings.
   seLinuxOptions: SELinux label of all containers.
   windowsOptions: Settings for Windows.
   runAsUser: User ID of the processes. Default: the image's.
   runAsGroup: Group ID of the processes.
   runAsNonRoot: Refuse to start containers that would run as root.
-  supplementalGroups: Further groups of the first process.
-  supplementalGroupsPolicy: Merge with the groups of the image, or Strict to take only those given here.
+  supplementalGroups: Additional group IDs of the first process.
+  supplementalGroupsPolicy: Merge adds the image's groups; Strict uses only those given here.
   fsGroup: Group that owns the volumes, and that all processes belong to.
   sysctls: Kernel parameters of the pod.
   fsGroupChangePolicy: When the volumes' owner is changed: Always or OnRootMismatch.
-  seccompProfile: System calls that are allowed.
+  seccompProfile: Seccomp profile.
   appArmorProfile: AppArmor profile of the containers.
   seLinuxChangePolicy: How volumes get their SELinux label: MountOption or Recursive.
-Capabilities: Kernel capabilities of a container.
-  add: Those to add.
-  drop: Those to take away.
+Capabilities: Linux capabilities of a container.
+  add: Capabilities to add.
+  drop: Capabilities to drop.
 SELinuxOptions: Parts of an SELinux label.
   user: The user part.
   role: The role part.
   type: The type part.
   level: The level part.
-SeccompProfile: Which system calls are allowed.
+SeccompProfile: A seccomp profile, which filters system calls.
   type: RuntimeDefault, Unconfined or Localhost.
   localhostProfile: File on the node, for Localhost.
-AppArmorProfile: Which AppArmor profile holds.
+AppArmorProfile: An AppArmor profile.
   type: RuntimeDefault, Unconfined or Localhost.
   localhostProfile: Profile loaded on the node, for Localhost.
 WindowsSecurityContextOptions: Settings of a container on Windows.
   gmsaCredentialSpecName: Name of the GMSA credential spec.
   gmsaCredentialSpec: The GMSA credential spec itself.
   runAsUserName: User of the first process.
-  hostProcess: Run as a process of the host.
+  hostProcess: Run as a HostProcess container.
 Sysctl: A kernel parameter.
-Affinity: Where a pod may or should run.
-  nodeAffinity: Rules about nodes.
-  podAffinity: Rules about being near other pods.
-  podAntiAffinity: Rules about being away from other pods.
-NodeAffinity: Rules about nodes.
-  requiredDuringSchedulingIgnoredDuringExecution: Only nodes that match will do. Later changes of a node don't move the pod.
-  preferredDuringSchedulingIgnoredDuringExecution: Nodes that match are better, by the weights added up.
-PodAffinity: Rules about being near other pods.
-  requiredDuringSchedulingIgnoredDuringExecution: Only places near such pods will do.
-  preferredDuringSchedulingIgnoredDuringExecution: Places near such pods are better, by the weights added up.
-PodAntiAffinity: Rules about being away from other pods.
-  requiredDuringSchedulingIgnoredDuringExecution: Places near such pods will not do.
-  preferredDuringSchedulingIgnoredDuringExecution: Places near such pods are worse, by the weights added up.
+Affinity: Scheduling affinity rules.
+  nodeAffinity: Node affinity rules.
+  podAffinity: Rules that co-locate it with other pods.
+  podAntiAffinity: Rules that separate it from other pods.
+NodeAffinity: Node affinity rules.
+  requiredDuringSchedulingIgnoredDuringExecution: Hard requirement on nodes. Later label changes don't evict the pod.
+  preferredDuringSchedulingIgnoredDuringExecution: Soft preference: nodes score the sum of the matching weights.
+PodAffinity: Rules that co-locate it with other pods.
+  requiredDuringSchedulingIgnoredDuringExecution: Hard requirement: the topology domain must have matching pods.
+  preferredDuringSchedulingIgnoredDuringExecution: Weighted preference for domains with matching pods.
+PodAntiAffinity: Rules that separate it from other pods.
+  requiredDuringSchedulingIgnoredDuringExecution: Hard requirement: the topology domain must have no matching pods.
+  preferredDuringSchedulingIgnoredDuringExecution: Weighted preference against domains with matching pods.
 NodeSelector: Nodes that match one of the terms.
-  nodeSelectorTerms: The terms; one is enough.
-NodeSelectorTerm: Requirements that must all hold; an empty term matches nothing.
-  matchExpressions: About the node's labels.
-  matchFields: About the node's fields; only metadata.name.
-NodeSelectorRequirement: What must hold of one label or field.
+  nodeSelectorTerms: The terms, ORed.
+NodeSelectorTerm: Requirements, ANDed. An empty term matches nothing.
+  matchExpressions: Requirements on node labels.
+  matchFields: Requirements on node fields; only metadata.name.
+NodeSelectorRequirement: A requirement on one label or field.
   operator: In, NotIn, Exists, DoesNotExist, Gt or Lt.
-PreferredSchedulingTerm: A rule with its weight.
+PreferredSchedulingTerm: A weighted term.
   weight: From 1 to 100.
-  preference: Which nodes.
-WeightedPodAffinityTerm: A rule with its weight.
+  preference: Node selector term.
+WeightedPodAffinityTerm: A weighted term.
   weight: From 1 to 100.
-  podAffinityTerm: Which pods, and what near means.
-PodAffinityTerm: Which pods, and what near means.
-  labelSelector: The pods, by their labels.
-  namespaces: Namespaces to look for them in. Default: the pod's own.
-  topologyKey: Nodes with the same value of this label are one place.
+  podAffinityTerm: A pod selector and a topology key.
+PodAffinityTerm: A pod selector and a topology key.
+  labelSelector: Label selector for the pods.
+  namespaces: Namespaces of the pods to match. Default: the pod's own.
+  topologyKey: Node label whose values define the topology domains.
   matchLabelKeys: Labels of the new pod whose values the others must share.
   mismatchLabelKeys: Labels of the new pod whose values the others must not share.
-TopologySpreadConstraint: How evenly pods are spread over places.
-  maxSkew: How many more matching pods one place may have than the one with fewest.
-  topologyKey: Nodes with the same value of this label are one place.
-  whenUnsatisfiable: DoNotSchedule, or ScheduleAnyway to prefer it only.
+TopologySpreadConstraint: How evenly pods are spread over topology domains.
+  maxSkew: Maximum difference in matching pods between a domain and the least populated one.
+  topologyKey: Node label whose values define the topology domains.
+  whenUnsatisfiable: DoNotSchedule, or ScheduleAnyway for a soft constraint.
   labelSelector: Which pods are counted.
-  minDomains: With fewer places than this, the fewest counts as 0.
-  nodeAffinityPolicy: Honor counts only nodes that the pod's node rules allow; Ignore counts all.
+  minDomains: With fewer domains than this, the global minimum is 0.
+  nodeAffinityPolicy: Honor counts only nodes matching the pod's node affinity and selector; Ignore counts all.
   nodeTaintsPolicy: Honor leaves out nodes with taints that the pod does not tolerate; Ignore counts all.
   matchLabelKeys: Labels of the new pod whose values the counted pods must share.
-Toleration: A taint that the pod puts up with.
+Toleration: Lets a pod run on nodes with a matching taint.
   key: The taint's key; empty with Exists for every key.
   operator: Equal or Exists. Default: Equal.
   value: The taint's value, for Equal.
   effect: The taint's effect; empty for every effect.
-  tolerationSeconds: How long a NoExecute taint is put up with; nothing means forever.
-HostAlias: Names for an address in the pod's hosts file.
+  tolerationSeconds: How long a NoExecute taint is tolerated. Default: forever.
+HostAlias: An entry in the pod's /etc/hosts.
   hostnames: The names.
 PodDNSConfig: DNS settings of a pod.
-  nameservers: Servers to ask.
-  searches: Domains to try for short names.
+  nameservers: Nameserver IPs.
+  searches: DNS search domains.
   options: Resolver options.
 PodDNSConfigOption: A resolver option.
 PodReadinessGate: A condition that readiness also depends on.
   conditionType: Type of the condition.
 PodOS: Operating system of the containers.
   name: linux or windows.
-PodSchedulingGate: Something that the pod waits for before it is scheduled.
-PodResourceClaim: A claim of the pod, by name or made from a template.
+PodSchedulingGate: A gate that blocks scheduling of the pod.
+PodResourceClaim: A pod's ResourceClaim, by name or from a template.
   resourceClaimName: An existing claim.
-  resourceClaimTemplateName: Template that a claim is made from.
-PodResourceClaimStatus: The claim that was made for an entry of spec.resourceClaims.
+  resourceClaimTemplateName: Template to generate a claim from.
+PodResourceClaimStatus: The claim generated for an entry of spec.resourceClaims.
   resourceClaimName: Name of the claim.
 PodIP: An address of the pod.
 HostIP: An address of the node.
