@@ -12,7 +12,7 @@ import { canRemoveFinalizer, type DesiredState, desiredState, FINALIZER, isPause
 import { type ChaosObject, PAUSE, type TargetRecord } from "./types.ts";
 
 /** What this process has done to the targets of one object. All maps are by the id of the target. */
-interface Injections {
+interface InjectionState {
   /** The UID of the object. Another one may get its name later. */
   uid: string;
   held: Map<string, HeldFault>;
@@ -48,7 +48,7 @@ export class FaultController {
   private readonly kind: FaultKind<unknown>;
   private readonly type: ResourceType<ChaosObject>;
   private readonly deps: ControllerDeps;
-  private readonly injections = new Map<string, Injections>();
+  private readonly injections = new Map<string, InjectionState>();
   private readonly ownWrites: MutationCache<ChaosObject>;
   private reconciler: Reconciler | undefined;
 
@@ -99,7 +99,7 @@ export class FaultController {
 
   private async reconcile(object: Stored<ChaosObject>): Promise<Result> {
     const { clock, events } = this.deps;
-    const injections = await this.injectionsOf(object);
+    const state = await this.injectionsOf(object);
     const isInstant = this.kind.isInstant(object.spec);
     const desired = desiredState(object, isInstant, clock.now());
     const { deletionTimestamp, finalizers = [] } = object.metadata;
@@ -107,12 +107,12 @@ export class FaultController {
       await this.patch(object, { metadata: { finalizers: [...finalizers, FINALIZER] } });
       return undefined; // the update requeues the object
     }
-    if (desired.phase === "Run" && [...injections.held.values()].some(({ stopped }) => stopped.aborted)) {
+    if (desired.phase === "Run" && [...state.held.values()].some(({ stopped }) => stopped.aborted)) {
       events.event(object, "Normal", "Paused", `The fault was healed manually. To resume it, remove the annotation ${PAUSE}`);
       await this.patch(object, { metadata: { annotations: { [PAUSE]: "true" } } });
       return undefined;
     }
-    if (desired.phase === "Stop") injections.deleted.clear();
+    if (desired.phase === "Stop") state.deleted.clear();
     const isNewPhase = object.status?.experiment.desiredPhase !== desired.phase;
     if (isNewPhase) {
       const [reason, message] = ANNOUNCEMENTS[desired.phase === "Run" ? "started" : desired.why];
@@ -126,19 +126,19 @@ export class FaultController {
       written = status;
     };
     const isPending = ({ id, selectorKey, phase }: TargetRecord) =>
-      selectorKey === "." && (isInstant ? phase !== "Injected" : !injections.held.has(id) && !injections.deleted.has(id));
+      selectorKey === "." && (isInstant ? phase !== "Injected" : !state.held.has(id) && !state.deleted.has(id));
     let found = NOT_FOUND;
     // If no target was found, selection isn't retried until the object is paused and resumed.
     if (!before && !deletionTimestamp && (!object.status || (isNewPhase && desired.phase === "Run"))) {
-      found = await this.find(object, injections, undefined);
+      found = await this.find(object, state, undefined);
       if (found.strikes.length === 0) events.event(object, "Warning", "Failed", `Failed to select targets: ${found.whyNot}`);
       else {
         before = recordsOf(found.strikes);
         // Persist the selection before injecting. Otherwise a failed write would lead to a different selection.
         await write(before);
       }
-    } else if (desired.phase === "Run" && before?.some(isPending)) found = await this.find(object, injections, before);
-    const after = before && (await this.syncTargets(object, injections, desired, before, found));
+    } else if (desired.phase === "Run" && before?.some(isPending)) found = await this.find(object, state, before);
+    const after = before && (await this.syncTargets(object, state, desired, before, found));
     this.recordEvents(object, before, after);
     await write(after);
     if (deletionTimestamp && canRemoveFinalizer({ ...object, status: written }, isInstant)) {
@@ -151,7 +151,11 @@ export class FaultController {
   }
 
   /** Selects the targets on the first call, and looks up the same ones afterward. */
-  private async find(object: Stored<ChaosObject>, { pods, held }: Injections, chosen: readonly TargetRecord[] | undefined): Promise<Found> {
+  private async find(
+    object: Stored<ChaosObject>,
+    { pods, held }: InjectionState,
+    chosen: readonly TargetRecord[] | undefined,
+  ): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
     if (!errors.empty) return { strikes: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
@@ -177,15 +181,13 @@ export class FaultController {
   /** The pods of `target` have no faults of their own, so their records follow those of the sources. */
   private async syncTargets(
     object: ChaosObject,
-    injections: Injections,
+    state: InjectionState,
     desired: DesiredState,
     records: readonly TargetRecord[],
     found: Found,
   ) {
     const isSource = ({ selectorKey }: TargetRecord) => selectorKey === ".";
-    const sources = await Promise.all(
-      records.filter(isSource).map((record) => this.syncTarget(object, injections, desired, record, found)),
-    );
+    const sources = await Promise.all(records.filter(isSource).map((record) => this.syncTarget(object, state, desired, record, found)));
     const isInjected = sources.some(({ phase }) => phase === "Injected");
     const follow = (record: TargetRecord) => {
       if ((record.phase === "Injected") === isInjected) return record;
@@ -198,13 +200,13 @@ export class FaultController {
   /** Moves one target to the desired phase. */
   private async syncTarget(
     object: ChaosObject,
-    injections: Injections,
+    state: InjectionState,
     desired: DesiredState,
     record: TargetRecord,
     found: Found,
   ): Promise<TargetRecord> {
     const { clock, control } = this.deps;
-    const { held, done, deleted } = injections;
+    const { held, done, deleted } = state;
     const { id } = record;
     const key = ownKey(object) as string;
     const fault = held.get(id);
@@ -249,7 +251,7 @@ export class FaultController {
     return `${this.kind.name} ${key}`;
   }
 
-  private async injectionsOf(object: Stored<ChaosObject>): Promise<Injections> {
+  private async injectionsOf(object: Stored<ChaosObject>): Promise<InjectionState> {
     const key = ownKey(object) as string;
     const uid = object.metadata.uid;
     const known = this.injections.get(key);
@@ -257,9 +259,9 @@ export class FaultController {
     await this.forget(key);
     // Faults of a crashed predecessor last until their leases expire, which could outlive the object.
     await this.deps.control.healOwned(this.ownerOf(key));
-    const injections: Injections = { uid, held: new Map(), done: new Map(), pods: new Map(), deleted: new Set() };
-    this.injections.set(key, injections);
-    return injections;
+    const state: InjectionState = { uid, held: new Map(), done: new Map(), pods: new Map(), deleted: new Set() };
+    this.injections.set(key, state);
+    return state;
   }
 
   /** Records events for the records that have changed. */

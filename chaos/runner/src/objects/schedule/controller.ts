@@ -189,9 +189,9 @@ export class ScheduleController {
 
   /** Records a warning event, once per scheduled time and reason. */
   private warnOnce(schedule: Stored<ScheduleObject>, start_ms: number, reason: string, message: string): void {
-    const told = this.warned.get(schedule.metadata.uid) ?? new Map<string, number>();
-    if (told.get(reason) === start_ms) return;
-    this.warned.set(schedule.metadata.uid, told.set(reason, start_ms));
+    const warnedAt = this.warned.get(schedule.metadata.uid) ?? new Map<string, number>();
+    if (warnedAt.get(reason) === start_ms) return;
+    this.warned.set(schedule.metadata.uid, warnedAt.set(reason, start_ms));
     this.deps.events.event(schedule, "Warning", reason, message);
   }
 }
