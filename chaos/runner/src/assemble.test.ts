@@ -18,7 +18,7 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   const dir = mkdtempSync(join(tmpdir(), "chaos-"));
   const sockets: Socket[] = [];
   const silent = createServer((socket) => void sockets.push(socket.on("error", () => {})));
-  const asked = new Promise((resolve) => silent.once("connection", resolve));
+  const connected = new Promise((resolve) => silent.once("connection", resolve));
   silent.listen(join(dir, "control.sock"));
   writeFileSync(join(dir, "kubeconfig"), KUBECONFIG);
   const clock = new FakeClock();
@@ -32,7 +32,7 @@ test("an interrupted experiment is reported as aborted, even if the cluster neve
   const access = { controlSocket: join(dir, "control.sock"), kubeconfig: join(dir, "kubeconfig") };
   const more = { reports: dir, running: dir, runs: 1, seed: 1, command: "run", env: {} };
   const component = await createChaos(deps, { files, ...access, ...more });
-  await asked;
+  await connected;
   const stopped = component.stop();
   assert.match(printed, /\nInterrupted: healing the injected faults before exiting\.\n$/);
   assert.equal(readFileSync(join(dir, "last.log"), "utf8"), printed);

@@ -6,7 +6,7 @@ import { hasLength, rfc3339 } from "@flotilla/base";
 import { type BaseDeps, runMain } from "@flotilla/process";
 import { connectApi, createChaos, createChaosController } from "./assemble.ts";
 import { findApps } from "./create/app.ts";
-import { AnswerError, type Ask, create, type Given } from "./create/ask.ts";
+import { AnswerError, create, type Given, type Prompt } from "./create/wizard.ts";
 import { compare, type Result } from "./report/compare.ts";
 import { comparePage } from "./report/compare-page.ts";
 import { readReports } from "./reports/files.ts";
@@ -46,7 +46,7 @@ async function showReports(dir: string, experiment: string, open: boolean, json:
 /** Prompts for the values that no flag provides, and writes the experiment file. */
 async function createExperiment(file: string, given: Given, kubeconfig: string, command: string, { clock }: BaseDeps): Promise<void> {
   const terminal = process.stdin.isTTY ? createInterface({ input: process.stdin, output: process.stdout }) : undefined;
-  const ask: Ask = terminal && ((question) => terminal.question(question));
+  const prompt: Prompt = terminal && ((question) => terminal.question(question));
   const apps = (namespace: string) => {
     if (!existsSync(kubeconfig)) {
       const up = `${environment["FLOTILLA_COMMAND"] ?? "flotilla"} up`;
@@ -58,7 +58,7 @@ async function createExperiment(file: string, given: Given, kubeconfig: string, 
       .catch(fail)
       .finally(() => api.close());
   };
-  const { name, text, note } = await create(given, ask, apps).finally(() => terminal?.close());
+  const { name, text, note } = await create(given, prompt, apps).finally(() => terminal?.close());
   const path = file || `${name}.yaml`;
   if (existsSync(path)) throw new AnswerError(`${path} already exists`);
   writeFileSync(path, text, { flag: "wx" });

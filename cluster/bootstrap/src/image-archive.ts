@@ -31,7 +31,7 @@ export async function saveImages({ dist, path, terminal }: HostDeps, archive: st
   const root = mkdtempSync(join(tmpdir(), "flotilla-images-"));
   try {
     for (const dir of ["bin", "etc", "run", "tmp", "proc", "sys", "dev", "var/lib", DIST]) mkdirSync(join(root, dir), { recursive: true });
-    for (const program of BINARIES) await copyBinary(root, programIn(path, program));
+    for (const binary of BINARIES) await copyBinary(root, lookPath(path, binary));
     await copyBinary(root, process.execPath);
     for (const component of ADDON_COMPONENTS) {
       for (const extension of ["js", "mjs"]) {
@@ -53,11 +53,11 @@ export async function saveImages({ dist, path, terminal }: HostDeps, archive: st
   }
 }
 
-function programIn(path: string, program: string): string {
+function lookPath(path: string, binary: string): string {
   const found = path
     .split(":")
-    .map((dir) => join(dir, program))
+    .map((dir) => join(dir, binary))
     .find(existsSync);
-  if (!found) throw new Error(`${program} not found in system path`);
+  if (!found) throw new Error(`${binary} not found in system path`);
   return found;
 }

@@ -36,9 +36,9 @@ export const portOpen = (port: number): Check => ({
     }),
 });
 
-export const inPath = (program: string, path: string): Check => ({
-  name: named("FileExisting", program),
-  problem: async () => (path.split(":").some((dir) => existsSync(`${dir}/${program}`)) ? undefined : `${program} not found in system path`),
+export const inPath = (binary: string, path: string): Check => ({
+  name: named("FileExisting", binary),
+  problem: async () => (path.split(":").some((dir) => existsSync(`${dir}/${binary}`)) ? undefined : `${binary} not found in system path`),
 });
 
 /**
@@ -63,4 +63,4 @@ export async function runChecks(checks: readonly Check[], ignored: readonly stri
 const BINARIES = ["ip", "nft", "nsenter", "unshare", "mount"];
 
 /** Preflight checks for every node. */
-export const nodeChecks = (path: string): Check[] => [...BINARIES.map((program) => inPath(program, path)), portOpen(10250)];
+export const nodeChecks = (path: string): Check[] => [...BINARIES.map((binary) => inPath(binary, path)), portOpen(10250)];

@@ -9,12 +9,12 @@ import type { HostLayout } from "./layout.ts";
 export function nodeProcesses(layout: HostLayout): ProcessSpec[] {
   const install = hostInstall(layout);
   return [
-    program(layout, install, "container-runtime", () => runtimeArgs(layout)),
-    program(layout, install, "kubelet", () => [...kubeletArgs(layout), ...flagsOf(readFileSync(layout.kubeletFlags, "utf8"))]),
+    processSpec(layout, install, "container-runtime", () => runtimeArgs(layout)),
+    processSpec(layout, install, "kubelet", () => [...kubeletArgs(layout), ...flagsOf(readFileSync(layout.kubeletFlags, "utf8"))]),
   ];
 }
 
-const program = (layout: HostLayout, install: Install, component: string, args: () => string[]): ProcessSpec => ({
+const processSpec = (layout: HostLayout, install: Install, component: string, args: () => string[]): ProcessSpec => ({
   component,
   argv: () => [...nodeCommand(install, component), ...args()],
   env: componentEnv(install),

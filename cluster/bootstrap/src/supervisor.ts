@@ -73,8 +73,13 @@ export async function startSupervisor(layout: HostLayout): Promise<string | unde
   }
   for (const dir of [layout.run, layout.logs]) mkdirSync(dir, { recursive: true });
   const log = openSync(join(layout.logs, "host.log"), "a");
-  const [program, ...args] = command(layout);
-  const child = spawn(program!, args, { detached: true, stdio: ["ignore", log, log], cwd: "/", env: { PATH: hostInstall(layout).path } });
+  const [executable, ...args] = command(layout);
+  const child = spawn(executable!, args, {
+    detached: true,
+    stdio: ["ignore", log, log],
+    cwd: "/",
+    env: { PATH: hostInstall(layout).path },
+  });
   closeSync(log);
   child.unref();
   writeRecord(recordFile(layout), child.pid!, 0);

@@ -5,8 +5,8 @@ const OPENERS: Partial<Record<NodeJS.Platform, string[]>> = { darwin: ["open"], 
 /** Opens a URL in the user's browser. Does nothing if there is none, since the URL was already printed. */
 export function openBrowser(url: string): Promise<void> {
   return new Promise((resolve) => {
-    const [program, ...args] = OPENERS[process.platform] ?? ["xdg-open"];
-    const child = spawn(program!, [...args, url], { detached: true, stdio: "ignore" });
+    const [executable, ...args] = OPENERS[process.platform] ?? ["xdg-open"];
+    const child = spawn(executable!, [...args, url], { detached: true, stdio: "ignore" });
     child.on("error", () => resolve());
     child.on("spawn", () => {
       child.unref();

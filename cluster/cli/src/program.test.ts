@@ -45,10 +45,10 @@ const CASES: [string, number, RegExp][] = [
   ["status --name b", 1, /\.\/flotilla up --name b\n/],
   ["down", 0, /nothing to do/],
 ];
-for (const [line, code, said] of CASES) {
+for (const [line, code, expected] of CASES) {
   test(`flotilla ${line.slice(0, 40)}`, async () => {
     const result = await cli(...line.split(" "));
-    assert.match(result.text, said);
+    assert.match(result.text, expected);
     assert.equal(result.code, code);
   });
 }

@@ -96,10 +96,10 @@ export class Supervised {
     if (state.kind === "waiting") state.timer.cancel();
     if (state.kind !== "running") return;
     state.watch?.cancel();
-    const program = wrappedProcess(state.record);
-    await terminateProcess(this.clock, program, grace_ms, stopSignal);
+    const wrapped = wrappedProcess(state.record);
+    await terminateProcess(this.clock, wrapped, grace_ms, stopSignal);
     // The shell wrapper exits after its child.
-    if (program !== state.record) await terminateProcess(this.clock, state.record, grace_ms);
+    if (wrapped !== state.record) await terminateProcess(this.clock, state.record, grace_ms);
   }
 
   /** Restarts the process immediately, without backoff. */

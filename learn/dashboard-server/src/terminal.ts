@@ -32,8 +32,8 @@ export function openTerminal(deps: TerminalDeps, socket: WebSocket, query: URLSe
   let child: ChildProcess;
   try {
     const { argv, cwd, env } = commandOf(deps, query);
-    const [program, ...args] = inTerminal(argv);
-    child = spawn(program!, args, { cwd, env: { ...env, TERM: "xterm-256color", SHELL: "/bin/sh" }, stdio: "pipe" });
+    const [executable, ...args] = inTerminal(argv);
+    child = spawn(executable!, args, { cwd, env: { ...env, TERM: "xterm-256color", SHELL: "/bin/sh" }, stdio: "pipe" });
   } catch (error) {
     socket.send(Buffer.from(`${(error as Error).message}\r\n`));
     return socket.close();

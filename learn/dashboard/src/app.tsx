@@ -35,7 +35,12 @@ function App() {
     document.documentElement.dataset["theme"] = theme.value;
   }, [language.value, theme.value]);
   return (
-    <div class="page" data-past={dashboard.moment.value !== undefined} data-connection={connection} data-panel={dashboard.panel.value}>
+    <div
+      class="page"
+      data-past={dashboard.selectedTime.value !== undefined}
+      data-connection={connection}
+      data-panel={dashboard.panel.value}
+    >
       {dashboard.deps.hasNavigation && <PlaygroundLinks />}
       <Header />
       {connection !== "open" && (

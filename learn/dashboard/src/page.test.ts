@@ -251,8 +251,8 @@ test("logs are shown side by side and follow the timeline", () =>
     await page.locator("input[type=range]").fill(String(Date.now() - 1000));
     const at = /#at=(\d+)/;
     await eventually("the page shows an old moment", async () => at.test(page.url()), LIMIT_MS);
-    const moment = Number(at.exec(page.url())![1]);
-    const last = new RegExp(`second ${Math.floor(moment / 1000)}$`);
+    const selectedTime = Number(at.exec(page.url())![1]);
+    const last = new RegExp(`second ${Math.floor(selectedTime / 1000)}$`);
     await eventually("no line is newer", async () => last.test((await logs.first().locator("li").last().textContent())!), LIMIT_MS);
   }));
 
@@ -303,7 +303,7 @@ test("a saved file shows the cluster at any point in time, without a server", as
   const file = join(dir, "saved.html");
   const recording = gzipSync(JSON.stringify(excerpt)).toString("base64");
   writeFileSync(file, readFileSync(join(DIR, "recorded.html"), "utf8").replace("RECORDING", recording));
-  const look = async (page: Page) => {
+  const checkPage = async (page: Page) => {
     await shows(page, "h1", /^etcd leader: cp[13]/);
     await shows(page, ".told", /etcd on cp2 was killed/);
     await page.getByRole("button", { name: "Previous event" }).click();
@@ -316,7 +316,7 @@ test("a saved file shows the cluster at any point in time, without a server", as
     await shows(page, "h1", /^etcd leader: cp[13]/);
   };
   try {
-    await visit("en-US", look, undefined, pathToFileURL(file).href);
+    await visit("en-US", checkPage, undefined, pathToFileURL(file).href);
   } finally {
     rmSync(dir, { recursive: true });
   }

@@ -7,7 +7,7 @@ import { launchBrowser, Pages } from "@flotilla/testing/browser.ts";
 import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { serveFake } from "./testing/fake-server.ts";
-import { checkPicture } from "./testing/pictures/check.ts";
+import { checkScreenshot } from "./testing/pictures/check.ts";
 import { useOwnFonts } from "./testing/pictures/fonts.ts";
 import { SCENES, type Scene } from "./testing/pictures/scenes.ts";
 
@@ -37,10 +37,10 @@ before(async () => {
 after(() => browser?.close());
 
 describe("each view matches its screenshot and has no accessibility violations", { concurrency: 2 }, () => {
-  for (const scene of SCENES) test(scene.name, () => pages.lend((page) => picture(page, scene)));
+  for (const scene of SCENES) test(scene.name, () => pages.lend((page) => checkScene(page, scene)));
 });
 
-async function picture(page: Page, { name, size = SIZE, isMain, prepare, show }: Scene): Promise<void> {
+async function checkScene(page: Page, { name, size = SIZE, isMain, prepare, show }: Scene): Promise<void> {
   const server = await serveFake(DIR, size, 0, START);
   try {
     server.pass(20_000);
@@ -56,7 +56,7 @@ async function picture(page: Page, { name, size = SIZE, isMain, prepare, show }:
     await show?.(page, server);
     const look = async (rules?: string[]): Promise<string[]> =>
       process.env["UPDATE_TESTDATA"] ? [] : accessibilityViolations(page, rules);
-    const check = (variant: string) => checkPicture(`${name}-${variant}`, () => page.screenshot());
+    const check = (variant: string) => checkScreenshot(`${name}-${variant}`, () => page.screenshot());
     await check("light");
     const barriers = await look();
     await page.emulateMedia({ colorScheme: "dark" });

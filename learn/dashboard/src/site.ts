@@ -11,8 +11,8 @@ const STARTED_MS = 5000;
 // The build sets this link to the worker's bundle.
 const worker = new Worker(new URL(document.querySelector<HTMLLinkElement>("#cluster")!.href), { type: "module" });
 const { scenario, ...address } = addressOf(location, (to) => history.replaceState(null, "", to));
-const isPart = new URLSearchParams(location.search).has("part");
-document.documentElement.toggleAttribute("data-part", isPart);
+const isEmbedded = new URLSearchParams(location.search).has("part");
+document.documentElement.toggleAttribute("data-part", isEmbedded);
 
 renderDashboard(document.body, {
   ...browser,
@@ -26,13 +26,13 @@ renderDashboard(document.body, {
     address: location.origin + location.pathname,
   }),
   address,
-  ...(isPart ? { standaloneUrl: `${location.pathname}${location.hash}` } : { hasNavigation: true, hasGuide: scenario === undefined }),
+  ...(isEmbedded ? { standaloneUrl: `${location.pathname}${location.hash}` } : { hasNavigation: true, hasGuide: scenario === undefined }),
   loadScreen: () => import("./terminal/screen.ts"),
 });
 // Cache the playground for offline use, after the cluster has started so as not to slow it down. If service workers are unavailable, it
 // still works online.
-if (!isPart) browser.after(STARTED_MS, () => void navigator.serviceWorker?.register("offline.js").catch(() => {}));
-if (isPart)
+if (!isEmbedded) browser.after(STARTED_MS, () => void navigator.serviceWorker?.register("offline.js").catch(() => {}));
+if (isEmbedded)
   // A page may embed many clusters, so pause those that are off screen.
   new IntersectionObserver(([entry]) => entry && worker.postMessage({ kind: "visible", isVisible: entry.isIntersecting })).observe(
     document.body,

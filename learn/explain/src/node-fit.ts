@@ -78,8 +78,8 @@ export function obstacleFindings(obstacles: readonly Obstacle[], weight: Weight)
   return [...Map.groupBy(obstacles, ({ reason }) => reason.en).values()].flatMap((group) => {
     const [first] = group;
     if (!first) return [];
-    const say = (language: "en" | "es") =>
+    const format = (language: "en" | "es") =>
       `${first.reason[language]}: ${names(group.map(({ node, detail }) => `${node.metadata.name}${detail?.[language] ?? ""}`))}.`;
-    return { weight, text: { en: say("en"), es: say("es") }, evidence: [first.evidence] };
+    return { weight, text: { en: format("en"), es: format("es") }, evidence: [first.evidence] };
   });
 }

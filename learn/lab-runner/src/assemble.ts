@@ -22,7 +22,7 @@ export async function createLabRunner(deps: LabRunnerDeps, config: LabRunnerConf
   if (!command) throw new Error(`there is no command "${config.command}"`);
   const running = command({ labEnv, screen, input, signal: stopped.signal }).finally(() => labEnv.close());
   running.then(exit, (error) => {
-    screen.say(`flotilla: ${LabError.messageOf(error, config.language)}`);
+    screen.printMarkdown(`flotilla: ${LabError.messageOf(error, config.language)}`);
     exit(1);
   });
   return {

@@ -39,11 +39,11 @@ export function readGuide(text: string, language: Language): Guide {
 
 function readSection(source: string, language: Language): Section {
   const { hints, explanation } = HEADINGS[language];
-  const [main = "", ...parts] = source.split(/^### /m);
+  const [main = "", ...subsections] = source.split(/^### /m);
   const [title = "", ...lines] = main.split("\n");
   const body = lines.join("\n");
-  const part = (heading: string) => parts.find((text) => text.startsWith(`${heading}\n`))?.slice(heading.length + 1) ?? "";
-  const unknown = parts.find((text) => ![hints, explanation].some((heading) => text.startsWith(`${heading}\n`)));
+  const subsection = (heading: string) => subsections.find((text) => text.startsWith(`${heading}\n`))?.slice(heading.length + 1) ?? "";
+  const unknown = subsections.find((text) => ![hints, explanation].some((heading) => text.startsWith(`${heading}\n`)));
   if (unknown !== undefined)
     throw new Error(`"${title}" has an unknown section "${unknown.split("\n")[0]}"; use "${hints}" and "${explanation}"`);
   return {
@@ -53,11 +53,11 @@ function readSection(source: string, language: Language): Section {
       .replaceAll(/\n{3,}/g, "\n\n")
       .trim(),
     questions: Object.fromEntries([...body.matchAll(QUESTION)].map(([, name, question]) => [name, question])),
-    hints: part(hints)
+    hints: subsection(hints)
       .split(/^- /m)
       .map((hint) => hint.trim())
       .filter((hint) => hint !== ""),
-    explanation: part(explanation).trim(),
+    explanation: subsection(explanation).trim(),
   };
 }
 

@@ -4,7 +4,7 @@ export { chooseNetwork } from "./choose-network.ts";
 export { CLOUD_PORTS, cloudAddress, cloudOf } from "./cloud.ts";
 export { parseClusterFile } from "./cluster-file.ts";
 export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
-export { bundleOf, componentEnv, type Install, installDirsOf, nodeCommand, programOf } from "./install.ts";
+export { bundleOf, componentCommand, componentEnv, type Install, installDirsOf, nodeCommand } from "./install.ts";
 export { clusterLayout, type Layout, type MachineLayout, machineDirs } from "./layout.ts";
 export { loadBalancerAddresses, loadBalancerRanges, localAddressCommands } from "./load-balancer-addresses.ts";
 export {

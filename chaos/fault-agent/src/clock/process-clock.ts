@@ -22,7 +22,7 @@ const NO_SPACE = "this kernel's vDSO has no space for the clock patch";
 interface PatchSite {
   memory: number;
   /** Address of the patch. */
-  program: number;
+  patchAddress: number;
   /** Addresses of the functions, with those of their replacements. */
   functions: { from: number; to: number }[];
 }
@@ -33,12 +33,12 @@ interface PatchSite {
  */
 export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
   withPatchSite(id, (site) => {
-    const { memory, program, functions } = site;
-    const present = read(memory, program, PROGRAM_BYTES);
+    const { memory, patchAddress, functions } = site;
+    const present = read(memory, patchAddress, PROGRAM_BYTES);
     if (isShifted(site)) {
       const other = readShift(present);
       if (other.owner !== shift.owner && other.until_s > now_s) throw new Error(`another fault has changed the clock of process ${id.pid}`);
-      writeSync(memory, dataOf(shift), 0, null, program);
+      writeSync(memory, dataOf(shift), 0, null, patchAddress);
       return;
     }
     if (!isFree(present)) throw new Error(NO_SPACE);
@@ -46,7 +46,7 @@ export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
     // The jump overwrites several instructions. A thread stopped between them would resume in the middle of the jump.
     const isSafe = (address: number) => functions.every(({ from }) => address <= from || address >= from + JUMP_BYTES);
     whileStopped(id, isSafe, () => {
-      writeSync(memory, buildProgram(shift, saved), 0, null, program);
+      writeSync(memory, buildProgram(shift, saved), 0, null, patchAddress);
       for (const { from, to } of functions) writeSync(memory, jump(from, to), 0, null, from);
     });
   });
@@ -55,8 +55,8 @@ export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
 /** Restores the clock of a process. The patch stays in memory, since a thread may be executing it. */
 export function restoreClock(id: ProcessId, owner: bigint): void {
   withPatchSite(id, (site) => {
-    const { memory, program, functions } = site;
-    const present = read(memory, program, PROGRAM_BYTES);
+    const { memory, patchAddress, functions } = site;
+    const present = read(memory, patchAddress, PROGRAM_BYTES);
     if (!isShifted(site) || readShift(present).owner !== owner) return;
     const isSafe = () => true;
     whileStopped(id, isSafe, () => {
@@ -72,13 +72,13 @@ function withPatchSite({ pid }: ProcessId, use: (site: PatchSite) => void): void
     const { address, functions, free } = readVdso(pid, memory);
     const start = Math.ceil(free.start / ALIGNMENT) * ALIGNMENT;
     if (start + PROGRAM_BYTES > free.end) throw new Error(NO_SPACE);
-    const program = address + start;
+    const patchAddress = address + start;
     const jumps = Object.entries(REPLACED).map(([name, at]) => {
       const from = functions.get(name);
       if (from === undefined) throw new Error(`this kernel's vDSO has no function ${name}`);
-      return { from: address + from, to: program + at };
+      return { from: address + from, to: patchAddress + at };
     });
-    use({ memory, program, functions: jumps });
+    use({ memory, patchAddress, functions: jumps });
   } finally {
     closeSync(memory);
   }

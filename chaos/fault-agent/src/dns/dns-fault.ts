@@ -12,7 +12,7 @@ export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<Run
   let hits = 0;
   let respond: (frame: Buffer) => void = () => {};
   const questions: Diversion = {
-    card: task.queries,
+    iface: task.queries,
     receive: (pass) => (frame) => {
       const question = readQuery(frame);
       const message = question && answer(question.message);
@@ -22,7 +22,7 @@ export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<Run
     },
   };
   const answers: Diversion = {
-    card: task.responses,
+    iface: task.responses,
     receive: (write) => {
       respond = write;
       return () => {};

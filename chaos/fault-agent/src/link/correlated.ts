@@ -21,7 +21,7 @@ export class CorrelatedRandom {
   }
 
   /** Returns true with a probability of `permille` / 1000. */
-  strikes(permille: number): boolean {
+  occurs(permille: number): boolean {
     return permille > 0 && this.next() * 1000 < permille;
   }
 }

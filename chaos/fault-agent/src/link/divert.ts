@@ -7,7 +7,7 @@ const ORDER_BITS = 24;
 const MARK = 0xf0000000;
 
 export interface Diversion {
-  card: NetworkInterface;
+  iface: NetworkInterface;
   receive: Receive;
 }
 
@@ -29,17 +29,17 @@ export async function divertAll(id: string, diversions: readonly Diversion[], wo
  * This is transparent to new and established connections. Each fault has its own number, which is the priority of its chain and part of
  * the mark on reinjected packets. A packet skips the chains up to its mark, so it passes through each fault on the interface once.
  */
-async function divert(id: string, index: number, { card, receive }: Diversion, workDir: string): Promise<HeldRules> {
+async function divert(id: string, index: number, { iface, receive }: Diversion, workDir: string): Promise<HeldRules> {
   const name = `flt-${id}-${index}`;
-  const tap = openTap(name, card.network, workDir, receive);
+  const tap = openTap(name, iface.network, workDir, receive);
   const order = orderOf(id);
   const mark = MARK + order;
-  const rules = card.matches.map((match) => `${match} fwd to ${name};`).join(" ");
-  const back = `chain back { type filter hook ingress device ${name} priority 0; policy drop; meta mark set ${mark} fwd to ${card.device}; }`;
-  const out = `chain out { type filter hook egress device ${card.device} priority ${order}; meta mark >= ${mark} accept; ${rules} }`;
+  const rules = iface.matches.map((match) => `${match} fwd to ${name};`).join(" ");
+  const back = `chain back { type filter hook ingress device ${name} priority 0; policy drop; meta mark set ${mark} fwd to ${iface.device}; }`;
+  const out = `chain out { type filter hook egress device ${iface.device} priority ${order}; meta mark >= ${mark} accept; ${rules} }`;
   const table = `{ flags owner; ${back}; ${out}; }`;
   try {
-    const held = await holdRules(`netdev flotilla-fault-${id}-${index}`, table, card.network, workDir);
+    const held = await holdRules(`netdev flotilla-fault-${id}-${index}`, table, iface.network, workDir);
     return { release: () => held.release().finally(tap.close) };
   } catch (error) {
     tap.close();

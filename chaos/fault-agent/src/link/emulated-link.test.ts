@@ -24,22 +24,22 @@ const NO_PACKETS: PacketFaults = {
 function send(count: number, fault: Partial<NetworkFault>, packets: Partial<PacketFaults> = {}) {
   const healthy = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 0, jitterMs: 0 };
   const link = new EmulatedLink({ ...healthy, ...fault, packets: { ...NO_PACKETS, ...packets } }, seededRandom(1));
-  const struck = new Map<string, number>();
+  const onImpairment = new Map<string, number>();
   const arrived = Array.from({ length: count }, (_, n) => n).flatMap((n) => {
     const frame = Buffer.alloc(1000);
     frame.writeUInt32BE(n);
-    const copies = link.send(n, frame, (what) => struck.set(what, (struck.get(what) ?? 0) + 1));
+    const copies = link.send(n, frame, (what) => onImpairment.set(what, (onImpairment.get(what) ?? 0) + 1));
     return copies.map((copy) => ({ n, at_ms: copy.at_ms, isDamaged: !copy.frame.equals(frame) }));
   });
-  return { arrived, struck: Object.fromEntries(struck) };
+  return { arrived, struck: Object.fromEntries(onImpairment) };
 }
 
 test("every packet is delayed, and jitter preserves the order", () => {
-  const { arrived, struck } = send(1000, { delayMs: 50, jitterMs: 20 });
+  const { arrived, struck: onImpairment } = send(1000, { delayMs: 50, jitterMs: 20 });
   const delays = arrived.map(({ n, at_ms }) => at_ms - n);
   assert.ok(Math.min(...delays) >= 30 && Math.max(...delays) <= 70);
   assert.ok(arrived.every(({ at_ms }, i) => i === 0 || at_ms >= arrived[i - 1]!.at_ms));
-  assert.deepEqual(struck, { delayed: 1000 });
+  assert.deepEqual(onImpairment, { delayed: 1000 });
 });
 
 test("the configured fraction of packets is lost, duplicated and corrupted", () => {
@@ -51,8 +51,8 @@ test("the configured fraction of packets is lost, duplicated and corrupted", () 
 });
 
 test("packets that aren't delayed overtake the others, and at most every third with a gap of 3", () => {
-  const { arrived, struck } = send(300, { delayMs: 10 }, { reorderPermille: 1000, reorderGap: 3 });
-  assert.deepEqual(struck, { delayed: 200, reordered: 100 });
+  const { arrived, struck: onImpairment } = send(300, { delayMs: 10 }, { reorderPermille: 1000, reorderGap: 3 });
+  assert.deepEqual(onImpairment, { delayed: 200, reordered: 100 });
   assert.deepEqual(
     arrived.slice(0, 4).map(({ at_ms }) => at_ms),
     [10, 11, 2, 13],

@@ -64,37 +64,37 @@ export class EmulatedLink {
   }
 
   /** Returns the copies of a frame that arrive. @param onImpairment is called for each impairment */
-  send(now_ms: number, frame: Buffer, struck: (impairment: Impairment) => void): DelayedFrame[] {
+  send(now_ms: number, frame: Buffer, onImpairment: (impairment: Impairment) => void): DelayedFrame[] {
     const { correlated, packets } = this;
-    if (correlated.loss.strikes(this.fault.lossPermille)) {
-      struck("lost");
+    if (correlated.loss.occurs(this.fault.lossPermille)) {
+      onImpairment("lost");
       return [];
     }
     const copies = [frame];
-    if (correlated.duplicate.strikes(packets.duplicatePermille)) {
-      struck("duplicated");
+    if (correlated.duplicate.occurs(packets.duplicatePermille)) {
+      onImpairment("duplicated");
       copies.push(frame);
     }
     return copies.flatMap((copy) => {
-      const corrupted = correlated.corrupt.strikes(packets.corruptPermille);
-      if (corrupted) struck("corrupted");
+      const corrupted = correlated.corrupt.occurs(packets.corruptPermille);
+      if (corrupted) onImpairment("corrupted");
       const leaves_ms = this.shaper ? this.shaper.pass(now_ms, copy.length) : now_ms;
       if (leaves_ms === undefined) {
-        struck("lost");
+        onImpairment("lost");
         return [];
       }
-      const at_ms = this.arrival(leaves_ms, struck);
-      if (at_ms > now_ms) struck("delayed");
+      const at_ms = this.arrival(leaves_ms, onImpairment);
+      if (at_ms > now_ms) onImpairment("delayed");
       return [{ at_ms, frame: corrupted ? this.corrupt(copy) : copy }];
     });
   }
 
-  private arrival(leaves_ms: number, struck: (impairment: Impairment) => void): number {
+  private arrival(leaves_ms: number, onImpairment: (impairment: Impairment) => void): number {
     const { reorderPermille, reorderGap } = this.packets;
     this.sinceReorder += 1;
-    if (reorderPermille > 0 && this.sinceReorder >= reorderGap && this.correlated.reorder.strikes(reorderPermille)) {
+    if (reorderPermille > 0 && this.sinceReorder >= reorderGap && this.correlated.reorder.occurs(reorderPermille)) {
       this.sinceReorder = 0;
-      struck("reordered");
+      onImpairment("reordered");
       return leaves_ms;
     }
     const { delayMs, jitterMs } = this.fault;

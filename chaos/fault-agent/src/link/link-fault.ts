@@ -10,7 +10,7 @@ export async function startLinkFault({ clock, random, id, workDir }: FaultDeps, 
   const { fault } = task;
   if (!fault) throw new Error("the link task has no fault");
   const hits = new Map<Impairment, number>();
-  const count = (strike: Impairment) => hits.set(strike, (hits.get(strike) ?? 0) + 1);
+  const count = (impairment: Impairment) => hits.set(impairment, (hits.get(impairment) ?? 0) + 1);
   const queues: DelayQueue[] = [];
   const receive: Receive = (write) => {
     const link = new EmulatedLink(fault, random);
@@ -20,7 +20,7 @@ export async function startLinkFault({ clock, random, id, workDir }: FaultDeps, 
       for (const delayed of link.send(clock.monotonic(), frame, count)) if (!queue.add(delayed)) count("lost");
     };
   };
-  const diversions = task.interfaces.map((card) => ({ card, receive }));
+  const diversions = task.interfaces.map((iface) => ({ card: iface, receive }));
   const diverted = await divertAll(id, diversions, workDir);
   return {
     effect() {

@@ -5,7 +5,7 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { readExperiment } from "../experiment/read.ts";
 import { APP_ACTIONS, findApps } from "./app.ts";
-import { create, type Given } from "./ask.ts";
+import { create, type Given } from "./wizard.ts";
 
 /**
  * The namespace "shop" has a Deployment "frontend" behind the Service "web", and a StatefulSet behind the headless Service "db". No
@@ -26,11 +26,11 @@ async function experiment(given: Given, typed?: string[]) {
   for (const name of ["public", "admin"])
     seed(Services, name, { clusterIP: "10.96.0.10", selector: { app: "api" }, ports: [{ port: 80 }] });
   const questions: string[] = [];
-  const ask = async (question: string) => {
+  const prompt = async (question: string) => {
     questions.push(question);
     return typed!.shift()!;
   };
-  const { name, text, note } = await create(given, typed && ask, (namespace) => findApps(api, namespace));
+  const { name, text, note } = await create(given, typed && prompt, (namespace) => findApps(api, namespace));
   return { name, note, questions, spec: readExperiment(text, "new.yaml").spec };
 }
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readExperiment } from "../experiment/read.ts";
-import { complete } from "./ask.ts";
 import { compose, LOADS, TARGETS } from "./compose.ts";
+import { complete } from "./wizard.ts";
 
 test("every combination of answers is a valid experiment", async () => {
   for (const [target, { actions }] of Object.entries(TARGETS)) {

@@ -26,16 +26,16 @@ test("a zone outage powers off the running nodes of the zone", () => {
     nodes: [node("cp1", "a"), node("w1", "b"), node("w2", "b"), node("w3", "b")],
     components: [{ component: "etcd", machine: "w1", leader: true }],
   } as unknown as FaultContext;
-  const strikes = cloudChaos.strikes({ action: "zone-outage", zone: "b" }, context);
+  const injections = cloudChaos.injections({ action: "zone-outage", zone: "b" }, context);
   assert.deepEqual(
-    strikes.map(({ id, hits }) => [id, hits.leaders]),
+    injections.map(({ id, hits }) => [id, hits.leaders]),
     [
       ["w1", ["etcd"]],
       ["w2", []],
     ],
   );
   assert.throws(
-    () => cloudChaos.strikes({ action: "zone-outage", zone: "x" }, context),
+    () => cloudChaos.injections({ action: "zone-outage", zone: "x" }, context),
     /no node is running in zone "x"; available zones: a, b/,
   );
 });

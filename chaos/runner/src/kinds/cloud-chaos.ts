@@ -1,5 +1,5 @@
 import { CloudFault_Kind, type Fault, ProcessFault_State } from "@flotilla/rpc/control";
-import { type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
+import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
 import { hitsOf, stop } from "./machine-chaos.ts";
 import { forbids, requires } from "./rules.ts";
 import { choice, described, object, text } from "./schema.ts";
@@ -43,7 +43,7 @@ export const cloudChaos: FaultKind<CloudChaos> = {
     ),
   ),
   isInstant: () => false,
-  strikes(spec, context) {
+  injections(spec, context) {
     if (spec.action === "zone-outage") return zoneOutage(spec.zone!, context);
     const isThrottled = spec.action === "throttle";
     const value = {
@@ -57,7 +57,7 @@ export const cloudChaos: FaultKind<CloudChaos> = {
 };
 
 /** Powers off all nodes of a zone at once. */
-function zoneOutage(zone: string, context: FaultContext): Strike[] {
+function zoneOutage(zone: string, context: FaultContext): Injection[] {
   const zoneOf = new Map(context.nodes.map(({ metadata }) => [metadata.name, metadata.labels?.[ZONE]]));
   const found = context.machines.filter(({ name, state }) => zoneOf.get(name) === zone && state === "running");
   if (found.length === 0) {
@@ -67,7 +67,7 @@ function zoneOutage(zone: string, context: FaultContext): Strike[] {
     );
   }
   return found.map(
-    (machine): Strike => ({
+    (machine): Injection => ({
       id: machine.name,
       what: `${machine.name} in ${zone}`,
       hits: hitsOf(machine, context),

@@ -29,7 +29,7 @@ export const dnsChaos: FaultKind<DnsChaos> = {
     ),
   ),
   isInstant: () => false,
-  strikes: ({ action, patterns = [], ...targets }, context) =>
+  injections: ({ action, patterns = [], ...targets }, context) =>
     ordinaryPods(targets, context, "control plane components do not use cluster DNS").map(({ id, podRef }) => ({
       id,
       what: `DNS of ${id}`,

@@ -48,7 +48,7 @@ export interface Done {
 }
 
 /** The injection of a fault into one target. */
-export type Strike = {
+export type Injection = {
   /** Identifies the target, as "namespace/pod" or a node name. */
   id: string;
   /** A human-readable description of the target. */
@@ -77,7 +77,7 @@ export interface FaultKind<S> {
   /** Whether the fault is instantaneous, and so needs no deadline. */
   isInstant(spec: S): boolean;
   /** Chooses the targets. @throws NoTargetError if there are none */
-  strikes(spec: S, context: FaultContext): Strike[];
+  injections(spec: S, context: FaultContext): Injection[];
 }
 
 /** Runs the CEL rules and the additional validation on a spec that matches the schema. */

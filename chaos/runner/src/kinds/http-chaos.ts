@@ -117,7 +117,7 @@ export const httpChaos: FaultKind<HttpChaos> = {
     if (patch?.body) checkJson(patch.body.value, `${path}.patch.body.value`, errors);
   },
   isInstant: () => false,
-  strikes: (spec, context) =>
+  injections: (spec, context) =>
     ordinaryPods(
       spec,
       context,

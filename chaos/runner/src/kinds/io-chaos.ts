@@ -76,7 +76,7 @@ export const ioChaos: FaultKind<IoChaos> = {
     ),
   ),
   isInstant: () => false,
-  strikes(spec, context) {
+  injections(spec, context) {
     const disk = { syncDelayMs: 0, syncFailurePermille: 0, full: false, fullAfterBytes: 0 };
     if (spec.action === "latency") disk.syncDelayMs = Math.round(durationToMs(spec.delay!));
     else if (spec.errno === ENOSPC) disk.full = true;

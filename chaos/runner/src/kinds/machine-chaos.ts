@@ -1,5 +1,5 @@
 import { type Fault, type Machine, ProcessFault_State } from "@flotilla/rpc/control";
-import { type FaultContext, type FaultKind, type Hits, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
+import { type FaultContext, type FaultKind, type Hits, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
 import { type MachineNetwork, NETWORK_ACTIONS, NETWORK_FIELDS, networkFault } from "./machine-network.ts";
 import { forbids, requires } from "./rules.ts";
 import { choice, described, object, text, texts } from "./schema.ts";
@@ -68,7 +68,7 @@ export const machineChaos: FaultKind<PhysicalMachineChaos> = {
     ),
   ),
   isInstant: ({ process }) => process?.signal === SIGKILL,
-  strikes(spec, context) {
+  injections(spec, context) {
     for (const action of NETWORK_ACTIONS) find(spec[action]?.address ?? [], context); // throws if one of them isn't running
     const { chosen } = context;
     const runs = (name: string) => context.machines.some((machine) => machine.name === name && machine.state === "running");
@@ -76,7 +76,7 @@ export const machineChaos: FaultKind<PhysicalMachineChaos> = {
     const found = find([...new Set(names)], context);
     const machines = chosen ? found : choose(found, spec, context.random);
     const all = machines.map(({ name }) => name);
-    return machines.map((machine): Strike => {
+    return machines.map((machine): Injection => {
       if (spec.process) return hitProcess(spec.process, machine, context);
       return {
         id: machine.name,
@@ -112,11 +112,15 @@ function describe(spec: PhysicalMachineChaos, name: string): string {
   return spec.action.startsWith("network-") ? `network of ${name}` : name;
 }
 
-function hitProcess({ process, signal }: NonNullable<PhysicalMachineChaos["process"]>, { name }: Machine, context: FaultContext): Strike {
+function hitProcess(
+  { process, signal }: NonNullable<PhysicalMachineChaos["process"]>,
+  { name }: Machine,
+  context: FaultContext,
+): Injection {
   const target = `${process}@${name}`;
-  const strike = { id: name, what: target, hits: NOTHING_HIT };
-  if (signal === SIGKILL) return { ...strike, kind: "once", run: () => context.kill(target) };
-  return { ...strike, kind: "lasting", fault: stop(target, ProcessFault_State.PAUSED) };
+  const injection = { id: name, what: target, hits: NOTHING_HIT };
+  if (signal === SIGKILL) return { ...injection, kind: "once", run: () => context.kill(target) };
+  return { ...injection, kind: "lasting", fault: stop(target, ProcessFault_State.PAUSED) };
 }
 
 export const stop = (target: string, state: ProcessFault_State): Fault => ({ kind: { $case: "process", value: { target, state } } });

@@ -1,6 +1,6 @@
 import { zip } from "@flotilla/base";
 import { describe, hitsOf, runningTargets } from "./components.ts";
-import { type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
+import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
 import { type Direction, type Flows, flowsBetween, podFlows, reverse } from "./network/flows.ts";
 import { PACKET_FIELDS, PACKET_RULES, type PacketSpec, packetsOf } from "./network/packets.ts";
 import { externalPeer, type Peer, peerOf, serviceAddresses } from "./network/peers.ts";
@@ -48,7 +48,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
     ),
   ),
   isInstant: () => false,
-  strikes(spec, context) {
+  injections(spec, context) {
     const sources = runningTargets(spec, context);
     const candidates = sources.map((source) => peerOf(source, context));
     const others = othersOf(spec, context);
@@ -58,7 +58,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
     if (component && spec.externalTargets) {
       throw new NoTargetError(`${component.name}: externalTargets only work for pods with their own network namespace`);
     }
-    const strikes = zip(sources, candidates).flatMap(([{ component }, source]): Strike[] => {
+    const injections = zip(sources, candidates).flatMap(([{ component }, source]): Injection[] => {
       const { flows, podFlows } = flowsOf(source, candidates, others, spec, context);
       if (flows.length + podFlows.length === 0) return [];
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);
@@ -66,7 +66,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
       const fault = { kind: { $case: "network" as const, value: { ...packets, flows, podFlows } } };
       return [{ id: peerId(source), what, hits: component ? hitsOf(component) : NOTHING_HIT, peers, kind: "lasting", fault }];
     });
-    if (strikes.length > 0) return strikes;
+    if (injections.length > 0) return injections;
     throw new NoTargetError("there is no network link between the selected pods, because they are the same pod or run on the same node");
   },
 };

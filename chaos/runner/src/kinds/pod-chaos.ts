@@ -12,7 +12,7 @@ import {
   runningTargets,
   targetOf,
 } from "./components.ts";
-import { type Done, type FaultContext, type FaultKind, NOTHING_HIT, NoTargetError, type Strike } from "./fault-kind.ts";
+import { type Done, type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
 import { forbids, requires } from "./rules.ts";
 import { choice, described, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
@@ -57,7 +57,7 @@ export const podChaos: FaultKind<PodChaos> = {
     ),
   ),
   isInstant: ({ action }) => action === "pod-kill" || action === "container-kill",
-  strikes(spec, context) {
+  injections(spec, context) {
     const targets = spec.action === "pod-kill" ? podTargets(spec, context) : runningTargets(spec, context);
     return targets.map((target) =>
       target.component ? onComponent(spec, target.pod, target.component, context) : onPod(spec, target, context),
@@ -71,43 +71,43 @@ function onComponent(
   pod: Stored<Pod>,
   component: NonNullable<PodTarget["component"]>,
   context: FaultContext,
-): Strike {
+): Injection {
   requireContainers(pod, containerNames);
   const target = targetOf(component);
-  const strike = { id: idOf(pod), what: describe(component), hits: hitsOf(component) };
+  const injection = { id: idOf(pod), what: describe(component), hits: hitsOf(component) };
   switch (action) {
     case "pod-kill":
     case "container-kill":
-      return { ...strike, kind: "once", run: () => context.kill(target) };
+      return { ...injection, kind: "once", run: () => context.kill(target) };
     case "pod-failure":
-      return { ...strike, kind: "lasting", fault: containerFault(pod, containerNames, "keep stopped") };
+      return { ...injection, kind: "lasting", fault: containerFault(pod, containerNames, "keep stopped") };
     case "pod-pause":
-      return { ...strike, kind: "lasting", fault: { kind: { $case: "process", value: { target, state: ProcessFault_State.PAUSED } } } };
+      return { ...injection, kind: "lasting", fault: { kind: { $case: "process", value: { target, state: ProcessFault_State.PAUSED } } } };
   }
 }
 
-function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: PodTarget, context: FaultContext): Strike {
+function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: PodTarget, context: FaultContext): Injection {
   const id = idOf(pod);
   requireContainers(pod, containerNames);
   if (isMirrorPod(pod) && !isStaticPod(pod)) throw new NoTargetError(`${id} is a static pod; these can only be targeted in kube-system`);
-  const strike = { id, what: `pod ${id}`, hits: NOTHING_HIT };
+  const injection = { id, what: `pod ${id}`, hits: NOTHING_HIT };
   const killContainers = () => context.injectOnce(containerFault(pod, containerNames, "kill"));
   switch (action) {
     case "pod-kill": {
       // Deleting a mirror pod would leave its containers running.
-      if (isStaticPod(pod)) return { ...strike, kind: "once", run: killContainers };
+      if (isStaticPod(pod)) return { ...injection, kind: "once", run: killContainers };
       const hits = { ...NOTHING_HIT, pods: [pod.metadata.uid] };
-      return { ...strike, hits, kind: "once", run: () => deletePod(pod, gracePeriod, context) };
+      return { ...injection, hits, kind: "once", run: () => deletePod(pod, gracePeriod, context) };
     }
     case "container-kill":
-      return { ...strike, kind: "once", run: killContainers };
+      return { ...injection, kind: "once", run: killContainers };
     case "pod-failure":
       if (pod.spec?.restartPolicy === "Never") {
         throw new NoTargetError(`${id} has the restartPolicy Never, so it would not recover; use pod-pause or pod-kill`);
       }
-      return { ...strike, kind: "lasting", fault: containerFault(pod, containerNames, "keep stopped") };
+      return { ...injection, kind: "lasting", fault: containerFault(pod, containerNames, "keep stopped") };
     case "pod-pause":
-      return { ...strike, kind: "lasting", fault: containerFault(pod, containerNames, "pause") };
+      return { ...injection, kind: "lasting", fault: containerFault(pod, containerNames, "pause") };
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Rule } from "@flotilla/api/custom/structural.ts";
 import type { Fault, StressFault } from "@flotilla/rpc/control";
 import { describe, hitsOf, idOf, locatePod, type PodTarget, requireContainers, runningTargets, targetOf } from "./components.ts";
-import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
+import { type FaultKind, type Injection, NOTHING_HIT } from "./fault-kind.ts";
 import { forbids } from "./rules.ts";
 import { described, object, text, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
@@ -103,10 +103,10 @@ export const stressChaos: FaultKind<StressChaos> = {
     ),
   ),
   isInstant: () => false,
-  strikes: (spec, context) => runningTargets(spec, context).map((target) => stress(spec, target)),
+  injections: (spec, context) => runningTargets(spec, context).map((target) => stress(spec, target)),
 };
 
-function stress({ stressors, containerNames }: StressChaos, { pod, component }: PodTarget): Strike {
+function stress({ stressors, containerNames }: StressChaos, { pod, component }: PodTarget): Injection {
   const { cpu, memory } = stressors ?? {};
   requireContainers(pod, containerNames ?? []);
   const value: StressFault = {

@@ -2,7 +2,7 @@ import type { Pod, Stored } from "@flotilla/api";
 import type { Component, Fault } from "@flotilla/rpc/control";
 import { describe, hitsOf, idOf, locatePod, type PodTarget, requireContainers, runningTargets, targetOf } from "./components.ts";
 import { durationToMs } from "./duration.ts";
-import { type FaultKind, NOTHING_HIT, type Strike } from "./fault-kind.ts";
+import { type FaultKind, type Injection, NOTHING_HIT } from "./fault-kind.ts";
 import { choice, described, list, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
@@ -40,10 +40,10 @@ export const timeChaos: FaultKind<TimeChaos> = {
     ),
   ),
   isInstant: () => false,
-  strikes: (spec, context) => runningTargets(spec, context).map((target) => shift(spec, target)),
+  injections: (spec, context) => runningTargets(spec, context).map((target) => shift(spec, target)),
 };
 
-function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, component }: PodTarget): Strike {
+function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, component }: PodTarget): Injection {
   const containerNames = named ?? pod.spec.containers.slice(0, 1).map(({ name }) => name);
   requireContainers(pod, containerNames);
   const what = `clock of ${component ? describe(component) : idOf(pod)}`;

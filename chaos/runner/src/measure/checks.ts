@@ -61,20 +61,20 @@ export function afterFaults(
 }
 
 /** Reports the continuous probes that have failed since the first fault. */
-export function brokenContinuous(all: readonly Series[], struck_ms: number): Finding[] {
+export function brokenContinuous(all: readonly Series[], injected_ms: number): Finding[] {
   return all.flatMap((series) => {
     if (!isContinuous(series.phases)) return [];
-    const since = series.samples.filter(({ end_ms }) => end_ms >= struck_ms);
+    const since = series.samples.filter(({ end_ms }) => end_ms >= injected_ms);
     const failures = since.filter(isFailure);
     return isNonEmpty(failures) ? [failure(series, `failed ${failures.length} of ${since.length} times`, failures[0])] : [];
   });
 }
 
 /** Reports the probes that work again, but later than the limit for `recovery` allows. */
-export function recoveredLate(all: readonly Series[], struck_ms: number, limit_ms: number): Finding[] {
+export function recoveredLate(all: readonly Series[], injected_ms: number, limit_ms: number): Finding[] {
   return all.flatMap((series) => {
     if (series.kind !== "probe" || !countsIn(series, "after")) return [];
-    const took_ms = recovery(series.samples, struck_ms);
+    const took_ms = recovery(series.samples, injected_ms);
     const last = series.samples.findLast(isFailure);
     if (!last || took_ms === undefined || took_ms <= limit_ms) return [];
     return [failure(series, `needed ${format("recovery", took_ms)} to recover from`, last)];
@@ -82,12 +82,12 @@ export function recoveredLate(all: readonly Series[], struck_ms: number, limit_m
 }
 
 /** Reports the continuous probes and the loads that made no attempt while the faults were active. */
-export function blindDuring(all: readonly Series[], struck_ms: number, ended_ms: number): Finding[] {
+export function blindDuring(all: readonly Series[], injected_ms: number, ended_ms: number): Finding[] {
   return all.flatMap((series): Finding[] => {
     const isProbe = series.kind === "probe";
     if (isProbe && !isContinuous(series.phases)) return [];
     // An in-flight request is affected by a fault, but a probe may have read its data already.
-    const saw = ({ start_ms, end_ms }: Sample) => (isProbe ? start_ms : end_ms) >= struck_ms && start_ms < ended_ms;
+    const saw = ({ start_ms, end_ms }: Sample) => (isProbe ? start_ms : end_ms) >= injected_ms && start_ms < ended_ms;
     return series.samples.some(saw) ? [] : [{ kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` }];
   });
 }

@@ -25,5 +25,5 @@ test("probes are excluded, and a period without successes has no percentiles", (
     { name: "nodes", kind: "probe" as const, samples: [sample(0, 1)] },
     { name: "reads", kind: "read" as const, samples: [sample(0, 1, "refused")] },
   ];
-  assert.deepEqual(latencies([{ struck_ms: 10, series }]), [{ load: "reads" }]);
+  assert.deepEqual(latencies([{ injected_ms: 10, series }]), [{ load: "reads" }]);
 });

@@ -16,7 +16,7 @@ export interface Latency {
 }
 
 interface Seen {
-  struck_ms: number;
+  injected_ms: number;
   series: readonly Series[];
 }
 
@@ -24,16 +24,16 @@ interface Seen {
 export function latencies(runs: readonly Seen[]): Latency[] {
   const loads = new Set(runs.flatMap(({ series }) => series.filter(({ kind }) => kind !== "probe").map(({ name }) => name)));
   return [...loads].map((load) => {
-    const of = (counts: (sample: Sample, struck_ms: number) => boolean) =>
+    const of = (counts: (sample: Sample, injected_ms: number) => boolean) =>
       percentiles(
-        runs.flatMap(({ series, struck_ms }) => {
+        runs.flatMap(({ series, injected_ms }) => {
           const samples = series.find(({ name }) => name === load)?.samples ?? [];
           return samples
-            .filter((each) => each.error === undefined && counts(each, struck_ms))
+            .filter((each) => each.error === undefined && counts(each, injected_ms))
             .map(({ start_ms, end_ms }) => end_ms - start_ms);
         }),
       );
-    const [before, after] = [of(({ end_ms }, struck_ms) => end_ms < struck_ms), of(({ end_ms }, struck_ms) => end_ms >= struck_ms)];
+    const [before, after] = [of(({ end_ms }, injected_ms) => end_ms < injected_ms), of(({ end_ms }, injected_ms) => end_ms >= injected_ms)];
     return { load, ...(before && { before }), ...(after && { after }) };
   });
 }

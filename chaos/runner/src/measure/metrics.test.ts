@@ -12,7 +12,7 @@ const samples = (from: number, to: number, end = 5000): Sample[] =>
   });
 
 const seen: Observations = {
-  struck_ms: 1000,
+  injected_ms: 1000,
   end_ms: 5000,
   series: [
     { name: "writes", kind: "write", samples: samples(1000, 1800) },

@@ -3,7 +3,7 @@ import { firstGood, longestGap, recovery, type Series } from "./samples.ts";
 /** All observations of one run. Times are on the monotonic clock. */
 export interface Observations {
   /** When the first fault took effect. */
-  struck_ms: number;
+  injected_ms: number;
   /** When the run was over. */
   end_ms: number;
   series: readonly Series[];
@@ -62,22 +62,22 @@ export const METRICS: Record<MetricName, string> = {
 
 /** A metric is missing if it doesn't apply to the run, and Infinity if what it waits for never happened. */
 export function measure(seen: Observations): Metrics {
-  const { struck_ms, end_ms, series } = seen;
+  const { injected_ms, end_ms, series } = seen;
   const of = (...kinds: Series["kind"][]) => series.filter(({ kind }) => kinds.includes(kind));
   const worst = (values: (number | undefined)[]) =>
     values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
   const loads = of("write", "read", "http", "etcd");
   const probes = of("probe").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
-  const failures = loads.flatMap(({ samples }) => samples.filter(({ error, end_ms }) => error !== undefined && end_ms >= struck_ms));
+  const failures = loads.flatMap(({ samples }) => samples.filter(({ error, end_ms }) => error !== undefined && end_ms >= injected_ms));
   const all: { [K in MetricName]: number | undefined } = {
-    detection: seen.detected_ms && since(struck_ms, seen.detected_ms),
-    endpoints: seen.unlisted_ms && since(struck_ms, seen.unlisted_ms),
+    detection: seen.detected_ms && since(injected_ms, seen.detected_ms),
+    endpoints: seen.unlisted_ms && since(injected_ms, seen.unlisted_ms),
     election: worst(seen.elections.map(({ hit_ms, elected_ms }) => since(hit_ms, elected_ms))),
-    firstWrite: worst(of("write").map(({ samples }) => firstGood(samples, struck_ms))),
-    firstGoodRequest: worst(of("http").map(({ samples }) => firstGood(samples, struck_ms))),
-    rescheduling: seen.rescheduled_ms && since(struck_ms, seen.rescheduled_ms),
-    recovery: worst(probes.map(({ samples }) => recovery(samples, struck_ms))),
-    longestGap: worst(loads.map(({ samples }) => longestGap(samples, struck_ms, end_ms))),
+    firstWrite: worst(of("write").map(({ samples }) => firstGood(samples, injected_ms))),
+    firstGoodRequest: worst(of("http").map(({ samples }) => firstGood(samples, injected_ms))),
+    rescheduling: seen.rescheduled_ms && since(injected_ms, seen.rescheduled_ms),
+    recovery: worst(probes.map(({ samples }) => recovery(samples, injected_ms))),
+    longestGap: worst(loads.map(({ samples }) => longestGap(samples, injected_ms, end_ms))),
     oldestAnswer: seen.oldest_ms,
     failedRequests: loads.length > 0 ? failures.length : undefined,
   };

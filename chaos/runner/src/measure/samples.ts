@@ -36,10 +36,10 @@ export function longestGap(samples: readonly Sample[], from_ms: number, to_ms: n
  * failed. The first requests after the fault don't count by themselves, because it may not have had its effect yet. If none failed,
  * they may have had to wait. The result is 0 if they didn't, and undefined if the outage never ended.
  */
-export function firstGood(samples: readonly Sample[], struck_ms: number): number | undefined {
-  const after = samples.filter(({ end_ms }) => end_ms >= struck_ms);
+export function firstGood(samples: readonly Sample[], injected_ms: number): number | undefined {
+  const after = samples.filter(({ end_ms }) => end_ms >= injected_ms);
   const outages: { length_ms: number; end_ms: number | undefined }[] = [];
-  let success_ms = struck_ms;
+  let success_ms = injected_ms;
   let hasFailed = false;
   for (const { error, end_ms } of after) {
     if (error === undefined) {
@@ -51,17 +51,17 @@ export function firstGood(samples: readonly Sample[], struck_ms: number): number
   const last = after.at(-1);
   if (hasFailed && last) outages.push({ length_ms: last.end_ms - success_ms, end_ms: undefined });
   const [worst] = outages.sort((a, b) => b.length_ms - a.length_ms);
-  return worst ? worst.end_ms && worst.end_ms - struck_ms : firstWait(samples, struck_ms);
+  return worst ? worst.end_ms && worst.end_ms - injected_ms : firstWait(samples, injected_ms);
 }
 
 /** How long after a fault the first request that began after it succeeded; 0 if requests took as long before. */
-function firstWait(samples: readonly Sample[], struck_ms: number): number | undefined {
-  const first = samples.find(({ start_ms }) => start_ms >= struck_ms);
+function firstWait(samples: readonly Sample[], injected_ms: number): number | undefined {
+  const first = samples.find(({ start_ms }) => start_ms >= injected_ms);
   if (!first) return undefined;
   // A request that was in flight at injection may have been the delayed one.
   const slowest = (from_ms: number, to_ms: number) =>
     samples.reduce((most, { start_ms, end_ms }) => (end_ms >= from_ms && end_ms <= to_ms ? Math.max(most, end_ms - start_ms) : most), 0);
-  return slowest(struck_ms, first.end_ms) > slowest(0, struck_ms) ? first.end_ms - struck_ms : 0;
+  return slowest(injected_ms, first.end_ms) > slowest(0, injected_ms) ? first.end_ms - injected_ms : 0;
 }
 
 /**

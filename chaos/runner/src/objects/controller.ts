@@ -4,7 +4,7 @@ import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
 import { MutationCache, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
 import { idOf } from "../kinds/components.ts";
-import { checkSpec, type FaultKind, NoTargetError, type Strike } from "../kinds/fault-kind.ts";
+import { checkSpec, type FaultKind, type Injection, NoTargetError } from "../kinds/fault-kind.ts";
 import { listedObjects, readContext } from "../run/fault-context.ts";
 import { HeldFault } from "../run/held-fault.ts";
 import type { ControllerDeps } from "./deps.ts";
@@ -26,11 +26,11 @@ interface InjectionState {
 
 /** The injections that are possible now, and why there are none for the other targets. */
 interface Found {
-  strikes: readonly Strike[];
+  injections: readonly Injection[];
   whyNot: string;
 }
 
-const NOT_FOUND: Found = { strikes: [], whyNot: "the target is gone or not running" };
+const NOT_FOUND: Found = { injections: [], whyNot: "the target is gone or not running" };
 
 /** The events with which Chaos Mesh announces a change of the desired phase. */
 const ANNOUNCEMENTS = {
@@ -131,9 +131,9 @@ export class FaultController {
     // If no target was found, selection isn't retried until the object is paused and resumed.
     if (!before && !deletionTimestamp && (!object.status || (isNewPhase && desired.phase === "Run"))) {
       found = await this.find(object, state, undefined);
-      if (found.strikes.length === 0) events.event(object, "Warning", "Failed", `Failed to select targets: ${found.whyNot}`);
+      if (found.injections.length === 0) events.event(object, "Warning", "Failed", `Failed to select targets: ${found.whyNot}`);
       else {
-        before = recordsOf(found.strikes);
+        before = recordsOf(found.injections);
         // Persist the selection before injecting. Otherwise a failed write would lead to a different selection.
         await write(before);
       }
@@ -158,23 +158,23 @@ export class FaultController {
   ): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
-    if (!errors.empty) return { strikes: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
+    if (!errors.empty) return { injections: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
     const context = await readContext(this.deps, object.metadata.namespace, listedObjects(this.deps.api));
     try {
-      const all = this.kind.strikes(object.spec, chosen ? { ...context, chosen } : context);
+      const all = this.kind.injections(object.spec, chosen ? { ...context, chosen } : context);
       // A static pod keeps running when its mirror pod is deleted.
       const uids = new Map(context.pods.filter((pod) => !isMirrorPod(pod)).map((pod) => [idOf(pod), pod.metadata.uid]));
       // A kill that is retried must not hit the replacement of its pod, which may have the same name.
-      const isReplaced = ({ id, kind }: Strike) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
-      const strikes = all.filter((strike) => !isReplaced(strike) && (!chosen || chosen.some(({ id }) => id === strike.id)));
-      for (const { id } of strikes) {
+      const isReplaced = ({ id, kind }: Injection) => kind === "once" && pods.has(id) && pods.get(id) !== uids.get(id);
+      const injections = all.filter((injection) => !isReplaced(injection) && (!chosen || chosen.some(({ id }) => id === injection.id)));
+      for (const { id } of injections) {
         const uid = uids.get(id);
         if (uid !== undefined && !held.has(id)) pods.set(id, uid);
       }
-      return { ...NOT_FOUND, strikes };
+      return { ...NOT_FOUND, injections };
     } catch (error) {
       if (!(error instanceof NoTargetError)) throw error;
-      return { strikes: [], whyNot: error.message };
+      return { injections: [], whyNot: error.message };
     }
   }
 
@@ -229,17 +229,17 @@ export class FaultController {
     const result = done.get(id);
     if (result !== undefined) return applied(result);
     try {
-      const strike = found.strikes.find((each) => each.id === id);
-      if (!strike) throw new NoTargetError(found.whyNot);
-      if (strike.kind === "once") {
-        const { message } = await strike.run();
+      const injection = found.injections.find((each) => each.id === id);
+      if (!injection) throw new NoTargetError(found.whyNot);
+      if (injection.kind === "once") {
+        const { message } = await injection.run();
         done.set(id, message);
         return applied(message);
       }
-      const begun = await HeldFault.begin(control, clock, strike.fault, this.ownerOf(key));
+      const begun = await HeldFault.begin(control, clock, injection.fault, this.ownerOf(key));
       held.set(id, begun);
       begun.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), { once: true });
-      return applied(begun.struck ? begun.effect : strike.what);
+      return applied(begun.tookEffect ? begun.effect : injection.what);
     } catch (error) {
       // The record may still be "Injected" for a fault that ended when the previous process exited.
       return recorded({ ...record, phase: "Not Injected" }, "Apply", errorMessage(error), true, clock.now());
@@ -290,7 +290,7 @@ export class FaultController {
   }
 }
 
-function recordsOf(strikes: readonly Strike[]): TargetRecord[] {
-  const peers = new Set(strikes.flatMap(({ peers = [] }) => peers));
-  return [...strikes.map(({ id }) => newRecord(id)), ...[...peers].map((id) => newRecord(id, ".Target"))];
+function recordsOf(injections: readonly Injection[]): TargetRecord[] {
+  const peers = new Set(injections.flatMap(({ peers = [] }) => peers));
+  return [...injections.map(({ id }) => newRecord(id)), ...[...peers].map((id) => newRecord(id, ".Target"))];
 }

@@ -30,8 +30,8 @@ export function historySection(histories: readonly HistoryResult[]): string {
 
 /** Draws each operation from request to response. Only their order matters, so the points are evenly spaced. */
 function drawing({ operations }: ShortHistory): string {
-  const moments = [...new Set(operations.flatMap(({ call_ms, return_ms }) => [call_ms, return_ms ?? []].flat()))].sort((a, b) => a - b);
-  const position = (at_ms: number) => (100 * moments.indexOf(at_ms)) / Math.max(1, moments.length - 1);
+  const times = [...new Set(operations.flatMap(({ call_ms, return_ms }) => [call_ms, return_ms ?? []].flat()))].sort((a, b) => a - b);
+  const position = (at_ms: number) => (100 * times.indexOf(at_ms)) / Math.max(1, times.length - 1);
   const rows = operations.map(({ client, call_ms, return_ms, text, stuck }) => {
     const from = position(call_ms);
     const width = Math.max(1, (return_ms === undefined ? 100 : position(return_ms)) - from);

@@ -86,7 +86,7 @@ function faultList(runs: readonly Run[]): string {
 function runSection(run: Run, index: number, count: number): string {
   const { seed, events, observations, aborted, histories, load } = run;
   const log = events.map(
-    ({ at_ms, text }) => `<span></span><span>${((at_ms - observations.struck_ms) / 1000).toFixed(3)} s</span><span>${e(text)}</span>`,
+    ({ at_ms, text }) => `<span></span><span>${((at_ms - observations.injected_ms) / 1000).toFixed(3)} s</span><span>${e(text)}</span>`,
   );
   return `<section>
 <h2>${count > 1 ? `Run ${index + 1} of ${count}` : "Timeline"}</h2>

@@ -16,7 +16,7 @@ export function toJson({ experiment, verdict, reasons, runs }: Outcome, date: st
     aborted,
     load,
     latencies: latencies([observations]),
-    events: events.map(({ at_ms, text }) => ({ ms: Math.round(at_ms - observations.struck_ms), text })),
+    events: events.map(({ at_ms, text }) => ({ ms: Math.round(at_ms - observations.injected_ms), text })),
   }));
   return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, reasons, runs: results, spec: experiment.spec }, null, 2)}\n`;
 }

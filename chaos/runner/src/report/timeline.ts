@@ -33,8 +33,8 @@ function lasting(samples: readonly Sample[], to_ms: number, width_ms: number): S
 
 /** Draws what succeeded and failed over time, one lane for each load and probe, with numbered lines for what happened. */
 export function timeline({ observations, events }: Run): string {
-  const { series, struck_ms, end_ms } = observations;
-  const from_ms = Math.min(...series.flatMap(({ samples }) => samples[0]?.start_ms ?? []), struck_ms);
+  const { series, injected_ms, end_ms } = observations;
+  const from_ms = Math.min(...series.flatMap(({ samples }) => samples[0]?.start_ms ?? []), injected_ms);
   const width_ms = BUCKET_MS * Math.max(1, Math.ceil((end_ms - from_ms) / BUCKET_MS / BUCKETS_MAX));
   const position = (at_ms: number) => `${((100 * (at_ms - from_ms)) / Math.max(1, end_ms - from_ms)).toFixed(2)}%`;
   const marks = events.filter(({ mark, at_ms }) => mark && at_ms >= from_ms);
@@ -42,10 +42,10 @@ export function timeline({ observations, events }: Run): string {
     const at = position(Math.min(at_ms, end_ms));
     return `<i style="left:${at}" title="${e(text)}"></i><b style="left:${at}">${i + 1}</b>`;
   });
-  const seconds = (at_ms: number) => `${((at_ms - struck_ms) / 1000).toFixed(2)} s`;
+  const seconds = (at_ms: number) => `${((at_ms - injected_ms) / 1000).toFixed(2)} s`;
   const names = marks.map(({ at_ms, text }, i) => `<b>${i + 1}</b><span>${seconds(at_ms)}</span><span>${e(text)}</span>`);
-  const axis = [from_ms, struck_ms, end_ms].map(
-    (at_ms) => `<em style="left:${position(at_ms)}">${at_ms === struck_ms ? "fault" : seconds(at_ms)}</em>`,
+  const axis = [from_ms, injected_ms, end_ms].map(
+    (at_ms) => `<em style="left:${position(at_ms)}">${at_ms === injected_ms ? "fault" : seconds(at_ms)}</em>`,
   );
   return `<div class="lanes"><div class="marks">${lines.join("")}</div>
 ${series.map((each) => lane(each, from_ms, end_ms, width_ms)).join("\n")}

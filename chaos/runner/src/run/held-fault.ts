@@ -16,7 +16,7 @@ export class HeldFault {
   /** The in-flight renewal. A concurrent one could inject the fault twice. */
   private renewing: Promise<void> | undefined;
   /** The effect count of earlier injections, if flotillad restarted and the fault was reinjected. */
-  private struckBefore = 0;
+  private earlierHits = 0;
   /** Why the latest renewal failed; undefined if it worked. */
   private renewalError: string | undefined;
   private readonly stop = new AbortController();
@@ -55,7 +55,7 @@ export class HeldFault {
     return this.stop.signal;
   }
 
-  get struck(): boolean {
+  get tookEffect(): boolean {
     return this.last.hits > 0;
   }
 
@@ -64,13 +64,13 @@ export class HeldFault {
   }
 
   /** Heals the fault. Resolves to what it did. `lostBecause` is set if it had ended early and could not be injected again. */
-  async release(): Promise<{ effect: string; struck: boolean; lostBecause?: string }> {
+  async release(): Promise<{ effect: string; tookEffect: boolean; lostBecause?: string }> {
     this.timer.cancel();
     await this.renewing; // it may be injecting the fault again
     const healed = await this.control.heal(this.last.id);
     this.last = healed ?? this.last;
     const lost = !healed && this.renewalError !== undefined ? { lostBecause: this.renewalError } : {};
-    return { effect: this.last.effect, struck: this.struckBefore + this.last.hits > 0, ...lost };
+    return { effect: this.last.effect, tookEffect: this.earlierHits + this.last.hits > 0, ...lost };
   }
 
   private async renew(): Promise<void> {
@@ -84,7 +84,7 @@ export class HeldFault {
       this.last = renewed;
       return;
     }
-    this.struckBefore += this.last.hits;
+    this.earlierHits += this.last.hits;
     this.last = await this.control.inject(this.fault, this.owner, LEASE_MS);
   }
 }

@@ -3,7 +3,7 @@ import type { ApiClient } from "@flotilla/client";
 import { type CpuStats, HostLoad } from "@flotilla/process";
 import type { Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
-import type { Strike } from "../kinds/fault-kind.ts";
+import type { Injection } from "../kinds/fault-kind.ts";
 import { afterFaults, blindDuring, brokenContinuous, countsIn, failingNow, recoveredLate } from "../measure/checks.ts";
 import { measure, type Observations } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
@@ -83,8 +83,8 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     const flowOver = new AbortController();
     const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, flowOver.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
-    const onStrike = (strike: Strike) => watchStrike(strike, observer, load);
-    const steps = { clock, control, requests: deps.requests, context, onStrike, progress, report, signal: flow, owner };
+    const onInjection = (injection: Injection) => observeInjection(injection, observer, load);
+    const steps = { clock, control, requests: deps.requests, context, onStrike: onInjection, progress, report, signal: flow, owner };
     const result = await runWorkflow(spec.faults, steps).finally(() => flowOver.abort());
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
@@ -100,7 +100,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     const problems = unrecovered.map(({ reason }) => reason);
     if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
     if (problems.length > 0) progress(`not recovered after ${spec.expect.recovery}: ${problems.join("; ")}`);
-    const first_ms = observer.struck_ms ?? ended_ms;
+    const first_ms = observer.injected_ms ?? ended_ms;
     findings.push(...unrecovered, ...recoveredLate(series, first_ms, limit_ms));
     if (proofs.some(({ heal_ms }) => heal_ms !== undefined)) findings.push(...blindDuring(series, first_ms, ended_ms));
   } catch (error) {
@@ -110,16 +110,16 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   over.abort();
   load.stop();
   const end_ms = clock.monotonic();
-  const { struck_ms } = observer;
+  const { injected_ms } = observer;
   const observations: Observations = {
-    struck_ms: struck_ms ?? end_ms,
+    injected_ms: injected_ms ?? end_ms,
     end_ms,
     series,
-    oldest_ms: probeRunner.oldestAnswer(struck_ms ?? end_ms),
+    oldest_ms: probeRunner.maxStaleness(injected_ms ?? end_ms),
     ...(await observer.results()),
   };
   const histories = await probeRunner.judge();
-  findings.push(...brokenContinuous(series, observations.struck_ms));
+  findings.push(...brokenContinuous(series, observations.injected_ms));
   const lostWrites = await probeRunner.lostWrites().catch((error) => {
     // It is then unknown whether a write was lost.
     report({ kind: "unavailable", reason: `failed to read back the written data: ${errorMessage(error)}` });
@@ -127,15 +127,15 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   });
   await Promise.all(backoffOverrides.map((override) => override.release()));
   events.sort((a, b) => a.at_ms - b.at_ms);
-  const metrics = struck_ms === undefined ? {} : measure(observations);
+  const metrics = injected_ms === undefined ? {} : measure(observations);
   const { waited_ms } = observations;
   return { seed, metrics, waited_ms, proofs, lostWrites, findings, stuck, histories, aborted, load: load.summary(), observations, events };
 }
 
 /** Starts observing the cluster's recovery from an injection. */
-async function watchStrike(strike: Strike, observer: RecoveryObserver, load: HostLoad): Promise<Watched> {
-  const watched = await observer.expect(strike);
-  if (!consumesCpu(strike)) return watched;
+async function observeInjection(injection: Injection, observer: RecoveryObserver, load: HostLoad): Promise<Watched> {
+  const watched = await observer.expect(injection);
+  if (!consumesCpu(injection)) return watched;
   const end = load.suspend();
   const healed = () => {
     end();
@@ -145,8 +145,8 @@ async function watchStrike(strike: Strike, observer: RecoveryObserver, load: Hos
 }
 
 /** Whether a fault consumes CPU itself, so that its load must not count as a busy host. */
-const consumesCpu = (strike: Strike): boolean =>
-  strike.kind === "lasting" && strike.fault.kind?.$case === "stress" && strike.fault.kind.value.cpuWorkers > 0;
+const consumesCpu = (injection: Injection): boolean =>
+  injection.kind === "lasting" && injection.fault.kind?.$case === "stress" && injection.fault.kind.value.cpuWorkers > 0;
 
 /** Disables the restart backoff of all kubelets. */
 async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<HeldFault[]> {

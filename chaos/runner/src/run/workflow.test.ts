@@ -63,7 +63,7 @@ async function play(templates: Template[], ended?: "lost" | "healed") {
       clock,
       control,
       context,
-      onStrike: async () => ({ struck: () => clock.monotonic(), healed: () => {} }),
+      onInjection: async () => ({ injected: () => clock.monotonic(), healed: () => {} }),
       progress: () => {},
       report: () => {},
       signal: new AbortController().signal,

@@ -34,7 +34,7 @@ export class SimulatedCluster {
     for (const name of ["cp1", "worker1"]) this.seed(Nodes, { metadata: { name }, status: ready("True") });
     this.addPod("web-1");
     this.api.react("delete", Pods.resource, ({ name }) => {
-      if (name!.startsWith("web-")) this.strike("healed");
+      if (name!.startsWith("web-")) this.transition("healed");
     });
     this.api.react("create", Pods.resource, ({ name }) => this.later(1000, () => this.finishTask(name!)));
     this.seed(ConfigMaps, { metadata: { name: "kube-root-ca.crt", namespace: NAMESPACE } });
@@ -88,7 +88,7 @@ export class SimulatedCluster {
     return running;
   }
 
-  private strike(state: "faulty" | "healed"): void {
+  private transition(state: "faulty" | "healed"): void {
     this.state = state;
     this.onFault();
   }
@@ -112,7 +112,7 @@ export class SimulatedCluster {
       leader: async () => this.etcdLeader,
       prepareFaults: async () => {},
       inject: async () => {
-        this.strike("faulty");
+        this.transition("faulty");
         sinceMs = this.clock.now();
         return fault();
       },

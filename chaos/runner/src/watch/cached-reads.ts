@@ -40,11 +40,11 @@ export async function cachedReads(
   await api.create(ConfigMaps, { metadata: { name, namespace, labels }, data: { count: "0" } });
   const times = new CountTimes();
   times.add(clock.monotonic());
-  const answers: CachedRead[] = [];
+  const cachedReads: CachedRead[] = [];
   const reader = connectApi();
   let count = 0;
   return {
-    answers,
+    cachedReads,
     async attempt(signal) {
       const body = { data: { count: String(count + 1) } };
       await api.patch(ConfigMaps, name, { type: "merge", body }, { namespace, signal });
@@ -53,7 +53,7 @@ export async function cachedReads(
       const at_ms = clock.monotonic();
       const { items } = await reader.list(ConfigMaps, { namespace, resourceVersion: "0", fieldSelector: `metadata.name=${name}`, signal });
       const seen = Number(items[0]?.data?.["count"] ?? -1);
-      answers.push({ at_ms, age_ms: times.ageOf(seen, at_ms) });
+      cachedReads.push({ at_ms, age_ms: times.ageOf(seen, at_ms) });
     },
     async finish() {
       reader.close();

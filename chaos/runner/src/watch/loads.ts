@@ -13,7 +13,7 @@ export const EXPERIMENT_LABEL = "flotilla.dev/experiment";
 export interface LoadClient {
   attempt: Attempt;
   /** The results of cached API reads. */
-  answers?: readonly CachedRead[];
+  cachedReads?: readonly CachedRead[];
   /** Compares what is stored with what was acknowledged, and removes the object. Resolves to the lost write, if there is one. */
   finish: () => Promise<string | undefined>;
 }

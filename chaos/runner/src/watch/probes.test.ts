@@ -12,9 +12,9 @@ import { prometheusAttempt } from "./prometheus.ts";
 const signal = new AbortController().signal;
 
 test("a Prometheus probe succeeds if every value meets the criteria", async (t) => {
-  const asked: string[] = [];
+  const paths: string[] = [];
   const vector = (...values: string[]) => ({ resultType: "vector", result: values.map((value) => ({ metric: {}, value: [1, value] })) });
-  const answers: Record<string, object> = {
+  const responses: Record<string, object> = {
     up: { status: "success", data: vector("1", "1") },
     some: { status: "success", data: vector("1", "0") },
     nan: { status: "success", data: vector("NaN") },
@@ -25,22 +25,22 @@ test("a Prometheus probe succeeds if every value meets the criteria", async (t) 
   };
   const server = createServer((request, response) => {
     const url = new URL(request.url!, "http://x");
-    asked.push(url.pathname);
-    response.end(JSON.stringify(answers[url.searchParams.get("query")!]));
+    paths.push(url.pathname);
+    response.end(JSON.stringify(responses[url.searchParams.get("query")!]));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/prometheus/`;
-  const ask = async (query: string, criteria: "==" | "!=" | ">", value: number) =>
+  const probeOnce = async (query: string, criteria: "==" | "!=" | ">", value: number) =>
     (await prometheusAttempt({ url, query, criteria, value }, { connectHttp: createNodeHttp } as RequestDeps))(signal);
-  await ask("up", "==", 1);
-  await ask("scalar(5)", ">", 4);
-  await assert.rejects(ask("some", "==", 1), /some is 0, and not == 1/);
-  await ask("infinite", ">", 4);
-  await assert.rejects(ask("nan", "!=", 0), /nan is NaN/);
-  await assert.rejects(ask("none", "==", 1), /none has no value/);
-  await assert.rejects(ask("up{", "==", 1), /parse error/);
-  assert.equal(asked[0], "/prometheus/api/v1/query");
+  await probeOnce("up", "==", 1);
+  await probeOnce("scalar(5)", ">", 4);
+  await assert.rejects(probeOnce("some", "==", 1), /some is 0, and not == 1/);
+  await probeOnce("infinite", ">", 4);
+  await assert.rejects(probeOnce("nan", "!=", 0), /nan is NaN/);
+  await assert.rejects(probeOnce("none", "==", 1), /none has no value/);
+  await assert.rejects(probeOnce("up{", "==", 1), /parse error/);
+  assert.equal(paths[0], "/prometheus/api/v1/query");
 });
 
 test("a condition is read as kubectl wait does it", async () => {
@@ -55,13 +55,13 @@ test("a condition is read as kubectl wait does it", async () => {
   };
   const api = { list } as unknown as ApiClient;
   const probe = { name: "p", interval: "1s", timeout: "1s", when: [] };
-  const ask = async (name?: string) => {
+  const probeOnce = async (name?: string) => {
     const condition = { resource: "deployments.v1.apps", namespace: "x", type: "Available", status: "True", ...(name ? { name } : {}) };
     return (await probeAttempt({ ...probe, condition }, { api } as unknown as RequestDeps))(signal);
   };
-  await ask("a");
-  await assert.rejects(ask(), /b: Available is False/);
-  await assert.rejects(ask("c"), /there is no deployments "c"/);
+  await probeOnce("a");
+  await assert.rejects(probeOnce(), /b: Available is False/);
+  await assert.rejects(probeOnce("c"), /there is no deployments "c"/);
   assert.deepEqual(listed[0], { group: "apps", version: "v1", resource: "deployments", kind: "deployments", namespaced: true });
 });
 

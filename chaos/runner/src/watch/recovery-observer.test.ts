@@ -36,7 +36,7 @@ test("pods of a node that recovers before they are replaced count as replaced", 
     kind: "once",
     run: async () => ({ message: "", atMs: 0 }),
   });
-  watched.struck(clock.now());
+  watched.injected(clock.now());
   clock.advance(5000);
   watched.healed();
   const { rescheduled_ms } = await observer.results();

@@ -1,6 +1,6 @@
 import { isConditionTrue } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
-import type { Strike } from "../kinds/fault-kind.ts";
+import type { Injection } from "../kinds/fault-kind.ts";
 import type { Observations } from "../measure/metrics.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { leaderOf, nextLeader } from "./leaders.ts";
@@ -19,25 +19,25 @@ export interface RecoveryObserverDeps {
 /** Callbacks that notify `RecoveryObserver` about an injection. */
 export interface Watched {
   /** Call it after the injection, with its Unix time. Returns that time on the monotonic clock. */
-  struck: (unix_ms: number) => number;
+  injected: (unix_ms: number) => number;
   /** Call when the fault is healed. */
   healed: () => void;
 }
 
 type Election = Observations["elections"][number];
 type AwaitedMetric = keyof Observations["waited_ms"];
-type Moment = number | "never" | undefined;
+type EventTime = number | "never" | undefined;
 
 /** Observes how a cluster recovers: node failure detection, leader elections and pod replacement. */
 export class RecoveryObserver {
   /** When the first target was hit. */
-  struck_ms: number | undefined;
+  injected_ms: number | undefined;
   private readonly deps: RecoveryObserverDeps;
   private readonly replacements = new Replacements();
   private readonly elections: Promise<Election | undefined>[] = [];
-  private readonly detections: Promise<Moment>[] = [];
-  private readonly unlistings: Promise<Moment>[] = [];
-  private readonly reschedulings: Promise<Moment>[] = [];
+  private readonly detections: Promise<EventTime>[] = [];
+  private readonly unlistings: Promise<EventTime>[] = [];
+  private readonly reschedulings: Promise<EventTime>[] = [];
   private readonly waited_ms: Observations["waited_ms"] = {};
 
   constructor(deps: RecoveryObserverDeps) {
@@ -45,28 +45,28 @@ export class RecoveryObserver {
   }
 
   /** Starts observing the recovery from an injection. Call just before injecting. */
-  async expect({ hits }: Strike): Promise<Watched> {
+  async expect({ hits }: Injection): Promise<Watched> {
     const { clock, view, over } = this.deps;
     const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.deps) })));
     const healed = new AbortController();
     const ended = AbortSignal.any([healed.signal, over]);
-    const struck = Promise.withResolvers<number | undefined>();
+    const injected = Promise.withResolvers<number | undefined>();
     // If the injection fails, `injected` is never called.
-    over.addEventListener("abort", () => struck.resolve(undefined), { once: true });
-    for (const { component, old } of leaders) this.elections.push(this.election(component, old, struck.promise, ended));
+    over.addEventListener("abort", () => injected.resolve(undefined), { once: true });
+    for (const { component, old } of leaders) this.elections.push(this.election(component, old, injected.promise, ended));
     if (hits.machines.length + hits.pods.length > 0) {
       const pods = () => view.pods.lister.list();
       this.replacements.expect(pods(), hits);
       const areUnlisted = () => this.replacements.areUnlisted(view.slices.lister.list(), pods());
       if (!areUnlisted())
-        this.unlistings.push(this.moment("endpoints", "the affected endpoints were removed", view.when(view.slices, areUnlisted, ended)));
+        this.unlistings.push(this.timeOf("endpoints", "the affected endpoints were removed", view.when(view.slices, areUnlisted, ended)));
       if (this.replacements.any) this.reschedulings.push(view.when(view.pods, () => this.replacements.areReady(pods()), over));
     }
     if (hits.machines.length > 0) {
       const isLost = (name: string) => !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
       const what = `${hits.machines.join(", ")} is NotReady`;
       this.detections.push(
-        this.moment(
+        this.timeOf(
           "detection",
           what,
           view.when(view.nodes, () => hits.machines.every(isLost), ended),
@@ -74,10 +74,10 @@ export class RecoveryObserver {
       );
     }
     return {
-      struck: (unix_ms) => {
+      injected: (unix_ms) => {
         const at_ms = clock.monotonic() - (clock.now() - unix_ms);
-        this.struck_ms = Math.min(this.struck_ms ?? at_ms, at_ms);
-        struck.resolve(at_ms);
+        this.injected_ms = Math.min(this.injected_ms ?? at_ms, at_ms);
+        injected.resolve(at_ms);
         return at_ms;
       },
       healed: () => {
@@ -102,9 +102,9 @@ export class RecoveryObserver {
   }
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */
-  private async moment(metric: AwaitedMetric, what: string, happened: Promise<number | "never">): Promise<Moment> {
+  private async timeOf(metric: AwaitedMetric, what: string, happened: Promise<number | "never">): Promise<EventTime> {
     const at_ms = await happened;
-    if (at_ms === "never") return this.deps.over.aborted ? at_ms : this.gaveUp(metric, this.struck_ms);
+    if (at_ms === "never") return this.deps.over.aborted ? at_ms : this.gaveUp(metric, this.injected_ms);
     this.deps.progress(what, at_ms);
     return at_ms;
   }
@@ -118,11 +118,11 @@ export class RecoveryObserver {
   private async election(
     component: string,
     old: string,
-    struck: Promise<number | undefined>,
+    injected: Promise<number | undefined>,
     ended: AbortSignal,
   ): Promise<Election | undefined> {
     const next = await nextLeader(component, old, this.deps, ended);
-    const hit_ms = await struck;
+    const hit_ms = await injected;
     if (hit_ms === undefined) return undefined;
     if (next === "never") return this.deps.over.aborted ? { component, hit_ms, elected_ms: next } : this.gaveUp("election", hit_ms);
     this.deps.progress(`${component} is led by ${next.identity.split("_")[0]}`, next.at_ms);
@@ -130,8 +130,8 @@ export class RecoveryObserver {
   }
 }
 
-function latest(moments: readonly Moment[]): Moment {
-  const known = moments.filter((moment) => moment !== undefined);
+function latest(times: readonly EventTime[]): EventTime {
+  const known = times.filter((time) => time !== undefined);
   if (known.length === 0) return undefined;
   return known.includes("never") ? "never" : Math.max(...(known as number[]));
 }

@@ -40,11 +40,11 @@ export class Hosts {
    * @throws Error with its stderr
    */
   async run(host: string, command: readonly string[]): Promise<string> {
-    const program = await this.start(host, command);
-    program.closeStdin();
-    const problem = await program.exited;
+    const child = await this.start(host, command);
+    child.closeStdin();
+    const problem = await child.exited;
     if (problem !== undefined) throw new Error(`${host}: ${problem}`);
-    return program.output();
+    return child.output();
   }
 }
 

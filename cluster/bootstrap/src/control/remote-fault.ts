@@ -21,7 +21,7 @@ export interface FaultCommand {
 export class RemoteFault implements InjectedFault {
   private readonly deps: { clock: Clock; hosts: Hosts };
   private readonly faultCommand: FaultCommand;
-  private program: HostProcess | undefined;
+  private child: HostProcess | undefined;
   since_ms: number | undefined;
 
   constructor(deps: RemoteFault["deps"], faultCommand: FaultCommand) {
@@ -30,44 +30,44 @@ export class RemoteFault implements InjectedFault {
   }
 
   async apply(): Promise<void> {
-    if (this.program) return;
+    if (this.child) return;
     const { host, command } = this.faultCommand;
-    const program = await this.deps.hosts.start(host, command);
-    this.program = program;
-    void program.exited.then(() => {
-      if (this.program === program) this.program = undefined;
+    const child = await this.deps.hosts.start(host, command);
+    this.child = child;
+    void child.exited.then(() => {
+      if (this.child === child) this.child = undefined;
     });
-    await this.waitUntilActive(program);
+    await this.waitUntilActive(child);
     this.since_ms ??= this.deps.clock.now();
   }
 
   effect(): Promise<Effect> {
-    return this.faultCommand.effect(this.program?.output() ?? "");
+    return this.faultCommand.effect(this.child?.output() ?? "");
   }
 
   async heal(): Promise<void> {
-    const { program } = this;
-    this.program = undefined;
-    program?.closeStdin();
-    await program?.exited;
+    const { child } = this;
+    this.child = undefined;
+    child?.closeStdin();
+    await child?.exited;
   }
 
   /** @throws Error with the stderr of the process */
-  private waitUntilActive(program: HostProcess): Promise<void> {
+  private waitUntilActive(child: HostProcess): Promise<void> {
     const { host, input, isActive } = this.faultCommand;
     return new Promise((resolve, reject) => {
-      program.onOutput = () => {
+      child.onOutput = () => {
         try {
-          if (isActive(program.output())) resolve();
+          if (isActive(child.output())) resolve();
         } catch (error) {
           reject(error);
-          program.closeStdin();
+          child.closeStdin();
         }
         // After an error nft would wait for more commands. It also prints a harmless warning if there is no terminfo database.
-        if (/\berror\b/i.test(program.errors())) program.closeStdin();
+        if (/\berror\b/i.test(child.errors())) child.closeStdin();
       };
-      void program.exited.then((problem) => reject(new Error(`${host}: ${problem ?? program.errors().trim()}`)));
-      if (input) program.write(input);
+      void child.exited.then((problem) => reject(new Error(`${host}: ${problem ?? child.errors().trim()}`)));
+      if (input) child.write(input);
     });
   }
 }

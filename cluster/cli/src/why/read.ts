@@ -70,14 +70,14 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
 function partsOf({ machines, components }: Pick<StatusReply, "machines" | "components">): ComponentState[] {
   const running = new Set(machines.filter(({ state }) => state === "running").map(({ name }) => name));
   return [
-    ...machines.map(({ name, state }) => part(name, "", name, state)),
+    ...machines.map(({ name, state }) => componentState(name, "", name, state)),
     ...components
       .filter(({ machine }) => running.has(machine))
-      .map(({ name, component, machine, state }) => part(name, component, machine, state)),
+      .map(({ name, component, machine, state }) => componentState(name, component, machine, state)),
   ];
 }
 
-const part = (name: string, component: string, machine: string, state: string): ComponentState => ({
+const componentState = (name: string, component: string, machine: string, state: string): ComponentState => ({
   kind: ComponentStates.kind,
   metadata: { name },
   status: { component, machine, state },

@@ -8,6 +8,7 @@ import {
   changeFlags,
   chooseNetwork,
   cloudOf,
+  componentCommand,
   componentEnv,
   type FlagCheck,
   type FlagValues,
@@ -18,7 +19,6 @@ import {
   machinesOf,
   parseClusterFile,
   plainMachines,
-  programOf,
   resize,
   SpecError,
 } from "@flotilla/cluster-spec";
@@ -126,7 +126,7 @@ function componentCheck(install: Install, spec: ClusterSpec): FlagCheck {
   return async (component: ComponentName, flags: FlagValues) => {
     const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
     try {
-      await run([...programOf(component, install, spec), ...args, "--help"], { env: componentEnv(install) });
+      await run([...componentCommand(component, install, spec), ...args, "--help"], { env: componentEnv(install) });
       return undefined;
     } catch (error) {
       const { message } = error as Error;

@@ -68,7 +68,7 @@ const replacementRules = ({ name, ...addresses }: FirewallScope): Rule[] => [
 ];
 
 /** Shell test for a command. In the scripts below, $iptables is either iptables or ip6tables. */
-const has = (program: string): string => `command -v ${program} >/dev/null`;
+const has = (binary: string): string => `command -v ${binary} >/dev/null`;
 /** Querying a missing table with iptables would create it and leave it on the host. `iptables-save` is read-only. */
 const HAS_FILTER = `${has("$iptables")} && $iptables-save 2>/dev/null | grep -q '^\\*filter'`;
 const FIREWALLD = "firewall-cmd -q --state 2>/dev/null";

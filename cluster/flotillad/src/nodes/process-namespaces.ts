@@ -45,8 +45,8 @@ export class ProcessNamespaces {
     mkdirSync(this.dir, { recursive: true });
     const pause = installPause(join(this.dir, "pause"));
     const start = ["setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh", pause];
-    const [program, ...args] = [...this.enterNetwork(), ...withOwnerLabel(this.file(machine)), ...start];
-    const { stdout, stderr, error } = spawnSync(program!, args, { encoding: "utf8" });
+    const [executable, ...args] = [...this.enterNetwork(), ...withOwnerLabel(this.file(machine)), ...start];
+    const { stdout, stderr, error } = spawnSync(executable!, args, { encoding: "utf8" });
     const record = Number(stdout) > 0 ? writeRecord(this.file(machine), Number(stdout), 0) : undefined;
     if (!record) throw new Error(`could not create a PID namespace for ${machine}: ${error?.message ?? stderr.trim()}`);
     return record;

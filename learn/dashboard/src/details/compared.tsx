@@ -13,7 +13,7 @@ export function Compared() {
   const differences = useComputed(() => {
     const { value: compared } = dashboard.compared;
     if (!compared) return undefined;
-    const earlier = (dashboard.comparedMoment.value ?? 0) <= (dashboard.moment.value ?? Number.POSITIVE_INFINITY);
+    const earlier = (dashboard.comparedTime.value ?? 0) <= (dashboard.selectedTime.value ?? Number.POSITIVE_INFINITY);
     const [before, after] = earlier ? [compared, dashboard.table.value] : [dashboard.table.value, compared];
     return differencesOf(before, after, settings.texts.value);
   }).value;

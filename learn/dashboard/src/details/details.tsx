@@ -74,7 +74,7 @@ function SelectionDetails({ selected }: { selected: Selected }) {
         </dl>
       )}
       {key && <OpenLinks of={key} />}
-      {(type === "machine" || type === "pod") && dashboard.moment.value === undefined && <ShellButton selected={selected} />}
+      {(type === "machine" || type === "pod") && dashboard.selectedTime.value === undefined && <ShellButton selected={selected} />}
       {type === "machine" && <PodList machine={a} />}
       {type === "machine" && <Links machine={a} />}
       {object && <Why of={object} />}

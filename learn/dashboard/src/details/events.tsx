@@ -12,7 +12,7 @@ export function Events({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();
   const texts = useTexts();
   void dashboard.eventsVersion.value; // subscribe to new events
-  const until = dashboard.moment.value ?? Number.POSITIVE_INFINITY;
+  const until = dashboard.selectedTime.value ?? Number.POSITIVE_INFINITY;
   const events = dashboard.events.between(0, until + 1).filter((event) => isAbout(event, selected));
   return (
     <section>

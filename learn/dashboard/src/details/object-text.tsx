@@ -9,22 +9,22 @@ export function ObjectText({ of }: { of: Key }) {
   const { details } = useTexts();
   const object = objectOf(of);
   if (!object) return null;
-  const moment = dashboard.moment.value;
+  const selectedTime = dashboard.selectedTime.value;
   const edit = () => {
     dashboard.selected.value = undefined;
     dashboard.panel.value = "objects";
     dashboard.editor.open(object);
   };
   const load = async () => {
-    const [found, { stringify }] = await Promise.all([dashboard.requests.object(of, moment), import("yaml")]);
+    const [found, { stringify }] = await Promise.all([dashboard.requests.object(of, selectedTime), import("yaml")]);
     return stringify(found);
   };
   return (
     <>
-      <TextOf title={details.object} of={`${of} ${moment}`} load={load} none={details.gone}>
-        {moment !== undefined && <p class="note">{dashboard.end === undefined ? details.fixedPast : details.fixedFile}</p>}
+      <TextOf title={details.object} of={`${of} ${selectedTime}`} load={load} none={details.gone}>
+        {selectedTime !== undefined && <p class="note">{dashboard.end === undefined ? details.fixedPast : details.fixedFile}</p>}
       </TextOf>
-      {moment === undefined && (
+      {selectedTime === undefined && (
         <button type="button" class="shell" onClick={edit}>
           {details.edit}
         </button>

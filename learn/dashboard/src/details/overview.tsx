@@ -15,8 +15,8 @@ export function Overview() {
   const { details } = texts;
   const faults = [...entriesOf(dashboard.table.value, "fault")];
   const incidents = dashboard.incidents.value.slice(-LIMIT).reverse();
-  const live = dashboard.moment.value === undefined;
-  const now = dashboard.moment.value ?? dashboard.deps.now();
+  const live = dashboard.selectedTime.value === undefined;
+  const now = dashboard.selectedTime.value ?? dashboard.deps.now();
   return (
     <>
       {faults.length > 0 && (
@@ -59,7 +59,7 @@ export function Overview() {
         <ol class="happened">
           {incidents.map((incident) => (
             <li key={incident.at}>
-              <button type="button" title={details.goThere} onClick={() => (dashboard.moment.value = incident.at)}>
+              <button type="button" title={details.goThere} onClick={() => (dashboard.selectedTime.value = incident.at)}>
                 <time>{clockTime(incident.at, texts.locale)}</time> {unbroken(incidentSentences(incident, texts).join(" "))}
               </button>
             </li>

@@ -17,13 +17,15 @@ export function PickedEvent() {
   // Highlights the components in the order of the trace, or all at once with prefers-reduced-motion.
   useEffect(() => {
     if (!trace) return;
-    const parts = trace.steps.map((step) => componentOfStep(step, dashboard.table.peek()));
+    const components = trace.steps.map((step) => componentOfStep(step, dashboard.table.peek()));
     if (matchMedia("(prefers-reduced-motion: reduce)").matches) {
-      dashboard.marked.value = new Set(parts.filter((part) => part !== undefined));
+      dashboard.marked.value = new Set(components.filter((component) => component !== undefined));
       return () => (dashboard.marked.value = new Set());
     }
-    const stops = parts.map((part, at) => dashboard.deps.after(at * STEP_MS, () => (dashboard.marked.value = new Set(part && [part]))));
-    stops.push(dashboard.deps.after(parts.length * STEP_MS, () => (dashboard.marked.value = new Set())));
+    const stops = components.map((component, at) =>
+      dashboard.deps.after(at * STEP_MS, () => (dashboard.marked.value = new Set(component && [component]))),
+    );
+    stops.push(dashboard.deps.after(components.length * STEP_MS, () => (dashboard.marked.value = new Set())));
     return () => {
       for (const stop of stops) stop();
       dashboard.marked.value = new Set();
@@ -31,7 +33,7 @@ export function PickedEvent() {
   }, [trace]);
   if (!event) return null;
   const first = trace?.steps[0]?.at ?? event.at;
-  const whole = Math.max(1, (trace?.steps.at(-1)?.at ?? event.at) - first);
+  const total_ms = Math.max(1, (trace?.steps.at(-1)?.at ?? event.at) - first);
   return (
     <section class="picked">
       <button type="button" class="close" aria-label={texts.page.close} onClick={() => (dashboard.event.value = undefined)}>
@@ -41,7 +43,7 @@ export function PickedEvent() {
         <time>{clockTime(event.at, texts.locale)}</time>
         <strong>{eventSentence(event, texts)}</strong>
       </p>
-      <button type="button" onClick={() => (dashboard.moment.value = event.at)}>
+      <button type="button" onClick={() => (dashboard.selectedTime.value = event.at)}>
         {texts.details.goThere}
       </button>
       {event.type === "request" && <h2>{texts.details.trace}</h2>}
@@ -49,11 +51,14 @@ export function PickedEvent() {
       {trace && (
         <ol class="trace">
           {trace.steps.map((step, at) => {
-            const part = componentOfStep(step, dashboard.table.value);
+            const component = componentOfStep(step, dashboard.table.value);
             const previous = trace.steps[at - 1];
             return (
-              <li key={`${step.at} ${step.what} ${step.subject}`} data-marked={part !== undefined && dashboard.marked.value.has(part)}>
-                <i style={{ marginLeft: `${((step.at - first) / whole) * 100}%` }} />
+              <li
+                key={`${step.at} ${step.what} ${step.subject}`}
+                data-marked={component !== undefined && dashboard.marked.value.has(component)}
+              >
+                <i style={{ marginLeft: `${((step.at - first) / total_ms) * 100}%` }} />
                 <b>{previous ? `+${texts.duration(step.at - previous.at)}` : ""}</b>
                 <span>
                   {nameOf(step.subject, texts)} {texts.steps[step.what]}

@@ -35,7 +35,7 @@ export function Experiments() {
       cancel();
     };
   }, []);
-  const isLive = dashboard.moment.value === undefined;
+  const isLive = dashboard.selectedTime.value === undefined;
   return (
     <>
       <PanelHeader title={texts.page.experiments} />

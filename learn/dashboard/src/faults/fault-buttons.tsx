@@ -6,7 +6,7 @@ import { actionsFor, faultsOn } from "./actions.ts";
 export function FaultButtons({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();
   const { actions, details } = useTexts();
-  if (dashboard.moment.value !== undefined) return null;
+  if (dashboard.selectedTime.value !== undefined) return null;
   const offered = actionsFor(selected, dashboard.latest.value);
   if (offered.length === 0) return null;
   return (

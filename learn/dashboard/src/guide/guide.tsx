@@ -17,7 +17,7 @@ export function Guide() {
     if (at > 0) heading.current?.focus({ preventScroll: true });
   }, [at]);
   return (
-    <section class="guide" aria-label={words.title} hidden={dashboard.moment.value !== undefined}>
+    <section class="guide" aria-label={words.title} hidden={dashboard.selectedTime.value !== undefined}>
       <header>
         <h2>{words.title}</h2>
         <small>{words.progress(at + 1, STEPS.length)}</small>

@@ -18,7 +18,7 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
 }
 
 /** Returns the requests that a step sends. */
-async function asked(
+async function requestsFor(
   name: (typeof STEPS)[number]["name"],
   ...[given, isolated]: [Parameters<typeof fleet>[0], string?]
 ): Promise<string[]> {
@@ -35,12 +35,12 @@ async function asked(
 }
 
 test("each step reconciles the cluster to its scene, regardless of the previous state", async () => {
-  assert.deepEqual(await asked("write", { leader: "cp1" }), ["apply"]);
-  assert.deepEqual(await asked("one", { leader: "cp2" }), ["stop cp2"]);
-  assert.deepEqual(await asked("two", { leader: "cp1", off: ["cp2"] }), ["stop cp3"]);
-  assert.deepEqual(await asked("cut", { off: ["cp2", "cp3"] }, "cp1"), ["start cp2", "start cp3", "cut cp1 cp2", "cut cp1 cp3"]);
-  assert.deepEqual(await asked("heal", { leader: "cp2", cut: "cp1" }, "cp1"), ["heal"]);
-  assert.deepEqual(await asked("one", { leader: "cp2", off: ["cp1"], cut: "cp3" }), ["heal", "start cp1", "stop cp2"]);
+  assert.deepEqual(await requestsFor("write", { leader: "cp1" }), ["apply"]);
+  assert.deepEqual(await requestsFor("one", { leader: "cp2" }), ["stop cp2"]);
+  assert.deepEqual(await requestsFor("two", { leader: "cp1", off: ["cp2"] }), ["stop cp3"]);
+  assert.deepEqual(await requestsFor("cut", { off: ["cp2", "cp3"] }, "cp1"), ["start cp2", "start cp3", "cut cp1 cp2", "cut cp1 cp3"]);
+  assert.deepEqual(await requestsFor("heal", { leader: "cp2", cut: "cp1" }, "cp1"), ["heal"]);
+  assert.deepEqual(await requestsFor("one", { leader: "cp2", off: ["cp1"], cut: "cp3" }), ["heal", "start cp1", "stop cp2"]);
 });
 
 test("a step is complete when the cluster reaches the expected state", () => {

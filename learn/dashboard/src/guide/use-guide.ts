@@ -38,7 +38,7 @@ export function useGuide(): GuideState {
   // After nodes are started, wait until the cluster responds again, except in the step that has no quorum.
   const isResponsive = step.name === "two" || cluster?.unknown.length === 0;
   const isOver =
-    dashboard.moment.value === undefined && played !== undefined && !played.after && isResponsive && step.isShown(fleet, roles);
+    dashboard.selectedTime.value === undefined && played !== undefined && !played.after && isResponsive && step.isShown(fleet, roles);
   useEffect(() => {
     if (isOver) setPlayed({ ...played, after: rolesOf(fleet, roles.isolated) });
   }, [isOver]);

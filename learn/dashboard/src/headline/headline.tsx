@@ -16,8 +16,8 @@ export function Headline() {
   const texts = useTexts();
   const fleet = dashboard.fleet.value;
   const [cluster] = [...entriesOf(dashboard.table.value, "cluster")].map(([, entry]) => entry);
-  const moment = dashboard.moment.value;
-  const story = lastStory(dashboard.incidents.value, (moment ?? dashboard.deps.now()) - FRESH_MS);
+  const selectedTime = dashboard.selectedTime.value;
+  const story = lastStory(dashboard.incidents.value, (selectedTime ?? dashboard.deps.now()) - FRESH_MS);
   const members = fleet.controlPlanes.filter(({ member }) => member);
   // A playground cluster starts on page load, so at first there is no last known state.
   const isNew = dashboard.deps.speedControl && ![...fleet.controlPlanes, ...fleet.workers].some(({ entry }) => entry.ready !== undefined);
@@ -35,8 +35,8 @@ export function Headline() {
         <p class="told" aria-live="polite">
           {unbroken([...sentences].join(" "))}
         </p>
-        {moment !== undefined && <p class="then">{texts.now.was(clockTime(moment, texts.locale))}</p>}
-        {moment === undefined &&
+        {selectedTime !== undefined && <p class="then">{texts.now.was(clockTime(selectedTime, texts.locale))}</p>}
+        {selectedTime === undefined &&
           !isNew &&
           cluster?.unknown.map((what) => (
             <p key={what} class="unknown" role="status">
@@ -44,7 +44,7 @@ export function Headline() {
             </p>
           ))}
       </div>
-      {fleet.leader && moment === undefined && (
+      {fleet.leader && selectedTime === undefined && (
         <button
           type="button"
           class="main"

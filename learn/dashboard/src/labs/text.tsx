@@ -5,7 +5,7 @@ import { Commands } from "../terminal/commands.tsx";
 export const Text = ({ of }: { of: string }) => (
   <div class="prose">
     {readMarkdown(of).map((block, i) => (
-      <Part key={i} of={block} />
+      <BlockView key={i} of={block} />
     ))}
   </div>
 );
@@ -13,7 +13,7 @@ export const Text = ({ of }: { of: string }) => (
 /** Renders inline Markdown. */
 export const Sentence = ({ of }: { of: string }) => <Line of={readLine(of)} />;
 
-function Part({ of }: { of: Block }) {
+function BlockView({ of }: { of: Block }) {
   switch (of.kind) {
     case "paragraph":
       return (

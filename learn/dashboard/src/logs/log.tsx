@@ -13,7 +13,7 @@ const DEBOUNCE_MS = 150;
 export function Log({ of, color, remove }: { of: Key; color: number; remove(): void }) {
   const dashboard = useDashboard();
   const texts = useTexts();
-  const moment = dashboard.moment.value;
+  const selectedTime = dashboard.selectedTime.value;
   const list = useRef<HTMLOListElement>(null);
   const [lines, setLines] = useState<readonly LogLine[]>();
   useEffect(() => {
@@ -21,23 +21,23 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
     let cancel = () => {};
     const poll = async () => {
       // Ignore errors and keep the last lines: the dashboard already shows when flotillad is unreachable.
-      await dashboard.requests.lines(of, moment).then(
+      await dashboard.requests.lines(of, selectedTime).then(
         (found) => wanted && setLines(found),
         () => {},
       );
-      if (wanted && moment === undefined) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
+      if (wanted && selectedTime === undefined) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
     };
-    if (moment === undefined) void poll();
+    if (selectedTime === undefined) void poll();
     else cancel = dashboard.deps.after(DEBOUNCE_MS, poll);
     return () => {
       wanted = false;
       cancel();
     };
-  }, [of, moment]);
+  }, [of, selectedTime]);
   // Follow the tail, unless the user has scrolled up.
   const isAtEnd = !list.current || list.current.scrollTop + list.current.clientHeight > list.current.scrollHeight - 30;
   useEffect(() => {
-    if (list.current && (isAtEnd || moment !== undefined)) list.current.scrollTop = list.current.scrollHeight;
+    if (list.current && (isAtEnd || selectedTime !== undefined)) list.current.scrollTop = list.current.scrollHeight;
   }, [lines]);
   const name = nameOf(of, texts);
   return (

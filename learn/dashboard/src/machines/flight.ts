@@ -5,9 +5,9 @@ const FLIGHT_MS = 650;
 
 /** Animates pods to their new positions (FLIP). `positions` must change whenever a pod is added, removed or scheduled. */
 export function useFlight(container: RefObject<HTMLElement | null>, positions: string): void {
-  const before = useRef({ places: positions, rects: new Map<string | undefined, DOMRect>() });
+  const before = useRef({ positions, rects: new Map<string | undefined, DOMRect>() });
   // The DOM still has the old positions during render, and the new ones when the effect runs.
-  if (before.current.places !== positions) before.current = { places: positions, rects: rectsIn(container.current) };
+  if (before.current.positions !== positions) before.current = { positions, rects: rectsIn(container.current) };
   useLayoutEffect(() => {
     const { rects } = before.current;
     if (rects.size === 0 || matchMedia("(prefers-reduced-motion: reduce)").matches) return;

@@ -34,7 +34,7 @@ export function Process(given: {
           </span>
         )}
       </button>
-      {dashboard.moment.value === undefined && entry.state !== "exited" && (
+      {dashboard.selectedTime.value === undefined && entry.state !== "exited" && (
         <button
           type="button"
           class="kill"

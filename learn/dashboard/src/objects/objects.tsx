@@ -12,10 +12,10 @@ export function Objects() {
   return (
     <>
       <PanelHeader title={edited === undefined ? texts.page.objects : edited === "new" ? texts.editor.new : edited.name} about={about} />
-      {dashboard.moment.value !== undefined ? (
+      {dashboard.selectedTime.value !== undefined ? (
         <>
           <p class="note">{texts.editor.past}</p>
-          <button type="button" class="shell" onClick={() => (dashboard.moment.value = undefined)}>
+          <button type="button" class="shell" onClick={() => (dashboard.selectedTime.value = undefined)}>
             {texts.axis.backToLive}
           </button>
         </>

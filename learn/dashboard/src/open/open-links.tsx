@@ -9,7 +9,7 @@ const LIMIT = 8;
 export function OpenLinks({ of }: { of: Key }) {
   const dashboard = useDashboard();
   const { open } = useTexts();
-  const urls = dashboard.moment.value === undefined ? urlsOf(of, dashboard.table.value) : [];
+  const urls = dashboard.selectedTime.value === undefined ? urlsOf(of, dashboard.table.value) : [];
   return urls.length === 0 ? null : (
     <section>
       <h3>{open.title}</h3>
@@ -34,7 +34,7 @@ export function OpenLink({ of }: { of: Key }) {
 export function Served() {
   const dashboard = useDashboard();
   const { open } = useTexts();
-  const served = dashboard.moment.value === undefined ? servedIn(dashboard.table.value) : [];
+  const served = dashboard.selectedTime.value === undefined ? servedIn(dashboard.table.value) : [];
   return served.length === 0 ? null : (
     <section class="served">
       <h2>{open.title}</h2>

@@ -12,12 +12,12 @@ export interface ViewState {
 
 export function parseViewState(hash: string): ViewState {
   const values = new URLSearchParams(hash.replace(/^#/, ""));
-  const moment = (name: string) => {
+  const parseTime = (name: string) => {
     const value = Number(values.get(name) ?? Number.NaN);
     return value > 0 ? value : undefined;
   };
   const on = values.get("on");
-  const [at, compared] = [moment("at"), moment("with")];
+  const [at, compared] = [parseTime("at"), parseTime("with")];
   return {
     ...(at !== undefined && { at }),
     ...(compared !== undefined && { with: compared }),

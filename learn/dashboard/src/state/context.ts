@@ -6,16 +6,16 @@ import type { Settings } from "../text/settings.ts";
 import type { Dashboard } from "./dashboard.ts";
 
 export interface ContextValue {
-  page: Dashboard;
+  dashboard: Dashboard;
   settings: Settings;
 }
 export const DashboardContext = createContext<ContextValue | undefined>(undefined);
 
 function useContextValue(): ContextValue {
-  const given = useContext(DashboardContext);
-  if (!given) throw new Error("this view is not inside of PageContext.Provider");
-  return given;
+  const value = useContext(DashboardContext);
+  if (!value) throw new Error("this view is not inside of PageContext.Provider");
+  return value;
 }
-export const useDashboard = (): Dashboard => useContextValue().page;
+export const useDashboard = (): Dashboard => useContextValue().dashboard;
 export const useSettings = (): Settings => useContextValue().settings;
 export const useTexts = (): Texts => useContextValue().settings.texts.value;

@@ -36,10 +36,10 @@ export interface Dashboard extends Guide, Terminals, Actions {
   /** The table at the comparison time. */
   compared: ReadonlySignal<Table | undefined>;
   /** The displayed time. Undefined: live. */
-  moment: Signal<number | undefined>;
+  selectedTime: Signal<number | undefined>;
   /** The value of `selectedTime` at the end of the timeline. Undefined for a live cluster. */
   end: number | undefined;
-  comparedMoment: Signal<number | undefined>;
+  comparedTime: Signal<number | undefined>;
   events: EventLog;
   /** Changes with each new event, so that views of `events` are drawn again. */
   eventsVersion: ReadonlySignal<number>;
@@ -74,17 +74,17 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
   const latest = signal<Table>(new Map());
   const eventsVersion = signal(0);
   const events = new EventLog();
-  const moment = signal(viewState.at ?? recorded?.to);
-  const comparedMoment = signal(viewState.with);
+  const selectedTime = signal(viewState.at ?? recorded?.to);
+  const comparedTime = signal(viewState.with);
   const selected = signal<Selected | undefined>(viewState.on);
   const past = createPast({ deps, requests, events, changed: () => eventsVersion.value++ });
-  const shown = past.tableAt(moment);
-  const table = computed(() => (moment.value === undefined ? latest.value : (shown.value ?? latest.value)));
+  const shown = past.tableAt(selectedTime);
+  const table = computed(() => (selectedTime.value === undefined ? latest.value : (shown.value ?? latest.value)));
   const event = signal<ClusterEvent | undefined>();
   const panel = signal<Panel | undefined>();
   const actions = createActions(requests);
 
-  effect(() => deps.address.write(formatViewState({ at: moment.value, with: comparedMoment.value, on: selected.value })));
+  effect(() => deps.address.write(formatViewState({ at: selectedTime.value, with: comparedTime.value, on: selected.value })));
   effect(() => {
     if (selected.value) panel.value = undefined;
   });
@@ -119,15 +119,15 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
     latest,
     table,
     fleet: computed(() => fleetOf(table.value)),
-    compared: past.tableAt(comparedMoment),
-    moment,
+    compared: past.tableAt(comparedTime),
+    selectedTime,
     end: recorded?.to,
-    comparedMoment,
+    comparedTime,
     events,
     eventsVersion,
     incidents: computed(() => {
       void eventsVersion.value; // subscribe to new events
-      return findIncidents(events.between(0, (moment.value ?? Number.POSITIVE_INFINITY) + 1));
+      return findIncidents(events.between(0, (selectedTime.value ?? Number.POSITIVE_INFINITY) + 1));
     }),
     start: past.start,
     thinned: past.thinned,

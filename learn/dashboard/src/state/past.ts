@@ -16,7 +16,7 @@ export interface Past {
   connected(at: number): void;
   loadSince(from: number): void;
   /** Returns a signal with the table at `selectedTime`, or undefined while that is undefined. */
-  tableAt(moment: ReadonlySignal<number | undefined>): ReadonlySignal<Table | undefined>;
+  tableAt(selectedTime: ReadonlySignal<number | undefined>): ReadonlySignal<Table | undefined>;
 }
 
 export function createPast(given: { deps: DashboardDeps; requests: Requests; events: EventLog; changed(): void }): Past {
@@ -62,27 +62,27 @@ export function createPast(given: { deps: DashboardDeps; requests: Requests; eve
         void load(Math.min(from, loadedFrom - STEP_MS), loadedFrom);
       }
     },
-    tableAt(moment) {
+    tableAt(selectedTime) {
       const table = signal<Table | undefined>();
       let inFlight = false;
       // Coalesces requests: while the timeline is dragged, only the latest time is fetched.
       const fetchLatest = async () => {
-        const wanted = moment.peek();
+        const wanted = selectedTime.peek();
         if (wanted === undefined || inFlight) return;
         inFlight = true;
         let failed = false;
         try {
           const frame = await requests.table(wanted);
-          if (moment.peek() !== undefined) table.value = applyFrame(new Map(), frame);
+          if (selectedTime.peek() !== undefined) table.value = applyFrame(new Map(), frame);
         } catch {
           failed = true; // the dashboard already shows that the server is unreachable, so just retry
           await new Promise<void>((resolve) => deps.after(RETRY_MS, resolve));
         }
         inFlight = false;
-        if (failed || moment.peek() !== wanted) void fetchLatest();
+        if (failed || selectedTime.peek() !== wanted) void fetchLatest();
       };
       effect(() => {
-        if (moment.value === undefined) table.value = undefined;
+        if (selectedTime.value === undefined) table.value = undefined;
         else void fetchLatest();
       });
       return table;

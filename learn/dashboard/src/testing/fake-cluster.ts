@@ -62,13 +62,13 @@ export class FakeCluster {
 
   /** Performs an action. Returns whether the target exists. */
   act({ action, target }: ActionRequest): boolean {
-    const [part = "", machine = ""] = target.endsWith("-leader") ? this.leading(target) : target.split("@");
-    const key: Key = target.startsWith("pod/") ? (target as Key) : machine ? `process/${machine}/${part}` : `machine/${part}`;
+    const [component = "", machine = ""] = target.endsWith("-leader") ? this.leading(target) : target.split("@");
+    const key: Key = target.startsWith("pod/") ? (target as Key) : machine ? `process/${machine}/${component}` : `machine/${component}`;
     if (!this.world.get(key)) return false;
     if (action !== "stop" && action !== "start") this.world.happened({ type: "acted", action, targets: [key] });
     if (key.startsWith("pod/")) this.pods.restart(key as Key<"pod">);
-    else if (machine) this.actOnProcess(machine, part, action);
-    else this.actOnMachine(part, action);
+    else if (machine) this.actOnProcess(machine, component, action);
+    else this.actOnMachine(component, action);
     return true;
   }
 
@@ -105,8 +105,8 @@ export class FakeCluster {
     const { now } = this.world;
     const usage = { cpuMillicores: 80 + this.world.below(400), memoryBytes: 3e8 + this.world.below(4e8) };
     this.world.set(`machine/${name}`, { role, address, state: "running", ready: true, ...usage });
-    for (const part of COMPONENTS[role]) {
-      this.world.set(`process/${name}/${part}`, { state: "running", pid: this.pid++, startedAt: now - 600_000, restarts: 0 });
+    for (const component of COMPONENTS[role]) {
+      this.world.set(`process/${name}/${component}`, { state: "running", pid: this.pid++, startedAt: now - 600_000, restarts: 0 });
     }
   }
   private etcdLeader(): string | undefined {

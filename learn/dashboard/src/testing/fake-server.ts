@@ -222,8 +222,10 @@ async function handleExperiments(experiments: FakeExperiments, route: string, bo
 async function handleFaults(cluster: FakeCluster, route: string, url: URL, body: Body): Promise<unknown> {
   switch (route) {
     case "POST act": {
-      const asked = await body();
-      return cluster.act(asked) && { command: `flotilla ${asked.action} ${asked.target}`, message: `${asked.target}: ${asked.action}` };
+      const action = await body();
+      return (
+        cluster.act(action) && { command: `flotilla ${action.action} ${action.target}`, message: `${action.target}: ${action.action}` }
+      );
     }
     case "POST faults": {
       const { action, targets, ...rest } = await body();

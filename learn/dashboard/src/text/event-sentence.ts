@@ -6,39 +6,41 @@ const upperFirst = (text: string) => (text.startsWith("etcd") ? text : text.char
 
 /** Describes an event in a few words. */
 export function eventSentence(event: ClusterEvent, texts: Texts): string {
-  const say = texts.events;
+  const templates = texts.events;
   const name = (key: string) => nameOf(key, texts);
   switch (event.type) {
     case "fault-started":
-      return say[event.type](event.action, texts.list(event.targets.map((key) => innerNameOf(key, texts))));
+      return templates[event.type](event.action, texts.list(event.targets.map((key) => innerNameOf(key, texts))));
     case "fault-ended":
-      return say[event.type];
+      return templates[event.type];
     case "acted":
-      return upperFirst(say.acted[event.action](texts.list(event.targets.map((key, at) => (at === 0 ? nameOf : innerNameOf)(key, texts)))));
+      return upperFirst(
+        templates.acted[event.action](texts.list(event.targets.map((key, at) => (at === 0 ? nameOf : innerNameOf)(key, texts)))),
+      );
     case "process-started":
     case "process-exited":
-      return say[event.type](name(event.process));
+      return templates[event.type](name(event.process));
     case "machine-changed":
-      return say[event.type](name(event.machine), texts.states[event.state] ?? event.state);
+      return templates[event.type](name(event.machine), texts.states[event.state] ?? event.state);
     case "role-changed":
-      return say[event.type](event.member.slice("member/".length), texts.states[event.role] ?? event.role, event.term);
+      return templates[event.type](event.member.slice("member/".length), texts.states[event.role] ?? event.role, event.term);
     case "leader-changed":
-      return say[event.type](event.machine, componentName(event.component, texts));
+      return templates[event.type](event.machine, componentName(event.component, texts));
     case "request":
-      return say.request(event.client, event.verb, [event.resource, event.name].filter(Boolean).join("/"), event.code);
+      return templates.request(event.client, event.verb, [event.resource, event.name].filter(Boolean).join("/"), event.code);
     case "pod-scheduled":
-      return say[event.type](name(event.pod), event.machine);
+      return templates[event.type](name(event.pod), event.machine);
     case "container-started":
-      return say[event.type](name(event.pod), event.container);
+      return templates[event.type](name(event.pod), event.container);
     case "container-exited":
-      return say[event.type](name(event.pod), event.container, event.exitCode);
+      return templates[event.type](name(event.pod), event.container, event.exitCode);
     case "endpoints-changed":
-      return say[event.type](name(event.service), event.added.length, event.removed.length);
+      return templates[event.type](name(event.service), event.added.length, event.removed.length);
     case "probe":
-      return say.probe(texts.probes[event.probe] ?? event.probe, event.ok);
+      return templates.probe(texts.probes[event.probe] ?? event.probe, event.ok);
     case "reported":
-      return say.reported(name(event.object), event.reason, event.message);
+      return templates.reported(name(event.object), event.reason, event.message);
     default:
-      return say[event.type](name(event.pod));
+      return templates[event.type](name(event.pod));
   }
 }

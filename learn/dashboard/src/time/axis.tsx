@@ -35,7 +35,7 @@ interface Tape extends Size {
 
 function tapeOf(dashboard: Dashboard, span_ms: number, size: Size): Tape {
   const now = () => dashboard.deps.now();
-  const view = (): View => ({ at: dashboard.moment.peek() ?? now(), span_ms, width_px: size.width_px });
+  const view = (): View => ({ at: dashboard.selectedTime.peek() ?? now(), span_ms, width_px: size.width_px });
   return {
     ...size,
     span_ms,
@@ -43,7 +43,7 @@ function tapeOf(dashboard: Dashboard, span_ms: number, size: Size): Tape {
     view,
     marks: () => marksOf(dashboard.events.between(timeOf(view(), 0) - span_ms, timeOf(view(), size.width_px) + 1)),
     goTo(at) {
-      dashboard.moment.value = at >= now() - 20 ? dashboard.end : Math.max(at, dashboard.start.peek());
+      dashboard.selectedTime.value = at >= now() - 20 ? dashboard.end : Math.max(at, dashboard.start.peek());
     },
   };
 }
@@ -59,7 +59,7 @@ export function Axis() {
   const { view, goTo, now } = tape;
   const zoom = (factor: number) => setSpan(zoomed(span_ms, factor));
   useDrawing(canvas, tape, size);
-  useEffect(() => dashboard.loadSince(timeOf(view(), 0) - span_ms), [span_ms, dashboard.moment.value]);
+  useEffect(() => dashboard.loadSince(timeOf(view(), 0) - span_ms), [span_ms, dashboard.selectedTime.value]);
   return (
     <section class="axis" aria-label={texts.axis.title}>
       <Controls goTo={goTo} zoom={zoom} shown={() => [timeOf(view(), 0), Math.min(now(), timeOf(view(), size.width_px))]} />
@@ -98,11 +98,11 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
   const theme = useSettings().theme.value;
   useEffect(() => {
     const draw = () => {
-      const [picked, trace, compared] = [dashboard.event.value, dashboard.trace.value, dashboard.comparedMoment.value];
+      const [picked, trace, compared] = [dashboard.event.value, dashboard.trace.value, dashboard.comparedTime.value];
       void dashboard.eventsVersion.value; // subscribe to new events
       if (!canvas.current) return;
       drawAxis(canvas.current, {
-        view: { at: dashboard.moment.value ?? now(), span_ms, width_px: size.width_px },
+        view: { at: dashboard.selectedTime.value ?? now(), span_ms, width_px: size.width_px },
         row_px: size.row_px,
         marks: marks(),
         now: now(),
@@ -119,7 +119,7 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
       : Math.max(SMOOTH_MS, span_ms / size.width_px);
     let cancel = () => {};
     const move = () => {
-      if (dashboard.moment.peek() === undefined && !document.hidden) untracked(draw);
+      if (dashboard.selectedTime.peek() === undefined && !document.hidden) untracked(draw);
       cancel = dashboard.deps.after(pause_ms, move);
     };
     move();

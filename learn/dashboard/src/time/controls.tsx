@@ -21,10 +21,10 @@ export function Controls({ goTo, zoom, shown }: ControlsProps) {
   const dashboard = useDashboard();
   const { axis, site, locale } = useTexts();
   void dashboard.eventsVersion.value; // new events move the end of the slider
-  const moment = dashboard.moment.value;
+  const selectedTime = dashboard.selectedTime.value;
   const now = dashboard.deps.now();
-  const at = moment ?? now;
-  const compared = dashboard.comparedMoment.value;
+  const at = selectedTime ?? now;
+  const compared = dashboard.comparedTime.value;
   // With an empty or very short history, the slider would have no steps and show the present at its left end.
   const start = Math.min(dashboard.start.value || now, now - SHORTEST_MS);
   const step = (next: ClusterEvent | undefined) => {
@@ -34,10 +34,15 @@ export function Controls({ goTo, zoom, shown }: ControlsProps) {
   };
   return (
     <div class="controls">
-      <button type="button" class="live" aria-pressed={moment === dashboard.end} onClick={() => (dashboard.moment.value = dashboard.end)}>
-        {dashboard.end !== undefined ? axis.toEnd : moment === undefined ? axis.live : axis.backToLive}
+      <button
+        type="button"
+        class="live"
+        aria-pressed={selectedTime === dashboard.end}
+        onClick={() => (dashboard.selectedTime.value = dashboard.end)}
+      >
+        {dashboard.end !== undefined ? axis.toEnd : selectedTime === undefined ? axis.live : axis.backToLive}
       </button>
-      <time>{moment === undefined ? "" : clockTime(at, locale)}</time>
+      <time>{selectedTime === undefined ? "" : clockTime(at, locale)}</time>
       <button
         type="button"
         title={axis.earlier}
@@ -71,15 +76,15 @@ export function Controls({ goTo, zoom, shown }: ControlsProps) {
         +
       </button>
       {compared === undefined ? (
-        <button type="button" onClick={() => (dashboard.comparedMoment.value = at)}>
+        <button type="button" onClick={() => (dashboard.comparedTime.value = at)}>
           {axis.compare}
         </button>
       ) : (
-        <button type="button" aria-pressed="true" title={axis.endCompare} onClick={() => (dashboard.comparedMoment.value = undefined)}>
+        <button type="button" aria-pressed="true" title={axis.endCompare} onClick={() => (dashboard.comparedTime.value = undefined)}>
           {axis.comparing(clockTime(compared, locale))} ✕
         </button>
       )}
-      {moment !== undefined && (
+      {selectedTime !== undefined && (
         <button type="button" onClick={() => dashboard.deps.copy(dashboard.deps.address.whole())}>
           {axis.link}
         </button>
@@ -106,7 +111,7 @@ export function Controls({ goTo, zoom, shown }: ControlsProps) {
         </button>
       )}
       {dashboard.thinned.value && <small>{axis.thinned}</small>}
-      {moment === dashboard.end && <small class="hint">{axis.hint}</small>}
+      {selectedTime === dashboard.end && <small class="hint">{axis.hint}</small>}
     </div>
   );
 }

@@ -8,7 +8,7 @@ export const RULER_PX = 20;
 const WORD_PX = 6;
 const BAR_PX = 3;
 
-export interface Picture {
+export interface AxisScene {
   view: View;
   row_px: number;
   marks: readonly Mark[];
@@ -22,8 +22,8 @@ export interface Picture {
 type Colors = Record<"ink" | "soft" | "line" | "faint" | "fault" | "flag" | "blue" | "surface", string>;
 
 /** Draws the timeline. Stateless: all positions are derived from the view. */
-export function drawAxis(canvas: HTMLCanvasElement, picture: Picture): void {
-  const { view, row_px, marks, now, compared } = picture;
+export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
+  const { view, row_px, marks, now, compared } = scene;
   const context = canvas.getContext("2d");
   if (!context) return;
   const height = RULER_PX + ROWS.length * row_px;
@@ -38,13 +38,13 @@ export function drawAxis(canvas: HTMLCanvasElement, picture: Picture): void {
   const names = ["ink", "soft", "line", "faint", "fault", "flag", "blue", "surface"] as const;
   const colors = Object.fromEntries(names.map((name) => [name, color(name)])) as Colors;
 
-  drawGrid(context, picture, colors, height);
+  drawGrid(context, scene, colors, height);
   const words = new Map<string, number>();
   for (const tone of ["plain", "strong", "bad", "lead"] as const) {
     context.fillStyle = { plain: colors.soft, strong: colors.ink, bad: colors.fault, lead: colors.flag }[tone];
-    for (const mark of marks) if (mark.tone === tone) drawMark(context, mark, picture, colors, words);
+    for (const mark of marks) if (mark.tone === tone) drawMark(context, mark, scene, colors, words);
   }
-  if (picture.trace) drawTrace(context, picture.trace, picture, colors);
+  if (scene.trace) drawTrace(context, scene.trace, scene, colors);
   const line = (x: number, fill: string, width: number) => {
     context.fillStyle = fill;
     context.fillRect(Math.round(x - width / 2), 0, width, height);
@@ -54,7 +54,7 @@ export function drawAxis(canvas: HTMLCanvasElement, picture: Picture): void {
   line(headOf(view), colors.ink, 2);
 }
 
-function drawGrid(context: CanvasRenderingContext2D, { view, row_px, texts }: Picture, colors: Colors, height: number): void {
+function drawGrid(context: CanvasRenderingContext2D, { view, row_px, texts }: AxisScene, colors: Colors, height: number): void {
   context.fillStyle = colors.faint;
   for (const at of ROWS.keys()) context.fillRect(0, RULER_PX + (at + 1) * row_px - 1, view.width_px, 1);
   for (const tick of ticksOf(view)) {
@@ -66,16 +66,16 @@ function drawGrid(context: CanvasRenderingContext2D, { view, row_px, texts }: Pi
   }
 }
 
-function drawMark(context: CanvasRenderingContext2D, mark: Mark, picture: Picture, colors: Colors, words: Map<string, number>): void {
-  const { view, row_px } = picture;
+function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScene, colors: Colors, words: Map<string, number>): void {
+  const { view, row_px } = scene;
   const x = xOf(view, mark.at);
-  const end = mark.until === undefined ? x + 2 : Math.max(x + 2, xOf(view, Math.min(mark.until, picture.now)));
+  const end = mark.until === undefined ? x + 2 : Math.max(x + 2, xOf(view, Math.min(mark.until, scene.now)));
   if (end < 0 || x > view.width_px) return;
   const bottom = RULER_PX + (ROWS.indexOf(mark.row) + 1) * row_px - 1;
   // Bars are thin, so that there is room for words above them.
   const height = mark.until === undefined ? Math.max(2, (row_px - 3) * mark.height) : BAR_PX;
   context.fillRect(Math.max(x, -1), bottom - height, Math.min(end, view.width_px + 1) - Math.max(x, -1), height);
-  if (mark.event === picture.picked) {
+  if (mark.event === scene.picked) {
     context.strokeStyle = colors.blue;
     context.lineWidth = 2;
     context.strokeRect(x - 3, bottom - height - 2, end - x + 6, height + 4);
@@ -90,7 +90,7 @@ function drawMark(context: CanvasRenderingContext2D, mark: Mark, picture: Pictur
 }
 
 /** Connects the steps of a trace across rows. */
-function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, row_px, texts }: Picture, colors: Colors): void {
+function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, row_px, texts }: AxisScene, colors: Colors): void {
   const points = steps.map((step) => ({
     x: xOf(view, step.at),
     y: RULER_PX + (ROWS.indexOf(rowOfStep(step)) + 0.5) * row_px,

@@ -9,7 +9,7 @@ export function Why({ of }: { of?: ObjectRef }) {
   const dashboard = useDashboard();
   const { why } = useTexts();
   // Explanations need a live cluster.
-  if (dashboard.moment.value !== undefined || dashboard.end !== undefined) return null;
+  if (dashboard.selectedTime.value !== undefined || dashboard.end !== undefined) return null;
   return (
     <Loaded
       title={of ? why.title : why.cluster}

@@ -47,10 +47,10 @@ export const containerStart: Rule<Pod> = {
     if (isPodTerminating(pod)) return [];
     return containerStatuses(pod).flatMap(({ name, image, state }): Finding[] => {
       const { reason = "", message = "" } = state?.waiting ?? {};
-      const say = REASONS[reason];
-      if (!say) return [];
+      const format = REASONS[reason];
+      if (!format) return [];
       const evidence = [fieldOf(pod, `status.containerStatuses[${name}].state.waiting`, [reason, message].filter(Boolean).join(": "))];
-      return [{ weight: "problem", text: say(name, image), evidence }];
+      return [{ weight: "problem", text: format(name, image), evidence }];
     });
   },
 };

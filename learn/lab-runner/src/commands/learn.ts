@@ -47,10 +47,10 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
   for (const kind of new Set(missing.map((each) => each.kind))) {
     // The state is unknown if the cluster could not be observed.
     const text = kind === "state" && unseen.length > 0 ? screen.words.unseen(unseen.join("; ")) : screen.words.missing[kind];
-    screen.say(`▸ ${text}`);
+    screen.printMarkdown(`▸ ${text}`);
   }
-  if (load.isBusy) screen.say(screen.words.busy(load));
-  if (found.lab.spec.steps[run.step]?.probes.length) screen.say(screen.words.measured);
+  if (load.isBusy) screen.printMarkdown(screen.words.busy(load));
+  if (found.lab.spec.steps[run.step]?.probes.length) screen.printMarkdown(screen.words.measured);
   return 1;
 };
 
@@ -115,7 +115,7 @@ export const answer: Command = async ({ labEnv, screen }) => {
     if (ask.includes(question)) given.push({ question, value });
   }
   if (given.length === 0) {
-    screen.say(screen.words.predicted);
+    screen.printMarkdown(screen.words.predicted);
     return 0;
   }
   const later = await findTruth(
@@ -127,7 +127,7 @@ export const answer: Command = async ({ labEnv, screen }) => {
   const truths = given.map(({ question, value }) => ({ question, value, truth: truthOf(question, later) }));
   const wrong = truths.filter(({ question, value, truth }) => truth !== undefined && !judge(value, truth, question.within));
   const isJudged = truths.every(({ truth }) => truth !== undefined);
-  screen.say(wrong.length > 0 ? screen.words.wrong : isJudged ? screen.words.right : screen.words.unjudged);
+  screen.printMarkdown(wrong.length > 0 ? screen.words.wrong : isJudged ? screen.words.right : screen.words.unjudged);
   return wrong.length > 0 ? 1 : 0;
 };
 

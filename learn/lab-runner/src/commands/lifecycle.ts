@@ -22,14 +22,14 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
   const journal = await setUpLab(labEnv, found, labEnv.archive, screen.raw.bind(screen));
   const run = replay(found.lab, journal.read());
   screen.intro(found, run);
-  screen.say(screen.words.namespace(namespaceOf(found.lab.name)));
+  screen.printMarkdown(screen.words.namespace(namespaceOf(found.lab.name)));
   if (!labEnv.config.terminal) {
     screen.step(found, run);
     return 0;
   }
-  screen.say(screen.words.secondTerminal);
+  screen.printMarkdown(screen.words.secondTerminal);
   const finished = await watch({ labEnv, screen, input, signal }, found, journal);
-  if (!finished) screen.say(labEnv.ongoing() ? screen.words.watchAgain : screen.words.stopped);
+  if (!finished) screen.printMarkdown(labEnv.ongoing() ? screen.words.watchAgain : screen.words.stopped);
   return 0;
 }
 
@@ -39,6 +39,6 @@ export const start: Command = (deps) => runLab(deps, findLab(deps.labEnv.config.
 export const reset: Command = (deps) => runLab(deps, currentOf(deps.labEnv).dir);
 
 export const stop: Command = async ({ labEnv, screen }) => {
-  screen.say((await tearDownLab(labEnv)) ? screen.words.stopped : screen.words.nothingToStop);
+  screen.printMarkdown((await tearDownLab(labEnv)) ? screen.words.stopped : screen.words.nothingToStop);
   return 0;
 };

@@ -13,7 +13,7 @@ export const results: Command = async ({ labEnv, screen }) => {
   if (!found) throw new LabError(screen.words.noResults(labEnv.student));
   const path = resolve(labEnv.config.file || found.name);
   writeOutputFile(path, found.text, /^\{\s*"kind": "LabResults"/);
-  screen.say(screen.words.written(path));
+  screen.printMarkdown(screen.words.written(path));
   return 0;
 };
 
@@ -42,7 +42,7 @@ export const verify: Command = async ({ labEnv, screen }) => {
       verdict[problem ?? "good"],
     ]);
     screen.raw(`${table([reportHead, ...rows])}\n`);
-    screen.say(limits);
+    screen.printMarkdown(limits);
   }
   return reports.some(({ problem }) => problem !== undefined) ? 1 : 0;
 };

@@ -33,10 +33,11 @@ function checked(guide: Guide, { spec }: Lab): Guide {
     throw new Error(`it has ${guide.sections.length} sections (## …), and lab.yaml has ${spec.steps.length} steps`);
   for (const [i, { title, questions }] of guide.sections.entries()) {
     const { predict = [], ask = [] } = spec.steps[i] ?? {};
-    const asked = [...predict, ...ask].map(({ name }) => name);
-    const told = Object.keys(questions);
-    const odd = [...asked.filter((name) => !told.includes(name)), ...told.filter((name) => !asked.includes(name))][0];
-    if (odd !== undefined) throw new Error(`"${title}": the question "${odd}" must be both here (- \`${odd}\`: …) and in lab.yaml`);
+    const inSpec = [...predict, ...ask].map(({ name }) => name);
+    const inGuide = Object.keys(questions);
+    const unmatched = [...inSpec.filter((name) => !inGuide.includes(name)), ...inGuide.filter((name) => !inSpec.includes(name))][0];
+    if (unmatched !== undefined)
+      throw new Error(`"${title}": the question "${unmatched}" must be both here (- \`${unmatched}\`: …) and in lab.yaml`);
   }
   return guide;
 }

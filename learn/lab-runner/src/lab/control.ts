@@ -60,8 +60,8 @@ export function controlOver(channel: Channel): Control {
     },
     images: async () => (await channel.call(ControlService.listImages, {}, options)).images,
     async addImage(image, path) {
-      const whole = { rootfs: "", entrypoint: [], workdir: "", id: "", digest: "", sizeBytes: 0, ...image };
-      await channel.call(ControlService.addImage, { image: whole, path }, options);
+      const withDefaults = { rootfs: "", entrypoint: [], workdir: "", id: "", digest: "", sizeBytes: 0, ...image };
+      await channel.call(ControlService.addImage, { image: withDefaults, path }, options);
     },
     async loadImages(path) {
       await channel.call(ControlService.loadImages, { path }, { timeout_ms: START_TIMEOUT_MS });

@@ -30,7 +30,7 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
     const question = openQuestion(lab, run, tracker);
     if (line === "?") write({ type: "hinted", step: step.name });
     else if (question) write({ type: "answered", question, value: line });
-    else screen.say(screen.words.secondTerminal);
+    else screen.printMarkdown(screen.words.secondTerminal);
   };
 
   /** Host load during the current step. */
@@ -44,7 +44,7 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
     for (let step = before?.step ?? run.step; step < run.step; step++) {
       screen.done(found, step, run);
       const summary = load.summary();
-      if (summary.isBusy && lab.spec.steps[step]?.probes.length) screen.say(screen.words.busy(summary));
+      if (summary.isBusy && lab.spec.steps[step]?.probes.length) screen.printMarkdown(screen.words.busy(summary));
       load.stop();
       load = new HostLoad(labEnv.deps.clock);
     }
@@ -54,9 +54,10 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
     }
     if (before?.step !== run.step) {
       screen.step(found, run);
-      if (input) screen.say(screen.words.askHint);
+      if (input) screen.printMarkdown(screen.words.askHint);
     } else if (hintsRead(run) > hintsRead(before)) screen.hints(found, run, "last");
-    else if (tries(run) > tries(before) && tracker.missing().some(({ kind }) => kind === "wrong-answer")) screen.say(screen.words.wrong);
+    else if (tries(run) > tries(before) && tracker.missing().some(({ kind }) => kind === "wrong-answer"))
+      screen.printMarkdown(screen.words.wrong);
     else if (tries(run) === tries(before)) return false;
     const question = input && openQuestion(lab, run, tracker);
     if (question) screen.raw(`${question}> `);

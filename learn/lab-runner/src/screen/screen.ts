@@ -24,13 +24,13 @@ export class Screen {
   }
 
   /** Prints one or more paragraphs of Markdown. */
-  say(markdown: string, style = this.style): void {
+  printMarkdown(markdown: string, style = this.style): void {
     this.print(`${formatted(markdown, style)}\n\n`);
   }
 
   /** Prints a text of a lab. */
-  private sayLabText({ spec }: Lab, markdown: string): void {
-    this.say(markdown, spec.needs.ownHosts ? this.onHosts : this.style);
+  private printLabText({ spec }: Lab, markdown: string): void {
+    this.printMarkdown(markdown, spec.needs.ownHosts ? this.onHosts : this.style);
   }
 
   raw(text: string): void {
@@ -38,41 +38,41 @@ export class Screen {
   }
 
   intro({ lab, guide, number }: FoundLab, run: Run): void {
-    this.say(`**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.words.minutes(lab.spec.minutes)})`);
-    if (guide.intro) this.sayLabText(lab, this.filled(guide.intro, run));
+    this.printMarkdown(`**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.words.minutes(lab.spec.minutes)})`);
+    if (guide.intro) this.printLabText(lab, this.filled(guide.intro, run));
   }
 
   step({ lab, guide }: FoundLab, run: Run): void {
     const { title, text, questions } = guide.sections[run.step]!;
-    this.say(`**${this.words.step(run.step + 1, guide.sections.length)}: ${title}**`);
-    if (text) this.sayLabText(lab, this.filled(text, run));
+    this.printMarkdown(`**${this.words.step(run.step + 1, guide.sections.length)}: ${title}**`);
+    if (text) this.printLabText(lab, this.filled(text, run));
     const asked = Object.entries(questions).map(([name, question]) => `- ${name}: ${question}`);
-    if (asked.length > 0) this.sayLabText(lab, this.filled(asked.join("\n"), run));
+    if (asked.length > 0) this.printLabText(lab, this.filled(asked.join("\n"), run));
   }
 
   /** Prints a completed step's title, the predictions that it resolved, and its explanation. */
   done({ lab, guide }: FoundLab, step: number, run: Run): void {
     const { title, explanation } = guide.sections[step]!;
-    this.say(`✓ **${title}**`);
+    this.printMarkdown(`✓ **${title}**`);
     for (const { question, answer, truth, right } of verdictsOfStep(lab, run, step))
-      this.say(
+      this.printMarkdown(
         `${this.questionText(guide.sections, question.name, run)} ${this.words.compared(answer, shown(truth, this.language), right)}`,
       );
-    if (explanation) this.sayLabText(lab, this.filled(explanation, run));
+    if (explanation) this.printLabText(lab, this.filled(explanation, run));
   }
 
   finished(run: Run): void {
-    this.say(`**${this.words.finished(shown(minutesOf(run), this.language))}**`);
+    this.printMarkdown(`**${this.words.finished(shown(minutesOf(run), this.language))}**`);
   }
 
   hints({ lab, guide }: FoundLab, run: Run, only: "all" | "last"): void {
     const { hints } = guide.sections[run.step]!;
     const count = run.hints.get(lab.spec.steps[run.step]!.name) ?? 0;
-    if (count > hints.length) this.say(this.words.noHints);
+    if (count > hints.length) this.printMarkdown(this.words.noHints);
     const first = only === "last" ? Math.min(count, hints.length) : 1;
     for (let number = first; number <= Math.min(count, hints.length); number++) {
       const hint = hints[number - 1];
-      if (hint !== undefined) this.sayLabText(lab, `${this.words.hint(number, hints.length)}: ${this.filled(hint, run)}`);
+      if (hint !== undefined) this.printLabText(lab, `${this.words.hint(number, hints.length)}: ${this.filled(hint, run)}`);
     }
   }
 

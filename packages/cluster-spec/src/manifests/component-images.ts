@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { shellQuote } from "@flotilla/base";
 import { addImage } from "@flotilla/cri/images.ts";
 import { replaceFile } from "@flotilla/process";
-import { bundleOf, componentEnv, type Install, programOf, VERSION_TAG } from "../install.ts";
+import { bundleOf, componentCommand, componentEnv, type Install, VERSION_TAG } from "../install.ts";
 import type { ClusterSpec } from "../spec.ts";
 
 export const componentImage = (component: string, { etcd }: Pick<ClusterSpec, "etcd">): string =>
@@ -28,7 +28,7 @@ export async function registerComponentImages(dir: string, install: Install, spe
       return addImage(dir, {
         name: componentImage(component, spec),
         rootfs: "/",
-        entrypoint: programOf(component, install, spec),
+        entrypoint: componentCommand(component, install, spec),
         env: Object.entries(env).map(([key, value]) => `${key}=${value}`),
         // Anyone who can start a container on the node's root file system can read the cluster's keys.
         namespaces: ["kube-system"],

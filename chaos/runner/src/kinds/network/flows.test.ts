@@ -83,9 +83,9 @@ function flows(
     ...(to ? { target: named(to) } : {}),
     ...(externalTargets ? { externalTargets } : {}),
   };
-  return networkChaos.strikes(spec, WORLD).flatMap((strike) => {
-    assert.ok(strike.kind === "lasting" && strike.fault.kind?.$case === "network");
-    const { flows, podFlows } = strike.fault.kind.value;
+  return networkChaos.injections(spec, WORLD).flatMap((injection) => {
+    assert.ok(injection.kind === "lasting" && injection.fault.kind?.$case === "network");
+    const { flows, podFlows } = injection.fault.kind.value;
     return [
       ...flows.map((flow) => `${flow.from}:${flow.fromPorts} > ${flow.to}:${flow.toPorts}`),
       ...podFlows.map(({ pod, incoming, addresses, ports }) => {

@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import type { End } from "../../flow/plan.ts";
-import type { FaultContext, Strike } from "../../kinds/fault-kind.ts";
+import type { FaultContext, Injection } from "../../kinds/fault-kind.ts";
 import type { Finding } from "../../measure/verdict.ts";
 import type { RequestDeps } from "../../watch/attempt.ts";
 import type { Watched } from "../../watch/recovery-observer.ts";
@@ -14,7 +14,7 @@ export interface StepDeps {
   /** Takes a snapshot of the cluster, from which faults select their targets. */
   context: () => Promise<FaultContext>;
   /** Called before a target is hit. */
-  onStrike: (strike: Strike) => Promise<Watched>;
+  onInjection: (injection: Injection) => Promise<Watched>;
   /** Reports progress to the user. */
   progress: (text: string, at_ms?: number) => void;
   /** Called for everything that keeps the experiment from passing, but doesn't abort the workflow. */

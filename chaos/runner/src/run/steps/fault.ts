@@ -1,7 +1,7 @@
 import { sleep } from "@flotilla/base";
 import type { Template } from "../../flow/types.ts";
 import { durationToMs } from "../../kinds/duration.ts";
-import { type FaultKind, NoTargetError, type Strike } from "../../kinds/fault-kind.ts";
+import { type FaultKind, type Injection, NoTargetError } from "../../kinds/fault-kind.ts";
 import { faultKind } from "../../kinds/index.ts";
 import type { RunResult } from "../../measure/verdict.ts";
 import { HeldFault } from "../held-fault.ts";
@@ -14,9 +14,9 @@ const SEARCH_PAUSE_MS = 200;
 export async function runFault(template: Template, deps: StepDeps): Promise<RunResult["proofs"]> {
   const kind = faultKind(template.templateType);
   const start_ms = deps.clock.monotonic();
-  const strikes = await findTargets(kind, template[kind.field], deps);
+  const injections = await findTargets(kind, template[kind.field], deps);
   // Wait for all injections even if some fail, so that the successful ones are healed.
-  const begun = await Promise.allSettled(strikes.map((strike) => begin(strike, start_ms, deps)));
+  const begun = await Promise.allSettled(injections.map((injection) => begin(injection, start_ms, deps)));
   const held = begun.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = begun.find((each) => each.status === "rejected");
   const stopped = AbortSignal.any(held.flatMap((fault) => fault.stopped ?? []));
@@ -28,10 +28,10 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
 }
 
 /** Retries briefly if there is no target, since a leader election may be in progress. @throws NoTargetError */
-async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, context, signal }: StepDeps): Promise<Strike[]> {
+async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, context, signal }: StepDeps): Promise<Injection[]> {
   for (const end_ms = clock.monotonic() + SEARCH_MS; ; await sleep(clock, SEARCH_PAUSE_MS, signal)) {
     try {
-      return kind.strikes(spec, await context());
+      return kind.injections(spec, await context());
     } catch (error) {
       if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > end_ms) throw error;
     }
@@ -46,22 +46,22 @@ interface Begun {
 }
 
 /** Hits one target. @param start_ms when the step began */
-async function begin(strike: Strike, start_ms: number, deps: StepDeps): Promise<Begun> {
+async function begin(injection: Injection, start_ms: number, deps: StepDeps): Promise<Begun> {
   const { control, clock, owner, progress } = deps;
-  const { what } = strike;
-  const watched = await deps.onStrike(strike);
-  if (strike.kind === "once") {
-    const { message: effect, atMs } = await strike.run();
-    const at_ms = watched.struck(atMs);
+  const { what } = injection;
+  const watched = await deps.onInjection(injection);
+  if (injection.kind === "once") {
+    const { message: effect, atMs } = await injection.run();
+    const at_ms = watched.injected(atMs);
     progress(`${effect}${what.endsWith(", the leader") ? ", the leader" : ""}`, at_ms);
     return { end: async () => ({ what, effect, struck: true, delay_ms: at_ms - start_ms }) };
   }
-  const fault = await HeldFault.begin(control, clock, strike.fault, owner);
-  const at_ms = watched.struck(fault.since_ms);
-  progress(fault.struck ? `${what}: ${fault.effect}` : what, at_ms);
+  const fault = await HeldFault.begin(control, clock, injection.fault, owner);
+  const at_ms = watched.injected(fault.since_ms);
+  progress(fault.tookEffect ? `${what}: ${fault.effect}` : what, at_ms);
   const end = async () => {
     const end_ms = clock.monotonic();
-    const { effect, struck, lostBecause } = await fault.release();
+    const { effect, tookEffect: struck, lostBecause } = await fault.release();
     if (lostBecause) deps.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
     const heal_ms = clock.monotonic() - end_ms;
     watched.healed();

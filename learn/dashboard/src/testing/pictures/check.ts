@@ -21,11 +21,11 @@ const PAUSE_MS = 100;
  * Compares the page with the golden screenshot of this name. With UPDATE_TESTDATA=1, writes it instead.
  * @param take takes a screenshot of the page, which may still be loading
  */
-export async function checkPicture(name: string, take: () => Promise<Buffer>): Promise<void> {
+export async function checkScreenshot(name: string, take: () => Promise<Buffer>): Promise<void> {
   const file = join(DIR, `${name}.png`);
   if (process.env["UPDATE_TESTDATA"]) {
     mkdirSync(DIR, { recursive: true });
-    return writeFileSync(file, writeSmall(await settled(take)));
+    return writeFileSync(file, writeSmall(await stableScreenshot(take)));
   }
   const expected = PNG.sync.read(readFileSync(file));
   const [seen, difference] = [join(DIFFERENT, `${name}.png`), join(DIFFERENT, `${name}-difference.png`)];
@@ -52,7 +52,7 @@ export async function checkPicture(name: string, take: () => Promise<Buffer>): P
 const REST_MS = 1200;
 
 /** Repeats until two consecutive screenshots are identical. */
-async function settled(take: () => Promise<Buffer>): Promise<PNG> {
+async function stableScreenshot(take: () => Promise<Buffer>): Promise<PNG> {
   let last = await take();
   for (;;) {
     await delay(REST_MS);
@@ -65,7 +65,7 @@ async function settled(take: () => Promise<Buffer>): Promise<PNG> {
 function differenceBetween(a: PNG, b: PNG): Buffer {
   if (a.width !== b.width || a.height !== b.height) return PNG.sync.write(b);
   const { width, height } = a;
-  const picture = new PNG({ width, height });
-  pixelmatch(a.data, b.data, picture.data, width, height);
-  return PNG.sync.write(picture);
+  const image = new PNG({ width, height });
+  pixelmatch(a.data, b.data, image.data, width, height);
+  return PNG.sync.write(image);
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { PNG } from "pngjs";
 import { differenceOf, LIMIT } from "./compare.ts";
 
-const picture = PNG.sync.read(readFileSync(new URL("../../../pictures/cluster-light.png", import.meta.url)));
+const image = PNG.sync.read(readFileSync(new URL("../../../pictures/cluster-light.png", import.meta.url)));
 
 interface Area {
   x: number;
@@ -16,24 +16,24 @@ type Color = readonly number[];
 
 /** Returns a copy of the screenshot with an area overwritten. */
 function changed({ x, y, width, height }: Area, color: (x: number, y: number) => Color): PNG {
-  const copy = new PNG({ width: picture.width, height: picture.height });
-  copy.data.set(picture.data);
+  const copy = new PNG({ width: image.width, height: image.height });
+  copy.data.set(image.data);
   for (let row = y; row < y + height; row++) {
-    for (let column = x; column < x + width; column++) copy.data.set(color(column, row), (row * picture.width + column) * 4);
+    for (let column = x; column < x + width; column++) copy.data.set(color(column, row), (row * image.width + column) * 4);
   }
   return copy;
 }
 const at = (x: number, y: number): Color => {
-  const start = (Math.min(y, picture.height - 1) * picture.width + Math.max(0, Math.min(x, picture.width - 1))) * 4;
-  return [...picture.data.subarray(start, start + 4)];
+  const start = (Math.min(y, image.height - 1) * image.width + Math.max(0, Math.min(x, image.width - 1))) * 4;
+  return [...image.data.subarray(start, start + 4)];
 };
 
 test("letters and edges may be drawn a little differently, and a pixel away", () => {
-  for (const shift_px of [0, 1, -1, picture.width, -picture.width]) {
-    const moved = new PNG({ width: picture.width, height: picture.height });
-    moved.data.set(picture.data);
-    picture.data.copy(moved.data, Math.max(0, shift_px) * 4, Math.max(0, -shift_px) * 4);
-    const difference = differenceOf(picture, moved);
+  for (const shift_px of [0, 1, -1, image.width, -image.width]) {
+    const moved = new PNG({ width: image.width, height: image.height });
+    moved.data.set(image.data);
+    image.data.copy(moved.data, Math.max(0, shift_px) * 4, Math.max(0, -shift_px) * 4);
+    const difference = differenceOf(image, moved);
     assert.ok(difference <= LIMIT, `${difference} if shifted by ${shift_px}`);
   }
 });
@@ -46,5 +46,5 @@ const DEFECTS: [string, PNG][] = [
   ["a column has moved", changed({ x: 200, y: 240, width: 140, height: 240 }, (x, y) => at(x - 8, y))],
 ];
 for (const [what, defect] of DEFECTS) {
-  test(`seen: ${what}`, () => assert.ok(differenceOf(picture, defect) > LIMIT, `${differenceOf(picture, defect)}`));
+  test(`seen: ${what}`, () => assert.ok(differenceOf(image, defect) > LIMIT, `${differenceOf(image, defect)}`));
 }

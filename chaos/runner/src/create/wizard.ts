@@ -2,7 +2,7 @@ import { APP_ACTIONS, type App, type AppAnswers, composeApp, describeApp } from 
 import { ACTIONS, type Answers, compose, LOADS, TARGETS } from "./compose.ts";
 
 /** Prompts the user and resolves to the input. Undefined in non-interactive mode. */
-export type Ask = ((question: string) => Promise<string>) | undefined;
+export type Prompt = ((question: string) => Promise<string>) | undefined;
 
 export class AnswerError extends Error {
   override name = "AnswerError";
@@ -32,64 +32,66 @@ export type Given = Partial<Record<keyof typeof FLAGS, string>>;
  * @param findApps finds the applications of a namespace
  * @throws AnswerError if an answer is invalid, or missing in non-interactive mode
  */
-export async function create(given: Given, ask: Ask, findApps: (namespace: string) => Promise<Record<string, App>>) {
+export async function create(given: Given, prompt: Prompt, findApps: (namespace: string) => Promise<Record<string, App>>) {
   const targets = { ...TARGETS, app: { text: "your own application" } };
-  const target = await choose("What do you want to break?", FLAGS.target, given.target, targets, ask);
+  const target = await choose("What do you want to break?", FLAGS.target, given.target, targets, prompt);
   const unsupported = target === "app" ? (["load"] as const) : (["namespace", "app", "path", "gap"] as const);
   for (const name of unsupported)
     if (given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} cannot be used with --break ${target}`);
   if (target !== "app") {
-    const answers = await complete({ ...given, target }, ask);
+    const answers = await complete({ ...given, target }, prompt);
     return { name: answers.name, text: compose(answers), note: "" };
   }
-  const answers = await completeApp(given, ask, findApps);
+  const answers = await completeApp(given, prompt, findApps);
   return { name: answers.name, text: composeApp(answers), note: describeApp(answers.app, answers.path) };
 }
 
-async function completeApp(given: Given, ask: Ask, findApps: Parameters<typeof create>[2]): Promise<AppAnswers> {
-  const namespace = await text("Which namespace is it in?", FLAGS.namespace, given.namespace, "default", NAME, ask);
+async function completeApp(given: Given, prompt: Prompt, findApps: Parameters<typeof create>[2]): Promise<AppAnswers> {
+  const namespace = await text("Which namespace is it in?", FLAGS.namespace, given.namespace, "default", NAME, prompt);
   const apps = await findApps(namespace);
   if (Object.keys(apps).length === 0) {
     throw new AnswerError(`the namespace ${namespace} has no workload, and no Service that selects pods`);
   }
-  const app = apps[await choose("Which one?", FLAGS.app, given.app, apps, ask)]!;
+  const app = apps[await choose("Which one?", FLAGS.app, given.app, apps, prompt)]!;
   const whyNoHttp = "whyNot" in app.http ? app.http.whyNot : undefined;
   for (const name of ["path", "gap"] as const) {
     if (whyNoHttp && given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} needs HTTP requests, but ${whyNoHttp}`);
   }
-  const path = whyNoHttp ? "" : await text("Which HTTP path do its clients request?", FLAGS.path, given.path, "/", /^\/\S*$/, ask);
-  const { action, lasting } = await completeFault(given, APP_ACTIONS, "Which fault should be injected into one of its pods?", ask);
-  const gap = whyNoHttp ? "" : await text("What is the longest acceptable outage for clients?", FLAGS.gap, given.gap, "5s", DURATION, ask);
-  const end = await completeEnd(given, `${app.name.replaceAll(".", "-")}-${action}`, ask);
+  const path = whyNoHttp ? "" : await text("Which HTTP path do its clients request?", FLAGS.path, given.path, "/", /^\/\S*$/, prompt);
+  const { action, lasting } = await completeFault(given, APP_ACTIONS, "Which fault should be injected into one of its pods?", prompt);
+  const gap = whyNoHttp
+    ? ""
+    : await text("What is the longest acceptable outage for clients?", FLAGS.gap, given.gap, "5s", DURATION, prompt);
+  const end = await completeEnd(given, `${app.name.replaceAll(".", "-")}-${action}`, prompt);
   return { app, path, action, lasting, gap, ...end };
 }
 
 /** Completes the answers for a cluster component. @throws AnswerError */
-export async function complete(given: Partial<Answers>, ask: Ask): Promise<Answers> {
-  const target = await choose("What do you want to break?", FLAGS.target, given.target, TARGETS, ask);
-  const fault = await completeFault(given, TARGETS[target]!.actions, "How?", ask);
+export async function complete(given: Partial<Answers>, prompt: Prompt): Promise<Answers> {
+  const target = await choose("What do you want to break?", FLAGS.target, given.target, TARGETS, prompt);
+  const fault = await completeFault(given, TARGETS[target]!.actions, "How?", prompt);
   const load = await choose(
     "Which load should run during the experiment?",
     FLAGS.load,
-    given.load ?? (ask ? undefined : "writes"),
+    given.load ?? (prompt ? undefined : "writes"),
     LOADS,
-    ask,
+    prompt,
   );
-  return { target, ...fault, load, ...(await completeEnd(given, `${target}-${fault.action}`, ask)) };
+  return { target, ...fault, load, ...(await completeEnd(given, `${target}-${fault.action}`, prompt)) };
 }
 
-async function completeFault(given: Given, actions: readonly string[], question: string, ask: Ask) {
+async function completeFault(given: Given, actions: readonly string[], question: string, prompt: Prompt) {
   const possible = Object.fromEntries(actions.map((name) => [name, ACTIONS[name]!]));
-  const action = await choose(question, FLAGS.action, given.action, possible, ask);
+  const action = await choose(question, FLAGS.action, given.action, possible, prompt);
   const { lasts } = ACTIONS[action]!;
   if (!lasts && given.lasting !== undefined)
     throw new AnswerError(`${FLAGS.lasting} cannot be used with --how ${action}, which is instantaneous`);
-  return { action, lasting: lasts ? await text("For how long?", FLAGS.lasting, given.lasting, "10s", DURATION, ask) : "" };
+  return { action, lasting: lasts ? await text("For how long?", FLAGS.lasting, given.lasting, "10s", DURATION, prompt) : "" };
 }
 
-async function completeEnd(given: Given, defaultName: string, ask: Ask) {
-  const recovery = await text("What is the maximum recovery time?", FLAGS.recovery, given.recovery, "1m", DURATION, ask);
-  return { recovery, name: await text("What is the experiment called?", FLAGS.name, given.name, defaultName, NAME, ask) };
+async function completeEnd(given: Given, defaultName: string, prompt: Prompt) {
+  const recovery = await text("What is the maximum recovery time?", FLAGS.recovery, given.recovery, "1m", DURATION, prompt);
+  return { recovery, name: await text("What is the experiment called?", FLAGS.name, given.name, defaultName, NAME, prompt) };
 }
 
 async function choose(
@@ -97,7 +99,7 @@ async function choose(
   flag: string,
   given: string | undefined,
   choices: Readonly<Record<string, { text: string }>>,
-  ask: Ask,
+  prompt: Prompt,
 ) {
   const names = Object.keys(choices);
   const all = Object.entries(choices)
@@ -108,9 +110,9 @@ async function choose(
     if (names.includes(given)) return given;
     throw new AnswerError(`${flag} can't be "${given}" here; use ${names.join(", ")}`);
   }
-  if (!ask) throw new AnswerError(`specify ${flag} with one of ${names.join(", ")}`);
+  if (!prompt) throw new AnswerError(`specify ${flag} with one of ${names.join(", ")}`);
   for (;;) {
-    const chosen = pick((await ask(`${question}\n${all}[1]: `)).trim() || "1");
+    const chosen = pick((await prompt(`${question}\n${all}[1]: `)).trim() || "1");
     if (chosen) return chosen;
   }
 }
@@ -121,10 +123,10 @@ async function text(
   given: string | undefined,
   defaultValue: string,
   form: RegExp,
-  ask: Ask,
+  prompt: Prompt,
 ): Promise<string> {
-  const value = given ?? (ask ? (await ask(`${question} [${defaultValue}]: `)).trim() || defaultValue : defaultValue);
+  const value = given ?? (prompt ? (await prompt(`${question} [${defaultValue}]: `)).trim() || defaultValue : defaultValue);
   if (form.test(value)) return value;
-  if (given !== undefined || !ask) throw new AnswerError(`${flag} can't be "${value}"`);
-  return text(question, flag, undefined, defaultValue, form, ask);
+  if (given !== undefined || !prompt) throw new AnswerError(`${flag} can't be "${value}"`);
+  return text(question, flag, undefined, defaultValue, form, prompt);
 }
