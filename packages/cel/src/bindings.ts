@@ -7,12 +7,12 @@ import { Optional } from "./values.ts";
 
 export function compileBind(compiler: Compiler, node: Extract<Node, { kind: "bind" }>): Compiled {
   const value = compiler.compile(node.value);
-  return compiler.within({ [node.name]: value.type }, ([slot]) => {
+  return compiler.within({ [node.name]: value.type }, (slot) => {
     const body = compiler.compile(node.body);
     return {
       type: body.type,
       run(evaluation) {
-        evaluation.slots[slot!] = value.run(evaluation);
+        evaluation.slots[slot] = value.run(evaluation);
         return body.run(evaluation);
       },
     };
@@ -24,7 +24,7 @@ export function compileOptMap(compiler: Compiler, node: Extract<Node, { kind: "o
   if (target.type.kind !== "optional" && !isDyn(target.type))
     return compiler.issue(node.at, `expected type 'optional_type(${typeText(target.type)})' but found '${typeText(target.type)}'`);
   const inner = target.type.kind === "optional" ? target.type.value : DYN;
-  return compiler.within({ [node.name]: inner }, ([slot]) => {
+  return compiler.within({ [node.name]: inner }, (slot) => {
     const body = compiler.compile(node.body);
     return {
       type: node.flat ? body.type : optionalOf(body.type),
@@ -32,7 +32,7 @@ export function compileOptMap(compiler: Compiler, node: Extract<Node, { kind: "o
         const value = target.run(evaluation);
         if (!(value instanceof Optional)) throw new EvaluationError("no such overload");
         if (value.value === undefined) return value;
-        evaluation.slots[slot!] = value.value;
+        evaluation.slots[slot] = value.value;
         const result = body.run(evaluation);
         return node.flat ? result : new Optional(result);
       },

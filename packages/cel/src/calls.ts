@@ -2,7 +2,7 @@
  * Compiles calls of functions, methods and operators. The known types narrow down the overloads, and the values decide about the
  * rest at run time.
  */
-import { zip } from "@flotilla/base";
+import { assert, zip } from "@flotilla/base";
 import type { Node } from "./ast.ts";
 import type { Compiled, Compiler } from "./compiler.ts";
 import { equal } from "./equal.ts";
@@ -64,7 +64,7 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
   const type = same ? first.result : DYN;
   if (name === "or" || name === "orValue") return { type, run: alternative(name, runs) };
   const counted = readsArguments(name) ? runs.map(countingWork) : runs;
-  const run = certain ? direct(first.overload, counted) : dispatched(candidates, counted);
+  const run = certain ? direct(first.overload, counted) : dispatched(name, candidates, counted);
   compiler.conversions.add(node, name, argNodes, run);
   return { type, run };
 }
@@ -93,11 +93,12 @@ const countingWork =
 
 /** `or` and `orValue` evaluate their argument only if the optional is empty. A receiver that isn't an optional is returned as it is. */
 function alternative(name: "or" | "orValue", [receiver, otherwise]: Runs) {
+  assert(receiver && otherwise, `${name} needs a receiver and an argument`);
   return (evaluation: Evaluation): Value => {
     evaluation.charge(1);
-    const first = receiver!(evaluation);
+    const first = receiver(evaluation);
     if (!(first instanceof Optional)) return first;
-    if (first.value === undefined) return otherwise!(evaluation);
+    if (first.value === undefined) return otherwise(evaluation);
     return name === "or" ? first : first.value;
   };
 }
@@ -112,12 +113,12 @@ function direct({ run }: Overload, runs: Runs) {
   };
 }
 
-function dispatched(overloads: readonly Overload[], runs: Runs) {
+function dispatched(name: string, overloads: readonly Overload[], runs: Runs) {
   return (evaluation: Evaluation): Value => {
     evaluation.charge(1);
     const args = runs.map((arg) => arg(evaluation));
     const found = overloads.find(({ parameters }) => parameters.every((parameter, index) => accepts(parameter, args[index]!)));
-    if (!found) throw noOverload(overloads[0]!.name, args);
+    if (!found) throw noOverload(name, args);
     return found.run(args, evaluation);
   };
 }

@@ -94,17 +94,16 @@ export class Compiler {
     return { type: OPEN, run: () => null };
   }
 
-  /** Calls `body` with additional variables, and passes it their slots. */
-  within<T>(names: Record<string, CelType>, body: (slots: number[]) => T): T {
-    const slots: number[] = [];
+  /** Calls `body` with additional variables, and passes it the first of their consecutive slots. */
+  within<T>(names: Record<string, CelType>, body: (firstSlot: number) => T): T {
+    const firstSlot = this.slotCount;
     const scope = new Map<string, Variable>();
     for (const [name, type] of Object.entries(names)) {
-      slots.push(this.slotCount);
       scope.set(name, { slot: this.slotCount++, type });
     }
     this.scopes.push(scope);
     try {
-      return body(slots);
+      return body(firstSlot);
     } finally {
       this.scopes.pop();
     }
@@ -280,7 +279,7 @@ export class Compiler {
     }
     const decides = node.kind === "or";
     const runs = terms.map((term) => term.run);
-    return { type: BOOL, run: (evaluation) => logical(runs.length, (index) => runs[index]!(evaluation), decides) };
+    return { type: BOOL, run: (evaluation) => logical(runs, (run) => run(evaluation), decides) };
   }
 
   private conditional(node: Extract<Node, { kind: "conditional" }>): Compiled {

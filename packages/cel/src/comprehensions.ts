@@ -15,7 +15,7 @@ import { ArrayList, EntryMap, ListValue, MapValue, typeNameOf, type Value } from
 interface Loop {
   /** The values of the two variables in each iteration. With one variable, only the first value is used. */
   turns: readonly (readonly [Value, Value])[];
-  bind(index: number): void;
+  bind(turn: readonly [Value, Value]): void;
   test: Run | undefined;
   body: Run;
   evaluation: Evaluation;
@@ -38,10 +38,10 @@ const RESULTS: Record<Macro, (loop: Loop, twoVariables: boolean) => Value> = {
   },
   filter(loop) {
     const kept: Value[] = [];
-    each(loop, 1, (value, index) => {
+    each(loop, 1, (value, item) => {
       if (!boolean(value)) return;
       loop.evaluation.charge(APPEND_COST);
-      kept.push(loop.turns[index]![0]);
+      kept.push(item);
     });
     return new ArrayList(kept);
   },
@@ -55,14 +55,14 @@ const RESULTS: Record<Macro, (loop: Loop, twoVariables: boolean) => Value> = {
     ),
   transformMap(loop) {
     const map = new EntryMap();
-    each(loop, 3, (value, index) => map.add(loop.turns[index]![0], value));
+    each(loop, 3, (value, key) => map.add(key, value));
     return map;
   },
   transformMapEntry(loop) {
     const map = new EntryMap();
     each(loop, 2, (value) => {
       if (!(value instanceof MapValue)) throw new EvaluationError("no such overload");
-      for (const key of value.keys()) map.add(key, value.get(key)!);
+      for (const [key, item] of value.pairs()) map.add(key, item);
     });
     return map;
   },
@@ -76,21 +76,21 @@ function collected(loop: Loop): Value[] {
 
 function quantified({ turns, bind, body, evaluation }: Loop, decides: boolean): Value {
   return logical(
-    turns.length,
-    (index) => {
+    turns,
+    (turn) => {
       evaluation.charge(decides ? 4 : 3);
-      bind(index);
+      bind(turn);
       return body(evaluation);
     },
     decides,
   );
 }
 
-function each({ turns, bind, test, body, evaluation }: Loop, cost: number, take: (value: Value, index: number) => void): void {
-  for (let index = 0; index < turns.length; index++) {
+function each({ turns, bind, test, body, evaluation }: Loop, cost: number, take: (value: Value, first: Value) => void): void {
+  for (const turn of turns) {
     evaluation.charge(cost);
-    bind(index);
-    if (test === undefined || boolean(test(evaluation))) take(body(evaluation), index);
+    bind(turn);
+    if (test === undefined || boolean(test(evaluation))) take(body(evaluation), turn[0]);
   }
 }
 
@@ -107,24 +107,24 @@ export function compileComprehension(compiler: Compiler, node: Comprehension): C
     return compiler.issue(node.range.at, problem);
   }
   const names = node.second === undefined ? { [node.first]: types[0] } : { [node.first]: types[0], [node.second]: types[1] };
-  return compiler.within(names, ([firstSlot, secondSlot]) => {
+  return compiler.within(names, (firstSlot) => {
     const test = node.test && compiler.compile(node.test);
     const body = compiler.compile(node.body);
-    if (test && !assignable(BOOL, test.type, new Map())) return wrongBody(compiler, node.test!.at, test);
+    if (node.test && test && !assignable(BOOL, test.type, new Map())) return wrongBody(compiler, node.test.at, test);
     if (NEEDS_BOOL.has(node.macro) && !assignable(BOOL, body.type, new Map())) return wrongBody(compiler, node.body.at, body);
     if (node.macro === "sortBy" && !isSortable(range.type, body.type)) {
       const applied = `${typeText(range.type)}.(list(${typeText(body.type)}))`;
       return compiler.issue(node.at, `found no matching overload for '@sortByAssociatedKeys' applied to '${applied}'`);
     }
-    const two = secondSlot !== undefined;
+    const two = node.second !== undefined;
     const finish = RESULTS[node.macro];
     return {
       type: resultType(node.macro, types, body.type),
       run(evaluation) {
         const turns = iterationsOf(range.run(evaluation), two);
-        const bind = (index: number): void => {
-          evaluation.slots[firstSlot!] = turns[index]![0];
-          if (two) evaluation.slots[secondSlot] = turns[index]![1];
+        const bind = (turn: readonly [Value, Value]): void => {
+          evaluation.slots[firstSlot] = turn[0];
+          if (two) evaluation.slots[firstSlot + 1] = turn[1];
         };
         evaluation.charge(1 + Math.ceil(turns.length / 10));
         return finish({ turns, bind, test: test?.run, body: body.run, evaluation }, two);
@@ -161,7 +161,7 @@ function resultType(macro: Macro, [first]: [CelType, CelType], body: CelType): C
 
 function iterationsOf(range: Value, two: boolean): (readonly [Value, Value])[] {
   if (range instanceof ListValue) return Array.from(range, (value, index) => (two ? [BigInt(index), value] : [value, value]));
-  if (range instanceof MapValue) return Array.from(range.keys(), (key) => [key, range.get(key)!]);
+  if (range instanceof MapValue) return range.pairs();
   const type = range === null ? "Null" : typeNameOf(range).replace(/^./, (first) => first.toUpperCase());
   throw new EvaluationError(`got 'types.${type}', expected iterable type`);
 }

@@ -61,9 +61,9 @@ function reportAll(expression: string, issues: readonly Issue[]): string {
 
 function report(expression: string, { at, message }: Issue): string {
   if (expression === "") return `ERROR: <input>:1:0: ${message}`;
-  const before = expression.slice(0, at).split("\n");
-  const line = before.length;
-  const column = [...before.at(-1)!].length;
+  const prefix = expression.slice(0, at);
+  const line = prefix.split("\n").length;
+  const column = [...prefix.slice(prefix.lastIndexOf("\n") + 1)].length;
   const text = expression.split("\n")[line - 1] ?? "";
   // Below characters that aren't ASCII, the marks are wide, too.
   const characters = [...text];

@@ -173,7 +173,6 @@ function convert(value: Value): unknown {
   if (value instanceof JsonList) return value.items;
   if (value instanceof ListValue) return Array.from(value, convert);
   if (value instanceof JsonMap) return value.json;
-  if (value instanceof MapValue)
-    return Object.fromEntries(Array.from(value.keys(), (key) => [String(convert(key)), convert(value.get(key)!)]));
+  if (value instanceof MapValue) return Object.fromEntries(value.pairs().map(([key, item]) => [String(convert(key)), convert(item)]));
   return typeNameOf(value);
 }

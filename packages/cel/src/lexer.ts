@@ -18,9 +18,9 @@ const SPACE = /[\t\n\f\r ]+|\/\/[^\n]*/y;
 const NUMBER = /0[xX][0-9a-fA-F]+[uU]?|(?:\d+\.\d+|\.\d+)(?:[eE][+-]?\d+)?|\d+[eE][+-]?\d+|\d+[uU]?/y;
 const IDENT = /[_a-zA-Z][_a-zA-Z0-9]*/y;
 const QUOTED = /`([a-zA-Z0-9_.\-/ ]+)`/y;
-const STRING = /([rR]?[bB]?|[bB][rR])("""|'''|"|')/y;
+const STRING = /(?:[rR]?[bB]?|[bB][rR])(?:"""|'''|"|')/y;
 const OPERATOR = /\.\?|\[\?|&&|\|\||==|!=|<=|>=|[-+*/%<>!?:.,()[\]{}]/y;
-const KEYWORDS: Record<string, Value> = { true: true, false: false, null: null };
+const KEYWORDS = new Map<string, Value>(Object.entries({ true: true, false: false, null: null }));
 const INT_MAX = 2n ** 63n;
 const UINT_MAX = 2n ** 64n;
 
@@ -46,7 +46,8 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
     if (found) {
       at += found[0].length;
     } else if ((found = take(STRING))) {
-      const { value, end } = stringLiteral(text, start, found[1]!, found[2]!, fail);
+      const quote = found[0].replace(/^[rb]*/i, "");
+      const { value, end } = stringLiteral(text, start, found[0].slice(0, -quote.length), quote, fail);
       if (value === undefined) skip(end);
       else {
         at = end;
@@ -58,12 +59,13 @@ export function tokenize(text: string, issues: Issue[]): Token[] {
     } else if ((found = take(IDENT))) {
       at += found[0].length;
       const word = found[0];
+      const keyword = KEYWORDS.get(word);
       if (word === "in") tokens.push({ kind: "op", text: word, at: start });
-      else if (Object.hasOwn(KEYWORDS, word)) tokens.push({ kind: "const", text: word, at: start, value: KEYWORDS[word]! });
+      else if (keyword !== undefined) tokens.push({ kind: "const", text: word, at: start, value: keyword });
       else tokens.push({ kind: "ident", text: word, at: start });
     } else if ((found = take(QUOTED))) {
       at += found[0].length;
-      tokens.push({ kind: "quoted", text: found[1]!, at: start });
+      tokens.push({ kind: "quoted", text: found[0].slice(1, -1), at: start });
     } else if ((found = take(OPERATOR))) {
       at += found[0].length;
       tokens.push({ kind: "op", text: found[0], at: start });

@@ -22,12 +22,14 @@ const textOf = (node: Node | undefined): string | undefined =>
 export function checkLiterals(compiler: Compiler, name: string, at: number, args: readonly Node[]): void {
   if (name === "format") return checkFormat(compiler, at, args);
   const [index, parse] = PARSERS.get(name) ?? [];
-  const text = index === undefined ? undefined : textOf(args[index]);
+  const argument = index === undefined ? undefined : args[index];
+  if (!argument) return;
+  const text = textOf(argument);
   try {
     if (text !== undefined) parse?.(text);
   } catch {
     // The parsers have different error classes, and each only fails for malformed text.
-    compiler.issue(args[index!]!.at, `invalid ${name} argument`);
+    compiler.issue(argument.at, `invalid ${name} argument`);
   }
 }
 

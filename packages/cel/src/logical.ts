@@ -5,11 +5,11 @@ import type { Value } from "./values.ts";
  * Evaluates `||` (`decides` is true) or `&&` (`decides` is false) over any number of terms. A term with the value `decides`
  * determines the result, even if earlier terms have failed. If there is none, the first error is thrown.
  */
-export function logical(count: number, term: (index: number) => Value, decides: boolean): boolean {
+export function logical<T>(terms: readonly T[], evaluate: (term: T) => Value, decides: boolean): boolean {
   let failure: unknown;
-  for (let index = 0; index < count; index++) {
+  for (const term of terms) {
     try {
-      const value = term(index);
+      const value = evaluate(term);
       if (value === decides) return decides;
       if (typeof value !== "boolean") failure ??= new EvaluationError("no such overload");
     } catch (error) {

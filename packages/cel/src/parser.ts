@@ -256,9 +256,9 @@ class Parser {
   private globalCall(name: Token): Node {
     const open = this.peek;
     const args = this.arguments();
-    if (name.text !== "has" || args.length !== 1) return { kind: "call", at: open.at, name: name.text, target: undefined, args };
     const [only] = args;
-    if (only?.kind !== "select" || only.optional) this.fail(only!.at, "invalid argument to has() macro");
+    if (name.text !== "has" || !only || args.length > 1) return { kind: "call", at: open.at, name: name.text, target: undefined, args };
+    if (only.kind !== "select" || only.optional) this.fail(only.at, "invalid argument to has() macro");
     return { kind: "test", at: open.at, operand: only.operand, field: only.field };
   }
 

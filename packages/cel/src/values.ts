@@ -108,6 +108,10 @@ export abstract class MapValue {
   /** Returns the value, or undefined if there is no such key. */
   abstract get(key: Value): Value | undefined;
   abstract keys(): Iterable<Value>;
+
+  pairs(): [key: Value, value: Value][] {
+    return Array.from(this.keys(), (key) => [key, this.get(key)!]);
+  }
 }
 
 export class EntryMap extends MapValue {

@@ -64,7 +64,7 @@ export class KeyIndex {
     this.find(from);
     let at = this.slot;
     for (let leaf = this.leaf; leaf < this.leaves.length; leaf++, at = 0) {
-      const { keys, heads } = this.leaves[leaf]!;
+      const { keys, heads } = this.leafAt(leaf);
       // Most leaves are in the range as a whole, so their keys needn't be compared.
       const isContained = keys.length === 0 || end === undefined || keys[keys.length - 1]! < end;
       const to = isContained ? keys.length : firstNotBelow(keys, end);
@@ -78,7 +78,7 @@ export class KeyIndex {
     const isFound = key !== undefined && this.find(key);
     let at = key === undefined ? 0 : this.slot + (isFound ? 1 : 0);
     for (let leaf = key === undefined ? 0 : this.leaf; leaf < this.leaves.length; leaf++, at = 0) {
-      const { heads } = this.leaves[leaf]!;
+      const { heads } = this.leafAt(leaf);
       for (; at < heads.length; at++) yield heads[at]!;
     }
   }
@@ -95,11 +95,11 @@ export class KeyIndex {
     let high = leaves.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (key < leaves[middle]!.keys[0]!) high = middle;
+      if (key < this.leafAt(middle).keys[0]!) high = middle;
       else low = middle + 1;
     }
     this.leaf = low - 1;
-    const { keys } = leaves[this.leaf]!;
+    const { keys } = this.currentLeaf;
     this.slot = firstNotBelow(keys, key);
     this.exists = this.slot < keys.length && keys[this.slot] === key;
     return this.exists;
@@ -112,12 +112,16 @@ export class KeyIndex {
     this.exists = key === last;
     this.slot = this.exists ? keys.length - 1 : keys.length;
     if (this.exists) return true;
-    return key > last && (this.leaf === this.leaves.length - 1 || key < this.leaves[this.leaf + 1]!.keys[0]!);
+    return key > last && (this.leaf === this.leaves.length - 1 || key < this.leafAt(this.leaf + 1).keys[0]!);
   }
 
   /** The leaf that the last search ended in. */
   private get currentLeaf(): Leaf {
-    return this.leaves[this.leaf]!;
+    return this.leafAt(this.leaf);
+  }
+
+  private leafAt(index: number): Leaf {
+    return this.leaves[index]!;
   }
 
   /** Inserts a key at the position that `find` has set. */
@@ -149,7 +153,7 @@ export class KeyIndex {
   /** Removes an empty leaf, or merges a small one with the next. */
   private shrink(at: number): void {
     const { leaves } = this;
-    const { keys, heads } = leaves[at]!;
+    const { keys, heads } = this.leafAt(at);
     const next = leaves[at + 1];
     if (keys.length === 0 && leaves.length > 1) leaves.splice(at, 1);
     else if (next && keys.length + next.keys.length <= LEAF_KEYS_MAX / 2) {

@@ -111,7 +111,8 @@ export class Values {
     const { length } = value;
     if (length === 0) return this.none;
     const slab = this.reserve(length);
-    const bytes = slab.bytes!;
+    const { bytes } = slab;
+    assert(bytes, "a reserved slab is in memory");
     const at = slab.used_bytes;
     if (typeof value === "string") bufferOver(bytes).write(value, at, length, "latin1");
     else bytes.set(value, at);
@@ -128,13 +129,14 @@ export class Values {
   read(slab: Slab, at: number, length: number): Uint8Array {
     const bytes = slab.bytes ?? this.cache.get(slab);
     if (bytes) return bytes.subarray(at, at + length);
+    assert(this.file && slab.offset !== undefined, "a slab that isn't in memory is in the file");
     // The first read from a slab in the file reads only the value. A second one right after it suggests that many more will
     // follow, so the whole slab is read.
     if (this.lastMiss !== slab) {
       this.lastMiss = slab;
-      return this.file!.read(slab.offset! + at, length);
+      return this.file.read(slab.offset + at, length);
     }
-    const all = this.file!.read(slab.offset!, slab.used_bytes);
+    const all = this.file.read(slab.offset, slab.used_bytes);
     for (const oldest of this.cache.keys()) {
       if (this.cache.size < CACHED_MAX) break;
       this.cache.delete(oldest);
@@ -182,9 +184,10 @@ export class Values {
     if (!file || this.writing || this.resident_bytes <= this.resident_bytes_max) return;
     const slab = this.full.find((s) => s.state === "movable");
     if (!slab) return;
+    assert(slab.bytes, "a movable slab is in memory");
     slab.state = "writing";
     this.writing = true;
-    file.write(slab.bytes!.subarray(0, slab.used_bytes), (offset) => {
+    file.write(slab.bytes.subarray(0, slab.used_bytes), (offset) => {
       this.writing = false;
       if (this.discarded) {
         if (offset !== undefined) file.free(offset);
@@ -203,7 +206,8 @@ export class Values {
   private spillNow(): void {
     const slab = this.file && this.full.find((s) => s.state === "movable");
     if (!slab) return;
-    const offset = this.file.writeNow(slab.bytes!.subarray(0, slab.used_bytes));
+    assert(slab.bytes, "a movable slab is in memory");
+    const offset = this.file.writeNow(slab.bytes.subarray(0, slab.used_bytes));
     if (offset === undefined) this.spillFailed(slab);
     else this.moved(slab, offset);
   }
@@ -231,7 +235,7 @@ export class Values {
   private forget(slab: Slab): void {
     this.spilled.delete(slab);
     this.held_bytes -= slab.size_bytes;
-    if (slab.offset !== undefined) this.file!.free(slab.offset);
+    if (slab.offset !== undefined) this.file?.free(slab.offset);
   }
 
   private unload(slab: Slab): void {

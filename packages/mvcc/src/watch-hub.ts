@@ -140,7 +140,7 @@ export class WatchHub {
     let bytes = 0;
     for (let seen = 0, v = history.at(at); v; v = history.at(++at), seen++) {
       // The events of one revision must be delivered together.
-      if ((seen >= CATCH_UP_VERSIONS_MAX || bytes >= CATCH_UP_BYTES_MAX) && v.mod !== history.at(at - 1)!.mod) {
+      if ((seen >= CATCH_UP_VERSIONS_MAX || bytes >= CATCH_UP_BYTES_MAX) && v.mod !== history.at(at - 1)?.mod) {
         last = v.mod - 1;
         break;
       }

@@ -103,7 +103,7 @@ function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progres
   if (!progress.acknowledged(m.index)) return;
   maybeCommit(core, role);
   if (wasBlocked || progress.next <= core.log.lastIndex) sendAppend(core, m.from, progress, false);
-  if (role.transfer?.to === m.from) maybeSendTimeoutNow(core, role);
+  if (role.transfer?.to === m.from) maybeSendTimeoutNow(core, role, m.from);
 }
 
 /** Called when more of the leader's own log is durable. It counts like a follower's acknowledgment. */
@@ -119,7 +119,9 @@ export function acknowledgeSelf(core: Core, role: LeaderRole): void {
 export function maybeCommit(core: Core, role: LeaderRole): boolean {
   const { log } = core;
   const index = committedIndex(core.conf, (id) => role.progress.get(id)?.match ?? 0);
-  if (index <= log.committed || !core.settings.rules.mayCommit(log.termAt(index)!, core.term)) return false;
+  if (index <= log.committed) return false;
+  const term = log.termAt(index);
+  if (term === undefined || !core.settings.rules.mayCommit(term, core.term)) return false;
   log.commitTo(index);
   role.broadcastDue = true;
   for (const { id, from } of role.reads.takeHeld()) requestRead(core, role, id, from);

@@ -86,12 +86,11 @@ export class RaftLog {
       return this.tryAppend(this.offset, this.offsetTerm, rest, commit);
     }
     if (this.termAt(prevIndex) !== prevTerm) return undefined;
-    const at = entries.findIndex((e) => this.termAt(e.index) !== e.term);
-    if (at >= 0) {
-      const first = entries[at]!.index;
+    const first = entries.find((e) => this.termAt(e.index) !== e.term)?.index;
+    if (first !== undefined) {
       assert(first > this.committed, `entry ${first} conflicts with a committed one`);
       if (first <= this.lastIndex) this.truncate(first);
-      for (let i = at; i < entries.length; i++) this.push(entries[i]!);
+      for (const entry of entries) if (entry.index >= first) this.push(entry);
     }
     const last = prevIndex + entries.length;
     this.commitTo(Math.min(commit, last));
@@ -152,7 +151,8 @@ export class RaftLog {
   compact(index: number): void {
     assert(index <= this.applied, "only applied entries can be compacted");
     if (index <= this.offset) return;
-    const term = this.termAt(index)!;
+    const term = this.termAt(index);
+    assert(term !== undefined, "an applied entry is missing from the log");
     this.forget(0, index - this.offset);
     this.entries = this.entries.slice(index - this.offset);
     this.offset = index;

@@ -62,8 +62,9 @@ export class Progress {
     if (this.sending.kind === "replicate") {
       const { inflight } = this.sending;
       let done = 0;
-      while (done < inflight.length && inflight[done]!.last <= index) {
-        this.sending.inflight_bytes -= inflight[done]!.bytes;
+      for (const { last, bytes } of inflight) {
+        if (last > index) break;
+        this.sending.inflight_bytes -= bytes;
         done++;
       }
       if (done > 0) inflight.splice(0, done);

@@ -226,7 +226,10 @@ export class RawNode {
   persisted(token: number): void {
     const { core } = this;
     core.log.written(token);
-    while (this.toSelf[0] && this.toSelf[0].token <= token) for (const m of this.toSelf.shift()!.messages) this.step(m);
+    for (let oldest = this.toSelf[0]; oldest && oldest.token <= token; oldest = this.toSelf[0]) {
+      this.toSelf.shift();
+      for (const m of oldest.messages) this.step(m);
+    }
     if (core.role.kind === "leader") acknowledgeSelf(core, core.role);
   }
 

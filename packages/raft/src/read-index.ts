@@ -47,8 +47,7 @@ export class ReadQueue {
 
   /** Returns the reads that are confirmed now that a quorum has acknowledged this round. */
   confirm(round: number): PendingRead[] {
-    let done = 0;
-    while (done < this.waiting.length && this.waiting[done]!.round <= round) done++;
-    return this.waiting.splice(0, done);
+    const firstUnconfirmed = this.waiting.findIndex((read) => read.round > round);
+    return this.waiting.splice(0, firstUnconfirmed < 0 ? this.waiting.length : firstUnconfirmed);
   }
 }

@@ -39,7 +39,10 @@ export class ReadLease {
 
   /** Called when a quorum has acknowledged this round. */
   confirmed(round: number): void {
-    while (this.sent[0] && this.sent[0].round <= round) this.until_ticks = this.sent.shift()!.at_ticks + this.length_ticks;
+    for (let oldest = this.sent[0]; oldest && oldest.round <= round; oldest = this.sent[0]) {
+      this.sent.shift();
+      this.until_ticks = oldest.at_ticks + this.length_ticks;
+    }
   }
 
   /** Invalidates the lease, because its assumptions no longer hold. Reads need a new confirmation. */

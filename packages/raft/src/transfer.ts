@@ -12,14 +12,13 @@ export function startTransfer(core: Core, role: LeaderRole, to: NodeId): boolean
   // The successor may be elected before any timeout, so the lease no longer guarantees that there is only one leader.
   role.lease = undefined;
   role.transfer = { to, waited_ticks: 0, held: [] };
-  maybeSendTimeoutNow(core, role);
+  maybeSendTimeoutNow(core, role, to);
   const progress = role.progress.get(to);
   if (progress && progress.match < core.log.lastIndex) sendAppend(core, to, progress, false);
   return true;
 }
 
-export function maybeSendTimeoutNow(core: Core, role: LeaderRole): void {
-  const to = role.transfer!.to;
+export function maybeSendTimeoutNow(core: Core, role: LeaderRole, to: number): void {
   if (role.progress.get(to)?.match !== core.log.lastIndex) return;
   core.messages.push({ type: "timeout-now", from: core.settings.id, to, term: core.term });
 }

@@ -46,17 +46,17 @@ function checkWrites(operations: readonly KvOperation[], history: readonly Watch
 
 /** Checks that an operation never gets an older revision than one that returned before it was invoked. */
 function checkRealTime(operations: readonly KvOperation[]): string | undefined {
-  const completed = operations.filter((o) => o.output?.revision !== undefined);
+  const completed = operations.flatMap((o) => (o.output?.revision === undefined ? [] : [{ ...o, revision: o.output.revision }]));
   const byCall = [...completed].sort((a, b) => a.call - b.call);
   const byReturn = [...completed].sort((a, b) => a.return - b.return);
-  let newest: KvOperation | undefined;
+  let newest: (typeof completed)[number] | undefined;
   let done = 0;
   for (const op of byCall) {
-    for (; done < byReturn.length && byReturn[done]!.return < op.call; done++) {
-      if (!newest || byReturn[done]!.output!.revision! > newest.output!.revision!) newest = byReturn[done];
+    for (let next = byReturn[done]; next && next.return < op.call; next = byReturn[++done]) {
+      if (!newest || next.revision > newest.revision) newest = next;
     }
-    const before = newest?.output?.revision ?? 0;
-    const now = op.output!.revision!;
+    const before = newest?.revision ?? 0;
+    const now = op.revision;
     if (now < before) {
       return `client ${op.client} called at ${Math.round(op.call)} and got revision ${now}, after client ${newest?.client} had already got revision ${before}`;
     }

@@ -64,7 +64,7 @@ class Search<S, I, O> {
   run(steps_max: number): SearchResult<I, O> {
     let longest: Operation<I, O>[] = [];
     let depth = -1;
-    let stuck = this.known[0]!;
+    let stuck = this.operation(0, false);
     // Where the search of the current configuration resumes.
     let at: Cursor = { unknown: false, node: this.list.first };
     for (let steps = 0; this.left > 0; ) {
@@ -82,7 +82,7 @@ class Search<S, I, O> {
       if (this.stack.length > depth) {
         depth = this.stack.length;
         longest = this.order(-SHOWN_OPERATIONS);
-        stuck = this.known[this.list.firstReturn()]!;
+        stuck = this.operation(this.list.firstReturn(), false);
       }
       const back = this.stepBack();
       if (!back) return { verdict: "violation", longest, stuck };
@@ -95,9 +95,9 @@ class Search<S, I, O> {
   private takeEffectless(at: Cursor): boolean {
     if (at.unknown || at.node !== this.list.first) return false;
     const here = this.model.key(this.state);
-    for (let node = at.node; this.list.isCall(node); node = this.list.next[node]!) {
+    for (let node = at.node; this.list.isCall(node); node = this.list.after(node)) {
       const op = node >> 1;
-      const { input, output } = this.known[op]!;
+      const { input, output } = this.operation(op, false);
       if (!this.model.isRead(input, output!)) continue;
       const states = this.model.step(this.state, input, output);
       if (!hasLength(states, 1) || (states[0] !== this.state && this.model.key(states[0]) !== here)) continue;
@@ -113,12 +113,12 @@ class Search<S, I, O> {
   /** Returns the next candidate, starting at `at`. Completed operations come first. */
   private candidate(at: Cursor): { op: number; unknown: boolean; next: Cursor } | undefined {
     if (!at.unknown) {
-      if (this.list.isCall(at.node)) return { op: at.node >> 1, unknown: false, next: { unknown: false, node: this.list.next[at.node]! } };
+      if (this.list.isCall(at.node)) return { op: at.node >> 1, unknown: false, next: { unknown: false, node: this.list.after(at.node) } };
       return this.candidate({ unknown: true, index: 0 });
     }
     // An operation that was called after the earliest pending return must be ordered after that operation.
-    const before = this.known[this.list.firstReturn()]!.return;
-    for (let i = at.index; i < this.unknown.length && this.unknown[i]!.call <= before; i++) {
+    const before = this.operation(this.list.firstReturn(), false).return;
+    for (let i = at.index; i < this.unknown.length && this.operation(i, true).call <= before; i++) {
       if (!this.doneUnknown.has(i)) return { op: i, unknown: true, next: { unknown: true, index: i + 1 } };
     }
     return undefined;
@@ -126,7 +126,7 @@ class Search<S, I, O> {
 
   /** Applies an operation. Returns false if the model doesn't allow it or the resulting configuration was tried before. */
   private tryTo(op: number, unknown: boolean): boolean {
-    const { input, output } = (unknown ? this.unknown : this.known)[op]!;
+    const { input, output } = this.operation(op, unknown);
     let states = this.model.step(this.state, input, output);
     if (unknown) {
       // If the operation has no effect, it can be left out instead.
@@ -170,11 +170,15 @@ class Search<S, I, O> {
     } while (frame.final);
     const { op, unknown, before, others } = frame;
     if (others.length > 0 && this.enter(op, unknown, before, others)) return { unknown: false, node: this.list.first };
-    return unknown ? { unknown: true, index: op + 1 } : { unknown: false, node: this.list.next[op * 2]! };
+    return unknown ? { unknown: true, index: op + 1 } : { unknown: false, node: this.list.after(op * 2) };
+  }
+
+  private operation(index: number, unknown: boolean): Operation<I, O> {
+    return (unknown ? this.unknown : this.known)[index]!;
   }
 
   private order(from = 0): Operation<I, O>[] {
-    return this.stack.slice(from).map(({ op, unknown }) => (unknown ? this.unknown : this.known)[op]!);
+    return this.stack.slice(from).map(({ op, unknown }) => this.operation(op, unknown));
   }
 }
 
@@ -186,7 +190,7 @@ type Cursor = { readonly unknown: false; readonly node: number } | { readonly un
  * constant time (Lowe, §2). Node 2i is the call of operation i, and node 2i + 1 is its return.
  */
 class EventList {
-  readonly next: Int32Array;
+  private readonly next: Int32Array;
   private readonly prev: Int32Array;
   private readonly head: number;
 
@@ -211,7 +215,15 @@ class EventList {
   }
 
   get first(): number {
-    return this.next[this.head]!;
+    return this.after(this.head);
+  }
+
+  after(node: number): number {
+    return this.next[node]!;
+  }
+
+  private before(node: number): number {
+    return this.prev[node]!;
   }
 
   isCall(node: number): boolean {
@@ -221,21 +233,21 @@ class EventList {
   /** Returns the unapplied operation that returned first. */
   firstReturn(): number {
     let node = this.first;
-    while ((node & 1) === 0) node = this.next[node]!;
+    while ((node & 1) === 0) node = this.after(node);
     return node >> 1;
   }
 
   lift(op: number): void {
     for (const node of [op * 2, op * 2 + 1]) {
-      this.next[this.prev[node]!] = this.next[node]!;
-      this.prev[this.next[node]!] = this.prev[node]!;
+      this.next[this.before(node)] = this.after(node);
+      this.prev[this.after(node)] = this.before(node);
     }
   }
 
   unlift(op: number): void {
     for (const node of [op * 2 + 1, op * 2]) {
-      this.next[this.prev[node]!] = node;
-      this.prev[this.next[node]!] = node;
+      this.next[this.before(node)] = node;
+      this.prev[this.after(node)] = node;
     }
   }
 }

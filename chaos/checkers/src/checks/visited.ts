@@ -17,27 +17,31 @@ export class OperationSet {
   }
 
   has(i: number): boolean {
-    return (this.words[i >>> 5]! & (1 << (i & 31))) !== 0;
+    return (this.word(i >>> 5) & (1 << (i & 31))) !== 0;
   }
 
   add(i: number): void {
     const word = i >>> 5;
-    this.words[word] = this.words[word]! | (1 << (i & 31));
+    this.words[word] = this.word(word) | (1 << (i & 31));
     if (word >= this.high) this.high = word + 1;
     while (this.words[this.low] === FULL) this.low++;
   }
 
   remove(i: number): void {
     const word = i >>> 5;
-    this.words[word] = this.words[word]! & ~(1 << (i & 31));
+    this.words[word] = this.word(word) & ~(1 << (i & 31));
     if (word < this.low) this.low = word;
     while (this.high > 0 && this.words[this.high - 1] === 0) this.high--;
   }
 
   get key(): string {
     let key = `${this.low}`;
-    for (let i = this.low; i < this.high; i++) key += `:${this.words[i]!.toString(36)}`;
+    for (let i = this.low; i < this.high; i++) key += `:${this.word(i).toString(36)}`;
     return key;
+  }
+
+  private word(index: number): number {
+    return this.words[index]!;
   }
 }
 

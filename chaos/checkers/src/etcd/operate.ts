@@ -1,6 +1,6 @@
 /** Runs the operations of the linearizability checker as calls of etcd's KV and Watch. */
 
-import { deferred } from "@flotilla/base";
+import { assert, deferred } from "@flotilla/base";
 import * as rpc from "@flotilla/rpc/etcd";
 import { type Compare, RangeResponse, TxnRequest, TxnResponse } from "@flotilla/rpc/etcd";
 import type { Event } from "@flotilla/rpc/etcd/kv";
@@ -22,13 +22,13 @@ export async function execute(client: Pick<MemberClient, "call">, input: KvInput
       return seen(RangeResponse.decode(await callKv("Range", rpc.RangeRequest.encode(rangeOf(input.key, stale)).finish())));
     case "put": {
       const reply = rpc.PutResponse.decode(await callKv("Put", rpc.PutRequest.encode(putOf(input.key, input.value)).finish()));
-      return { kind: "put", revision: reply.header!.revision };
+      return { kind: "put", revision: headerRevision(reply) };
     }
     case "delete": {
       const reply = rpc.DeleteRangeResponse.decode(
         await callKv("DeleteRange", rpc.DeleteRangeRequest.encode(deleteOf(input.key)).finish()),
       );
-      return { kind: "delete", deleted: reply.deleted, revision: reply.header!.revision };
+      return { kind: "delete", deleted: reply.deleted, revision: headerRevision(reply) };
     }
     case "txn": {
       const request = TxnRequest.create({
@@ -42,9 +42,14 @@ export async function execute(client: Pick<MemberClient, "call">, input: KvInput
         if (response?.$case === "responseDeleteRange") return { kind: "delete", deleted: response.value.deleted };
         return { kind: "put" };
       });
-      return { kind: "txn", succeeded: reply.succeeded, responses, revision: reply.header!.revision };
+      return { kind: "txn", succeeded: reply.succeeded, responses, revision: headerRevision(reply) };
     }
   }
+}
+
+function headerRevision({ header }: Pick<RangeResponse, "header">): number {
+  assert(header, "etcd sent a response without a header");
+  return header.revision;
 }
 
 const rangeOf = (key: string, serializable = false) => rpc.RangeRequest.create({ key: bytes(key), serializable });
@@ -111,7 +116,7 @@ export async function watch(
   const onMessage = (message: Buffer) => {
     const r = rpc.WatchResponse.decode(message);
     if (r.canceled) return call.cancel();
-    if (!r.created) onResponse({ revision: r.header!.revision, events: r.events.map(eventOf), fragment: r.fragment });
+    if (!r.created) onResponse({ revision: headerRevision(r), events: r.events.map(eventOf), fragment: r.fragment });
   };
   const call = client.connection.call(
     { path: "/etcdserverpb.Watch/Watch", metadata: {} },
@@ -126,7 +131,8 @@ export async function watch(
 }
 
 function eventOf({ type, kv, prevKv }: Event): WatchedEvent {
+  assert(kv, "etcd sent an event without a key");
   const prev = prevKv ? textOf(prevKv.value) : null;
-  const base = { key: textOf(kv!.key), mod: kv!.modRevision, prev };
-  return type === 1 ? { type: "delete", ...base } : { type: "put", value: textOf(kv!.value), ...base };
+  const base = { key: textOf(kv.key), mod: kv.modRevision, prev };
+  return type === 1 ? { type: "delete", ...base } : { type: "put", value: textOf(kv.value), ...base };
 }

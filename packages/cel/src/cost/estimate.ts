@@ -74,7 +74,7 @@ export class Estimator {
     try {
       return body();
     } finally {
-      for (const name of Object.keys(names)) this.locals.get(name)!.pop();
+      for (const name of Object.keys(names)) this.locals.get(name)?.pop();
     }
   }
 

@@ -19,7 +19,8 @@ interface Verb {
 }
 
 const HEX = { types: [...INTEGERS, "string", "bytes"], only: "only integers, byte buffers, and strings can be formatted as hex" };
-const VERBS: Record<string, Verb> = {
+type VerbName = "s" | "d" | "f" | "e" | "b" | "o" | "x" | "X";
+const VERBS: Record<VerbName, Verb> = {
   s: {
     types: [...INTEGERS, ...TIMES, "string", "bool", "bytes", "double", "map", "list", "type", "null", "null_type"],
     only: "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
@@ -39,7 +40,7 @@ const VERBS: Record<string, Verb> = {
 };
 
 /** @throws EvaluationError if the clause is unknown, or if no argument is left for it */
-function checkClause(verb: string | undefined, index: number, count: number): asserts verb is string {
+function checkClause(verb: string | undefined, index: number, count: number): asserts verb is VerbName {
   if (index >= count) throw new EvaluationError(`index ${index} out of range`);
   if (verb === undefined) throw new EvaluationError("unexpected end of string");
   if (!Object.hasOwn(VERBS, verb)) throw new EvaluationError(`could not parse formatting clause: unrecognized formatting clause "${verb}"`);
@@ -50,7 +51,7 @@ function checkClause(verb: string | undefined, index: number, count: number): as
  * @param count the number of arguments
  * @throws EvaluationError
  */
-export function* clausesOf(text: string, count: number): Generator<string> {
+export function* clausesOf(text: string, count: number): Generator<VerbName> {
   let index = 0;
   for (const [whole, , verb] of text.matchAll(CLAUSE)) {
     if (whole === "%%") continue;
@@ -63,8 +64,8 @@ export function* clausesOf(text: string, count: number): Generator<string> {
  * Returns an error message if the clause can't format a value of this type.
  * @param mayBeSpecial whether a string may be the name of a double, such as "NaN"
  */
-export function typeProblem(verb: string, type: string, mayBeSpecial: boolean): string | undefined {
-  const { types, only } = VERBS[verb]!;
+export function typeProblem(verb: VerbName, type: string, mayBeSpecial: boolean): string | undefined {
+  const { types, only } = VERBS[verb];
   const fits = types.includes(type) || (type === "string" && mayBeSpecial && types.includes("double"));
   return fits ? undefined : `error during formatting: ${only}, was given ${type}`;
 }
@@ -78,7 +79,7 @@ export function format(text: string, args: ListValue): string {
     const isSpecial = value === "NaN" || value === "Infinity" || value === "-Infinity";
     const problem = typeProblem(verb, value instanceof MapValue ? "map" : typeNameOf(value), isSpecial);
     if (problem) throw new EvaluationError(problem);
-    return VERBS[verb]!.write(value, precision === undefined ? undefined : Math.min(Number(precision), PRECISION_MAX));
+    return VERBS[verb].write(value, precision === undefined ? undefined : Math.min(Number(precision), PRECISION_MAX));
   });
 }
 
@@ -131,7 +132,7 @@ function textOf(value: Value): string {
   if (value instanceof TypeValue) return value.type;
   if (value instanceof ListValue) return `[${Array.from(value, elementText).join(", ")}]`;
   if (!(value instanceof MapValue)) throw new EvaluationError(`error during formatting: no formatting function for ${typeNameOf(value)}`);
-  const entries = Array.from(value.keys(), (key) => [elementText(key), elementText(value.get(key)!)] as const);
+  const entries = value.pairs().map(([key, item]) => [elementText(key), elementText(item)] as const);
   entries.sort(([a], [b]) => (a < b ? -1 : 1));
   return `{${entries.map((entry) => entry.join(":")).join(", ")}}`;
 }

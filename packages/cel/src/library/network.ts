@@ -90,7 +90,7 @@ function cidr(text: string): CidrValue {
 const addressText = (address: Address): string => formatIp({ bits: address.family === 4 ? 32 : 128, value: address.bits });
 
 function inRange(address: Address, range: string): boolean {
-  const { address: base, prefix } = parseCidr(range)!;
+  const { address: base, prefix } = cidr(range);
   return base.family === address.family && masked(address, prefix) === masked(base, prefix);
 }
 

@@ -81,12 +81,12 @@ const TIME_SUMS: [name: string, left: string, right: string, result: "timestamp"
 
 const times: Overload[] = [
   ...TIME_SUMS.map(([name, left, right, result]) =>
-    fn(name, `${left}, ${right} -> ${result}`, ([a, b]: { nanos: bigint }[]) => {
-      const nanos = name === "_+_" ? a!.nanos + b!.nanos : a!.nanos - b!.nanos;
+    fn(name, `${left}, ${right} -> ${result}`, ([{ nanos: a }, { nanos: b }]) => {
+      const nanos = name === "_+_" ? a + b : BigInt(a) - BigInt(b);
       return result === "timestamp" ? new Timestamp(nanos) : new Duration(nanos);
     }),
   ),
-  fn("-_", "duration -> duration", ([a]: Duration[]) => new Duration(-a!.nanos)),
+  fn("-_", "duration -> duration", ([a]) => new Duration(-BigInt(a.nanos))),
 ];
 
 const ORDERS: Record<string, (order: number) => boolean> = {

@@ -116,7 +116,11 @@ const extension: Library = [
     if (from > to) throw new EvaluationError(`invalid substring range. start: ${from}, end: ${to}`);
     return text.slice(unitsBefore(text, from), unitsBefore(text, to));
   }),
-  fn("strings.quote", "string -> string", ([text]) => `"${text.replace(/[\x07\b\f\n\r\t\v\\"]/g, (char: string) => QUOTED[char]!)}"`),
+  fn(
+    "strings.quote",
+    "string -> string",
+    ([text]) => `"${text.replace(/[\x07\b\f\n\r\t\v\\"]/g, (char: string) => QUOTED[char] ?? char)}"`,
+  ),
 ];
 
 const lists: Library = [

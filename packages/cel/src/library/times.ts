@@ -20,7 +20,8 @@ function offset_ms(zone: string, utc_ms: number): number {
   if (fixed) return (fixed[1] === "-" ? -1 : 1) * (Number(fixed[2]) * 60 + Number(fixed[3])) * 60_000;
   try {
     const parts = new Intl.DateTimeFormat("en-US", { timeZone: zone, timeZoneName: "longOffset" }).formatToParts(new Date(utc_ms));
-    const named = /GMT([+-])(\d\d):(\d\d)/.exec(parts.find(({ type }) => type === "timeZoneName")!.value);
+    const zoneName = parts.find(({ type }) => type === "timeZoneName");
+    const named = zoneName && /GMT([+-])(\d\d):(\d\d)/.exec(zoneName.value);
     return named ? (named[1] === "-" ? -1 : 1) * (Number(named[2]) * 60 + Number(named[3])) * 60_000 : 0;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
@@ -59,7 +60,5 @@ export const TIMES: Library = [
       return BigInt(part(localDate(time, zone)));
     }),
   ]),
-  ...Object.entries(DURATION_PARTS).map(([name, part]) =>
-    method(name, "duration -> int", ([duration]: Duration[]) => part(duration!.nanos)),
-  ),
+  ...Object.entries(DURATION_PARTS).map(([name, part]) => method(name, "duration -> int", ([duration]) => part(duration.nanos))),
 ];
