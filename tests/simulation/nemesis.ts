@@ -62,12 +62,12 @@ const FAULTS: readonly Fault[] = [
     },
   },
   {
-    name: "a member of the store is killed",
+    name: "an etcd member is killed",
     perMinute: 2,
     strike: ({ simulator, members }) => simulator.pick(members).stop("killed", simulator.chance(0.3)),
   },
   {
-    name: "the leader of the store is killed",
+    name: "the etcd leader is killed",
     perMinute: 1,
     strike: ({ members }) => members.find(({ node }) => node?.role === "leader")?.stop("killed as leader", false),
   },

@@ -34,7 +34,7 @@ export default async function bench(args: string[] = []): Promise<Record<string,
       const requests = Number(/(\d+) requests in/.exec(text)![1]);
       costs_us.push(((used_s() - before_s) / requests) * 1e6);
     }
-    return { runs, clients: CONNECTIONS, requests_rps: round(median(rates), 0), processorPerRequest_us: round(median(costs_us), 0) };
+    return { runs, clients: CONNECTIONS, requests_rps: round(median(rates), 0), cpuPerRequest_us: round(median(costs_us), 0) };
   } finally {
     proxy.kill("SIGTERM");
     backend.close();

@@ -72,7 +72,7 @@ const sizeOf = (dir: string, names: RegExp): number =>
 
 /** Opens the playground repeatedly, each time in a new browser context. Returns the medians. */
 async function opened(browser: Browser, address: string, openings: number, device: BrowserContextOptions, slowness = 1) {
-  const found: { first_ms: number; ready_ms: number; processor_ms: number }[] = [];
+  const found: { first_ms: number; ready_ms: number; cpu_ms: number }[] = [];
   for (let at = 0; at < openings; at++) {
     const context = await browser.newContext(device);
     const page = await context.newPage();
@@ -86,11 +86,11 @@ async function opened(browser: Browser, address: string, openings: number, devic
     faster();
     const { id, cpuTime } = await newestRenderer(browser);
     if (id !== renderer.id) throw new Error("the browser has changed the page's process, which was slowed down");
-    found.push({ first_ms, ready_ms, processor_ms: (cpuTime - renderer.cpuTime) * 1000 });
+    found.push({ first_ms, ready_ms, cpu_ms: (cpuTime - renderer.cpuTime) * 1000 });
     await context.close();
   }
   const middle = (figure: keyof (typeof found)[0]) => Math.round(median(found.map((one) => one[figure])));
-  return { first_picture_ms: middle("first_ms"), ready_ms: middle("ready_ms"), processor_ms: middle("processor_ms") };
+  return { first_picture_ms: middle("first_ms"), ready_ms: middle("ready_ms"), cpu_ms: middle("cpu_ms") };
 }
 
 /** Returns the renderer process of the newest page and its CPU time in seconds. */

@@ -11,7 +11,7 @@ const CASE = { create: { apiVersion: "v1", kind: "ConfigMap" }, changes: [] };
 function server(...generations: number[]) {
   let created = 0;
   return {
-    ask: async ({ method }: Step) => {
+    send: async ({ method }: Step) => {
       const body = method === "POST" ? { generation: generations[created++] ?? generations.at(-1) } : {};
       return { status: 200, type: "application/json", warning: "", body };
     },

@@ -24,8 +24,8 @@ const PAUSES_MS = [0, 1_000];
 
 const accepted = ({ status }: Verdict["upstream"]) => status < 400;
 
-export type Server = Pick<Client, "ask">;
-export type Responder = Pick<CaseRunner, "ask">;
+export type Server = Pick<Client, "send">;
+export type Responder = Pick<CaseRunner, "send">;
 
 export class Comparator {
   private readonly upstream: Server | undefined;

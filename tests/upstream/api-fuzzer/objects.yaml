@@ -1,4 +1,4 @@
-# A sound object of each kind that neither the examples nor kinds.yaml have, and pods with many parts. The referee changes them.
+# A valid object of each kind that neither the examples nor kinds.yaml have, and pods with many fields. The fuzzer mutates them.
 apiVersion: v1
 kind: Pod
 metadata: {name: pod, labels: {a: b}}

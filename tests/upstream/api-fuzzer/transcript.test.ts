@@ -19,7 +19,7 @@ const OBJECTS = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" },
 function server(words = "wrong") {
   const turns = new Map<string, number>();
   return {
-    ask: async ({ method, path }: Step) => {
+    send: async ({ method, path }: Step) => {
       const turn = turns.get(path) ?? 0;
       turns.set(path, turn + 1);
       const causes = (turn % 2 === 0 ? ["a", "b"] : ["b", "a"]).map((field) => ({ field, message: words }));

@@ -80,7 +80,7 @@ export async function* transcript(file: string): AsyncGenerator<TranscriptEntry>
 }
 
 /** Replays upstream's responses for one case. A repeated request gets the next recorded variant. */
-export class RecordedResponses implements Pick<CaseRunner, "ask"> {
+export class RecordedResponses implements Pick<CaseRunner, "send"> {
   private readonly answers: readonly ApiResponse[][];
   private at = -1;
   private last: Step | undefined;

@@ -9,7 +9,7 @@ const CHANGING: [text: RegExp, same: string][] = [
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
   [/(?<![\d.])(10|172)\.\d+\.\d+\.\d+\b/g, "<ip>"],
   [/\bkube-api-access-\w{5}\b/g, "<token volume>"],
-  [/\/[\w./-]+(?=\/pods\/<uid>\/)/g, "<the kubelet's folder>"],
+  [/\/[\w./-]+(?=\/pods\/<uid>\/)/g, "<kubelet root>"],
   [/\bworker[12]\b/g, "<node>"],
   [/(?<![a-mo-z])(ours|upstream)(?![a-z])/g, "<namespace>"],
   // Whether the token's volume was mounted by then is chance.

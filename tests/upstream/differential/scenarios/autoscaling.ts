@@ -21,14 +21,14 @@ export const AUTOSCALING: Scenario[] = [
   {
     name: "autoscaler without metrics",
     steps: {
-      async "to its smallest size"(stage) {
+      async "scales up to minReplicas"(stage) {
         await stage.create(D, "d", replicated("d", 1));
         await waitForStatus(stage, D, "d", { readyReplicas: 1 });
         const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "d" };
         await stage.create(HPA, "h", { spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 4 } });
         await waitForStatus(stage, D, "d", { readyReplicas: 2 });
       },
-      async "to its greatest"(stage) {
+      async "scales down to maxReplicas"(stage) {
         await stage.patch(D, "d", { spec: { replicas: 6 } });
         await waitForStatus(stage, D, "d", { readyReplicas: 4, replicas: 4 });
       },
@@ -38,7 +38,7 @@ export const AUTOSCALING: Scenario[] = [
     name: "autoscaler: one container's usage, with a tolerance of its own",
     serial: true,
     steps: {
-      async "more, but tolerated"(stage) {
+      async "above the target, within the tolerance"(stage) {
         servers.set(stage.side, await MetricsServer.start(stage.side));
         const body = replicated("d", 2);
         const resources = { requests: { cpu: "100m" } };
@@ -58,15 +58,15 @@ export const AUTOSCALING: Scenario[] = [
         });
         await shows(stage, "h", 60);
       },
-      async "too much"(stage) {
+      async "high usage"(stage) {
         usage(stage, { c: "100m", other: "0" });
         await waitForStatus(stage, D, "d", { readyReplicas: 4 });
       },
-      async "hardly anything"(stage) {
+      async "low usage"(stage) {
         usage(stage, { c: "10m", other: "0" });
         await waitForStatus(stage, D, "d", { replicas: 1 });
       },
-      async "the memory of whole pods, but never more of them"(stage) {
+      async "pod memory, with scale-up disabled"(stage) {
         const target = { type: "AverageValue", averageValue: "5Mi" };
         await stage.patch(HPA, "h", {
           spec: {
@@ -76,7 +76,7 @@ export const AUTOSCALING: Scenario[] = [
         });
         await stage.untilCondition(HPA, "h", "ScalingLimited");
       },
-      async "no measurements any more"(stage) {
+      async "metrics become unavailable"(stage) {
         await servers.get(stage.side)!.stop();
         await stage.untilCondition(HPA, "h", "ScalingActive", "False");
       },

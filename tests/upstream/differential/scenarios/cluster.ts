@@ -8,7 +8,7 @@ export const CLUSTER: Scenario[] = [
   {
     name: "disruption budgets and evictions",
     steps: {
-      async "a number, a share, a maximum"(stage) {
+      async "minAvailable, a percentage, maxUnavailable"(stage) {
         await stage.create(D, "d", replicated("d", 4));
         await waitForStatus(stage, D, "d", { readyReplicas: 4 });
         const selector = { matchLabels: { app: "d" } };
@@ -21,7 +21,7 @@ export const CLUSTER: Scenario[] = [
         await stage.create(PDB, "most", { spec: { maxUnavailable: "30%", selector } });
         await stage.untilStatus(PDB, "most", { disruptionsAllowed: 2 });
       },
-      async "pods of nobody, and none"(stage) {
+      async "unmanaged pods, and no pods"(stage) {
         await stage.create("pods", "alone", { ...template("alone"), metadata: { labels: { app: "alone" } } });
         await stage.create(PDB, "unmanaged", { spec: { maxUnavailable: 1, selector: { matchLabels: { app: "alone" } } } });
         await stage.create(PDB, "none", { spec: { minAvailable: 1, selector: { matchLabels: { app: "none" } } } });
@@ -39,7 +39,7 @@ export const CLUSTER: Scenario[] = [
         await stage.untilStatus(PDB, "most", { disruptionsAllowed: 2 });
         await stage.create("configmaps", "answers", { data: { codes: answers.join(" ") } });
       },
-      async "pods that never got ready may go, or may not"(stage) {
+      async "unhealthy pod eviction policies"(stage) {
         const answers: string[] = [];
         for (const unhealthyPodEvictionPolicy of ["AlwaysAllow", "IfHealthyBudget"]) {
           const name = unhealthyPodEvictionPolicy.toLowerCase();
@@ -69,13 +69,13 @@ export const CLUSTER: Scenario[] = [
         await stage.remove(D, "d", { propagationPolicy: "Foreground" });
         await stage.untilGone(D, "d");
       },
-      async "left alone"(stage) {
+      async orphaned(stage) {
         await stage.create(D, "o", replicated("o", 1));
         await waitForStatus(stage, D, "o", { readyReplicas: 1 });
         await stage.remove(D, "o", { propagationPolicy: "Orphan" });
         await stage.untilGone(D, "o");
       },
-      async "an owner that never was, one of two that goes"(stage) {
+      async "a missing owner, and one of two owners deleted"(stage) {
         const owners = await Promise.all(["one", "two"].map((name) => stage.create("configmaps", name, {})));
         const reference = (name: string, uid: string) => ({ apiVersion: "v1", kind: "ConfigMap", name, uid });
         const ownerReferences = owners.map(({ metadata }) => reference(metadata.name, metadata.uid));
@@ -94,7 +94,7 @@ export const CLUSTER: Scenario[] = [
   {
     name: "quota, service accounts",
     steps: {
-      async "what there is"(stage) {
+      async "usage is counted"(stage) {
         await stage.create("resourcequotas", "q", {
           spec: {
             hard: {
@@ -115,9 +115,12 @@ export const CLUSTER: Scenario[] = [
         await stage.create("pods", "done", { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "succeed", resources }] } });
         await stage.create("services", "s", { spec: { type: "NodePort", ports: [{ port: 80, nodePort: 31234 }], selector: { app: "x" } } });
         await stage.create(D, "d", replicated("d", 0));
-        await stage.until("an ended pod no longer counts", async () => (await stage.get("resourcequotas", "q")).status.used.pods === "1");
+        await stage.until(
+          "a terminated pod no longer counts",
+          async () => (await stage.get("resourcequotas", "q")).status.used.pods === "1",
+        );
       },
-      async "what is left"(stage) {
+      async "usage is released"(stage) {
         await stage.remove("pods", "a");
         await stage.remove("services", "s");
         await stage.until("counted", async () => (await stage.get("resourcequotas", "q")).status.used.services === "0");
@@ -149,7 +152,7 @@ export const CLUSTER: Scenario[] = [
         await stage.untilCondition("namespaces", stage.namespace, "NamespaceFinalizersRemaining");
         await stage.untilGone("pods", "p");
       },
-      async "let go"(stage) {
+      async "the finalizer is removed"(stage) {
         await stage.patch("configmaps", "held", { metadata: { finalizers: null } });
         await stage.untilGone("namespaces", stage.namespace);
       },

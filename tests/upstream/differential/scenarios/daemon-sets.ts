@@ -31,11 +31,11 @@ export const DAEMON_SETS: Scenario[] = [
         await stage.patch(DS, "d", newImage("unready"));
         await waitForStatus(stage, DS, "d", { numberReady: 2, updatedNumberScheduled: 1 });
       },
-      async "taken back"(stage) {
+      async "rolled back"(stage) {
         await stage.patch(DS, "d", newImage("run"));
         await waitForStatus(stage, DS, "d", all(3));
       },
-      async "the new pod first"(stage) {
+      async maxSurge(stage) {
         await stage.patch(DS, "d", { spec: { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } } });
         await stage.patch(DS, "d", stamped("3"));
         await waitForStatus(stage, DS, "d", all(3));
@@ -75,13 +75,13 @@ export const DAEMON_SETS: Scenario[] = [
     name: "daemon set: nodes that come, go and are tainted",
     serial: true,
     steps: {
-      async "a node comes"(stage) {
+      async "a node is added"(stage) {
         await stage.create(DS, "d", spec("d"));
         await waitForStatus(stage, DS, "d", all(3));
         await stage.api.post("api/v1/nodes", nodeObject("n4", { labels: { scenario: stage.namespace } }));
         await waitForStatus(stage, DS, "d", all(4));
       },
-      async "taints that keep new pods away, or drive them out"(stage) {
+      async NoSchedule(stage) {
         await stage.patch("nodes", "n4", { spec: { taints: [{ key: "a", value: "b", effect: "NoSchedule" }] } });
         // Upstream doesn't resync a DaemonSet unless the taint adds or removes a pod.
         await stage.patch(DS, "d", { metadata: { labels: { look: "again" } } });
@@ -95,7 +95,7 @@ export const DAEMON_SETS: Scenario[] = [
         await stage.patch("nodes", "n4", { spec: { taints: null, unschedulable: true } });
         await waitForStatus(stage, DS, "d", all(4));
       },
-      async "the node goes"(stage) {
+      async "the node is deleted"(stage) {
         await stage.remove("nodes", "n4");
         // Upstream resyncs the DaemonSet when the node's pod is garbage collected, which takes more than a minute.
         await stage.until("its pod is collected", async () => (await stage.list("pods")).length === 3, 150_000);

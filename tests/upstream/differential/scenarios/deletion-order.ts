@@ -44,7 +44,7 @@ export const DELETION_ORDER: Scenario[] = [
           await stage.patch("pods", metadata.name, { metadata: { annotations: { "controller.kubernetes.io/pod-deletion-cost": index } } });
         }
       },
-      async "fewer at once"(stage) {
+      async "lower parallelism"(stage) {
         await stage.patch("jobs", "j", { spec: { parallelism: 2 } });
         await stage.untilCount("pods", 2);
       },

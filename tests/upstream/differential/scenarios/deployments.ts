@@ -68,7 +68,7 @@ export const DEPLOYMENTS: Scenario[] = [
         await stage.patch(D, "d", { spec: { replicas: 5 } });
         await waitForStatus(stage, D, "d", { replicas: 8 });
       },
-      async "to nothing"(stage) {
+      async "scaled to zero"(stage) {
         await stage.patch(D, "d", { spec: { replicas: 0 } });
         await waitForStatus(stage, D, "d", { replicas: 0 });
       },
@@ -85,13 +85,13 @@ export const DEPLOYMENTS: Scenario[] = [
         await stage.patch(D, "late", newImage("run"));
         await waitForStatus(stage, D, "late", complete(2));
       },
-      async "all at once"(stage) {
+      async Recreate(stage) {
         await stage.create(D, "again", replicated("again", 2, "run", { strategy: { type: "Recreate" } }));
         await waitForStatus(stage, D, "again", complete(2));
         await stage.patch(D, "again", stamped("2"));
         await waitForStatus(stage, D, "again", complete(2));
       },
-      async "pods that take long to end are counted"(stage) {
+      async "terminating pods are counted"(stage) {
         await stage.create(D, "slow", replicated("slow", 2, "linger"));
         await waitForStatus(stage, D, "slow", complete(2));
         await stage.patch(D, "slow", { spec: { replicas: 1 } });
@@ -99,13 +99,13 @@ export const DEPLOYMENTS: Scenario[] = [
         await stage.patch(D, "slow", newImage("run"));
         await waitForStatus(stage, D, "slow", { ...complete(1), terminatingReplicas: 2 });
       },
-      async "until they have ended"(stage) {
+      async "until they have terminated"(stage) {
         for (const { metadata } of await stage.list("pods")) {
           if (metadata.deletionTimestamp) await stage.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
         }
         await waitForStatus(stage, D, "slow", { ...complete(1), terminatingReplicas: 0 });
       },
-      async "available only after a while"(stage) {
+      async minReadySeconds(stage) {
         await stage.create(D, "waits", replicated("waits", 1, "run", { minReadySeconds: 3 }));
         await waitForStatus(stage, D, "waits", complete(1));
       },

@@ -134,7 +134,9 @@ export const DEVICE_CHOICE: Scenario[] = [
         await stage.patch("resourceclaims/status", "failing", {
           status: { devices: [{ driver: "failing.example.com", pool: "p", device: "a", conditions }] },
         });
-        await stage.until("the failure is told", async () => (await stage.list("events")).some(({ message }) => message.includes("Cable")));
+        await stage.until("the failure is reported", async () =>
+          (await stage.list("events")).some(({ message }) => message.includes("Cable")),
+        );
         // What follows depends on whether the scheduler or the controller frees the claim first.
         await stage.remove("pods", "failing");
         await stage.remove("resourceclaims", "failing");
@@ -142,7 +144,7 @@ export const DEVICE_CHOICE: Scenario[] = [
           if (involvedObject.name === "failing" && !message.includes("Cable")) await stage.remove("events", metadata.name);
         }
       },
-      async "the drivers leave"(stage) {
+      async "the drivers are removed"(stage) {
         for (const { metadata } of await stage.list("pods")) await stage.remove("pods", metadata.name);
         await stage.untilCount("pods", 0);
         for (const resource of ["resourceslices", "deviceclasses"]) await stage.api.remove(stage.path(resource));

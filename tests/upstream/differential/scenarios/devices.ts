@@ -37,7 +37,7 @@ export const DEVICES: Scenario[] = [
         await stage.create("pods", "waits", using({ resourceClaimTemplateName: "of-1" }));
         await waitUntilUnschedulable(stage, "waits");
       },
-      async "given back"(stage) {
+      async "devices are released"(stage) {
         await stage.remove("pods", "two");
         await waitUntilRunning(stage, "waits");
         await stage.untilCount(CLAIMS, 2);
@@ -49,7 +49,7 @@ export const DEVICES: Scenario[] = [
           await waitUntilRunning(stage, name);
         }
       },
-      async "used by nobody any more"(stage) {
+      async "an unused claim is deallocated"(stage) {
         await stage.remove("pods", "left");
         await stage.remove("pods", "right");
         await stage.until("it is free", async () => (await stage.get(CLAIMS, "shared")).status?.allocation === undefined);

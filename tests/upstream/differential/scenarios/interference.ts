@@ -76,7 +76,7 @@ export const INTERFERENCE: Scenario[] = [
         await stage.remove("pods", "p");
         await stage.untilStatus("pods", "p", { phase: "Failed" });
       },
-      async "it goes"(stage) {
+      async "the finalizer is removed"(stage) {
         await stage.patch("pods", "p", { metadata: { finalizers: null } });
       },
     },
@@ -94,7 +94,7 @@ export const INTERFERENCE: Scenario[] = [
         await waitForStatus(stage, "statefulsets", "s", { readyReplicas: 1 });
       },
       // If the policy were there from the start, upstream's first write to the claim could meet a conflict.
-      async "the claim is to go with it"(stage) {
+      async "the retention policy deletes the claim"(stage) {
         await stage.patch("statefulsets", "s", { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } } });
         await stage.untilEvent("SuccessfulUpdate");
       },
@@ -104,7 +104,7 @@ export const INTERFERENCE: Scenario[] = [
         const backup = { apiVersion: "v1", kind: "ConfigMap", name: "backup", uid };
         await stage.patch("persistentvolumeclaims", "data-s-0", { metadata: { ownerReferences: [...ownerReferences, backup] } });
       },
-      async "the stateful set is looked at again"(stage) {
+      async "the StatefulSet is resynced"(stage) {
         await stage.patch("statefulsets", "s", { spec: { revisionHistoryLimit: 5 } });
         await waitForStatus(stage, "statefulsets", "s", {});
       },

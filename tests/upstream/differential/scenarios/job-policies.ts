@@ -41,7 +41,7 @@ export const JOB_POLICIES: Scenario[] = [
   {
     name: "job: which failures count",
     steps: {
-      async "an exit code that ends the job"(stage) {
+      async "an exit code that fails the job"(stage) {
         const onExitCodes = { containerName: "c", operator: "In", values: [42] };
         const podFailurePolicy = { rules: [{ action: "FailJob", onExitCodes }] };
         await stage.create(J, "hopeless", job("hopeless", "exit-42", { podFailurePolicy, parallelism: 1 }));
@@ -67,7 +67,7 @@ export const JOB_POLICIES: Scenario[] = [
         await endIndex(stage, 2, "Succeeded");
         await stage.untilCondition(J, "each", "Failed");
       },
-      async "an index given up by its exit code"(stage) {
+      async "an exit code that fails an index"(stage) {
         const onExitCodes = { operator: "NotIn", values: [0, 1] };
         const podFailurePolicy = { rules: [{ action: "FailIndex", onExitCodes }] };
         await stage.create(
@@ -95,7 +95,7 @@ export const JOB_POLICIES: Scenario[] = [
         await stage.untilCondition(J, "later", "Suspended");
         await stage.untilCount("pods", 0);
       },
-      async "a new pod as soon as the last one is to end"(stage) {
+      async "a replacement as soon as the pod is terminating"(stage) {
         for (const [name, podReplacementPolicy] of Object.entries({ soon: "TerminatingOrFailed", late: "Failed" })) {
           await stage.create(J, name, job(name, "linger", { podReplacementPolicy }));
           await stage.untilStatus(J, name, { ready: 1 });
@@ -105,7 +105,7 @@ export const JOB_POLICIES: Scenario[] = [
         await stage.untilStatus(J, "soon", { terminating: 1, ready: 1 });
         await stage.untilStatus(J, "late", { terminating: 1 });
       },
-      async "or when it has ended"(stage) {
+      async "or when it has terminated"(stage) {
         for (const { metadata } of await stage.list("pods")) {
           if (metadata.deletionTimestamp) await stage.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
         }

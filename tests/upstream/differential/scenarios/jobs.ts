@@ -25,13 +25,13 @@ export const JOBS: Scenario[] = [
         for (const { metadata } of pods) await stage.patch("pods/status", metadata.name, { status: { phase: "Succeeded" } });
         await stage.untilCondition(J, "queue", "Complete");
       },
-      async "more at once"(stage) {
+      async "higher parallelism"(stage) {
         await stage.create(J, "wide", job("wide", "run", { completions: 4, parallelism: 2 }));
         await stage.untilStatus(J, "wide", { active: 2 });
         await stage.patch(J, "wide", { spec: { parallelism: 3 } });
         await stage.untilStatus(J, "wide", { active: 3 });
       },
-      async "fewer at once"(stage) {
+      async "lower parallelism"(stage) {
         await stage.patch(J, "wide", { spec: { parallelism: 1 } });
         await stage.untilStatus(J, "wide", { active: 1 });
       },
@@ -47,11 +47,11 @@ export const JOBS: Scenario[] = [
   {
     name: "job: failures, deadline, time to live",
     steps: {
-      async "no more tries than allowed"(stage) {
+      async backoffLimit(stage) {
         await stage.create(J, "f", job("f", "fail", { backoffLimit: 0 }));
         await stage.untilCondition(J, "f", "Failed");
       },
-      async "too long"(stage) {
+      async activeDeadlineSeconds(stage) {
         await stage.create(J, "slow", job("slow", "run", { activeDeadlineSeconds: 2, parallelism: 2, completions: 2 }));
         // Upstream checks the Job again after its deadline, but not if its first write of the status was refused. The patch
         // triggers that check.
@@ -62,7 +62,7 @@ export const JOBS: Scenario[] = [
         await stage.patch(J, "slow", { metadata: { labels: { look: "again" } } });
         await stage.untilCondition(J, "slow", "Failed");
       },
-      async "gone soon after its end"(stage) {
+      async ttlSecondsAfterFinished(stage) {
         await stage.create(J, "brief", job("brief", "succeed", { ttlSecondsAfterFinished: 1 }));
         await stage.untilCondition(J, "brief", "Complete").catch(() => undefined);
         await stage.untilGone(J, "brief");
@@ -85,7 +85,7 @@ export const JOBS: Scenario[] = [
           90_000,
         );
         await stage.until(
-          "both are told",
+          "both are reported",
           async () => (await stage.list("events")).filter(({ reason }) => reason === "SawCompletedJob").length === 2,
         );
       },

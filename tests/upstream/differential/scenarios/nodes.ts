@@ -24,11 +24,11 @@ export const NODES_THAT_FAIL: Scenario[] = [
         await stage.create("replicasets", "d", body);
         await waitForStatus(stage, "replicasets", "d", { readyReplicas: 2 });
       },
-      async "silent: its pods are driven out"(stage) {
+      async "unreachable: its pods are evicted"(stage) {
         stage.side.kubelet.silent.add("n9");
         await stage.untilCondition("nodes", "n9", "Ready", "Unknown");
         await stage.until(
-          "its pods are to go",
+          "its pods are terminating",
           async () => (await stage.list("pods")).filter(({ metadata }) => metadata.deletionTimestamp).length === 2,
         );
       },
@@ -51,7 +51,7 @@ export const NODES_THAT_FAIL: Scenario[] = [
         await stage.patch("nodes", "n9", { spec: { unschedulable: true } });
         await stage.until("its taint", async () => ((await stage.get("nodes", "n9")).spec.taints ?? []).length === 1);
       },
-      async "gone: pods without a node are collected"(stage) {
+      async "deleted: orphaned pods are garbage collected"(stage) {
         await stage.remove("nodes", "n9");
         await stage.until("new pods wait", async () => (await stage.list("pods")).every(({ spec }) => !spec.nodeName), 120_000);
       },

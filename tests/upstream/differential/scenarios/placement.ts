@@ -12,7 +12,7 @@ export const PLACEMENT: Scenario[] = [
   {
     name: "scheduler: gates",
     steps: {
-      async "closed: nobody tries"(stage) {
+      async "gated: no scheduling attempt"(stage) {
         const schedulingGates = [{ name: "example.com/one" }, { name: "example.com/two" }];
         await stage.create("pods", "p", podOf({ schedulingGates }));
         await stage.untilCondition("pods", "p", "PodScheduled", "False");
@@ -53,14 +53,14 @@ export const PLACEMENT: Scenario[] = [
         await stage.create("pods", "ignores", podOf({ ...on("n1"), ...spread("s", policy) }, { app: "s" }));
         await waitUntilUnschedulable(stage, "ignores");
       },
-      async "fewer places than wanted"(stage) {
+      async "fewer domains than minDomains"(stage) {
         await stage.create("pods", "m1", podOf({ ...on("n1"), ...spread("m", { minDomains: 2 }) }, { app: "m" }));
         await waitUntilRunning(stage, "m1");
         await stage.create("pods", "m2", podOf({ ...on("n1"), ...spread("m", { minDomains: 2 }) }, { app: "m" }));
         await waitUntilUnschedulable(stage, "m2");
         await stage.patch("nodes", "n3", { spec: { taints: null } });
       },
-      async "each template for itself"(stage) {
+      async matchLabelKeys(stage) {
         const body = replicated("t", 3);
         Object.assign(body.spec.template.spec, spread("t", { matchLabelKeys: ["pod-template-hash"] }));
         await stage.create("deployments", "t", body);

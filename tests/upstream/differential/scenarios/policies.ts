@@ -15,7 +15,7 @@ export const POLICIES: Scenario[] = [
   {
     name: "admission policies: types of expressions",
     steps: {
-      async "sound and unsound ones"(stage) {
+      async "valid and invalid expressions"(stage) {
         const checked = async (name: string, ...rest: [string, string, string[]]) => {
           await stage.create(VAP, `${stage.namespace}-${name}`, policy(stage, ...rest));
           await stage.until(`${name} is checked`, async () =>
@@ -43,7 +43,7 @@ export const POLICIES: Scenario[] = [
   {
     name: "roles that consist of others",
     steps: {
-      async "two parts"(stage) {
+      async "two aggregated roles"(stage) {
         const matchLabels = { part: stage.namespace };
         const part = (resource: string) => ({
           metadata: { labels: { ...matchLabels, scenario: stage.namespace } },
@@ -57,7 +57,7 @@ export const POLICIES: Scenario[] = [
         });
         await stage.until("both", async () => (await stage.get(ROLES, `${stage.namespace}-whole`)).rules?.length === 2);
       },
-      async "one goes"(stage) {
+      async "one is deleted"(stage) {
         await stage.remove(ROLES, `${stage.namespace}-a`);
         await stage.until("the other", async () => (await stage.get(ROLES, `${stage.namespace}-whole`)).rules?.length === 1);
         for (const name of ["b", "whole"]) await stage.remove(ROLES, `${stage.namespace}-${name}`);

@@ -30,7 +30,7 @@ export const REPLICAS: Scenario[] = [
         await stage.patch(RS, "r", { spec: { replicas: 1 } });
         await waitForStatus(stage, RS, "r", ready(1));
       },
-      async "deleted, its pods left alone"(stage) {
+      async "deleted, orphaning its pods"(stage) {
         await stage.remove(RS, "r", { propagationPolicy: "Orphan" });
         await stage.untilGone(RS, "r");
       },
@@ -43,13 +43,13 @@ export const REPLICAS: Scenario[] = [
   {
     name: "replica set: pods that a quota or a policy refuses",
     steps: {
-      async "no room for pods"(stage) {
+      async "the quota is exceeded"(stage) {
         await stage.create("resourcequotas", "q", { spec: { hard: { pods: "1" } } });
         await stage.until("the quota is counted", async () => (await stage.get("resourcequotas", "q")).status?.used?.pods === "0");
         await stage.create(RS, "r", replicated("r", 2));
         await stage.untilCondition(RS, "r", "ReplicaFailure");
       },
-      async "no room any longer needed"(stage) {
+      async "scaled down to fit the quota"(stage) {
         await stage.patch(RS, "r", { spec: { replicas: 1 } });
         await waitForStatus(stage, RS, "r", ready(1));
       },

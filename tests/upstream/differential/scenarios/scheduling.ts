@@ -39,7 +39,7 @@ export const SCHEDULING: Scenario[] = [
         await stage.create("pods", "port", podOf(spec));
         await waitUntilUnschedulable(stage, "port");
       },
-      async "away from its like"(stage) {
+      async "pod anti-affinity"(stage) {
         const away = required("podAntiAffinity", "a");
         for (const node of NODES) {
           await stage.create("pods", `away-${node}`, podOf({ ...away, ...on(node) }, { app: "a" }));
@@ -59,7 +59,7 @@ export const SCHEDULING: Scenario[] = [
         await waitUntilUnschedulable(stage, "spread");
       },
       "a claim that isn't there": refusal("claim", () => ({ volumes: [{ name: "v", persistentVolumeClaim: { claimName: "no" } }] })),
-      async "a claim that nobody fulfils"(stage) {
+      async "an unbound claim"(stage) {
         const spec = { accessModes: ["ReadWriteOnce"], storageClassName: "", resources: { requests: { storage: "1Gi" } } };
         await stage.create("persistentvolumeclaims", "waits", { spec });
         await stage.create("pods", "unbound", podOf({ volumes: [{ name: "v", persistentVolumeClaim: { claimName: "waits" } }] }));
@@ -96,7 +96,7 @@ export const SCHEDULING: Scenario[] = [
     serial: true,
     comparesNodes: true,
     steps: {
-      async "the emptiest"(stage) {
+      async "the least allocated"(stage) {
         await stage.create("pods", "on1", podOf(requesting("3", on("n1"))));
         await stage.create("pods", "on2", podOf(requesting("2", on("n2"))));
         await waitUntilRunning(stage, "on1");
@@ -110,7 +110,7 @@ export const SCHEDULING: Scenario[] = [
         await stage.create("pods", "wish", podOf(requesting("100m", { affinity: { nodeAffinity } }), { app: "wish" }));
         await waitUntilRunning(stage, "wish");
       },
-      async "beside a friend, away from a rival"(stage) {
+      async "preferred pod affinity"(stage) {
         const term = (app: string) => ({ weight: 100, podAffinityTerm: { topologyKey: HOST, labelSelector: { matchLabels: { app } } } });
         const podAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [term("wish")] };
         await stage.create("pods", "friend", podOf(requesting("100m", { affinity: { podAffinity } })));
@@ -122,7 +122,7 @@ export const SCHEDULING: Scenario[] = [
           await waitUntilRunning(stage, name);
         }
       },
-      async "not where it is tainted softly"(stage) {
+      async PreferNoSchedule(stage) {
         await stage.patch("nodes", "n3", { spec: { taints: [{ key: "a", value: "b", effect: "PreferNoSchedule" }] } });
         await stage.create("pods", "soft", podOf(requesting("100m")));
         await waitUntilRunning(stage, "soft");
@@ -135,7 +135,7 @@ export const SCHEDULING: Scenario[] = [
     serial: true,
     comparesNodes: true,
     steps: {
-      async "nodes full of humble pods"(stage) {
+      async "nodes full of low-priority pods"(stage) {
         await stage.create("priorityclasses", "high", { value: 1000 });
         await stage.create("priorityclasses", "proud", { value: 1000, preemptionPolicy: "Never" });
         await stage.create("priorityclasses", "middle", { value: 10 });
@@ -145,17 +145,17 @@ export const SCHEDULING: Scenario[] = [
           await waitUntilRunning(stage, `low-${node}`);
         }
       },
-      async "one that never drives others out"(stage) {
+      async "a pod that never preempts"(stage) {
         await stage.create("pods", "patient", podOf(requesting("3500m", { priorityClassName: "proud" })));
         await waitUntilUnschedulable(stage, "patient");
         await stage.remove("pods", "patient");
       },
-      async "the lowest makes room"(stage) {
+      async "the lowest priority is preempted"(stage) {
         await stage.create("pods", "high", podOf(requesting("3", { priorityClassName: "high" })));
         await waitUntilRunning(stage, "high");
         await stage.untilGone("pods", "low-n2");
       },
-      async "no room even so"(stage) {
+      async "preemption doesn't help"(stage) {
         await stage.create("pods", "giant", podOf(requesting("5", { priorityClassName: "high" })));
         await waitUntilUnschedulable(stage, "giant");
         for (const name of ["high", "proud", "middle"]) await stage.remove("priorityclasses", name);

@@ -62,7 +62,7 @@ export const SERVICES: Scenario[] = [
       async "of the same node"(stage) {
         await stage.patch("services", "near", { spec: { trafficDistribution: "PreferSameNode" } });
       },
-      async "a pod that ends still serves"(stage) {
+      async "a terminating pod still serves"(stage) {
         await stage.create("pods", "ends", podOf({ ...on("n1"), containers: [{ name: "c", image: "linger" }] }, { app: "near" }));
         await stage.untilStatus("pods", "ends", { phase: "Running" });
         await stage.remove("pods", "ends");

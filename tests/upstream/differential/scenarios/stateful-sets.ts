@@ -34,7 +34,7 @@ export const STATEFUL_SETS: Scenario[] = [
         await stage.patch(S, "s", newImage("unready"));
         await waitForStatus(stage, S, "s", { replicas: 3, readyReplicas: 2, updatedReplicas: 1 });
       },
-      async "taken back: the broken pod stays until somebody deletes it"(stage) {
+      async "rolled back: the broken pod stays until it is deleted"(stage) {
         await stage.patch(S, "s", newImage("run"));
         await waitForStatus(stage, S, "s", { replicas: 3, readyReplicas: 2 });
       },
@@ -63,7 +63,7 @@ export const STATEFUL_SETS: Scenario[] = [
         await stage.remove("pods", "p-1");
         await waitForStatus(stage, S, "p", { ...ready(3), updatedReplicas: 1 });
       },
-      async "claims for volumes that nobody makes"(stage) {
+      async "claims without a provisioner"(stage) {
         await stage.create(S, "v", set("v", 2, "run", { volumeClaimTemplates: claims }));
         await stage.untilCount("persistentvolumeclaims", 1);
         await stage.untilEvent("FailedScheduling");

@@ -62,7 +62,7 @@ export const VOLUMES: Scenario[] = [
           async () => (await stage.list("events")).filter(({ reason }) => reason === "ProvisioningFailed").length >= 2,
         );
       },
-      async "one comes that is large enough"(stage) {
+      async "a large enough volume is created"(stage) {
         await volume(stage, "huge", "100Gi");
         await bound(stage, "huge");
       },
@@ -86,7 +86,7 @@ export const VOLUMES: Scenario[] = [
         await stage.create("pods", "taken", { spec: { containers: [{ name: "c", image: "run" }], volumes } });
         await stage.untilEvent("FailedScheduling");
       },
-      async "both go"(stage) {
+      async "both are deleted"(stage) {
         await stage.remove("pods", "p");
         await stage.untilGone(PVC, "p-v");
         await stage.remove(PV, `${stage.namespace}-one`);
@@ -109,7 +109,7 @@ export const VOLUMES: Scenario[] = [
         await phase(stage, "retain", "Released");
         await phase(stage, "delete", "Failed");
       },
-      async "a volume that goes before its claim"(stage) {
+      async "a volume is deleted before its claim"(stage) {
         await volume(stage, "lost", "1Gi");
         await claim(stage, "lost", "1Gi", { volumeName: `${stage.namespace}-lost` });
         await bound(stage, "lost");
@@ -126,7 +126,7 @@ export const VOLUMES: Scenario[] = [
         await claim(stage, "later", "1Gi");
         await stage.untilEvent("WaitForFirstConsumer");
       },
-      async "a pod comes"(stage) {
+      async "a consumer is created"(stage) {
         const volumes = [{ name: "v", persistentVolumeClaim: { claimName: "later" } }];
         await stage.create("pods", "user", { spec: { containers: [{ name: "c", image: "run" }], volumes } });
         await bound(stage, "later");
