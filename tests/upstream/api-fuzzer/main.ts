@@ -13,11 +13,11 @@ import { record } from "./record.ts";
 import { objectsOf, Servers } from "./servers.ts";
 import { transcribe } from "./transcript.ts";
 
-const USAGE = `usage: npm run compare -- api [flags] [DIRECTORY …]         compare the responses to seeded requests
-       npm run compare -- api --sweep [DIRECTORY …]        try every field of every built-in kind with each of its test values
-       npm run compare -- api --transcribe FILE [flags] [DIRECTORY …]
+const USAGE = `usage: npm run compare -- api [flags] [DIR …]            compare the responses to seeded requests
+       npm run compare -- api --sweep [DIR …]           try every field of every built-in kind with each of its test values
+       npm run compare -- api --transcribe FILE [flags] [DIR …]
                                                     only keep upstream's responses in this file
-       npm run compare -- api --replay FILE [DIRECTORY …]  compare ours with them, without upstream's program
+       npm run compare -- api --replay FILE [DIR …]     compare ours with them, without upstream's program
        npm run compare -- api --record FILE …           record upstream's responses to the cases in these files
        npm run compare -- api --plants                  check that the fuzzer detects injected bugs
 

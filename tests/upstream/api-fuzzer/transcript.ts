@@ -51,7 +51,7 @@ export async function transcribe(
     },
   );
   await new Promise<void>((resolve) => output.end(resolve));
-  console.log(`${sent} answers are in ${file}`);
+  console.log(`${sent} responses are in ${file}`);
 }
 
 async function responsesTo(server: Server, tried: Case, resources: ReadonlyMap<string, Resource>, name: string): Promise<ApiResponse[][]> {

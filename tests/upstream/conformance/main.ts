@@ -17,18 +17,18 @@ import { listSpecs, type Spec, type Suite } from "./suite.ts";
 const HELP = `usage: npm run conformance -- [FOCUS] [options]
 Runs the Conformance specs of Kubernetes whose name matches the regular expression FOCUS; without it, all of them.
 
-  --programs DIR    where e2e.test is (default: CONFORMANCE_PROGRAMS, or ~/.cache/flotilla/conformance)
+  --programs DIR       where e2e.test is (default: CONFORMANCE_PROGRAMS, or ~/.cache/flotilla/conformance)
   --runtime RUNTIME    docker, process or containerd: what runs the containers of the new cluster (default: docker)
   --workers N          how many workers the new cluster has (default: 2)
   --kubeconfig FILE    a running cluster, instead of a new one
   --all                also specs that are no part of Conformance, if a cluster without a cloud can run them
   --skip REGEXP        leaves out specs whose name matches
-  --resume             leaves out what has passed before, also on other machines; the rest runs (again)
+  --resume             leaves out what has passed before, also on other hosts; the rest runs (again)
   --minutes N          starts no more specs after N minutes
-  --processes N        specs at a time (default: 4); those named [Serial] run afterwards, alone
-  --results DIR     keeps the results and a log for each spec (default: conformance-results)
+  --processes N        specs at a time (default: 4); those named [Serial] run afterwards, one at a time
+  --results DIR        keeps the results and a log for each spec (default: conformance-results)
   --page FILE          runs nothing, but writes the results so far into this Markdown page, and into
-                       tests/upstream/conformance/results.jsonl, with which other machines can continue
+                       tests/upstream/conformance/results.jsonl, with which other hosts can continue
   --list               only prints the names`;
 
 const CACHE = join(homedir(), ".cache/flotilla/conformance");

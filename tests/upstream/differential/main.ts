@@ -104,12 +104,12 @@ async function compareControllers(words: string[]): Promise<number> {
     console.log([`${report.length > 0 ? "DIFFERENT" : "same     "} ${scenario.name}`, ...report].join("\n"));
   };
   try {
-    const together = chosen.filter(({ serial: alone }) => !alone);
+    const together = chosen.filter(({ serial }) => !serial);
     const worker = async () => {
       for (let next = together.shift(); next; next = together.shift()) await run(next);
     };
     await Promise.all(Array.from({ length: AT_ONCE }, worker));
-    for (const scenario of chosen.filter(({ serial: alone }) => alone)) await run(scenario);
+    for (const scenario of chosen.filter(({ serial }) => serial)) await run(scenario);
   } finally {
     await Promise.all(sides.map((side) => side.stop()));
   }
