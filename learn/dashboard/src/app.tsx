@@ -16,9 +16,9 @@ import { createSettings } from "./text/settings.ts";
 import { Axis } from "./time/axis.tsx";
 
 export function renderDashboard(root: HTMLElement, deps: DashboardDeps): void {
-  const given = { page: createDashboard(deps), settings: createSettings(deps) };
+  const value = { dashboard: createDashboard(deps), settings: createSettings(deps) };
   render(
-    <DashboardContext.Provider value={given}>
+    <DashboardContext.Provider value={value}>
       <App />
     </DashboardContext.Provider>,
     root,

@@ -20,7 +20,7 @@ export async function startLinkFault({ clock, random, id, workDir }: FaultDeps, 
       for (const delayed of link.send(clock.monotonic(), frame, count)) if (!queue.add(delayed)) count("lost");
     };
   };
-  const diversions = task.interfaces.map((iface) => ({ card: iface, receive }));
+  const diversions = task.interfaces.map((iface) => ({ iface, receive }));
   const diverted = await divertAll(id, diversions, workDir);
   return {
     effect() {

@@ -8,7 +8,7 @@ const sample = (start_ms: number, took_ms: number, error?: string): Sample => ({
 test("successful requests of all runs are aggregated, before and since the fault", () => {
   const before = Array.from({ length: 100 }, (_, i) => sample(i, i + 1));
   const run = (after: Sample[]) => ({
-    struck_ms: 1000,
+    injected_ms: 1000,
     series: [{ name: "writes", kind: "write" as const, samples: [...before, ...after] }],
   });
   assert.deepEqual(latencies([run([sample(900, 300), sample(950, 5000, "no answer")]), run([sample(1000, 100)])]), [

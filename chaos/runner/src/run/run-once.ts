@@ -84,7 +84,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, flowOver.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
     const onInjection = (injection: Injection) => observeInjection(injection, observer, load);
-    const steps = { clock, control, requests: deps.requests, context, onStrike: onInjection, progress, report, signal: flow, owner };
+    const steps = { clock, control, requests: deps.requests, context, onInjection, progress, report, signal: flow, owner };
     const result = await runWorkflow(spec.faults, steps).finally(() => flowOver.abort());
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;

@@ -7,11 +7,11 @@ import type { Step } from "./sequences.ts";
  * stands for the resourceVersion of the created object, and `<continue>` for the token of the next page.
  */
 export class CaseRunner {
-  private readonly server: Pick<Client, "ask">;
+  private readonly server: Pick<Client, "send">;
   private version = "";
   private next = "";
 
-  constructor(server: Pick<Client, "ask">) {
+  constructor(server: Pick<Client, "send">) {
     this.server = server;
   }
 
