@@ -16,7 +16,7 @@ export const hostInstall = ({ program }: HostLayout): Install => ({
  * Installs Node.js and the component bundles on this host.
  * @param dist the directory with the bundles
  */
-export function installProgram(layout: HostLayout, dist: string): void {
+export function installBinaries(layout: HostLayout, dist: string): void {
   const install = hostInstall(layout);
   if (install.dist === dist) return;
   for (const dir of [dirname(install.node), install.dist]) mkdirSync(dir, { recursive: true });

@@ -7,7 +7,7 @@ import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.
 import { type BaseDeps, replaceFile } from "@flotilla/process";
 import type { HostDeps } from "./dependencies.ts";
 import { isHealthy } from "./health-probe.ts";
-import { hostInstall, installProgram } from "./install.ts";
+import { hostInstall, installBinaries } from "./install.ts";
 import type { HostLayout } from "./layout.ts";
 import { type NodeIdentity, writeNode } from "./node-file.ts";
 import { goDuration, type Terminal } from "./output.ts";
@@ -58,7 +58,7 @@ export async function startNode(
 
 /** Installs the components and registers them as images for static pods. */
 export async function installNode(layout: HostLayout, dist: string): Promise<void> {
-  installProgram(layout, dist);
+  installBinaries(layout, dist);
   await registerComponentImages(layout.images, hostInstall(layout), {} as ClusterSpec);
 }
 

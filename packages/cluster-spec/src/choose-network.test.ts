@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chooseNetwork, type GivenNetwork } from "./choose-network.ts";
+import { chooseNetwork, type NetworkOptions } from "./choose-network.ts";
 import { allRangesOf, DEFAULT_NETWORK, type Network } from "./network.ts";
 
-const check = (name: string, given: GivenNetwork, taken: string[], want: Partial<Network>) =>
+const check = (name: string, given: NetworkOptions, taken: string[], want: Partial<Network>) =>
   test(name, () => assert.deepEqual(chooseNetwork(given, taken), { ...DEFAULT_NETWORK, ...want }));
 
 check("the first cluster gets the usual ranges", {}, ["192.168.1.0/24", "172.17.0.0/16"], {});

@@ -26,14 +26,14 @@ const CANDIDATES: Record<SubnetField, readonly string[]> = {
 };
 
 /** The network settings that the user specified. */
-export interface GivenNetwork extends Partial<Ranges> {
+export interface NetworkOptions extends Partial<Ranges> {
   ipFamily?: "ipv4" | "ipv6" | "dual";
   /** The IPv6 CIDRs of a dual-stack cluster. */
   ipv6?: Partial<Ranges>;
 }
 
 /** Returns the CIDRs that a candidate implies: the candidate, the IPv6 CIDR with the same digits, or both. */
-function usedRanges(field: SubnetField, candidate: string, ipFamily: NonNullable<GivenNetwork["ipFamily"]>): string[] {
+function usedRanges(field: SubnetField, candidate: string, ipFamily: NonNullable<NetworkOptions["ipFamily"]>): string[] {
   if (field === "machineSubnet") return ipFamily === "ipv4" ? [candidate] : [candidate, ipv6MachineSubnet(candidate)];
   const ipv6 = ipv6RangesFor({ podSubnet: candidate, serviceSubnet: candidate })[field];
   return { ipv4: [candidate], ipv6: [ipv6], dual: [candidate, ipv6] }[ipFamily];
@@ -43,9 +43,9 @@ function usedRanges(field: SubnetField, candidate: string, ipFamily: NonNullable
  * Chooses the unspecified CIDRs so that they overlap neither each other nor `taken`. The host can then route to several clusters, and pods
  * still reach the host's networks. If every candidate overlaps, the default is used.
  */
-export function chooseNetwork({ ipFamily = "ipv4", ipv6, ...given }: GivenNetwork, taken: readonly string[]): Network {
-  const chosen: Partial<Network> = { ...given };
-  const used: string[] = Object.values(given);
+export function chooseNetwork({ ipFamily = "ipv4", ipv6, ...specified }: NetworkOptions, taken: readonly string[]): Network {
+  const chosen: Partial<Network> = { ...specified };
+  const used: string[] = Object.values(specified);
   const areFree = (ranges: readonly string[], others: readonly string[]) =>
     ranges.every((range) => others.every((other) => !rangesOverlap(parseCidr(other)!, parseCidr(range)!)));
   for (const field of ["machineSubnet", "serviceSubnet", "podSubnet"] as const) {

@@ -5,7 +5,7 @@ import { FieldErrors } from "@flotilla/api/field-error.ts";
 import { validateLabels } from "@flotilla/api/meta/validate.ts";
 import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
 import { familyOf, type IpFamily } from "@flotilla/base";
-import type { GivenNetwork } from "./choose-network.ts";
+import type { NetworkOptions } from "./choose-network.ts";
 import { type CloudDoc, cloudFrom } from "./cloud.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
 import { DEFAULT_NETWORK, ipv6MachineSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
@@ -24,7 +24,7 @@ export interface ClusterFile {
   etcdProgram?: string;
   grpcTransport?: GrpcTransport;
   cloud?: CloudSpec;
-  network: GivenNetwork;
+  network: NetworkOptions;
   flags: ComponentFlags;
   machines?: MachineSpec[];
 }
@@ -52,7 +52,7 @@ interface ClusterDoc {
   etcdProgram?: string;
   grpcTransport?: GrpcTransport;
   cloud?: CloudDoc;
-  networking?: Partial<Ranges> & { ipFamily?: GivenNetwork["ipFamily"]; apiServerPort?: number; servicesPort?: number };
+  networking?: Partial<Ranges> & { ipFamily?: NetworkOptions["ipFamily"]; apiServerPort?: number; servicesPort?: number };
   featureGates?: Record<string, boolean>;
   flags?: Record<string, Record<string, unknown>>;
   nodes?: NodeDoc[];
@@ -102,8 +102,8 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
 const BITS = { IPv4: { podSubnet: 8, serviceSubnet: 4 }, IPv6: { podSubnet: 72, serviceSubnet: 4 } } as const;
 
 /** Parses the CIDRs. In a dual-stack cluster, a field may have one per IP family, separated by a comma, as in kind. */
-function networkOf({ ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>, errors: FieldErrors): GivenNetwork {
-  const given: GivenNetwork = { ...(ipFamily ? { ipFamily } : {}) };
+function networkOf({ ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>, errors: FieldErrors): NetworkOptions {
+  const given: NetworkOptions = { ...(ipFamily ? { ipFamily } : {}) };
   for (const field of ["serviceSubnet", "podSubnet"] as const) {
     for (const cidr of texts[field]?.split(",") ?? []) {
       const family = familyOf(cidr);

@@ -24,35 +24,35 @@ const NO_PACKETS: PacketFaults = {
 function send(count: number, fault: Partial<NetworkFault>, packets: Partial<PacketFaults> = {}) {
   const healthy = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 0, jitterMs: 0 };
   const link = new EmulatedLink({ ...healthy, ...fault, packets: { ...NO_PACKETS, ...packets } }, seededRandom(1));
-  const onImpairment = new Map<string, number>();
+  const counts = new Map<string, number>();
   const arrived = Array.from({ length: count }, (_, n) => n).flatMap((n) => {
     const frame = Buffer.alloc(1000);
     frame.writeUInt32BE(n);
-    const copies = link.send(n, frame, (what) => onImpairment.set(what, (onImpairment.get(what) ?? 0) + 1));
+    const copies = link.send(n, frame, (what) => counts.set(what, (counts.get(what) ?? 0) + 1));
     return copies.map((copy) => ({ n, at_ms: copy.at_ms, isDamaged: !copy.frame.equals(frame) }));
   });
-  return { arrived, struck: Object.fromEntries(onImpairment) };
+  return { arrived, counts: Object.fromEntries(counts) };
 }
 
 test("every packet is delayed, and jitter preserves the order", () => {
-  const { arrived, struck: onImpairment } = send(1000, { delayMs: 50, jitterMs: 20 });
+  const { arrived, counts } = send(1000, { delayMs: 50, jitterMs: 20 });
   const delays = arrived.map(({ n, at_ms }) => at_ms - n);
   assert.ok(Math.min(...delays) >= 30 && Math.max(...delays) <= 70);
   assert.ok(arrived.every(({ at_ms }, i) => i === 0 || at_ms >= arrived[i - 1]!.at_ms));
-  assert.deepEqual(onImpairment, { delayed: 1000 });
+  assert.deepEqual(counts, { delayed: 1000 });
 });
 
 test("the configured fraction of packets is lost, duplicated and corrupted", () => {
   assert.equal(send(100, { lossPermille: 1000 }).arrived.length, 0);
   const near = (value: number, wanted: number) => assert.ok(Math.abs(value - wanted) < wanted / 4, `${value} is not near ${wanted}`);
-  near(send(4000, { lossPermille: 100 }).struck["lost"]!, 400);
+  near(send(4000, { lossPermille: 100 }).counts["lost"]!, 400);
   near(send(4000, {}, { duplicatePermille: 100 }).arrived.length - 4000, 400);
   near(send(4000, {}, { corruptPermille: 100 }).arrived.filter(({ isDamaged }) => isDamaged).length, 400);
 });
 
 test("packets that aren't delayed overtake the others, and at most every third with a gap of 3", () => {
-  const { arrived, struck: onImpairment } = send(300, { delayMs: 10 }, { reorderPermille: 1000, reorderGap: 3 });
-  assert.deepEqual(onImpairment, { delayed: 200, reordered: 100 });
+  const { arrived, counts } = send(300, { delayMs: 10 }, { reorderPermille: 1000, reorderGap: 3 });
+  assert.deepEqual(counts, { delayed: 200, reordered: 100 });
   assert.deepEqual(
     arrived.slice(0, 4).map(({ at_ms }) => at_ms),
     [10, 11, 2, 13],
@@ -64,7 +64,7 @@ test("a rate limit queues packets, and drops them when the queue is full", () =>
   assert.equal(fast.arrived.length, 100);
   assert.ok(Math.abs(fast.arrived.at(-1)!.at_ms - 196) < 1, "100 packets of 1000 bytes need 200 ms, less the burst of 2000 bytes");
   const small = send(100, { rateBytes: 500_000 }, { burstBytes: 2000, queueBytes: 5000 });
-  assert.ok(small.struck["lost"]! > 30);
+  assert.ok(small.counts["lost"]! > 30);
 });
 
 test("correlated loss occurs in bursts", () => {

@@ -4,7 +4,7 @@ import type { Phase } from "../experiment/types.ts";
 import { recovery, type Sample, type Series } from "./samples.ts";
 import { type Finding, format } from "./verdict.ts";
 
-/** Everything must work for this long after the faults. A cluster may need a moment to notice that something is wrong. */
+/** Everything must work for this long after the faults. A cluster may take some time to detect a failure. */
 export const HOLD_MS = 3000;
 
 /** Whether a probe or load must work in a phase. Loads must work before and after the faults. */
@@ -82,12 +82,14 @@ export function recoveredLate(all: readonly Series[], injected_ms: number, limit
 }
 
 /** Reports the continuous probes and the loads that made no attempt while the faults were active. */
-export function blindDuring(all: readonly Series[], injected_ms: number, ended_ms: number): Finding[] {
+export function unobservedDuring(all: readonly Series[], injected_ms: number, ended_ms: number): Finding[] {
   return all.flatMap((series): Finding[] => {
     const isProbe = series.kind === "probe";
     if (isProbe && !isContinuous(series.phases)) return [];
     // An in-flight request is affected by a fault, but a probe may have read its data already.
-    const saw = ({ start_ms, end_ms }: Sample) => (isProbe ? start_ms : end_ms) >= injected_ms && start_ms < ended_ms;
-    return series.samples.some(saw) ? [] : [{ kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` }];
+    const overlapsFault = ({ start_ms, end_ms }: Sample) => (isProbe ? start_ms : end_ms) >= injected_ms && start_ms < ended_ms;
+    return series.samples.some(overlapsFault)
+      ? []
+      : [{ kind: "unproven", reason: `${title(series)} made no attempt while the faults lasted` }];
   });
 }

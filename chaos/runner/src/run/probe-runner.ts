@@ -86,7 +86,7 @@ export class ProbeRunner {
 
   /** The maximum staleness of a cached API read since the fault started; undefined if there were none. */
   maxStaleness(since_ms: number): number | undefined {
-    const cachedReads = this.clients.flatMap(({ cachedReads: cachedReads = [] }) => cachedReads).filter(({ at_ms }) => at_ms >= since_ms);
+    const cachedReads = this.clients.flatMap(({ cachedReads = [] }) => cachedReads).filter(({ at_ms }) => at_ms >= since_ms);
     return cachedReads.length > 0 ? cachedReads.reduce((oldest, { age_ms }) => Math.max(oldest, age_ms), 0) : undefined;
   }
 

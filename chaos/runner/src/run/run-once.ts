@@ -4,7 +4,7 @@ import { type CpuStats, HostLoad } from "@flotilla/process";
 import type { Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
-import { afterFaults, blindDuring, brokenContinuous, countsIn, failingNow, recoveredLate } from "../measure/checks.ts";
+import { afterFaults, brokenContinuous, countsIn, failingNow, recoveredLate, unobservedDuring } from "../measure/checks.ts";
 import { measure, type Observations } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
 import { type Finding, INTERRUPTED, type RunResult } from "../measure/verdict.ts";
@@ -102,7 +102,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     if (problems.length > 0) progress(`not recovered after ${spec.expect.recovery}: ${problems.join("; ")}`);
     const first_ms = observer.injected_ms ?? ended_ms;
     findings.push(...unrecovered, ...recoveredLate(series, first_ms, limit_ms));
-    if (proofs.some(({ heal_ms }) => heal_ms !== undefined)) findings.push(...blindDuring(series, first_ms, ended_ms));
+    if (proofs.some(({ heal_ms }) => heal_ms !== undefined)) findings.push(...unobservedDuring(series, first_ms, ended_ms));
   } catch (error) {
     aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }

@@ -141,8 +141,8 @@ export class Daemon {
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
       if (cluster.machine(name)) throw new UsageError(`there is already a node "${name}"`);
-      const offer = Object.entries(capacity).map((pair) => pair.join("="));
-      const kubeletFlags = offer.length > 0 ? { kubeletFlags: { "node-capacity": offer.join(",") } } : {};
+      const capacityPairs = Object.entries(capacity).map((pair) => pair.join("="));
+      const kubeletFlags = capacityPairs.length > 0 ? { kubeletFlags: { "node-capacity": capacityPairs.join(",") } } : {};
       const spec = {
         ...cluster.spec,
         machines: withMachine(cluster.spec.machines, "worker", { name, madeByCloud: true, ...kubeletFlags }),
@@ -251,19 +251,20 @@ export class Daemon {
   }
 
   private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {
-    const wanted = requested.runtime ?? requested.file?.runtime;
-    const problem = wanted === "containerd" && containerdProblem(this.deps.install.path, process.getuid?.() === 0);
+    const requestedRuntime = requested.runtime ?? requested.file?.runtime;
+    const problem = requestedRuntime === "containerd" && containerdProblem(this.deps.install.path, process.getuid?.() === 0);
     if (problem) throw new UsageError(`--runtime containerd: ${problem}`);
-    const noDocker = wanted === "process" || wanted === "containerd" ? "" : await this.checkDocker(config.dockerEndpoint);
-    if (wanted === "docker" && noDocker) throw new UsageError(`--runtime docker: ${noDocker}. Or use --runtime process`);
+    const noDocker =
+      requestedRuntime === "process" || requestedRuntime === "containerd" ? "" : await this.checkDocker(config.dockerEndpoint);
+    if (requestedRuntime === "docker" && noDocker) throw new UsageError(`--runtime docker: ${noDocker}. Or use --runtime process`);
     const taken = [...(await routedRanges()), ...clusterRanges(dirname(this.layout.state))];
-    const first = initialSpec(config, requested, wanted ?? (noDocker ? "process" : "docker"), taken);
+    const first = initialSpec(config, requested, requestedRuntime ?? (noDocker ? "process" : "docker"), taken);
     const spec = requested.etcdProgram ? { ...first, etcd: await upstreamEtcd(requested.etcdProgram) } : first;
     validateSpec(spec);
     await checkFlags(spec, this.deps.install);
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.program})`);
-    steps.info(wanted ? `Runtime: ${wanted}` : describeRuntime(spec, noDocker));
+    steps.info(requestedRuntime ? `Runtime: ${requestedRuntime}` : describeRuntime(spec, noDocker));
     this.current = new Cluster(this.layout, { spec, wanted: "running", down: [], forwards: [] }, this.deps);
     this.current.save();
     return [];

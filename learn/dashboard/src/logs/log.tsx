@@ -17,20 +17,20 @@ export function Log({ of, color, remove }: { of: Key; color: number; remove(): v
   const list = useRef<HTMLOListElement>(null);
   const [lines, setLines] = useState<readonly LogLine[]>();
   useEffect(() => {
-    let wanted = true;
+    let isCurrent = true;
     let cancel = () => {};
     const poll = async () => {
       // Ignore errors and keep the last lines: the dashboard already shows when flotillad is unreachable.
       await dashboard.requests.lines(of, selectedTime).then(
-        (found) => wanted && setLines(found),
+        (found) => isCurrent && setLines(found),
         () => {},
       );
-      if (wanted && selectedTime === undefined) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
+      if (isCurrent && selectedTime === undefined) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
     };
     if (selectedTime === undefined) void poll();
     else cancel = dashboard.deps.after(DEBOUNCE_MS, poll);
     return () => {
-      wanted = false;
+      isCurrent = false;
       cancel();
     };
   }, [of, selectedTime]);

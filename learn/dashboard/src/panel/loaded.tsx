@@ -19,14 +19,14 @@ export function Loaded<T>({ title, of, load, show, children }: LoadedProps<T>) {
   const [result, setResult] = useState<{ found: T } | { problem: string }>();
   useEffect(() => {
     if (!open) return;
-    let wanted = true;
+    let isCurrent = true;
     setResult(undefined);
     load()
       .then((found) => ({ found }))
       .catch((error: Error) => ({ problem: error.message }))
-      .then((loaded) => wanted && setResult(loaded));
+      .then((loaded) => isCurrent && setResult(loaded));
     return () => {
-      wanted = false;
+      isCurrent = false;
     };
   }, [open, of]);
   return (

@@ -67,19 +67,19 @@ export function createPast(given: { deps: DashboardDeps; requests: Requests; eve
       let inFlight = false;
       // Coalesces requests: while the timeline is dragged, only the latest time is fetched.
       const fetchLatest = async () => {
-        const wanted = selectedTime.peek();
-        if (wanted === undefined || inFlight) return;
+        const requested = selectedTime.peek();
+        if (requested === undefined || inFlight) return;
         inFlight = true;
         let failed = false;
         try {
-          const frame = await requests.table(wanted);
+          const frame = await requests.table(requested);
           if (selectedTime.peek() !== undefined) table.value = applyFrame(new Map(), frame);
         } catch {
           failed = true; // the dashboard already shows that the server is unreachable, so just retry
           await new Promise<void>((resolve) => deps.after(RETRY_MS, resolve));
         }
         inFlight = false;
-        if (failed || selectedTime.peek() !== wanted) void fetchLatest();
+        if (failed || selectedTime.peek() !== requested) void fetchLatest();
       };
       effect(() => {
         if (selectedTime.value === undefined) table.value = undefined;

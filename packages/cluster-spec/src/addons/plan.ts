@@ -17,15 +17,15 @@ export type AddonPlan =
   | { kind: "theirs"; how: "deleted" | "changed" };
 
 /**
- * Plans an addon update as a three-way merge. Once an addon exists, it belongs to the cluster's users, so only fields in which `wanted`
+ * Plans an addon update as a three-way merge. Once an addon exists, it belongs to the cluster's users, so only fields in which `desired`
  * differs from `last` are written, and only if no user has modified them.
  * @param last the object as flotillad last applied it, or undefined if it never did
  * @param live the object in the API, or undefined if it doesn't exist
  */
-export function planAddon(last: KubeObject | undefined, live: KubeObject | undefined, wanted: KubeObject): AddonPlan {
+export function planAddon(last: KubeObject | undefined, live: KubeObject | undefined, desired: KubeObject): AddonPlan {
   if (!live) return last ? { kind: "theirs", how: "deleted" } : { kind: "create" };
-  if (!last) return { kind: "patch", body: wanted };
-  const body = difference(plain(last), plain(wanted));
+  if (!last) return { kind: "patch", body: desired };
+  const body = difference(plain(last), plain(desired));
   if (body === undefined) return { kind: "leave" };
   if (!untouched(live as JsonObject, plain(last), body as JsonObject)) return { kind: "theirs", how: "changed" };
   return { kind: "patch", body };
