@@ -13,6 +13,7 @@ const QUOTED = [
   /\[(certs|kubeconfig|control-plane|download-certs)\] .* folder/, // kubeadm
   /"time-out"/, // a rejection reason of API Priority and Fairness
   /Gateway Time-out/, // nginx
+  /kubectl apply will no longer prune/, // kubectl
 ];
 
 test("retired words are found in prose, identifiers and paths", () => {

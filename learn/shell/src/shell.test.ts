@@ -75,6 +75,7 @@ const CASES: [script: string, output: string][] = [
   [`seq 5 | tail -n +3 | head -n 2 | tr '\\n' ' '`, "3 4 "],
   [`printf 'a,1\\nb,2\\nb,2\\n' | sort -r | uniq -c | sed 's/^ *//' | cut -d, -f1`, "2 b\n1 a\n"],
   [`echo '{"revision":12}' | sed 's/.*"revision":\\([0-9]*\\).*/\\1/'`, "12\n"],
+  [`echo 'a|b' | sed 's|a\\|b|c|'`, "c\n"],
   [`seq 6 | sed -n '2,3p; $p'; echo a/b | sed 's|/|-|; s/\\(a\\)-/&\\1/'`, "2\n3\n6\na-ab\n"],
   [`seq 20 | grep -e 4 -e ^7; seq 3 | grep -v -e 1 -e 3`, "4\n7\n14\n2\n"],
   [`seq 20 | grep -c 1; printf 'aB\\nc\\n' | grep -io 'ab'; seq 3 | grep -v 2 | wc -l`, "11\naB\n2\n"],

@@ -46,12 +46,13 @@ function editsOf(script: string, extended: boolean): Edit[] {
       edits.push({ ...edit, kind });
       continue;
     }
-    const mark = rest.charAt(0).replace(/\W/g, "\\$&");
+    const delimiter = rest.charAt(0);
+    const mark = delimiter.replace(/\W/g, "\\$&");
     const part = `((?:\\\\[\\s\\S]|[^\\\\${mark}])*)${mark}`;
     const [, pattern, replacement, flags] = take(new RegExp(`^${mark}${part}${part}([gpI]*)`)) ?? [];
     if (pattern === undefined || replacement === undefined || flags === undefined) throw new UsageError("unmatched '/'");
     const options = `${flags.includes("g") ? "g" : ""}${flags.includes("I") ? "i" : ""}`;
-    const plain = pattern.replaceAll(`\\${script.includes("\\/") ? "/" : rest[0]}`, "/");
+    const plain = pattern.replaceAll(`\\${delimiter}`, () => delimiter);
     edits.push({ ...edit, kind, pattern: patternOf(plain, extended, options), replacement, prints: flags.includes("p") });
   }
   return edits;
