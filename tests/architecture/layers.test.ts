@@ -65,7 +65,8 @@ function edgesOf({ path, workspace, text }: Source): Edge[] {
     const own = specifier.startsWith(`${name}/`);
     if (!own && !specifier.startsWith(".")) return [];
     const target = own ? join(workspace, "src", specifier.slice(`${name}/`.length)) : join(dirname(path), specifier);
-    const [a, b] = [path.split("/"), target.split("/")];
+    const a = path.split("/");
+    const b = target.split("/");
     const fork = a.findIndex((part, at) => part !== b[at]);
     if (fork < 0) return [];
     return [{ within: a.slice(0, fork).join("/"), from: a[fork]!, to: b[fork]!, example: `${path} imports ${target}` }];

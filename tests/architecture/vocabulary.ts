@@ -20,7 +20,7 @@ const RETIRED: readonly RetiredWord[] = [
   retired("desks?", "control server, lab environment"),
   retired("look ms", "POLL_INTERVAL_MS"),
   retired("(?:volume|device) book", "volume binder, assume cache, allocator"),
-  retired("kits?", "dependencies"),
+  retired("(?<!build |web )kits?", "dependencies"),
   retired("pod gate", "pod admission"),
   retired("(?<!zoo )keepers?", "supervisor"),
   retired("shelf|shelves", "storage"),

@@ -14,7 +14,8 @@ type DiscoveryCache = Map<string, unknown>;
  * @param cache of the same cluster
  */
 export async function quickKubectl(args: string[], kubeconfig: string, cache: DiscoveryCache, stdin = ""): Promise<Result> {
-  let [stdout, stderr] = ["", ""];
+  let stdout = "";
+  let stderr = "";
   const decoder = new TextDecoder();
   const signal = AbortSignal.timeout(LIMIT_MS);
   const settings = { clock: systemClock, random: systemRandom, home: "/", kubeconfig, editor: "false", signal };

@@ -61,7 +61,9 @@ export function connectApi(clock: Clock, kubeconfig: string): ApiClient {
 function connectCluster(clock: Clock, { controlSocket, kubeconfig }: ClusterAccess, env: Record<string, string>): ClusterConnection {
   const config = loadKubeconfig(kubeconfig, readFile);
   const connect = () => connectApi(clock, kubeconfig);
-  const [api, control, logs] = [connect(), connectControl(controlSocket, clock), createNodeHttp(config.server, config.tls)];
+  const api = connect();
+  const control = connectControl(controlSocket, clock);
+  const logs = createNodeHttp(config.server, config.tls);
   const { serviceUrls, reach } = control;
   const readLog = async (namespace: string, pod: string, container: string) => {
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/log?container=${encodeURIComponent(container)}`;

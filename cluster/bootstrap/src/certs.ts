@@ -33,7 +33,11 @@ const kubeconfig = (name: string, purpose: string): CertificateFile => ({
   purpose: `certificate embedded in the kubeconfig file for ${purpose}`,
 });
 const file = (name: string, base: string, ca: string, purpose: string): CertificateFile => ({
-  ...{ name, ca, form: "file", path: join(PKI, `${base}.crt`), purpose: `certificate ${purpose}` },
+  name,
+  ca,
+  form: "file",
+  path: join(PKI, `${base}.crt`),
+  purpose: `certificate ${purpose}`,
 });
 
 /** The certificates of a control plane node, in kubeadm's order. A worker has only the last one. */

@@ -189,7 +189,10 @@ function joinCommand(program: Command, deps: HostDeps): void {
       if (hashes.length === 0 && !options.discoveryTokenUnsafeSkipCaVerification) throw new Error(UNSAFE);
       await join(deps, {
         nodeName: options.nodeName ?? defaultNodeName(),
-        ...{ endpoint, discoveryToken, bootstrapToken, hashes },
+        endpoint,
+        discoveryToken,
+        bootstrapToken,
+        hashes,
         discoveryTimeout_ms: options.discoveryTimeout ?? DISCOVERY_TIMEOUT_MS,
         address: options.apiserverAdvertiseAddress,
         behindNat: options.behindNat === true,

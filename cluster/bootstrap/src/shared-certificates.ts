@@ -59,8 +59,12 @@ export async function uploadCertificates(
 }
 
 const ownerRefTo = ({ metadata }: Secret): OwnerReference => ({
-  ...{ apiVersion: "v1", kind: "Secret", name: metadata.name!, uid: metadata.uid! },
-  ...{ controller: true, blockOwnerDeletion: true },
+  apiVersion: "v1",
+  kind: "Secret",
+  name: metadata.name!,
+  uid: metadata.uid!,
+  controller: true,
+  blockOwnerDeletion: true,
 });
 
 /** Creates a token without usages. When it expires, the control plane deletes it and garbage-collects the Secret that it owns. */

@@ -24,7 +24,8 @@ const COMPOSE = "house-flotilla-1 running house\n";
 
 test("commands run in the container that has the cluster", async () => {
   assert.deepEqual(await flotilla(COMPOSE, "kill", "etcd-leader"), {
-    ...{ code: 0, told: "" },
+    code: 0,
+    told: "",
     ran: ["exec -i house-flotilla-1 flotilla kill etcd-leader"],
   });
   assert.deepEqual((await flotilla(COMPOSE, "ssh", "worker1", "cat", "/etc/passwd")).ran, [

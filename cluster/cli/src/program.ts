@@ -46,7 +46,9 @@ function createContext(given: BaseContext): Context {
   const selected = { cluster: DEFAULT_NAME };
   const rewrite = (text: string) => rewriteHints(text, given.hostEnv.command, selected.cluster);
   const context: Context = {
-    ...{ ...given, selected, rewriteHints: rewrite },
+    ...given,
+    selected,
+    rewriteHints: rewrite,
     printErr: (text) => given.printErr(rewrite(text)),
     withCluster: (options, work) => withControl(context, options, work),
   };

@@ -7,7 +7,8 @@ const frame = Buffer.from("0a580af402000a580af401000800 a packet", "latin1");
 const secret = Buffer.alloc(KEY_BYTES, 7);
 
 test("a frame is accepted once, unless it was modified or encrypted with another secret", () => {
-  const [a, b] = [new FrameCipher(secret, seededRandom(1)), new FrameCipher(secret, seededRandom(2))];
+  const a = new FrameCipher(secret, seededRandom(1));
+  const b = new FrameCipher(secret, seededRandom(2));
   const sent = Buffer.concat(a.seal(frame));
   assert.equal(sent.length, frame.length + CIPHER_BYTES);
   assert.ok(!sent.includes("packet"));
@@ -22,7 +23,8 @@ test("a frame is accepted once, unless it was modified or encrypted with another
 });
 
 test("reordered frames are accepted within the replay window", () => {
-  const [a, b] = [new FrameCipher(secret, seededRandom(1)), new FrameCipher(secret, seededRandom(2))];
+  const a = new FrameCipher(secret, seededRandom(1));
+  const b = new FrameCipher(secret, seededRandom(2));
   const sent = Array.from({ length: 3_000 }, () => Buffer.concat(a.seal(frame)));
   assert.ok(b.open(sent[2_999]!));
   assert.ok(b.open(sent[2_500]!));

@@ -11,7 +11,10 @@ const peer = (n: number, host?: string): Peer => ({
   mac: `0a:58:0a:f4:0${n}:00`,
   host,
 });
-const [berlin, paris, home, cabin] = [peer(0, "1.0.0.1"), peer(1, "1.0.0.2"), peer(2), peer(3)];
+const berlin = peer(0, "1.0.0.1");
+const paris = peer(1, "1.0.0.2");
+const home = peer(2);
+const cabin = peer(3);
 const at = (address: string, port = PORT) => ({ address, port });
 
 /** Builds one host's peer table after it has received datagrams from others. */

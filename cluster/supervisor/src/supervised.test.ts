@@ -25,7 +25,8 @@ function setUp() {
 
 test("a new flotillad can see and stop its predecessor's processes before adopting them", async () => {
   const { make, clean } = setUp();
-  const [before, after] = [make(), make()];
+  const before = make();
+  const after = make();
   try {
     before.start();
     const { pid } = before.process!;

@@ -69,7 +69,9 @@ export class Observer {
   start<C>(make: (sources: Sources) => readonly Collector<C>[], cluster: () => C | undefined): void {
     const { clock, random, log } = this.deps;
     const sources: Sources = {
-      ...{ clock, random, log },
+      clock,
+      random,
+      log,
       live: this.live,
       nodes: new Map(),
       unknown: new Set(["objects", "store"]),

@@ -25,7 +25,8 @@ function counting(idle_ms: number | undefined, poll = () => {}) {
 test("collectors poll often while the dashboard is open, and rarely or never otherwise", async () => {
   const clock = new FakeClock();
   const poller = new Poller(clock, silentLogger);
-  const [rare, never] = [counting(5000), counting(undefined)];
+  const rare = counting(5000);
+  const never = counting(undefined);
   const hanging = counting(5000, () => new Promise<void>(() => {}) as never);
   poller.start([hanging.collector, rare.collector, never.collector], () => CLUSTER);
   await clock.advanceAsync(9000);

@@ -128,7 +128,14 @@ async function callOf({ values, given, args, dash }: Parsed, command: Command, p
     return all;
   }, remembered);
   return {
-    ...{ env, path, args, dash, flags, context, server, kinds },
+    env,
+    path,
+    args,
+    dash,
+    flags,
+    context,
+    server,
+    kinds,
     namespace: context.namespace,
     given: (name) => given.has(name),
     help: () => helpOf(path, command),

@@ -59,7 +59,8 @@ export class Pacer {
   }
 
   private measure(): void {
-    const [real_ms, world_ms] = [this.real.now_ms(), this.simulator.now_ms];
+    const real_ms = this.real.now_ms();
+    const world_ms = this.simulator.now_ms;
     if (this.isStopped || world_ms < START.duration_ms) this.since = undefined;
     else if (!this.since) this.since = { real_ms, world_ms };
     else if (real_ms - this.since.real_ms >= MEASURED_MS) {

@@ -64,7 +64,8 @@ export class LiveTable {
 
 /** Hot path: most entries are set many times without a change. Few fields are non-primitive. */
 function isSame(one: object, other: object): boolean {
-  const [before, now] = [one as Record<string, unknown>, other as Record<string, unknown>];
+  const before = one as Record<string, unknown>;
+  const now = other as Record<string, unknown>;
   const names = Object.keys(before);
   return (
     names.length === Object.keys(now).length && names.every((name) => before[name] === now[name] || isSameJson(before[name], now[name]))

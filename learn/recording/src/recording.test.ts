@@ -76,7 +76,8 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       assert.deepEqual(history.events, before);
       assert.deepEqual(await recording.object("pod/default/web", at), version, `the object at ${at}`);
     }
-    const [from, to] = [seen[200]!.at, seen[500]!.at];
+    const from = seen[200]!.at;
+    const to = seen[500]!.at;
     const excerpt = await recording.excerpt(from, to);
     for (const { at, table, version } of seen.slice(200, 501)) {
       assert.deepEqual(Object.entries(tableAt(excerpt.frames, at).entries).sort(), table, `the excerpt's table at ${at}`);

@@ -11,15 +11,24 @@ import { Input } from "./streams.ts";
 async function run(script: string, input = ""): Promise<string> {
   const clock = new FakeClock();
   const system: System = {
-    ...{ clock, random: seededRandom(1), hostname: "box", files: new FileTree(), processes: new Processes() },
+    clock,
+    random: seededRandom(1),
+    hostname: "box",
+    files: new FileTree(),
+    processes: new Processes(),
     program: (name) => PROGRAMS.find(({ names }) => names.includes(name)),
   };
   system.files.mkdirAll("/tmp");
   let text = "";
   const output = { write: (more: string) => void (text += more) };
   const process = new Process({
-    ...{ system, words: ["sh"], variables: new Map([["HOME", "/"]]), dir: "/tmp" },
-    ...{ input: Input.of(input), output, errors: output },
+    system,
+    words: ["sh"],
+    variables: new Map([["HOME", "/"]]),
+    dir: "/tmp",
+    input: Input.of(input),
+    output,
+    errors: output,
   });
   let code: number | undefined;
   void process.run(() => shellOf(process, "sh").main(script)).then((result) => (code = result));

@@ -3,7 +3,10 @@ import { test } from "node:test";
 import { humanDuration } from "./duration.ts";
 
 test("durations as kubectl prints them", () => {
-  const [s, m, h, d] = [1000, 60_000, 3_600_000, 86_400_000];
+  const s = 1000;
+  const m = 60_000;
+  const h = 3_600_000;
+  const d = 86_400_000;
   const table: [number, string][] = [
     [-2 * s, "<invalid>"],
     [-1.5 * s, "0s"],

@@ -115,7 +115,8 @@ test("canonical form keeps the value and is stable", () => {
 test("addition commutes in value", () => {
   fc.assert(
     fc.property(quantityText, quantityText, (a, b) => {
-      const [x, y] = [parseQuantity(a), parseQuantity(b)];
+      const x = parseQuantity(a);
+      const y = parseQuantity(b);
       assert.equal(compareQuantity(addQuantity(x, y), addQuantity(y, x)), 0);
       assert.equal(parseQuantity(formatQuantity(addQuantity(x, y))).nanos, x.nanos + y.nanos);
     }),

@@ -45,7 +45,9 @@ const closed = (sockets: FakeSocket[]) => sockets.map((socket) => socket.destroy
 
 test("a flood of connections displaces its own oldest ones, not those of other addresses or authenticated ones", () => {
   const { server, limiter, connect } = limited({ unauthenticated_max: 3 });
-  const [other, withToken, withCertificate] = [connect("10.0.0.1"), connect("10.0.0.2"), connect("10.0.0.2")];
+  const other = connect("10.0.0.1");
+  const withToken = connect("10.0.0.2");
+  const withCertificate = connect("10.0.0.2");
   limiter.markAuthenticated(withToken);
   server.emit("secureConnection", { remoteAddress: "10.0.0.2", remotePort: withCertificate.remotePort, authorized: true });
   const flood = Array.from({ length: 5 }, () => connect("10.0.0.2"));

@@ -69,7 +69,8 @@ export function compileList(compiler: Compiler, node: Extract<Node, { kind: "lis
 
 export function compileMap(compiler: Compiler, node: Extract<Node, { kind: "map" }>): Compiled {
   const entries = node.entries.map(({ key, value, optional }) => {
-    const [compiledKey, compiledValue] = [compiler.compile(key), compiler.compile(value)];
+    const compiledKey = compiler.compile(key);
+    const compiledValue = compiler.compile(value);
     return {
       key: { ...compiledKey, at: key.at },
       value: { run: compiledValue.run, type: given(compiler, compiledValue, optional, value.at), at: value.at },

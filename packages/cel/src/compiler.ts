@@ -247,7 +247,8 @@ export class Compiler {
   }
 
   private index(node: Extract<Node, { kind: "index" }>): Compiled {
-    const [operand, index] = [this.compile(node.operand), this.compile(node.index)];
+    const operand = this.compile(node.operand);
+    const index = this.compile(node.index);
     const chained = operand.type.kind === "optional";
     const inner = operand.type.kind === "optional" ? operand.type.value : operand.type;
     let type: CelType | undefined;
@@ -283,7 +284,9 @@ export class Compiler {
   }
 
   private conditional(node: Extract<Node, { kind: "conditional" }>): Compiled {
-    const [test, then, otherwise] = [this.compile(node.test), this.compile(node.then), this.compile(node.otherwise)];
+    const test = this.compile(node.test);
+    const then = this.compile(node.then);
+    const otherwise = this.compile(node.otherwise);
     const type = join(then.type, otherwise.type);
     if (!assignable(BOOL, test.type, new Map()) || type === undefined) {
       const types = [test, then, otherwise].map((part) => typeText(part.type)).join(", ");

@@ -43,7 +43,8 @@ function equalLists(a: ListValue, b: ListValue, evaluation: Evaluation): boolean
 function equalMaps(a: MapValue, b: MapValue, evaluation: Evaluation): boolean {
   if (sizeOf(a, evaluation) !== sizeOf(b, evaluation)) return false;
   for (const key of a.keys()) {
-    const [mine, other] = [a.get(key), b.get(key)];
+    const mine = a.get(key);
+    const other = b.get(key);
     if (mine === undefined || other === undefined ? mine !== other : !equal(mine, other, evaluation)) return false;
   }
   return true;
@@ -63,7 +64,8 @@ export const isNumeric = (value: Value): value is Numeric =>
 
 /** Returns -1, 0 or 1, or NaN if one of the numbers is NaN. */
 export function compareNumbers(a: Numeric, b: Numeric): number {
-  const [left, right] = [a instanceof Uint ? a.value : a, b instanceof Uint ? b.value : b];
+  const left = a instanceof Uint ? a.value : a;
+  const right = b instanceof Uint ? b.value : b;
   // As in cel-go, an int is converted to a double in order to compare it with one. This loses precision beyond 2^53.
   const doubles = typeof left === "number" || typeof right === "number";
   const [x, y] = doubles ? [Number(left), Number(right)] : [left, right];
@@ -90,7 +92,8 @@ export function compare(a: Value, b: Value): number | undefined {
 function compareText(a: string, b: string): number {
   if (a === b) return 0;
   for (let index = 0; index < Math.min(a.length, b.length); index++) {
-    const [x, y] = [a.charCodeAt(index), b.charCodeAt(index)];
+    const x = a.charCodeAt(index);
+    const y = b.charCodeAt(index);
     if (x !== y) return isSurrogate(x) === isSurrogate(y) ? x - y : isSurrogate(x) ? 1 : -1;
   }
   return a.length - b.length;

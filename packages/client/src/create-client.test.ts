@@ -19,7 +19,10 @@ test("with gRPC servers, only the kinds of extension servers are requested over 
   const config = { server: "http://x", grpcServers: ["127.0.0.1:1"], tls: {}, credentials: { kind: "none" as const } };
   const client = createClient(deps, config);
   const widgets: ResourceType<KubeObject> = {
-    ...{ group: "widgets.example.com", version: "v1", resource: "widgets", kind: "Widget" },
+    group: "widgets.example.com",
+    version: "v1",
+    resource: "widgets",
+    kind: "Widget",
     namespaced: true,
     extension: true,
   };

@@ -21,8 +21,15 @@ test("zone names must be unique", () => {
 
 test("a cluster's cloud is immutable, and cloud-created nodes don't count as workers", () => {
   const spec: ClusterSpec = {
-    ...{ name: "a", runtime: "process", failover: "default", apiPort: 6443, loadBalancer: "172.30.0.1", dockerEndpoint: "" },
-    ...{ network: DEFAULT_NETWORK, flags: {}, cloud: cloudOf({}) },
+    name: "a",
+    runtime: "process",
+    failover: "default",
+    apiPort: 6443,
+    loadBalancer: "172.30.0.1",
+    dockerEndpoint: "",
+    network: DEFAULT_NETWORK,
+    flags: {},
+    cloud: cloudOf({}),
     machines: withMachine(plainMachines(1, 2), "worker", { name: "pool-x", madeByCloud: true }),
   };
   assert.deepEqual(planChange(spec, { flags: [], cloud: cloudOf({ zones: ["b"] }) }).refused, [

@@ -66,7 +66,8 @@ test("a pod that gets another owner concerns both owners, and some kinds of even
     on: ["update"],
     changed: (now, old) => now.metadata.resourceVersion !== old.metadata.resourceVersion,
   });
-  const [before, after] = [pod("x", { ...ownedBy("Job", "old"), resourceVersion: "1" }), pod("x", { ...ownedBy("Job", "new") })];
+  const before = pod("x", { ...ownedBy("Job", "old"), resourceVersion: "1" });
+  const after = pod("x", { ...ownedBy("Job", "new") });
   assert.equal(
     emit((to) => to.update!(after, before)),
     "a/old a/new",

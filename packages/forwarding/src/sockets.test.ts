@@ -76,7 +76,8 @@ for (const [how, binding] of [
 ] as const) {
   test(`${how}: balances connections round-robin and propagates half-closes`, async (t) => {
     const { port, route } = await setUp(t, "TCP", binding);
-    const [a, b] = [await backend(t, "a"), await backend(t, "b")];
+    const a = await backend(t, "a");
+    const b = await backend(t, "b");
     await route(a.address, b.address);
     const responses = [await exchange(port, "1"), await exchange(port, "2"), await exchange(port, "3"), await exchange(port, "4")];
     assert.deepEqual(responses.toSorted(), ["a;1", "a;3", "b;2", "b;4"]);
@@ -102,7 +103,8 @@ for (const [how, binding] of [
 
   test(`${how}: established connections to a removed endpoint stay open`, async (t) => {
     const { port, route, listeners } = await setUp(t, "TCP", binding);
-    const [a, b] = [await backend(t, "a"), await backend(t, "b")];
+    const a = await backend(t, "a");
+    const b = await backend(t, "b");
     await route(a.address);
     const open = net.connect({ port, host: HOST });
     assert.equal(String((await once(open, "data"))[0]), "a;");
@@ -144,7 +146,8 @@ for (const [how, binding] of [
   });
 
   test(`${how}: a gate filters a client's endpoints and can abort established connections`, async (t) => {
-    const [a, b] = [await backend(t, "a"), await backend(t, "b")];
+    const a = await backend(t, "a");
+    const b = await backend(t, "b");
     const connections = new Set<TrackedConnection>();
     const gate: Gate = {
       active: true,
@@ -208,7 +211,8 @@ test("datagrams and replies are forwarded, and a flow gets another endpoint if i
     t.after(() => socket.close());
     return `${HOST}:${socket.address().port}`;
   };
-  const [a, b] = [await server("a"), await server("b")];
+  const a = await server("a");
+  const b = await server("b");
   await route(a);
   const client = dgram.createSocket("udp4");
   t.after(() => client.close());

@@ -27,7 +27,8 @@ async function endpoint(t: TestContext): Promise<string> {
 
 /** Starts a listener and one client. `request` sends a datagram and returns the response. */
 async function listener(t: TestContext, clock: FakeClock, backend: string) {
-  const [client, port] = [await bound(t), await freePort()];
+  const client = await bound(t);
+  const port = await freePort();
   const balancer = new Balancer(clock, "UDP");
   balancer.update({ backends: [backend] });
   const listening = await listenUdp("udp4", { address: HOST, port }, balancer, clock, newCounts());
@@ -62,7 +63,8 @@ test("a single request/response flow expires quickly, but a longer stream surviv
 });
 
 test("a terminating endpoint keeps its flows while it is serving", async (t) => {
-  const [old, next] = [await endpoint(t), await endpoint(t)];
+  const old = await endpoint(t);
+  const next = await endpoint(t);
   const { request, update } = await listener(t, new FakeClock(), old);
   const first = await request();
   update({ backends: [next], serving: [old, next] });

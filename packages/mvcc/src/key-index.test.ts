@@ -25,7 +25,8 @@ function compare(index: KeyIndex, model: ReadonlyMap<string, number>, random: Ra
   const all = [...model].sort(([a], [b]) => (a < b ? -1 : 1));
   assert.equal(index.size, model.size);
   assert.deepEqual(modsOf(index.after(undefined)), all);
-  const [from, end] = [keyOf(randomInt(random, keys)), keyOf(randomInt(random, keys))];
+  const from = keyOf(randomInt(random, keys));
+  const end = keyOf(randomInt(random, keys));
   const count_max = 1 + randomInt(random, 100);
   const expected = all.filter(([key]) => key >= from && key < end).slice(0, count_max);
   assert.deepEqual(inRange(index, from, end, count_max), expected);
@@ -42,7 +43,8 @@ function compare(index: KeyIndex, model: ReadonlyMap<string, number>, random: Ra
 test("an index holds the same as a map, whatever the order of writes and deletions", () => {
   for (let seed = 1; seed <= 20; seed++) {
     const random = seededRandom(seed);
-    const [index, model] = [new KeyIndex(), new Map<string, number>()];
+    const index = new KeyIndex();
+    const model = new Map<string, number>();
     const keys = 10 ** (1 + (seed % 3));
     let next = 0;
     for (let step = 0; step < 4000; step++) {

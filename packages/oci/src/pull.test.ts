@@ -176,7 +176,8 @@ test("a request is retried if the registry is busy", { skip }, async () => {
 
 test("a canceled pull closes its connections and opens no new ones", { skip }, async () => {
   registry.push("slow:1", imageOf([await layerOf(["a"])]));
-  const [asked, closed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const asked = Promise.withResolvers<void>();
+  const closed = Promise.withResolvers<void>();
   registry.misbehave = (request, response) => {
     if (!request.url!.includes("/blobs/")) return false;
     response.writeHead(200, { "content-length": 1000 }).write("the rest never comes");
@@ -206,7 +207,9 @@ test("connections can be made by another process on a unix socket", { skip }, as
 test("images in use are kept, and others are removed, least recently used first, until enough space is free", { skip }, async () => {
   const base = await layerOf(["base", "x"]);
   for (const name of ["one", "two", "three"]) registry.push(`${name}:1`, imageOf([base, await layerOf([name, name])]));
-  const [one, two, three] = [await pull("one:1"), await pull("two:1"), await pull("three:1")];
+  const one = await pull("one:1");
+  const two = await pull("two:1");
+  const three = await pull("three:1");
   assert.ok(store.use("c1", one, dir));
   let used = 90;
   const rules = { high_percent: 85, low_percent: 80, unused_ms_min: -1 };

@@ -14,7 +14,8 @@ after(() => rmSync(dir, { recursive: true }));
 
 /** Creates a self-signed certificate for "localhost". */
 function certificate(name: string): { cert: string; key: string } {
-  const [cert, key] = [join(dir, `${name}.crt`), join(dir, `${name}.key`)];
+  const cert = join(dir, `${name}.crt`);
+  const key = join(dir, `${name}.key`);
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
   const names = ["-subj", `/CN=${name}`, "-addext", "subjectAltName=DNS:localhost"];
   execFileSync("openssl", ["req", "-x509", ...curve, ...names, "-keyout", key, "-out", cert], { stdio: "ignore" });
@@ -22,7 +23,8 @@ function certificate(name: string): { cert: string; key: string } {
 }
 
 test("an address is reachable only if the cluster listens there, not another process", async (t) => {
-  const [cluster, other] = [certificate("cluster"), certificate("other")];
+  const cluster = certificate("cluster");
+  const other = certificate("other");
   const server = createServer(cluster, (socket) => socket.on("error", () => {}));
   await once(server.listen(0, "127.0.0.2"), "listening");
   t.after(() => server.close());

@@ -66,7 +66,8 @@ function install(version: string, dir: string): void {
   const staging = mkdtempSync(join(CACHE_DIR, "new-"));
   const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd: staging, encoding: "utf8" });
   try {
-    const [minor, packageVersion] = [version.replace("1.", ""), PACKAGES[version]];
+    const minor = version.replace("1.", "");
+    const packageVersion = PACKAGES[version];
     if (!packageVersion) throw new Error(`there is no kubectl ${version} for tests, only ${Object.keys(PACKAGES).join(", ")}`);
     const tarball = run("npm", "pack", "--silent", `@aws-cdk/lambda-layer-kubectl-v${minor}@${packageVersion}`).trim();
     run("tar", "-xzf", tarball, "package/lib/layer.zip");

@@ -222,11 +222,13 @@ test("a Corefile can reference other files in its ConfigMap, which are reloaded 
 
 test("queries can be forwarded over TLS, and a large answer makes clients retry over TCP", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "dns-tls-"));
-  const [keyFile, certFile] = [join(dir, "key"), join(dir, "cert")];
+  const keyFile = join(dir, "key");
+  const certFile = join(dir, "cert");
   const names = ["-subj", "/CN=dns", "-addext", "subjectAltName=DNS:dns.example"];
   const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
   execFileSync("openssl", ["req", "-x509", ...curve, "-keyout", keyFile, "-out", certFile, ...names], { stdio: "pipe" });
-  const [key, cert] = [readFileSync(keyFile, "utf8"), readFileSync(certFile, "utf8")];
+  const key = readFileSync(keyFile, "utf8");
+  const cert = readFileSync(certFile, "utf8");
   rmSync(dir, { recursive: true });
   const trusted = tls.getCACertificates("default");
   tls.setDefaultCACertificates([cert]);

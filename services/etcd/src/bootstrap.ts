@@ -83,7 +83,7 @@ export async function prepareStart(config: EtcdConfig, deps: StartDeps, ttl_s_mi
       clusterId: meta.clusterId,
       stateMachine,
       snapshot,
-      hardState: hardState,
+      hardState,
       dataId: meta.dataId,
       entries,
       wal: opened.wal,
@@ -134,7 +134,7 @@ export interface BootstrapDeps {
 
 const freshDataId = (random: Random) => Buffer.from(random.bytes(8)).toString("hex");
 
-/** Creates the data directory of a new cluster. Its initial state is `machine`, which is empty or restored from a snapshot. */
+/** Creates the data directory of a new cluster. Its initial state is `stateMachine`, which is empty or restored from a snapshot. */
 export async function bootstrapCluster(
   stateMachine: StateMachine,
   members: readonly Member[],

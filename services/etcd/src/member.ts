@@ -135,7 +135,10 @@ function createReplica(deps: MemberDeps, config: EtcdConfig, start: InitialState
 function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {
   const { wal, files, clusterId, snapshot } = start;
   return new Snapshots({
-    ...{ replica, files, peers, clusterId },
+    replica,
+    files,
+    peers,
+    clusterId,
     log: deps.log,
     snapshotCount: config.snapshotCount,
     ttl_s_min: minLeaseTtl_s(config),
@@ -183,7 +186,12 @@ function serveClients(
   const passwords = new Passwords(deps.bcrypt, random, config.passwordCost);
   const context: ApiContext = {
     access: new Access({ stateMachine, clock, tokens, passwords, certAuth: config.clientCertAuth }),
-    ...{ replica, peers, clock, random, clusterId, memberId },
+    replica,
+    peers,
+    clock,
+    random,
+    clusterId,
+    memberId,
     header: new HeaderWriter(clusterId, memberId),
     limits: { request_bytes_max: config.request_bytes_max, txnOps_max: config.txnOps_max, quota_bytes: config.quota_bytes },
   };

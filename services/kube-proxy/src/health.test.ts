@@ -17,7 +17,8 @@ test("/healthz and /livez report each IP family, and only /healthz considers nod
     const { code, body } = (await respond(path, undefined))!;
     return [code, JSON.parse(String(body))];
   };
-  const [then, now] = [rfc3339(5_000), rfc3339(70_000)];
+  const then = rfc3339(5_000);
+  const now = rfc3339(70_000);
   const body = (lastUpdated: string, healthy: boolean) => ({
     lastUpdated,
     currentTime: now,

@@ -124,11 +124,9 @@ test("endpoints for this node come first, then those for its zone, if every read
     }).values();
     return rule!.backends.map((backend) => backend.replace(":1", ""));
   };
-  const [here, near, far] = [
-    { node: "w1", zone: "a" },
-    { node: "w2", zone: "a" },
-    { node: "w3", zone: "b" },
-  ];
+  const here = { node: "w1", zone: "a" };
+  const near = { node: "w2", zone: "a" };
+  const far = { node: "w3", zone: "b" };
   const all = { "10.1.0.1": here, "10.1.0.2": near, "10.1.0.3": far };
   assert.deepEqual(chosen(all, "a"), ["10.1.0.1"]);
   assert.deepEqual(chosen({ "10.1.0.2": near, "10.1.0.3": far }, "a"), ["10.1.0.2"], "none for this node: its zone");

@@ -62,7 +62,8 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
 
   test("an object is only admitted if its author may do what it describes", async () => {
     const kill = (selector: object) => ({ action: "pod-kill", mode: "all", selector });
-    const [own, foreign] = [kill({}), kill({ namespaces: ["default"] })];
+    const own = kill({});
+    const foreign = kill({ namespaces: ["default"] });
     const workflow = (template: object) => ({ entry: "a", templates: [{ name: "a", ...template }] });
     const schedule = (podChaos: object) => ({ schedule: "@every 1h", type: "PodChaos", podChaos });
     const write = async (verb: string[], kind: string, spec: object, metadata: object = {}) => {

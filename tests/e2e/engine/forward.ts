@@ -8,7 +8,8 @@ import { join as joinSockets } from "@flotilla/streaming";
 const [side, dir = "", ...ports] = process.argv.slice(2);
 
 for (const port of ports) {
-  const [tcp, unix] = [{ host: "127.0.0.1", port: Number(port) }, { path: join(dir, port) }];
+  const tcp = { host: "127.0.0.1", port: Number(port) };
+  const unix = { path: join(dir, port) };
   const [from, to] = side === "listen" ? [tcp, unix] : [unix, tcp];
   createServer({ allowHalfOpen: true }, (socket) => joinSockets(socket, createConnection({ ...to, allowHalfOpen: true }))).listen(from);
 }

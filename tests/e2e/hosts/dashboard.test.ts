@@ -94,7 +94,8 @@ describe("the dashboard of a multi-host cluster", { concurrency: 1, skip: proces
       const socket = new WebSocket(address);
       socket.binaryType = "arraybuffer";
       return new Promise<string>((resolve) => {
-        let [text, asked] = ["", false];
+        let text = "";
+        let asked = false;
         socket.onmessage = ({ data }) => {
           text += typeof data === "string" ? data : new TextDecoder().decode(data);
           // What is typed before the shell is ready gets lost.

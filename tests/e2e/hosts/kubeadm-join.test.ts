@@ -56,7 +56,8 @@ describe("kubeadm join adds a host to a Flotilla cluster", { concurrency: 1, ski
     await kube(["apply", "-f", "-"], [webPod("here", control.name), webPod("there", worker.name)].join("---"));
     await kube(["wait", "--for=condition=Ready", "pod/here", "pod/there", "--timeout=5m"]);
     const ip = async (pod: string) => JSON.parse(await kube(["get", "pod", pod, "-o", "json"])).status.podIP;
-    const [here, there] = [await ip("here"), await ip("there")];
+    const here = await ip("here");
+    const there = await ip("there");
     await eventually("a way there", async () => (await fetchFrom("here", `http://${there}:8080/`)) === "there\n");
     await eventually("a way back", async () => (await fetchFrom("there", `http://${here}:8080/`)) === "here\n");
     await kube(["create", "service", "clusterip", "web", "--tcp=80:8080"]);

@@ -100,16 +100,21 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
         },
         rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["configmaps"] }],
         namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "default" } },
-        ...{ sideEffects: "None", admissionReviewVersions: ["v1"] },
+        sideEffects: "None",
+        admissionReviewVersions: ["v1"],
       },
     ];
     const pod = {
-      ...{ apiVersion: "v1", kind: "Pod", metadata: { name: "hook", labels: { app: "hook" } } },
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "hook", labels: { app: "hook" } },
       spec: {
         nodeName: "ana",
         containers: [
           {
-            ...{ name: "hook", image: "busybox:1", command: ["/var/lib/flotilla/program/bin/node", "-e", WEBHOOK] },
+            name: "hook",
+            image: "busybox:1",
+            command: ["/var/lib/flotilla/program/bin/node", "-e", WEBHOOK],
             env: Object.entries({ KEY: key, CERT: cert }).map(([name, value]) => ({ name, value })),
             volumeMounts: dirs.map((mountPath, i) => ({ name: `folder-${i}`, mountPath, readOnly: true })),
             readinessProbe: { tcpSocket: { port: 8443 }, periodSeconds: 1 },

@@ -31,7 +31,8 @@ class Memory {
   figures(): Record<string, number> {
     const { samples_mb } = this;
     const quarter = Math.ceil(samples_mb.length / 4);
-    const [second, last] = [samples_mb.slice(quarter, 2 * quarter), samples_mb.slice(-quarter)];
+    const second = samples_mb.slice(quarter, 2 * quarter);
+    const last = samples_mb.slice(-quarter);
     return {
       secondQuarter_mb: round(median(second), 0),
       lastQuarter_mb: round(median(last), 0),

@@ -58,7 +58,8 @@ const LASTING_S = 2;
 const START_S = 20;
 
 export default async function chaos(args: string[]): Promise<Record<string, unknown>> {
-  const [rounds, watched_s] = [Number(args[0] ?? 3), Number(args[1] ?? 30)];
+  const rounds = Number(args[0] ?? 3);
+  const watched_s = Number(args[1] ?? 30);
   const cluster = new TestCluster("bench-chaos");
   const rootfs = busyboxRootfs();
   try {

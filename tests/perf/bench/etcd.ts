@@ -62,7 +62,8 @@ const GOALS = {
 /** Returns our figures divided by etcd's. */
 function ratios(ours: Figures, etcd: Figures): Record<string, number | undefined> {
   const of = (pick: (f: Figures) => number | undefined) => {
-    const [a, b] = [pick(ours), pick(etcd)];
+    const a = pick(ours);
+    const b = pick(etcd);
     return a === undefined || b === undefined ? undefined : round(a / b);
   };
   return {

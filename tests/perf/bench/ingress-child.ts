@@ -5,7 +5,8 @@ import { systemClock, systemRandom } from "@flotilla/process";
 
 const [port, backend] = process.argv.slice(2) as [string, string];
 const deps = { clock: systemClock, random: systemRandom, log: silentLogger };
-const [one, two] = [createHttp1(systemClock), createHttp2(systemClock)];
+const one = createHttp1(systemClock);
+const two = createHttp2(systemClock);
 const addresses = [backend];
 const balancer = new Balancer(() => addresses, systemClock);
 const forwarder = new Forwarder({ ...deps, balancer, transports: { http: one, https: one, h2c: two, h2: two } });

@@ -78,7 +78,10 @@ const children: ChildProcess[] = [];
 const start = (command: string, ...words: string[]) => children.push(spawn(command, words, { stdio: ["ignore", "ignore", "inherit"] }));
 try {
   await ip("", "link set lo up");
-  const [backend, haproxy, ours, kernel] = [8080, 8081, 8082, 8083];
+  const backend = 8080;
+  const haproxy = 8081;
+  const ours = 8082;
+  const kernel = 8083;
   writeFileSync(join(dir, "backend.cfg"), backendConfig(backend));
   writeFileSync(join(dir, "relay.cfg"), relayConfig(backend, haproxy));
   start("haproxy", "-db", "-q", "-f", join(dir, "backend.cfg"));

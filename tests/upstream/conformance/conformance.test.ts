@@ -9,7 +9,9 @@ import { publish, ResultFile, type Results, readPublished } from "./results.ts";
 import { outcomeOf, type Spec } from "./suite.ts";
 
 const spec = (name: string, conformance = true): Spec => ({ name, conformance, serial: false });
-const [POD, JOB, FEATURE] = [spec("[sig-node] Pods run"), spec("[sig-apps] Job ends"), spec("[sig-apps] Job is new", false)];
+const POD = spec("[sig-node] Pods run");
+const JOB = spec("[sig-apps] Job ends");
+const FEATURE = spec("[sig-apps] Job is new", false);
 const report = (State: string, Message?: string) => ({
   ContainerHierarchyTexts: [],
   ContainerHierarchyLabels: [],

@@ -25,7 +25,8 @@ test("a registry serves the images in a directory, and images share layers", asy
   try {
     const get = (path: string) => fetch(`http://${registry.host}/v2/${path}`);
     const json = async (path: string): Promise<any> => (await get(path)).json();
-    const [one, two] = [await json("e2e-test-images/one/manifests/1"), await json("two/manifests/2")];
+    const one = await json("e2e-test-images/one/manifests/1");
+    const two = await json("two/manifests/2");
     assert.equal(two.layers.length, 2);
     assert.deepEqual(two.layers[0], one.layers[0]);
     const blob = await get(`two/blobs/${one.layers[0].digest}`);

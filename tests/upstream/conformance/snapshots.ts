@@ -4,7 +4,8 @@ import { join } from "node:path";
 import type { TestCluster } from "../../support/cluster.ts";
 
 /** Upstream's binary and a directory with its CRDs, both from external-snapshotter. */
-const [PROGRAM, DEFINITIONS] = ["snapshot-controller", "snapshot-kinds"];
+const PROGRAM = "snapshot-controller";
+const DEFINITIONS = "snapshot-kinds";
 
 /**
  * Installs volume snapshot support if its controller is next to the suite. It isn't part of Kubernetes, but upstream's test clusters have

@@ -33,12 +33,21 @@ export class MemoryCluster {
     this.http = createServer();
     const network = new SimNetwork(simulator);
     const member = new SimMember(simulator, network, {
-      ...{ name: "m1", initialCluster: "m1=http://m1:2380", state: "new", rules: {}, limits: LIMITS },
-      ...{ plant() {}, onViolation() {} },
+      name: "m1",
+      initialCluster: "m1=http://m1:2380",
+      state: "new",
+      rules: {},
+      limits: LIMITS,
+      plant() {},
+      onViolation() {},
     });
     const nodes = ["cp1", "worker1"];
     const server = apiServer({
-      ...{ address: "10.0.0.1", etcdServers: [member.url], nodes, tamper() {}, onWrong() {} },
+      address: "10.0.0.1",
+      etcdServers: [member.url],
+      nodes,
+      tamper() {},
+      onWrong() {},
       started: ({ metrics, handle }) => {
         const { clock } = this;
         const deps = { clock, random: simulator.random, log: silent, metrics };

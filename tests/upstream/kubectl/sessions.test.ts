@@ -58,7 +58,11 @@ function terminal(cluster: MemoryCluster, address: string, namespace: string) {
   };
   const files = new Map([["config", JSON.stringify(config)]]);
   const env = {
-    ...{ clock: cluster.clock, random: seededRandom(1), files: filesOf(files), kubeconfig: "config", cache: new Map() },
+    clock: cluster.clock,
+    random: seededRandom(1),
+    files: filesOf(files),
+    kubeconfig: "config",
+    cache: new Map(),
     connect: () => createNodeHttp(address, {}),
   };
   const names = COMMANDS.map(({ name }) => name);

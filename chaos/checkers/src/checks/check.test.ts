@@ -196,7 +196,8 @@ function generate(seed: number, count: number, clients: number, unknownShare: nu
     return { client, call, effect, return: free[client]!, id: i, lost: random.next() < unknownShare };
   });
   let value: string | null = null;
-  let [mod, revision] = [0, 1];
+  let mod = 0;
+  let revision = 1;
   const out: Op[] = [];
   for (const p of planned.sort((a, b) => a.effect - b.effect)) {
     const dice = random.next();

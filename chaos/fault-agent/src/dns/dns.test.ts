@@ -49,7 +49,8 @@ test("the response appears to come from the queried server", () => {
 
 test("an IPv6 response has a UDP checksum", () => {
   const message = question("a.example");
-  const [client, server] = ["fd00000000000000000000000000000b", "fd00000000000000000000000000000a"];
+  const client = "fd00000000000000000000000000000b";
+  const server = "fd00000000000000000000000000000a";
   const size = (8 + message.length).toString(16).padStart(4, "0");
   const head = `0a0000000001${"0a0000000002"}86dd60000000${size}1140${client}${server}9c400035${size}0000`;
   const found = readQuery(Buffer.concat([Buffer.from(head, "hex"), message]))!;

@@ -131,7 +131,8 @@ test("connections that don't use HTTP/1 are tunneled", async () => {
 
 test("the proxy terminates TLS and re-encrypts, if the pod's certificate is valid", async (t) => {
   const env = { now_ms: systemClock.now(), random: seededRandom(1) };
-  const [front, inner] = [createCa("front", env), createCa("inner", env)];
+  const front = createCa("front", env);
+  const inner = createCa("inner", env);
   const server = { subject: { commonName: "web" }, altNames: ["web.example"], usages: ["server"] as const };
   const app = createTlsServer(issue(inner, server, env), (_, response) => response.end("secret")).listen(0, "127.0.0.1");
   await once(app, "listening");

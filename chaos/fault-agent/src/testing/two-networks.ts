@@ -21,7 +21,8 @@ export class TwoNetworks {
   private readonly started: ChildProcess[] = [];
 
   async create(): Promise<[NetworkNamespace, NetworkNamespace]> {
-    const [a, b] = [await this.namespace("10.9.9.1"), await this.namespace("10.9.9.2")];
+    const a = await this.namespace("10.9.9.1");
+    const b = await this.namespace("10.9.9.2");
     this.run(a, "ip", "link", "add", "eth0", "type", "veth", "peer", "name", "eth0", "netns", b.network.split("/")[2]!);
     for (const netns of [a, b]) {
       this.run(netns, "ip", "address", "add", `${netns.address}/24`, "dev", "eth0");

@@ -33,7 +33,8 @@ export function latencies(runs: readonly Seen[]): Latency[] {
             .map(({ start_ms, end_ms }) => end_ms - start_ms);
         }),
       );
-    const [before, after] = [of(({ end_ms }, injected_ms) => end_ms < injected_ms), of(({ end_ms }, injected_ms) => end_ms >= injected_ms)];
+    const before = of(({ end_ms }, injected_ms) => end_ms < injected_ms);
+    const after = of(({ end_ms }, injected_ms) => end_ms >= injected_ms);
     return { load, ...(before && { before }), ...(after && { after }) };
   });
 }

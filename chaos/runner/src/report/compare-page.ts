@@ -9,7 +9,8 @@ import { page } from "./page.ts";
 /** Shows two reports side by side, on the same axis. */
 export function comparePage(results: readonly [Result, Result], names: readonly [string, string]): string {
   const rows = (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
-    const [a, b] = [valuesOf(results[0], name), valuesOf(results[1], name)];
+    const a = valuesOf(results[0], name);
+    const b = valuesOf(results[1], name);
     return a.length > 0 && b.length > 0 ? [{ name, a, b, difference: compareMetric(a, b) }] : [];
   });
   const real = rows.filter(({ difference }) => difference.isReal);

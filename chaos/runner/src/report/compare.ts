@@ -18,7 +18,8 @@ const RUNS_MIN = 3;
  */
 export function compare(results: readonly [Result, Result], names: readonly [string, string]): string {
   const rows = (Object.keys(METRICS) as MetricName[]).flatMap((name) => {
-    const [a, b] = [valuesOf(results[0], name), valuesOf(results[1], name)];
+    const a = valuesOf(results[0], name);
+    const b = valuesOf(results[1], name);
     if (a.length === 0 || b.length === 0) return [];
     return [[METRICS[name], format(name, median(a)), format(name, median(b)), compareMetric(a, b).text]];
   });

@@ -25,7 +25,8 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
     if (values.length === 0) return [];
     const limit = set.get(name);
     const texts = values.map((value) => format(name, value));
-    const [low, high] = [format(name, Math.min(...values)), format(name, Math.max(...values))];
+    const low = format(name, Math.min(...values));
+    const high = format(name, Math.max(...values));
     return {
       name,
       label: METRICS[name],
@@ -42,6 +43,7 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
 
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
-  const [low, high] = [sorted[(sorted.length - 1) >> 1]!, sorted[sorted.length >> 1]!];
+  const low = sorted[(sorted.length - 1) >> 1]!;
+  const high = sorted[sorted.length >> 1]!;
   return low === high ? low : (low + high) / 2;
 }

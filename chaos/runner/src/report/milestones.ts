@@ -27,7 +27,8 @@ export function milestones(all: readonly Milestone[]): string {
     .flatMap(({ values, limit }) => [...values.flat(), limit ?? 0])
     .filter((value) => Number.isFinite(value) && value > 0);
   if (values.length === 0) return "";
-  const [low, high] = [Math.min(...values), Math.max(...values) * 1.05];
+  const low = Math.min(...values);
+  const high = Math.max(...values) * 1.05;
   const isLinear = high / low < LINEAR_MAX;
   const from = isLinear ? 0 : low * 0.8;
   const position = (value: number): string => {

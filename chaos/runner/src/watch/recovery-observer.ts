@@ -91,7 +91,8 @@ export class RecoveryObserver {
   /** Resolves when all elections are over and all pods replaced, or at the end of the run. */
   async results(): Promise<Pick<Observations, "elections" | "rescheduled_ms" | "detected_ms" | "unlisted_ms" | "waited_ms">> {
     const elections = (await Promise.all(this.elections)).flatMap((election) => election ?? []);
-    const [detected_ms, unlisted_ms] = [latest(await Promise.all(this.detections)), latest(await Promise.all(this.unlistings))];
+    const detected_ms = latest(await Promise.all(this.detections));
+    const unlisted_ms = latest(await Promise.all(this.unlistings));
     const rescheduled_ms = latest(await Promise.all(this.reschedulings));
     return { elections, detected_ms, unlisted_ms, rescheduled_ms, waited_ms: this.waited_ms };
   }

@@ -14,7 +14,8 @@ const pod = (uid: string, node: string, ready = true, kind = "ReplicaSet"): Stor
 
 test("deleted pods are replaced when as many others are ready", () => {
   const replacements = new Replacements();
-  const [a, b] = [pod("a", "worker1"), pod("b", "worker2")];
+  const a = pod("a", "worker1");
+  const b = pod("b", "worker2");
   replacements.expect([a, b], { ...NOTHING_HIT, pods: ["a"] });
   assert.equal(replacements.areReady([a, b]), false);
   assert.equal(replacements.areReady([b, pod("c", "worker1", false)]), false);

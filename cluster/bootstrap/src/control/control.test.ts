@@ -108,8 +108,10 @@ test("status warns about unreachable kubelets", async (t) => {
 test("a fault stays active although its process prints a terminal warning", async () => {
   const calls: string[] = [];
   const program = {
-    ...{ output: () => "started", errors: () => "Cannot read termcap database;\nusing dumb terminal settings.\n" },
-    ...{ onOutput() {}, exited: new Promise<undefined>(() => {}) },
+    output: () => "started",
+    errors: () => "Cannot read termcap database;\nusing dumb terminal settings.\n",
+    onOutput() {},
+    exited: new Promise<undefined>(() => {}),
     write: () => program.onOutput(),
     closeStdin: () => void calls.push("end"),
   };

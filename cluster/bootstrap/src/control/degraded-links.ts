@@ -47,7 +47,8 @@ async function egressInterfaces(
     }),
   );
   return [...Map.groupBy(routes, ({ device }) => device)].map(([device, same]) => ({
-    ...{ network: NETWORK, device },
+    network: NETWORK,
+    device,
     matches: same.flatMap(({ matches }) => matches),
   }));
 }

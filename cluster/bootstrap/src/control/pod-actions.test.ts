@@ -51,7 +51,8 @@ test("only processes in the cgroup of the container get the signal", {
 }, async () => {
   const dir = join(HIERARCHY!, `flotilla-test-${ID}`);
   mkdirSync(dir, { recursive: true });
-  const [inside, outside] = [spawn("sleep", ["100"]), spawn("sleep", ["100"])];
+  const inside = spawn("sleep", ["100"]);
+  const outside = spawn("sleep", ["100"]);
   try {
     writeFileSync(join(dir, "cgroup.procs"), `${inside.pid}`);
     const [program, ...args] = signalContainers("KILL", [ID]);

@@ -7,7 +7,9 @@ export class MultiHostCluster implements AnyCluster {
   readonly state = { wanted: "running" } as const;
   /** `machines` holds the result of the last poll. */
   readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover" | "machines"> = {
-    ...{ name: "kubernetes", apiPort: 6443, failover: "default" },
+    name: "kubernetes",
+    apiPort: 6443,
+    failover: "default",
     machines: [],
   };
   private readonly api: ApiClient;

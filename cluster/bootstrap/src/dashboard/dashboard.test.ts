@@ -34,11 +34,9 @@ function fakeActor(done: string[]) {
     save() {},
   });
   const actor = {
-    ...{
-      api,
-      leases,
-      hosts: { self: "berlin", run: async (host: string) => `{"time":"2026-01-01T00:00:00Z","level":"info","msg":"hello from ${host}"}\n` },
-    },
+    api,
+    leases,
+    hosts: { self: "berlin", run: async (host: string) => `{"time":"2026-01-01T00:00:00Z","level":"info","msg":"hello from ${host}"}\n` },
     act: async (action: ActRequest_Action, target: string) => ({
       components: [],
       message: `${ACTION_NAMES[action]} ${target}`,

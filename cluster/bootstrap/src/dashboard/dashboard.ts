@@ -50,7 +50,10 @@ export async function openHostDashboard(
     assets: assetsOf(install),
     routes: {
       ...sharedRoutes({
-        ...{ clock: deps.clock, layout, install, observer },
+        clock: deps.clock,
+        layout,
+        install,
+        observer,
         // Commands on the hosts need no --name.
         cluster: () => "flotilla",
         backend: {

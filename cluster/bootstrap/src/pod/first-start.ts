@@ -45,17 +45,32 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, machine: Po
   if (isResuming || (isFirst && !(await clusterExists(deps.clock, machine.otherControlPlanes)))) {
     replaceFile(FOUNDER, "");
     await init(deps, {
-      ...{ nodeName, address, certificateNames, token, certificateKey },
-      ...{ podSubnet: machine.podSubnet, serviceSubnet: machine.serviceSubnet, controlPlaneEndpoint: endpoint },
-      ...{ tokenTtl_ms: 0, skipTokenPrint: true, uploadCerts: "permanent", encryptPodNetwork: false },
+      nodeName,
+      address,
+      certificateNames,
+      token,
+      certificateKey,
+      podSubnet: machine.podSubnet,
+      serviceSubnet: machine.serviceSubnet,
+      controlPlaneEndpoint: endpoint,
+      tokenTtl_ms: 0,
+      skipTokenPrint: true,
+      uploadCerts: "permanent",
+      encryptPodNetwork: false,
       ignored: isResuming ? ["all"] : [],
     });
     deps.terminal.print("\nThis node created the cluster. The others join automatically.");
   } else {
     await removeLeftovers(layout);
     await join(deps, {
-      ...{ nodeName, address, endpoint, discoveryToken: token, bootstrapToken: token, hashes: [] },
-      ...{ discoveryTimeout_ms: JOIN_MS, behindNat: false },
+      nodeName,
+      address,
+      endpoint,
+      discoveryToken: token,
+      bootstrapToken: token,
+      hashes: [],
+      discoveryTimeout_ms: JOIN_MS,
+      behindNat: false,
       controlPlane: isControlPlane ? { certificateKey, certificateNames } : undefined,
       // The pod keeps its network when its container restarts, so an interrupted attempt may have left the bridge.
       ignored: [BRIDGE_CHECK],

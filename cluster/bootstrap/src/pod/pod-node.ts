@@ -53,8 +53,13 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
   const running: Component[] = [];
   const supervise = () => void running.push(createSupervisor(layout, name, deps, dashboardOptions(flags)));
   const machine = {
-    ...{ name, address, ordinal, ...readJoinCredentials(flags["join-dir"]) },
-    ...{ endpoint: flags.endpoint, podSubnet: flags["pod-cidr"], serviceSubnet: flags["service-cidr"] },
+    name,
+    address,
+    ordinal,
+    ...readJoinCredentials(flags["join-dir"]),
+    endpoint: flags.endpoint,
+    podSubnet: flags["pod-cidr"],
+    serviceSubnet: flags["service-cidr"],
     certificateNames: ["localhost", "127.0.0.1"],
     otherControlPlanes: network.others.filter(({ role }) => role === "control-plane").map(({ stable }) => stable),
   };

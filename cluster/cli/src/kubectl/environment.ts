@@ -23,7 +23,12 @@ export interface NodeSettings {
 export function nodeEnvironment({ clock, random, home, kubeconfig, editor, signal }: NodeSettings): Environment {
   const path = kubeconfig ?? join(home, ".kube/config");
   return {
-    ...{ clock, random, signal, kubeconfig: path, files: FILES, cache: new Map() },
+    clock,
+    random,
+    signal,
+    kubeconfig: path,
+    files: FILES,
+    cache: new Map(),
     connect: (context) => connection(context, path),
     input: () => text(process.stdin),
     stdin: process.stdin,

@@ -12,7 +12,9 @@ process.stdout.on("error", () => process.exit(1)); // happens with `kubectl logs
 const code = await kubectl(
   process.argv.slice(2),
   nodeEnvironment({
-    ...{ clock: systemClock, random: systemRandom, signal: interrupted.signal },
+    clock: systemClock,
+    random: systemRandom,
+    signal: interrupted.signal,
     home: env.HOME ?? homedir(),
     kubeconfig: env.KUBECONFIG || undefined,
     editor: env.KUBE_EDITOR || env.EDITOR || "vi",

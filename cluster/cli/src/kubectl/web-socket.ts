@@ -18,7 +18,10 @@ export async function openChannel(url: string, { headers, protocols, tls }: Chan
   const { ca, cert, key, insecureSkipVerify, serverName } = tls;
   const socket = new WebSocket(url.replace(/^http/, "ws"), [...protocols], {
     headers,
-    ...{ ca, cert, key, rejectUnauthorized: !insecureSkipVerify },
+    ca,
+    cert,
+    key,
+    rejectUnauthorized: !insecureSkipVerify,
     ...(serverName ? { servername: serverName } : {}),
   });
   const messages = received(socket);

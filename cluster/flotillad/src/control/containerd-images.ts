@@ -102,6 +102,13 @@ async function imagesOf(channel: Channel): Promise<CriImage[]> {
 
 const toMessages = ({ id, repoTags, repoDigests, size }: CriImage): Image[] =>
   (repoTags.length > 0 ? repoTags : [id]).map((tag) => ({
-    ...{ name: canonicalName(tag), rootfs: "", entrypoint: [], cmd: [], env: {}, workdir: "", id },
-    ...{ digest: repoDigests[0] ?? "", sizeBytes: Number(size) },
+    name: canonicalName(tag),
+    rootfs: "",
+    entrypoint: [],
+    cmd: [],
+    env: {},
+    workdir: "",
+    id,
+    digest: repoDigests[0] ?? "",
+    sizeBytes: Number(size),
   }));

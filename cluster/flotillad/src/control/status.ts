@@ -56,7 +56,8 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
   const { spec } = cluster;
   const etcdProgram = spec.etcd?.program ?? "";
   const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint, grpcTransport = "builtin" } = spec;
-  const [controlPlanes, workers] = [controlPlanesOf(spec).length, workersOf(spec).length];
+  const controlPlanes = controlPlanesOf(spec).length;
+  const workers = workersOf(spec).length;
   const flags = Object.entries(spec.flags).flatMap(([component, values]) =>
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );

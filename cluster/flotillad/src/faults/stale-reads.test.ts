@@ -5,7 +5,8 @@ import { StaleReads } from "./stale-reads.ts";
 const holding = { apply: async () => {}, effect: async () => ({ hits: 1, text: "" }), heal: async () => {} };
 
 test("only a response older than etcd's revision counts as an effect, and the effect is retained", async () => {
-  let [stored, served] = [10, 10];
+  let stored = 10;
+  let served = 10;
   const fault = new StaleReads(holding, { stored: async () => stored, served: async () => served });
   assert.equal((await fault.effect()).hits, 0);
   served = 11; // another write came between the two requests

@@ -112,7 +112,11 @@ export class NodeProvisioner {
     const provisioner = this;
     const { install, cniBinDir, registries, hosts } = this.deps;
     return {
-      ...{ layout: this.layout, install, cniBinDir, registries, hosts },
+      layout: this.layout,
+      install,
+      cniBinDir,
+      registries,
+      hosts,
       get spec() {
         return provisioner.spec();
       },

@@ -40,17 +40,20 @@ test("the Ingress or Gateway with the most specific host wins", () => {
   assert.equal(sourceOf("other.localhost"), "ingress default/wild");
   assert.equal(sourceOf("example.com"), "ingress default/all");
   assert.deepEqual(findHostRoute(hostRoutes, "shop.localhost"), {
-    ...{ host: "shop.localhost", source: "httproute default/shop", address: "172.30.0.202", http: 8080, https: 8443, isSecure: false },
+    host: "shop.localhost",
+    source: "httproute default/shop",
+    address: "172.30.0.202",
+    http: 8080,
+    https: 8443,
+    isSecure: false,
   });
   assert.deepEqual(findHostRoute(hostRoutes, "a.shop.localhost"), {
-    ...{
-      host: "*.shop.localhost",
-      source: "httproute default/sections",
-      address: "172.30.0.202",
-      http: undefined,
-      https: 8443,
-      isSecure: true,
-    },
+    host: "*.shop.localhost",
+    source: "httproute default/sections",
+    address: "172.30.0.202",
+    http: undefined,
+    https: 8443,
+    isSecure: true,
   });
   assert.equal(findHostRoute(hostRoutesOf([], [gateway], []), "web.localhost"), undefined);
 });

@@ -55,8 +55,10 @@ export function connectProvider(file: string, clock: Clock): Provider {
     },
     async remove(id, nodes) {
       const named = nodes.map(({ metadata, spec }) => ({
-        ...{ name: metadata.name!, providerID: spec?.providerID ?? "" },
-        ...{ labels: metadata.labels ?? {}, annotations: metadata.annotations ?? {} },
+        name: metadata.name!,
+        providerID: spec?.providerID ?? "",
+        labels: metadata.labels ?? {},
+        annotations: metadata.annotations ?? {},
       }));
       await channel.call(CloudProviderService.nodeGroupDeleteNodes, { id, nodes: named }, options);
     },

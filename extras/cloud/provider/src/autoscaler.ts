@@ -20,7 +20,9 @@ const OTHER_ERROR = 99;
 /** The `externalgrpc` service through which cluster-autoscaler resizes the node groups. */
 export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): ServiceBinding {
   const shown = ({ id, min, max, target, type }: NodeGroup) => ({
-    ...{ id, minSize: min, maxSize: max },
+    id,
+    minSize: min,
+    maxSize: max,
     debug: `${id}: ${target} instances of the type ${type}, ${min} to ${max} are possible`,
   });
   const groupOf = async (node: ExternalGrpcNode | undefined): Promise<NodeGroup | undefined> => {

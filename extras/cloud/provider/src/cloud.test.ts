@@ -27,7 +27,10 @@ async function startCloud(t: TestContext) {
   const tls = autoscalerTls(dir, { address: "127.0.0.1", port: 0 }, { now_ms: Date.now(), random });
   const cloud = await createCloud(
     {
-      ...{ clock: systemClock, random, log: silentLogger, machines },
+      clock: systemClock,
+      random,
+      log: silentLogger,
+      machines,
       store: { records: emptyRecords(), save() {} },
       disks: {
         create: async () => {},
@@ -43,7 +46,11 @@ async function startCloud(t: TestContext) {
       },
     },
     {
-      ...{ address: "127.0.0.1", token: TOKEN, tls, port: 0, autoscalerPort: 0 },
+      address: "127.0.0.1",
+      token: TOKEN,
+      tls,
+      port: 0,
+      autoscalerPort: 0,
       zones: ["a", "b"].map((id) => ({ id, region: "r" })),
       groups: [parseGroup("pool=0:2:small")],
       loadBalancerAddresses: parseAddressRanges("10.0.0.1-10.0.0.2"),
@@ -111,14 +118,25 @@ test("a load balancer has an address and forwards to its instances while they ex
   const spec: LoadBalancerSpec = {
     listeners: [{ protocol: "TCP", port: 80, instancePort: 30080 }],
     instances: [w1!.id, w2!.id],
-    ...{ healthPort: 31000, sourceRanges: ["192.0.2.0/24"], affinity_s: 60, keepsClientAddress: true, ipFamilies: ["IPv4"] },
+    healthPort: 31000,
+    sourceRanges: ["192.0.2.0/24"],
+    affinity_s: 60,
+    keepsClientAddress: true,
+    ipFamilies: ["IPv4"],
   };
   assert.deepEqual((await client.put("load-balancers", "web", spec)).addresses, ["10.0.0.1"]);
   assert.deepEqual(seen.rules, [
     {
-      ...{ key: "TCP 10.0.0.1:80", protocol: "TCP", address: "10.0.0.1", port: 80, service: "web:80" },
+      key: "TCP 10.0.0.1:80",
+      protocol: "TCP",
+      address: "10.0.0.1",
+      port: 80,
+      service: "web:80",
       backends: ["172.30.0.21:30080", "172.30.0.22:30080"],
-      ...{ affinity_ms: 60_000, sources: ["192.0.2.0/24"], preserveSource: ["10.9.9.9/32"], healthPort: 31000 },
+      affinity_ms: 60_000,
+      sources: ["192.0.2.0/24"],
+      preserveSource: ["10.9.9.9/32"],
+      healthPort: 31000,
     },
   ]);
   assert.deepEqual((await client.put("load-balancers", "b", { ...spec, address: "10.0.0.2" })).addresses, ["10.0.0.2"]);

@@ -36,7 +36,9 @@ export function connectMachines(socket: string, clock: Clock): Machines {
     async list() {
       const { machines } = await channel.call(ControlService.listMachines, {}, options);
       return machines.map(({ name, role, addresses, state, labels }) => ({
-        ...{ name, addresses, labels },
+        name,
+        addresses,
+        labels,
         isControlPlane: role === "control-plane",
         isOn: state === "running" || state === "paused",
       }));

@@ -5,7 +5,9 @@ import { adopt, emptiestZone } from "./zones.ts";
 
 const ZONES = ["a", "b", "c"].map((id) => ({ id, region: "r" }));
 const machine = (name: string, zone?: string): Machine => ({
-  ...{ name, isOn: true, addresses: [] },
+  name,
+  isOn: true,
+  addresses: [],
   isControlPlane: name.startsWith("cp"),
   labels: zone ? { "topology.kubernetes.io/zone": zone } : {},
 });

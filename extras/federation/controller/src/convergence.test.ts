@@ -55,7 +55,7 @@ function world(random: Random) {
       });
     await f.run(1 + randomInt(random, 5));
   };
-  return { ...f, members: members, step, web };
+  return { ...f, members, step, web };
 }
 
 for (let seed = 1; seed <= 12; seed++) {

@@ -11,7 +11,8 @@ test("during a write outage, probes back off, never overlap on one object, and m
   const clock = new FakeClock();
   const reports: { ok: boolean; at: number }[] = [];
   const waiting = new Set<string>();
-  let [isDown, written] = [false, 0];
+  let isDown = false;
+  let written = 0;
   const patch = async (_kind: unknown, name: string, _patch: unknown, { signal }: { signal: AbortSignal }) => {
     written++;
     assert.ok(!waiting.has(name), `a second write to ${name}`);

@@ -21,13 +21,15 @@ export function differencesOf(before: Table, after: Table, texts: Texts): Differ
     new Map<string, string>(factsOf(key, table, texts).filter(([label]: Fact) => !volatile.has(label)));
   const found: Difference[] = [];
   for (const key of new Set([...before.keys(), ...after.keys()])) {
-    const [old, fresh] = [before.get(key), after.get(key)];
+    const old = before.get(key);
+    const fresh = after.get(key);
     if (VOLATILE_TYPES.includes(typeOf(key)) || sameEntry(old, fresh)) continue;
     if (!old || !fresh) {
       found.push({ key, kind: old ? "gone" : "new", changes: [] });
       continue;
     }
-    const [was, is] = [facts(key, before), facts(key, after)];
+    const was = facts(key, before);
+    const is = facts(key, after);
     const changes = [...new Set([...was.keys(), ...is.keys()])]
       .map((label) => ({ label, before: was.get(label) ?? "–", after: is.get(label) ?? "–" }))
       .filter((change) => change.before !== change.after);

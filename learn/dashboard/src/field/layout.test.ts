@@ -18,7 +18,8 @@ test("hit testing finds each node and pod where it is drawn", () => {
   const layout = fieldLayout({ machines: 100, maxPods: 20, width_px: 800, height_px: 400 });
   for (const machine of [0, 7, 99]) {
     for (const pod of [0, 5, 19]) {
-      const [corner, inner] = [machineAt(layout, machine), podAt(layout, pod)];
+      const corner = machineAt(layout, machine);
+      const inner = podAt(layout, pod);
       assert.deepEqual(hitAt(layout, { x: corner.x + inner.x + 1, y: corner.y + inner.y + 1 }), { machine, pod });
     }
   }

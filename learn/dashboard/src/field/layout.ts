@@ -64,7 +64,8 @@ export function podAt(layout: FieldLayout, index: number): Point {
 
 /** Returns the node and the pod at this point. */
 export function hitAt(layout: FieldLayout, { x, y }: Point): { machine: number; pod?: number } | undefined {
-  const [column, row] = [Math.floor(x / (layout.width_px + GAP_PX)), Math.floor(y / (layout.height_px + GAP_PX))];
+  const column = Math.floor(x / (layout.width_px + GAP_PX));
+  const row = Math.floor(y / (layout.height_px + GAP_PX));
   if (column < 0 || row < 0 || column >= layout.columns) return undefined;
   const machine = row * layout.columns + column;
   const corner = machineAt(layout, machine);

@@ -43,7 +43,10 @@ export function useGuide(): GuideState {
     if (isOver) setPlayed({ ...played, after: rolesOf(fleet, roles.isolated) });
   }, [isOver]);
   return {
-    ...{ at, step, roles, played },
+    at,
+    step,
+    roles,
+    played,
     isReady: fleet.workers.length > 0 && fleet.workers.every(({ entry }) => entry.ready),
     begin(choice) {
       if (played) return;

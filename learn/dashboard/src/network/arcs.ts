@@ -21,7 +21,8 @@ export function pathBetween(from: number, to: number, widest: number): string {
   const share = widest > 0 ? Math.abs(to - from) / widest : 0;
   // The middle of this curve has three quarters of the height of its control points.
   const height = (LOWEST_PX + (STRIP_HEIGHT_PX - LOWEST_PX - LEGEND_PX) * share) / 0.75;
-  const [ground, top] = [STRIP_HEIGHT_PX, STRIP_HEIGHT_PX - height];
+  const ground = STRIP_HEIGHT_PX;
+  const top = STRIP_HEIGHT_PX - height;
   const bend = (to - from) / 5;
   return `M${round(from)} ${ground}C${round(from + bend)} ${round(top)} ${round(to - bend)} ${round(top)} ${round(to)} ${ground}`;
 }
@@ -37,7 +38,8 @@ export function arcsOf(anchors: readonly Anchor[], members: readonly string[], f
   });
   for (const fault of faults) links.set(`${fault.a} ${fault.b}`, { a: fault.a, b: fault.b, fault });
   return [...links.values()].flatMap((link) => {
-    const [from, to] = [positions.get(link.a), positions.get(link.b)];
+    const from = positions.get(link.a);
+    const to = positions.get(link.b);
     return from === undefined || to === undefined ? [] : [{ ...link, path: pathBetween(from, to, widest) }];
   });
 }

@@ -22,7 +22,8 @@ export function useMessages(strip: RefObject<HTMLElement | null>, anchors: reado
     const positions = new Map(anchors.map(({ name, x }) => [name, x]));
     const widest = Math.max(...positions.values()) - Math.min(...positions.values());
     const send = (kind: string, from: string, to: string, delay: number) => {
-      const [start, end] = [positions.get(from), positions.get(to)];
+      const start = positions.get(from);
+      const end = positions.get(to);
       const link = arcs.find(({ a, b }) => (a === from && b === to) || (a === to && b === from));
       if (link?.fault?.action.startsWith("cut")) return;
       if (start === undefined || end === undefined || container.querySelectorAll(".message").length >= LIMIT) return;

@@ -50,7 +50,8 @@ export function ObjectList() {
   const dashboard = useDashboard();
   const { editor } = useTexts();
   const [filter, setFilter] = useState("");
-  const [type, namespace] = [dashboard.editor.type.value, dashboard.editor.namespace.value];
+  const type = dashboard.editor.type.value;
+  const namespace = dashboard.editor.namespace.value;
   const { kinds, namespaces, list, problem } = useObjects(type, namespace);
   const isNamespaced = kinds.find((kind) => kind.type === type)?.namespaced ?? true;
   const rows = list?.rows.filter((row) => `${row.namespace} ${row.name}`.includes(filter)) ?? [];

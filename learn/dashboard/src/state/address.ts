@@ -17,7 +17,8 @@ export function parseViewState(hash: string): ViewState {
     return value > 0 ? value : undefined;
   };
   const on = values.get("on");
-  const [at, compared] = [parseTime("at"), parseTime("with")];
+  const at = parseTime("at");
+  const compared = parseTime("with");
   return {
     ...(at !== undefined && { at }),
     ...(compared !== undefined && { with: compared }),

@@ -82,7 +82,8 @@ export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">
       if (of) await load(of, values);
     },
     async apply() {
-      const [of, sent] = [edited.peek(), draft.peek()];
+      const of = edited.peek();
+      const sent = draft.peek();
       if (!of || !sent || sent.hidden || busy.peek()) return;
       busy.value = true;
       notify();
@@ -98,7 +99,8 @@ export function createEditor(requests: Pick<Requests, "yaml" | "edit" | "apply">
       }
     },
     takeMerged() {
-      const [of, merged] = [edited.peek(), draft.peek()?.problem?.merged];
+      const of = edited.peek();
+      const merged = draft.peek()?.problem?.merged;
       if (of && merged) keep(of, { ...merged, hidden: false });
     },
   };

@@ -35,7 +35,8 @@ export class EventLog {
   }
 
   private firstAt(at: number): number {
-    let [low, high] = [0, this.events.length];
+    let low = 0;
+    let high = this.events.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.events[middle]!.at < at) low = middle + 1;

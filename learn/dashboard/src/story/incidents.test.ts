@@ -81,7 +81,11 @@ test("a fault, and unrelated events much later", () => {
 
 test("a node partitioned from two others is one incident, which ends with the last cut", () => {
   const cut = (at: number, id: number, other: string): ClusterEvent => ({
-    ...{ at, type: "fault-started", fault: `fault/${id}`, action: "cut", targets: ["machine/cp1", `machine/${other}`] },
+    at,
+    type: "fault-started",
+    fault: `fault/${id}`,
+    action: "cut",
+    targets: ["machine/cp1", `machine/${other}`],
   });
   const events: ClusterEvent[] = [
     { at: -9000, type: "probe", probe: "writes", ok: false },

@@ -34,7 +34,8 @@ export class FakeCluster {
       servicesPort: 7080,
     });
     const names = (prefix: string, count: number) => Array.from({ length: count }, (_, at) => `${prefix}${at + 1}`);
-    const [controlPlanes, workers] = [names("cp", size.controlPlanes), names("worker", size.workers)];
+    const controlPlanes = names("cp", size.controlPlanes);
+    const workers = names("worker", size.workers);
     controlPlanes.forEach((name, at) => {
       this.addMachine(name, "control-plane", `172.30.0.${11 + at}`);
       const log = { term: 3, last: 4210, committed: 4210, applied: 4210, revision: 3977, dbBytes: 2_400_000 };

@@ -73,7 +73,11 @@ export async function serveFake(dir: string, size: FakeSize, port = 0, start?: n
   };
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-    ...{ cluster, objects, experiments, labs, disconnect },
+    cluster,
+    objects,
+    experiments,
+    labs,
+    disconnect,
     now: () => world.now(),
     pass: (ms) => world.pass(ms),
     close() {

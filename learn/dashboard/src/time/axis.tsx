@@ -98,7 +98,9 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
   const theme = useSettings().theme.value;
   useEffect(() => {
     const draw = () => {
-      const [picked, trace, compared] = [dashboard.event.value, dashboard.trace.value, dashboard.comparedTime.value];
+      const picked = dashboard.event.value;
+      const trace = dashboard.trace.value;
+      const compared = dashboard.comparedTime.value;
       void dashboard.eventsVersion.value; // subscribe to new events
       if (!canvas.current) return;
       drawAxis(canvas.current, {

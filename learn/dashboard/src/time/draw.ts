@@ -27,7 +27,8 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
   const context = canvas.getContext("2d");
   if (!context) return;
   const height = RULER_PX + ROWS.length * row_px;
-  const [width_px, height_px] = [Math.round(view.width_px * devicePixelRatio), Math.round(height * devicePixelRatio)];
+  const width_px = Math.round(view.width_px * devicePixelRatio);
+  const height_px = Math.round(height * devicePixelRatio);
   if (canvas.width !== width_px || canvas.height !== height_px) Object.assign(canvas, { width: width_px, height: height_px });
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
   context.clearRect(0, 0, view.width_px, height);

@@ -16,10 +16,8 @@ test("only what was applied before is removed", () => {
 });
 
 test("containers are merged by name", () => {
-  const [web, log] = [
-    { name: "web", image: "web:1" },
-    { name: "log", image: "log:1" },
-  ];
+  const web = { name: "web", image: "web:1" };
+  const log = { name: "log", image: "log:1" };
   const changed = { ...web, image: "web:2" };
   const patch: any = threeWayPatch(pod, withContainers(web, log), withContainers(changed, log), withContainers(web, log));
   assert.deepEqual(patch.spec.containers, [{ name: "web", image: "web:2" }]);

@@ -66,7 +66,13 @@ export const apiResources = command({
 
 /** Converts a kind to an APIResource. */
 const resourceOf = ({ resource, singular, namespaced, group, version, kind, verbs, shortNames, categories }: Kind): object => ({
-  ...{ name: resource, singularName: singular, namespaced, ...(group && { group }), version, kind, verbs },
+  name: resource,
+  singularName: singular,
+  namespaced,
+  ...(group && { group }),
+  version,
+  kind,
+  verbs,
   ...(shortNames.length > 0 && { shortNames }),
   ...(categories.length > 0 && { categories }),
 });

@@ -27,7 +27,8 @@ export const cp = command({
   flags: FLAGS,
   async run(call) {
     if (!hasLength(call.args, 2)) throw new CommandError("source and destination are required");
-    const [from, to] = [parseFileSpec(call.args[0]), parseFileSpec(call.args[1])];
+    const from = parseFileSpec(call.args[0]);
+    const to = parseFileSpec(call.args[1]);
     if (from.pod && to.pod) throw new CommandError("one of src or dest must be a local file specification");
     if (from.path === "" || to.path === "") throw new CommandError("filepath can not be empty");
     if (from.pod) return copyFrom(call, from as Remote, to.path);

@@ -101,7 +101,10 @@ async function targets(call: DeleteCall): Promise<{ found: Found[]; errors: unkn
   const { flags, kinds, namespace, server, env, context, args } = call;
   if (isGivenFiles(flags)) return readFiles(env, kinds, flags, context);
   const wanted = await select(kinds, readArguments(args), {
-    ...{ namespace, allNamespaces: flags["all-namespaces"], all: flags.all, selector: flags.selector },
+    namespace,
+    allNamespaces: flags["all-namespaces"],
+    all: flags.all,
+    selector: flags.selector,
     fieldSelector: flags["field-selector"],
   });
   const named = wanted.filter((each) => each.type === "one");

@@ -40,7 +40,8 @@ export const diff = command({
       if (changes === "") continue;
       differs = true;
       const name = `${apiVersionOf(each.kind).replace("/", ".")}.${each.kind.kind}.${each.namespace ?? ""}.${each.name}`;
-      const [old, now] = [`/tmp/LIVE-${dir}/${name}`, `/tmp/MERGED-${dir}/${name}`];
+      const old = `/tmp/LIVE-${dir}/${name}`;
+      const now = `/tmp/MERGED-${dir}/${name}`;
       const time = new Date(env.clock.now()).toISOString().replace("T", " ").replace("Z", "000000 +0000");
       print(`diff -u -N ${old} ${now}\n--- ${old}\t${time}\n+++ ${now}\t${time}\n${changes}`);
     }

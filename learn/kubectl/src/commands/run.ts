@@ -87,7 +87,8 @@ function podOf({ args, flags }: RunCall, name: string): KubeObject {
   const labels = flags.labels === "" ? { run: name } : labelsOf(flags.labels);
   const annotations = Object.fromEntries(flags.annotations.map((pair) => [beforeFirst(pair, "="), pair.slice(pair.indexOf("=") + 1)]));
   const container = {
-    ...{ name, image: flags.image },
+    name,
+    image: flags.image,
     ...(words.length === 0 ? {} : { [flags.command ? "command" : "args"]: words }),
     ...(flags.port === "" ? {} : { ports: [{ containerPort: Number(flags.port) }] }),
     ...(flags.env.length === 0 ? {} : { env: flags.env.map(variable) }),

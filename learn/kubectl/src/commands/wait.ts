@@ -64,8 +64,10 @@ export const wait = command({
 
 const targets = (call: WaitCall): Promise<Targets> =>
   findTargets(call, call.args, {
-    ...{ all: call.flags.all, allNamespaces: call.flags["all-namespaces"] },
-    ...{ selector: call.flags.selector, fieldSelector: call.flags["field-selector"] },
+    all: call.flags.all,
+    allNamespaces: call.flags["all-namespaces"],
+    selector: call.flags.selector,
+    fieldSelector: call.flags["field-selector"],
   });
 
 const late = ({ kind, name }: Found) => new CommandError(`timed out waiting for the condition on ${kind.resource}/${name}`);

@@ -70,7 +70,8 @@ test("a truncated archive is an error", async () => {
 });
 
 test("a negative size is an error, in octal and in base 256", async () => {
-  const [SIZE, CHECKSUM] = [124, 148];
+  const SIZE = 124;
+  const CHECKSUM = 148;
   for (const size of [Buffer.from("-0000001000\0"), Buffer.from("fffffffffffffffffffffe00", "hex")]) {
     const archive = Buffer.from(await writeTar([entry("a")]));
     archive.set(size, SIZE);

@@ -104,7 +104,8 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
   let requests: ResourceList = {};
   let limits: ResourceList = {};
   for (const { metadata, spec } of pods) {
-    const [request, limit] = [podRequests(spec), podLimits(spec)];
+    const request = podRequests(spec);
+    const limit = podLimits(spec);
     requests = addResourceLists(requests, request);
     limits = addResourceLists(limits, limit);
     const cells = ["cpu", "memory"].flatMap((name) => [share(name, request[name]), share(name, limit[name])]);

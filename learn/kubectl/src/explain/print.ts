@@ -6,7 +6,8 @@ const VALUES_MAX = 4;
 /** Word-wraps text to this width. Longer words aren't split. */
 export function wrapped(text: string, width: number): string {
   const lines = text.split("\n").map((line) => {
-    let [result, last] = ["", 0];
+    let result = "";
+    let last = 0;
     for (const [, space = "", word = ""] of line.matchAll(/(\s*)(\S+)/g)) {
       const isNew = last > 0 && last + space.length + word.length > width;
       result += isNew ? `\n${word}` : space + word;

@@ -20,12 +20,19 @@ export type Flags = Readonly<Record<string, Flag<any>>>;
 export type Values<F extends Flags> = { readonly [K in keyof F]: F[K] extends Flag<infer T> ? T : never };
 
 export const bool = (help: string, short?: string, initial = false): Flag<boolean> => ({
-  ...{ initial, help, short, shown: String(initial), bare: "true" },
+  initial,
+  help,
+  short,
+  shown: String(initial),
+  bare: "true",
   parse: boolOf,
 });
 
 export const text = (help: string, short?: string, initial = ""): Flag<string> => ({
-  ...{ initial, help, short, shown: `'${initial}'` },
+  initial,
+  help,
+  short,
+  shown: `'${initial}'`,
   parse: (value) => value,
 });
 
@@ -33,19 +40,27 @@ export const int = (help: string, initial = 0): Flag<number> => ({ initial, help
 
 /** A duration in milliseconds, such as 5m30s. */
 export const duration = (help: string, initial_ms = 0): Flag<number> => ({
-  ...{ initial: initial_ms, help, shown: `${initial_ms / 1000}s` },
+  initial: initial_ms,
+  help,
+  shown: `${initial_ms / 1000}s`,
   parse: durationOf,
 });
 
 /** A comma-separated list. The flag may be repeated. */
 export const list = (help: string, short?: string): Flag<readonly string[]> => ({
-  ...{ initial: [], help, short, shown: "[]" },
+  initial: [],
+  help,
+  short,
+  shown: "[]",
   parse: (value, before = []) => [...before, ...(value === "" ? [] : value.split(","))],
 });
 
 /** Values that may contain commas. The flag may be repeated. */
 export const repeated = (help: string, short?: string): Flag<readonly string[]> => ({
-  ...{ initial: [], help, short, shown: "[]" },
+  initial: [],
+  help,
+  short,
+  shown: "[]",
   parse: (value, before = []) => [...before, value],
 });
 

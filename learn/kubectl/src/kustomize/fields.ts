@@ -27,8 +27,13 @@ export function changeFields(from: unknown, path: string, change: (value: unknow
 
 /** The path of each kind's pod template. */
 export const TEMPLATES: Readonly<Record<string, string>> = {
-  ...{ Deployment: "spec/template/", ReplicaSet: "spec/template/", DaemonSet: "spec/template/", StatefulSet: "spec/template/" },
-  ...{ ReplicationController: "spec/template/", Job: "spec/template/", CronJob: "spec/jobTemplate/spec/template/" },
+  Deployment: "spec/template/",
+  ReplicaSet: "spec/template/",
+  DaemonSet: "spec/template/",
+  StatefulSet: "spec/template/",
+  ReplicationController: "spec/template/",
+  Job: "spec/template/",
+  CronJob: "spec/jobTemplate/spec/template/",
 };
 export const podSpecPath = (kind: string): string | undefined =>
   kind === "Pod" ? "spec/" : kind === "PodTemplate" ? "template/spec/" : TEMPLATES[kind] && `${TEMPLATES[kind]}spec/`;

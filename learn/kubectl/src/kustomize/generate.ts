@@ -41,7 +41,8 @@ export async function generate(
   const labels = { ...common.labels, ...options.labels };
   const annotations = { ...common.annotations, ...options.annotations };
   const metadata = {
-    ...{ name, ...(namespace && { namespace }) },
+    name,
+    ...(namespace && { namespace }),
     ...(Object.keys(labels).length > 0 && { labels }),
     ...(Object.keys(annotations).length > 0 && { annotations }),
   };
@@ -91,7 +92,8 @@ export function addGenerated(resources: Resource[], made: Resource, behavior: Ge
     return;
   }
   if (!old) throw new CommandError(`merging from generator: id ${made.id} does not exist; cannot merge or replace`);
-  const [before, now] = [old.object as WithData, made.object as WithData];
+  const before = old.object as WithData;
+  const now = made.object as WithData;
   const isMerged = behavior === "merge";
   for (const field of ["data", "binaryData"] as const) {
     const values = { ...(isMerged && before[field]), ...now[field] };

@@ -111,10 +111,19 @@ interface Fields {
 
 const OPTIONS: Record<keyof GeneratorOptions, true> = { labels: true, annotations: true, disableNameSuffixHash: true, immutable: true };
 const SELECTOR: Record<keyof Selector, true> = {
-  ...{ group: true, version: true, kind: true, name: true, namespace: true, labelSelector: true, annotationSelector: true },
+  group: true,
+  version: true,
+  kind: true,
+  name: true,
+  namespace: true,
+  labelSelector: true,
+  annotationSelector: true,
 };
 const PATCH: Record<keyof Patch, true | Fields> = {
-  ...{ path: true, patch: true, target: SELECTOR, options: { allowNameChange: true, allowKindChange: true } },
+  path: true,
+  patch: true,
+  target: SELECTOR,
+  options: { allowNameChange: true, allowKindChange: true },
 };
 const CONFIG_MAP = {
   name: true,
@@ -129,20 +138,42 @@ const CONFIG_MAP = {
 const SECRET: Record<keyof Generator, true | Fields> = { ...CONFIG_MAP, type: true };
 const FIELD_OPTIONS: Record<keyof FieldOptions, true> = { delimiter: true, index: true, create: true };
 const REPLACEMENT: Record<keyof Replacement, true | Fields> = {
-  ...{ path: true, source: { ...SELECTOR, fieldPath: true, options: FIELD_OPTIONS }, sourceValue: true },
+  path: true,
+  source: { ...SELECTOR, fieldPath: true, options: FIELD_OPTIONS },
+  sourceValue: true,
   targets: { select: SELECTOR, reject: SELECTOR, fieldPaths: true, options: FIELD_OPTIONS },
 };
 const LABELS: Record<keyof Labels, true | Fields> = {
-  ...{ pairs: true, includeSelectors: true, includeTemplates: true },
+  pairs: true,
+  includeSelectors: true,
+  includeTemplates: true,
   fields: { path: true, kind: true, group: true, version: true, create: true },
 };
 const IMAGE: Record<keyof Image, true> = { name: true, newName: true, newTag: true, tagSuffix: true, digest: true };
 
 const FIELDS: Record<keyof Kustomization, true | Fields> = {
-  ...{ apiVersion: true, kind: true, metadata: true, resources: true, bases: true, components: true, namespace: true },
-  ...{ namePrefix: true, nameSuffix: true, commonLabels: true, labels: LABELS, commonAnnotations: true, configMapGenerator: CONFIG_MAP },
-  ...{ secretGenerator: SECRET, generatorOptions: OPTIONS, images: IMAGE, replicas: { name: true, count: true }, patches: PATCH },
-  ...{ patchesStrategicMerge: true, patchesJson6902: PATCH, replacements: REPLACEMENT, sortOptions: { order: true } },
+  apiVersion: true,
+  kind: true,
+  metadata: true,
+  resources: true,
+  bases: true,
+  components: true,
+  namespace: true,
+  namePrefix: true,
+  nameSuffix: true,
+  commonLabels: true,
+  labels: LABELS,
+  commonAnnotations: true,
+  configMapGenerator: CONFIG_MAP,
+  secretGenerator: SECRET,
+  generatorOptions: OPTIONS,
+  images: IMAGE,
+  replicas: { name: true, count: true },
+  patches: PATCH,
+  patchesStrategicMerge: true,
+  patchesJson6902: PATCH,
+  replacements: REPLACEMENT,
+  sortOptions: { order: true },
 };
 
 /** Fields that only the real kubectl supports. They need external binaries or are deprecated. */
@@ -164,7 +195,10 @@ function checkFields(value: unknown, fields: Fields, path: string): void {
 }
 
 const REPLACED: Partial<Record<keyof Kustomization, string>> = {
-  ...{ bases: "resources", commonLabels: "labels", patchesJson6902: "patches", patchesStrategicMerge: "patches" },
+  bases: "resources",
+  commonLabels: "labels",
+  patchesJson6902: "patches",
+  patchesStrategicMerge: "patches",
 };
 
 /** Returns kustomize's warnings about deprecated fields. */

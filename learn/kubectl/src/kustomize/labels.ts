@@ -14,9 +14,12 @@ const IN_TEMPLATES = [...AFFINITIES, "topologySpreadConstraints/labelSelector/ma
 
 /** Selectors that get the labels, also if they have none yet. */
 const SELECTORS: Readonly<Record<string, string>> = {
-  ...{ Service: "spec/selector", ReplicationController: "spec/selector" },
-  ...{ Deployment: "spec/selector/matchLabels", ReplicaSet: "spec/selector/matchLabels" },
-  ...{ DaemonSet: "spec/selector/matchLabels", StatefulSet: "spec/selector/matchLabels" },
+  Service: "spec/selector",
+  ReplicationController: "spec/selector",
+  Deployment: "spec/selector/matchLabels",
+  ReplicaSet: "spec/selector/matchLabels",
+  DaemonSet: "spec/selector/matchLabels",
+  StatefulSet: "spec/selector/matchLabels",
 };
 /** Selectors that only get them if they have some. */
 const OTHER_SELECTORS: Readonly<Record<string, readonly string[]>> = {

@@ -35,7 +35,9 @@ export async function deleteObject(
   { cascade: propagationPolicy, grace_s, "dry-run": dryRun }: DeleteOptions,
 ): Promise<string | undefined> {
   const options = {
-    ...{ kind: "DeleteOptions", apiVersion: "v1", propagationPolicy },
+    kind: "DeleteOptions",
+    apiVersion: "v1",
+    propagationPolicy,
     ...(grace_s < 0 ? {} : { gracePeriodSeconds: grace_s }),
     ...(dryRun === "server" ? { dryRun: ["All"] } : {}),
   };

@@ -51,7 +51,9 @@ export async function changeMetadata(
 ): Promise<void> {
   const { flags, server } = call;
   const targets = await findTargets(call, resources, {
-    ...{ all: flags.all, allNamespaces: flags["all-namespaces"], selector: flags.selector },
+    all: flags.all,
+    allNamespaces: flags["all-namespaces"],
+    selector: flags.selector,
     fieldSelector: flags["field-selector"],
   });
   if (!targets.single && flags["resource-version"] !== "")

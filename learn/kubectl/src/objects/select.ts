@@ -30,7 +30,8 @@ export interface SelectOptions {
 export async function select(kinds: Kinds, named: Named, options: SelectOptions): Promise<Wanted[]> {
   const { types: given, names, pairs } = named;
   const { all, subresource, oneType } = options;
-  const [selector, fieldSelector] = [options.selector?.trim(), options.fieldSelector?.trim()];
+  const selector = options.selector?.trim();
+  const fieldSelector = options.fieldSelector?.trim();
   if (all && (selector || fieldSelector)) throw new CommandError("setting 'all' parameter but found a non empty selector. ");
   const types = (await Promise.all(given.map(async (type) => (await kinds.category(type)) ?? [type]))).flat();
   const selectsAll = options.selectAllByDefault && types.length > 0 && names.length === 0;

@@ -26,7 +26,8 @@ export function parseColumnFile(text: string): CustomColumn[] {
   if (text === "") throw new CommandError(`invalid template, missing header line. ${format}`);
   if (paths === undefined) throw new CommandError(`invalid template, missing spec line. ${format}`);
   const words = (line: string) => line.split(/\s+/).filter(Boolean);
-  const [left, right] = [words(headers), words(paths)];
+  const left = words(headers);
+  const right = words(paths);
   if (left.length !== right.length)
     throw new CommandError(`number of headers (${left.length}) and field specifications (${right.length}) don't match`);
   return zip(left, right).map(([header, path]) => ({ header, path: relaxedTemplate(path) }));

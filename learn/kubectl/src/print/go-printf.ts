@@ -102,7 +102,13 @@ function numberText({ value, type }: Numeric, verb: Verb): string | undefined {
 }
 
 const BASES: Record<string, readonly [base: number, prefix: string]> = {
-  ...{ b: [2, "0b"], d: [10, ""], v: [10, ""], o: [8, "0"], O: [8, ""], x: [16, "0x"], X: [16, "0X"] },
+  b: [2, "0b"],
+  d: [10, ""],
+  v: [10, ""],
+  o: [8, "0"],
+  O: [8, ""],
+  x: [16, "0x"],
+  X: [16, "0X"],
 };
 
 function integerIn(value: number | bigint, { letter, flags, precision = 0 }: Verb): string | undefined {

@@ -127,8 +127,21 @@ function folded(text: string, indent: number, column: number, quote = 0): string
 const singleQuoted = (text: string, indent: number, column: number): string => `'${folded(text.replaceAll("'", "''"), indent, column, 1)}'`;
 
 const ESCAPES: Record<string, string> = {
-  ...{ "\0": "0", "\x07": "a", "\b": "b", "\t": "t", "\n": "n", "\v": "v", "\f": "f", "\r": "r", "\x1b": "e" },
-  ...{ '"': '"', "\\": "\\", "\x85": "N", "\xa0": "_", "\u2028": "L", "\u2029": "P" },
+  "\0": "0",
+  "\x07": "a",
+  "\b": "b",
+  "\t": "t",
+  "\n": "n",
+  "\v": "v",
+  "\f": "f",
+  "\r": "r",
+  "\x1b": "e",
+  '"': '"',
+  "\\": "\\",
+  "\x85": "N",
+  "\xa0": "_",
+  "\u2028": "L",
+  "\u2029": "P",
 };
 
 function doubleQuoted(text: string, indent: number, column: number): string {
@@ -169,16 +182,19 @@ const isDigit = (char: string | undefined): boolean => char !== undefined && /\d
 
 /** Sorts "a2" before "a10", and letters after everything else. */
 export function compareKeys(a: string, b: string): number {
-  const [left, right] = [[...a], [...b]];
+  const left = [...a];
+  const right = [...b];
   for (const [i, l] of left.entries()) {
     const r = right[i];
     if (r === undefined) break;
     if (l === r) continue;
     if (isLetter(l) && isLetter(r)) return l < r ? -1 : 1;
     if (isLetter(l) || isLetter(r)) return isLetter(r) ? -1 : 1;
-    const [x, y] = [digitsFrom(left, i), digitsFrom(right, i)];
+    const x = digitsFrom(left, i);
+    const y = digitsFrom(right, i);
     const prefix = (l === "0" || r === "0") && followsNumber(left, i) ? "1" : "";
-    const [n, m] = [Number(prefix + x), Number(prefix + y)];
+    const n = Number(prefix + x);
+    const m = Number(prefix + y);
     if (n !== m) return n - m;
     if (x.length !== y.length) return x.length - y.length;
     return l < r ? -1 : 1;

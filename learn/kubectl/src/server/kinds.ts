@@ -78,7 +78,8 @@ function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
     return found.find(exact) ?? found[0];
   };
   if (!isNonEmpty(rest)) return among(() => true);
-  const [version, group] = [rest[0], rest.slice(1).join(".")];
+  const version = rest[0];
+  const group = rest.slice(1).join(".");
   return (
     (rest.length > 1 ? among((kind) => kind.version === version && kind.group === group) : undefined) ??
     among((kind) => kind.group === rest.join(".") || (kind.group.startsWith(`${rest.join(".")}.`) && rest.length === 1))

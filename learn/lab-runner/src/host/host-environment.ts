@@ -128,7 +128,8 @@ export class HostLabEnvironment implements LabEnvironment {
     const own = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
     return hostScripts({
       env: { ...env, ...own, namespace, KUBECONFIG: file, FLOTILLA_HOME: home },
-      ...{ flotilla, cluster },
+      flotilla,
+      cluster,
       cwd: this.dir,
     });
   }

@@ -8,7 +8,8 @@ const LABS = join(dirname(fileURLToPath(import.meta.url)), "../../../../labs");
 
 for (const dir of labDirs(LABS)) {
   test(`${basename(dir)}: both translations match lab.yaml and each other`, () => {
-    const [en, es] = [loadLab(dir, "en"), loadLab(dir, "es")];
+    const en = loadLab(dir, "en");
+    const es = loadLab(dir, "es");
     assert.equal(basename(dir), `${en.number}-${en.lab.name}`);
     const commands = ({ guide }: typeof en) =>
       guide.sections.map(({ text }) =>

@@ -77,7 +77,8 @@ test("two processes may append concurrently", () => {
   const archive = fileArchive(dir);
   const path = archive.pathFor("two");
   const key = SigningKey.open(join(dir, "key.pem"));
-  const [a, b] = [new Journal(archive, path, key), new Journal(archive, path, key)];
+  const a = new Journal(archive, path, key);
+  const b = new Journal(archive, path, key);
   a.append([{ at_ms: 0, type: "started", run: "x", lab: LAB.name, student: "s", values: valuesFor(LAB.name, LAB.spec, "s") }]);
   b.append([{ at_ms: 1, type: "hinted", step: "predict" }]);
   a.append([{ at_ms: 2, type: "hinted", step: "predict" }]);

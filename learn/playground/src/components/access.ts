@@ -85,7 +85,10 @@ const configOf = (user: string, servers: readonly string[]): ClientConfig => ({
 });
 
 const depsOf = ({ clock, random, log, dial }: SimProcess) => ({
-  ...{ clock, random, log, dial },
+  clock,
+  random,
+  log,
+  dial,
   readFile: (path: string): never => {
     throw new Error(`the simulation has no file ${path}`);
   },

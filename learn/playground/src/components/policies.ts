@@ -16,7 +16,8 @@ export class PolicyEnforcer {
     const onPolicyAdded = () => {
       if (this.model) return changed();
       const factory = createInformerFactory(deps);
-      const [pods, namespaces] = [factory.informer(Pods), factory.informer(Namespaces)];
+      const pods = factory.informer(Pods);
+      const namespaces = factory.informer(Namespaces);
       this.model = () => {
         known ??= new PolicyModel({
           policies: policies.lister.list().map(parsePolicy),

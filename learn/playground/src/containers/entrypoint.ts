@@ -8,7 +8,8 @@ type Start = (container: Container, words: readonly string[], typed: Queue<strin
 /** Starts a container's main process, with its output going to the container's log. */
 export const withoutTerminal: Start = (container, words, typed, started) => {
   const { log } = container;
-  const [output, errors] = [log.output("stdout"), log.output("stderr")];
+  const output = log.output("stdout");
+  const errors = log.output("stderr");
   const why = container.startError(words[0]);
   if (why === undefined) return container.start(words, { input: new Input(typed), output, errors }, started);
   errors.write(`${why}\n`);

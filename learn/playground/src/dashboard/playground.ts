@@ -124,7 +124,13 @@ export class Playground implements AnyCluster {
         const at = this.clock.now();
         if (WRITES.has(verb))
           live.report({
-            ...{ type: "request", at, id: call.auditId, machine, verb, code, durationMs: at - begun },
+            type: "request",
+            at,
+            id: call.auditId,
+            machine,
+            verb,
+            code,
+            durationMs: at - begun,
             user: call.user.name,
             client: call.userAgent.replace(/[/ ].*/s, ""),
             resource: subresource ? `${resource}/${subresource}` : resource,

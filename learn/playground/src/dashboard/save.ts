@@ -10,7 +10,8 @@ export async function savePlayground(playground: Playground, speed: number): Pro
   const at = clock.now();
   const lab = playground.lab();
   return {
-    ...{ at, speed },
+    at,
+    speed,
     machines: saveMachines(cluster),
     home: saveDirectory(home.root),
     faults: active.flatMap(({ fault, owner, expiresMs }) => (fault ? [{ fault, owner, left_ms: expiresMs - at }] : [])),

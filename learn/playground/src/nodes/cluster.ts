@@ -213,7 +213,12 @@ export class BrowserCluster {
       machine,
       "kube-apiserver",
       apiServer({
-        ...{ address, etcdServers, nodes, tamper() {}, onWrong: onViolation, started },
+        address,
+        etcdServers,
+        nodes,
+        tamper() {},
+        onWrong: onViolation,
+        started,
         kubelets: (one) => this.kubelets.get(one),
         retention: RETENTION,
       }),

@@ -5,7 +5,9 @@ import type { NodeComponent } from "./component.ts";
 
 /** A component's status as `flotilla status` shows it. The fake PID is derived from its index and start count. */
 export const statusOf = ({ machine, component, state, starts }: NodeComponent, at: number) => ({
-  ...{ machine, component, state },
+  machine,
+  component,
+  state,
   name: `${component}-${machine}`,
   pid: 100 * (at + 1) + starts,
   restarts: Math.max(0, starts - 1),

@@ -21,7 +21,8 @@ export function minimal(object: KubeObject): KubeObject {
   const { name, namespace, labels, annotations } = metadata;
   const notes = Object.entries(annotations ?? {}).filter(([key]) => !ANNOTATIONS.test(key));
   const own = {
-    ...{ apiVersion, kind },
+    apiVersion,
+    kind,
     metadata: {
       name,
       ...(namespace && namespace !== "default" && { namespace }),

@@ -16,7 +16,8 @@ const ENCODINGS = ["utf8", "latin1", "hex", "base64", "base64url", "ascii"] as c
 
 test("string encoding and decoding match Node's", () => {
   for (const text of TEXTS) {
-    const [own, real] = [Bytes.from(text), Buffer.from(text)];
+    const own = Bytes.from(text);
+    const real = Buffer.from(text);
     assert.deepEqual([...own], [...real]);
     for (const encoding of ENCODINGS) {
       assert.equal(own.toString(encoding), real.toString(encoding), encoding);

@@ -45,7 +45,10 @@ export function hostSystem({ clock, random, connection, files, terminal, forward
 /** Starts a shell on the simulated host. */
 export const loginOn = (system: System, streams: Streams): Process =>
   new Process({
-    ...{ system, ...streams, words: ["sh"], dir: HOME },
+    system,
+    ...streams,
+    words: ["sh"],
+    dir: HOME,
     variables: new Map([
       ["HOME", HOME],
       ["PATH", "/usr/bin:/bin"],

@@ -25,7 +25,13 @@ export function kubectlProgram({ clock, random, connection, terminal, forward }:
       const { signal, input, output, errors, variables } = process;
       const decoder = new TextDecoder();
       return kubectl(process.args, {
-        ...{ clock, random, signal, cache, files: filesOf(process), ...(terminal && { terminal }), ...(forward && { forward }) },
+        clock,
+        random,
+        signal,
+        cache,
+        files: filesOf(process),
+        ...(terminal && { terminal }),
+        ...(forward && { forward }),
         kubeconfig: variables.get("KUBECONFIG") || KUBECONFIG,
         connect: () => connection,
         edit: (text) => edited(process, text),

@@ -140,7 +140,8 @@ const grep: Program = {
     const source = given.has("w") ? `\\b(?:${inner})\\b` : given.has("x") ? `^(?:${inner})$` : inner;
     const pattern = new RegExp(source, given.has("i") ? "gi" : "g");
     const most = Number(given.get("m") ?? Number.POSITIVE_INFINITY);
-    const [before, after] = [Number(given.get("B") ?? 0), Number(given.get("A") ?? 0)];
+    const before = Number(given.get("B") ?? 0);
+    const after = Number(given.get("A") ?? 0);
     let found = 0;
     for (const name of names.length === 0 ? ["-"] : names) {
       const prefix = (names.length > 1 || given.has("H")) && !given.has("h") ? `${name}:` : "";
@@ -251,7 +252,8 @@ const tr: Program = {
   async run(process) {
     const { given, rest } = optionsOf(process, "ds");
     const set = (text = "") => unescaped(text).replace(/(.)-(.)/g, (_, from: string, to: string) => range(from, to));
-    const [from, to] = [set(rest[0]), set(rest[1])];
+    const from = set(rest[0]);
+    const to = set(rest[1]);
     const text = await textOf(process, []);
     const change = (char: string) => {
       const at = from.indexOf(char);

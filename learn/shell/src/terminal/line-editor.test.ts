@@ -9,7 +9,9 @@ test("a line is typed, corrected and recalled as in a shell", () => {
     const lines = keysOf(keys).map((key) => editor.take(key));
     return lines.at(-1);
   };
-  const [left, up, down] = ["\x1b[D", "\x1b[A", "\x1b[B"];
+  const left = "\x1b[D";
+  const up = "\x1b[A";
+  const down = "\x1b[B";
   assert.equal(type("get podz\x7fs\r"), "get pods");
   assert.equal(type(`gt${left}e\r`), "get");
   assert.equal(type(`${up}${up}\r`), "get pods");

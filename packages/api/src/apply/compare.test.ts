@@ -7,7 +7,8 @@ const FREE: Shape = { kind: "any", atomic: false };
 
 test("a schemaless value that changes to or from an object has its fields added or removed", () => {
   const none = { added: {}, modified: {}, removed: {} };
-  const [object, text] = [{ a: { b: 1 } }, { a: "x" }];
+  const object = { a: { b: 1 } };
+  const text = { a: "x" };
   assert.deepEqual(compare(FREE, object, text), { ...none, removed: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });
   assert.deepEqual(compare(FREE, text, object), { ...none, added: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });
   assert.deepEqual(compare(FREE, { a: null }, object), { ...none, added: { "f:a": { "f:b": {} } } });

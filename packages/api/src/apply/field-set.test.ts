@@ -18,7 +18,8 @@ function pathsOf(set: FieldSet): Set<string> {
 test("sets of fields behave like sets of paths", () => {
   fc.assert(
     fc.property(sets, sets, (a, b) => {
-      const [left, right] = [pathsOf(a), pathsOf(b)];
+      const left = pathsOf(a);
+      const right = pathsOf(b);
       assert.deepEqual(pathsOf(union(a, b)), new Set([...left, ...right]));
       assert.deepEqual(pathsOf(difference(a, b)), new Set([...left].filter((path) => !right.has(path))));
       assert.deepEqual(pathsOf(intersection(a, b)), new Set([...left].filter((path) => right.has(path))));

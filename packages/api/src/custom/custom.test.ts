@@ -154,7 +154,9 @@ test("non-structural schemas are rejected", () => {
 
 test("list and map types must fit the schemas of the items", () => {
   const at = "spec.validation.openAPIV3Schema.properties[l]";
-  const [list, keys, mapType] = ["x-kubernetes-list-type", "x-kubernetes-list-map-keys", "x-kubernetes-map-type"];
+  const list = "x-kubernetes-list-type";
+  const keys = "x-kubernetes-list-map-keys";
+  const mapType = "x-kubernetes-map-type";
   const text = { type: "string" };
   const item = (more: object = {}, k: object = text) => ({ type: "object", properties: { k }, required: ["k"], ...more });
   for (const [schema, ...wanted] of [

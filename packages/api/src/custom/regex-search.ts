@@ -31,9 +31,17 @@ interface Program {
 }
 
 /** The instruction codes of RE2 programs, in the order of Go's regexp/syntax. */
-const [ALT, ALT_MATCH, CAPTURE, EMPTY_WIDTH, FAIL, MATCH, NOP, RUNE, RUNE1, RUNE_ANY, RUNE_ANY_NOT_NL] = [
-  1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11,
-];
+const ALT = 1;
+const ALT_MATCH = 2;
+const CAPTURE = 3;
+const EMPTY_WIDTH = 4;
+const FAIL = 5;
+const MATCH = 6;
+const NOP = 7;
+const RUNE = 8;
+const RUNE1 = 9;
+const RUNE_ANY = 10;
+const RUNE_ANY_NOT_NL = 11;
 const NEWLINE = 10;
 
 interface Thread {

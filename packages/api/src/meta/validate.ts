@@ -76,8 +76,12 @@ function validateOwners(owners: readonly OwnerReference[], errors: FieldErrors):
 
 /** Returns the reference with its fields in the order in which upstream's messages show them. */
 const inOrder = ({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }: OwnerReference) => ({
-  ...{ apiVersion, kind, name, uid },
-  ...{ controller, blockOwnerDeletion },
+  apiVersion,
+  kind,
+  name,
+  uid,
+  controller,
+  blockOwnerDeletion,
 });
 
 /** Validates metadata.finalizers, or the spec.finalizers of a Namespace. */

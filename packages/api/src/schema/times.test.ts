@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { canonicalTime } from "./times.ts";
 
-const [SECONDS, MICRO] = ["2006-01-02T15:04:05Z07:00", "2006-01-02T15:04:05.000000Z07:00"];
+const SECONDS = "2006-01-02T15:04:05Z07:00";
+const MICRO = "2006-01-02T15:04:05.000000Z07:00";
 
 /** A timestamp as sent, and either the stored form or the end of the error message. */
 const TIMES: [text: string, plain: string | undefined, micro: string | undefined][] = [

@@ -2,7 +2,10 @@ import { isInt64, normalizeInt64 } from "./int64.ts";
 
 const LITERALS = new Map<string, unknown>(Object.entries({ true: true, false: false, null: null }));
 const INTEGER = /^-?\d+$/;
-const [SPACE, COMMA, LIST_END, OBJECT_END] = [0x20, 0x2c, 0x5d, 0x7d];
+const SPACE = 0x20;
+const COMMA = 0x2c;
+const LIST_END = 0x5d;
+const OBJECT_END = 0x7d;
 
 /** Returns the index of the closing quote of the string that opens at `open`, or the length of the text if the string is unterminated. */
 export function stringEnd(text: string, open: number): number {

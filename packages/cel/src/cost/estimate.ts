@@ -158,7 +158,8 @@ export class Estimator {
   }
 
   private index(node: Extract<Node, { kind: "index" }>): Estimate {
-    const [operand, index] = [this.estimate(node.operand), this.estimate(node.index)];
+    const operand = this.estimate(node.operand);
+    const index = this.estimate(node.index);
     const cost = plus(plus(operand.cost, index.cost), 1);
     if (node.optional) return this.made(node, cost);
     const { declared, entries } = operand;
@@ -166,7 +167,9 @@ export class Estimator {
   }
 
   private conditional(node: Extract<Node, { kind: "conditional" }>): Estimate {
-    const [test, then, otherwise] = [this.estimate(node.test), this.estimate(node.then), this.estimate(node.otherwise)];
+    const test = this.estimate(node.test);
+    const then = this.estimate(node.then);
+    const otherwise = this.estimate(node.otherwise);
     const cost = plus(test.cost, Math.max(then.cost, otherwise.cost));
     return this.made(node, cost, eitherSize(then.size, otherwise.size), eitherEntries(then.entries, otherwise.entries));
   }
@@ -178,7 +181,8 @@ export class Estimator {
   }
 
   private map(node: Extract<Node, { kind: "map" }>): Estimate {
-    const [keys, values] = [node.entries.map(({ key }) => this.estimate(key)), node.entries.map(({ value }) => this.estimate(value))];
+    const keys = node.entries.map(({ key }) => this.estimate(key));
+    const values = node.entries.map(({ value }) => this.estimate(value));
     const cost = [...keys, ...values].reduce((sum, part) => plus(sum, part.cost), MAP_COST);
     return this.made(node, cost, exactly(keys.length), { key: anyOf(keys), value: anyOf(values) });
   }

@@ -56,7 +56,8 @@ function parseAddress(text: string): Address | undefined {
 function readCidr(text: string): CidrValue | string {
   const slash = text.lastIndexOf("/");
   if (slash < 0) return "no '/'";
-  const [address, length] = [text.slice(0, slash), text.slice(slash + 1)];
+  const address = text.slice(0, slash);
+  const length = text.slice(slash + 1);
   const ip = parseAddress(address);
   if (!ip) return `ParseAddr(${JSON.stringify(address)}): unable to parse IP`;
   if (!/^(0|[1-9]\d{0,2})$/.test(length)) return `bad bits after slash: ${JSON.stringify(length)}`;

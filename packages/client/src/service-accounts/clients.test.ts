@@ -40,7 +40,8 @@ function setup() {
 
 test("each client sends the token of its own account, which is created if it is missing", async () => {
   const { owner, seen, call } = setup();
-  const [a, b] = [call("a"), call("b")];
+  const a = call("a");
+  const b = call("b");
   await Promise.all([a(), a()]);
   await b();
   assert.deepEqual(seen, ["Bearer a-1", "Bearer a-1", "Bearer b-2"]);

@@ -54,7 +54,8 @@ test("a sandbox is run by the handler that it names, and an unknown handler is r
 });
 
 test("a handler with costly lookups isn't queried for ownership of an ID", async () => {
-  const [docker, process] = [fake("docker", [], true), fake("process", [])];
+  const docker = fake("docker", [], true);
+  const process = fake("process", []);
   const runtime = multiplex([docker, process], "docker");
   await runtime.stopContainer("docker-7", 1);
   await runtime.stopContainer("process-7", 1);
@@ -78,7 +79,8 @@ test("an image comes from the named handler, otherwise from the default one, unl
 test("a pull is aborted when the client cancels the call", async () => {
   const dir = mkdtempSync(join(tmpdir(), "cri-"));
   const address = `unix://${dir}/cri.sock`;
-  const [started, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const started = Promise.withResolvers<void>();
+  const ended = Promise.withResolvers<void>();
   const pullImage: Backend["pullImage"] = (_image, _auth, signal) => {
     signal.addEventListener("abort", () => ended.resolve());
     started.resolve();

@@ -10,7 +10,9 @@ test("the next test removes the cgroups of one that was killed, and no others", 
   const root = mkdtempSync(join(tmpdir(), "left-cgroups-"));
   t.after(() => rmSync(root, { recursive: true }));
   const { pid: ended } = spawnSync("true");
-  const [left, mine, other] = [`cpu/${CGROUP_PREFIX}${ended}`, `cpu/${CGROUP_PREFIX}${process.pid}`, `cpu/flotilla-${ended}`];
+  const left = `cpu/${CGROUP_PREFIX}${ended}`;
+  const mine = `cpu/${CGROUP_PREFIX}${process.pid}`;
+  const other = `cpu/flotilla-${ended}`;
   for (const group of [left, `memory/${CGROUP_PREFIX}copy-${ended}`, mine, other])
     mkdirSync(join(root, group, "pod/container"), { recursive: true });
   removeLeakedCgroups(root);

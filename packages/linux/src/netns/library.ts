@@ -14,9 +14,18 @@ const CODE_AT = 0x1000;
 /** The writable segment starts on its own page. Some arm64 kernels use pages of this size. */
 const DATA_AT = 0x10000;
 const PAGE_BYTES = 0x10000;
-const [READ_EXECUTE, READ_WRITE] = [5, 6];
-const [PT_LOAD, PT_DYNAMIC, PT_GNU_STACK] = [1, 2, 0x6474e551];
-const [DT_NULL, DT_HASH, DT_STRTAB, DT_SYMTAB, DT_STRSZ, DT_SYMENT, DT_INIT] = [0, 4, 5, 6, 10, 11, 12];
+const READ_EXECUTE = 5;
+const READ_WRITE = 6;
+const PT_LOAD = 1;
+const PT_DYNAMIC = 2;
+const PT_GNU_STACK = 0x6474e551;
+const DT_NULL = 0;
+const DT_HASH = 4;
+const DT_STRTAB = 5;
+const DT_SYMTAB = 6;
+const DT_STRSZ = 10;
+const DT_SYMENT = 11;
+const DT_INIT = 12;
 const ENTRY_BYTES = 16;
 /** A symbol table with only the mandatory null symbol, and its hash table. */
 const SYMBOLS = Buffer.alloc(24);

@@ -19,7 +19,8 @@ test("the process enters another network namespace and returns, even after an er
   });
   await once(holder.stdout, "data");
   const interfaces = () => readFileSync("/proc/thread-self/net/dev", "utf8").split("\n").length;
-  const [network, own] = [`/proc/${holder.pid}/ns/net`, interfaces()];
+  const network = `/proc/${holder.pid}/ns/net`;
+  const own = interfaces();
   assert.equal(inNetwork(network, workDir, interfaces), 4, "two lines of headings, the loopback card, and the end");
   assert.throws(
     () =>

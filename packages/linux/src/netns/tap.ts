@@ -9,7 +9,8 @@ const IFF_NO_PI = 0x1000;
 const IFF_UP = 1;
 const TUNSETIFF = 0x400454ca;
 const SIOCSIFFLAGS = 0x8914;
-const [AF_INET, SOCK_DGRAM] = [2, 2];
+const AF_INET = 2;
+const SOCK_DGRAM = 2;
 const FRAME_BYTES_MAX = 65_536;
 
 /**

@@ -83,7 +83,8 @@ const responses = ({ receivedFrames }: Client) =>
 for (const { what, bytes, code } of FORBIDDEN) {
   test(`a client that sends ${what} is disconnected with code ${code}, and other clients are not`, () =>
     serve(async (dial) => {
-      const [bad, good] = [dial(), dial()];
+      const bad = dial();
+      const good = dial();
       bad.send(PREFACE, settingsFrame([]), headers(1), bytes);
       assert.equal(await bad.goaway(), code);
       good.send(PREFACE, settingsFrame([]), headers(1), data(1, "hello"));
@@ -95,7 +96,8 @@ for (const { what, bytes, code } of FORBIDDEN) {
 test("a preface with a wrong last byte is rejected, in one chunk or two", () =>
   serve(async (dial) => {
     const wrong = `${PREFACE.slice(0, -1)}x`;
-    const [whole, pieces] = [dial(), dial()];
+    const whole = dial();
+    const pieces = dial();
     whole.send(wrong);
     pieces.send(wrong.slice(0, 20));
     await new Promise((resolve) => setTimeout(resolve, 20));

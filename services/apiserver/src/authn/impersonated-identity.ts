@@ -44,7 +44,8 @@ export function authorizeIdentity(authorizer: Authorizer, caller: User, verb: st
   const mayAll = (count: number, target: Target) =>
     constrained && count >= MANY && authorizer.authorize(checkOf(caller, verb, { ...target, name: "*" })).allowed;
 
-  const [account, node] = [accountOf(user), constrained ? nodeOf(user) : undefined];
+  const account = accountOf(user);
+  const node = constrained ? nodeOf(user) : undefined;
   if (account) check({ group, resource: "serviceaccounts", ...account });
   else if (node) check({ group, resource: "nodes", name: verb === "impersonate:associated-node" ? "*" : node });
   else check({ group, resource: "users", name: user });

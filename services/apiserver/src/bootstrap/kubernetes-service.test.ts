@@ -19,7 +19,9 @@ test("the endpoints are the running servers, and a server that stops is removed 
   const published = () =>
     (cachedObject(store, "endpoints", "default", "kubernetes")?.subsets ?? []).flatMap((s) => s.addresses!.map(({ ip }) => ip));
 
-  const [first, second, other] = [server("10.0.0.1"), server("10.0.0.2"), new AbortController()];
+  const first = server("10.0.0.1");
+  const second = server("10.0.0.2");
+  const other = new AbortController();
   void first.start(stop.signal);
   void second.start(other.signal);
   await run(1_000);

@@ -65,7 +65,8 @@ export function webhookConverter({ webhooks, random }: ConversionDeps, crd: Cust
 function objectsOf(body: unknown, apiVersion: string, uid: string): unknown[] {
   const review = isObject(body) ? body : {};
   const isStrict = apiVersion.endsWith("/v1");
-  const [wanted, given] = [`${apiVersion}, Kind=ConversionReview`, `${review["apiVersion"] ?? "/"}, Kind=${review["kind"] ?? ""}`];
+  const wanted = `${apiVersion}, Kind=ConversionReview`;
+  const given = `${review["apiVersion"] ?? "/"}, Kind=${review["kind"] ?? ""}`;
   if (isStrict && given !== wanted) throw new Error(`expected webhook response of ${wanted}, got ${given}`);
   const { response } = review;
   if (!isObject(response)) throw new Error("no response provided");
@@ -84,7 +85,8 @@ function problemOf(before: KubeObject, after: KubeObject, desired: string, index
   if (after.apiVersion !== desired) return `${at}: invalid groupVersion (expected ${desired}, received ${after.apiVersion ?? ""})`;
   if (after.kind !== before.kind) return `${at}: invalid kind (expected ${before.kind}, received ${after.kind ?? ""})`;
   for (const field of ["name", "namespace", "uid"] as const) {
-    const [was, is] = [before.metadata[field] ?? "", after.metadata?.[field] ?? ""];
+    const was = before.metadata[field] ?? "";
+    const is = after.metadata?.[field] ?? "";
     if (was !== is) return `object: must have the same ${IDENTITY[field]}: ${was} != ${is}`;
   }
   if (!isObject(after.metadata)) return "metadata: missing metadata in converted object";

@@ -74,7 +74,8 @@ async function deleteAll(ctx: ServerContext, def: ResourceDefinition): Promise<n
 }
 
 async function setTerminatingCondition(ctx: ServerContext, name: string): Promise<void> {
-  const [reason, message] = ["InstanceDeletionInProgress", "CustomResource deletion is in progress"];
+  const reason = "InstanceDeletionInProgress";
+  const message = "CustomResource deletion is in progress";
   await writeStatus(ctx, name, ({ status }) => {
     const before = status?.conditions ?? [];
     if (before.some((condition) => condition.type === "Terminating" && condition.reason === reason)) return undefined;

@@ -14,7 +14,8 @@ const byKey = (v: JsonSchema): JsonSchema => ({
 });
 
 function update(schema: JsonSchema, value: unknown, old = value): { errors: string[]; warnings: string[] } {
-  const [errors, warnings] = [new FieldErrors(), [] as string[]];
+  const errors = new FieldErrors();
+  const warnings = [] as string[];
   const thing = (spec: unknown) => ({ metadata: { name: "x" }, spec }) as KubeObject;
   compileRules(structuralOf(object({ spec: schema })))!(thing(value), thing(old), errors, (text) => warnings.push(text));
   return { errors: errors.list.map(({ field, message }) => `${field}: ${message}`), warnings };
@@ -29,7 +30,8 @@ test("a rule that is false for an unchanged value causes a warning", () => {
 });
 
 test("a list of type map in another order is unchanged", () => {
-  const [a, b] = [{ k: 1 }, { k: 2 }];
+  const a = { k: 1 };
+  const b = { k: 2 };
   assert.deepEqual(update(ruled(byKey(INTEGER), "size(self) < 2"), [b, a], [a, b]).errors, []);
 });
 

@@ -83,7 +83,8 @@ function acceptedNames(
   const busy = (wanted.shortNames ?? []).filter((name) => taken.resources.has(name));
   if (busy.length > 0) reject("ShortNamesConflict", aggregate(busy.map((name) => `${JSON.stringify(name)} is already in use`)));
   const shortNames = busy.length > 0 ? held.shortNames : wanted.shortNames;
-  const [kindName, listKind] = [kind("kind", "KindConflict"), kind("listKind", "ListKindConflict")];
+  const kindName = kind("kind", "KindConflict");
+  const listKind = kind("listKind", "ListKindConflict");
   const names = {
     ...(wanted.categories ? { categories: wanted.categories } : {}),
     kind: kindName,

@@ -13,7 +13,8 @@ async function responseBody(url: string, userAgent: string, contentType = "appli
 }
 
 test("JSON is pretty-printed for interactive clients and on request", async () => {
-  const [plain, indented] = ['{"a":1}\n', '{\n  "a": 1\n}'];
+  const plain = '{"a":1}\n';
+  const indented = '{\n  "a": 1\n}';
   assert.equal(await responseBody("/api", "kubectl/v1.36.0"), plain);
   assert.equal(await responseBody("/api", "curl/8.5.0"), indented);
   assert.equal(await responseBody("/api?limit=1&pretty=true", "kubectl/v1.36.0"), indented);

@@ -138,7 +138,8 @@ test("while the webhook fails, an apply is rejected, and an update succeeds with
 test("the target of an autoscaler in v1 is one of its metrics in v2", async () => {
   const inVersion = (version: string) =>
     clientOf(`autoscaling/${version}`, "HorizontalPodAutoscaler", "namespaces/default/horizontalpodautoscalers/web");
-  const [v1, v2] = [inVersion("v1"), inVersion("v2")];
+  const v1 = inVersion("v1");
+  const v2 = inVersion("v2");
   const spec = { scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" }, maxReplicas: 5 };
   await v1.apply("a", { spec: { ...spec, minReplicas: 2, targetCPUUtilizationPercentage: 50 } });
   const metrics = [{ type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 60 } } }];

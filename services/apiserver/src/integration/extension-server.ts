@@ -30,7 +30,8 @@ export class ExtensionServer {
       const url = new URL(request.url!, "https://x");
       const certificate = (request.socket as TLSSocket).getPeerCertificate().subject?.CN;
       const header = (key: string) => [request.headers[key] ?? []].flat().join(",");
-      const [user, groups] = [header("x-remote-user"), header("x-remote-group")];
+      const user = header("x-remote-user");
+      const groups = header("x-remote-group");
       this.received.push({ path: url.pathname, user, groups, extra: header("x-remote-extra-scopes"), certificate: String(certificate) });
       const chunks: Buffer[] = [];
       request.on("data", (chunk: Buffer) => chunks.push(chunk));

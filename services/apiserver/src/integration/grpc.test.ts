@@ -179,8 +179,12 @@ describe("one API over two transports", () => {
     await client.create(APIServices, {
       metadata: { name: "v1.widgets.example.com" },
       spec: {
-        ...{ group: widgets.group, version: widgets.version, groupPriorityMinimum: 1000, versionPriority: 15 },
-        ...{ service: { namespace: "default", name: "widgets" }, insecureSkipTLSVerify: true },
+        group: widgets.group,
+        version: widgets.version,
+        groupPriorityMinimum: 1000,
+        versionPriority: 15,
+        service: { namespace: "default", name: "widgets" },
+        insecureSkipTLSVerify: true,
       },
     });
     const reply = () =>

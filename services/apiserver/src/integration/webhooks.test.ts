@@ -25,7 +25,10 @@ describe("admission webhooks of a running server", () => {
     const made = await admin.post(`${CONFIGURATIONS}/${kind.toLowerCase()}webhookconfigurations`, {
       metadata: { name },
       webhooks: webhooks.map((webhook) => ({
-        ...{ sideEffects: "None", admissionReviewVersions: ["v1"], rules: [ALL], timeoutSeconds: 30 },
+        sideEffects: "None",
+        admissionReviewVersions: ["v1"],
+        rules: [ALL],
+        timeoutSeconds: 30,
         ...webhook,
       })),
     });

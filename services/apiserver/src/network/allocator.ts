@@ -10,7 +10,7 @@ export interface Choice<T> {
 
 /** Chooses numbers, which stand for addresses or ports. They are only taken when their records are written (see allocation-records.ts). */
 export class Allocator {
-  private readonly store: Pick<EtcdStore, "cache" | "read" | "fresh">;
+  private readonly store: Pick<EtcdStore, "cache" | "read" | "waitUntilFresh">;
   private readonly random: Random;
   private readonly records: AllocationRecords;
   private readonly first: number;
@@ -19,7 +19,7 @@ export class Allocator {
   private readonly dynamicFirst: number;
 
   constructor(
-    store: Pick<EtcdStore, "cache" | "read" | "fresh">,
+    store: Pick<EtcdStore, "cache" | "read" | "waitUntilFresh">,
     random: Random,
     records: AllocationRecords,
     range: { first: number; last: number; reserved: number },

@@ -29,7 +29,7 @@ const UNDIVIDED_MAX = 16;
 const CHOICE_MAX = 2 ** 32;
 
 interface ServiceAddressesDeps {
-  store: Pick<EtcdStore, "cache" | "read" | "fresh">;
+  store: Pick<EtcdStore, "cache" | "read" | "waitUntilFresh">;
   clock: Clock;
   random: Random;
 }

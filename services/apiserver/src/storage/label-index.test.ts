@@ -16,7 +16,9 @@ test("a label index lookup finds the same objects as a full scan, after any chan
     if (pick(3) === 0) cache.remove(key, revision);
     else cache.put(entry(key, revision, pick(4) === 0 ? {} : { [`label-${pick(12)}`]: String(pick(2)), app: String(pick(3)) }));
     if (pick(5) > 0) continue;
-    const [prefix, label, value] = [`/pods/${pick(2)}/`, pick(2) === 0 ? "app" : `label-${pick(12)}`, String(pick(3))];
+    const prefix = `/pods/${pick(2)}/`;
+    const label = pick(2) === 0 ? "app" : `label-${pick(12)}`;
+    const value = String(pick(3));
     const after = pick(2) === 0 ? "" : `${prefix}${pick(30)}`;
     const all = [...cache.scan(prefix, after)].filter(({ object }) => object.metadata.labels?.[label] === value);
     assert.deepEqual([...cache.scanByLabel(label, value, prefix, after)], all);

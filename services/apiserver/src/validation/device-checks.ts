@@ -131,7 +131,8 @@ function coversField({ type, field }: FieldError, inner: string): boolean {
 
 /** Whether upstream finds an error after it has compiled the expression in the field `expression`. */
 function isLater({ type, field }: FieldError, expression: string): boolean {
-  const [steps, others] = [stepsOf(field), stepsOf(expression)];
+  const steps = stepsOf(field);
+  const others = stepsOf(expression);
   const fork = steps.findIndex((step, index) => step !== others[index]);
   // Repeated items are found after all items of their list have been checked.
   const step = steps[fork];

@@ -10,7 +10,11 @@ after(() => rmSync(dir, { recursive: true, force: true }));
 
 const env = { CNI_CONTAINERID: "c1", CNI_NETNS: "/run/netns/a", CNI_IFNAME: "eth0", CNI_ARGS: "IgnoreUnknown=1;K8S_POD_NAME=web" };
 const input = JSON.stringify({
-  ...{ cniVersion: "1.0.0", name: "flotilla", type: "flotilla", confDir: dir, binDirs: [dir] },
+  cniVersion: "1.0.0",
+  name: "flotilla",
+  type: "flotilla",
+  confDir: dir,
+  binDirs: [dir],
   runtimeConfig: { portMappings: [{ HostPort: 8080, ContainerPort: 80, Protocol: "tcp", HostIP: "" }] },
 });
 

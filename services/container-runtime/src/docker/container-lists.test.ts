@@ -120,7 +120,8 @@ test("a container that changes during a request is queried again, and a stale re
   const { states, lists, get, hold } = await withContainers("a", "b");
   lists.changed("container", "a");
   const response = hold();
-  const [first, second] = [get(), get()];
+  const first = get();
+  const second = get();
   await settled();
   states.set("a", "running");
   lists.changed("container", "a");

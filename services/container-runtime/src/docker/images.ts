@@ -106,7 +106,8 @@ function authOf(auth: AuthConfig | Credentials | undefined) {
   let { username, password } = auth;
   if (auth.auth) [username = "", password = ""] = Buffer.from(auth.auth, "base64").toString().split(/:(.*)/s);
   return {
-    ...{ username, password },
+    username,
+    password,
     serveraddress: auth.serverAddress,
     identitytoken: auth.identityToken,
     registrytoken: auth.registryToken,

@@ -42,7 +42,11 @@ export class Sandboxes {
     const hostNetwork = namespaces.network === NamespaceMode.NODE;
     const { metadata, labels, annotations } = config;
     const id = await this.create(config, {
-      ...{ metadata, labels, annotations, hostNetwork, namespaces },
+      metadata,
+      labels,
+      annotations,
+      hostNetwork,
+      namespaces,
       created_ms: this.context.clock.now(),
     });
     this.unfinished.add(id);

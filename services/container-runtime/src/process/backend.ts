@@ -269,7 +269,13 @@ function toStatus(record: ContainerRecord): ContainerStatus {
   const { phase } = record;
   const { id, metadata, image, imageRef, state, createdAt, labels, annotations } = toContainer(record);
   return {
-    ...{ id, metadata, imageRef, state, createdAt, labels, annotations },
+    id,
+    metadata,
+    imageRef,
+    state,
+    createdAt,
+    labels,
+    annotations,
     image: image && { ...image, image: record.image.name },
     startedAt: phase.kind === "created" ? "0" : nanos(phase.started_ms),
     finishedAt: phase.kind === "exited" ? nanos(phase.finished_ms) : "0",

@@ -127,8 +127,18 @@ export class ProcessImages {
     const { entrypoint, cmd, env, workdir, user, stopSignal } = image.config;
     const { name, id, repoDigest, size_bytes } = image;
     return {
-      ...{ name, id, repoDigest, size_bytes, rootfs: "", layers: this.store.layersOf(image) },
-      ...{ entrypoint, cmd, env, workdir, user, stopSignal },
+      name,
+      id,
+      repoDigest,
+      size_bytes,
+      rootfs: "",
+      layers: this.store.layersOf(image),
+      entrypoint,
+      cmd,
+      env,
+      workdir,
+      user,
+      stopSignal,
     };
   }
 }

@@ -104,7 +104,10 @@ function isolate(input: PlanInput, mounts: readonly Mount[], launch: LaunchPlan,
   const joins = (kind: LaunchPlan["join"][number]["kind"]) => join.some((namespace) => namespace.kind === kind);
   const root = planRoot({
     ...withIdMapping(planImageVolumes(dir, withChecks, record.volumeImages ?? {}), ids && files),
-    ...{ dir, workdir, overlay, ids },
+    dir,
+    workdir,
+    overlay,
+    ids,
     tree: rootfsLayersOf(record.image),
     readonly: security?.readonlyRootfs ?? false,
     ownProc: ownPidNamespace || hasNodePidNamespace || joins("pid"),

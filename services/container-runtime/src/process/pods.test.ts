@@ -75,7 +75,8 @@ function innerTests(rootless: boolean): void {
   });
 
   test("two pods can reach each other, and the node can reach both", async () => {
-    const [a, b] = [await runPod(runtime, podConfig(runtime)), await runPod(runtime, podConfig(runtime))];
+    const a = await runPod(runtime, podConfig(runtime));
+    const b = await runPod(runtime, podConfig(runtime));
     assert.notEqual(await ipOf(a), await ipOf(b));
     assert.match(await ipOf(a), /^10\.251\.2\./);
     await a.run({ ...busybox, command: ["sh", "-c", "while :; do echo hello from $HOSTNAME | nc -l -p 80; done"] });

@@ -42,14 +42,17 @@ const annotated = (path: string) => ({ annotations: { "flotilla.dev/checked-path
 /** Variables that make a process run other binaries, load libraries or read files. */
 const misleading = (program: string) =>
   env({
-    ...{ LD_PRELOAD: program, LD_LIBRARY_PATH: program, LD_AUDIT: program, BASH_ENV: program, ENV: program, SHELL: program },
-    ...{
-      NODE_OPTIONS: `--require=${program}`,
-      IFS: "/",
-      PS4: `$(${program})`,
-      SHELLOPTS: "xtrace",
-      "BASH_FUNC_exec%%": `() { ${program}; }`,
-    },
+    LD_PRELOAD: program,
+    LD_LIBRARY_PATH: program,
+    LD_AUDIT: program,
+    BASH_ENV: program,
+    ENV: program,
+    SHELL: program,
+    NODE_OPTIONS: `--require=${program}`,
+    IFS: "/",
+    PS4: `$(${program})`,
+    SHELLOPTS: "xtrace",
+    "BASH_FUNC_exec%%": `() { ${program}; }`,
   });
 const user = (line: string) => (root: string) => writeFileSync(`${root}/etc/passwd`, line);
 

@@ -158,7 +158,10 @@ test("an object is collected if its custom owner was deleted before the collecto
 test("objects of extension servers can own objects and be owned, even while their server is down", async () => {
   const c = await tree();
   const Flunders: ResourceType<KubeObject> = {
-    ...{ group: "wardle.example.com", version: "v1", resource: "flunders", kind: "Flunder" },
+    group: "wardle.example.com",
+    version: "v1",
+    resource: "flunders",
+    kind: "Flunder",
     namespaced: true,
     extension: true,
   };
@@ -174,7 +177,8 @@ test("objects of extension servers can own objects and be owned, even while thei
     const ownerReferences = owners.map((owner) => controllerRef(Flunders, owner));
     return c.api.seed<any>(type, { metadata: { name, namespace: "default", ownerReferences } })[0]!;
   };
-  const [owner, kept] = [seed(Flunders, "owner"), seed(Flunders, "kept")];
+  const owner = seed(Flunders, "owner");
+  const kept = seed(Flunders, "kept");
   seed(Flunders, "owned", owner);
   seed(ConfigMaps, "below", owner);
   seed(ConfigMaps, "beside", kept);

@@ -162,7 +162,8 @@ function world(random: Random) {
     },
     "let go": () => letGo(),
     circle: async () => {
-      const [one, other] = [any(), any()];
+      const one = any();
+      const other = any();
       if (one.object.metadata.namespace !== other.object.metadata.namespace) return;
       await patch(one, { ownerReferences: [controllerRef(other.type, other.object)] });
       await patch(other, { ownerReferences: [controllerRef(one.type, one.object)] });

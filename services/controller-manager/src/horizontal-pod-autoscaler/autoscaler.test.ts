@@ -132,10 +132,8 @@ test("without metrics the replica count is unchanged, and a condition gives the 
 
 test("each metric type has its own error message", async () => {
   const describedObject = { apiVersion: "v1", kind: "Service", name: "web" };
-  const [average, value] = [
-    { type: "AverageValue", averageValue: "1" },
-    { type: "Value", value: "1" },
-  ];
+  const average = { type: "AverageValue", averageValue: "1" };
+  const value = { type: "Value", value: "1" };
   const kinds: [metric: object, start: string][] = [
     [
       { type: "ContainerResource", containerResource: { name: "cpu", container: "a", target: average } },

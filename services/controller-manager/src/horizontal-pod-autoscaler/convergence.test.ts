@@ -15,7 +15,8 @@ for (let seed = 1; seed <= 25; seed++) {
   test(`an autoscaler changes the size within its limits, seed ${seed}`, () => {
     const random = seededRandom(seed);
     const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
-    const [min, max] = [pick(1, 3), pick(10, 40)];
+    const min = pick(1, 3);
+    const max = pick(10, 40);
     const step = pick(1, 2, 5);
     const window_seconds = pick(0, 60, 300);
     const policies = [{ type: "Pods", value: step, periodSeconds: 60 }];

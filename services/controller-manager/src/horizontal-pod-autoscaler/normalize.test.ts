@@ -6,7 +6,13 @@ const NOW_MS = 10_000_000;
 const ago = (seconds: number, replicas: number) => ({ at_ms: NOW_MS - seconds * 1000, replicas });
 const none: History = { proposals: [], added: [], removed: [] };
 const input = (over: Partial<NormalizationInput>): NormalizationInput => ({
-  ...{ current: 5, proposed: 5, min: 1, max: 100, behavior: undefined, downWindow_ms: 300_000, now_ms: NOW_MS },
+  current: 5,
+  proposed: 5,
+  min: 1,
+  max: 100,
+  behavior: undefined,
+  downWindow_ms: 300_000,
+  now_ms: NOW_MS,
   ...over,
 });
 const pods = (value: number, periodSeconds = 60) => ({ type: "Pods", value, periodSeconds });

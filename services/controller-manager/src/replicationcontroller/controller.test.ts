@@ -54,7 +54,8 @@ function running(name: string, nodeName: string, lastTransitionTime: string): Po
 
 test("without an owner, the youngest pod is deleted even if older ones share a node", async () => {
   const c = startControllers([startReplicationController]);
-  const [long, recently] = [rfc3339(c.clock.now() - 86_400_000), rfc3339(c.clock.now() - 60_000)];
+  const long = rfc3339(c.clock.now() - 86_400_000);
+  const recently = rfc3339(c.clock.now() - 60_000);
   c.api.seed(Pods, running("a", "n1", long), running("b", "n1", long), running("young", "n2", recently));
   await c.run();
   await c.api.create(ReplicationControllers, controller(3));

@@ -126,7 +126,8 @@ test("a traffic distribution adds hints to ready endpoints, and its removal remo
     await c.run();
     return c.api.all(EndpointSlices).flatMap((s) => (s.endpoints ?? []).map((e) => e.hints));
   };
-  const [onNode, inZone] = [{ forNodes: [{ name: "n1" }] }, { forZones: [{ name: "z1" }] }];
+  const onNode = { forNodes: [{ name: "n1" }] };
+  const inZone = { forZones: [{ name: "z1" }] };
   assert.deepEqual(await hints("PreferSameNode"), [{ ...onNode, ...inZone }, undefined, { forNodes: [{ name: "n2" }] }]);
   assert.deepEqual(await hints("PreferSameZone"), [inZone, undefined, undefined]);
   assert.deepEqual(await hints("PreferClose"), [inZone, undefined, undefined]);

@@ -15,11 +15,11 @@ function behind(token: string) {
   const users: string[] = [];
   const fail = (error: unknown) => users.push(String(error));
   access.run({ headers: { token }, session: undefined, canceled: false, fail }, (who) => users.push(who.user));
-  return { clock, tokens, machine: stateMachine, users };
+  return { clock, tokens, stateMachine, users };
 }
 
 test("a member that doesn't know yet that authentication is on waits for the token's log entry", () => {
-  const { clock, tokens, machine: stateMachine, users } = behind("abc.9");
+  const { clock, tokens, stateMachine, users } = behind("abc.9");
   clock.advance(50);
   assert.deepEqual(users, []);
   stateMachine.auth.enabled = true;

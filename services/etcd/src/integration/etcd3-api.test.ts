@@ -82,7 +82,9 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
     (await callUnary(leases, leases.leaseGrant as Method<rpc.LeaseGrantRequest, rpc.LeaseGrantResponse>, { TTL: 60, ID: "0" })).ID;
   const acquire = (lease: string) => callUnary(locks, locks.lock as Method<lock.LockRequest, lock.LockResponse>, { name: b("m"), lease });
   const release = (key: Buffer) => callUnary(locks, locks.unlock as Method<lock.UnlockRequest, lock.UnlockResponse>, { key });
-  const [one, two, three] = [await grant(), await grant(), await grant()];
+  const one = await grant();
+  const two = await grant();
+  const three = await grant();
   const first = await acquire(one);
   assert.equal(first.key.toString(), `m/${BigInt(one).toString(16)}`);
   assert.deepEqual((await acquire(one)).key, first.key, "who has it has it");
@@ -121,7 +123,8 @@ test("an election has one leader, which proclaims values and resigns, and observ
   const observer = elections.observe({ name: b("e") });
   observer.on("data", (r: election.LeaderResponse) => heard.push(r.kv!.value.toString()));
   observer.on("error", () => {});
-  const [one, two] = [await grant(), await grant()];
+  const one = await grant();
+  const two = await grant();
   const first = (await campaign(one, "alice")).leader!;
   assert.equal((await leader()).kv!.value.toString(), "alice");
   const second = campaign(two, "bob");

@@ -17,7 +17,8 @@ test("the vote of a member that lost its disk while all others were down cannot 
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     const leader = await waitForLeader(clients);
-    const [wiped, behind] = [(leader + 1) % 3, (leader + 2) % 3];
+    const wiped = (leader + 1) % 3;
+    const behind = (leader + 2) % 3;
     for (const c of clients) await until(() => within(c.put("before", "x"), 3000));
     // The members publish their data directory ids right after the first election. An earlier disk loss cannot be detected.
     await until(() => within(published(clients[behind]!), 3000));

@@ -26,7 +26,7 @@ function leader() {
   lessor.grant("1", 3, 0);
   const proposed: ((result: Error) => void)[] = [];
   const replica = {
-    machine: { lessor },
+    stateMachine: { lessor },
     confirmLeader: async () => {},
     proposeAsLeader: (_kind: string, _payload: Buffer, done: (result: Error) => void) => void proposed.push(done),
   } as unknown as Replica;

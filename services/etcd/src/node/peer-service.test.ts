@@ -13,7 +13,7 @@ test("a removed member that sends nothing learns of its removal", async () => {
   const removed = new Set<number>();
   const router = new Router(1 << 20);
   const service = servePeers(router, {
-    replica: { machine: { removed } },
+    replica: { stateMachine: { removed } },
     clusterId: "5",
     dataIdOf: () => undefined,
     heardFrom() {},

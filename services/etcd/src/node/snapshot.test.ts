@@ -91,7 +91,8 @@ function flip(bytes: Buffer, at: number): Buffer {
 test("two snapshots of the same index can be written concurrently", async () => {
   const disk = memoryDisk();
   const files = new SnapshotFiles(disk, "/snap", silentLogger);
-  const [own, received] = [await files.create(9, 2), await files.create(9, 2)];
+  const own = await files.create(9, 2);
+  const received = await files.create(9, 2);
   await own.write(Buffer.from("own"));
   await received.write(Buffer.from("received"));
   await received.abort();

@@ -13,7 +13,9 @@ test("slabs are read back, their slots are reused, and no file remains", async (
     const file = openSlabFile(dir, quiet);
     const put = (byte: number, length: number) =>
       new Promise<number>((resolve) => file.write(new Uint8Array(length).fill(byte), (offset) => resolve(offset!)));
-    const [a, b, c] = [await put(1, 1000), await put(2, 3 << 20), await put(3, 1 << 20)];
+    const a = await put(1, 1000);
+    const b = await put(2, 3 << 20);
+    const c = await put(3, 1 << 20);
     assert.deepEqual([...file.read(a + 999, 1)], [1]);
     assert.ok(file.read(b, 3 << 20).every((byte) => byte === 2));
     assert.deepEqual([...file.read(c + 5, 2)], [3, 3]);

@@ -68,7 +68,8 @@ test("UDP conntrack entries of a removed endpoint are cleared, even if the first
 
 test("UDP clients stay on a terminating endpoint while it is serving", async () => {
   const { clock, cleared, forwarder } = setUp("UDP");
-  const [old, next] = ["10.244.1.2:53", "10.244.1.3:53"];
+  const old = "10.244.1.2:53";
+  const next = "10.244.1.3:53";
   const sync = async (backends: string[], serving: string[]) => {
     forwarder.sync(new Map([["a", { key: "a", protocol: "UDP", address: "10.96.0.5", port: 53, service: "d/a:53", backends, serving }]]));
     await clock.advanceAsync(0);

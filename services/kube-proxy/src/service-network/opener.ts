@@ -82,7 +82,9 @@ function serveSockets(): void {
   // process.binding exists at runtime, but not in Node's types.
   // biome-ignore lint/suspicious/noExplicitAny: Node's internal bindings have no types
   const { binding } = process as unknown as { binding(name: string): any };
-  const [{ TCP, constants }, { UDP }, { UV_EADDRINUSE }] = [binding("tcp_wrap"), binding("udp_wrap"), binding("uv")];
+  const { TCP, constants } = binding("tcp_wrap");
+  const { UDP } = binding("udp_wrap");
+  const { UV_EADDRINUSE } = binding("uv");
   process.on("message", (request: { id: number; protocol: string; address: string; port: number }) => {
     const { id, protocol, address, port } = request;
     const socket = protocol === "UDP" ? new UDP() : new TCP(constants.SERVER);

@@ -11,7 +11,8 @@ const pod = (containers: Container[], initContainers: Container[] = [], restartP
   metadata: { name: "p", namespace: "d", uid: "u" },
   spec: { containers, initContainers, restartPolicy } as never,
 });
-const [a, b] = [container("a"), container("b")];
+const a = container("a");
+const b = container("b");
 
 /** Builds a pod from a text such as "a=running b=exited:1", the newest container first. "s1/a=…" belongs to an older sandbox. */
 function observed(script: string, sandbox: "ready" | "dead" | "none" = "ready"): ObservedPod {

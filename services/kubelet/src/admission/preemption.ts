@@ -9,7 +9,8 @@ type Missing = ReadonlyMap<string, number>;
 /** Whether `by` may preempt `pod`. Critical pods preempt non-critical ones; otherwise the higher priority wins. */
 export function isPreemptable(by: Pod, pod: Pod): boolean {
   if (isCritical(by) && !isCritical(pod)) return true;
-  const [higher, lower] = [by.spec?.priority, pod.spec?.priority];
+  const higher = by.spec?.priority;
+  const lower = pod.spec?.priority;
   return higher !== undefined && lower !== undefined && higher > lower;
 }
 
@@ -22,7 +23,8 @@ export function getPodsToPreempt(by: Pod, others: readonly Pod[], shortages: rea
   const candidates = others.filter((pod) => isPreemptable(by, pod));
   if (without(missing, candidates).size > 0) return undefined;
   const of = (qos: string) => candidates.filter((pod) => podQosClass(pod.spec) === qos);
-  const [bestEffort, burstable] = [of("BestEffort"), of("Burstable")];
+  const bestEffort = of("BestEffort");
+  const burstable = of("Burstable");
   // Pods of a better class only have to free what all pods of the lower classes together can't.
   const guaranteed = getPodsToPreemptByDistance(of("Guaranteed"), without(missing, [...bestEffort, ...burstable]));
   const fromBurstable = getPodsToPreemptByDistance(burstable, without(missing, [...bestEffort, ...guaranteed]));

@@ -24,7 +24,8 @@ export async function renewCertificate(
   const file = certificateFile(directory);
   if (!existsSync(file)) return false;
   const { validFrom, validTo } = new X509Certificate(readFileSync(file));
-  const [from_ms, to_ms] = [Date.parse(validFrom), Date.parse(validTo)];
+  const from_ms = Date.parse(validFrom);
+  const to_ms = Date.parse(validTo);
   const due_ms = from_ms + (to_ms - from_ms) * (0.7 + 0.2 * random.next());
   while (!signal.aborted) {
     const left_ms = due_ms - clock.now();

@@ -10,7 +10,8 @@ export async function servingCertificate(
   nodeName: string,
   nodeIPs: readonly string[],
 ): Promise<KeyPair> {
-  const [certFile, keyFile] = [join(directory, "kubelet.crt"), join(directory, "kubelet.key")];
+  const certFile = join(directory, "kubelet.crt");
+  const keyFile = join(directory, "kubelet.key");
   try {
     return { cert: await readFile(certFile, "utf8"), key: await readFile(keyFile, "utf8") };
   } catch (error) {

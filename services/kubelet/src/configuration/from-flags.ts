@@ -111,7 +111,8 @@ const imageSettings = (flags: KubeletFlags) => ({
 });
 
 async function serverSettings(flags: KubeletFlags, deps: BaseDeps, nodeName: string, nodeIPs: string[]): Promise<KubeletConfig["server"]> {
-  const [certFile, keyFile] = [flags["tls-cert-file"], flags["tls-private-key-file"]];
+  const certFile = flags["tls-cert-file"];
+  const keyFile = flags["tls-private-key-file"];
   const pair =
     certFile && keyFile
       ? { cert: readFile(certFile), key: readFile(keyFile) }

@@ -31,7 +31,8 @@ function parseCri(line: Buffer): LogLine | undefined {
   const tag = line.toString("latin1", second + 1, third < 0 ? line.length : third);
   const text = third < 0 ? Buffer.alloc(0) : line.subarray(third + 1);
   const partial = tag.split(":")[0] === "P";
-  const [time, stream] = [line.toString("latin1", 0, first), line.toString("latin1", first + 1, second)];
+  const time = line.toString("latin1", 0, first);
+  const stream = line.toString("latin1", first + 1, second);
   return { time, stream, text: partial ? text : Buffer.concat([text, NEWLINE]) };
 }
 

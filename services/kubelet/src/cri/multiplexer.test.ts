@@ -23,7 +23,8 @@ class Named extends FakeRuntime {
 const config = (name: string) => cri.PodSandboxConfig.create({ metadata: { name, namespace: "default", uid: name, attempt: 0 } });
 
 test("pods run in the runtime of their handler, and are found there again by another kubelet", async () => {
-  const [main, plain] = [new Named("main"), new Named("plain")];
+  const main = new Named("main");
+  const plain = new Named("plain");
   const before = multiplexRuntimes(main, new Map([["process", plain]]));
   const ids = [await before.runPodSandbox(config("a"), ""), await before.runPodSandbox(config("b"), "process")];
   assert.deepEqual([main.sandboxes.size, plain.sandboxes.size], [1, 1]);
@@ -42,7 +43,8 @@ test("pods run in the runtime of their handler, and are found there again by ano
 });
 
 test("the node is only ready if all runtimes are", async () => {
-  const [main, plain] = [new Named("main"), new Named("plain")];
+  const main = new Named("main");
+  const plain = new Named("plain");
   plain.status = async () =>
     cri.StatusResponse.create({ status: { conditions: [{ type: "NetworkReady", status: false, reason: "Down", message: "" }] } });
   const { status } = await multiplexRuntimes(main, new Map([["process", plain]])).status();

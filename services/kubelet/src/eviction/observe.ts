@@ -43,6 +43,7 @@ function memory(): Observation | undefined {
 
 /** Returns the number of processes that can still be started. The fourth field of /proc/loadavg is "running/all" (proc(5)). */
 function processes(): Observation | undefined {
-  const [used, capacity] = [Number(/\/(\d+) /.exec(readProc("/proc/loadavg"))?.[1]), Number(readProc("/proc/sys/kernel/pid_max"))];
+  const used = Number(/\/(\d+) /.exec(readProc("/proc/loadavg"))?.[1]);
+  const capacity = Number(readProc("/proc/sys/kernel/pid_max"));
   return Number.isFinite(used) && capacity > 0 ? { available: capacity - used, capacity } : undefined;
 }

@@ -9,7 +9,8 @@ test("pods share a pull, which is canceled when no pod waits for it anymore", as
     signals.push(signal);
     return new Promise<string>((_, reject) => signal.addEventListener("abort", reject));
   };
-  const [one, two] = [new AbortController(), new AbortController()];
+  const one = new AbortController();
+  const two = new AbortController();
   const waits = [one, two].map(({ signal }) => pulls.join("web:1", signal, start));
   one.abort();
   await assert.rejects(waits[0]!);

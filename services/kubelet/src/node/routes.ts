@@ -77,6 +77,7 @@ export const SET_ROUTES = `printf 'route %s %s via %s proto ${ROUTE_PROTOCOL}\\n
 
 /** Whether two versions of a node lead to the same route. Most updates are only heartbeats and change nothing here. */
 export function sameRoute(a: Node, b: Node): boolean {
-  const [one, other] = [wantedRoutes([a], ""), wantedRoutes([b], "")];
+  const one = wantedRoutes([a], "");
+  const other = wantedRoutes([b], "");
   return one.length === other.length && one.every((r, i) => equalRoutes(r, other[i]!));
 }

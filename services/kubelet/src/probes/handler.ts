@@ -6,7 +6,9 @@ import { messageOf } from "../errors.ts";
 import { type HttpTarget, httpTarget, resolvePort, unknownPortMessage } from "./targets.ts";
 import type { ProbeSpec } from "./thresholds.ts";
 
-const [CANCELLED, DEADLINE_EXCEEDED, UNAVAILABLE] = [1, 4, 14];
+const CANCELLED = 1;
+const DEADLINE_EXCEEDED = 4;
+const UNAVAILABLE = 14;
 
 export const NOT_HTTPS = "http: server gave HTTP response to HTTPS client";
 

@@ -125,7 +125,7 @@ test("a container that has passed its startup probe still counts as started whil
 test("a readiness probe waits for its initial delay, even if the startup probe succeeds earlier", async () => {
   const clock = new FakeClock();
   const probeClient = createProbeClient(new FakeRuntime());
-  const probes = new ProbeManager({ clock, random: seededRandom(1), probeClient: probeClient, starved, changed() {}, event() {} });
+  const probes = new ProbeManager({ clock, random: seededRandom(1), probeClient, starved, changed() {}, event() {} });
   const exec = { command: ["check"] };
   const container = { name: "c", startupProbe: { exec }, readinessProbe: { exec, initialDelaySeconds: 30 } } as Container;
   probes.add({ metadata: { uid: "u" } } as Pod, container, "id", "10.0.0.1", clock.now());

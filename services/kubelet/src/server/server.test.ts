@@ -50,10 +50,8 @@ before(async () => {
   });
   await eventually("the node", () => h.node());
   await h.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.3.0/24" } } });
-  const [metadata, claimRef] = [
-    { name: "data", namespace: "default", uid: "c" },
-    { name: "data", namespace: "default", uid: "c" },
-  ];
+  const metadata = { name: "data", namespace: "default", uid: "c" };
+  const claimRef = { name: "data", namespace: "default", uid: "c" };
   h.api.seed(PersistentVolumeClaims, { metadata, spec: { volumeName: "v" }, status: { phase: "Bound" } });
   h.api.seed(PersistentVolumes, { metadata: { name: "v" }, spec: { hostPath: { path: h.root }, claimRef } });
   await h.api.create(Pods, makePodWithClaim("web", "data"));

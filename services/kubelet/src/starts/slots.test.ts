@@ -10,7 +10,8 @@ test("kubelets with the same directory share its slots, and without a usable dir
   const root = mkdtempSync(join(tmpdir(), "slots-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   const slotCount = (dir: string) => sharedSlots(silentLogger, dir, 2);
-  const [one, other] = [slotCount(join(root, "starts")), slotCount(join(root, "starts"))];
+  const one = slotCount(join(root, "starts"));
+  const other = slotCount(join(root, "starts"));
   const release = one.tryAcquire()!;
   assert.ok(other.tryAcquire());
   assert.equal(other.tryAcquire(), undefined);

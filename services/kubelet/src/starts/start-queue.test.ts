@@ -38,7 +38,8 @@ function setUp(slotCount: number) {
 
 test("kubelets share their host's slots, and pods that are already starting finish first", async () => {
   const { started, kubelet, end, pass } = setUp(2);
-  const [one, other] = [kubelet(), kubelet()];
+  const one = kubelet();
+  const other = kubelet();
   void one("a");
   void other("b");
   void one("e", "prepare");

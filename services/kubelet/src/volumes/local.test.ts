@@ -31,7 +31,9 @@ test("an empty disk is formatted once, even if two pods start at the same time",
 });
 
 test("a disk isn't formatted if it has content, can't be read, or is only for reading", async () => {
-  const [used, broken, empty] = [disk("disk 0x0 xfs"), disk(new Error("no such device")), disk("")];
+  const used = disk("disk 0x0 xfs");
+  const broken = disk(new Error("no such device"));
+  const empty = disk("");
   await mountDisk(used.exec, { ...volume, fsType: "xfs", mountOptions: ["noatime"] }, "/a");
   await assert.rejects(mountDisk(broken.exec, volume, "/a"), /failed to mount device \/dev\/disk .* no such device/);
   await assert.rejects(mountDisk(empty.exec, { ...volume, readOnly: true }, "/a"), /cannot mount unformatted disk/);

@@ -240,7 +240,8 @@ test("the error for a share names a missing NFS client of the kernel only if thi
 });
 
 test("the files of a volume get the fsGroup, but not the targets of its symlinks", async () => {
-  const [volume, outside] = [join(dir, "v"), join(dir, "outside")];
+  const volume = join(dir, "v");
+  const outside = join(dir, "outside");
   mkdirSync(join(volume, "sub"), { recursive: true });
   writeFileSync(join(volume, "sub/file"), "", { mode: 0o600 });
   writeFileSync(outside, "", { mode: 0o600 });
@@ -286,7 +287,9 @@ test("a subPath can't lead out of its volume, and nothing is created outside of 
 });
 
 test("the runtime gets a mount of the subPath, and a symlink that a container has put there since the check is rejected", async () => {
-  const [volume, outside, to] = [join(dir, "v"), join(dir, "outside"), join(dir, "pod/volume-subpaths/d/c/0")];
+  const volume = join(dir, "v");
+  const outside = join(dir, "outside");
+  const to = join(dir, "pod/volume-subpaths/d/c/0");
   mkdirSync(join(volume, "sub"), { recursive: true });
   mkdirSync(outside);
   const container: Container = { name: "c" };

@@ -12,8 +12,8 @@ import { terminationMessage } from "./termination-message.ts";
 
 /** The state that a worker keeps for its pod between syncs. */
 export interface PodSyncState {
-  /** Why containers could not be started, by container name. If `shown` is set, the status has that instead. */
-  failures: Map<string, StartFailure & { shown?: StartFailure }>;
+  /** Why containers could not be started, by container name. If `reported` is set, the status has that instead. */
+  failures: Map<string, StartFailure & { reported?: StartFailure }>;
   /** The termination messages by container ID. */
   messages: Map<string, string>;
   resources: PodResources;
@@ -44,9 +44,9 @@ export const createSyncState = (): PodSyncState => ({
  */
 export function recordStartFailure({ failures }: PodSyncState, name: string, { reason, message }: StartFailure): void {
   const before = failures.get(name);
-  const cause = before?.shown ?? before;
+  const cause = before?.reported ?? before;
   const hidesHook = reason === "CrashLoopBackOff" && cause?.reason === "PostStartHookError";
-  failures.set(name, { reason, message, ...(hidesHook && { shown: cause }) });
+  failures.set(name, { reason, message, ...(hidesHook && { reported: cause }) });
 }
 
 /** Starts and stops probes for the running containers, and then publishes the pod's status. */
@@ -97,7 +97,7 @@ function containerStatusInput(deps: Pick<WorkerDeps, "claims" | "devices" | "pro
       ...(deps.devices.health(pod, container.name) ?? []),
       ...(deps.claims?.health(pod, container) ?? []),
     ],
-    startFailure: (name: string) => syncState.failures.get(name)?.shown ?? syncState.failures.get(name),
+    startFailure: (name: string) => syncState.failures.get(name)?.reported ?? syncState.failures.get(name),
     started: (container: Container, id: string) => !container.startupProbe || deps.probes.startup(id) === true,
     ready: (container: Container, id: string) => !container.readinessProbe || deps.probes.readiness(id) === true,
     resources: (id: string) => syncState.resources.appliedTo(id),

@@ -27,7 +27,8 @@ test("an exit code can restart all containers in the same sandbox, beginning wit
   const restarting = () => status()?.conditions?.find((c) => c.type === "AllContainersRestarting")?.status;
   await eventually("Running", () => status()?.phase === "Running");
   assert.equal(restarting(), "False");
-  const [{ podIP }, began] = [status()!, h.runtime.calls.length];
+  const { podIP } = status()!;
+  const began = h.runtime.calls.length;
 
   h.runtime.exit(h.runtime.byName("asks")!.id, 88);
   await eventually(

@@ -18,7 +18,8 @@ const docker = (line: string) => `${JSON.stringify({ log: `${line}\n`, stream: "
 const cri = (line: string) => `${TIME} stdout F ${line}\n`;
 
 async function words(file: string, log: string, exitCode = 1, policy = "FallbackToLogsOnError", others = 0): Promise<string> {
-  const [message, logPath] = [join(dir, "message"), join(dir, "log")];
+  const message = join(dir, "message");
+  const logPath = join(dir, "log");
   writeFileSync(message, file);
   writeFileSync(logPath, log);
   const containers = [{ name: "c", terminationMessagePolicy: policy }, ...Array(others).fill({ name: "other" })];

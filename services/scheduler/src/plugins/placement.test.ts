@@ -10,7 +10,8 @@ for (const kind of ["StatefulSet", "ReplicationController"]) {
     const s = setUp(t);
     s.node("large", { cpu: "64", memory: "128Gi" });
     s.node("small");
-    const [metadata, labels] = [{ namespace: "default", name: "db" }, { app: "db" }];
+    const metadata = { namespace: "default", name: "db" };
+    const labels = { app: "db" };
     s.api.seed(StatefulSets, { metadata, spec: { selector: { matchLabels: labels }, template: {} } });
     s.api.seed(ReplicationControllers, { metadata, spec: { selector: labels } });
     await s.start();

@@ -35,7 +35,8 @@ export async function expectHashesToIncrease(url: string): Promise<void> {
 
 /** Returns the hashes per second, measured over `seconds`. */
 export async function hashRate(url: string, seconds: number): Promise<number> {
-  const [before, at] = [await hashes(url), performance.now()];
+  const before = await hashes(url);
+  const at = performance.now();
   await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
   return ((await hashes(url)) - before) / ((performance.now() - at) / 1000);
 }

@@ -6,7 +6,8 @@ const TIMEOUT_MS = 10_000;
 
 /** Makes connections to a Service, each for one request. Returns how many of them failed. */
 export async function makeConnections(host: string, port: number, count: number): Promise<number> {
-  let [begun, failed] = [0, 0];
+  let begun = 0;
+  let failed = 0;
   const worker = async () => {
     while (begun < count) {
       begun += 1;

@@ -73,7 +73,9 @@ export function growthOf(points: readonly Point[]): Growth[] {
   return [...series.values()]
     .filter(({ xs }) => xs.at(-1) === end && xs.length >= Math.max(3, points.length / 2))
     .map(({ reading: { what, unit }, xs, ys }) => {
-      const [first, last, perThousand] = [ys[0]!, ys.at(-1)!, slope(xs, ys)];
+      const first = ys[0]!;
+      const last = ys.at(-1)!;
+      const perThousand = slope(xs, ys);
       // What fills a cache of limited size grows at first, but not any more in the second half.
       const half = Math.floor(xs.length / 2);
       const late = xs.length >= 5 ? slope(xs.slice(half), ys.slice(half)) : perThousand;

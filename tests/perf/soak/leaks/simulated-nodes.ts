@@ -77,10 +77,17 @@ export class SimulatedNodes {
     const involvedObject = { apiVersion: "v1", kind: "Pod", namespace, name, uid };
     for (let i = 0; i < events; i++) {
       const reason = REASONS[i % REASONS.length]!;
-      const [firstTimestamp, lastTimestamp] = [now(), now()];
+      const firstTimestamp = now();
+      const lastTimestamp = now();
       await send(this.api, "POST", `/api/v1/namespaces/${namespace}/events`, {
         metadata: { name: `${name}.${i}` },
-        ...{ involvedObject, reason, type: "Normal", message: `${reason} container c`, count: 1, firstTimestamp, lastTimestamp },
+        involvedObject,
+        reason,
+        type: "Normal",
+        message: `${reason} container c`,
+        count: 1,
+        firstTimestamp,
+        lastTimestamp,
         source: { component: "kubelet", host: spec.nodeName },
       });
     }

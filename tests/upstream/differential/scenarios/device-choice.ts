@@ -14,13 +14,13 @@ interface Case {
 
 const named = (...names: string[]) => names.map((name) => ({ name }));
 const pool = (name: string, resourceSliceCount = 1) => ({ name, generation: 1, resourceSliceCount });
-const colored = (name: string, string: string) => ({ name, attributes: { "example.com/colour": { string } } });
+const colored = (name: string, string: string) => ({ name, attributes: { "example.com/color": { string } } });
 const sized = (name: string, value: string) => ({ name, capacity: { size: { value } } });
 const size = (size: string) => ({ capacity: { requests: { size } } });
 const one = (request: Json = {}) => ({ requests: [request] });
 
 const ALL = { allocationMode: "All" };
-const RED = { selectors: [{ cel: { expression: 'device.attributes["example.com"].colour == "red"' } }] };
+const RED = { selectors: [{ cel: { expression: 'device.attributes["example.com"].color == "red"' } }] };
 const SHARED = { allowMultipleAllocations: true };
 const SLOW = { bindingConditions: ["Attached"], bindingFailureConditions: ["Failed"] };
 const COUNTERS = { memory: { value: "8" } };
@@ -39,10 +39,10 @@ const CASES: Record<string, Case> = {
   large: { slices: [{ devices: [sized("a", "1"), sized("b", "5")] }], claims: [one({ ...ALL, ...size("3") })] },
   mixed: {
     slices: [{ devices: [colored("a", "red"), colored("b", "blue")] }],
-    claims: [{ requests: [ALL], constraints: [{ matchAttribute: "example.com/colour" }] }],
+    claims: [{ requests: [ALL], constraints: [{ matchAttribute: "example.com/color" }] }],
   },
   greedy: { slices: [{ devices: named("a") }], claims: [{ requests: [{ count: 20 }, { count: 13 }] }] },
-  colourless: { slices: [{ devices: [colored("a", "red"), { name: "b" }] }], claims: [one(RED), one(RED)] },
+  colorless: { slices: [{ devices: [colored("a", "red"), { name: "b" }] }], claims: [one(RED), one(RED)] },
   partition: {
     slices: [
       { pool: pool("p", 2), sharedCounters: [{ name: "card", counters: COUNTERS }] },
@@ -129,19 +129,19 @@ export const DEVICE_CHOICE: Scenario[] = [
         await create(stage, "failing", "failing");
         await stage.untilEvent("BindingConditionsPending");
         const conditions = [
-          { type: "Failed", status: "True", reason: "Cable", message: "dark", lastTransitionTime: "2026-01-01T00:00:00Z" },
+          { type: "Failed", status: "True", reason: "LinkDown", message: "dark", lastTransitionTime: "2026-01-01T00:00:00Z" },
         ];
         await stage.patch("resourceclaims/status", "failing", {
           status: { devices: [{ driver: "failing.example.com", pool: "p", device: "a", conditions }] },
         });
         await stage.until("the failure is reported", async () =>
-          (await stage.list("events")).some(({ message }) => message.includes("Cable")),
+          (await stage.list("events")).some(({ message }) => message.includes("LinkDown")),
         );
         // What follows depends on whether the scheduler or the controller frees the claim first.
         await stage.remove("pods", "failing");
         await stage.remove("resourceclaims", "failing");
         for (const { metadata, involvedObject, message } of await stage.list("events")) {
-          if (involvedObject.name === "failing" && !message.includes("Cable")) await stage.remove("events", metadata.name);
+          if (involvedObject.name === "failing" && !message.includes("LinkDown")) await stage.remove("events", metadata.name);
         }
       },
       async "the drivers are removed"(stage) {

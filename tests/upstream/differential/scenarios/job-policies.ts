@@ -44,8 +44,8 @@ export const JOB_POLICIES: Scenario[] = [
       async "an exit code that fails the job"(stage) {
         const onExitCodes = { containerName: "c", operator: "In", values: [42] };
         const podFailurePolicy = { rules: [{ action: "FailJob", onExitCodes }] };
-        await stage.create(J, "hopeless", job("hopeless", "exit-42", { podFailurePolicy, parallelism: 1 }));
-        await stage.untilCondition(J, "hopeless", "Failed");
+        await stage.create(J, "fatal", job("fatal", "exit-42", { podFailurePolicy, parallelism: 1 }));
+        await stage.untilCondition(J, "fatal", "Failed");
       },
       async "an eviction that doesn't count"(stage) {
         const podFailurePolicy = { rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }] };

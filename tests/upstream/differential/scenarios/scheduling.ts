@@ -107,12 +107,12 @@ export const SCHEDULING: Scenario[] = [
       async "the preferred one, though it is full"(stage) {
         const preference = { matchExpressions: [{ key: HOST, operator: "In", values: ["n1"] }] };
         const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] };
-        await stage.create("pods", "wish", podOf(requesting("100m", { affinity: { nodeAffinity } }), { app: "wish" }));
-        await waitUntilRunning(stage, "wish");
+        await stage.create("pods", "preferred", podOf(requesting("100m", { affinity: { nodeAffinity } }), { app: "preferred" }));
+        await waitUntilRunning(stage, "preferred");
       },
       async "preferred pod affinity"(stage) {
         const term = (app: string) => ({ weight: 100, podAffinityTerm: { topologyKey: HOST, labelSelector: { matchLabels: { app } } } });
-        const podAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [term("wish")] };
+        const podAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [term("preferred")] };
         await stage.create("pods", "friend", podOf(requesting("100m", { affinity: { podAffinity } })));
         await waitUntilRunning(stage, "friend");
       },

@@ -25,6 +25,10 @@ export const pod = (name: string, cpu: string, nodeName?: string, more: object =
   }) as Pod;
 
 export const group = (id: string, target: number, max: number, cpu = "1"): Group => ({
-  ...{ id, min: 0, max, target, template: node(`${id}-template`, cpu) },
+  id,
+  min: 0,
+  max,
+  target,
+  template: node(`${id}-template`, cpu),
   instances: Array.from({ length: target }, (_, i) => `cloud://${id}${i}`),
 });

@@ -2,14 +2,27 @@ import { CloudError, type Instance, type ResourceName } from "@flotilla/cloud-ap
 import type { Cloud } from "../context.ts";
 
 export const instance = (name: string, more: Partial<Instance> = {}): Instance => ({
-  ...{ id: `i-${name}`, name, type: "small", region: "eu-1", zone: "eu-1a", state: "running", addresses: ["10.0.0.1"], group: "" },
+  id: `i-${name}`,
+  name,
+  type: "small",
+  region: "eu-1",
+  zone: "eu-1a",
+  state: "running",
+  addresses: ["10.0.0.1"],
+  group: "",
   ...more,
 });
 
 /** An in-memory cloud without validation. */
 export class FakeCloud implements Cloud {
   readonly objects: Record<ResourceName, any[]> = {
-    ...{ zones: [], instances: [], "node-groups": [], "load-balancers": [], routes: [], volumes: [], faults: [] },
+    zones: [],
+    instances: [],
+    "node-groups": [],
+    "load-balancers": [],
+    routes: [],
+    volumes: [],
+    faults: [],
   };
   /** The number of upcoming requests to reject. */
   refuse = 0;

@@ -17,7 +17,9 @@ import { startDiskProvisioner, startDiskRemover } from "./provisioner.ts";
 
 const claim = (spec: object = {}) => ({
   metadata: {
-    ...{ name: "data", namespace: "d", uid: "u1" },
+    name: "data",
+    namespace: "d",
+    uid: "u1",
     annotations: { "volume.kubernetes.io/storage-provisioner": DISK_DRIVER, "volume.kubernetes.io/selected-node": "a" },
   },
   spec: { accessModes: ["ReadWriteOnce"], storageClassName: "cloud-disk", resources: { requests: { storage: "3Gi" } }, ...spec },

@@ -3,7 +3,9 @@ import type { Machine, Machines } from "../machines.ts";
 /** A fake for flotillad that creates machines instantly. */
 export function fakeMachines(names: readonly string[] = []): Machines & { all: Machine[]; fail?: string } {
   const make = (name: string, i: number, labels: Record<string, string> = {}): Machine => ({
-    ...{ name, labels, isOn: true },
+    name,
+    labels,
+    isOn: true,
     isControlPlane: name.startsWith("cp"),
     addresses: [`172.30.0.${20 + i}`],
   });

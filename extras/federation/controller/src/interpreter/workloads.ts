@@ -48,7 +48,10 @@ export const daemonSet: KindRules = {
     ),
   aggregate: (object, members) => ({
     ...observedGeneration(object, members),
-    ...{ currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 },
+    currentNumberScheduled: 0,
+    numberMisscheduled: 0,
+    desiredNumberScheduled: 0,
+    numberReady: 0,
     ...sumOf(members, DAEMON_COUNTS),
   }),
 };

@@ -134,11 +134,9 @@ test("the policy with the highest priority and the most specific selector claims
       metadata: { name, ...(namespace ? { namespace } : {}) },
       spec: { resourceSelectors: [{ ...selector, ...more }], priority },
     });
-  const [all, labelled, named] = [
-    policy("all", {}),
-    policy("labelled", { labelSelector: { matchLabels: { app: "x" } } }),
-    policy("named", { name: "a" }),
-  ];
+  const all = policy("all", {});
+  const labelled = policy("labelled", { labelSelector: { matchLabels: { app: "x" } } });
+  const named = policy("named", { name: "a" });
   const global = policy("global", { name: "a" }, 9, "");
   const chosen = (list: Stored<PropagationPolicy>[], current?: string) =>
     choosePolicy(list, object, current ? { name: current, namespace: "d" } : undefined)?.metadata.name;

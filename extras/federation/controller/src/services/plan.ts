@@ -35,7 +35,9 @@ function invalid(service: Service | undefined): { reason: string; message: strin
 
 const portsOf = ({ spec }: Service): Port[] =>
   (spec?.ports ?? []).map(({ name, protocol = "TCP", appProtocol, port }) => ({
-    ...{ ...(name ? { name } : {}), protocol, ...(appProtocol ? { appProtocol } : {}) },
+    ...(name ? { name } : {}),
+    protocol,
+    ...(appProtocol ? { appProtocol } : {}),
     port,
   }));
 

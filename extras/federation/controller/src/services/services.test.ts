@@ -9,7 +9,8 @@ const AT = { namespace: "default" };
 /** Starts a federation in which madrid exports the Service "web", and berlin has imported it. */
 async function exporting() {
   const f = startFederation({ madrid: 8, berlin: 8 });
-  const [madrid, berlin] = [f.members.get("madrid")!, f.members.get("berlin")!];
+  const madrid = f.members.get("madrid")!;
+  const berlin = f.members.get("berlin")!;
   madrid.client.seed(Services, { metadata: { name: "web", ...AT }, spec: { clusterIP: "10.0.0.1", ports: [{ port: 80 }] } } as Service);
   await f.run(5);
   await madrid.client.create(ServiceExports, { metadata: { name: "web", ...AT } });

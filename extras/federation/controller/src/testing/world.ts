@@ -112,7 +112,9 @@ export const policy = (placement: PropagationPolicy["spec"]["placement"], name =
 const definitionOf = ({ group, version, resource: plural, kind }: ResourceType<unknown>): CustomResourceDefinition => ({
   metadata: { name: `${plural}.${group}` },
   spec: {
-    ...{ group, scope: "Namespaced", names: { plural, kind, singular: kind.toLowerCase(), listKind: `${kind}List` } },
+    group,
+    scope: "Namespaced",
+    names: { plural, kind, singular: kind.toLowerCase(), listKind: `${kind}List` },
     versions: [{ name: version, served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
   },
 });
@@ -125,7 +127,10 @@ export function startFederation(capacities: Record<string, number>) {
   const stop = new AbortController();
   const federation = createFederation(
     {
-      ...{ clock, client: api, random: seededRandom(7), log: silentLogger },
+      clock,
+      client: api,
+      random: seededRandom(7),
+      log: silentLogger,
       kinds: async () => KINDS,
       connect: ({ server }) => members.get(new URL(server).hostname)!,
     },
@@ -159,7 +164,11 @@ export function startFederation(capacities: Record<string, number>) {
     }
   };
   return {
-    ...{ api, clock, members, rejoin, run },
+    api,
+    clock,
+    members,
+    rejoin,
+    run,
     /** The replicas of the Deployment "web" by cluster. */
     replicas: (name?: string) => Object.fromEntries([...members].map(([cluster, member]) => [cluster, member.replicas(name)])),
     binding: (name = "web-deployment") => api.all(ResourceBindings).find(({ metadata }) => metadata.name === name),

@@ -28,7 +28,8 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
     return writeFileSync(file, writeSmall(await stableScreenshot(take)));
   }
   const expected = PNG.sync.read(readFileSync(file));
-  const [seen, difference] = [join(DIFFERENT, `${name}.png`), join(DIFFERENT, `${name}-difference.png`)];
+  const seen = join(DIFFERENT, `${name}.png`);
+  const difference = join(DIFFERENT, `${name}-difference.png`);
   const end = performance.now() + WAIT_MS;
   let taken: Buffer;
   let differs: number;

@@ -14,7 +14,8 @@ export function writeSmall({ width, height, data }: PNG): Buffer {
   // Each line begins with the number of its filter, and each byte has two pixels.
   const lines = Buffer.alloc((1 + Math.ceil(width / 2)) * height);
   pixels.forEach((color, at) => {
-    const [x, y] = [at % width, Math.floor(at / width)];
+    const x = at % width;
+    const y = Math.floor(at / width);
     lines[y * (1 + Math.ceil(width / 2)) + 1 + (x >> 1)]! |= indexes.get(color)! << (x % 2 ? 0 : 4);
   });
   const header = Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 4, 3, 0, 0, 0]);
@@ -57,7 +58,8 @@ function choose(counts: ReadonlyMap<number, number>): number[] {
 
 function chunk(type: string, content: Buffer): Buffer {
   const body = Buffer.concat([Buffer.from(type), content]);
-  const [length, check] = [Buffer.alloc(4), Buffer.alloc(4)];
+  const length = Buffer.alloc(4);
+  const check = Buffer.alloc(4);
   length.writeUInt32BE(content.length);
   check.writeUInt32BE(crc32(body));
   return Buffer.concat([length, body, check]);

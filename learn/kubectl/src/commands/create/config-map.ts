@@ -25,7 +25,9 @@ export const configMap = generator({
       else data[key] = text;
     }
     return {
-      ...{ kind: "ConfigMap", apiVersion: "v1", metadata: { name } },
+      kind: "ConfigMap",
+      apiVersion: "v1",
+      metadata: { name },
       ...(Object.keys(data).length > 0 ? { data: sorted(data) } : {}),
       ...(Object.keys(binaryData).length > 0 ? { binaryData: sorted(binaryData) } : {}),
     };

@@ -19,7 +19,8 @@ export const disruptionBudget = generator({
   },
   failure: "poddisruptionbudgets: ",
   make({ flags }, name) {
-    const [min, max] = [flags["min-available"], flags["max-unavailable"]];
+    const min = flags["min-available"];
+    const max = flags["max-unavailable"];
     if (flags.selector === "") throw new CommandError("a selector must be specified");
     if (min === "" && max === "") throw new CommandError("one of min-available or max-unavailable must be specified");
     if (min !== "" && max !== "") throw new CommandError("min-available and max-unavailable cannot be both specified");

@@ -33,7 +33,8 @@ export const job = generator({
     const { metadata: template, spec } = cronJob.spec.jobTemplate;
     const owner = { apiVersion: "batch/v1", kind: "CronJob", name: cronJob.metadata.name!, uid: cronJob.metadata.uid!, controller: true };
     const metadata = {
-      ...{ name, ...(template?.labels ? { labels: template.labels } : {}) },
+      name,
+      ...(template?.labels ? { labels: template.labels } : {}),
       annotations: { "cronjob.kubernetes.io/instantiate": "manual", ...template?.annotations },
       ownerReferences: [owner],
     };

@@ -16,7 +16,10 @@ export const priorityClass = generator({
   global: true,
   failure: "priorityclass: ",
   make: ({ flags }, name) => ({
-    ...{ kind: "PriorityClass", apiVersion: "scheduling.k8s.io/v1", metadata: { name }, value: flags.value },
+    kind: "PriorityClass",
+    apiVersion: "scheduling.k8s.io/v1",
+    metadata: { name },
+    value: flags.value,
     ...(flags["global-default"] ? { globalDefault: true } : {}),
     ...(flags.description === "" ? {} : { description: flags.description }),
     preemptionPolicy: flags["preemption-policy"],

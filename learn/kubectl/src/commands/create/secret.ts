@@ -13,7 +13,9 @@ const FAILURE = "secret ";
 const secretOf = (name: string, type: string, values: ReadonlyMap<string, Uint8Array>): KubeObject => {
   const data = Object.fromEntries([...values].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, bytes]) => [key, toBase64(bytes)]));
   return {
-    ...{ kind: "Secret", apiVersion: "v1", metadata: { name } },
+    kind: "Secret",
+    apiVersion: "v1",
+    metadata: { name },
     ...(values.size > 0 ? { data } : {}),
     ...(type === "" ? {} : { type }),
   };
@@ -48,7 +50,9 @@ const registry = generator({
   },
   failure: FAILURE,
   make({ flags }, name) {
-    const [username, password, email] = [flags["docker-username"], flags["docker-password"], flags["docker-email"]];
+    const username = flags["docker-username"];
+    const password = flags["docker-password"];
+    const email = flags["docker-email"];
     if (username === "" || password === "" || flags["docker-server"] === "")
       throw new CommandError(
         "either --from-file or the combination of --docker-username, --docker-password and --docker-server is required",
@@ -74,7 +78,8 @@ const tls = generator({
       if (!bytes) throw new CommandError(`Cannot read file ${path}, open ${path}: no such file or directory`);
       return bytes;
     };
-    const [cert, key] = [await read(flags.cert), await read(flags.key)];
+    const cert = await read(flags.cert);
+    const key = await read(flags.key);
     const isPem = (bytes: Uint8Array) => /-----BEGIN [^-]+-----/.test(new TextDecoder().decode(bytes));
     if (!isPem(cert)) throw new CommandError("tls: failed to find any PEM data in certificate input");
     if (!isPem(key)) throw new CommandError("tls: failed to find any PEM data in key input");

@@ -46,7 +46,9 @@ interface BoundFlags {
 }
 
 function boundObject(flags: BoundFlags): object {
-  const [kind, name, uid] = [flags["bound-object-kind"], flags["bound-object-name"], flags["bound-object-uid"]];
+  const kind = flags["bound-object-kind"];
+  const name = flags["bound-object-name"];
+  const uid = flags["bound-object-uid"];
   if (kind === "") {
     if (name !== "") throw new CommandError("--bound-object-name can only be set if --bound-object-kind is provided");
     if (uid !== "") throw new CommandError("--bound-object-uid can only be set if --bound-object-kind is provided");

@@ -55,7 +55,10 @@ export async function setCordon(call: NodeCall, nodes: readonly Found[], cordone
 
 const cordonCommand = (name: string, summary: string, cordoned: boolean): Command<typeof NODE_FLAGS> =>
   command({
-    ...{ name, summary, usage: "NODE", flags: NODE_FLAGS },
+    name,
+    summary,
+    usage: "NODE",
+    flags: NODE_FLAGS,
     examples: [[`kubectl ${name} worker1`, summary]],
     run: async (call) => setCordon(call, await nodesOf(call, `${name} NODE`), cordoned),
   });

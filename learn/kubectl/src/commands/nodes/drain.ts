@@ -69,7 +69,8 @@ async function remove(call: DrainCall, pod: Pod, left_ms: () => number): Promise
   const { name, namespace, uid } = pod.metadata;
   const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
   const id = `pods/${JSON.stringify(name)} -n ${JSON.stringify(namespace)}`;
-  const [dry, evicts] = [flags["dry-run"] === "server", !flags["disable-eviction"]];
+  const dry = flags["dry-run"] === "server";
+  const evicts = !flags["disable-eviction"];
   const deleteOptions = {
     ...(flags["grace-period"] < 0 ? {} : { gracePeriodSeconds: flags["grace-period"] }),
     ...(dry ? { dryRun: ["All"] } : {}),

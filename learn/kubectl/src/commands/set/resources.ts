@@ -22,7 +22,8 @@ export const resources = command({
     if (flags.all && flags.selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
     if (flags.limits === "" && flags.requests === "")
       throw new CommandError("you must specify an update to requests or limits (in the form of --requests/--limits)");
-    const [limits, requests] = [limitsOf(flags.limits), limitsOf(flags.requests)];
+    const limits = limitsOf(flags.limits);
+    const requests = limitsOf(flags.requests);
     await changeAll(call, targets, {
       done: "resource requirements updated",
       failure: "failed to patch resources update to pod template",

@@ -199,7 +199,8 @@ function equal(value: unknown, ...others: unknown[]): boolean {
 const plain = (value: unknown): unknown => numberOf(value)?.value ?? value;
 
 function less(value: unknown, other: unknown): boolean {
-  const [kind, otherKind] = [comparableKind(value), comparableKind(other)];
+  const kind = comparableKind(value);
+  const otherKind = comparableKind(other);
   if (kind === undefined || otherKind === undefined) throw new FunctionError("invalid type for comparison");
   if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
     throw new FunctionError(`incompatible types for comparison: ${typeOf(value)} and ${typeOf(other)}`);

@@ -3,7 +3,8 @@ import { compareQuantity, parseQuantity } from "@flotilla/api";
 /** Compares values for --sort-by. Strings that are both quantities, such as "100m" and "2", are compared numerically. */
 export function compareValues(left: unknown, right: unknown): number {
   if (typeof left === "string" && typeof right === "string") {
-    const [a, b] = [quantityOf(left), quantityOf(right)];
+    const a = quantityOf(left);
+    const b = quantityOf(right);
     if (a && b) return compareQuantity(a, b);
   }
   if (Array.isArray(left) && Array.isArray(right)) {

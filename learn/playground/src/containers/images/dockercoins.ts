@@ -89,7 +89,8 @@ const webui: ContainerProgram = {
     const count = async (...words: string[]) => Number(/\d+/.exec(await api.command("redis", 6379, words))?.[0] ?? 0);
     api.listen(process, 80, {
       async http({ path }) {
-        const [coins, hashes] = [await count("HLEN", "wallet"), await count("GET", "hashes")];
+        const coins = await count("HLEN", "wallet");
+        const hashes = await count("GET", "hashes");
         if (path === "/json") return { status: 200, body: JSON.stringify({ coins, hashes, now: process.system.clock.now() / 1000 }) };
         return { status: 200, body: `DockerCoins has counted ${hashes} hashes and found ${coins} coins\n` };
       },

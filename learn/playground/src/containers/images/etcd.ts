@@ -49,7 +49,13 @@ const server: ContainerProgram = {
     const onViolation = (what: string) => process.errors.write(`${what}\n`);
     const initialCluster = `${name}=http://${name}:2380`;
     const member = new SimMember(components.simulator, components, {
-      ...{ name, initialCluster, state: "new", rules: {}, plant() {}, onViolation, limits: LIMITS },
+      name,
+      initialCluster,
+      state: "new",
+      rules: {},
+      plant() {},
+      onViolation,
+      limits: LIMITS,
     });
     const dir = process.path(flags["data-dir"] ?? "default.etcd");
     member.disk.load(dataIn(files.mkdirAll(dir), `/${name}`));
@@ -83,7 +89,8 @@ function dataIn(dir: Directory, prefix: string): Record<string, string> {
 export function etcdctl(process: Process, dial: Dial, args = process.args): Promise<number> {
   const { input, output, errors, signal, system } = process;
   const deps: Parameters<typeof runEtcdctl>[0] = {
-    ...{ clock: system.clock, dial },
+    clock: system.clock,
+    dial,
     print: (text) => output.write(text.toString()),
     printErr: (text) => errors.write(text),
     input: async () => Buffer.from(await input.all()),

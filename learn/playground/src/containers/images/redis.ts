@@ -126,7 +126,8 @@ const client: ContainerProgram = {
       const at = args.indexOf(name);
       return at < 0 ? other : (args.splice(at, 2)[1] ?? other);
     };
-    const [host, port] = [option("-h", "127.0.0.1"), Number(option("-p", String(PORT)))];
+    const host = option("-h", "127.0.0.1");
+    const port = Number(option("-p", String(PORT)));
     const send = async (words: readonly string[]) => {
       try {
         process.output.write(`${await process.unlessKilled(api.command(host, port, words))}\n`);

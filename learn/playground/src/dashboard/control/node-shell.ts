@@ -16,7 +16,14 @@ const machineAt = (
   volumes = new Map<string, Mount>(),
 ): Container =>
   new Container({
-    ...{ clock, random: simulator.random, hostname, dir: "/", files: {}, network: cluster.pods, endpoint, volumes },
+    clock,
+    random: simulator.random,
+    hostname,
+    dir: "/",
+    files: {},
+    network: cluster.pods,
+    endpoint,
+    volumes,
     image: { names: [hostname], tags: /./, size_mb: 0 },
     variables: new Map([["PATH", "/usr/bin:/bin"]]),
     lookUp: () => [],

@@ -6,7 +6,9 @@ import { cluster, resourceBinding, work } from "./work.ts";
 
 const age = { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" };
 const column = (name: string, jsonPath: string, priority?: number) => ({
-  ...{ name, type: "string", jsonPath },
+  name,
+  type: "string",
+  jsonPath,
   ...(priority ? { priority } : {}),
 });
 const condition = (name: string, type: string) => column(name, `.status.conditions[?(@.type=="${type}")].status`);
@@ -35,7 +37,11 @@ function definition(kind: string, fields: Record<string, Schema>, options: Optio
       names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase(), shortNames, categories: ["karmada-io"] },
       versions: [
         {
-          ...{ name: version, served: true, storage: true, schema: { openAPIV3Schema: schema }, additionalPrinterColumns: columns },
+          name: version,
+          served: true,
+          storage: true,
+          schema: { openAPIV3Schema: schema },
+          additionalPrinterColumns: columns,
           ...("status" in fields ? { subresources: { status: {} } } : {}),
         },
       ],
@@ -57,7 +63,9 @@ export const ClusterTaintPolicies = resourceType(POLICY, "v1alpha1", "clustertai
  */
 export const federationApi: CustomResourceDefinition[] = [
   definition("Cluster", cluster, {
-    ...{ group: "cluster.karmada.io", plural: "clusters", global: true },
+    group: "cluster.karmada.io",
+    plural: "clusters",
+    global: true,
     columns: [
       ...[column("Version", ".status.kubernetesVersion"), column("Mode", ".spec.syncMode"), condition("Ready", "Ready"), age],
       ...[column("Zones", ".spec.zones[*]", 1), column("Region", ".spec.region", 1), column("Provider", ".spec.provider", 1)],
@@ -65,29 +73,53 @@ export const federationApi: CustomResourceDefinition[] = [
     ],
   }),
   definition("PropagationPolicy", propagationPolicy, {
-    ...{ group: POLICY, plural: "propagationpolicies", shortNames: ["pp"], columns: policyColumns },
+    group: POLICY,
+    plural: "propagationpolicies",
+    shortNames: ["pp"],
+    columns: policyColumns,
   }),
   definition("ClusterPropagationPolicy", propagationPolicy, {
-    ...{ group: POLICY, plural: "clusterpropagationpolicies", shortNames: ["cpp"], global: true, columns: policyColumns },
+    group: POLICY,
+    plural: "clusterpropagationpolicies",
+    shortNames: ["cpp"],
+    global: true,
+    columns: policyColumns,
   }),
   definition("OverridePolicy", overridePolicy, { group: POLICY, plural: "overridepolicies", shortNames: ["op"], columns: [age] }),
   definition("ClusterOverridePolicy", overridePolicy, {
-    ...{ group: POLICY, plural: "clusteroverridepolicies", shortNames: ["cop"], global: true, columns: [age] },
+    group: POLICY,
+    plural: "clusteroverridepolicies",
+    shortNames: ["cop"],
+    global: true,
+    columns: [age],
   }),
   definition("ClusterTaintPolicy", clusterTaintPolicy, { group: POLICY, plural: "clustertaintpolicies", global: true, columns: [age] }),
   definition("ResourceBinding", resourceBinding, {
-    ...{ group: WORK, plural: "resourcebindings", version: "v1alpha2", shortNames: ["rb"], columns: bindingColumns },
+    group: WORK,
+    plural: "resourcebindings",
+    version: "v1alpha2",
+    shortNames: ["rb"],
+    columns: bindingColumns,
   }),
   definition("ClusterResourceBinding", resourceBinding, {
-    ...{ group: WORK, plural: "clusterresourcebindings", version: "v1alpha2", shortNames: ["crb"], global: true, columns: bindingColumns },
+    group: WORK,
+    plural: "clusterresourcebindings",
+    version: "v1alpha2",
+    shortNames: ["crb"],
+    global: true,
+    columns: bindingColumns,
   }),
   definition("Work", work, {
-    ...{ group: WORK, plural: "works", shortNames: ["wk"] },
+    group: WORK,
+    plural: "works",
+    shortNames: ["wk"],
     columns: [column("WORKLOAD-KIND", ".spec.workload.manifests[*].kind"), condition("APPLIED", "Applied"), AGE],
   }),
   definition("ServiceExport", serviceExport, { group: SERVICES, plural: "serviceexports", shortNames: ["svcex"], columns: [age] }),
   definition("ServiceImport", serviceImport, {
-    ...{ group: SERVICES, plural: "serviceimports", shortNames: ["svcim"] },
+    group: SERVICES,
+    plural: "serviceimports",
+    shortNames: ["svcim"],
     columns: [column("Type", ".spec.type"), column("IP", ".spec.ips[*]"), age],
   }),
 ];

@@ -42,8 +42,12 @@ export const resourceBinding: Record<string, Schema> = {
     clusters: targets,
     gracefulEvictionTasks: list(
       object({
-        ...{ "fromCluster!": string, purgeMode: oneOf(["Directly", "Gracefully"]), "reason!": text(32), message: text(1024) },
-        ...{ "producer!": string, creationTimestamp: time },
+        "fromCluster!": string,
+        purgeMode: oneOf(["Directly", "Gracefully"]),
+        "reason!": text(32),
+        message: text(1024),
+        "producer!": string,
+        creationTimestamp: time,
       }),
       1024,
     ),
@@ -55,7 +59,10 @@ export const resourceBinding: Record<string, Schema> = {
     conditions,
     aggregatedStatus: list(
       object({
-        ...{ "clusterName!": string, status: anyObject, applied: flag, appliedMessage: string },
+        "clusterName!": string,
+        status: anyObject,
+        applied: flag,
+        appliedMessage: string,
         health: oneOf(["Healthy", "Unhealthy", "Unknown"]),
       }),
       1024,
@@ -64,7 +71,13 @@ export const resourceBinding: Record<string, Schema> = {
 };
 
 const identifier = object({
-  ...{ "ordinal!": int32, group: string, "version!": string, "kind!": string, "resource!": string, namespace: string, "name!": string },
+  "ordinal!": int32,
+  group: string,
+  "version!": string,
+  "kind!": string,
+  "resource!": string,
+  namespace: string,
+  "name!": string,
 });
 
 export const work: Record<string, Schema> = {

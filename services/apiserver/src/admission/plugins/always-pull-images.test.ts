@@ -20,7 +20,8 @@ test("container and volume images are always pulled, regardless of the pod's pul
 
 test("an update only gets the policy if it brings a new image", async () => {
   const pod = (image: string) => podOf({ containers: [{ name: "c", image, imagePullPolicy: "Never" }] });
-  const [same, other] = [pod("a"), pod("b")];
+  const same = pod("a");
+  const other = pod("b");
   for (const object of [same, other]) await admit(alwaysPullImages(), { ...PODS, operation: "UPDATE" }, object, pod("a"));
   assert.deepEqual(same, pod("a"));
   assert.deepEqual(other.spec.containers, [{ name: "c", image: "b", imagePullPolicy: "Always" }]);

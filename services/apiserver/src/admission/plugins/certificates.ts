@@ -27,7 +27,8 @@ export function certificateSigning({ authorizer }: { authorizer: Authorizer }): 
     name: "CertificateSigning",
     validate(attributes, object, old) {
       if (!isRequest(attributes) || attributes.operation !== "UPDATE" || attributes.subresource !== "status" || !object || !old) return;
-      const [now, before] = [requestOf(object), requestOf(old)];
+      const now = requestOf(object);
+      const before = requestOf(old);
       if (now.status?.certificate === before.status?.certificate && jsonEqual(conditions(now), conditions(before))) return;
       mayUse(authorizer, attributes, "sign", before.spec.signerName);
     },

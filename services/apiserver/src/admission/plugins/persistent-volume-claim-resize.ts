@@ -12,7 +12,8 @@ export function persistentVolumeClaimResize({ store }: { store: CacheReader }): 
     validate({ definition, operation, subresource, name }, object, old) {
       if (definition.group !== "" || definition.resource !== "persistentvolumeclaims") return;
       if (operation !== "UPDATE" || subresource !== "" || !object || !old) return;
-      const [claim, before] = [object as PersistentVolumeClaim, old as PersistentVolumeClaim];
+      const claim = object as PersistentVolumeClaim;
+      const before = old as PersistentVolumeClaim;
       if (bytesOf(claim) <= bytesOf(before)) return;
       if (before.status?.phase !== "Bound") throw forbidden(definition, name, "Only bound persistent volume claims can be expanded");
       const className = classOf(claim);

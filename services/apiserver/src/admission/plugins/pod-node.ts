@@ -33,7 +33,8 @@ function boundPodPlugin(
     validate(attributes: AdmissionAttributes, object: KubeObject | undefined, before: KubeObject | undefined) {
       const { operation, definition, subresource } = attributes;
       if (operation !== "UPDATE" || definition.group !== "" || definition.resource !== "pods" || !concerns(subresource)) return;
-      const [pod, old] = [object as Pod, before as Pod];
+      const pod = object as Pod;
+      const old = before as Pod;
       const nodeName = pod.spec?.nodeName;
       if (!nodeName || jsonEqual(pod.spec, old.spec)) return;
       const reject = (why: string, cause?: string): never => {
@@ -76,7 +77,8 @@ export const podResizeValidator = ({ store }: { store: CacheReader }): Admission
       if (os !== "linux") reject(why, "UnsupportedPlatform");
       const requests = podRequests(pod.spec);
       const short = [["cpu", quantityMilliValue] as const, ["memory", quantityValue] as const].flatMap(([name, amount]) => {
-        const [requested, allocatable] = [amount(requests[name]), amount(status?.allocatable?.[name])];
+        const requested = amount(requests[name]);
+        const allocatable = amount(status?.allocatable?.[name]);
         return requested > allocatable ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`] : [];
       });
       if (short.length > 0) reject(`node didn't have enough allocatable resources: ${short.join("; ")}`, "NodeCapacity");

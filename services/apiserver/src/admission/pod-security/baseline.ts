@@ -115,7 +115,8 @@ export const BASELINE: Check[] = [
     find({ spec }) {
       const bad = containersOf(spec).filter((container) => hostsOf(container).length > 0);
       if (bad.length === 0) return undefined;
-      const [names, hosts] = [sorted(bad.map(({ name }) => name)), sorted(bad.flatMap(hostsOf))];
+      const names = sorted(bad.map(({ name }) => name));
+      const hosts = sorted(bad.flatMap(hostsOf));
       const who = `${plural(names.length, "container")} ${quoted(names)} ${plural(names.length, "uses", "use")}`;
       return { reason: "probe or lifecycle host", detail: `${who} ${plural(hosts.length, "probe or lifecycle host")} ${quoted(hosts)}` };
     },

@@ -40,7 +40,8 @@ export function policyOf(labels: Record<string, string> = {}, defaults: Policy):
   const errors = new FieldErrors();
   const read = (mode: keyof Policy): LevelVersion => {
     const key = LABEL + mode;
-    const [level, version] = [labels[key], labels[`${key}-version`]];
+    const level = labels[key];
+    const version = labels[`${key}-version`];
     const out = { ...defaults[mode] };
     if (level !== undefined) {
       if ((LEVELS as readonly string[]).includes(level)) out.level = level as Level;
@@ -56,7 +57,9 @@ export function policyOf(labels: Record<string, string> = {}, defaults: Policy):
     }
     return out;
   };
-  const [enforce, audit, warn] = [read("enforce"), read("audit"), read("warn")];
+  const enforce = read("enforce");
+  const audit = read("audit");
+  const warn = read("warn");
   // A Deployment is never rejected, only its pods are. So `enforce` alone must already warn the user who creates the Deployment.
   const isStricter = LEVELS.indexOf(enforce.level) > LEVELS.indexOf(warn.level);
   if (labels[`${LABEL}warn`] === undefined && labels[`${LABEL}enforce`] === enforce.level && isStricter) {

@@ -21,7 +21,8 @@ export function paramDefinition(
   { apiVersion = "", kind = "" }: NonNullable<ParamKind>,
 ): ResourceDefinition | string {
   const slash = apiVersion.indexOf("/");
-  const [group, version] = [slash < 0 ? "" : apiVersion.slice(0, slash), apiVersion.slice(slash + 1)];
+  const group = slash < 0 ? "" : apiVersion.slice(0, slash);
+  const version = apiVersion.slice(slash + 1);
   const definition = definitions.findKind(group, version, kind);
   return definition?.storage ? definition : `failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`;
 }

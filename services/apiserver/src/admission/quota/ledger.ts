@@ -42,7 +42,7 @@ export class QuotaLedger {
 
   private post(key: string, delta: ResourceList, kind: QuotaChange["kind"]): Promise<Rejection> {
     return new Promise((resolve, reject) => {
-      const change = { delta, kind, resolve: resolve, reject: reject };
+      const change = { delta, kind, resolve, reject };
       const queue = this.waiting.get(key);
       if (queue) return void queue.push(change);
       const created = [change];

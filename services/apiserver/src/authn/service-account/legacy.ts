@@ -18,7 +18,8 @@ export interface LegacyToken {
 /** Returns undefined if the Secret or service account was deleted, or if the Secret now holds another token. */
 export function findLegacy(store: Pick<CacheReader, "cache">, claims: Claims, token: string): LegacyToken | undefined {
   const claim = (name: string) => claims[`kubernetes.io/serviceaccount/${name}`] ?? "";
-  const [namespace, name] = [claim("namespace"), claim("service-account.name")];
+  const namespace = claim("namespace");
+  const name = claim("service-account.name");
   const secret = cachedObject(store, "secrets", namespace, claim("secret.name"));
   const account = cachedObject(store, "serviceaccounts", namespace, name);
   if (!secret || secret.metadata.deletionTimestamp || !sameText(secret.data?.["token"] ?? "", token)) return undefined;
@@ -27,7 +28,8 @@ export function findLegacy(store: Pick<CacheReader, "cache">, claims: Claims, to
 }
 
 function sameText(base64: string, text: string): boolean {
-  const [one, other] = [Buffer.from(base64, "base64"), Buffer.from(text)];
+  const one = Buffer.from(base64, "base64");
+  const other = Buffer.from(text);
   return one.length === other.length && timingSafeEqual(one, other);
 }
 

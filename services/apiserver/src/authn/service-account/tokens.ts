@@ -24,7 +24,7 @@ export interface ServiceAccountKeys {
 }
 
 export interface TokenDeps {
-  store: Pick<EtcdStore, "cache" | "fresh">;
+  store: Pick<EtcdStore, "cache" | "waitUntilFresh">;
   clock: Clock;
   random: Random;
   metrics: TokenMetrics;

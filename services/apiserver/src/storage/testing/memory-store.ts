@@ -10,10 +10,10 @@ type Used = Pick<
   EtcdStore,
   | "cache"
   | "revision"
-  | "fresh"
-  | "recall"
+  | "waitUntilFresh"
+  | "backfillHistory"
   | "checkKept"
-  | "reach"
+  | "waitForRevision"
   | "onReached"
   | "onRestored"
   | "read"

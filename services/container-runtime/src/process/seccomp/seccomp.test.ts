@@ -17,7 +17,10 @@ function decide(plan: FilterPlan, call: string | number, ...args: bigint[]): num
   const filter = compileFilter("x64", plan);
   let value = 0;
   for (let at = 0; ; at++) {
-    const [code, yes, no, k] = [filter.readUInt16LE(at * 8), filter[at * 8 + 2]!, filter[at * 8 + 3]!, filter.readUInt32LE(at * 8 + 4)];
+    const code = filter.readUInt16LE(at * 8);
+    const yes = filter[at * 8 + 2]!;
+    const no = filter[at * 8 + 3]!;
+    const k = filter.readUInt32LE(at * 8 + 4);
     if (code === 0x06) return k;
     if (code === 0x20) value = data.readUInt32LE(k);
     else if (code === 0x54) value = (value & k) >>> 0;

@@ -18,12 +18,10 @@ const STREAM = ["GET", "POST"];
 /** Returns all routes of the kubelet server. The paths with a UID are legacy forms. */
 export function createRoutes(kubelet: Kubelet, config: KubeletConfig, metrics: readonly Route[], zPages: ZPages): Route[] {
   const { components } = kubelet;
-  const [exec, attach, portForward, run] = [
-    commandHandler(components, "exec"),
-    commandHandler(components, "attach"),
-    portForwardHandler(components),
-    runHandler(components),
-  ];
+  const exec = commandHandler(components, "exec");
+  const attach = commandHandler(components, "attach");
+  const portForward = portForwardHandler(components);
+  const run = runHandler(components);
   const health = new HealthMetrics();
   const routes: Route[] = [
     { methods: READ, path: "/healthz", handler: healthChecks(kubelet, health) },

@@ -58,7 +58,8 @@ function optionsOf(params: URLSearchParams, errors: FieldErrors): Omit<LogQuery,
     if (Number.isNaN(at_ms)) errors.invalid(name, text, "invalid time format");
     return at_ms;
   };
-  const [since_ms, until_ms] = [time("sinceTime", Number.NEGATIVE_INFINITY), time("untilTime", Number.POSITIVE_INFINITY)];
+  const since_ms = time("sinceTime", Number.NEGATIVE_INFINITY);
+  const until_ms = time("untilTime", Number.POSITIVE_INFINITY);
   if (since_ms > until_ms) errors.invalid("untilTime", params.get("untilTime"), "must be after `sinceTime`");
   const tail = Number(params.get("tailLines") || TAIL_LINES_MAX);
   if (!Number.isInteger(tail) || tail < 0 || tail > TAIL_LINES_MAX)

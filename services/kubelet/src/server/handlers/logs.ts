@@ -69,7 +69,8 @@ export function logOptions(query: URLSearchParams, now_ms: number): LogOptions {
     if (Number(text) < min) throw new HttpError(422, '{"message": "Invalid request."}');
     return Number(text);
   };
-  const [sinceSeconds, sinceTime] = [number("sinceSeconds", 1), query.get("sinceTime")];
+  const sinceSeconds = number("sinceSeconds", 1);
+  const sinceTime = query.get("sinceTime");
   const since_ms = sinceTime ? Date.parse(sinceTime) : sinceSeconds && now_ms - sinceSeconds * 1000;
   const stream = query.get("stream") || "All";
   if (Number.isNaN(since_ms)) throw new HttpError(400, '{"message": "Unable to decode query."}');

@@ -29,7 +29,8 @@ export class ProcessMeter {
 
   async read(): Promise<ProcessUsage[]> {
     const named = await this.runtime.ownProcess().catch(() => undefined); // the kubelet is still reported
-    const [kubelet, runtime] = [readStat("self"), named && readStat(named.pid)];
+    const kubelet = readStat("self");
+    const runtime = named && readStat(named.pid);
     // If the runtime is in another PID namespace than the kubelet, its PID refers to another process here.
     const isRuntime = runtime !== undefined && runtime.start_ticks === named?.start_ticks;
     return [...(kubelet ? [this.sample("kubelet", kubelet)] : []), ...(isRuntime ? [this.sample("runtime", runtime)] : [])];
@@ -37,7 +38,8 @@ export class ProcessMeter {
 
   private sample(name: ProcessUsage["name"], stat: ProcStat): ProcessUsage {
     const { cpu_ns, memory_bytes } = usageOf(stat);
-    const [now_ms, at_ms] = [this.clock.now(), this.clock.monotonic()];
+    const now_ms = this.clock.now();
+    const at_ms = this.clock.monotonic();
     const startedAt_ms = startTime_ms(stat, now_ms);
     const known = this.last.get(name);
     const before = known?.start_ticks === stat.start_ticks ? known : { at_ms: at_ms - (now_ms - startedAt_ms), cpu_ns: 0 };

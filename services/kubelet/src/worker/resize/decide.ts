@@ -10,7 +10,8 @@ import type { ResizeRejection } from "./allocation.ts";
 export function checkResize(pod: Pod, others: readonly Pod[], allocatable: ResourceList): ResizeRejection | undefined {
   const wanted = podRequests(pod.spec);
   for (const [name, amount] of [["memory", quantityValue] as const, ["cpu", quantityMilliValue] as const]) {
-    const [requested, capacity] = [amount(wanted[name]), amount(allocatable[name])];
+    const requested = amount(wanted[name]);
+    const capacity = amount(allocatable[name]);
     if (requested <= capacity) continue;
     const message = `Node didn't have enough capacity: ${name}, requested: ${requested}, capacity: ${capacity}`;
     return { reason: "Infeasible", message };

@@ -15,7 +15,8 @@ const QOS = ["Guaranteed", "Burstable", "BestEffort"];
 
 /** Whether the resize needs no additional resources. */
 function needsNoMoreResources({ desired, allocated }: PendingResize): boolean {
-  const [wanted, has] = [podRequests(desired.spec), podRequests(allocated.spec)];
+  const wanted = podRequests(desired.spec);
+  const has = podRequests(allocated.spec);
   return ["cpu", "memory"].every((name) => amountOf(name, wanted) <= amountOf(name, has));
 }
 

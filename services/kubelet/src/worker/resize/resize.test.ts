@@ -94,7 +94,8 @@ test("if the pod-level limits change, containers without their own limits inheri
     () => status("whole")?.resources?.limits?.["cpu"] === "200m" && !condition("whole", "PodResizeInProgress"),
   );
   const updates = h.runtime.calls.filter((call) => /^update (sandbox s\d+|whole)/.test(call)).map((call) => call.replace(/ s\d+/, ""));
-  const [larger, own] = ["update sandbox 20000 268435456", "update whole 20000 268435456"];
+  const larger = "update sandbox 20000 268435456";
+  const own = "update whole 20000 268435456";
   assert.deepEqual([updates, status("whole")!.allocatedResources], [[larger, own, larger], both("200m", "256Mi").requests]);
 });
 

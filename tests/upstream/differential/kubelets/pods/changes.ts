@@ -30,11 +30,11 @@ const labels = { volumes: [{ name: "v", downwardAPI: { items: [{ path: "labels",
 const UNTIL_LABELLED = "until grep -q . /v/labels; do sleep 1; done; cat /v/labels > /dev/termination-log";
 
 const CASES: Record<string, [Json, Change]> = {
-  "image-mended": [pod(FOREVER, {}, absent), image(BUSYBOX)],
+  "image-fixed": [pod(FOREVER, {}, absent), image(BUSYBOX)],
   "image-broken": [pod(FOREVER, {}, { imagePullPolicy: "Never" }), image(absent.image)],
   "image-by-another-name": [pod(FOREVER), image(`docker.io/${BUSYBOX}`)],
   "image-of-a-pod-that-never-restarts": [pod(FOREVER, { restartPolicy: "Never" }), image(`docker.io/${BUSYBOX}`)],
-  "image-of-init-mended": [pod(FOREVER, { initContainers: [init("exit 0", absent)] }), image(BUSYBOX, "initContainers", "i")],
+  "image-of-init-fixed": [pod(FOREVER, { initContainers: [init("exit 0", absent)] }), image(BUSYBOX, "initContainers", "i")],
   "image-of-init-that-has-ended": [pod(FOREVER, { initContainers: [init("exit 0")] }), image(absent.image, "initContainers", "i")],
   "image-of-a-sidecar": [pod(FOREVER, { initContainers: [sidecar(FOREVER)] }), image(`docker.io/${BUSYBOX}`, "initContainers", "side")],
   deadline: [pod(FOREVER), inSpec({ activeDeadlineSeconds: 1 })],

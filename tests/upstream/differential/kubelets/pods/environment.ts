@@ -82,8 +82,8 @@ export const ENVIRONMENT: Pods = {
   arguments: printing('echo "$0|$1|$2"', {}, { args: ["$(E0)", "$$(E0)", "$(E1)"], ...variables({ value: "a" }) }),
   "arguments-without-a-command": once("", { command: undefined, args: ["sh", "-c", "exit 5"] }),
   "command-of-the-image": once("", { command: undefined }),
-  "working-folder": printing("pwd", {}, { workingDir: "/www" }),
-  "new-working-folder": printing("pwd", {}, { workingDir: "/not/there" }),
+  "working-dir": printing("pwd", {}, { workingDir: "/www" }),
+  "new-working-dir": printing("pwd", {}, { workingDir: "/not/there" }),
   terminal: printing("test -t 0; echo $? $TERM", {}, { tty: true, stdin: true }),
 
   ...each("names", NAMES, (spec) => printing("hostname; cat /etc/hosts", spec)),

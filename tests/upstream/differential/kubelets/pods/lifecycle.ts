@@ -70,7 +70,7 @@ export const LIFECYCLE: Pods = {
   "image-without-a-name": pod(FOREVER, {}, { image: "Not/An:Image:Name" }),
   "no-such-program": pod(FOREVER, {}, { command: ["/no-such-program"] }),
   "no-such-program-once": once(FOREVER, { command: ["/no-such-program"] }),
-  "no-such-folder": pod(FOREVER, {}, { command: ["true"], workingDir: "/bin/sh" }),
+  "no-such-dir": pod(FOREVER, {}, { command: ["true"], workingDir: "/bin/sh" }),
   "no-such-config-map": environment({ valueFrom: { configMapKeyRef: { name: "nothing", key: "k" } } }),
   "no-such-key": environment({ valueFrom: { secretKeyRef: { name: "present", key: "nothing" } } }),
   "no-such-environment": pod(FOREVER, {}, { envFrom: [{ secretRef: { name: "nothing" } }] }),
@@ -79,7 +79,7 @@ export const LIFECYCLE: Pods = {
   "another-user": pod(FOREVER, { securityContext: { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 3000, supplementalGroups: [4000] } }),
   "no-such-volume": mounted({ configMap: { name: "nothing" } }),
   "no-such-volume-key": mounted({ secret: { secretName: "present", items: [{ key: "nothing", path: "x" }] } }),
-  "no-such-host-path": mounted({ hostPath: { path: "/no/such/folder", type: "Directory" } }),
+  "no-such-host-path": mounted({ hostPath: { path: "/no/such/dir", type: "Directory" } }),
   "no-such-claim": mounted({ persistentVolumeClaim: { claimName: "nothing" } }),
   "bad-sub-path": mounted({ emptyDir: {} }, { subPathExpr: "$(NOTHING)" }),
 

@@ -1,7 +1,7 @@
 // Pods with probes and lifecycle hooks. Most target a web server in their own container.
 import { container, each, exec, FOREVER, IGNORES_SIGTERM, once, type Pods, pod, probed, sidecar } from "./build.ts";
 
-const SERVER = `echo ok > /www/index.html; mkdir /www/folder; echo ok > /www/folder/index.html; httpd -p 80 -h /www; ${FOREVER}`;
+const SERVER = `echo ok > /www/index.html; mkdir /www/dir; echo ok > /www/dir/index.html; httpd -p 80 -h /www; ${FOREVER}`;
 const ports = [{ name: "web", containerPort: 80 }];
 /** The first probe must come after the server has started, or its failure would be an event that depends on chance. */
 const timing = { initialDelaySeconds: 2, periodSeconds: 4, timeoutSeconds: 5 };
@@ -10,7 +10,7 @@ const READINESS: Record<string, object> = {
   http: { httpGet: { port: 80 } },
   "http-by-name": { httpGet: { port: "web", path: "index.html?a=b" } },
   "http-without-such-a-name": { httpGet: { port: "nothing" } },
-  "http-redirect": { httpGet: { port: 80, path: "/folder" } },
+  "http-redirect": { httpGet: { port: 80, path: "/dir" } },
   "http-with-headers": { httpGet: { port: 80, httpHeaders: [{ name: "Host", value: "a.example" }] } },
   "https-refused": { httpGet: { port: 81, scheme: "HTTPS" } },
   tcp: { tcpSocket: { port: 80 } },

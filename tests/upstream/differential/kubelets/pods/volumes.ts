@@ -69,10 +69,10 @@ const MISSING: Record<string, object> = {
   "projected-key": { projected: { sources: [{ configMap: { ...configMap, items: [{ key: "nothing", path: "x" }] } }] } },
   "projected-two": { projected: { sources: [{ secret: { name: "nothing" } }, { configMap: { name: "nothing" } }] } },
   file: hostPath("/etc", "File"),
-  folder: hostPath("/etc/passwd", "DirectoryOrCreate"),
+  dir: hostPath("/etc/passwd", "DirectoryOrCreate"),
   socket: hostPath("/etc/passwd", "Socket"),
   "block-device": hostPath("/dev/null", "BlockDevice"),
-  "folder-of-a-new-file": hostPath("/no/such/folder/x", "FileOrCreate"),
+  "dir-of-a-new-file": hostPath("/no/such/dir/x", "FileOrCreate"),
   driver: { csi: { driver: "nothing.example.com" } },
 };
 

@@ -20,7 +20,14 @@ export class Zone {
     const timeZone = name === FACTORY_ZONE ? "UTC" : name;
     const numeric = "numeric";
     this.format = new Intl.DateTimeFormat("en-US", {
-      ...{ timeZone, hourCycle: "h23", year: numeric, month: numeric, day: numeric, hour: numeric, minute: numeric, second: numeric },
+      timeZone,
+      hourCycle: "h23",
+      year: numeric,
+      month: numeric,
+      day: numeric,
+      hour: numeric,
+      minute: numeric,
+      second: numeric,
     });
   }
 

@@ -108,7 +108,8 @@ test("a gated pod's node selection may be narrowed, but not widened", () => {
     update("Pod", spec, (object) => {
       object.spec.affinity = to;
     }).causes.length;
-  const [zone, disk] = [hasLabel("zone", "a"), hasLabel("disk", "ssd")];
+  const zone = hasLabel("zone", "a");
+  const disk = hasLabel("disk", "ssd");
   assert.equal(change(undefined, onNodes({ matchExpressions: [zone] })), 0);
   assert.equal(change(onNodes({ matchExpressions: [zone] }), onNodes({ matchExpressions: [zone, disk] })), 0);
   assert.equal(change(onNodes({ matchExpressions: [zone] }), onNodes({ matchExpressions: [disk] })), 1);

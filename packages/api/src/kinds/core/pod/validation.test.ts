@@ -175,7 +175,8 @@ test("counts that clients rely on are written even if they are zero", () => {
 test("a resize changes cpu and memory, and rejects other changes with a reason", () => {
   const of = (resources: Tree, status: Tree = {}) => make("Pod", { ...pod({}, { resources }), status }) as Pod;
   const causes = (before: Tree, now: Tree, status: Tree = {}): string[] => {
-    const [old, next] = [of(before, status), of(now)];
+    const old = of(before, status);
+    const next = of(now);
     keepAllButResources(next, old);
     const errors = new FieldErrors();
     validatePodResize(next, old, errors);

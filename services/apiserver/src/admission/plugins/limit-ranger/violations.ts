@@ -57,7 +57,8 @@ const nanos = (text: string): bigint => parseQuantity(text).nanos;
 
 function belowMin(type: string, name: string, min: string, requests: ResourceList, limits: ResourceList): string | undefined {
   const usage = `minimum ${name} usage per ${type} is ${min}`;
-  const [request, limit] = [requests[name], limits[name]];
+  const request = requests[name];
+  const limit = limits[name];
   if (request === undefined) return `${usage}.  No request is specified`;
   if (nanos(request) < nanos(min)) return `${usage}, but request is ${request}`;
   return limit !== undefined && nanos(limit) < nanos(min) ? `${usage}, but limit is ${limit}` : undefined;
@@ -65,7 +66,8 @@ function belowMin(type: string, name: string, min: string, requests: ResourceLis
 
 function aboveMax(type: string, name: string, max: string, requests: ResourceList, limits: ResourceList): string | undefined {
   const usage = `maximum ${name} usage per ${type} is ${max}`;
-  const [request, limit] = [requests[name], limits[name]];
+  const request = requests[name];
+  const limit = limits[name];
   if (limit === undefined) return `${usage}.  No limit is specified`;
   if (nanos(limit) > nanos(max)) return `${usage}, but limit is ${limit}`;
   return request !== undefined && nanos(request) > nanos(max) ? `${usage}, but request is ${request}` : undefined;

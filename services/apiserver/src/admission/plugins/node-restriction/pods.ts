@@ -21,7 +21,8 @@ export function checkPod(write: NodeWrite): void | Promise<void> {
 function checkStatus({ attributes, object, old, node, reject }: NodeWrite, who: string): void {
   const { operation } = attributes;
   if (operation !== "UPDATE") reject(`unexpected operation ${JSON.stringify(operation)}`);
-  const [pod, before] = [object as Pod, old as Pod];
+  const pod = object as Pod;
+  const before = old as Pod;
   if (before.spec?.nodeName !== node) reject(`${who} can only update pod status for pods with spec.nodeName set to itself`);
   if (!jsonEqual(pod.metadata.labels ?? {}, before.metadata.labels ?? {})) reject(`${who} cannot update labels through pod status`);
   // The Node authorizer lets a kubelet read the claims that the status names. So the kubelet must not choose them.

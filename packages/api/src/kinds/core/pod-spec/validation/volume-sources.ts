@@ -65,7 +65,7 @@ function initiator(name: string, field: string, errors: FieldErrors, inVolume: b
 /** Upstream's length limit for the volume name and the portal combined. */
 const PORTAL_NAME_MAX = 64;
 
-/** @param volume the name of the volume, which the error shows at `field` as `shown` */
+/** @param volume the name of the volume, which the error shows at `field` as `badValue` */
 export function portalName(
   volume: string,
   { initiatorName, targetPortal = "" }: Source,
