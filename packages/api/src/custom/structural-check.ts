@@ -147,9 +147,9 @@ function onlyValues(subschema: JsonSchema, skipsAnyOf: boolean, path: string, er
 }
 
 /**
- * Checks that `schema` defines every field that the junctors of `part` refer to. Upstream only checks the junctors at the root.
+ * Checks that `schema` defines every field that the junctors of `subschema` refer to. Upstream only checks the junctors at the root.
  * @param path of `schema`
- * @param at path of `part`
+ * @param at path of `subschema`
  */
 function hasDefinitions(subschema: JsonSchema, schema: JsonSchema, path: string, at: string, errors: FieldErrors): void {
   for (const [inner, junctor] of junctorSchemas(subschema)) isDefined(inner, schema, path, `${at}.${junctor}`, errors);

@@ -7,7 +7,7 @@ const SERVICES = "/api/v1/namespaces/ns/services";
 const policyOf = (object: KubeObject) => (object as Service).spec?.internalTrafficPolicy;
 
 test("only the status of an ExternalName Service shows its internalTrafficPolicy", async () => {
-  const { ask: send, watch } = apiRig();
+  const { request: send, watch } = apiRig();
   const { seen, stop } = await watch(`${SERVICES}?watch=1`, policyOf);
   const spec = { type: "ExternalName", externalName: "example.com", internalTrafficPolicy: "Local" };
   const created = await send("POST", SERVICES, { apiVersion: "v1", kind: "Service", metadata: { name: "a" }, spec });

@@ -5,7 +5,7 @@ import { apiRig } from "./testing/api.ts";
 
 /** Returns whether a dry run yielded to the event loop before its response. */
 async function yields(step_ms: number): Promise<boolean> {
-  const { clock, ask: send } = apiRig();
+  const { clock, request: send } = apiRig();
   let now_ms = 0;
   clock.monotonic = () => (now_ms += step_ms);
   let turned = false;

@@ -16,12 +16,12 @@ function rig() {
     ]),
   );
   api.store.seed("pods", { apiVersion: "v1", kind: "Pod", metadata: { name: "a", namespace: "ns", uid: "1" }, spec: { containers: [] } });
-  const node = async () => ((await api.ask("GET", `${NS}/pods/a`)) as Pod).spec?.nodeName;
+  const node = async () => ((await api.request("GET", `${NS}/pods/a`)) as Pod).spec?.nodeName;
   return { ...api, node };
 }
 
 test("a binding for another pod or version binds nothing, and neither does a dry run", async () => {
-  const { ask: send, node } = rig();
+  const { request: send, node } = rig();
   const bind = (metadata: object, query = "") => send("POST", `${NS}/pods/a/binding${query}`, { metadata, target });
   assert.equal(await bind({ name: "b" }), "BadRequest: name in URL does not match name in Binding object");
   assert.match(await bind({ name: "a", resourceVersion: "99" }), /^Conflict: .*ResourceVersion in precondition: 99/);
@@ -30,7 +30,7 @@ test("a binding for another pod or version binds nothing, and neither does a dry
 });
 
 test("admission doesn't take a request to the resource bindings for a new pod", async () => {
-  const { ask: send, node, ctx } = rig();
+  const { request: send, node, ctx } = rig();
   const seen: string[] = [];
   ctx.admission.validate = async ({ definition, name }: AdmissionAttributes) => void seen.push(`${definition.resource} ${name}`);
   await send("POST", `${NS}/bindings`, { metadata: { name: "a" }, target });

@@ -27,6 +27,7 @@ const SLACK = 1.1;
 
 /**
  * WatchCache owns the objects of one resource at the feed's revision, and a bounded history of their changes.
+ * Upstream: the watchCache of a Cacher.
  * 1. Changes arrive in revision order.
  * 2. A watch that starts after revision r gets every later change, or an Expired error. No change is ever skipped.
  * 3. `keys` minus `deletedKeys` are exactly the keys of the entries. They are sorted lazily, for a list. At most half of them are deleted,

@@ -17,8 +17,8 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
   const agents = { "http:": new http.Agent({ keepAlive: true }), "https:": new https.Agent({ keepAlive: true }) };
 
   const authorize = async (call: Call, auth: ExternalAuth): Promise<LocalResponse | undefined> => {
-    const { url: place, request, extraHeaders } = call;
-    const original = `${place.scheme}://${headerOf(request, "host") ?? place.host}${place.path}${place.search}`;
+    const { url: requestUrl, request, extraHeaders } = call;
+    const original = `${requestUrl.scheme}://${headerOf(request, "host") ?? requestUrl.host}${requestUrl.path}${requestUrl.search}`;
     const url = new URL(expandVariables(auth.url, call, original));
     const raw = withoutHeaders(request.rawHeaders, (name) => isHopByHop(name) || BODY_HEADERS.has(name) || name.startsWith(":"));
     const subrequestHeaders = [
@@ -26,7 +26,7 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
       ["X-Original-URL", original],
       ["X-Original-Method", request.method ?? "GET"],
       ["X-Sent-From", "nginx-ingress-controller"],
-      ["X-Auth-Request-Redirect", `${place.path}${place.search}`],
+      ["X-Auth-Request-Redirect", `${requestUrl.path}${requestUrl.search}`],
       ["X-Real-IP", call.client],
       ["X-Forwarded-For", call.client],
     ] as const;
@@ -56,15 +56,15 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
 }
 
 /** Expands the nginx variables that are commonly used in auth-url and auth-signin. */
-function expandVariables(text: string, { url: place, request }: Call, original: string): string {
-  const host = headerOf(request, "host") ?? place.host;
+function expandVariables(text: string, { url: requestUrl, request }: Call, original: string): string {
+  const host = headerOf(request, "host") ?? requestUrl.host;
   const values: Record<string, string> = {
-    host: place.host,
+    host: requestUrl.host,
     http_host: host,
-    scheme: place.scheme,
-    request_uri: place.path + place.search,
-    escaped_request_uri: encodeURIComponent(place.path + place.search),
-    pass_access_scheme: place.scheme,
+    scheme: requestUrl.scheme,
+    request_uri: requestUrl.path + requestUrl.search,
+    escaped_request_uri: encodeURIComponent(requestUrl.path + requestUrl.search),
+    pass_access_scheme: requestUrl.scheme,
     best_http_host: host,
     original_url: original,
   };

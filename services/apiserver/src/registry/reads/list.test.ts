@@ -14,7 +14,7 @@ const map = (name: string, labels = {}, namespace = "ns") => ({
 const names = (list: { metadata: { name: string } }[]) => list.map(({ metadata }) => metadata.name).join(" ");
 
 test("a list has the objects of the namespace that match, sorted by name", async () => {
-  const { store, ask: send } = apiRig();
+  const { store, request: send } = apiRig();
   store.seed("configmaps", map("c", { app: "x" }), map("a", { app: "x" }), map("b"), map("a", { app: "x" }, "other"));
   assert.equal(names(await send("GET", MAPS)), "a b c");
   assert.equal(names(await send("GET", `${MAPS}?labelSelector=app%3Dx`)), "a c");
@@ -51,7 +51,7 @@ test("with a selector, a page is filled with matches, and has no remainingItemCo
 });
 
 test("a list that accepts any version comes in one page, and a limit counts for all others", async () => {
-  const { store, ask: send } = apiRig();
+  const { store, request: send } = apiRig();
   store.seed("configmaps", ...["a", "b", "c"].map((name) => map(name)));
   assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=0`)), "a b c");
   assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=${store.revision}`)), "a");
@@ -59,7 +59,7 @@ test("a list that accepts any version comes in one page, and a limit counts for 
 });
 
 test("options that contradict each other are rejected", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   for (const [query, error] of [
     ["resourceVersionMatch=Exact", /resourceVersionMatch is forbidden unless resourceVersion is provided/],
     ["resourceVersionMatch=Exact&resourceVersion=0", /"exact" is forbidden for resourceVersion "0"/],
@@ -112,9 +112,9 @@ test("an object that is written while a webhook converts a list keeps its spec",
   );
   assert.equal(reply.metadata.resourceVersion, String(revision));
   webhook.open = true;
-  assert.deepEqual((await rig.ask("GET", `${HOSTS}/a`)).spec, { address: "a:81" });
+  assert.deepEqual((await rig.request("GET", `${HOSTS}/a`)).spec, { address: "a:81" });
   assert.deepEqual(
-    (await rig.ask("GET", HOSTS)).map(({ spec }: { spec: object }) => spec),
+    (await rig.request("GET", HOSTS)).map(({ spec }: { spec: object }) => spec),
     [{ address: "a:81" }, { address: "b:80" }, { address: "c:80" }],
   );
 });
@@ -123,9 +123,9 @@ test("only the objects of a page are converted, and only once", async () => {
   const rig = apiRig();
   const webhook = serveHosts(rig);
   rig.store.seed(PREFIX, ...Array.from({ length: 20 }, (_, i) => host(`h${i}`)));
-  await rig.ask("GET", `${HOSTS}?limit=5`);
-  await rig.ask("GET", `${HOSTS}?limit=6`);
-  await rig.ask("GET", "/apis/example.com/v1/namespaces/ns/hosts");
+  await rig.request("GET", `${HOSTS}?limit=5`);
+  await rig.request("GET", `${HOSTS}?limit=6`);
+  await rig.request("GET", "/apis/example.com/v1/namespaces/ns/hosts");
   assert.deepEqual(webhook.sizes, [5, 1]);
 });
 
@@ -137,5 +137,5 @@ test("after a webhook failure, the next request retries the conversion", async (
   webhook.convert = () => Promise.reject(new Error("no answer"));
   await assert.rejects(rig.send("GET", HOSTS), /no answer/);
   webhook.convert = convert;
-  assert.deepEqual((await rig.ask("GET", `${HOSTS}/a`)).spec, { address: "a:80" });
+  assert.deepEqual((await rig.request("GET", `${HOSTS}/a`)).spec, { address: "a:80" });
 });

@@ -27,7 +27,7 @@ export function apiRig(special: SpecialOperations = new Map()) {
   };
 
   /** Sends a request. Returns the object or the list's items, or the error's reason and message. */
-  const ask = async (method: string, uri: string, body?: object, contentType?: string): Promise<any> => {
+  const request = async (method: string, uri: string, body?: object, contentType?: string): Promise<any> => {
     try {
       const reply = await send(method, uri, body, contentType);
       if (reply.type === "list") return reply.entries.map(({ object }) => object);
@@ -48,7 +48,7 @@ export function apiRig(special: SpecialOperations = new Map()) {
     return { seen, sink, stop };
   };
 
-  return { ...rig, send, ask, watch };
+  return { ...rig, send, request, watch };
 }
 
 class MemorySink implements WatchSink {

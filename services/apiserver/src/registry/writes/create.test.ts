@@ -6,14 +6,14 @@ const MAPS = "/api/v1/namespaces/ns/configmaps";
 const map = (metadata: object = {}) => ({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a", namespace: "ns", ...metadata } });
 
 test("a dry run reports AlreadyExists, and creates nothing", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   assert.equal((await send("POST", `${MAPS}?dryRun=All`, map())).metadata.name, "a");
   assert.equal((await send("POST", MAPS, map())).metadata.name, "a");
   assert.match(await send("POST", `${MAPS}?dryRun=All`, map()), /^AlreadyExists: configmaps "a" already exists/);
 });
 
 test("a create must not have a resourceVersion; an unparsable one is ignored, except in an update", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   assert.equal(await send("POST", MAPS, map({ resourceVersion: "5" })), "500: resourceVersion should not be set on objects to be created");
   const made = await send("POST", MAPS, map({ resourceVersion: "x" }));
   assert.match(made.metadata.resourceVersion, /^\d+$/);
@@ -21,7 +21,7 @@ test("a create must not have a resourceVersion; an unparsable one is ignored, ex
 });
 
 test("fields that are dropped on create have no field manager", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   const { metadata } = await send("POST", MAPS, map({ deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 5 }));
   assert.equal(metadata.deletionTimestamp, undefined);
   assert.doesNotMatch(JSON.stringify(metadata.managedFields ?? []), /deletion/);

@@ -30,8 +30,8 @@ async function setup() {
     ports: { first: 30_000, last: 30_999, reserved: 0 },
     after: [{ name: late.name, validate: reject }],
   });
-  await rig.ask("POST", SERVICES, service("one", { ports: [{ port: 1, nodePort: 30_001 }] }));
-  await rig.ask("POST", SERVICES, service("two", { ports: portsOf(1) }));
+  await rig.request("POST", SERVICES, service("one", { ports: [{ port: 1, nodePort: 30_001 }] }));
+  await rig.request("POST", SERVICES, service("two", { ports: portsOf(1) }));
   return { ...rig, late };
 }
 
@@ -105,7 +105,7 @@ for (const [what, method, uri, body, type, arrange, error] of FAILURES) {
     const before = w.reserved();
     arrange(w);
     const response = await w
-      .ask(method, uri, method === "DELETE" ? undefined : body, type || undefined)
+      .request(method, uri, method === "DELETE" ? undefined : body, type || undefined)
       .catch((failure: Error) => failure.message);
     assert.match(String(response), error);
     assert.deepEqual(w.reserved(), before);
@@ -114,18 +114,18 @@ for (const [what, method, uri, body, type, arrange, error] of FAILURES) {
 
 test("a conflict releases what was reserved for the old version", async () => {
   const w = await setup();
-  const two = await w.ask("GET", `${SERVICES}/two`);
+  const two = await w.request("GET", `${SERVICES}/two`);
   const before = w.reserved();
   beforeWrite(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);
-  assert.match(await w.ask("PUT", `${SERVICES}/two`, { ...two, spec: { ...two.spec, ports: portsOf(3) } }), /^Conflict/);
+  assert.match(await w.request("PUT", `${SERVICES}/two`, { ...two, spec: { ...two.spec, ports: portsOf(3) } }), /^Conflict/);
   assert.deepEqual(w.reserved(), before);
 });
 
 test("a write that is retried after a conflict is charged once", async () => {
   const w = await setup();
-  const two = await w.ask("GET", `${SERVICES}/two`);
+  const two = await w.request("GET", `${SERVICES}/two`);
   beforeWrite(({ store }) => store.seed("services", { ...two, metadata: { ...two.metadata, labels: { a: "b" } } }))(w);
-  assert.equal((await w.ask("PATCH", `${SERVICES}/two`, { spec: { ports: portsOf(3) } }, MERGE)).spec.ports.length, 3);
+  assert.equal((await w.request("PATCH", `${SERVICES}/two`, { spec: { ports: portsOf(3) } }, MERGE)).spec.ports.length, 3);
   const { quota, ports } = w.reserved();
   assert.deepEqual([quota, ports.length], [{ services: "2", "services.nodeports": "4" }, 4]);
 });
@@ -140,7 +140,7 @@ test("a dry run reserves nothing, whatever it would write", async () => {
     ["PATCH", `${SERVICES}/two`, { spec: GROWN.spec }, MERGE],
     ["DELETE", `${SERVICES}/two`],
   ] as [string, string, object?, string?][]) {
-    assert.equal((await w.ask(method, `${uri}?dryRun=All`, body, type)).kind, "Service");
+    assert.equal((await w.request(method, `${uri}?dryRun=All`, body, type)).kind, "Service");
     assert.deepEqual(w.reserved(), before);
   }
 });
@@ -149,17 +149,17 @@ test("creating a Service with very many ports a second time leaves the first one
   const w = await setup();
   const ports = LARGE.spec.ports.map((port, i) => ({ ...port, nodePort: 30_100 + i }));
   const large = service("three", { ports });
-  assert.equal((await w.ask("POST", SERVICES, large)).spec.ports.length, 150);
+  assert.equal((await w.request("POST", SERVICES, large)).spec.ports.length, 150);
   const before = w.reserved();
-  assert.match(await w.ask("POST", SERVICES, large), /^AlreadyExists/);
+  assert.match(await w.request("POST", SERVICES, large), /^AlreadyExists/);
   assert.deepEqual(w.reserved(), before);
 });
 
 test("reservations are kept if the write may have succeeded and only the response was lost", async () => {
   const w = await setup();
   w.store.faults = (key) => (isService(key) ? "no response" : undefined);
-  await assert.rejects(w.ask("POST", SERVICES, LARGE), /the response was lost/);
+  await assert.rejects(w.request("POST", SERVICES, LARGE), /the response was lost/);
   const { quota, ports } = w.reserved();
   assert.deepEqual([quota, ports.length], [{ services: "3", "services.nodeports": "152" }, 152]);
-  assert.equal((await w.ask("GET", `${SERVICES}/three`)).spec.ports.length, 150);
+  assert.equal((await w.request("GET", `${SERVICES}/three`)).spec.ports.length, 150);
 });

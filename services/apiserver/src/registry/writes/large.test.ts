@@ -24,15 +24,15 @@ function withSmallStore() {
 }
 
 test("an object that is only too large with its field managers is stored without them", async () => {
-  assert.equal((await withSmallStore().ask("POST", MAPS, configMap(100))).metadata.managedFields, undefined);
-  const { ask: send } = withSmallStore();
+  assert.equal((await withSmallStore().request("POST", MAPS, configMap(100))).metadata.managedFields, undefined);
+  const { request: send } = withSmallStore();
   assert.equal((await send("POST", MAPS, configMap(1))).metadata.managedFields.length, 1);
   assert.equal((await send("PATCH", `${MAPS}/a`, configMap(100), MERGE)).metadata.managedFields, undefined);
   await assert.rejects(send("PATCH", `${MAPS}/a`, configMap(1000), MERGE), /too large/);
 });
 
 test("an applied object never loses its field managers", async () => {
-  const applied = withSmallStore().ask("PATCH", `${MAPS}/a?fieldManager=m`, configMap(100), "application/apply-patch+yaml");
+  const applied = withSmallStore().request("PATCH", `${MAPS}/a?fieldManager=m`, configMap(100), "application/apply-patch+yaml");
   await assert.rejects(applied, /too large/);
 });
 
@@ -41,7 +41,7 @@ test("very many field managers or owners don't keep the server busy", { timeout:
   const names = Array.from({ length: 22_000 }, (_, index) => `n${index}`);
   const managedFields = names.map((manager) => ({ manager, operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} }));
   const ownerReferences = names.map((uid) => ({ apiVersion: "v1", kind: "Pod", name: "a", uid }));
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   assert.equal((await send("POST", MAPS, { metadata: { name: "b", managedFields } })).metadata.name, "b");
   const created = await send("POST", MAPS, { metadata: { name: "a", ownerReferences } });
   assert.equal(created.metadata.ownerReferences.length, names.length);

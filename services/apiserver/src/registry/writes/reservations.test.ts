@@ -82,7 +82,7 @@ async function client(w: Setup): Promise<void> {
       ["DELETE", uri + dryRun],
     ] as [string, string, object?, string?][]);
     // An etcd failure isn't an ApiError.
-    await w.ask(method, where, body, type).catch(() => {});
+    await w.request(method, where, body, type).catch(() => {});
   }
 }
 

@@ -12,7 +12,7 @@ const map = (data: object, metadata: object = {}) => ({
 });
 
 test("an update with an old resourceVersion is a conflict, and one without any replaces the object", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   const first = await send("POST", MAPS, map({ n: "1" }));
   await send("PUT", `${MAPS}/a`, { ...first, data: { n: "2" } });
   assert.match(await send("PUT", `${MAPS}/a`, { ...first, data: { n: "3" } }), /^Conflict: .*the object has been modified/);
@@ -21,7 +21,7 @@ test("an update with an old resourceVersion is a conflict, and one without any r
 });
 
 test("an update with another UID is a conflict, because it targets a deleted object", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   const { metadata } = await send("POST", MAPS, map({ n: "1" }));
   const response = await send("PUT", `${MAPS}/a`, map({ n: "2" }, { uid: "other" }));
   assert.match(response, /^Conflict: .*Precondition failed: UID in precondition: other, UID in object meta: /);
@@ -29,7 +29,7 @@ test("an update with another UID is a conflict, because it targets a deleted obj
 });
 
 test("some kinds can be created by an update, if the user may create them, and some reject updates without a resourceVersion", async () => {
-  const { ask: send, ctx } = apiRig();
+  const { request: send, ctx } = apiRig();
   const leases = "/apis/coordination.k8s.io/v1/namespaces/ns/leases";
   const lease = { kind: "Lease", apiVersion: "coordination.k8s.io/v1", metadata: { name: "l", namespace: "ns" }, spec: {} };
   const { authorize } = ctx.authorizer;
@@ -44,7 +44,7 @@ test("some kinds can be created by an update, if the user may create them, and s
 });
 
 test("an update of the status leaves the spec as it is, and the other way round", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   const pods = "/api/v1/namespaces/ns/pods";
   const pod = {
     kind: "Pod",
@@ -61,7 +61,7 @@ test("an update of the status leaves the spec as it is, and the other way round"
 });
 
 test("concurrent patches all take effect", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   await send("POST", MAPS, map({}));
   const keys = Array.from({ length: 10 }, (_, i) => `k${i}`);
   await Promise.all(keys.map((key) => send("PATCH", `${MAPS}/a`, { data: { [key]: "1" } }, MERGE)));
@@ -69,7 +69,7 @@ test("concurrent patches all take effect", async () => {
 });
 
 test("concurrent applies of a new object all succeed", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   const apply = (key: string) => send("PATCH", `${MAPS}/a?fieldManager=${key}`, { ...map({ [key]: "1" }) }, "application/apply-patch+yaml");
   const responses = await Promise.all(["x", "y", "z"].map(apply));
   assert.deepEqual(
@@ -80,7 +80,7 @@ test("concurrent applies of a new object all succeed", async () => {
 });
 
 test("an update that changes nothing isn't written", async () => {
-  const { ask: send, store } = apiRig();
+  const { request: send, store } = apiRig();
   const made = await send("POST", MAPS, map({ n: "1" }));
   const { writes } = store;
   assert.equal((await send("PUT", `${MAPS}/a`, made)).metadata.resourceVersion, made.metadata.resourceVersion);
@@ -88,7 +88,7 @@ test("an update that changes nothing isn't written", async () => {
 });
 
 test("the first update of a claim is written even if it changes nothing, as in upstream, but not the second", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   const claims = "/api/v1/namespaces/ns/persistentvolumeclaims";
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const made = await send("POST", claims, { ...map({}), kind: "PersistentVolumeClaim", data: undefined, spec });
@@ -99,7 +99,7 @@ test("the first update of a claim is written even if it changes nothing, as in u
 });
 
 test("a dry run shows the result and writes nothing", async () => {
-  const { ask: send, store } = apiRig();
+  const { request: send, store } = apiRig();
   await send("POST", MAPS, map({ n: "1" }));
   const { writes } = store;
   assert.deepEqual((await send("PATCH", `${MAPS}/a?dryRun=All`, { data: { n: "2" } }, MERGE)).data, { n: "2" });
@@ -107,7 +107,7 @@ test("a dry run shows the result and writes nothing", async () => {
 });
 
 test("a terminating object is deleted when an update removes its last finalizer", async () => {
-  const { ask: send } = apiRig();
+  const { request: send } = apiRig();
   await send("POST", MAPS, map({}, { finalizers: ["example.com/a"] }));
   const marked = await send("DELETE", `${MAPS}/a`);
   assert.ok(marked.metadata.deletionTimestamp);

@@ -15,7 +15,7 @@ function rig(validate: (service: Service) => Promise<void> | void) {
 
 test("validating admission sees the address, the IP family and the node port that a Service gets", async () => {
   let seen: Service["spec"] | undefined;
-  const { ask: send } = rig(({ spec }) => void (seen = spec));
+  const { request: send } = rig(({ spec }) => void (seen = spec));
   const { spec } = (await send("POST", SERVICES, service("a"))) as Service;
   assert.ok(spec?.clusterIP && spec.ipFamilies && spec.ports?.[0]?.nodePort);
   assert.deepEqual(seen, spec);
@@ -23,7 +23,7 @@ test("validating admission sees the address, the IP family and the node port tha
 
 test("a Service gets another address if its own is taken while admission checks it", async () => {
   let taken: string | undefined;
-  const { ask: send, reserved } = rig(async ({ metadata, spec }) => {
+  const { request: send, reserved } = rig(async ({ metadata, spec }) => {
     if (metadata.name === "a")
       taken = ((await send("POST", SERVICES, service("b", { clusterIP: spec?.clusterIP }))) as Service).spec?.clusterIP;
   });
