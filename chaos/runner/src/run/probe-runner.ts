@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { type Clock, type Logger, type Random } from "@flotilla/base";
+import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Experiment } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";

@@ -1,6 +1,6 @@
 import type { ClusterEvent } from "@flotilla/recording";
 import type { Texts } from "./en.ts";
-import { componentName, innerNameOf, nameOf, partsOf } from "./names.ts";
+import { componentName, innerNameOf, nameOf } from "./names.ts";
 
 const upperFirst = (text: string) => (text.startsWith("etcd") ? text : text.charAt(0).toUpperCase() + text.slice(1));
 
