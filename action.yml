@@ -1,6 +1,6 @@
 # A GitHub Action that starts a cluster for the next steps of a job, and removes it at the end. docs/guides/in-your-tests.md explains it.
 name: Flotilla cluster
-description: Starts a whole multi-node Kubernetes cluster, of which tests can break any part
+description: Starts a multi-node Kubernetes cluster in which tests can inject faults into any component
 branding: { icon: anchor, color: blue }
 inputs:
   version:

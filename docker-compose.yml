@@ -1,10 +1,10 @@
 # A cluster in Docker, wherever that runs: `docker compose up -d` (or `docker-compose up -d`). Then:
 #
 #   docker compose exec flotilla flotilla status                                # every command of `flotilla`
-#   docker compose exec -T flotilla flotilla kubeconfig > kubeconfig.yaml       # for kubectl on your machine
+#   docker compose exec -T flotilla flotilla kubeconfig > kubeconfig.yaml       # for kubectl on the host
 #
-# The cluster runs in the container `flotilla`, with Flotilla's own container runtime. It needs nothing of your machine but the ports.
-# Each machine also has a small container, which is its power switch: `docker compose kill cp2` is a power failure of cp2, `stop` shuts
+# The cluster runs in the container `flotilla`, with Flotilla's own container runtime. It only needs the host's published ports.
+# Each node also has a small container, which is its power switch: `docker compose kill cp2` is a power failure of cp2, `stop` shuts
 # it down, `pause` freezes it, and `up -d` switches it on again.
 
 x-switch: &switch
@@ -23,14 +23,14 @@ services:
   flotilla:
     image: ${FLOTILLA_IMAGE:-flotilla/machine:dev}
     # In a clone, the first `up` builds the image from deploy/Dockerfile, with Docker Hub's images of Node and Debian. When that fails
-    # because Docker Hub doesn't answer, run `npm run build -- image`: it makes the image from this Linux machine's own programs, and `up` then
+    # because Docker Hub is unreachable, run `npm run build -- image`: it builds the image from this Linux host's binaries, and `up` then
     # uses that one. After a change of the sources, build again: `docker compose up -d --build`.
     # Only this service builds it: Compose 2 builds all services at once, and the same image name twice fails.
     pull_policy: never
     build: { context: ., dockerfile: deploy/Dockerfile }
     hostname: flotilla
     command: ["up", "--control-planes=${FLOTILLA_CONTROL_PLANES:-3}", "--workers=${FLOTILLA_WORKERS:-3}", "--failover=${FLOTILLA_FAILOVER:-default}", "--api-port=${FLOTILLA_API_PORT:-6443}", "--services-port=${FLOTILLA_SERVICES_PORT:-7080}"]
-    # It makes networks and containers of its own. Each of these is a part of what `privileged` would allow.
+    # It creates networks and nested containers. These are a subset of what `privileged` would allow.
     cap_add: [NET_ADMIN, SYS_ADMIN, SYS_NICE, SYS_PTRACE]
     security_opt: ["apparmor=unconfined", "seccomp=unconfined", "label=disable"]
     device_cgroup_rules: ["c 10:200 rwm"] # /dev/net/tun
@@ -38,10 +38,10 @@ services:
     stop_grace_period: 30s
     environment:
       FLOTILLAD_PAGE_PORT: ${FLOTILLA_PAGE_PORT:-7069}
-      # How the commands that Flotilla prints begin, and the one that removes the cluster.
+      # The prefix of the commands that Flotilla prints, and the command that deletes the cluster.
       FLOTILLA_COMMAND: docker compose exec flotilla flotilla
       FLOTILLA_REMOVAL: docker compose down -v
-    # The same numbers inside and outside, so that the addresses that Flotilla prints are right for both.
+    # Host and container ports are the same, so that the addresses that Flotilla prints are valid in both.
     ports:
       - "127.0.0.1:${FLOTILLA_API_PORT:-6443}:${FLOTILLA_API_PORT:-6443}"
       - "127.0.0.1:${FLOTILLA_PAGE_PORT:-7069}:${FLOTILLA_PAGE_PORT:-7069}"

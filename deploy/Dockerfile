@@ -2,12 +2,12 @@
 #
 #   docker run -d --name flotilla --privileged -p 127.0.0.1:6443:6443 -p 127.0.0.1:7069:7069 -p 127.0.0.1:7080:7080 \
 #     flotilla/machine:dev up --workers 2
-#   docker exec flotilla flotilla kubeconfig > kubeconfig.yaml    # for kubectl; answers as soon as the cluster has begun to start
+#   docker exec flotilla flotilla kubeconfig > kubeconfig.yaml    # for kubectl; works while the cluster is still starting
 #   docker exec flotilla flotilla status                          # every command of `flotilla` works like this
 #
-# `up` has the options of `flotilla up`. The API answers at port 6443, the live page at port 7069, and all
-# Services and Ingresses at port 7080. The cluster is in the volume
-# /var/lib/flotilla, and `docker stop` and `docker start` keep it. Docker can publish the API at any other port of your machine; then
+# `up` takes the options of `flotilla up`. The API server listens on port 6443, the dashboard on port 7069, and all
+# Services and Ingresses on port 7080. The cluster's state is in the volume
+# /var/lib/flotilla, and survives `docker stop` and `docker start`. If you publish the API on another host port,
 # change the port in the kubeconfig, too. Its certificate is for 127.0.0.1 and localhost.
 #
 # Where `--privileged` isn't allowed, these are enough: --cap-add NET_ADMIN --cap-add SYS_ADMIN --cap-add SYS_NICE --cap-add SYS_PTRACE
@@ -23,7 +23,7 @@ FROM ${NODE_IMAGE} AS manifests
 COPY . /src
 RUN find /src -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
 
-# The libraries have a layer of their own, which only depends on the manifests: a changed source doesn't fetch them again.
+# Dependencies have their own layer, which only depends on the manifests, so a source change doesn't reinstall them.
 FROM ${NODE_IMAGE} AS bundles
 WORKDIR /src
 COPY --from=manifests /src ./
@@ -48,7 +48,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates
  && echo "$sum  /kubectl" | sha256sum -c - && chmod 755 /kubectl
 
 FROM ${BASE_IMAGE}
-# Small programs such as vi and wget come from busybox. Its folder is the last one on the PATH, so it replaces nothing.
+# Small tools such as vi and wget come from busybox. Its directory is last on the PATH, so it shadows nothing.
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
     busybox ca-certificates curl iproute2 iptables iputils-ping nftables libcap2-bin procps redis-server util-linux \
@@ -70,7 +70,7 @@ COPY deploy/flotilla.sh /usr/local/bin/flotilla
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/busybox NODE_COMPILE_CACHE=/var/cache/flotilla FLOTILLA_HOME=/var/lib/flotilla
 # In the volume, so that kubectl also knows the cluster in a new container.
 ENV KUBECONFIG=/var/lib/flotilla/kubeconfig
-# Flags of flotillad, by whichever command it is started. Docker leads published ports to the container's own address.
+# flotillad's flags, whichever command starts it. Docker forwards published ports to the container's IP address.
 ENV FLOTILLAD_BIND_ADDRESS=0.0.0.0 FLOTILLAD_PAGE_PORT=7069 FLOTILLAD_SWITCHES_DIR=/run/flotilla/switches
 LABEL io.flotilla.cluster=yes
 # Layers of images can't be mounted on top of the container's own layers.

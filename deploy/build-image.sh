@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds Flotilla's image (flotilla/machine:dev) without any base image: the root file system is put together
-# from this machine's own programs and what they load. KUBECTL may name another kubectl than that on the PATH.
+# from the host's binaries and their shared libraries. KUBECTL overrides the kubectl on the PATH.
 # Where Docker can pull images, `docker compose up` builds it from deploy/Dockerfile.
 set -eu
 cd "$(dirname "$0")/.."
@@ -18,12 +18,12 @@ mkdir -p "$root/usr/bin" "$root/usr/sbin" "$root/usr/lib64" "$root/opt/flotilla/
 for link in bin sbin lib lib64; do ln -s "usr/$link" "$root/$link"; done
 ln -s /run "$root/var/run"
 
-# Copies a program with every library that it loads.
+# Copies a binary with its shared libraries.
 take() {
   [ -e "$root$2" ] || { mkdir -p "$(dirname "$root$2")"; cp -L "$1" "$root$2"; }
   takeLibraries "$1"
 }
-# Copies the libraries of programs to the same places. They are looked up for many programs at once, because each start of ldd takes long.
+# Copies the shared libraries of binaries to the same paths. ldd is slow to start, so it gets many binaries at once.
 takeLibraries() {
   ldd "$@" 2>/dev/null | sed -n 's/.*=> \(\/[^ ]*\).*/\1/p; s/^[[:space:]]\{1,\}\(\/[^ ]*\).*/\1/p' | sort -u | while read -r lib; do
     target=${lib#*/redis-packages} # a program that is unpacked, but not installed
@@ -34,16 +34,16 @@ takeLibraries() {
 
 set --
 for program in sh cat ls cp mv rm mkdir rmdir ln mount umount unshare nsenter setpriv chroot hostname sleep env ps kill tar id true readlink stat du mkfifo mknod setsid timeout tee realpath find xargs seq expr test printf echo nice renice prlimit losetup ldd bash false sync install dd df pgrep pkill free uptime top dirname basename cut sort uniq wc tr grep sed awk date touch uname whoami tail head sha256sum chmod chown flock setcap stty script curl base64 ip bridge iptables nft tc; do
-  # `command -v` wouldn't say where programs are that the shell has built in.
-  for folder in /usr/sbin /usr/bin /sbin /bin; do
-    [ -x "$folder/$program" ] || continue
-    set -- "$@" "$folder/$program"
-    case "$folder" in */sbin) cp -L "$folder/$program" "$root/usr/sbin/" ;; *) cp -L "$folder/$program" "$root/usr/bin/" ;; esac
+  # `command -v` doesn't return a path for shell builtins.
+  for bin_dir in /usr/sbin /usr/bin /sbin /bin; do
+    [ -x "$bin_dir/$program" ] || continue
+    set -- "$@" "$bin_dir/$program"
+    case "$bin_dir" in */sbin) cp -L "$bin_dir/$program" "$root/usr/sbin/" ;; *) cp -L "$bin_dir/$program" "$root/usr/bin/" ;; esac
     break
   done
 done
 takeLibraries "$@"
-# Small programs such as vi and wget come from busybox. Its folder is the last one on the PATH, so it replaces nothing.
+# Small tools such as vi and wget come from busybox. Its directory is last on the PATH, so it shadows nothing.
 if command -v busybox >/dev/null; then
   take "$(command -v busybox)" /usr/bin/busybox
   mkdir -p "$root/opt/busybox"
@@ -77,10 +77,10 @@ printf 'hosts: files dns\n' >"$root/etc/nsswitch.conf"
 [ -d /etc/ssl/certs ] && mkdir -p "$root/etc/ssl/certs" && cp -L /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/" 2>/dev/null || true
 for nss in /lib/*/libnss_files.so.2 /lib/*/libnss_dns.so.2 /lib/*/libresolv.so.2; do [ -e "$nss" ] && cp -L --parents "/usr${nss#/usr}" "$root" 2>/dev/null || true; done
 
-# How it starts is written once, at the end of deploy/Dockerfile.
+# The entrypoint and environment are defined once, at the end of deploy/Dockerfile.
 { printf 'FROM scratch\nCOPY rootfs/ /\n'; grep -E '^(ENV|LABEL|VOLUME|EXPOSE|WORKDIR|STOPSIGNAL|ENTRYPOINT|CMD) ' deploy/Dockerfile; } >"$work/Dockerfile"
 last=$(docker images --quiet --no-trunc "$IMAGE")
 docker build -q -t "$IMAGE" "$work" >/dev/null
-# The last image has lost its name. Docker would keep it for ever. If a container still uses it, it stays.
+# Remove the previous image, which is now dangling, unless a container still uses it.
 if [ -n "$last" ] && [ "$(docker image inspect --format '{{len .RepoTags}}' "$last")" = 0 ]; then docker rmi "$last" >/dev/null 2>&1 || true; fi
 echo "$IMAGE"

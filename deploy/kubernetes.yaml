@@ -48,7 +48,7 @@ spec:
   selector:
     app.kubernetes.io/name: flotilla
     app.kubernetes.io/instance: flotilla
-  # The live page must also answer while an experiment has stopped the API.
+  # The dashboard must stay reachable while an experiment has stopped the API server.
   publishNotReadyAddresses: true
   ports:
     - name: api

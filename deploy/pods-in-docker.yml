@@ -3,7 +3,7 @@
 #
 #   docker compose -f docker-compose.yml -f deploy/pods-in-docker.yml up -d
 #
-# Whoever controls Docker's socket controls the machine. The cluster also sees the processes of all other containers, because it has to
+# Whoever controls Docker's socket controls the host. The cluster also sees the processes of all other containers, because it has to
 # connect pods to their networks. Its files have the same path in the container and for Docker, which mounts them into pods.
 #
 # If `docker info` names another "Docker Root Dir" than /var/lib/docker, set DOCKER_ROOT to it.

@@ -1,27 +1,27 @@
 #!/bin/sh
-# The first process of a container with Flotilla's image.
+# The entrypoint (PID 1) of Flotilla's image.
 #
 #   up [OPTIONS]   a whole cluster in this container; the options are those of `flotilla up`
-#   machine …      one machine of a cluster whose machines are pods of an existing Kubernetes (docs/guides/helm.md)
-#   switch NAME    the power switch of a machine of that cluster (docker-compose.yml explains it)
-#   COMMAND        any other program of the image
+#   machine …      one node of a cluster whose nodes are pods in a host cluster (docs/guides/helm.md)
+#   switch NAME    the power switch of one of the cluster's nodes (see docker-compose.yml)
+#   COMMAND        any other command in the image
 set -u
 PIPES=$FLOTILLAD_SWITCHES_DIR
 
-# Makes what Docker only lets privileged containers do. This container's rights suffice for it. The settings of networks and the cgroups
-# are its own, and the host's stay out of reach.
+# Sets up what Docker only provides to privileged containers; this container's capabilities suffice. The network sysctls and cgroups
+# are the container's own, and the host's stay out of reach.
 own_system() {
   root=/sys/fs/cgroup
   for point in /proc/sys /sys $root $root/*; do mount -o remount,bind,rw "$point" 2>/dev/null; done
-  # Packets that are late or damaged take their way through this device.
+  # Delayed and corrupted packets pass through this device.
   [ -e /dev/net/tun ] || { mkdir -p /dev/net && mknod /dev/net/tun c 10 200; }
   [ -e $root/cgroup.controllers ] || return 0
-  # In version 2, a cgroup whose children have limits can't have processes of its own. So they all move.
+  # In cgroup v2, a cgroup that delegates controllers can't contain processes, so all of them are moved.
   mkdir -p $root/init
   while read -r pid; do echo "$pid" >$root/init/cgroup.procs; done <$root/cgroup.procs 2>/dev/null
 }
 
-# Docker gives containers few rights by default.
+# Docker grants containers few capabilities by default.
 has_rights() {
   unshare --mount --net true 2>/dev/null && return
   cat >&2 <<'TEXT'
@@ -37,14 +37,14 @@ cluster_exists() {
   return 1
 }
 
-# Docker Compose goes on starting a container that has failed, so only its log can tell what to do.
+# Docker Compose keeps restarting a failed container, so only its log can say what to do.
 explain_options() {
   case ${FLOTILLA_REMOVAL:-} in *compose*) ;; *) return ;; esac
   echo "No cluster was created. docker-compose.yml takes these options from variables such as FLOTILLA_WORKERS, which the file .env or your shell sets. Correct them, then run: docker compose up -d" >&2
 }
 
-# On a very busy machine, `flotilla up` may run out of time. It then goes on where it was. Other problems need somebody to act, such as a
-# pod that would be lost with its worker, so the pauses become longer.
+# On an overloaded host, `flotilla up` may time out; a retry resumes it. Other problems need manual action, such as a
+# pod that would be lost with its worker, so retries back off.
 bring_up() {
   pause=2
   while :; do
@@ -58,7 +58,7 @@ bring_up() {
   done
 }
 
-# What the cluster was asked to be: the options, and the cluster file that they name.
+# The cluster's desired state: the options, and the cluster file that they name.
 wanted() {
   echo "$*"
   for option; do case $option in --config=*) cat "${option#*=}" ;; esac; done
@@ -73,30 +73,30 @@ whole_cluster() {
   trap 'flotilla stop; exit 0' TERM INT
   # Each command runs in the background, because the shell only handles signals while it waits.
   if cluster_exists; then flotilla start & wait $!; fi
-  # The same options as last time change nothing: somebody may have added workers meanwhile.
+  # Unchanged options aren't reapplied, because a user may have added workers meanwhile.
   last=$FLOTILLA_HOME/last-options
   while :; do
     now=$(wanted "$@")
     if ! cluster_exists || [ "$(cat "$last" 2>/dev/null)" != "$now" ]; then bring_up "$@"; fi
     echo "$now" >"$last"
-    # The cluster file may change while the container runs: in Kubernetes it comes from a ConfigMap. The first process of a container also
-    # inherits processes whose parents have ended. `wait` takes leave of them.
+    # The cluster file may change while the container runs: in Kubernetes it comes from a ConfigMap. PID 1 also
+    # inherits orphaned processes, which `wait` reaps.
     sleep 10 & wait $!
   done
 }
 
-# The first process of a container also inherits processes whose parents have ended. `wait` takes leave of them.
+# PID 1 inherits orphaned processes, which `wait` reaps.
 one_machine() {
   own_system
   node --max-old-space-size=256 /opt/flotilla/dist/bootstrap.mjs pod "$@" &
   machine=$!
-  # Whatever else runs in the container ends with this process.
+  # Everything else in the container is killed when this process exits.
   trap 'kill $machine; wait $machine; exit 0' TERM INT
   while kill -0 $machine 2>/dev/null; do sleep 2 & wait $!; done
   wait $machine
 }
 
-# flotillad reads the pipe (cluster/flotillad/src/switches). The kernel closes it when this container ends, however it ends.
+# flotillad reads the pipe (cluster/flotillad/src/switches). The kernel closes it when this container exits for any reason.
 power_switch() {
   pipe=$PIPES/$1
   connect() { [ -p "$pipe" ] || mkfifo "$pipe"; exec 3<>"$pipe"; }
@@ -112,7 +112,7 @@ power_switch() {
 case "${1:-up}" in
   up)
     has_rights || exit 1
-    # In version 1, processes see the names of their cgroups from the host's view. From here on they see them from this container's.
+    # With cgroup v1, processes see the host's cgroup paths. From here on they see them relative to this container.
     if [ -e /sys/fs/cgroup/memory ] && [ -z "${FLOTILLA_OWN_VIEW:-}" ]; then FLOTILLA_OWN_VIEW=yes exec unshare --cgroup "$0" "$@"; fi
     [ $# -gt 0 ] && shift
     whole_cluster "$@" ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"}

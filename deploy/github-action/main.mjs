@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 const input = (name) => (process.env[`INPUT_${name.toUpperCase()}`] ?? "").trim();
 /** Appends a line to one of GitHub's environment files. */
-const tell = (variable, line) => appendFileSync(process.env[variable], `${line}\n`);
+const appendTo = (variable, line) => appendFileSync(process.env[variable], `${line}\n`);
 
 function run(command, args) {
   console.log(`[command]${command} ${args.join(" ")}`);
@@ -16,17 +16,17 @@ function run(command, args) {
 }
 
 const name = input("name") || "flotilla";
-const folder = join(process.env.RUNNER_TEMP, `flotilla-${name}`);
-const bin = join(folder, "bin");
-const kubeconfig = join(folder, "kubeconfig");
-const state = join(folder, "state");
+const dir = join(process.env.RUNNER_TEMP, `flotilla-${name}`);
+const bin = join(dir, "bin");
+const kubeconfig = join(dir, "kubeconfig");
+const state = join(dir, "state");
 mkdirSync(bin, { recursive: true });
 
 const own = JSON.parse(readFileSync(new URL("../../package.json", import.meta.url), "utf8")).version;
-run("npm", ["install", "--prefix", folder, "--no-audit", "--no-fund", "--loglevel=error", `flotilla@${input("version") || own}`]);
+run("npm", ["install", "--prefix", dir, "--no-audit", "--no-fund", "--loglevel=error", `flotilla@${input("version") || own}`]);
 
 // Runners let jobs use sudo, but not user namespaces. As root, the cluster can also be reached from the next steps without port-forward.
-const program = join(folder, "node_modules/.bin/flotilla");
+const program = join(dir, "node_modules/.bin/flotilla");
 const isRoot = process.getuid() === 0;
 const variables = `FLOTILLA_HOME='${state}' KUBECONFIG="\${KUBECONFIG:-${kubeconfig}}" PATH="$PATH"`;
 const command = join(bin, "flotilla");
@@ -34,8 +34,8 @@ writeFileSync(command, `#!/bin/sh\nexec ${isRoot ? "" : "sudo "}env ${variables}
 chmodSync(command, 0o755);
 
 // These files are written before the cluster starts, so that a failed start is cleaned up, too.
-tell("GITHUB_STATE", `command=${command}`);
-tell("GITHUB_STATE", `name=${name}`);
+appendTo("GITHUB_STATE", `command=${command}`);
+appendTo("GITHUB_STATE", `name=${name}`);
 process.env.KUBECONFIG = kubeconfig;
 const runtime = input("runtime");
 const options = [
@@ -46,6 +46,6 @@ const options = [
 run(command, ["up", "--name", name, ...options, ...input("options").split(/\s+/).filter(Boolean)]);
 if (!isRoot) run("sudo", ["chown", `${process.getuid()}:${process.getgid()}`, kubeconfig]);
 
-tell("GITHUB_PATH", bin);
-tell("GITHUB_ENV", `KUBECONFIG=${kubeconfig}`);
-tell("GITHUB_OUTPUT", `kubeconfig=${kubeconfig}`);
+appendTo("GITHUB_PATH", bin);
+appendTo("GITHUB_ENV", `KUBECONFIG=${kubeconfig}`);
+appendTo("GITHUB_OUTPUT", `kubeconfig=${kubeconfig}`);

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Builds DockerCoins from what is on this machine: no registry, no base image from anywhere.
+# Builds DockerCoins from what is on this host: no registry, no base image from anywhere.
 #   build.sh               root file systems in dist/rootfs, and Docker images dockercoins/*:$TAG
 #   build.sh --no-docker   root file systems alone, for the process runtime
-# TAG (v0.1) is the images' tag, NODE_BINARY the node binary (the repository's own), and OUT the folder that is used instead of dist.
+# TAG (v0.1) is the images' tag, NODE_BINARY the node binary (the repository's own), and OUT the directory that is used instead of dist.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 repository=$(cd "$here/../.." && pwd)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Prints the path of redis-server: the installed one, else Debian's packages, which are fetched and unpacked but not installed.
-# Usage: find-redis.sh FOLDER, where the packages are kept
+# Usage: find-redis.sh DIRECTORY, where the packages are kept
 set -eu
 if command -v redis-server; then exit; fi
 here=$(cd "$(dirname "$0")" && pwd)

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 
-const [, , service, folder] = process.argv;
+const [, , service, outDir] = process.argv;
 
 function write(from, to) {
   mkdirSync(to, { recursive: true });
@@ -15,5 +15,5 @@ function write(from, to) {
   }
 }
 
-write(join(import.meta.dirname, service), folder);
-write(join(import.meta.dirname, "shared"), join(folder, "shared"));
+write(join(import.meta.dirname, service), outDir);
+write(join(import.meta.dirname, "shared"), join(outDir, "shared"));

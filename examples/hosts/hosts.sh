@@ -29,7 +29,7 @@ pid() { cat "$dir/$1/pid"; }
 # Pids are reused, so a process is identified by the boot and its start time too.
 identity() { echo "$(cat /proc/sys/kernel/random/boot_id) $(sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d' ' -f20)"; }
 runs() { [ -s "$dir/$1/started" ] && [ -e "/proc/$(pid "$1")/ns/net" ] && [ "$(identity "$(pid "$1")")" = "$(cat "$dir/$1/started")" ]; }
-folder() { echo "$dir/$1/$(echo "$2" | tr / _)"; }
+private_dir() { echo "$dir/$1/$(echo "$2" | tr / _)"; }
 
 inside() { # NAME COMMAND…
   name=$1
@@ -37,7 +37,7 @@ inside() { # NAME COMMAND…
   nsenter --target="$(pid "$name")" --mount --net --uts --pid -- "$@"
 }
 
-# Starts the first process of a host, or the router, and writes down its number. Further flags are those of unshare.
+# Starts the init process of a host or router, and records its PID. Further flags are passed to unshare.
 # The script finds its directory in HOST_DIR.
 start() { # NAME SCRIPT FLAGS…
   name=$1 script=$2
@@ -68,7 +68,7 @@ on_network_of() { # NAME COMMAND…
   nsenter --net="$net" "$@"
 }
 
-# Leads a cable from a router to a host, or to another router. The router has the address 1 in this network, and the other end 2.
+# Connects a router to a host or to another router with a veth pair. The router gets address .1 in this subnet, and the peer .2.
 connect() { # ROUTER CARD NAME NETWORK
   on_network_of "$1" ip -batch - <<END
 link add $2 type veth peer name eth0 netns $(pid "$3")
@@ -78,8 +78,8 @@ END
   on_network_of "$3" sh -c "ip address add $4.2/24 dev eth0 && ip link set eth0 up && ip route add default via $4.1"
 }
 
-# A router like those that people have at home: it gives all packets its own address, and lets in only answers. The body runs in a shell of
-# its own, so it can't change the variables of others.
+# A home router: it masquerades outgoing packets, and only lets replies in. The body runs in a subshell,
+# so it can't change the caller's variables.
 home() ( # NAME CARD NETWORK
   runs "$1" && return
   router "$1"
@@ -101,16 +101,16 @@ up() {
   [ -z "$nat" ] || touch "$dir/$name/nat"
   mounts=
   for path in $OWN; do
-    own=$(folder "$name" "$path")
+    own=$(private_dir "$name" "$path")
     mounts="$mounts && mount --bind \"\$HOST_DIR/${own##*/}\" $path"
     [ -d "$own" ] && continue
     mkdir -p "$own"
-    # Networks of containers on this machine don't exist there. The two files are written below, which must not follow a symlink.
+    # The real host's container networks don't exist there. The two files are written below, which must not follow a symlink.
     [ "$path" != /etc ] || { cp -a /etc/. "$own" && rm -rf "$own/cni" "$own/hostname" "$own/hosts"; }
   done
   mkdir -p "$dir/$name/cgroup"
-  # A new sysfs shows the host's own network cards. The file `ready` is in the working folder, whose path may lead elsewhere after the mounts.
-  # The shell takes note of processes that end and have lost their parent, as an init system does.
+  # A new sysfs shows the host's own network interfaces. `ready` is in the working directory, whose path the mounts may hide.
+  # The shell reaps orphaned processes, as an init system does.
   start "$name" "cd \"\$HOST_DIR\" && mount --make-rprivate / && mount --rbind /sys/fs/cgroup cgroup && mount -t sysfs sysfs /sys &&
     mount --rbind cgroup /sys/fs/cgroup $mounts && mount -t tmpfs tmpfs /run && hostname $name &&
     echo $name >/etc/hostname && echo 127.0.0.1 localhost $name >/etc/hosts && ip link set lo up && touch ready &&
@@ -150,7 +150,7 @@ down() {
   check_directory
   [ -d "$dir" ] || return 0
   for path in "$dir"/*/ "$dir"/.[!.]*/; do [ -d "$path" ] && off "$(basename "$path")"; done
-  # All hosts share this machine's cgroups. They can be removed as soon as the last process is gone.
+  # All hosts share one cgroup hierarchy. Their cgroups can be removed once the last process has exited.
   for path in "$dir"/*/; do
     [ -e "$path/number" ] || continue
     cgroup="*/flotilla-host-$(basename "$path")"

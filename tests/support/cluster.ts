@@ -135,7 +135,7 @@ export class TestCluster {
   /** Returns another cluster in the same state directory, with a kubeconfig of its own. Remove it with `down`, before `destroy`. */
   sibling(name: string): TestCluster {
     const kubeconfig = { value: join(this.home, `kubeconfig-of-${name}`) };
-    return Object.create(this, { name: { value: name }, kubeconfig, learned: { value: new Map() } }) as TestCluster;
+    return Object.create(this, { name: { value: name }, kubeconfig, discoveryCache: { value: new Map() } }) as TestCluster;
   }
 
   async createNamespace(): Promise<void> {

@@ -72,7 +72,7 @@ const expiryOf = (certificate: X509Certificate): number => Date.parse(certificat
 /** Formats a time as kubeadm does: "Dec 21, 2027 01:30 UTC". */
 function expiry(expiry_ms: number): string {
   const [, day, month, year, time] = new Date(expiry_ms).toUTCString().split(" ");
-  return `${month} ${day}, ${year} ${time!.slice(0, 5)} UTC`;
+  return `${month} ${day}, ${year} ${time?.slice(0, 5)} UTC`;
 }
 
 const residual = (expiry_ms: number, now_ms: number): string => (expiry_ms < now_ms ? "<invalid>" : humanDuration(expiry_ms - now_ms));

@@ -1,5 +1,6 @@
 // What the kubelet, kube-proxy and the overlay create in a host's network, and how `reset` removes it.
 import { readFileSync, writeFileSync } from "node:fs";
+import { allCaptures } from "@flotilla/base";
 import { FORWARDING, needsForwarding } from "@flotilla/forwarding/ip-forwarding.ts";
 import { run } from "@flotilla/process/command.ts";
 
@@ -9,7 +10,7 @@ const ALIAS_ROUTE = "local 240.0.0.0/4 dev lo";
 
 const lines = async (script: string): Promise<string[]> => (await run(["sh", "-c", script])).split("\n").filter(Boolean);
 
-export const linkNames = (): string[] => [...readFileSync("/proc/net/dev", "utf8").matchAll(/^ *([^\s:]+):/gm)].map((match) => match[1]!);
+export const linkNames = (): string[] => allCaptures(/^ *([^\s:]+):/gm, readFileSync("/proc/net/dev", "utf8"), 1).map(([name]) => name);
 
 export const isForwarding = (): boolean => readFileSync(FORWARDING, "utf8").trim() === "1";
 

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
+import { isNonEmpty } from "@flotilla/base";
 
 /** Runs a process. With `inherit` it is attached to the user's terminal, and its output isn't captured. */
 export type RunProgram = (argv: readonly string[], inherit?: boolean) => Promise<{ code: number; output: string }>;
@@ -59,7 +60,7 @@ function notRunning({ name, state, isCompose }: Container): string {
  * the host. Only called if the host has no local cluster.
  */
 export async function runInDocker(argv: readonly string[], deps: DockerDeps): Promise<number | undefined> {
-  if (argv.length === 0 || LOCAL.has(argv[0]!) || argv.some((word) => /^--(name|state-dir|help)(=|$)/.test(word))) return undefined;
+  if (!isNonEmpty(argv) || LOCAL.has(argv[0]) || argv.some((word) => /^--(name|state-dir|help)(=|$)/.test(word))) return undefined;
   const container = await findContainer(deps.run);
   if (!container) return undefined;
   const { name } = container;

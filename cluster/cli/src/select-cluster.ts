@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { unlessErrorCode } from "@flotilla/base";
+import { hasLength, unlessErrorCode } from "@flotilla/base";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { ownershipOf } from "@flotilla/process/owned-directory.ts";
 import { currentContextIn } from "./kubeconfig-file.ts";
@@ -28,5 +28,5 @@ export function clustersIn(dir: string): string[] {
 export function defaultCluster(dir: string, kubeconfigs: readonly string[]): string {
   const clusters = clustersIn(dir);
   const selected = clusters.length > 1 ? clusters.find((name) => `flotilla-${name}` === currentContextIn(kubeconfigs)) : undefined;
-  return selected ?? (clusters.length === 1 ? clusters[0]! : DEFAULT_NAME);
+  return selected ?? (hasLength(clusters, 1) ? clusters[0] : DEFAULT_NAME);
 }

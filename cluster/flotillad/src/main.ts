@@ -83,7 +83,7 @@ await runMain(
         dashboardToken: flags["page-token-file"] ? readFileSync(flags["page-token-file"], "utf8").trim() : "",
         switchesDir: flags["switches-dir"],
         isRoot,
-        command: [process.execPath, ...process.execArgv, process.argv[1]!, ...withEnvironment(process.argv.slice(2))],
+        command: [process.execPath, ...process.execArgv, ...process.argv.slice(1, 2), ...withEnvironment(process.argv.slice(2))],
       },
     );
   },

@@ -1,5 +1,6 @@
 import { createCipheriv, createDecipheriv, hkdfSync } from "node:crypto";
 import type { Random } from "@flotilla/base";
+import { deleteOldest } from "@flotilla/base";
 
 export const KEY_BYTES = 32;
 const SESSION_BYTES = 16;
@@ -78,7 +79,7 @@ export class FrameCipher {
   private remember(name: string, session: Session): void {
     if (this.sessions.has(name)) return;
     this.sessions.set(name, session);
-    if (this.sessions.size > SESSIONS_MAX) this.sessions.delete(this.sessions.keys().next().value!);
+    if (this.sessions.size > SESSIONS_MAX) deleteOldest(this.sessions);
   }
 
   private keyOf(session: Buffer): Buffer {

@@ -1,5 +1,5 @@
 import type { Node } from "@flotilla/api";
-import { familyOf, formatCidr, parseCidr } from "@flotilla/base";
+import { beforeFirst, familyOf, formatCidr, parseCidr } from "@flotilla/base";
 
 /** A tunnel endpoint of the overlay network: a host and its pods. */
 export interface Peer {
@@ -23,7 +23,7 @@ export function peerOf({ spec, status }: Node): Peer | undefined {
   const parsed = range === undefined ? undefined : parseCidr(range);
   if (!parsed || !host) return undefined;
   const pods = formatCidr(parsed);
-  const gateway = pods.split("/")[0]!;
+  const gateway = beforeFirst(pods, "/");
   return { pods, gateway, mac: macOf(gateway), host: host === gateway ? undefined : host };
 }
 

@@ -41,7 +41,7 @@ export class SystemContainers {
     this.last = await this.fetch().catch(() => this.last);
     const known = this.last ?? loggedComponents(this.podLogs).map((component) => ({ component, attempt: 0, main: undefined }));
     return known.map(({ component, attempt, main }) => {
-      const state = !isAlive(main) ? "exited" : readStat(main!.pid)?.state === "T" ? "paused" : "running";
+      const state = !main || !isAlive(main) ? "exited" : readStat(main.pid)?.state === "T" ? "paused" : "running";
       return { component, attempt, state, main: state === "exited" ? undefined : main };
     });
   }

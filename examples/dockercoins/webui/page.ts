@@ -22,7 +22,7 @@ const $ = (id) => document.getElementById(id);
 function add(sample) {
   const last = samples.at(-1);
   if (last && sample.now <= last.now) return;
-  if (last && sample.hashes < last.hashes) samples.length = 0; // the counter began anew
+  if (last && sample.hashes < last.hashes) samples.length = 0; // the counter was reset
   samples.push(sample);
   while (samples.length > 2 && samples[0].now < sample.now - 2 * WINDOW_S) samples.shift();
 }

@@ -95,7 +95,7 @@ export class FieldErrors {
   invalidIfNew(field: string, value: string | number, details: readonly string[], path: readonly string[] = namesIn(field)): void {
     for (const detail of details) {
       this.invalid(field, value, detail);
-      this.list.push({ ...this.list.pop()!, mayStay: { path, values: [value] } });
+      this.ratchetLast({ path, values: [value] });
     }
   }
 
@@ -108,7 +108,12 @@ export class FieldErrors {
     const ifUsed = new FieldErrors();
     if (!all.includes(value)) ifUsed.notSupported(field, value, all);
     this.notSupported(field, value, supported);
-    this.list.push({ ...this.list.pop()!, mayStay: { path: namesIn(field), values: all, instead: ifUsed.list } });
+    this.ratchetLast({ path: namesIn(field), values: all, instead: ifUsed.list });
+  }
+
+  private ratchetLast(mayStay: NonNullable<FieldError["mayStay"]>): void {
+    const last = this.list.pop();
+    if (last) this.list.push({ ...last, mayStay });
   }
 
   /** Returns the errors that apply to an update of `old`. Invalid values that it already had are tolerated (ratcheting). */

@@ -14,8 +14,8 @@ export const escapedAsInGo = (json: string): string => json.replace(ESCAPED_BY_G
 const TOKENS = /"(?:[^"\\]+|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 /** Deeper values aren't indented any further, because the output would grow with their number times their depth. */
-const INDENTS = Array.from({ length: 65 }, (_, depth) => `\n${"  ".repeat(depth)}`);
-const indentAt = (depth: number): string => INDENTS[Math.min(depth, INDENTS.length - 1)]!;
+const DEPTH_MAX = 64;
+const indentAt = (depth: number): string => `\n${"  ".repeat(Math.max(0, Math.min(depth, DEPTH_MAX)))}`;
 
 /** Indents JSON by two spaces, without parsing it, which would round large numbers. */
 export function indentJson(text: string): string {

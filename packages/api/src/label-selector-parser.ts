@@ -22,6 +22,8 @@ interface Token {
   text: string;
 }
 
+const END: Token = { type: "end", text: "" };
+
 class SelectorSyntaxError extends Error {}
 
 /** Returns the requirements sorted by key, or an error message. */
@@ -54,7 +56,7 @@ function tokens(text: string): Token[] {
       at = end;
     }
   }
-  found.push({ type: "end", text: "" });
+  found.push(END);
   return found;
 }
 
@@ -148,12 +150,12 @@ class Parser {
   }
 
   private peek(): Token {
-    return this.tokens[this.at]!;
+    return this.tokens[this.at] ?? END;
   }
 
   /** Returns the next token. The end token is never skipped, so that there is always a next one. */
   private take(): Token {
-    const token = this.tokens[this.at]!;
+    const token = this.tokens[this.at] ?? END;
     if (token.type !== "end") this.at++;
     return token;
   }

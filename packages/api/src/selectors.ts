@@ -1,3 +1,4 @@
+import { isNonEmpty } from "@flotilla/base";
 import type { LabelMatcher } from "./definition.ts";
 import { parseRequirements } from "./label-selector-parser.ts";
 import { apiError } from "./status.ts";
@@ -29,7 +30,7 @@ class Matcher implements LabelMatcher {
 
   get exact(): LabelMatcher["exact"] {
     const one = this.requirements.find(({ operator, values }) => EQUALITY.includes(operator) && values.length === 1);
-    return one && { label: one.key, value: one.values[0]! };
+    return one && isNonEmpty(one.values) ? { label: one.key, value: one.values[0] } : undefined;
   }
 
   matches(labels: Labels): boolean {
@@ -104,7 +105,7 @@ export function matchesRequirement({ key, operator, values }: Requirement, label
       return value === undefined || !includes(values, value);
     case "gt":
     case "lt":
-      return value !== undefined && INTEGER.test(value) && compareIntegers(value, values[0]!, operator);
+      return value !== undefined && INTEGER.test(value) && isNonEmpty(values) && compareIntegers(value, values[0], operator);
   }
 }
 

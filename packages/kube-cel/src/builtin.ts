@@ -66,7 +66,7 @@ function fieldsOf({ fields }: StructType): ObjectType["field"] {
 }
 
 function contained(field: Field): CelType {
-  const element = field.ref === undefined ? (SCALARS[field.scalar!] ?? DYN) : (builtinType(field.ref) ?? DYN);
+  const element = (field.ref === undefined ? field.scalar && SCALARS[field.scalar] : builtinType(field.ref)) ?? DYN;
   switch (field.container) {
     case "list":
       return listOf(element, field.listType === "set" || field.listType === "map");

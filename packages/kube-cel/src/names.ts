@@ -9,7 +9,7 @@ const ESCAPES: Record<string, string> = { __: "__underscores__", ".": "__dot__",
 /** Returns a property's name in expressions, or undefined if expressions cannot use it. */
 export function escapedName(name: string): string | undefined {
   if (KEYWORDS.has(name)) return `__${name}__`;
-  const escaped = name.replace(/__|[./-]/g, (part) => ESCAPES[part]!);
+  const escaped = name.replace(/__|[./-]/g, (part) => ESCAPES[part] ?? part);
   return /^[A-Za-z_][A-Za-z0-9_]*$/.test(escaped) ? escaped : undefined;
 }
 

@@ -29,6 +29,6 @@ export function typeNameErrors(value: Value, path?: string): string[] {
   const isObject = value instanceof MessageValue && value.typeName !== JSON_PATCH.name;
   const expected = path ?? value.typeName;
   const wrong = `unexpected type name "${value.typeName}", expected "${expected}", which matches field name path from root Object type`;
-  const inside = Array.from(value.keys()).flatMap((key) => typeNameErrors(value.get(key)!, isObject ? `${expected}.${String(key)}` : path));
+  const inside = value.pairs().flatMap(([key, member]) => typeNameErrors(member, isObject ? `${expected}.${String(key)}` : path));
   return isObject && value.typeName !== expected ? [wrong, ...inside] : inside;
 }

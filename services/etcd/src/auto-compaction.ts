@@ -24,6 +24,7 @@ export function autoCompact(config: EtcdConfig["compaction"], replica: Replica, 
   const samples: number[] = [];
   return clock.setInterval(() => {
     samples.push(replica.stateMachine.store.revision);
-    if (samples.length > PERIODS) compact(samples.shift()!);
+    const oldest = samples.length > PERIODS ? samples.shift() : undefined;
+    if (oldest !== undefined) compact(oldest);
   }, config.retention_ms / PERIODS);
 }

@@ -51,8 +51,8 @@ export async function commandLine(given: readonly string[], env: Readonly<Record
 
 function configFile(argv: readonly string[]): string | undefined {
   const at = argv.findIndex((arg) => arg === "--config-file" || arg.startsWith("--config-file="));
-  if (at < 0) return undefined;
-  const arg = argv[at]!;
+  const arg = argv[at];
+  if (arg === undefined) return undefined;
   return arg.includes("=") ? arg.slice(arg.indexOf("=") + 1) : argv[at + 1];
 }
 

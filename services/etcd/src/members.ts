@@ -25,7 +25,7 @@ export const clusterIdOf = (members: readonly NodeId[], token: string) => id52([
 
 function id52(text: string): number {
   const digest = createHash("sha1").update(text).digest();
-  return digest.readUIntBE(0, 6) * 16 + (digest[6]! >> 4) || 1;
+  return digest.readUIntBE(0, 6) * 16 + (digest.readUInt8(6) >> 4) || 1;
 }
 
 /**

@@ -60,6 +60,12 @@ const DEBOUNCE_MS = 20;
 const EVENT_DELAY_MS = 3_000;
 const TABLE = "table";
 
+/** Returns the self-signed certificate for hosts that have none. It has the same names as ingress-nginx's. */
+function createDefaultCertificate(env: Parameters<typeof createCa>[1]): Certificate {
+  const subject = { commonName: "Kubernetes Ingress Controller Fake Certificate" };
+  return issue(createCa("Flotilla Ingress", env), { subject, altNames: ["ingress.local"], usages: ["server"] }, env);
+}
+
 export function createIngress(deps: ControllerDeps, config: ControllerConfig): IngressController {
   const { clock, random, log, client, metrics } = deps;
   const manager = new Manager(deps);
@@ -85,12 +91,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
     return lister.get(name, namespace);
   };
   const sources: Sources = { service: (key) => find(services.lister, key), secret: (key) => find(secrets.lister, key) };
-  const env = { now_ms: clock.now(), random };
-  const fallback: Certificate = issue(
-    createCa("Flotilla Ingress", env),
-    { subject: { commonName: "Kubernetes Ingress Controller Fake Certificate" }, altNames: ["ingress.local"], usages: ["server"] },
-    env,
-  );
+  const fallback = createDefaultCertificate({ now_ms: clock.now(), random });
   const isOurs = (ingress: Ingress) => isBuiltinIngress(ingress, (name) => classes.lister.get(name));
   const ours = () => ingresses.lister.list().filter(isOurs);
 
@@ -145,8 +146,7 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
 
   // Without any objects no event triggers a sync, but the ports must be served anyway.
   tables.queue.add(TABLE);
-  for (const [name, controller] of Object.entries({ tables, telling: events, status, gateways }))
-    manager.addReconciler(name, () => controller);
+  for (const [name, controller] of Object.entries({ tables, events, status, gateways })) manager.addReconciler(name, () => controller);
   let running: ReturnType<Manager["start"]> | undefined;
   return {
     start() {

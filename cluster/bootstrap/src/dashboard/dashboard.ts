@@ -1,3 +1,4 @@
+import { afterLast } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import {
@@ -90,7 +91,7 @@ export async function openHostDashboard(
     ) ?? [""];
     if (!helperPod) throw new UsageError(`${name} can't be reached: no pod of the DaemonSet pod-network is ready there`);
     const inside = inHostMountNamespace(["env", `PS1=${name}# `]);
-    const argv = ["kubectl", "exec", "-it", "--namespace=kube-system", helperPod.split("/")[2]!, "--", ...inside];
+    const argv = ["kubectl", "exec", "-it", "--namespace=kube-system", afterLast(helperPod, "/"), "--", ...inside];
     return { argv, ...common };
   }
 

@@ -1,4 +1,4 @@
-import { ignoreErrorCodes } from "@flotilla/base";
+import { beforeFirst, ignoreErrorCodes } from "@flotilla/base";
 import { addressOf, type NodeOrdinal, parseOrdinal } from "./ordinals.ts";
 
 /** Another node, with its stable address and its current pod IP. */
@@ -24,7 +24,7 @@ export interface Dns {
 export async function findPeers(dns: Dns, service: string, port: string, range: string, self: string): Promise<Peer[]> {
   const hosts = [...new Set((await dns.resolveSrv(`_${port}._tcp.${service}`)).map(({ name }) => name))].sort();
   const found = hosts.map(async (host) => {
-    const pod = host.split(".")[0]!;
+    const pod = beforeFirst(host, ".");
     const ordinal = parseOrdinal(pod);
     if (!ordinal || pod === self) return [];
     // A pod may have been deleted since the SRV query.

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join as joinPath } from "node:path";
+import { hasLength } from "@flotilla/base";
 import type { Command } from "commander";
 import type { Context } from "../context.ts";
 import { UsageError } from "../errors.ts";
@@ -26,7 +27,7 @@ function federationDir(options: CommonOptions, context: Context): string {
     const { spec } = JSON.parse(readFileSync(joinPath(dir, name, "cluster.json"), "utf8")) as { spec?: { federation?: true } };
     return spec?.federation;
   });
-  if (found.length === 1) return joinPath(dir, found[0]!);
+  if (hasLength(found, 1)) return joinPath(dir, found[0]);
   if (found.length > 1) throw new UsageError(`there are several federations: ${found.join(", ")}; choose one with --name`);
   throw new UsageError("there is no federation; create one with: flotilla up --name fleet --federation");
 }

@@ -36,7 +36,7 @@ export function labCommands(program: Command, context: Context): void {
   for (const { usage, summary, offline } of COMMANDS) {
     const command = common(lab.command(usage))
       .summary(summary)
-      .description(`${summary[0]!.toUpperCase()}${summary.slice(1)}.`)
+      .description(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`)
       .option("--student <name>", "your name, which determines the values in your labs (default: the last name used, or your user name)")
       .option("--language <language>", "en or es (default: from your locale)");
     const name = command.name();

@@ -62,7 +62,7 @@ function clusterOptions(args: readonly string[]): { selector: { name?: string; s
     const at = rest.findIndex((word, i) => (end < 0 || i < end) && (word === option || word.startsWith(`${option}=`)));
     if (at < 0) return undefined;
     const [word, next] = rest.splice(at, rest[at] === option ? 2 : 1);
-    return word === option ? next : word!.slice(option.length + 1);
+    return word === option ? next : word?.slice(option.length + 1);
   };
   const name = take("--name");
   const stateDir = take("--state-dir");
@@ -71,7 +71,7 @@ function clusterOptions(args: readonly string[]): { selector: { name?: string; s
 
 /** Runs a command on a node, attached to the user's terminal. Resolves to its exit code. */
 function runOnNode(enter: EnterReply, command: string[], path: string): Promise<number> {
-  const inner = command.length === 0 ? [enter.shell] : command.length === 1 ? [enter.shell, "-c", command[0]!] : command;
+  const inner = command.length === 0 ? [enter.shell] : command.length === 1 ? [enter.shell, "-c", ...command] : command;
   const [program, ...args] = [...enter.argv, ...inner];
   return new Promise((resolve, reject) => {
     const child = spawn(program!, args, {

@@ -1,3 +1,4 @@
+import { hasLength } from "@flotilla/base";
 import type { Command } from "commander";
 import type { CommandContext, CommandSession } from "../command-context.ts";
 import { UsageError } from "../errors.ts";
@@ -50,7 +51,7 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
 /** Reads `pod/web-1` or `pod web-1`. @throws UsageError */
 function parseObject(words: readonly string[]): Named | undefined {
   if (words.length === 0) return undefined;
-  const [kind, name, ...rest] = words.length === 1 ? words[0]!.split("/") : words;
+  const [kind, name, ...rest] = hasLength(words, 1) ? words[0].split("/") : words;
   if (!kind || !name || rest.length > 0) throw new UsageError(`"${words.join(" ")}": specify one object, such as pod/web-1`);
   return { kind, name };
 }

@@ -110,7 +110,7 @@ export function addEndpointCommands(program: Command, add: Add): void {
       const targetID = idFromHex(text, (why) => why);
       for (const { channel } of client.endpoints) {
         const { header, leader } = await client.callAt(channel, MaintenanceService.status, {});
-        if (header!.memberId !== leader) continue;
+        if (header?.memberId !== leader) continue;
         await client.callAt(channel, MaintenanceService.moveLeader, { targetID });
         return print(`Leadership transferred from ${hex(leader)} to ${hex(targetID)}\n`);
       }

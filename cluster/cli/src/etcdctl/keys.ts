@@ -22,8 +22,9 @@ const ZERO = Buffer.from([0]);
 export function prefixRangeEnd(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix);
   for (let i = end.length - 1; i >= 0; i--) {
-    if (end[i]! === 0xff) continue;
-    end[i]!++;
+    const byte = end.readUInt8(i);
+    if (byte === 0xff) continue;
+    end[i] = byte + 1;
     return end.subarray(0, i + 1);
   }
   return ZERO;

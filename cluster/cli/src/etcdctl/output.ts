@@ -1,3 +1,4 @@
+import { zip } from "@flotilla/base";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 
 export type Format = "simple" | "json" | "table";
@@ -44,11 +45,11 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   const widths = head.map((cell, i) => Math.max(cell.length, ...rows.map((row) => row[i]!.length)));
   const rule = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+`;
   const line = (cells: readonly string[]) => `|${cells.map((cell) => ` ${cell} `).join("|")}|`;
-  const centered = head.map((cell, i) => {
-    const free = widths[i]! - cell.length;
+  const centered = zip(head, widths).map(([cell, width]) => {
+    const free = width - cell.length;
     return " ".repeat(Math.floor(free / 2)) + cell + " ".repeat(Math.ceil(free / 2));
   });
-  const body = rows.map((row) => line(row.map((cell, i) => cell.padStart(widths[i]!))));
+  const body = rows.map((row) => line(zip(row, widths).map(([cell, width]) => cell.padStart(width))));
   return `${[rule, line(centered), rule, ...body, ...(rows.length > 0 ? [rule] : [])].join("\n")}\n`;
 }
 

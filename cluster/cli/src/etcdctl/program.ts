@@ -78,7 +78,7 @@ function timeoutOf(text: string): number {
 /** Moves options before the command behind it, because the parser only knows options that belong to a command. */
 export function commandFirst(program: Command, argv: readonly string[]): string[] {
   let first = 0;
-  while (argv[first]?.startsWith("-") && !/^(--|--help|-h)$/.test(argv[first]!)) first += argv[first]!.includes("=") ? 1 : 2;
+  for (let arg = argv[0]; arg?.startsWith("-") && !/^(--|--help|-h)$/.test(arg); arg = argv[first]) first += arg.includes("=") ? 1 : 2;
   let end = first;
   for (let at: Command | undefined = program; at && end < argv.length; end++) {
     at = at.commands.find((command) => command.name() === argv[end]);

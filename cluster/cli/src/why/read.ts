@@ -48,9 +48,10 @@ async function readKinds(api: ApiClient, clock: Clock, types: readonly ResourceT
 /** Queries flotillad for the listening ports of the pods behind Services. Empty if it can't report them. */
 async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call">): Promise<PodSocket[]> {
   const chosen = (snapshot.all(Services) ?? []).flatMap(({ metadata, spec }) => {
-    if (!spec?.selector) return [];
+    const selector = spec?.selector;
+    if (!selector) return [];
     const pods = snapshot.all(Pods, metadata.namespace) ?? [];
-    return pods.filter((pod) => isPodReady(pod) && matchesLabels(spec.selector!, pod.metadata.labels)).slice(0, PODS_PER_SERVICE);
+    return pods.filter((pod) => isPodReady(pod) && matchesLabels(selector, pod.metadata.labels)).slice(0, PODS_PER_SERVICE);
   });
   const byUid = new Map<string, Pod>(chosen.map((pod) => [pod.metadata.uid!, pod]));
   if (byUid.size === 0) return [];

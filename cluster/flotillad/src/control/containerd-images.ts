@@ -1,4 +1,5 @@
 import type { Clock } from "@flotilla/base";
+import { allCaptures } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { canonicalName } from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
@@ -54,7 +55,7 @@ export class ContainerdImages {
     ).catch((error: Error) => {
       throw new UsageError(`${path}: containerd can't load it: ${error.message}`, { cause: error });
     });
-    return this.named([...(outputs[0] ?? "").matchAll(/^unpacking (\S+) /gm)].map(([, name]) => name!));
+    return this.named(allCaptures(/^unpacking (\S+) /gm, outputs[0] ?? "", 1).map(([name]) => name));
   }
 
   /** Removes from each node the images that none of its containers uses. */

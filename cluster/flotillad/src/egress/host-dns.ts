@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
-import { type Clock, dnsFailure } from "@flotilla/base";
+import { allCaptures, type Clock, dnsFailure } from "@flotilla/base";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { answerHostName } from "./host-name.ts";
 
@@ -16,7 +16,7 @@ const DNS_PORT = 53;
 
 /** The addresses in the `nameserver` lines of a resolv.conf(5). */
 export function nameServers(text: string): string[] {
-  return [...text.matchAll(/^\s*nameserver\s+([0-9a-fA-F.:]+)\s*$/gm)].map((match) => match[1]!);
+  return allCaptures(/^\s*nameserver\s+([0-9a-fA-F.:]+)\s*$/gm, text, 1).map(([address]) => address);
 }
 
 /**

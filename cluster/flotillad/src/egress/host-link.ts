@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { type Logger, shellQuote, unlessErrorCode } from "@flotilla/base";
+import { afterLast, type Logger, shellQuote, unlessErrorCode } from "@flotilla/base";
 import { familiesOf, gatewayOf, hostAddressOf, ipv6MachineSubnet, type Network, rangesOf } from "@flotilla/cluster-spec";
 import { FORWARDING, LINK_PREFIX, needsForwarding } from "@flotilla/forwarding/ip-forwarding.ts";
 import { run } from "@flotilla/process/command.ts";
@@ -158,8 +158,4 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
 const aliasOf = (link: string): string => `${DEVICES}/${link}/ifalias`;
 
 /** The last line of a command's error, which has the reason. */
-const reasonOf = ({ message }: Error): string =>
-  message
-    .split("\n")
-    .at(-1)!
-    .replace(/^.*exited with \S+ /, "");
+const reasonOf = ({ message }: Error): string => afterLast(message, "\n").replace(/^.*exited with \S+ /, "");

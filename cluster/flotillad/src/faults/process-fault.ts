@@ -1,4 +1,4 @@
-import { type Clock, sleep } from "@flotilla/base";
+import { type Clock, hasLength, sleep } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { ProcessFault_State } from "@flotilla/rpc/control";
@@ -45,7 +45,7 @@ export class ProcessesFault implements InjectedFault {
     const word = this.state === ProcessFault_State.PAUSED ? "paused" : "killed";
     const byName = Map.groupBy(this.hit.values(), ({ name }) => name);
     const list = [...byName]
-      .map(([name, hits]) => `${name} (${hits.length === 1 ? `pid ${hits[0]!.id.pid}` : `${hits.length} processes`})`)
+      .map(([name, hits]) => `${name} (${hasLength(hits, 1) ? `pid ${hits[0].id.pid}` : `${hits.length} processes`})`)
       .join(", ");
     return { hits: this.hit.size, text: list ? `${word} ${list}` : `${word} nothing yet` };
   }

@@ -28,7 +28,7 @@ export function findVethPairs(cluster: Cluster, driver: Driver, holder: (pod: Po
       const inside = networkOf(await holder(pod));
       const outside = driver.networkFile(specOf(pod.machine));
       const [[link], others] = await Promise.all([links(inside, "dev", ETH0), links(outside)]);
-      const other = others.find(({ ifindex }) => ifindex === link!.link_index);
+      const other = others.find(({ ifindex }) => ifindex === link?.link_index);
       if (!other) throw new Error(`no veth peer found for the pod's eth0 on ${pod.machine}`);
       return { inside: { network: inside, device: ETH0 }, outside: { network: outside, device: other.ifname } };
     },

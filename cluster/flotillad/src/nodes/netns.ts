@@ -272,8 +272,8 @@ export class NetnsDriver implements Driver {
       });
     });
     child.unref();
-    child.stdin!.end();
-    for (const stream of [child.stdout, child.stderr]) stream!.destroy();
+    child.stdin?.end();
+    for (const stream of [child.stdout, child.stderr]) stream?.destroy();
     writeRecord(this.holderFile, child.pid!, 0);
   }
 }

@@ -70,7 +70,7 @@ export async function createRelay(deps: BaseDeps, config: RelayConfig): Promise<
   if (registries) await listen(parseBackend(registries.listen), async (socket) => splice(socket, connect(registries.socket)));
   const dnsForwarder = config.dns && (await serveDnsForwarder(clock, log, parseBackend(config.dns.listen), config.dns.socket));
   const services = config.servicesSocket ? new LoadBalancers(deps) : undefined;
-  await services?.serve(config.servicesSocket!);
+  if (config.servicesSocket) await services?.serve(config.servicesSocket);
   log.info("relaying", { listen: config.listen, backends: config.backends });
   return {
     async stop() {

@@ -1,4 +1,4 @@
-import { type Clock, withTimeout } from "@flotilla/base";
+import { type Clock, deleteOldest, withTimeout } from "@flotilla/base";
 
 /** How long a result is cached. */
 const TTL_MS = 1000;
@@ -32,7 +32,7 @@ export class LookupCache {
     });
     this.entries.delete(key); // so that the oldest keys come first
     this.entries.set(key, { loaded_ms: now_ms, result });
-    if (this.entries.size > KEYS_MAX) this.entries.delete(this.entries.keys().next().value!);
+    if (this.entries.size > KEYS_MAX) deleteOldest(this.entries);
     return result;
   }
 }

@@ -43,7 +43,7 @@ spec:
                   items: { type: string, minLength: 1, maxLength: 40, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" }
                 controlPlanes:
                   type: integer
-                  description: Control planes of each cluster. Labs about the store's leader need 3.
+                  description: Control planes of each cluster. Labs about the etcd leader need 3.
                   minimum: 1
                   maximum: 7
                   default: 1

@@ -105,7 +105,7 @@ metadata:
 spec:
   type: {{ .Values.service.type }}
   selector: {{- include "flotilla.selector" . | nindent 4 }}
-  # The live page must also answer while an experiment has stopped the API.
+  # The dashboard must stay reachable while an experiment has stopped the API server.
   publishNotReadyAddresses: true
   {{- with .Values.service.loadBalancerSourceRanges }}
   loadBalancerSourceRanges: {{ toJson . }}

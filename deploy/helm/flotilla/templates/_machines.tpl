@@ -1,5 +1,5 @@
 {{/*
-The objects of a cluster whose machines are pods of their own. Each is a host, as with `flotilla init` and `flotilla join`.
+The objects of a cluster with one pod per node. Each is a host, as with `flotilla init` and `flotilla join`.
 */}}
 {{- define "flotilla.machines" -}}
 {{- $name := include "flotilla.fullname" . }}
@@ -16,7 +16,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "flotilla.labels" . | nindent 4 }}
 data:
-  # Machines join with them. The first control plane accepts what is here now.
+  # The credentials with which nodes join. The first control plane accepts their current values.
   token: {{ $old.token | default ($token | b64enc) }}
   certificate-key: {{ index $old "certificate-key" | default (randAlphaNum 64 | sha256sum | b64enc) }}
 ---
@@ -27,7 +27,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "flotilla.labels" . | nindent 4 }}
 spec:
-  # Machines find each other by the names that it gives them, also while they start.
+  # Nodes find each other by this Service's DNS names, even before they are ready.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {{- include "flotilla.selector" . | nindent 4 }}
@@ -64,7 +64,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "flotilla.labels" . | nindent 4 }}
 spec:
-  # Each control plane has a live page with a recording of its own. It must also answer while an experiment has stopped the API.
+  # Each control plane has a dashboard with its own recording. It must stay reachable while an experiment has stopped the API server.
   publishNotReadyAddresses: true
   selector: { statefulset.kubernetes.io/pod-name: {{ $name }}-cp-0 }
   ports: [{ name: page, port: 7069 }]
@@ -80,7 +80,7 @@ metadata:
 spec:
   serviceName: {{ $name }}-machines
   replicas: {{ mul $count $.Values.replicas }}
-  # After a failure of all of them, the store needs a majority before any of them is ready.
+  # After all of them have failed, etcd needs a quorum before any of them is ready.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -109,10 +109,10 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # A machine is switched off, which takes no time.
+      # The node is powered off, which takes no time.
       terminationGracePeriodSeconds: 10
       {{- with include "flotilla.placement" $ | trim }}{{ . | nindent 6 }}{{ end }}
-      # One node of yours that fails should take few machines along.
+      # A failed node of the host cluster should take down few nested nodes.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -150,7 +150,7 @@ spec:
             - { name: api, containerPort: 6443 }
             - { name: page, containerPort: 7069 }
             {{- end }}
-          # There is no liveness probe: experiments make components fail on purpose, and Flotilla starts again what has died.
+          # There is no liveness probe: experiments make components fail on purpose, and Flotilla restarts them.
           readinessProbe:
             {{- if $isControlPlane }}
             httpGet: { scheme: HTTPS, port: api, path: /readyz }

@@ -17,11 +17,13 @@ import { fieldsOfAll, type ManagerEntry, writeManagers } from "./managers.ts";
 import { withOwned, withoutAbandoned, withoutApplied } from "./prune.ts";
 import { hasOwnersInsideAtomic, withAtomicOwners } from "./reconcile-schema.ts";
 
+type VersionedDefinition = ResourceDefinition & { readonly versions: KindVersions };
+
 /**
  * Returns whether a write needs the multi-version path: one of the objects has a manager of another version, or one whose fields predate a
  * schema change.
  */
-export function spansVersions(def: ResourceDefinition, obj: KubeObject, old?: KubeObject): boolean {
+export function spansVersions(def: ResourceDefinition, obj: KubeObject, old?: KubeObject): def is VersionedDefinition {
   return def.versions !== undefined && (hasForeignManagers(def, obj) || (old !== undefined && hasForeignManagers(def, old)));
 }
 
@@ -33,13 +35,13 @@ function hasForeignManagers({ group, version, versions }: ResourceDefinition, ob
 
 /** Multi-version `trackManagedFields`. If conversion fails, the write still succeeds, but managedFields is cleared. */
 export async function trackAcrossVersions(
-  def: ResourceDefinition,
+  def: VersionedDefinition,
   obj: KubeObject,
   stored: KubeObject | undefined,
   write: ManagedWrite,
 ): Promise<void> {
-  const old = stored && withAtomicOwners(def.versions!, stored);
-  Object.assign(obj.metadata, withAtomicOwners(def.versions!, obj).metadata);
+  const old = stored && withAtomicOwners(def.versions, stored);
+  Object.assign(obj.metadata, withAtomicOwners(def.versions, obj).metadata);
   try {
     const before = await inVersionsOf(def, managersGiven(obj, old, write.subresource), old && withoutManagers(old));
     trackManagedFields(def, obj, old, write, await changesSince(def, before, withoutManagers(obj), write.subresource));
@@ -53,10 +55,10 @@ export async function trackAcrossVersions(
  * Multi-version `applyServerSide`.
  * @throws ApiError also if the object can't be converted
  */
-export async function applyAcrossVersions(def: ResourceDefinition, live: KubeObject, request: ApplyRequest): Promise<Decoded> {
-  const draft = startApply(def, withAtomicOwners(def.versions!, live), request);
+export async function applyAcrossVersions(def: VersionedDefinition, live: KubeObject, request: ApplyRequest): Promise<Decoded> {
+  const draft = startApply(def, withAtomicOwners(def.versions, live), request);
   const before = await inVersionsOf(def, draft.others, draft.stored);
-  const merged = await wrapError("failed to prune fields", pruned(def.versions!, draft));
+  const merged = await wrapError("failed to prune fields", pruned(def.versions, draft));
   return finishApply(draft, merged, await changesSince(def, before, merged, request.subresource));
 }
 
@@ -76,15 +78,15 @@ async function inVersionsOf(
 
 /** Compares the new object with the old one in each version of `before`. */
 async function changesSince(
-  def: ResourceDefinition,
+  def: VersionedDefinition,
   before: ReadonlyMap<string, KubeObject>,
   obj: KubeObject,
   subresource: string | undefined,
 ): Promise<Map<string, Comparison>> {
   const changes = new Map<string, Comparison>();
   for (const [apiVersion, old] of before) {
-    const now = await wrapError("failed to convert new object", convert(def.versions!, obj, apiVersion));
-    changes.set(apiVersion, changesWithin(def, subresource, compare(def.versions!.find(apiVersion)!.shape, old, now)));
+    const now = await wrapError("failed to convert new object", convert(def.versions, obj, apiVersion));
+    changes.set(apiVersion, changesWithin(def, subresource, compare(def.versions.find(apiVersion)!.shape, old, now)));
   }
   return changes;
 }

@@ -34,8 +34,8 @@ function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) =
   const keepsA = keeps(true, false);
   const keepsB = keeps(false, true);
   for (const element in a) {
-    if (element === SELF) continue;
-    const inA = a[element]!;
+    const inA = a[element];
+    if (element === SELF || inA === undefined) continue;
     const inB = b[element];
     if (inB === undefined) {
       if (keepsA) result[element] = inA;
@@ -46,7 +46,11 @@ function combine(a: FieldSet, b: FieldSet, keeps: (inA: boolean, inB: boolean) =
     if ((isInA || keepsB) && keeps(isInA, isMember(inB))) result[element] = memberWith(below);
     else if (!isEmptySet(below)) result[element] = below;
   }
-  if (keepsB) for (const element in b) if (element !== SELF && a[element] === undefined) result[element] = b[element]!;
+  if (!keepsB) return result;
+  for (const element in b) {
+    const inB = b[element];
+    if (inB && element !== SELF && a[element] === undefined) result[element] = inB;
+  }
   return result;
 }
 
@@ -59,9 +63,8 @@ export const intersection = (a: FieldSet, b: FieldSet): FieldSet => (isEmptySet(
  * Returns the set with its elements sorted, as upstream serializes it. Go clients keep a field set as raw JSON, so order affects equality.
  */
 export function inOrder(set: FieldSet): FieldSet {
-  const elements = Object.keys(set);
-  if (elements.length === 0) return set;
-  const below = elements.map((element) => ({ element, key: sortKey(element), set: inOrder(set[element]!) }));
+  if (isEmptySet(set)) return set;
+  const below = Object.entries(set).map(([element, child]) => ({ element, key: sortKey(element), set: inOrder(child) }));
   const isUnchanged = below.every((one, index) => one.set === set[one.element] && (index === 0 || below[index - 1]!.key <= one.key));
   if (isUnchanged) return set;
   const sorted: FieldSet = {};
@@ -86,17 +89,17 @@ export function relation(set: FieldSet, element: string): Relation {
  * also has paths below it. The array is reused, so `visit` must not retain it.
  */
 export function eachPath(set: FieldSet, visit: (path: readonly string[], hasChildren: boolean) => void, path: string[] = []): void {
-  const elements = Object.keys(set)
-    .filter((element) => element !== SELF)
-    .sort();
-  for (const element of elements) {
+  const children = Object.entries(set)
+    .filter(([element]) => element !== SELF)
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+  for (const [element, child] of children) {
     path.push(element);
-    if (isMember(set[element])) visit(path, !isEmptySet(set[element]!));
+    if (isMember(child)) visit(path, !isEmptySet(child));
     path.pop();
   }
-  for (const element of elements) {
+  for (const [element, child] of children) {
     path.push(element);
-    eachPath(set[element]!, visit, path);
+    eachPath(child, visit, path);
     path.pop();
   }
 }

@@ -179,7 +179,10 @@ export function trackManagedFields(
  * be owned, so upstream records no managed fields for the object.
  */
 function hasItemWithoutKey(fields: FieldSet): boolean {
-  for (const element in fields) if (element === "k:{}" || hasItemWithoutKey(fields[element]!)) return true;
+  for (const element in fields) {
+    const child = fields[element];
+    if (element === "k:{}" || (child && hasItemWithoutKey(child))) return true;
+  }
   return false;
 }
 

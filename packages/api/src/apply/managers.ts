@@ -1,5 +1,5 @@
 /** Reads and writes metadata.managedFields, which records which manager owns which fields, and through which operation. */
-import { hasLength, rfc3339 } from "@flotilla/base";
+import { hasLength, type NonEmpty, rfc3339 } from "@flotilla/base";
 import { isObject } from "../schema/conform.ts";
 import type { KubeObject } from "../types.ts";
 import { type FieldSet, inOrder, isEmptySet, union } from "./field-set.ts";
@@ -88,7 +88,7 @@ export function capUpdaters(entries: readonly ManagerEntry[]): ManagerEntry[] {
   let count = oldest.length;
   if (count <= UPDATERS_MAX) return [...entries];
   /** The entries to merge, by version. */
-  const buckets = new Map<string, ManagerEntry[]>();
+  const buckets = new Map<string, NonEmpty<ManagerEntry>>();
   const kept = new Set(entries);
   for (const entry of oldest.sort(byAge)) {
     if (count <= UPDATERS_MAX) break;
@@ -103,10 +103,10 @@ export function capUpdaters(entries: readonly ManagerEntry[]): ManagerEntry[] {
 }
 
 /** @param entries sorted by their age */
-function mergeEntries(entries: readonly ManagerEntry[]): ManagerEntry {
-  if (entries.length === 1) return entries[0]!;
-  const { subresource: _, ...first } = entries[0]!;
-  const { time } = entries.at(-1)!;
+function mergeEntries(entries: Readonly<NonEmpty<ManagerEntry>>): ManagerEntry {
+  if (entries.length === 1) return entries[0];
+  const { subresource: _, ...first } = entries[0];
+  const { time } = entries.at(-1) ?? first;
   return { ...first, manager: OLD_UPDATES, fieldsV1: inOrder(fieldsOfAll(entries)), ...(time ? { time } : {}) };
 }
 

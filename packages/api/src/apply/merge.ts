@@ -43,8 +43,7 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
   const shared = elements.filter((element) => first.has(element));
   let nextShared = 0;
   /** Live items with duplicate keys can't be merged, so the applied item replaces them all. */
-  const take = (index: number) => {
-    const element = elements[index]!;
+  const take = (element: string, index: number) => {
     done.add(element);
     if (shared[nextShared] === element) nextShared++;
     merged.push(mergeApplied(itemShape(shape), duplicated.has(element) ? undefined : first.get(element), applied[index]));
@@ -62,7 +61,8 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
       if (later || element === elements[a] || done.has(element)) l++;
       if (later) continue;
     }
-    if (a < applied.length) take(a++);
+    const next = elements[a];
+    if (next !== undefined) take(next, a++);
   }
   return merged;
 }

@@ -56,7 +56,8 @@ export function without(shape: Shape, value: unknown, fields: FieldSet): unknown
   const part = (inner: Shape | undefined, element: string, part: unknown): unknown[] => {
     const is = relation(fields, element);
     if (is === "in") return [];
-    return [is === "out" || !inner ? part : without(inner, part, fields[element]!)];
+    const below = fields[element];
+    return [is === "out" || !inner || !below ? part : without(inner, part, below)];
   };
   if (isAtomic(shape, value)) return value;
   if (Array.isArray(value)) return value.flatMap((item) => part(itemShape(shape), itemElement(shape, item), item));

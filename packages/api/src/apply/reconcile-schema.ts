@@ -36,8 +36,10 @@ function collapseAtomic(shape: Shape, set: FieldSet): FieldSet {
   for (const element in set) {
     if (element === SELF || element.startsWith("f:") === hasItems) continue;
     const inner = hasItems ? itemShape(shape) : memberShape(shape, element.slice("f:".length));
-    const below = inner ? collapseAtomic(inner, set[element]!) : set[element]!;
-    if (below !== set[element]) (changed ??= { ...set })[element] = below;
+    const child = set[element];
+    if (!inner || !child) continue;
+    const below = collapseAtomic(inner, child);
+    if (below !== child) (changed ??= { ...set })[element] = below;
   }
   return changed ?? set;
 }

@@ -16,7 +16,7 @@ const setOf = (path: readonly string[]): FieldSet => elements(path).reduceRight<
 
 /** Returns the replicas path in the manager's version, if the manager owns it. */
 function ownedPath({ scale, versions }: ResourceDefinition, { apiVersion, fieldsV1 }: ManagerEntry): readonly string[] | undefined {
-  const path = versions ? versions.find(apiVersion)?.scalePath : scale!.path;
+  const path = versions ? versions.find(apiVersion)?.scalePath : scale?.path;
   return path && hasPath(fieldsV1, elements(path)) ? path : undefined;
 }
 

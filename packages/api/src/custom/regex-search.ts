@@ -79,7 +79,8 @@ export function findFrom(
         best = { start, end: at, captures };
         break; // the remaining threads have a lower priority
       }
-      if (at < runes.length && takes(instruction, runes[at]!)) threads.push({ pc: instruction.out, start, captures });
+      const rune = runes[at];
+      if (rune !== undefined && takes(instruction, rune)) threads.push({ pc: instruction.out, start, captures });
     }
     if (best && threads.length === 0) return best;
   }

@@ -10,8 +10,8 @@ export function ruleFieldPath(schema: Structural, path: string): string | undefi
   let formatted = "";
   for (STEP.lastIndex = 0; STEP.lastIndex < path.length; ) {
     const step = STEP.exec(path);
-    if (!step || !at) return undefined;
-    const name = step[1] ?? step[2]!.replace(/\\(.)/g, (_, letter: string) => ESCAPES[letter] ?? letter);
+    const name = step?.[1] ?? step?.[2]?.replace(/\\(.)/g, (_, letter: string) => ESCAPES[letter] ?? letter);
+    if (name === undefined || !at) return undefined;
     const isMap: boolean = at.properties.size === 0 && at.additional !== undefined;
     const next: Structural | undefined = memberOf(at, name);
     if (!next && !isMap) return undefined;

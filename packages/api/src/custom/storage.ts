@@ -43,10 +43,12 @@ export function storageOf(
     defaultObject(schema, copy);
     return copy;
   };
-  const convert: Convert = async (objects, to) => {
-    const converted = await webhook!(objects, to);
-    return converted.map((obj, index) => (obj === objects[index] ? obj : prunedAs(cloneJson(obj), `${spec.group}/${to}`)));
-  };
+  const pruning =
+    (call: Convert): Convert =>
+    async (objects, to) => {
+      const converted = await call(objects, to);
+      return converted.map((obj, index) => (obj === objects[index] ? obj : prunedAs(cloneJson(obj), `${spec.group}/${to}`)));
+    };
   return {
     group: spec.group,
     resource: spec.names.plural,
@@ -57,6 +59,6 @@ export function storageOf(
       if (view.apiVersion !== apiVersion) return prunedAs(view, apiVersion);
       return jsonEqual(view, obj) ? obj : view;
     },
-    ...(webhook ? { convert, refresh } : {}),
+    ...(webhook ? { convert: pruning(webhook), refresh } : {}),
   };
 }

@@ -60,7 +60,7 @@ export function taggedScalar(tag: string, text: string): YamlScalar {
   if (type === undefined) return text;
   if (type === "binary") return binary(text);
   const value = plainScalar(text);
-  if (!IS_OF_TYPE[type]!(value)) throw new DecodeError(`cannot decode \`${text}\` as a !!${type}`);
+  if (!IS_OF_TYPE[type]?.(value)) throw new DecodeError(`cannot decode \`${text}\` as a !!${type}`);
   return value;
 }
 

@@ -2,6 +2,7 @@
  * Some upstream errors print values as internal types, such as `{"Name":"a","TopologyKeys":null}`. Clients match on these messages, so this
  * module reproduces them.
  */
+import { split } from "@flotilla/base";
 import { escapedAsInGo } from "../json-text.ts";
 import { inGoOrder } from "../patch/go-order.ts";
 import { asSent } from "../schema/as-sent.ts";
@@ -96,8 +97,8 @@ function layoutOf(type: StructType): readonly Member[] | undefined {
   texts ??= new Map(
     LAYOUTS.trim()
       .split("\n")
-      .map((line) => line.split(" "))
-      .map(([name, ...members]) => [name!, members.filter((member) => member !== "")]),
+      .map((line) => split(line, " "))
+      .map(([name, ...members]) => [name, members.filter((member) => member !== "")]),
   );
   const members = texts.get(type.name.replace(/\/v\d+/, ""))?.map((text) => memberIn(type, text));
   if (members) layouts.set(type, members);

@@ -35,8 +35,9 @@ export function unifiedDiff(before: string, after: string): string {
 }
 
 function hunkText(hunk: readonly Range[], a: readonly string[], b: readonly string[]): string {
-  const first = hunk[0]!;
-  const last = hunk.at(-1)!;
+  const first = hunk[0];
+  const last = hunk.at(-1);
+  if (!first || !last) return "";
   const lines = [`@@ -${position(first.a[0], last.a[1])} +${position(first.b[0], last.b[1])} @@`];
   for (const range of hunk) {
     const old = a.slice(...range.a);
@@ -65,7 +66,11 @@ function matches(a: readonly string[], b: readonly string[]): Match[] {
   const found: Match[] = [];
   const candidates = a.map((line) => positions.get(line));
   const stepsBefore = [0];
-  for (const each of candidates) stepsBefore.push(stepsBefore.at(-1)! + 1 + (each?.length ?? 0));
+  let total = 0;
+  for (const each of candidates) {
+    total += 1 + (each?.length ?? 0);
+    stepsBefore.push(total);
+  }
   let steps = 0;
   const search = (aStart: number, aEnd: number, bStart: number, bEnd: number) => {
     steps += stepsBefore[aEnd]! - stepsBefore[aStart]!;

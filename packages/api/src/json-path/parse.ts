@@ -34,23 +34,25 @@ export function parseTemplate(template: string): Part[] {
 
 /** Puts the parts between `{range …}` and `{end}` into one. */
 function withRanges(paths: readonly Path[]): Part[] {
-  const open: { path: Path; parts: Part[] }[] = [{ path: [], parts: [] }];
+  const root: Part[] = [];
+  /** The part lists that enclose `current`, outermost first. */
+  const outer: Part[][] = [];
+  let current = root;
   for (const path of paths) {
     const [first, ...rest] = path;
-    if (first?.type !== "word") open.at(-1)!.parts.push({ type: "print", path });
-    else if (first.name === "range") open.push({ path: rest, parts: [] });
-    else if (first.name !== "end") throw new Error(`unrecognized identifier ${first.name}`);
-    else if (open.length === 1) throw new Error("not in range, nothing to end");
-    else {
-      const { path: over, parts } = open.pop()!;
-      open.at(-1)!.parts.push({ type: "range", path: over, parts });
-    }
+    if (first?.type !== "word") current.push({ type: "print", path });
+    else if (first.name === "range") {
+      const parts: Part[] = [];
+      current.push({ type: "range", path: rest, parts });
+      outer.push(current);
+      current = parts;
+    } else if (first.name === "end") {
+      const parent = outer.pop();
+      if (!parent) throw new Error("not in range, nothing to end");
+      current = parent;
+    } else throw new Error(`unrecognized identifier ${first.name}`);
   }
-  while (open.length > 1) {
-    const { path, parts } = open.pop()!;
-    open.at(-1)!.parts.push({ type: "range", path, parts });
-  }
-  return open[0]!.parts;
+  return root;
 }
 
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
@@ -117,7 +119,7 @@ class ActionReader {
   }
 
   private number(): Node {
-    const [digits] = /^[-+]?[\d.]*/.exec(this.text.slice(this.at))!;
+    const [digits] = /^[-+]?[\d.]+|^[-+]/.exec(this.text.slice(this.at)) ?? [""];
     this.at += digits.length;
     if (digits === "" || Number.isNaN(Number(digits))) throw new Error(`cannot parse number ${digits}`);
     if (digits.includes(".")) return { type: "value", value: Number(digits), decimal: true };
@@ -176,6 +178,6 @@ function element(text: string): Node[] {
 const ESCAPES: Record<string, string> = { n: "\n", t: "\t", r: "\r", a: "\x07", b: "\b", f: "\f", v: "\v" };
 
 const unescaped = (text: string): string =>
-  text.replace(/\\(?:x([0-9a-f]{2})|u([0-9a-f]{4})|(.))/gi, (_, byte?: string, unit?: string, char?: string) =>
-    char === undefined ? String.fromCharCode(Number.parseInt((byte ?? unit)!, 16)) : (ESCAPES[char] ?? char),
+  text.replace(/\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|(.))/gi, (sequence, char?: string) =>
+    char === undefined ? String.fromCharCode(Number.parseInt(sequence.slice(2), 16)) : (ESCAPES[char] ?? char),
   );

@@ -1,6 +1,8 @@
 /** Lists a kind's operations, from which the paths of both OpenAPI v2 and v3 are built. */
+import { allCaptures } from "@flotilla/base";
 import type { ResourceDefinition, SubresourceDefinition, Verb } from "../definition.ts";
 import { protobufSchemaOf } from "../protobuf/envelope.ts";
+import type { QueryParameterName } from "./parameters.ts";
 
 export interface Gvk {
   readonly group: string;
@@ -20,7 +22,7 @@ export interface Operation {
   readonly description: string;
   /** The names of the parameters in the path. */
   readonly inPath: readonly string[];
-  readonly query: readonly string[];
+  readonly query: readonly QueryParameterName[];
   readonly body: BodyType | undefined;
   /** Undefined if the response is not an object but bytes or a stream. */
   readonly reply: BodyType | undefined;
@@ -30,7 +32,7 @@ export interface Operation {
 
 export const groupVersionKind = (def: ResourceDefinition): Gvk => ({ group: def.group, version: def.version, kind: def.kind });
 
-const LIST_QUERY = [
+const LIST_QUERY: readonly QueryParameterName[] = [
   "allowWatchBookmarks",
   "continue",
   "fieldSelector",
@@ -42,15 +44,15 @@ const LIST_QUERY = [
   "timeoutSeconds",
   "watch",
 ];
-const WRITE_QUERY = ["dryRun", "fieldManager", "fieldValidation"];
-const DELETE_QUERY = ["dryRun", "gracePeriodSeconds", "orphanDependents", "propagationPolicy"];
+const WRITE_QUERY: readonly QueryParameterName[] = ["dryRun", "fieldManager", "fieldValidation"];
+const DELETE_QUERY: readonly QueryParameterName[] = ["dryRun", "gracePeriodSeconds", "orphanDependents", "propagationPolicy"];
 
 interface Shape {
   method: Operation["method"];
   action: string;
   does: string;
   phrase: string;
-  query: readonly string[];
+  query: readonly QueryParameterName[];
   body?: BodyType | undefined;
   reply?: BodyType | undefined;
 }
@@ -111,7 +113,7 @@ export function operationsOf(def: ResourceDefinition): Operation[] {
       path,
       id: `${does}${friendlyGroup(def.group)}${capital(def.version)}${rest.collection ? "Collection" : ""}${scope}${def.kind}${rest.suffix ?? ""}`,
       description: `${phrase} ${def.kind}`,
-      inPath: [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => name!),
+      inPath: allCaptures(/\{(\w+)\}/g, path, 1).map(([name]) => name),
       body: shape.body,
       reply: shape.reply,
       created: shape.method === "post",

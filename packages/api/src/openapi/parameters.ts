@@ -4,7 +4,7 @@ export interface Parameter {
   readonly type: "string" | "integer" | "boolean";
 }
 
-export const QUERY_PARAMETERS: Readonly<Record<string, Parameter>> = {
+export const QUERY_PARAMETERS = {
   allowWatchBookmarks: {
     type: "boolean",
     description: "Let the server send BOOKMARK events, which carry only a resourceVersion, in a watch.",
@@ -15,18 +15,20 @@ export const QUERY_PARAMETERS: Readonly<Record<string, Parameter>> = {
   fieldSelector: { type: "string", description: "Keep only objects whose fields have these values." },
   fieldValidation: { type: "string", description: "What to do with unknown and duplicate fields: Ignore, Warn or Strict." },
   force: { type: "boolean", description: "Server-side apply only: take over fields that other managers own." },
-  gracePeriodSeconds: { type: "integer", description: "Seconds before the object is really deleted; 0 is at once." },
+  gracePeriodSeconds: { type: "integer", description: "Grace period in seconds; 0 deletes immediately." },
   labelSelector: { type: "string", description: "Keep only objects whose labels match." },
-  limit: { type: "integer", description: "At most so many objects in one page; the rest by its continue token." },
+  limit: { type: "integer", description: "Page size. Use the continue token to get the next page." },
   orphanDependents: { type: "boolean", description: "Deprecated: use propagationPolicy." },
   pretty: { type: "string", description: "Pretty-print the response." },
   propagationPolicy: { type: "string", description: "What happens to dependents: Orphan, Background or Foreground." },
   resourceVersion: { type: "string", description: "How fresh the response must be, or where a watch starts." },
-  resourceVersionMatch: { type: "string", description: "How resourceVersion is meant: NotOlderThan or Exact." },
-  sendInitialEvents: { type: "boolean", description: "Begin a watch with everything there is, marked by a bookmark at its end." },
+  resourceVersionMatch: { type: "string", description: "How resourceVersion is matched: NotOlderThan or Exact." },
+  sendInitialEvents: { type: "boolean", description: "Begin a watch with the existing objects, followed by a bookmark." },
   timeoutSeconds: { type: "integer", description: "Timeout of the call, in seconds." },
   watch: { type: "boolean", description: "Stream changes instead of one list." },
-};
+} as const satisfies Record<string, Parameter>;
+
+export type QueryParameterName = keyof typeof QUERY_PARAMETERS;
 
 export function pathParameter(name: string, kind: string): Parameter {
   if (name === "namespace") return { type: "string", description: "Namespace of the object." };

@@ -27,14 +27,14 @@ export function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, J
   const paths: Record<string, Json> = {};
   for (const operation of operationsOf(def)) {
     const item = (paths[operation.path] ??= { parameters: pathParameters(operation) });
-    const parameters = operation.query.map((name) => parameter(name, "query", QUERY_PARAMETERS[name]!));
+    const parameters = operation.query.map((name) => parameter(name, "query", QUERY_PARAMETERS[name]));
     item[operation.method] = {
       tags: [tagOf(def)],
       description: operation.description,
       operationId: operation.id,
       // Clients that read the document and write it again would leave an empty list out.
       ...(parameters.length > 0 ? { parameters } : {}),
-      ...(operation.body ? { requestBody: requestBody(def, operation, refer) } : {}),
+      ...(operation.body ? { requestBody: requestBody(def, operation.method, refer(operation.body)) } : {}),
       responses: responses(operation, refer),
       "x-kubernetes-action": operation.action,
       "x-kubernetes-group-version-kind": operation.gvk,
@@ -48,7 +48,7 @@ export const tagOf = (def: ResourceDefinition): string =>
 
 function pathParameters({ inPath, gvk }: Operation): Json[] {
   const named = inPath.map((name) => ({ ...parameter(name, "path", pathParameter(name, gvk.kind)), required: true }));
-  return [...named, parameter("pretty", "query", QUERY_PARAMETERS["pretty"]!)];
+  return [...named, parameter("pretty", "query", QUERY_PARAMETERS.pretty)];
 }
 
 const parameter = (name: string, location: "query" | "path", { type, description }: Parameter): Json => ({
@@ -58,8 +58,7 @@ const parameter = (name: string, location: "query" | "path", { type, description
   schema: { type, uniqueItems: true },
 });
 
-function requestBody(def: ResourceDefinition, { body, method }: Operation, refer: Refer): Json {
-  const schema = refer(body!);
+function requestBody(def: ResourceDefinition, method: Operation["method"], schema: ReturnType<Refer>): Json {
   const types = method === "patch" ? patchTypesOf(def) : JSON_TYPES;
   return { content: Object.fromEntries(types.map((type) => [type, { schema }])), ...(method === "delete" ? {} : { required: true }) };
 }

@@ -30,7 +30,7 @@ function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
     const item = (paths[operation.path] ??= {
       parameters: [
         ...operation.inPath.map((name) => parameter(name, "path", pathParameter(name, operation.gvk.kind))),
-        parameter("pretty", "query", QUERY_PARAMETERS["pretty"]!),
+        parameter("pretty", "query", QUERY_PARAMETERS.pretty),
       ],
     });
     item[operation.method] = {
@@ -50,7 +50,7 @@ function pathsOf(def: ResourceDefinition, refer: Refer): Record<string, Json> {
 }
 
 function parametersOf({ body, method, query }: Operation, refer: Refer): Json[] {
-  const inQuery = query.map((name) => parameter(name, "query", QUERY_PARAMETERS[name]!));
+  const inQuery = query.map((name) => parameter(name, "query", QUERY_PARAMETERS[name]));
   if (!body) return inQuery;
   return [{ name: "body", in: "body", schema: refer(body), ...(method === "delete" ? {} : { required: true }) }, ...inQuery];
 }

@@ -205,9 +205,10 @@ function inOrder(merged: readonly unknown[], order: readonly unknown[], live: re
   const result: unknown[] = [];
   let nextOrdered = 0;
   let nextOther = 0;
-  while (nextOrdered < ordered.length && nextOther < others.length) {
-    const left = otherIndexes[nextOther]!;
-    const right = orderedIndexes[nextOrdered]!;
+  for (;;) {
+    const left = otherIndexes[nextOther];
+    const right = orderedIndexes[nextOrdered];
+    if (left === undefined || right === undefined) break;
     result.push(left >= 0 && right >= 0 && left < right ? others[nextOther++] : ordered[nextOrdered++]);
   }
   return [...result, ...ordered.slice(nextOrdered), ...others.slice(nextOther)];

@@ -42,9 +42,9 @@ function fieldsByNumber(type: StructType): Map<number, Field> {
 }
 
 function readField(tree: Tree, field: Field, reader: Reader, wire: number, budget: ValueBudget, depth: number): void {
-  if (field.inline) {
+  if (field.inline && field.ref !== undefined) {
     budget.charge(1);
-    Object.assign(tree, decodeMessage(structOf(field.ref!), reader.bytes(), budget, depth + 1));
+    Object.assign(tree, decodeMessage(structOf(field.ref), reader.bytes(), budget, depth + 1));
   } else if (field.container === "one") {
     const value = readElement(field, reader, wire, budget, depth);
     if (value !== undefined && !(isZero(value) && field.omitEmpty && !field.pointer)) tree[field.json] = value;

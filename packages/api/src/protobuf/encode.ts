@@ -12,8 +12,8 @@ type Tree = Record<string, unknown>;
 export function writeFields(writer: Writer, type: StructType, tree: Tree): void {
   for (const field of type.own) {
     if (field.proto === 0) continue;
-    if (field.inline) {
-      writeMessage(writer, field.proto, structOf(field.ref!), tree);
+    if (field.inline && field.ref !== undefined) {
+      writeMessage(writer, field.proto, structOf(field.ref), tree);
       continue;
     }
     const value = tree[field.json];

@@ -112,10 +112,11 @@ const compiled = new Map<string, StructType>();
 
 function loadPackage(name: string): Package | undefined {
   let found = packages.get(name);
-  if (found === undefined && Object.hasOwn(PACKAGES, name)) {
-    found = readJson(PACKAGES[name]!) as Package;
-    packages.set(name, found);
-  }
+  if (found) return found;
+  const source = Object.hasOwn(PACKAGES, name) ? PACKAGES[name] : undefined;
+  if (source === undefined) return undefined;
+  found = readJson(source) as Package;
+  packages.set(name, found);
   return found;
 }
 
@@ -130,8 +131,9 @@ export function findStruct(full: string): StructType | undefined {
   const { packageName, bare } = split(full);
   const found = loadPackage(packageName);
   // Names come from clients, so a name such as "constructor" must not find a member that every JavaScript object has.
-  if (!found || !Object.hasOwn(found.types, bare)) return undefined;
-  const type = build(full, bare, found.types[bare]!.map(toField), found.atomic.includes(bare));
+  const raw = found && Object.hasOwn(found.types, bare) ? found.types[bare] : undefined;
+  if (!found || !raw) return undefined;
+  const type = build(full, bare, raw.map(toField), found.atomic.includes(bare));
   compiled.set(full, type);
   return type;
 }
@@ -181,9 +183,9 @@ function toField([json, type, proto, extra = {}]: Raw): Field {
 function build(name: string, bare: string, own: Field[], atomic: boolean): StructType {
   const fields = new Map<string, Field>();
   for (const field of own) {
-    if (!field.inline) fields.set(field.json, field);
+    if (!field.inline || field.ref === undefined) fields.set(field.json, field);
     else {
-      const { bare, fields: inlined } = structOf(field.ref!);
+      const { bare, fields: inlined } = structOf(field.ref);
       for (const inner of inlined.values()) fields.set(inner.json, { ...inner, within: [bare, ...inner.within] });
     }
   }
@@ -217,7 +219,7 @@ export function goTypeName(field: Field, inner = false): string {
   if (inner || field.container === "one") return element;
   // For strings, the alias is the type of the items. Otherwise it is that of the whole list or map.
   if (field.alias !== undefined && field.scalar !== "string") return shortName(field.alias);
-  if (field.container === "list") return field.listMessage ? shortName(field.alias!) : `[]${element}`;
+  if (field.container === "list") return field.listMessage && field.alias !== undefined ? shortName(field.alias) : `[]${element}`;
   return `map[${QUALIFIED_KEYS.has(field.ref) ? "v1.QualifiedName" : "string"}]${element}`;
 }
 

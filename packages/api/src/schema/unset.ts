@@ -46,8 +46,8 @@ export function addNulls(type: StructType, tree: Record<string, unknown>, emptyT
   const { names, inner } = nullableOf(type);
   for (const { json, container, ref } of inner) {
     const value = tree[json];
-    if (typeof value !== "object" || value === null) continue;
-    const struct = structOf(ref!);
+    if (typeof value !== "object" || value === null || ref === undefined) continue;
+    const struct = structOf(ref);
     for (const one of container === "one" ? [value] : Object.values(value)) if (isObject(one)) addNulls(struct, one, emptyToo);
   }
   for (const name of names) {

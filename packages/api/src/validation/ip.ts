@@ -31,9 +31,9 @@ export function cidrErrors(text: string): string[] {
 
 /** Validates a network interface address: an IP followed by its subnet's prefix length. */
 export function interfaceAddressErrors(text: string): string[] {
-  const ip = beforeFirst(text, "/");
-  if (!parseCidr(text)) return ["must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)"];
-  const canonical = `${formatIp(parseIp(ip)!)}/${Number(text.split("/")[1])}`;
+  const ip = parseIp(beforeFirst(text, "/"));
+  if (!ip || !parseCidr(text)) return ["must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)"];
+  const canonical = `${formatIp(ip)}/${Number(text.split("/")[1])}`;
   return text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`];
 }
 

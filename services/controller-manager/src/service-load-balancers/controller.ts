@@ -1,5 +1,5 @@
 import { CustomResourceDefinitions, type Service, Services } from "@flotilla/api";
-import { objectKey, splitKey } from "@flotilla/client";
+import { type ApiClient, objectKey, splitKey } from "@flotilla/client";
 import { ownKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
@@ -7,6 +7,17 @@ import { addressesOf, FINALIZER, planLoadBalancer } from "./plan.ts";
 
 /** MetalLB's resource for addresses. If the cluster has it, MetalLB gives Services their addresses. */
 const METALLB = "ipaddresspools.metallb.io";
+
+/** Writes a Service's finalizers and load balancer status in one request. */
+function writeStatus(
+  client: ApiClient,
+  service: Service,
+  finalizers: string[],
+  loadBalancer: NonNullable<Service["status"]>["loadBalancer"],
+) {
+  const metadata = { ...service.metadata, finalizers };
+  return tolerateNotFound(client.updateStatus(Services, { ...service, metadata, status: { ...service.status, loadBalancer } }));
+}
 
 /**
  * Gives each Service of type LoadBalancer addresses of the load balancer in front of the cluster, like the service controller of a
@@ -42,25 +53,21 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
         allocated.set(key, plan.addresses);
         const finalizers = [...new Set([...(service.metadata.finalizers ?? []), FINALIZER])];
         // The load balancer terminates connections and opens new ones to the node ports, which is ipMode Proxy.
-        await write(service, finalizers, { ingress: plan.addresses.map((ip) => ({ ip, ipMode: "Proxy" })) });
+        await writeStatus(client, service, finalizers, { ingress: plan.addresses.map((ip) => ({ ip, ipMode: "Proxy" })) });
         recorder.event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
       } else if (plan.kind === "release") {
         recorder.event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
         const finalizers = (service.metadata.finalizers ?? []).filter((one) => one !== FINALIZER);
-        await write(service, finalizers, {});
+        await writeStatus(client, service, finalizers, {});
         allocated.delete(key);
         recorder.event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
       }
     },
   });
 
-  const write = (service: Service, finalizers: string[], loadBalancer: NonNullable<Service["status"]>["loadBalancer"]) => {
-    const metadata = { ...service.metadata, finalizers };
-    return tolerateNotFound(client.updateStatus(Services, { ...service, metadata, status: { ...service.status, loadBalancer } }));
-  };
   const takenByOthers = (key: string): Set<string> => {
-    const shown = services.lister.list().map((service) => [objectKey(service.metadata), addressesOf(service)] as const);
-    return new Set([...shown, ...allocated].flatMap(([owner, addresses]) => (owner === key ? [] : addresses)));
+    const published = services.lister.list().map((service) => [objectKey(service.metadata), addressesOf(service)] as const);
+    return new Set([...published, ...allocated].flatMap(([owner, addresses]) => (owner === key ? [] : addresses)));
   };
   const enqueueAll = () => {
     for (const service of services.lister.list()) controller.queue.add(objectKey(service.metadata));

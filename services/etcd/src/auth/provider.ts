@@ -27,8 +27,9 @@ export function parseTokenSpec(text: string): TokenSpec {
   }
   const method = options.get("sign-method");
   if (!method) throw new FlagError("--auth-token: jwt needs sign-method");
-  const ttl_ms = options.has("ttl") ? parseDuration(options.get("ttl")!) : JWT_TTL_MS;
-  if (!ttl_ms || ttl_ms < 0) throw new FlagError(`--auth-token: ttl "${options.get("ttl")}" is not a duration`);
+  const ttl = options.get("ttl");
+  const ttl_ms = ttl === undefined ? JWT_TTL_MS : parseDuration(ttl);
+  if (!ttl_ms || ttl_ms < 0) throw new FlagError(`--auth-token: ttl "${ttl}" is not a duration`);
   return { kind, method, ttl_ms, publicKeyFile: options.get("pub-key") ?? "", privateKeyFile: options.get("priv-key") ?? "" };
 }
 

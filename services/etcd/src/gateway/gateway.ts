@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { replyToPings } from "@flotilla/base";
+import { beforeFirst, replyToPings } from "@flotilla/base";
 import type { Headers, HttpHandlers, Router, Session } from "@flotilla/rpc/transport";
 import { type WebSocket, WebSocketServer } from "ws";
 import { CORS, send } from "../http.ts";
@@ -87,7 +87,7 @@ function webSocketSink(webSocket: WebSocket): ResponseSink {
 }
 
 /** Cuts off the query by hand, because `new URL` fails for "//", which is a valid path of a request. */
-const pathOf = (request: IncomingMessage) => (request.url ?? "/").split("?", 1)[0]!;
+const pathOf = (request: IncomingMessage) => beforeFirst(request.url ?? "/", "?");
 
 const sessionOf = ({ socket }: IncomingMessage): Session => ({
   socket,

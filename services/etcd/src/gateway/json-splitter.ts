@@ -21,7 +21,7 @@ export class JsonSplitter {
   push(chunk: Uint8Array, onText: (text: string) => void): void {
     this.text += this.decoder.decode(chunk, { stream: true });
     while (this.at < this.text.length) {
-      const char = this.text[this.at++]!;
+      const char = this.text.charAt(this.at++);
       if (this.inString) {
         if (char === "\\") this.at++;
         else this.inString = char !== '"';

@@ -1,4 +1,5 @@
 import type { Logger } from "@flotilla/base";
+import { isNonEmpty } from "@flotilla/base";
 import type { SlabFile } from "@flotilla/mvcc";
 import { type Disk, type DiskFile, pathOf } from "../storage/disk.ts";
 import { SnapshotImporter } from "./snapshot.ts";
@@ -67,7 +68,7 @@ export class SnapshotFiles {
     const names = this.names();
     const kept = names.slice(-KEPT);
     for (const name of names.slice(0, -KEPT)) this.disk.remove(pathOf(this.dir, name));
-    return kept.length > 0 ? Number.parseInt(kept[0]!.slice(17, 33), 16) : 0;
+    return isNonEmpty(kept) ? Number.parseInt(kept[0].slice(17, 33), 16) : 0;
   }
 
   private names(): string[] {

@@ -57,8 +57,9 @@ export function exportSnapshot(stateMachine: StateMachine, meta: SnapshotMeta, c
       let count = 0;
       for (let after: string | undefined; ; ) {
         const chunk = store.export(after, revision, CHUNK_BYTES);
-        if (chunk.length === 0) break;
-        after = chunk[chunk.length - 1]!.key;
+        const last = chunk.at(-1);
+        if (!last) break;
+        after = last.key;
         count += chunk.length;
         yield encodeRecord(SNAPSHOT.versions, encodeVersions(chunk));
       }

@@ -82,7 +82,7 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
   const { meta, hardState, entries, last } = state;
   const lost = (hardState?.commit ?? 0) > Math.max(after, last);
   if (lost)
-    throw new CorruptLogError(pathOf(dir, lastName), good_bytes, `the log ends at entry ${last}, before the commit ${hardState!.commit},`);
+    throw new CorruptLogError(pathOf(dir, lastName), good_bytes, `the log ends at entry ${last}, before the commit ${hardState?.commit},`);
   // If the last segment is torn at its very start, it is recreated with the records that every segment begins with.
   const file =
     good_bytes === 0 ? await createSegment(disk, dir, lastName, meta, hardState) : await disk.open(pathOf(dir, lastName), good_bytes);

@@ -110,7 +110,8 @@ class ProcessTable {
     const entry = isSame ? { ...before.entry, state, restarts } : { state: id ? state : "exited", pid, startedAt, restarts };
     this.known.set(key, { id, entry });
     live.set(key, entry);
-    if (!isSame && id && !(isFirst && startedAt! < since_ms)) live.report({ type: "process-started", at: startedAt!, process: key, pid });
+    if (!isSame && id && startedAt !== undefined && !(isFirst && startedAt < since_ms))
+      live.report({ type: "process-started", at: startedAt, process: key, pid });
   }
 
   private forget(key: Key<"process">): void {

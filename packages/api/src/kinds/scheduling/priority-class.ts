@@ -41,8 +41,8 @@ export const priorityClasses = defineResource(PriorityClasses, {
 
 /** Returns why this isn't a valid system priority class. */
 function systemProblem({ metadata, value = 0, globalDefault }: PriorityClass): string | undefined {
-  const name = metadata.name!;
-  if (!Object.hasOwn(SYSTEM, name)) return `${name} is not a known system priority class`;
+  const { name } = metadata;
+  if (name === undefined || !Object.hasOwn(SYSTEM, name)) return `${name} is not a known system priority class`;
   if (value !== SYSTEM[name]) return `value of ${name} PriorityClass must be ${SYSTEM[name]}`;
   return globalDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
 }

@@ -15,16 +15,17 @@ export const nodeVolumeLimits: Plugin = {
     const attached = attachedByNode(catalog);
     return {
       filter(node) {
-        const limits = (catalog.csiNode(node.name)?.spec?.drivers ?? []).filter(
-          ({ name, allocatable }) => wanted.has(name) && allocatable?.count !== undefined,
-        );
+        const limits = (catalog.csiNode(node.name)?.spec?.drivers ?? []).flatMap(({ name, allocatable }) => {
+          const volumes = wanted.get(name);
+          return volumes && allocatable?.count !== undefined ? [{ name, volumes, limit: allocatable.count }] : [];
+        });
         if (limits.length === 0) return undefined;
         const present = volumesByDriver(podsOn(node), catalog);
-        const over = limits.some(({ name, allocatable }) => {
+        const over = limits.some(({ name, volumes, limit }) => {
           const held = (attached.get(node.name) ?? []).filter(({ driver }) => driver === name).map(({ handle }) => handle);
           const before = new Set([...(present.get(name) ?? []), ...held]);
-          const after = new Set([...before, ...wanted.get(name)!]);
-          return after.size > before.size && after.size > allocatable!.count!;
+          const after = new Set([...before, ...volumes]);
+          return after.size > before.size && after.size > limit;
         });
         return over ? reject("node(s) exceed max volume count") : undefined;
       },

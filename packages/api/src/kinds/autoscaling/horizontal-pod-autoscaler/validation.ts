@@ -94,9 +94,8 @@ function validateMetric(metric: MetricSpec, field: string, errors: FieldErrors):
 }
 
 function validateSource(metric: MetricSpec, source: (typeof SOURCES)[string], field: string, errors: FieldErrors): void {
-  const { target } = metric[source]!;
   if (source === "resource" || source === "containerResource") {
-    const { name } = metric[source]!;
+    const { name, target } = metric[source] ?? {};
     if (!name) errors.required(`${field}.name`, "must specify a resource name");
     else if (source === "containerResource") validateContainerResourceName(name, `${field}.name`, errors);
     const container = metric.containerResource?.container;
@@ -106,13 +105,14 @@ function validateSource(metric: MetricSpec, source: (typeof SOURCES)[string], fi
     validateTarget(target, `${field}.target`, errors);
     return validateUtilization(target, `${field}.target`, errors);
   }
-  if (source === "object") {
-    const { describedObject } = metric.object!;
+  if (source === "object" && metric.object) {
+    const { describedObject } = metric.object;
     validateReference(describedObject, `${field}.describedObject`, errors);
     const problem = versionProblem(describedObject?.apiVersion ?? "");
     if (problem) errors.invalid(`${field}.describedObject.apiVersion`, describedObject.apiVersion, problem);
   }
-  validateIdentifier(metric[source]!.metric, `${field}.metric`, errors);
+  const { metric: identifier, target } = metric[source] ?? {};
+  validateIdentifier(identifier, `${field}.metric`, errors);
   validateTarget(target, `${field}.target`, errors);
   const { value, averageValue } = target ?? {};
   if (source === "pods") {

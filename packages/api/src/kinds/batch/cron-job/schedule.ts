@@ -69,9 +69,10 @@ export function parseCron(text: string, options: CronOptions = {}): CronSchedule
   if (text === "") throw new CronError("empty spec string");
   const spec = /^(?:CRON_)?TZ=/.test(text) ? withoutZone(text) : text;
   if (spec.startsWith("@every ")) return { every_ms: parseEvery(spec) };
-  if (spec.startsWith("@") && DESCRIPTORS[spec] === undefined) throw new CronError(`unrecognized descriptor: ${spec}`);
-  const parts: string[] = (spec.startsWith("@") ? DESCRIPTORS[spec]! : spec).match(/\S+/g) ?? [];
-  const seconds = options.seconds && parts.length === FIELDS.length + 1 ? parts.shift()! : "0";
+  const expanded = spec.startsWith("@") ? DESCRIPTORS[spec] : spec;
+  if (expanded === undefined) throw new CronError(`unrecognized descriptor: ${spec}`);
+  const parts: string[] = expanded.match(/\S+/g) ?? [];
+  const seconds = (options.seconds && parts.length === FIELDS.length + 1 ? parts.shift() : undefined) ?? "0";
   if (parts.length !== FIELDS.length) {
     throw new CronError(`expected exactly ${FIELDS.length} fields, found ${parts.length}: [${parts.join(" ")}]`);
   }

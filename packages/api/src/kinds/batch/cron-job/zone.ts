@@ -60,7 +60,7 @@ export class Zone {
     const HALF_DAY_MS = 12 * 3_600_000;
     const offsets = [offset_ms(wanted_ms - 2 * HALF_DAY_MS), offset_ms(wanted_ms + 2 * HALF_DAY_MS)];
     const starts = offsets.map((offset) => wanted_ms - offset).sort((a, b) => a - b);
-    return starts.find((start_ms) => this.shifted_ms(start_ms) >= wanted_ms) ?? starts.at(-1)!;
+    return starts.find((start_ms) => this.shifted_ms(start_ms) >= wanted_ms) ?? Math.max(...starts);
   }
 
   /** Formats a time such as "2026-01-02T03:04:05+01:00". */

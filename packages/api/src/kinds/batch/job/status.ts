@@ -113,14 +113,14 @@ function validateIndexes({ spec, status, changed }: Transition, errors: FieldErr
   const { completions, backoffLimitPerIndex, completionMode } = spec;
   const { completedIndexes: completed = "", failedIndexes: failed } = status;
   const parse = (name: "completedIndexes" | "failedIndexes", text: string) => {
-    const total = countIndexes(text, completions!);
+    if (completions === undefined) return;
+    const total = countIndexes(text, completions);
     if (typeof total === "string") errors.invalid(`status.${name}`, text, `error parsing ${name}: ${total}`);
   };
   const isCompletedNew = changed("completedIndexes");
   const isFailedNew = changed("failedIndexes");
-  if (isCompletedNew && completions !== undefined) parse("completedIndexes", completed);
-  if (isFailedNew && completions !== undefined && backoffLimitPerIndex !== undefined && failed !== undefined)
-    parse("failedIndexes", failed);
+  if (isCompletedNew) parse("completedIndexes", completed);
+  if (isFailedNew && backoffLimitPerIndex !== undefined && failed !== undefined) parse("failedIndexes", failed);
   if (isCompletedNew && completed !== "" && completionMode !== "Indexed")
     errors.invalid("status.completedIndexes", completed, "cannot set non-empty completedIndexes when non-indexed completion mode");
   if (isFailedNew && failed !== undefined && backoffLimitPerIndex === undefined)

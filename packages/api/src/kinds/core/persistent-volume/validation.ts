@@ -121,7 +121,7 @@ function isRoot(path: string): boolean {
 const withNamespace =
   (name: string): SourceCheck =>
   (source, field, errors) => {
-    COMMON_SOURCES[name]!(source, field, errors);
+    COMMON_SOURCES[name]?.(source, field, errors);
     if (source.secretRef && !source.secretRef.namespace) errors.required(`${field}.secretRef.namespace`);
   };
 
@@ -135,7 +135,7 @@ const PV_SOURCES: Readonly<Record<string, SourceCheck>> = {
   cinder: withNamespace("cinder"),
   storageos: withNamespace("storageos"),
   glusterfs(source, field, errors) {
-    COMMON_SOURCES["glusterfs"]!(source, field, errors);
+    COMMON_SOURCES["glusterfs"]?.(source, field, errors);
     const { endpointsNamespace: namespace } = source;
     if (namespace === undefined) return;
     const problems =

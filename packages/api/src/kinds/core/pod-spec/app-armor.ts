@@ -54,12 +54,11 @@ export function applyAppArmorAnnotations(spec: PodSpec, annotations: Annotations
  * @param fieldPath path of the annotations
  */
 export function validateAppArmorAnnotations(annotations: Annotations, fieldPath: string, spec: PodSpec, errors: FieldErrors): void {
-  const keys = Object.keys(annotations).filter((key) => key.startsWith(APP_ARMOR_PREFIX));
-  if (keys.length === 0) return;
+  const entries = Object.entries(annotations).filter(([key]) => key.startsWith(APP_ARMOR_PREFIX));
+  if (entries.length === 0) return;
   const names = new Set(containersOf(spec).map(({ name }) => name));
-  for (const key of keys) {
+  for (const [key, value] of entries) {
     const name = key.slice(APP_ARMOR_PREFIX.length);
-    const value = annotations[key]!;
     if (!names.has(name)) errors.invalid(`${fieldPath}[${key}]`, name, "container not found");
     if (value !== "" && value !== "runtime/default" && value !== "unconfined" && !value.startsWith(LOCALHOST)) {
       errors.invalid(`${fieldPath}[${key}]`, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`);

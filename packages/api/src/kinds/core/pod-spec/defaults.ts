@@ -144,10 +144,10 @@ function defaultPodResources(spec: PodSpec, resources: NonNullable<PodSpec["reso
 /** Sets the defaults that pods have but templates don't: requests from limits, service links, and host ports. */
 export function defaultPodOnly(spec: PodSpec): void {
   for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
-    const { limits } = container.resources ?? {};
-    if (!limits) continue;
-    const requests = (container.resources!.requests ??= {});
-    for (const [name, limit] of Object.entries(limits)) requests[name] ??= limit;
+    const { resources } = container;
+    if (!resources?.limits) continue;
+    const requests = (resources.requests ??= {});
+    for (const [name, limit] of Object.entries(resources.limits)) requests[name] ??= limit;
   }
   if (spec.resources) defaultPodResources(spec, spec.resources);
   spec.enableServiceLinks ??= true;

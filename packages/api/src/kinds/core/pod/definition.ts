@@ -44,7 +44,7 @@ export const pods = defineResource(Pods, {
         // Only the list of ephemeral containers may change.
         prepareForUpdate(pod, old) {
           const added = pod.spec?.ephemeralContainers;
-          const { ephemeralContainers: _, ...others } = old.spec!;
+          const { ephemeralContainers: _, ...others } = old.spec;
           pod.spec = { ...others, ...(added ? { ephemeralContainers: added } : {}) };
           pod.status = old.status;
           keepMetadata(pod, old);
@@ -100,9 +100,9 @@ export const pods = defineResource(Pods, {
     prepareForCreate(pod, { now_ms }, warn) {
       mergeLabelKeys(pod);
       const { annotations = {} } = pod.metadata;
-      for (const text of containersOf(pod.spec!).flatMap((each) => appArmorWarnings(each, pod.spec!, annotations, ""))) warn(text);
-      applyAppArmorAnnotations(pod.spec!, annotations);
-      pod.status = { phase: "Pending", qosClass: podQosClass(pod.spec!) };
+      for (const text of containersOf(pod.spec).flatMap((each) => appArmorWarnings(each, pod.spec, annotations, ""))) warn(text);
+      applyAppArmorAnnotations(pod.spec, annotations);
+      pod.status = { phase: "Pending", qosClass: podQosClass(pod.spec) };
       const gated = (pod.spec?.schedulingGates?.length ?? 0) > 0;
       if (gated) {
         const message = "Scheduling is blocked due to non-empty scheduling gates";

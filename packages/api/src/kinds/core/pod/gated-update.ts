@@ -1,4 +1,5 @@
 /** What may change in a pod that isn't scheduled yet because it has scheduling gates (KEP-3838). */
+import { zip } from "@flotilla/base";
 import type { FieldErrors } from "../../../field-error.ts";
 import { jsonEqual } from "../../../json-equal.ts";
 import type { PodSpec } from "../types.ts";
@@ -37,9 +38,8 @@ function validateNarrower(now: NodeAffinity | undefined, before: NodeAffinity | 
   if (previous.length === 0) return;
   if (terms.length !== previous.length)
     return errors.invalid(field, terms, "no additions/deletions to non-empty NodeSelectorTerms list are allowed");
-  previous.forEach((old, index) => {
-    if (!hasOnlyAdditions(terms[index]!, old))
-      errors.invalid(`${field}[${index}]`, terms[index], "only additions are allowed (no mutations or deletions)");
+  zip(terms, previous).forEach(([term, old], index) => {
+    if (!hasOnlyAdditions(term, old)) errors.invalid(`${field}[${index}]`, term, "only additions are allowed (no mutations or deletions)");
   });
 }
 

@@ -114,10 +114,11 @@ function validateContainerStatuses({ spec, status }: Pod, errors: FieldErrors): 
       for (const [i, group] of supplementalGroups.entries()) validateId(`${at}.supplementalGroups[${i}]`, group, errors);
     }
   }
-  const [main, init, ephemeral] = statuses.map(([field, all]) => all.map((one, index) => [`${field}[${index}]`, one] as const));
-  for (const [at, one] of main!) validateResourceStatuses(at, one, spec?.containers ?? [], errors);
-  for (const [at, one] of init!) validateResourceStatuses(at, one, spec?.initContainers ?? [], errors);
-  for (const [at, { allocatedResourcesStatus }] of ephemeral!)
+  const withPaths = (name: (typeof LISTS)[number]) =>
+    (status?.[name] ?? []).map((one, index) => [`status.${name}[${index}]`, one] as const);
+  for (const [at, one] of withPaths("containerStatuses")) validateResourceStatuses(at, one, spec?.containers ?? [], errors);
+  for (const [at, one] of withPaths("initContainerStatuses")) validateResourceStatuses(at, one, spec?.initContainers ?? [], errors);
+  for (const [at, { allocatedResourcesStatus }] of withPaths("ephemeralContainerStatuses"))
     if (allocatedResourcesStatus?.length) errors.forbidden(`${at}.allocatedResourcesStatus`, "must not be specified in container status");
 }
 

@@ -112,7 +112,8 @@ function urlProblem(url: string): string | undefined {
   return /^[^*]*(\/\*)?$/.test(url) ? undefined : "wildcard can only do suffix matching";
 }
 
-const kindOf = (member: string): string => Object.entries(KINDS).find(([, name]) => name === member)![0];
+/** The inverse of KINDS: each field is named after its kind. */
+const kindOf = (member: string): string => member.charAt(0).toUpperCase() + member.slice(1);
 
 function validateVerbs(verbs: readonly string[] = [], field: string, errors: FieldErrors): void {
   validateNames(verbs, field, "verbs must contain at least one value", "verbs", errors);

@@ -23,7 +23,7 @@ export function validateEnv(container: Container, field: string, errors: FieldEr
     if (source.prefix) errors.invalidEach(`${at}.prefix`, source.prefix, envVarNameErrors(source.prefix));
     const refs = (["configMapRef", "secretRef"] as const).filter((name) => source[name] !== undefined);
     for (const name of refs) {
-      const ref = source[name]!.name;
+      const ref = source[name]?.name;
       if (!ref) errors.required(`${at}.${name}.name`);
       // Upstream checks the name as a prefix, so it may end in a hyphen.
       else errors.invalidEach(`${at}.${name}.name`, ref, subdomainName(ref, ref !== "-"));

@@ -16,14 +16,14 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
   if (!spec.os) return;
   const { name } = spec.os;
   if (!name) return errors.required(`${field}.os.name`);
-  if (!SYSTEMS.includes(name)) return errors.notSupported(`${field}.os`, name, SYSTEMS);
+  if (name !== "linux" && name !== "windows") return errors.notSupported(`${field}.os`, name, SYSTEMS);
   const reject = (context: object | undefined, names: readonly string[], at: string): void => {
     const settings = (context ?? {}) as Record<string, unknown>;
     // For hostPID and hostIPC, false is indistinguishable from unset. All other fields count whenever they are set.
     const isSet = (each: string) =>
       each.startsWith("host") && each !== "hostUsers" ? settings[each] === true : settings[each] !== undefined;
     for (const each of names)
-      if (isSet(each) || (each === "supplementalGroups" && isSent(context, each))) errors.forbidden(`${at}.${each}`, WHY[name]!);
+      if (isSet(each) || (each === "supplementalGroups" && isSent(context, each))) errors.forbidden(`${at}.${each}`, WHY[name]);
   };
   const isLinux = name === "linux";
   if (!isLinux) reject(spec, NOT_IN_WINDOWS.spec, field);
@@ -33,7 +33,7 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
       reject(securityContext, isLinux ? ["windowsOptions"] : NOT_IN_WINDOWS.container, `${field}.${list}[${index}].securityContext`);
 }
 
-const WHY: Record<string, string> = {
+const WHY = {
   linux: "windows options cannot be set for a linux pod",
   windows: "cannot be set for a windows pod",
 };

@@ -15,7 +15,7 @@ function podResource(name: string, field: string, errors: FieldErrors): void {
 }
 
 export function validatePodResources(spec: PodSpec, field: string, errors: FieldErrors): void {
-  const { claims, requests = {}, limits = {} } = spec.resources!;
+  const { claims, requests = {}, limits = {} } = spec.resources ?? {};
   if (spec.os?.name === "windows") return errors.forbidden(field, "may not be set for a windows pod");
   if (isSent(spec.resources, "claims")) errors.forbidden(`${field}.claims`, "claims may not be set for Resources at pod-level");
   validateRequirements({ requests, limits }, field, errors, podResource);

@@ -10,8 +10,9 @@ const PROFILES = ["runtime/default", "docker/default", "unconfined"];
 /** @param fieldPath path of the annotations */
 export function validateSeccompAnnotations(annotations: Readonly<Record<string, string>>, fieldPath: string, errors: FieldErrors): void {
   const containers = Object.keys(annotations).filter((key) => key.startsWith(SECCOMP_CONTAINER_PREFIX));
-  for (const key of [...(annotations[SECCOMP_OF_POD] === undefined ? [] : [SECCOMP_OF_POD]), ...containers]) {
-    const profile = annotations[key]!;
+  for (const key of [SECCOMP_OF_POD, ...containers]) {
+    const profile = annotations[key];
+    if (profile === undefined) continue;
     if (profile.startsWith(LOCALHOST)) descendingPath(profile.slice(LOCALHOST.length), `${fieldPath}.${key}`, errors);
     else if (!PROFILES.includes(profile)) errors.invalid(`${fieldPath}.${key}`, profile, "must be a valid seccomp profile");
   }

@@ -1,4 +1,5 @@
 /** Validates the options for containers on Windows (upstream: validateWindowsSecurityContextOptions). */
+import { afterLast } from "@flotilla/base";
 import type { FieldErrors } from "../../../../field-error.ts";
 import { byteLength, dns1123SubdomainErrors } from "../../../../names.ts";
 import type { PodSpec } from "../../types.ts";
@@ -49,7 +50,7 @@ function userNameErrors(name: string): string[] {
   if (/(?=\p{ASCII})\p{Cc}/u.test(name)) return ["runAsUserName cannot contain control characters"];
   const parts = name.split("\\");
   if (parts.length > 2) return ["runAsUserName cannot contain more than one backslash"];
-  const user = parts.at(-1)!;
+  const user = afterLast(name, "\\");
   const domain = parts.length === 2 ? parts[0] : undefined;
   const errors: string[] = [];
   if (domain !== undefined) {

@@ -42,7 +42,7 @@ export function portWarnings(containers: readonly ContainerWithPath[]): string[]
   });
   const byName = new Map(ports.toReversed().map(({ name, field }) => [name, field]));
   const sameName = ports.flatMap(({ name, field }) => {
-    const first = byName.get(name)!;
+    const first = byName.get(name);
     if (!name || first === field) return [];
     return [
       `${field}: duplicate port name ${JSON.stringify(name)} with ${first}, services and probes that select ports by name will use ${first}`,
