@@ -99,7 +99,7 @@ test("no workspace has import cycles between directories", () => {
       if (cycle) cycles.add(cycle.map(({ example }) => example).join(", "));
     }
   }
-  assert.deepEqual([...cycles], [], "a circle of folders: put what both need below them, or hand it in from above");
+  assert.deepEqual([...cycles], [], "import cycle between directories: move shared code to a lower layer, or inject it");
 });
 
 /** Returns the imports in a workspace that don't go from a higher layer to a lower one. */
@@ -125,5 +125,5 @@ test("each layer of flotillad imports only lower layers, and only what their ind
     .flatMap(edgesOf)
     .filter(({ within, to, example }) => within === src && !to.endsWith(".ts") && !example.endsWith(` ${src}/${to}/index.ts`))
     .map(({ example }) => example);
-  assert.deepEqual(past, [], `import from the folder's index.ts`);
+  assert.deepEqual(past, [], `import from the directory's index.ts`);
 });

@@ -28,7 +28,7 @@ export function sources(): Source[] {
       const path = relative(ROOT, file).split(sep).join("/");
       return {
         path,
-        room: directory,
+        workspace: directory,
         text: readFileSync(file, "utf8"),
         isTest: /\.test\.tsx?$/.test(path) || TEST_DIRECTORY.test(path) || path.startsWith("packages/testing/"),
       };

@@ -98,7 +98,7 @@ function suite(uid: number | undefined): void {
     const pids = (await cluster.status()).components.map((c) => c.pid);
     await cluster.flotilla(["down"]);
     assert.deepEqual(pids.filter(isAlive), [], "processes are still there");
-    assert.equal(existsSync(join(cluster.home, "state", cluster.name)), false, "the state folder is still there");
+    assert.equal(existsSync(join(cluster.home, "state", cluster.name)), false, "the state directory is still there");
     assert.deepEqual(await traces(), [], "the host's network still knows the cluster");
   });
 }

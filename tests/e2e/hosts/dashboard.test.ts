@@ -61,7 +61,7 @@ describe("the dashboard of a multi-host cluster", { concurrency: 1, skip: proces
 
   test("it shows both hosts and the leader", async () => {
     await page.getByText("madrid").first().waitFor();
-    await eventually("the leader of the store is known", async () => {
+    await eventually("the etcd leader is known", async () => {
       const { entries } = await sendRequest<Frame>("GET", "table");
       return (entries["member/berlin"] as { role: string } | undefined)?.role === "leader" && "process/madrid/kubelet" in entries;
     });

@@ -18,14 +18,14 @@ const CNI_BIN = process.env["CNI_BIN"] ?? "/opt/cni/bin";
 /** Why the tests with upstream's binaries are skipped, or false. */
 export function missingPrograms(...programs: string[]): string | false {
   if (process.getuid?.() !== 0) return "not root";
-  if (!UPSTREAM) return "KUBERNETES_BIN doesn't name a folder with kubeadm and kubelet";
+  if (!UPSTREAM) return "KUBERNETES_BIN doesn't name a directory with kubeadm and kubelet";
   const files = [
     ...["kubeadm", "kubelet", ...programs].map((name) => join(UPSTREAM, name)),
     ...["bridge", "host-local", "loopback", "portmap"].map((name) => join(CNI_BIN, name)),
     ...["containerd", "containerd-shim-runc-v2", "ctr"].map((name) => `/usr/bin/${name}`),
   ];
   const missing = files.filter((file) => !existsSync(file));
-  return missing.length > 0 && `${missing.join(", ")} missing (KUBERNETES_BIN and CNI_BIN name the folders)`;
+  return missing.length > 0 && `${missing.join(", ")} missing (KUBERNETES_BIN and CNI_BIN name the directories)`;
 }
 
 const SOCKET = "/run/containerd/containerd.sock";

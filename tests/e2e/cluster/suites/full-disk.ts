@@ -23,7 +23,7 @@ export function fullDiskSuite(cluster: TestCluster): void {
       // The supervisors are killed, too, so that they have to restart on the full disk.
       const kubelet = before.find((c) => c.name === "kubelet-worker1")!;
       for (const pid of [await flotilladPid(cluster), kubelet.pid]) process.kill(pid, "SIGKILL");
-      await eventually("the store can't write any more", async () => !(await write(`full-${writes++}`)));
+      await eventually("etcd can't write any more", async () => !(await write(`full-${writes++}`)));
     } finally {
       rmSync(ballast, { force: true });
     }

@@ -15,7 +15,7 @@ interface Victim {
 }
 
 const VICTIMS: Victim[] = [
-  { what: "the store's leader", component: "etcd", leader: true },
+  { what: "the etcd leader", component: "etcd", leader: true },
   { what: "an API server", component: "kube-apiserver", leader: false },
   { what: "the active scheduler", component: "kube-scheduler", leader: true },
   { what: "the active controller manager", component: "kube-controller-manager", leader: true },
