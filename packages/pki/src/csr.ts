@@ -87,11 +87,11 @@ function requestedAltNames(attributes: Attributes): AltNames {
 
 /** Issues a certificate for a CSR. The caller must have approved the request. */
 export function signCsr(
-  authority: KeyPair,
+  ca: KeyPair,
   csrPem: string,
   options: Pick<IssueOptions, "usages" | "keyUsages" | "validity_ms">,
   env: IssueEnv,
 ): string {
   const { spki, ...names } = parseCsr(csrPem);
-  return certify(authority, spki, { ...options, ...names }, env);
+  return certify(ca, spki, { ...options, ...names }, env);
 }

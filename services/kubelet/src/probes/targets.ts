@@ -47,14 +47,14 @@ export function httpTarget(action: HttpGet, container: Container, podIP: string,
   };
 }
 
-/** The action's headers replace the usual ones, however they are spelled. An empty Accept or User-Agent means that none is sent. */
+/** The action's headers replace the defaults, however they are spelled. An empty Accept or User-Agent means that none is sent. */
 function headersOf({ httpHeaders = [] }: HttpGet, sender: Sender): Pick<HttpTarget, "headers" | "repeated"> {
-  const usual = { "User-Agent": `kube-${sender}/${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`, Accept: "*/*", Connection: "close" };
+  const defaults = { "User-Agent": `kube-${sender}/${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`, Accept: "*/*", Connection: "close" };
   const given = new Set(httpHeaders.map(({ name }) => name.toLowerCase()));
-  const kept = Object.entries(usual).filter(([name]) => !given.has(name.toLowerCase()));
-  const own = httpHeaders.filter(({ name, value }) => value || !/^(accept|user-agent)$/i.test(name));
-  const firsts = own.filter((header) => own.find(({ name }) => name.toLowerCase() === header.name.toLowerCase()) === header);
+  const kept = Object.entries(defaults).filter(([name]) => !given.has(name.toLowerCase()));
+  const custom = httpHeaders.filter(({ name, value }) => value || !/^(accept|user-agent)$/i.test(name));
+  const firsts = custom.filter((header) => custom.find(({ name }) => name.toLowerCase() === header.name.toLowerCase()) === header);
   // A request can only have one Host and one User-Agent.
-  const repeated = own.filter((header) => !firsts.includes(header) && !/^(host|user-agent)$/i.test(header.name));
+  const repeated = custom.filter((header) => !firsts.includes(header) && !/^(host|user-agent)$/i.test(header.name));
   return { headers: Object.fromEntries([...kept, ...firsts.map(({ name, value }) => [name, value])]), repeated };
 }

@@ -53,10 +53,10 @@ function initProgress(pod: Pod, statuses: readonly ContainerStatus[], mainHasRun
   const progress = initContainers(pod).map((container) => {
     const status = statuses.find((s) => s.name === container.name);
     if (isSidecar(container)) return mainHasRun || status?.started || status?.state?.terminated ? "done" : "pending";
-    const end = status?.state?.terminated;
-    if (!end) return "pending";
-    if (end.exitCode === 0) return "done";
-    return restartsAfter(pod, container, end.exitCode) ? "pending" : "failed";
+    const terminated = status?.state?.terminated;
+    if (!terminated) return "pending";
+    if (terminated.exitCode === 0) return "done";
+    return restartsAfter(pod, container, terminated.exitCode) ? "pending" : "failed";
   });
   return progress.find((each) => each === "failed") ?? progress.find((each) => each === "pending") ?? "done";
 }

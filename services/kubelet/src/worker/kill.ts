@@ -11,7 +11,7 @@ const GRACE_MIN_S = 2;
 
 /**
  * Stops a container. Its preStop hook runs first, then it gets SIGTERM, and SIGKILL at the end of the grace period.
- * @param turn if given, SIGTERM waits for it, but no longer than the grace period
+ * @param barrier if given, SIGTERM waits for it, but no longer than the grace period
  */
 export async function killContainer(
   deps: KillDeps,

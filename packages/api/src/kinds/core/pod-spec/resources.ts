@@ -16,8 +16,8 @@ export const hasPodLevelResources = ({ resources }: PodSpec): boolean =>
 
 /** Returns the pod's requests or limits, including overhead. A pod-level value replaces the containers' aggregate. */
 function podResources(spec: PodSpec, which: "requests" | "limits"): ResourceList {
-  const own = Object.entries(spec.resources?.[which] ?? {}).filter(([name]) => isPodLevelResource(name));
-  const total = { ...containerResources(spec, which), ...Object.fromEntries(own) };
+  const declared = Object.entries(spec.resources?.[which] ?? {}).filter(([name]) => isPodLevelResource(name));
+  const total = { ...containerResources(spec, which), ...Object.fromEntries(declared) };
   return spec.overhead && (which === "requests" || Object.keys(total).length > 0) ? addOverhead(total, spec.overhead, which) : total;
 }
 
@@ -31,12 +31,12 @@ export function containerResources(spec: PodSpec, which: "requests" | "limits"):
   let sidecars: ResourceList = {};
   let starting: ResourceList = {};
   for (const container of spec.initContainers ?? []) {
-    const own = container.resources?.[which] ?? {};
+    const declared = container.resources?.[which] ?? {};
     if (isSidecar(container)) {
-      sidecars = addResourceLists(sidecars, own);
+      sidecars = addResourceLists(sidecars, declared);
       starting = maxResourceLists(starting, sidecars);
     } else {
-      starting = maxResourceLists(starting, addResourceLists(sidecars, own));
+      starting = maxResourceLists(starting, addResourceLists(sidecars, declared));
     }
   }
   return maxResourceLists(addResourceLists(running, sidecars), starting);
@@ -58,8 +58,8 @@ export type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 export function podQosClass(spec: PodSpec): QosClass {
   let any = false;
   let guaranteed = true;
-  const parts = hasPodLevelResources(spec) ? [spec] : [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
-  for (const { resources } of parts) {
+  const sources = hasPodLevelResources(spec) ? [spec] : [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
+  for (const { resources } of sources) {
     const requests = resources?.requests ?? {};
     const limits = resources?.limits ?? {};
     for (const name of ["cpu", "memory"]) {
