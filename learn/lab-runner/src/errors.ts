@@ -3,7 +3,7 @@ import { MESSAGES, type Messages } from "./words/messages.ts";
 
 /** An error that the learner can act on, with a localized message. */
 export class LabError extends Error {
-  override name = "TutorError";
+  override name = "LabError";
   private readonly localize: (words: Messages) => string;
 
   /** @param text selects a localized message; a plain English string for errors aimed at lab authors */

@@ -107,7 +107,7 @@ export function wideColumn<T>(name: string, cell: TableColumn<T>["cell"], option
 }
 
 const NAME_TEXT = "Name must be unique within a namespace.";
-const CREATED_TEXT = "CreationTimestamp is the server time when this object was created.";
+export const CREATED_TEXT = "CreationTimestamp is the server time when this object was created.";
 
 export const nameColumn = <T extends KubeObject>(): TableColumn<T> =>
   column("Name", (obj: T) => obj.metadata.name ?? "", { format: "name", description: NAME_TEXT });

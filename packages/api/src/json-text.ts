@@ -15,7 +15,9 @@ const TOKENS = /"(?:[^"\\]+|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 /** Deeper values aren't indented any further, because the output would grow with their number times their depth. */
 const DEPTH_MAX = 64;
-const indentAt = (depth: number): string => `\n${"  ".repeat(Math.max(0, Math.min(depth, DEPTH_MAX)))}`;
+const DEEPEST_INDENT = `\n${"  ".repeat(DEPTH_MAX)}`;
+const INDENTS = Array.from({ length: DEPTH_MAX }, (_, depth) => `\n${"  ".repeat(depth)}`);
+const indentAt = (depth: number): string => INDENTS[depth] ?? DEEPEST_INDENT;
 
 /** Indents JSON by two spaces, without parsing it, which would round large numbers. */
 export function indentJson(text: string): string {

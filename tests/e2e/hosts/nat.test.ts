@@ -116,11 +116,11 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
             image: "busybox:1",
             command: ["/var/lib/flotilla/program/bin/node", "-e", WEBHOOK],
             env: Object.entries({ KEY: key, CERT: cert }).map(([name, value]) => ({ name, value })),
-            volumeMounts: dirs.map((mountPath, i) => ({ name: `folder-${i}`, mountPath, readOnly: true })),
+            volumeMounts: dirs.map((mountPath, i) => ({ name: `dir-${i}`, mountPath, readOnly: true })),
             readinessProbe: { tcpSocket: { port: 8443 }, periodSeconds: 1 },
           },
         ],
-        volumes: dirs.map((path, i) => ({ name: `folder-${i}`, hostPath: { path } })),
+        volumes: dirs.map((path, i) => ({ name: `dir-${i}`, hostPath: { path } })),
       },
     };
     await kube("create -f -", JSON.stringify(pod));

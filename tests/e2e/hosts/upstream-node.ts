@@ -49,9 +49,9 @@ restrict_oom_score_adj = true
 bin_dir = "${CNI_BIN}"
 END
 for controller in ${CONTROLLERS.join(" ")}; do
-  folder=/sys/fs/cgroup/$controller/${cgroupOf(host)}
-  [ -d /sys/fs/cgroup/$controller ] && mkdir -p $folder
-  [ $controller = cpuset ] && for file in cpuset.cpus cpuset.mems; do cat /sys/fs/cgroup/cpuset/$file > $folder/$file; done
+  dir=/sys/fs/cgroup/$controller/${cgroupOf(host)}
+  [ -d /sys/fs/cgroup/$controller ] && mkdir -p $dir
+  [ $controller = cpuset ] && for file in cpuset.cpus cpuset.mems; do cat /sys/fs/cgroup/cpuset/$file > $dir/$file; done
 done
 [ -e /sys/fs/cgroup/cgroup.controllers ] && mkdir -p /sys/fs/cgroup/${cgroupOf(host)}
 true`);

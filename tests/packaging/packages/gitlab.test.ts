@@ -34,7 +34,7 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: skipReason()
     timeout_ms: 300_000,
   });
   const file = basename(packed.trim());
-  const scripts = { test: "kubectl create configmap colours --from-literal=apple=green" };
+  const scripts = { test: "kubectl create configmap colors --from-literal=apple=green" };
   writeFileSync(join(dir, "package.json"), JSON.stringify({ private: true, scripts }));
 
   const job: Job = parse(readFileSync(join(ROOT, "examples/in-your-tests/gitlab-ci.yml"), "utf8"))["integration-tests"];
@@ -50,6 +50,6 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: skipReason()
   };
   const printed = await play([...job.before_script, ...job.script]);
   assert.match(printed, /worker2 +Ready/);
-  assert.match(printed, /configmap\/colours created/);
+  assert.match(printed, /configmap\/colors created/);
   assert.match(await play(job.after_script), /Cluster "flotilla" deleted/);
 });

@@ -85,8 +85,10 @@ async function changesSince(
 ): Promise<Map<string, Comparison>> {
   const changes = new Map<string, Comparison>();
   for (const [apiVersion, old] of before) {
+    const version = def.versions.find(apiVersion);
+    if (!version) continue;
     const now = await wrapError("failed to convert new object", convert(def.versions, obj, apiVersion));
-    changes.set(apiVersion, changesWithin(def, subresource, compare(def.versions.find(apiVersion)!.shape, old, now)));
+    changes.set(apiVersion, changesWithin(def, subresource, compare(version.shape, old, now)));
   }
   return changes;
 }
@@ -124,7 +126,8 @@ async function withAllOwned(
   owned: ReadonlyMap<string, FieldSet>,
 ): Promise<KubeObject> {
   let left = stripped;
-  for (const apiVersion of new Set([full.apiVersion!, ...owned.keys()])) {
+  for (const apiVersion of new Set([full.apiVersion, ...owned.keys()])) {
+    if (apiVersion === undefined) continue;
     const version = versions.find(apiVersion);
     const fields = owned.get(apiVersion);
     if (!version || !fields) continue;

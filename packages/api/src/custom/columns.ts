@@ -21,7 +21,7 @@ const AGE: PrinterColumn = {
   name: "Age",
   type: "date",
   jsonPath: ".metadata.creationTimestamp",
-  description: createdColumn().description!,
+  description: CREATED_TEXT,
 };
 
 /** Returns the columns before the first one whose path fails to parse. Upstream drops the later ones too. */

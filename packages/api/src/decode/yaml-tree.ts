@@ -121,11 +121,11 @@ export class YamlTree {
     const map: Record<string, unknown> = {};
     const merged: unknown[] = [];
     while (this.hasMore()) {
-      const keyEvent = this.events[this.next];
+      const keyEvent = this.events[this.next]!;
       const key = this.node(depth);
       const valueEvent = this.events[this.next]!;
       const value = this.node(depth);
-      if (key === "<<" && keyEvent?.type === EVENT_ID.SCALAR && keyEvent.style === SCALAR_STYLE.PLAIN) {
+      if (key === "<<" && keyEvent.type === EVENT_ID.SCALAR && keyEvent.style === SCALAR_STYLE.PLAIN) {
         merged.push(value);
         continue;
       }

@@ -98,7 +98,7 @@ class ActionReader {
     }
     if (/[-+\d]/.test(char)) return [this.number()];
     if (/[\p{L}_]/u.test(char)) return [this.word()];
-    const code = char.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0");
+    const code = char.codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0");
     throw new Error(`unrecognized character in action: U+${code} '${char}'`);
   }
 

@@ -159,8 +159,8 @@ function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullab
   const states = constraints.map((constraint) => {
     const domains = new Map<string, number>();
     for (const node of counted) {
-      if (!matchesInclusionPolicies(node, constraint, pod)) continue;
-      const domain = node.labels[constraint.key]!;
+      const domain = node.labels[constraint.key];
+      if (domain === undefined || !matchesInclusionPolicies(node, constraint, pod)) continue;
       domains.set(domain, (domains.get(domain) ?? 0) + countOn(node, pod, constraint.matcher));
     }
     const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());

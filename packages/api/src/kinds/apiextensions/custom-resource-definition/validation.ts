@@ -3,6 +3,7 @@
  * apiextensions-apiserver/pkg/apis/apiextensions/validation).
  */
 
+import { zip } from "@flotilla/base";
 import { checkPatternBudget } from "../../../custom/pattern-budget.ts";
 import { checkedParts } from "../../../custom/schema-paths.ts";
 import { validateParts } from "../../../custom/validate-schema.ts";
@@ -39,9 +40,9 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
   });
   if (spec.preserveUnknownFields && versions.some(({ schema }) => hasDefaults(schema?.openAPIV3Schema)))
     errors.invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema");
-  versions.forEach((version, index) => {
+  zip(versions, parts).forEach(([version, versionParts], index) => {
     validateVersion(version, `spec.versions[${index}]`, errors);
-    validateParts(parts[index]!, errors);
+    validateParts(versionParts, errors);
   });
   validateVersions(versions, spec.versions, errors);
   for (const name of ["plural", "singular", "kind", "listKind"] as const) if (!names[name]) errors.required(`spec.names.${name}`);
