@@ -13,7 +13,7 @@ export const DashboardContext = createContext<ContextValue | undefined>(undefine
 
 function useContextValue(): ContextValue {
   const value = useContext(DashboardContext);
-  if (!value) throw new Error("this view is not inside of PageContext.Provider");
+  if (!value) throw new Error("this view is not inside DashboardContext.Provider");
   return value;
 }
 export const useDashboard = (): Dashboard => useContextValue().dashboard;

@@ -1,6 +1,6 @@
 /** Builds table columns from additionalPrinterColumns (apiextensions-apiserver/pkg/registry/customresource/tableconvertor). */
 import { parseRfc3339 } from "@flotilla/base";
-import { createdColumn, nameColumn, type TableColumn } from "../define.ts";
+import { CREATED_TEXT, nameColumn, type TableColumn } from "../define.ts";
 import { humanDuration } from "../duration.ts";
 import { jsonText } from "../json-text.ts";
 import { deeplySorted } from "../patch/go-order.ts";

@@ -1,5 +1,4 @@
-import type { Container } from "@flotilla/api";
-import type { Pod } from "../pods/pod.ts";
+import type { Container, Identified, Pod } from "@flotilla/api";
 
 /** Labels and annotations that identify sandboxes and containers after a restart. The names are upstream's. */
 export const LABEL = {
@@ -24,7 +23,7 @@ export const ANNOTATION = {
   preStop: "io.kubernetes.container.preStopHandler",
 } as const;
 
-export function podLabels(pod: Pod): Record<string, string> {
+export function podLabels(pod: Identified<Pod>): Record<string, string> {
   return {
     ...pod.metadata.labels,
     [LABEL.podName]: pod.metadata.name,
@@ -33,7 +32,7 @@ export function podLabels(pod: Pod): Record<string, string> {
   };
 }
 
-export function containerLabels(pod: Pod, container: Container): Record<string, string> {
+export function containerLabels(pod: Identified<Pod>, container: Container): Record<string, string> {
   return {
     [LABEL.podName]: pod.metadata.name,
     [LABEL.podNamespace]: pod.metadata.namespace,
@@ -42,7 +41,7 @@ export function containerLabels(pod: Pod, container: Container): Record<string, 
   };
 }
 
-export function containerAnnotations(pod: Pod, container: Container, restartCount: number): Record<string, string> {
+export function containerAnnotations(pod: Identified<Pod>, container: Container, restartCount: number): Record<string, string> {
   return {
     [ANNOTATION.hash]: containerHash(container),
     [ANNOTATION.restartCount]: String(restartCount),
