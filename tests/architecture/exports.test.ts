@@ -19,10 +19,8 @@ test("packages export only files that are imported", () => {
   assert.deepEqual(unused, [], "nobody imports these exports");
 });
 
-test("services and the learning tools have named entry points", () => {
-  const open = WORKSPACES.filter(({ directory, manifest }) => {
-    return /^(services|learn)\//.test(directory) && Object.keys(manifest.exports ?? {}).some((path) => path.includes("*"));
-  });
+test("every workspace has named entry points", () => {
+  const open = WORKSPACES.filter(({ manifest }) => Object.keys(manifest.exports ?? {}).some((path) => path.includes("*")));
   assert.deepEqual(
     open.map(({ directory }) => directory),
     [],
