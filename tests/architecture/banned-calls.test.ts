@@ -64,8 +64,7 @@ test("a comment explains each cast that the compiler cannot check", () => {
 
 test("the API server defines its etcd keys in one file", () => {
   const spelled = sources().filter(
-    ({ workspace: workspace, text }) =>
-      workspace === "services/apiserver" && /["'`]\/registry\b/.test(text.replace(/\/\*\*[\s\S]*?\*\//g, "")),
+    ({ workspace, text }) => workspace === "services/apiserver" && /["'`]\/registry\b/.test(text.replace(/\/\*\*[\s\S]*?\*\//g, "")),
   );
   assert.deepEqual(
     spelled.map(({ path }) => path),

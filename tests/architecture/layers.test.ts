@@ -121,7 +121,7 @@ test("each layer of flotillad imports only lower layers, and only what their ind
   assert.deepEqual(layerViolations("cluster/flotillad", FLOTILLAD), []);
   const src = "cluster/flotillad/src";
   const past = shipped()
-    .filter(({ workspace: workspace }) => workspace === "cluster/flotillad")
+    .filter(({ workspace }) => workspace === "cluster/flotillad")
     .flatMap(edgesOf)
     .filter(({ within, to, example }) => within === src && !to.endsWith(".ts") && !example.endsWith(` ${src}/${to}/index.ts`))
     .map(({ example }) => example);

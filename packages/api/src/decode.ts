@@ -94,12 +94,7 @@ function fromTree(
   tree: unknown,
   text: string | undefined,
   mode: FieldValidation = "Ignore",
-  {
-    problems: known = [],
-    sorted = false,
-    converted = false,
-    reject: reject = (problem) => cannotHandle(expected, problem),
-  }: TreeSource = {},
+  { problems: known = [], sorted = false, converted = false, reject = (problem) => cannotHandle(expected, problem) }: TreeSource = {},
 ): Decoded {
   if (!isObject(tree)) {
     const shape = 'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';

@@ -1,7 +1,7 @@
 /** The functions for the parts of timestamps and durations. Without a time zone they use UTC. */
 import { EvaluationError } from "../errors.ts";
 import { type Library, method, type Overload } from "../functions.ts";
-import type { Duration, Timestamp } from "../values.ts";
+import type { Timestamp } from "../values.ts";
 
 const MILLI = 1_000_000n;
 /** Looking up a named time zone takes as long as reading this many characters. */

@@ -1,7 +1,7 @@
 // Plans a container before its first process starts. `start.ts` executes the plan.
 
 import { existsSync, realpathSync, statSync } from "node:fs";
-import { type NonEmpty } from "@flotilla/base";
+import type { NonEmpty } from "@flotilla/base";
 import { criErrors, rootfsLayersOf, tool } from "@flotilla/cri";
 import { execute } from "@flotilla/linux/launcher/execute.ts";
 import type { Step } from "@flotilla/linux/launcher/program.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { Readable } from "node:stream";
-import { type NonEmpty } from "@flotilla/base";
+import type { NonEmpty } from "@flotilla/base";
 import { type Attachment, criErrors, isConnected, podAttachment, resolvConf, run, TOOL_ENV, tool } from "@flotilla/cri";
 import { podCgroupName } from "@flotilla/linux/cgroups.ts";
 import { buildProgram } from "@flotilla/linux/launcher/program.ts";

@@ -48,7 +48,7 @@ const portsOf = (peer: Peer): readonly number[] =>
 export const reverse = (direction: Direction): Direction => ({ to: "from", from: "to", both: "both" })[direction] as Direction;
 
 /** The flows on a pod's interface to and from its peers. */
-export function podFlows({ podRef: podRef }: PodPeer, other: Pick<PodFlow, "addresses" | "ports">, direction: Direction): PodFlow[] {
+export function podFlows({ podRef }: PodPeer, other: Pick<PodFlow, "addresses" | "ports">, direction: Direction): PodFlow[] {
   return { to: [false], from: [true], both: [false, true] }[direction].map((incoming) => ({ pod: podRef, incoming, ...other }));
 }
 
