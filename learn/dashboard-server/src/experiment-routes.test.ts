@@ -11,7 +11,7 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { experimentRoutes } from "./experiment-routes.ts";
 import type { HtmlPage } from "./http/handler.ts";
 
-const RUNNING_DIR = join(dirname(fileURLToPath(import.meta.url)), "../../../packages/process/src/process-records.ts");
+const PROCESS_RECORDS = join(dirname(fileURLToPath(import.meta.url)), "../../../packages/process/src/process-records.ts");
 const LIMIT_MS = 60_000;
 const dir = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
 after(() => rmSync(dir, { recursive: true }));
@@ -25,8 +25,8 @@ writeFileSync(join(dir, ".reports/a-1.html"), "<h1>a</h1>");
 writeFileSync(
   join(dir, "dist/cli.mjs"),
   `import { writeFileSync } from "node:fs";
-   import { noteRunning } from ${JSON.stringify(RUNNING_DIR)};
-   const withdraw = noteRunning(${JSON.stringify(runningDir)}, { experiment: "a", since: "now" });
+   import { publishProcessRecord } from ${JSON.stringify(PROCESS_RECORDS)};
+   const withdraw = publishProcessRecord(${JSON.stringify(runningDir)}, { experiment: "a", since: "now" });
    const say = (text) => writeFileSync(${JSON.stringify(join(runningDir, "last.log"))}, text);
    const timer = setInterval(() => {}, 1000);
    process.on("SIGINT", () => { say("ABORTED"); withdraw(); clearInterval(timer); });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { eventually } from "@flotilla/testing";
-import { launchBrowser, Pages } from "@flotilla/testing/browser.ts";
+import { launchBrowser, loadPage, Pages } from "@flotilla/testing/browser.ts";
 import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { type FakeServer, serveFake } from "./testing/fake-server.ts";
@@ -28,7 +28,7 @@ const visit = (run: (page: Page) => Promise<void>, viewport = { width: 1100, hei
   pages.lend(async (page) => {
     page.setDefaultTimeout(LIMIT_MS);
     await page.setViewportSize(viewport);
-    await page.goto(server.url);
+    await loadPage(page, server.url);
     await page.locator(".machine").first().waitFor();
     await run(page);
   });

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import type { Excerpt } from "@flotilla/recording";
 import { eventually } from "@flotilla/testing";
-import { launchBrowser, Pages } from "@flotilla/testing/browser.ts";
+import { launchBrowser, loadPage, Pages } from "@flotilla/testing/browser.ts";
 import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { FakeCluster } from "./testing/fake-cluster.ts";
@@ -47,7 +47,7 @@ function visit(
     page.on("pageerror", (error) => complaints.push(String(error)));
     page.setDefaultTimeout(LIMIT_MS);
     await page.setViewportSize(viewport);
-    await page.goto(url);
+    await loadPage(page, url);
     await run(page);
     for (const event of ["console", "pageerror"]) page.removeAllListeners(event);
     assert.deepEqual(complaints, []);

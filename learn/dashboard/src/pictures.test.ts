@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";
-import { launchBrowser, Pages } from "@flotilla/testing/browser.ts";
+import { launchBrowser, loadPage, Pages } from "@flotilla/testing/browser.ts";
 import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { serveFake } from "./testing/fake-server.ts";
@@ -50,7 +50,7 @@ async function checkScene(page: Page, { name, size = SIZE, isMain, prepare, show
     await page.setViewportSize(SCREEN);
     await page.emulateMedia({ colorScheme: "light" });
     await page.clock.setFixedTime(server.now());
-    await page.goto(server.url);
+    await loadPage(page, server.url);
     await dropLongTimers(page);
     await page.locator(".machine").first().waitFor();
     await show?.(page, server);

@@ -8,7 +8,7 @@ import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { eventually } from "@flotilla/testing";
 import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";
-import { launchBrowser } from "@flotilla/testing/browser.ts";
+import { launchBrowser, loadPage } from "@flotilla/testing/browser.ts";
 import { buildSite } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { DEPLOYMENT } from "./testing/deployment.ts";
@@ -58,13 +58,13 @@ async function open(path = "", options: BrowserContextOptions = {}): Promise<{ p
   const page = await context.newPage();
   page.setDefaultTimeout(LIMIT_MS);
   const complaints: string[] = [];
-  page.on("console", (message) => complaints.push(message.text()));
+  page.on("console", (message) => message.text().includes("ERR_NETWORK_CHANGED") || complaints.push(message.text()));
   page.on("pageerror", (error) => complaints.push(String(error)));
   page.on(
     "request",
     (request) => /^(blob|data):/.test(request.url()) || request.url().startsWith(playground.address) || complaints.push(request.url()),
   );
-  await page.goto(playground.address + path);
+  await loadPage(page, playground.address + path);
   return { page, complaints };
 }
 
@@ -214,7 +214,7 @@ test("two tabs are independent", async () => {
   const { page: first, complaints } = await open();
   const second = await first.context().newPage();
   second.setDefaultTimeout(LIMIT_MS);
-  await second.goto(playground.address);
+  await loadPage(second, playground.address);
   for (const page of [first, second]) {
     await shows(page, ".headline", /3\/3 members healthy/);
     await page.getByRole("button", { name: "Labs" }).click();
@@ -233,7 +233,7 @@ test("after the first visit, the playground works offline", async () => {
   const { page } = await open("", { serviceWorkers: "allow" });
   await page.evaluate("navigator.serviceWorker.ready.then(() => {})");
   await page.context().setOffline(true);
-  await page.goto(`${playground.address}example.html`);
+  await loadPage(page, `${playground.address}example.html`);
   await page.frameLocator("flotilla-cluster >> nth=0 >> iframe").getByText("Which member is elected next?").waitFor();
   await page.context().close();
 });
@@ -245,7 +245,7 @@ test("all pages are accessible by keyboard and screen reader", async () => {
   await page.getByRole("button", { name: "Create link" }).click();
   await page.getByRole("textbox", { name: "Share" }).waitFor();
   assert.deepEqual(await accessibilityViolations(page), []);
-  await page.goto(`${playground.address}example.html`);
+  await loadPage(page, `${playground.address}example.html`);
   assert.deepEqual(await accessibilityViolations(page), []);
   await page.context().close();
 });
@@ -266,7 +266,7 @@ test("a seeded scenario reaches the same states in the browser as with `npm run 
   });
   const { page } = await open("THIRD_PARTY_NOTICES.txt");
   await page.addInitScript(KEEP_WORKERS);
-  await page.goto(`${playground.address}#scenario=${encodeURIComponent(scenario)}`);
+  await loadPage(page, `${playground.address}#scenario=${encodeURIComponent(scenario)}`);
   let states: string[] = [];
   await eventually(
     "20 seconds have passed",

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { type Browser, type BrowserContextOptions, chromium, type Page, type Request } from "playwright-core";
 
 /** Chromium without its UI, which uses less CPU time than the full browser. */
 const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
@@ -19,6 +19,30 @@ export function launchBrowser(executablePath = existsSync(HEADLESS_SHELL) ? HEAD
       "--disable-sync",
     ],
   });
+}
+
+const LOAD_ATTEMPTS_MAX = 5;
+
+/**
+ * Navigates to a URL. Whenever an IP address of the host changes, as it does while other tests create clusters, Chromium aborts all requests
+ * that don't have a connection yet, even those to loopback. The page is then loaded again. Other failures are not retried.
+ */
+export async function loadPage(page: Page, url: string): Promise<void> {
+  for (let attempt = 1; attempt <= LOAD_ATTEMPTS_MAX; attempt++) {
+    let isInterrupted = false;
+    const onFailure = (request: Request) => (isInterrupted ||= request.failure()?.errorText === "net::ERR_NETWORK_CHANGED");
+    page.on("requestfailed", onFailure);
+    try {
+      await page.goto(url);
+    } catch (error) {
+      if (!isInterrupted) throw error;
+    } finally {
+      page.off("requestfailed", onFailure);
+    }
+    if (!isInterrupted) return;
+    await page.goto("about:blank"); // navigating to the same URL with a fragment would load nothing
+  }
+  throw new Error(`the host's network changed during each of ${LOAD_ATTEMPTS_MAX} attempts to load ${url}`);
 }
 
 /**

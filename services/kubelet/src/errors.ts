@@ -46,7 +46,7 @@ export class SyncError extends Error {
 
 /** A pod can never run on this node. It fails with this reason, so that its controller creates a replacement. */
 export class PodRejectionError extends Error {
-  override name = "PodRejection";
+  override name = "PodRejectionError";
   readonly reason: "VolumeAttachmentLimitExceeded";
 
   constructor(reason: PodRejectionError["reason"], message: string) {

@@ -1,4 +1,4 @@
-import { launchBrowser } from "@flotilla/testing/browser.ts";
+import { launchBrowser, loadPage } from "@flotilla/testing/browser.ts";
 import { type FirefoxTab, launchFirefox } from "@flotilla/testing/firefox.ts";
 import type { Page } from "playwright-core";
 
@@ -15,7 +15,7 @@ export async function openTab(browser: BrowserName): Promise<Tab> {
   const chromium = await launchBrowser();
   const context = await chromium.newContext();
   const tabOf = (page: Page): Tab => ({
-    open: async (url) => void (await page.goto(url)),
+    open: async (url) => void (await loadPage(page, url)),
     another: async () => tabOf(await context.newPage()),
     prepare: async (script) => void (await context.addInitScript(script)),
     evaluate: async (expression) => String((await page.evaluate(expression)) ?? ""),

@@ -49,7 +49,7 @@ export function evaluatePatch(policy: CompiledMatch, patch: Compiled, names: Rec
 
 /** The policy has used up its cost budget, so its other expressions aren't evaluated. */
 class CostBudgetError extends Error {
-  override name = "BudgetSpent";
+  override name = "CostBudgetError";
   constructor() {
     super("validation failed due to running out of cost budget, no further validation rules will be run");
   }
