@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import type { Excerpt } from "@flotilla/recording";
 import { eventually } from "@flotilla/testing";
-import { launchBrowser, loadPage, Pages } from "@flotilla/testing/browser.ts";
+import { collectConsole, launchBrowser, loadPage, Pages } from "@flotilla/testing/browser.ts";
 import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { FakeCluster } from "./testing/fake-cluster.ts";
@@ -43,7 +43,7 @@ function visit(
 ): Promise<void> {
   return pages[locale].lend(async (page) => {
     const complaints: string[] = [];
-    page.on("console", (message) => complaints.push(message.text()));
+    collectConsole(page, complaints);
     page.on("pageerror", (error) => complaints.push(String(error)));
     page.setDefaultTimeout(LIMIT_MS);
     await page.setViewportSize(viewport);

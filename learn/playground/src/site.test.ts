@@ -8,7 +8,7 @@ import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { eventually } from "@flotilla/testing";
 import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";
-import { launchBrowser, loadPage } from "@flotilla/testing/browser.ts";
+import { collectConsole, launchBrowser, loadPage } from "@flotilla/testing/browser.ts";
 import { buildSite } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { DEPLOYMENT } from "./testing/deployment.ts";
@@ -58,7 +58,7 @@ async function open(path = "", options: BrowserContextOptions = {}): Promise<{ p
   const page = await context.newPage();
   page.setDefaultTimeout(LIMIT_MS);
   const complaints: string[] = [];
-  page.on("console", (message) => message.text().includes("ERR_NETWORK_CHANGED") || complaints.push(message.text()));
+  collectConsole(page, complaints);
   page.on("pageerror", (error) => complaints.push(String(error)));
   page.on(
     "request",

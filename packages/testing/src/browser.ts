@@ -22,6 +22,14 @@ export function launchBrowser(executablePath = existsSync(HEADLESS_SHELL) ? HEAD
 }
 
 const LOAD_ATTEMPTS_MAX = 5;
+const NETWORK_CHANGED = "net::ERR_NETWORK_CHANGED";
+
+/** Appends the page's console messages to a list, except those about requests that `loadPage` repeats. */
+export function collectConsole(page: Page, messages: string[]): void {
+  page.on("console", (message) => {
+    if (!message.text().includes(NETWORK_CHANGED)) messages.push(message.text());
+  });
+}
 
 /**
  * Navigates to a URL. Whenever an IP address of the host changes, as it does while other tests create clusters, Chromium aborts all requests
@@ -30,7 +38,7 @@ const LOAD_ATTEMPTS_MAX = 5;
 export async function loadPage(page: Page, url: string): Promise<void> {
   for (let attempt = 1; attempt <= LOAD_ATTEMPTS_MAX; attempt++) {
     let isInterrupted = false;
-    const onFailure = (request: Request) => (isInterrupted ||= request.failure()?.errorText === "net::ERR_NETWORK_CHANGED");
+    const onFailure = (request: Request) => (isInterrupted ||= request.failure()?.errorText === NETWORK_CHANGED);
     page.on("requestfailed", onFailure);
     try {
       await page.goto(url);

@@ -50,7 +50,10 @@ export interface VolumeMounter {
 
 type Warn = (pod: Pod, reason: string, message: string) => void;
 
-/** Creates the volumes of pods, updates their contents, and removes them. */
+/**
+ * Creates the volumes of pods, updates their contents, and removes them (upstream: pkg/kubelet/volumemanager, which reconciles a
+ * DesiredStateOfWorld with an ActualStateOfWorld).
+ */
 export class VolumeManager {
   /** The mounted claims by the UID of their pod. */
   private readonly claimed = new Map<string, MountedClaim[]>();
