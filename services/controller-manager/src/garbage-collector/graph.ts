@@ -41,7 +41,7 @@ export const isBlockedBy = (dependent: Item, owner: Item): boolean =>
   dependent.owners.some((ref) => ref.blockOwnerDeletion === true && resolvesTo(ref, dependent, owner));
 
 /**
- * The graph of owners and dependents.
+ * The graph of owners and dependents (upstream: GraphBuilder).
  * Invariant: `dependents(uid)` returns exactly the items with a reference to uid, even if no such owner is known.
  */
 export class DependencyGraph {
