@@ -8,11 +8,11 @@ export function wildcard(pattern: string): (text: string) => boolean {
     let inText = 0;
     let star: { inPattern: number; inText: number } | undefined;
     while (inText < text.length) {
-      const wanted = pattern[inPattern];
-      if (wanted === "*") {
+      const patternChar = pattern[inPattern];
+      if (patternChar === "*") {
         inPattern += 1;
         star = { inPattern, inText };
-      } else if (wanted === "?" || wanted === text[inText]) {
+      } else if (patternChar === "?" || patternChar === text[inText]) {
         inPattern += 1;
         inText += 1;
       } else if (star) {

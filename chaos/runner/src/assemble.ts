@@ -17,7 +17,7 @@ import { lastLog } from "./run/last-log.ts";
 import { runAll } from "./run/run-all.ts";
 import type { RequestDeps } from "./watch/attempt.ts";
 
-/** How to reach a cluster. */
+/** The endpoints and credentials of a cluster. */
 export interface ClusterAccess {
   /** Socket of the cluster's flotillad. */
   controlSocket: string;

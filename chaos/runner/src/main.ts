@@ -6,7 +6,7 @@ import { hasLength, rfc3339 } from "@flotilla/base";
 import { type BaseDeps, runMain } from "@flotilla/process";
 import { connectApi, createChaos, createChaosController } from "./assemble.ts";
 import { findApps } from "./create/app.ts";
-import { AnswerError, create, type Given, type Prompt } from "./create/wizard.ts";
+import { AnswerError, create, type FlagValues, type Prompt } from "./create/wizard.ts";
 import { compare, type Result } from "./report/compare.ts";
 import { comparePage } from "./report/compare-page.ts";
 import { readReports } from "./reports/files.ts";
@@ -44,7 +44,13 @@ async function showReports(dir: string, experiment: string, open: boolean, json:
 }
 
 /** Prompts for the values that no flag provides, and writes the experiment file. */
-async function createExperiment(file: string, given: Given, kubeconfig: string, command: string, { clock }: BaseDeps): Promise<void> {
+async function createExperiment(
+  file: string,
+  provided: FlagValues,
+  kubeconfig: string,
+  command: string,
+  { clock }: BaseDeps,
+): Promise<void> {
   const terminal = process.stdin.isTTY ? createInterface({ input: process.stdin, output: process.stdout }) : undefined;
   const prompt: Prompt = terminal && ((question) => terminal.question(question));
   const apps = (namespace: string) => {
@@ -58,7 +64,7 @@ async function createExperiment(file: string, given: Given, kubeconfig: string, 
       .catch(fail)
       .finally(() => api.close());
   };
-  const { name, text, note } = await create(given, prompt, apps).finally(() => terminal?.close());
+  const { name, text, note } = await create(provided, prompt, apps).finally(() => terminal?.close());
   const path = file || `${name}.yaml`;
   if (existsSync(path)) throw new AnswerError(`${path} already exists`);
   writeFileSync(path, text, { flag: "wx" });
@@ -66,7 +72,7 @@ async function createExperiment(file: string, given: Given, kubeconfig: string, 
 }
 
 /** Runs a command that needs no cluster, and exits. */
-async function finish(work: () => void | Promise<void>): Promise<never> {
+async function runAndExit(work: () => void | Promise<void>): Promise<never> {
   try {
     await work();
     process.exit(0);
@@ -108,13 +114,13 @@ await runMain(
     command: { type: "string", default: "flotilla chaos run", help: "command that the report shows for rerunning the experiment" },
   },
   async (flags, deps) => {
-    if (flags.compare.length > 0) return finish(() => compareReports(flags.compare, flags["report-dir"], deps));
-    if (flags["list-reports"]) return finish(() => showReports(flags["report-dir"], flags.experiment, flags.open, flags.json));
+    if (flags.compare.length > 0) return runAndExit(() => compareReports(flags.compare, flags["report-dir"], deps));
+    if (flags["list-reports"]) return runAndExit(() => showReports(flags["report-dir"], flags.experiment, flags.open, flags.json));
     if (flags.new) {
       const { experiment: name, break: target, how: action, for: lasting, load, recovery, namespace, app, path, gap } = flags;
       const answers = { name, target, action, lasting, load, recovery, namespace, app, path, gap };
-      const given = Object.fromEntries(Object.entries(answers).filter(([, value]) => value !== ""));
-      return finish(() => createExperiment(flags.output, given, flags.kubeconfig, flags.command, deps));
+      const provided = Object.fromEntries(Object.entries(answers).filter(([, value]) => value !== ""));
+      return runAndExit(() => createExperiment(flags.output, provided, flags.kubeconfig, flags.command, deps));
     }
     const cluster = { controlSocket: flags["control-socket"], kubeconfig: flags.kubeconfig };
     if (flags.controller) return createChaosController(deps, cluster);

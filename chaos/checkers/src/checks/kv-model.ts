@@ -27,12 +27,12 @@ export interface KvCompare {
 
 /** The response that a client got. Properties that it didn't record are omitted and not checked. */
 export type KvOutput =
-  | ({ readonly kind: "get"; readonly revision?: number } & Seen)
+  | ({ readonly kind: "get"; readonly revision?: number } & ObservedValue)
   | { readonly kind: "put"; readonly revision?: number }
   | { readonly kind: "delete"; readonly deleted?: number; readonly revision?: number }
   | { readonly kind: "txn"; readonly succeeded: boolean; readonly responses?: readonly KvOutput[]; readonly revision?: number };
 
-interface Seen {
+interface ObservedValue {
   /** The value, or null if there is no such key. */
   readonly value: string | null;
   readonly mod?: number;
@@ -85,7 +85,7 @@ function stepKnown(state: KvState, input: KvInput, output: KvOutput): KvState[] 
   if (input.kind === "txn") {
     if (output.kind !== "txn") return [];
     let next: KvState | undefined = state;
-    for (const c of input.compare) if (output.succeeded && next) next = learn(next, c);
+    for (const c of input.compare) if (output.succeeded && next) next = assumeCompare(next, c);
     if (!next) return [];
     if (!output.succeeded && !input.compare.some((c) => compare(state, c) !== true)) return [];
     return apply(next, output.succeeded ? input.success : input.failure, output.responses, output.revision);
@@ -132,11 +132,11 @@ function apply(
       wrote = true;
       set(step.key, undefined);
     } else if (output?.kind === "get") {
-      const seen = see(entry, output);
-      if (seen === false) return [];
-      if (seen === entry) continue;
-      set(step.key, seen);
-      floor = Math.max(floor, seen?.mod ?? 0);
+      const observed = observe(entry, output);
+      if (observed === false) return [];
+      if (observed === entry) continue;
+      set(step.key, observed);
+      floor = Math.max(floor, observed?.mod ?? 0);
     }
   }
   if (revision !== undefined) {
@@ -151,17 +151,17 @@ function apply(
  * Compares what a get returned with the entry. Returns false if they contradict each other, otherwise the entry with all
  * revisions that are known now.
  */
-function see(entry: Entry | undefined, seen: Seen): Entry | undefined | false {
-  if (!entry) return seen.value === null ? undefined : false;
-  if (seen.value !== entry.value || (seen.version !== undefined && seen.version !== entry.version)) return false;
+function observe(entry: Entry | undefined, observed: ObservedValue): Entry | undefined | false {
+  if (!entry) return observed.value === null ? undefined : false;
+  if (observed.value !== entry.value || (observed.version !== undefined && observed.version !== entry.version)) return false;
   let { mod, create } = entry;
-  if (seen.mod !== undefined) {
-    if (mod === undefined ? seen.mod <= entry.above : mod !== seen.mod) return false;
-    mod = seen.mod;
+  if (observed.mod !== undefined) {
+    if (mod === undefined ? observed.mod <= entry.above : mod !== observed.mod) return false;
+    mod = observed.mod;
   }
-  if (seen.create !== undefined) {
-    if (create !== undefined && create !== seen.create) return false;
-    create = seen.create;
+  if (observed.create !== undefined) {
+    if (create !== undefined && create !== observed.create) return false;
+    create = observed.create;
   }
   return mod === entry.mod && create === entry.create ? entry : { ...entry, mod, create };
 }
@@ -185,7 +185,7 @@ function compare({ entries }: KvState, { key, target, result = "equal", operand 
 }
 
 /** Returns the state with what follows from a comparison that held, or undefined if it cannot have held in this state. */
-function learn(state: KvState, c: KvCompare): KvState | undefined {
+function assumeCompare(state: KvState, c: KvCompare): KvState | undefined {
   const held = compare(state, c);
   if (held !== undefined) return held ? state : undefined;
   if ((c.result ?? "equal") !== "equal" || c.target === "value") return state;

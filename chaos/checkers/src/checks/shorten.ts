@@ -16,23 +16,26 @@ const STEPS_MAX = 50_000;
  * @param operations a non-linearizable partition of a history
  */
 export function shorten(operations: readonly KvOperation[]): { operations: readonly KvOperation[]; stuck: KvOperation } {
-  // People understand values better than revisions, so of two equally short histories the one without revisions wins.
-  const plainer = [valuesOnly, withoutCounts].map((change) => operations.map(change)).filter(isViolation);
-  const found = plainer.length > 0 ? plainer.map((each) => drop(each, true)) : [drop(operations, false)];
-  const left = found.reduce((best, each) => (each.length < best.length ? each : best));
-  const result = search(kvModel, left, STEPS_MAX);
-  return { operations: [...left].sort((a, b) => a.call - b.call), stuck: result.verdict === "violation" ? result.stuck : left.at(-1)! };
+  // Values are easier to read than revisions, so prefer the history without revisions if both have the same length.
+  const simplified = [valuesOnly, withoutCounts].map((change) => operations.map(change)).filter(isViolation);
+  const found = simplified.length > 0 ? simplified.map((each) => drop(each, true)) : [drop(operations, false)];
+  const remaining = found.reduce((best, each) => (each.length < best.length ? each : best));
+  const result = search(kvModel, remaining, STEPS_MAX);
+  return {
+    operations: [...remaining].sort((a, b) => a.call - b.call),
+    stuck: result.verdict === "violation" ? result.stuck : remaining.at(-1)!,
+  };
 }
 
 /** Drops operations in ever smaller chunks while a violation remains (delta debugging). @param writes whether writes may be dropped too */
 function drop(operations: readonly KvOperation[], writes: boolean): readonly KvOperation[] {
-  let left = firstViolation(operations);
-  for (let size = Math.ceil(left.length / 2), dropped = false; size >= 1; ) {
-    for (let at = 0; at < left.length; ) {
-      const chunk = left.slice(at, at + size).filter((operation) => writes || operation.input.kind === "get");
-      const rest = without(left, chunk);
-      if (rest.length < left.length && isViolation(rest)) {
-        left = rest;
+  let remaining = firstViolation(operations);
+  for (let size = Math.ceil(remaining.length / 2), dropped = false; size >= 1; ) {
+    for (let at = 0; at < remaining.length; ) {
+      const chunk = remaining.slice(at, at + size).filter((operation) => writes || operation.input.kind === "get");
+      const rest = without(remaining, chunk);
+      if (rest.length < remaining.length && isViolation(rest)) {
+        remaining = rest;
         dropped = true;
       } else at += size;
     }
@@ -40,7 +43,7 @@ function drop(operations: readonly KvOperation[], writes: boolean): readonly KvO
     else if (dropped) dropped = false;
     else break;
   }
-  return left;
+  return remaining;
 }
 
 const isViolation = (operations: readonly KvOperation[]): boolean =>
@@ -67,7 +70,7 @@ function firstViolation(operations: readonly KvOperation[]): readonly KvOperatio
   return isViolation(first) ? first : operations;
 }
 
-/** Leaves out what counts earlier writes: versions, the revision of the creation, and how many keys were deleted. */
+/** Strips the fields that depend on earlier writes: version, create revision and deleted count. */
 const withoutCounts = (operation: KvOperation): KvOperation => changeOutput(operation, ["version", "create", "deleted"]);
 
 const valuesOnly = (operation: KvOperation): KvOperation => changeOutput(operation, ["version", "create", "deleted", "mod", "revision"]);
@@ -88,7 +91,7 @@ export function without(operations: readonly KvOperation[], chunk: readonly KvOp
     changed = false;
     const rest = operations.filter((operation) => !removed.has(operation));
     for (const operation of removed) {
-      if (rest.some((other) => relies(other, operation))) changed = removed.delete(operation) || changed;
+      if (rest.some((other) => dependsOn(other, operation))) changed = removed.delete(operation) || changed;
     }
   }
   return operations.filter((operation) => !removed.has(operation));
@@ -98,7 +101,7 @@ export function without(operations: readonly KvOperation[], chunk: readonly KvOp
 type Observation = { key: string; value?: string; mod?: number; kind: "present" | "absent" | "other" };
 
 /** Whether the response of `observer` may depend on what `writer` wrote. */
-function relies(observer: KvOperation, writer: KvOperation): boolean {
+function dependsOn(observer: KvOperation, writer: KvOperation): boolean {
   const steps = writesOf(writer);
   if (steps.length === 0) return false;
   return observationsOf(observer).some((observation) =>
@@ -123,13 +126,13 @@ function writesOf({ input, output }: KvOperation): readonly KvStep[] {
 }
 
 function observationsOf({ input, output }: KvOperation): Observation[] {
-  if (input.kind === "get") return output?.kind === "get" ? [seen(input.key, output)] : [];
+  if (input.kind === "get") return output?.kind === "get" ? [toObservation(input.key, output)] : [];
   if (input.kind !== "txn") return [];
   if (output?.kind !== "txn") return input.compare.map(({ key }) => ({ key, kind: "other" }));
   const steps = output.succeeded ? input.success : input.failure;
   const read = steps.flatMap((step, i) => {
     const response = output.responses?.[i];
-    return step.kind === "get" && response?.kind === "get" ? [seen(step.key, response)] : [];
+    return step.kind === "get" && response?.kind === "get" ? [toObservation(step.key, response)] : [];
   });
   const compared = input.compare.flatMap(({ key, target, result = "equal", operand }): Observation[] => {
     // A failed comparison adds no information if the transaction has read the key.
@@ -142,5 +145,5 @@ function observationsOf({ input, output }: KvOperation): Observation[] {
   return [...read, ...compared];
 }
 
-const seen = (key: string, { value, mod }: KvOutput & { kind: "get" }): Observation =>
+const toObservation = (key: string, { value, mod }: KvOutput & { kind: "get" }): Observation =>
   value === null ? { key, kind: "absent" } : { key, value, ...(mod === undefined ? {} : { mod }), kind: "present" };

@@ -19,7 +19,7 @@ export async function execute(client: Pick<MemberClient, "call">, input: KvInput
   const callKv = async (method: string, request: Uint8Array) => client.call(`/etcdserverpb.KV/${method}`, request);
   switch (input.kind) {
     case "get":
-      return seen(RangeResponse.decode(await callKv("Range", rpc.RangeRequest.encode(rangeOf(input.key, stale)).finish())));
+      return toGetOutput(RangeResponse.decode(await callKv("Range", rpc.RangeRequest.encode(rangeOf(input.key, stale)).finish())));
     case "put": {
       const reply = rpc.PutResponse.decode(await callKv("Put", rpc.PutRequest.encode(putOf(input.key, input.value)).finish()));
       return { kind: "put", revision: headerRevision(reply) };
@@ -38,7 +38,7 @@ export async function execute(client: Pick<MemberClient, "call">, input: KvInput
       });
       const reply = TxnResponse.decode(await callKv("Txn", TxnRequest.encode(request).finish()));
       const responses = reply.responses.map(({ response }): KvOutput => {
-        if (response?.$case === "responseRange") return withoutRevision(seen(response.value));
+        if (response?.$case === "responseRange") return withoutRevision(toGetOutput(response.value));
         if (response?.$case === "responseDeleteRange") return { kind: "delete", deleted: response.value.deleted };
         return { kind: "put" };
       });
@@ -83,7 +83,7 @@ function compareOf({ key, target, result = "equal", operand }: KvCompare): Compa
   }
 }
 
-function seen({ kvs, header }: RangeResponse): KvOutput & { kind: "get" } {
+function toGetOutput({ kvs, header }: RangeResponse): KvOutput & { kind: "get" } {
   const [kv] = kvs;
   const revision = header?.revision;
   if (!kv) return { kind: "get", value: null, revision };
@@ -101,7 +101,7 @@ export interface Range {
   readonly start: number;
 }
 
-export interface Watching {
+export interface WatchHandle {
   cancel(): void;
   /** Resolves when the stream has ended for any reason. */
   readonly ended: Promise<void>;
@@ -111,7 +111,7 @@ export async function watch(
   client: Pick<MemberClient, "connection">,
   { key, end, start }: Range,
   onResponse: (response: WatchResponse) => void,
-): Promise<Watching> {
+): Promise<WatchHandle> {
   const { promise, resolve } = deferred<void>();
   const onMessage = (message: Buffer) => {
     const r = rpc.WatchResponse.decode(message);

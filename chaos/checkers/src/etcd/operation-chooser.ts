@@ -31,37 +31,37 @@ export class OperationChooser {
     const keyAt = (i: number) => `${this.prefix}${String(generation).padStart(4, "0")}/${i}`;
     const i = randomInt(random, KEYS);
     const key = keyAt(i);
-    const dice = random.next();
-    if (dice < 0.4) return { kind: "get", key };
-    if (dice < 0.68) return { kind: "put", key, value: this.value() };
-    if (dice < 0.73) return { kind: "delete", key };
+    const roll = random.next();
+    if (roll < 0.4) return { kind: "get", key };
+    if (roll < 0.68) return { kind: "put", key, value: this.value() };
+    if (roll < 0.73) return { kind: "delete", key };
     const put = { kind: "put", key, value: this.value() } as const;
-    if (dice < 0.78) {
+    if (roll < 0.78) {
       return { kind: "txn", compare: [{ key, target: "version", operand: 0 }], success: [put], failure: [{ kind: "get", key }] };
     }
     // Writes two keys in one transaction, so that the checker has to consider their histories together.
-    if (dice < 0.82) {
+    if (roll < 0.82) {
       const pair = { kind: "put", key: keyAt(i ^ 1), value: this.value() } as const;
       return { kind: "txn", compare: [], success: [put, pair], failure: [] };
     }
     const { value, mod } = this.seen.get(key) ?? { value: null, mod: 0 };
     const compare: KvCompare =
-      value !== null && dice < 0.9 ? { key, target: "value", operand: value } : { key, target: "mod", operand: mod };
+      value !== null && roll < 0.9 ? { key, target: "value", operand: value } : { key, target: "mod", operand: mod };
     return { kind: "txn", compare: [compare], success: [put], failure: [{ kind: "get", key }] };
   }
 
   /** Records a response, so that later transactions can compare against it. */
   remember(input: KvInput, output: KvOutput): void {
-    const see = (key: string, o: KvOutput) => {
+    const recordRead = (key: string, o: KvOutput) => {
       if (o.kind === "get") this.seen.set(key, { value: o.value, mod: o.mod ?? 0 });
     };
-    if (input.kind === "get") see(input.key, output);
+    if (input.kind === "get") recordRead(input.key, output);
     if (input.kind === "put") this.seen.set(input.key, { value: input.value, mod: output.revision! });
     if (input.kind !== "txn" || output.kind !== "txn") return;
     const steps = output.succeeded ? input.success : input.failure;
     for (const [i, step] of steps.entries()) {
       if (step.kind === "put") this.seen.set(step.key, { value: step.value, mod: output.revision! });
-      else if (step.kind === "get") see(step.key, output.responses![i]!);
+      else if (step.kind === "get") recordRead(step.key, output.responses![i]!);
     }
   }
 

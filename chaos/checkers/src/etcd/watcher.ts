@@ -16,10 +16,10 @@ export interface EtcdWatcherOptions {
   readonly end: string;
   /** The first revision to watch. */
   readonly start: number;
-  /** Connects to a member. The number grows each time, and the first one is that of the watcher. */
+  /** Connects to a member. `attempt` starts at `first` and increases with each reconnect. */
   readonly connect: (attempt: number) => MemberClient;
   readonly first: number;
-  /** Gets the errors after which the watcher reconnects. */
+  /** Logs the errors that cause a reconnect. */
   readonly log?: Logger;
 }
 
@@ -46,7 +46,7 @@ export class EtcdWatcher {
     const { connect, first, name, log } = this.options;
     for (let attempt = first; !this.stopped.signal.aborted; attempt++) {
       const client = connect(attempt);
-      // Members fail on purpose. Events that are missed because of that are found when the streams are checked.
+      // Member failures are injected on purpose. Any missed events are detected when the streams are validated.
       await this.watchOnce(client).catch((error) => log?.debug("watch failed", { name, error: errorMessage(error) }));
       client.close();
       await sleep(this.clock, RETRY_MS, this.stopped.signal);

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
-import { buildProgram, dataOf, isFree, PROGRAM_BYTES, REPLACED, readShift, SAVED_BYTES, SAVED_OFFSET, type Shift } from "./program.ts";
+import { buildPatch, dataOf, isFree, PATCH_BYTES, REPLACED, readShift, SAVED_BYTES, SAVED_OFFSET, type Shift } from "./program.ts";
 import { whileStopped } from "./stopped.ts";
 import { readVdso } from "./vdso.ts";
 
@@ -34,7 +34,7 @@ interface PatchSite {
 export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
   withPatchSite(id, (site) => {
     const { memory, patchAddress, functions } = site;
-    const present = read(memory, patchAddress, PROGRAM_BYTES);
+    const present = read(memory, patchAddress, PATCH_BYTES);
     if (isShifted(site)) {
       const other = readShift(present);
       if (other.owner !== shift.owner && other.until_s > now_s) throw new Error(`another fault has changed the clock of process ${id.pid}`);
@@ -46,7 +46,7 @@ export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
     // The jump overwrites several instructions. A thread stopped between them would resume in the middle of the jump.
     const isSafe = (address: number) => functions.every(({ from }) => address <= from || address >= from + JUMP_BYTES);
     whileStopped(id, isSafe, () => {
-      writeSync(memory, buildProgram(shift, saved), 0, null, patchAddress);
+      writeSync(memory, buildPatch(shift, saved), 0, null, patchAddress);
       for (const { from, to } of functions) writeSync(memory, jump(from, to), 0, null, from);
     });
   });
@@ -56,7 +56,7 @@ export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
 export function restoreClock(id: ProcessId, owner: bigint): void {
   withPatchSite(id, (site) => {
     const { memory, patchAddress, functions } = site;
-    const present = read(memory, patchAddress, PROGRAM_BYTES);
+    const present = read(memory, patchAddress, PATCH_BYTES);
     if (!isShifted(site) || readShift(present).owner !== owner) return;
     const isSafe = () => true;
     whileStopped(id, isSafe, () => {
@@ -71,7 +71,7 @@ function withPatchSite({ pid }: ProcessId, use: (site: PatchSite) => void): void
   try {
     const { address, functions, free } = readVdso(pid, memory);
     const start = Math.ceil(free.start / ALIGNMENT) * ALIGNMENT;
-    if (start + PROGRAM_BYTES > free.end) throw new Error(NO_SPACE);
+    if (start + PATCH_BYTES > free.end) throw new Error(NO_SPACE);
     const patchAddress = address + start;
     const jumps = Object.entries(REPLACED).map(([name, at]) => {
       const from = functions.get(name);

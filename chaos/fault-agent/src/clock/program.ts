@@ -62,7 +62,7 @@ const CODE = `
 /** Each line's machine code is the hex text before the first two spaces. */
 const code = Buffer.from(CODE.replace(/^ *((?:[0-9a-f]+ )*[0-9a-f]+) {2}.*$/gm, "$1").replace(/\s/g, ""), "hex");
 
-export const PROGRAM_BYTES = DATA_BYTES + code.length;
+export const PATCH_BYTES = DATA_BYTES + code.length;
 
 /** Encodes the data section at the start of the patch. */
 export function dataOf({ until_s, offset_ms, owner }: Shift): Buffer {
@@ -75,9 +75,9 @@ export function dataOf({ until_s, offset_ms, owner }: Shift): Buffer {
 export const isFree = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0) || bytes.subarray(DATA_BYTES).equals(code);
 
 /** Decodes the data section of a patch. */
-export function readShift(program: Buffer): Pick<Shift, "until_s" | "owner"> {
-  return { until_s: Number(program.readBigInt64LE(0)), owner: program.readBigInt64LE(4 * 8) };
+export function readShift(patch: Buffer): Pick<Shift, "until_s" | "owner"> {
+  return { until_s: Number(patch.readBigInt64LE(0)), owner: patch.readBigInt64LE(4 * 8) };
 }
 
 /** @param kept the first bytes of the functions, in the order of `REPLACED` */
-export const buildProgram = (shift: Shift, kept: readonly Buffer[]): Buffer => Buffer.concat([dataOf(shift), ...kept, code]);
+export const buildPatch = (shift: Shift, kept: readonly Buffer[]): Buffer => Buffer.concat([dataOf(shift), ...kept, code]);

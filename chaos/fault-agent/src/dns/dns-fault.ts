@@ -7,28 +7,28 @@ import { faultyResponder } from "./responder.ts";
 /** Intercepts some of a pod's DNS queries and forwards the rest. Only UDP queries are affected. */
 export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<RunningFault> {
   if (!task.fault || !task.queries || !task.responses) throw new Error("the DNS task is incomplete");
-  const answer = faultyResponder(task.fault, deps.random);
+  const responder = faultyResponder(task.fault, deps.random);
   const { random } = task.fault;
   let hits = 0;
   let respond: (frame: Buffer) => void = () => {};
-  const questions: Diversion = {
+  const queries: Diversion = {
     iface: task.queries,
     receive: (pass) => (frame) => {
-      const question = readQuery(frame);
-      const message = question && answer(question.message);
-      if (!question || !message) return pass(frame);
+      const query = readQuery(frame);
+      const message = query && responder(query.message);
+      if (!query || !message) return pass(frame);
       hits += 1;
-      respond(responseFrame(question, message));
+      respond(responseFrame(query, message));
     },
   };
-  const answers: Diversion = {
+  const responses: Diversion = {
     iface: task.responses,
     receive: (write) => {
       respond = write;
       return () => {};
     },
   };
-  const diverted = await divertAll(deps.id, [questions, answers], deps.workDir);
+  const diverted = await divertAll(deps.id, [queries, responses], deps.workDir);
   return {
     effect: () => ({ hits, text: `queries answered with ${random ? "a random address" : "an error"}: ${hits}` }),
     stop: async () => void (await Promise.all(diverted.map((diversion) => diversion.release()))),

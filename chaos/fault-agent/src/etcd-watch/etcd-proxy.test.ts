@@ -21,7 +21,7 @@ test("watch responses are dropped, and everything else passes through, including
     range: ({ key }) => RangeResponse.create({ count: key.length }),
     compact: () => Promise.reject(new RpcError(Code.OUT_OF_RANGE, "compacted")),
   });
-  const watch = bind(WatchService, { watch: (conversation) => conversation.send(WatchResponse.create({ created: true })) });
+  const watch = bind(WatchService, { watch: (stream) => stream.send(WatchResponse.create({ created: true })) });
   const member = await startServer({ address: "127.0.0.1:0", tls: { options: identity("member") }, services: [kv, watch] });
   const proxy = new EtcdProxy(`127.0.0.1:${member.port}`, identity("member"), identity("api-server"));
   proxy.server.listen(0, "127.0.0.1");
@@ -34,13 +34,13 @@ test("watch responses are dropped, and everything else passes through, including
     await member.stop();
   });
 
-  let answers = 0;
-  const count = () => void (answers += 1);
+  let responses = 0;
+  const count = () => void (responses += 1);
   client.stream(WatchService.watch, count, () => {}).write(WatchRequest.create({}));
   const send = (bytes: number) => client.call(KVService.range, RangeRequest.create({ key: Buffer.alloc(bytes) }));
   while (proxy.held === 0) await send(1);
   assert.equal((await send(100_000)).count, 100_000);
   const refused = client.call(KVService.compact, { revision: 1, physical: false });
   await assert.rejects(refused, (error: RpcError) => error.code === Code.OUT_OF_RANGE);
-  assert.equal(answers, 0);
+  assert.equal(responses, 0);
 });

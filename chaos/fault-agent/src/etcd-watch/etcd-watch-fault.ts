@@ -25,12 +25,12 @@ export async function startEtcdWatchFault({ id, workDir }: Pick<FaultDeps, "id" 
   const match = ({ address, port }: (typeof members)[number]) => `ip daddr ${address} tcp dport ${port}`;
   const redirects = proxies.map(({ member, port }) => `${match(member)} dnat ip to ${address}:${port};`).join(" ");
   const resets = members.map((member) => `${match(member)} reject with tcp reset;`).join(" ");
-  const lead = `chain lead { type nat hook output priority -100; ${redirects} }`;
-  const close = `chain close { type filter hook output priority 0; ${resets} }`;
+  const redirectChain = `chain lead { type nat hook output priority -100; ${redirects} }`;
+  const resetChain = `chain close { type filter hook output priority 0; ${resets} }`;
   const closeProxies = () => {
     for (const { proxy } of proxies) proxy.close();
   };
-  const table = `{ flags owner; ${lead}; ${close}; }`;
+  const table = `{ flags owner; ${redirectChain}; ${resetChain}; }`;
   const rules = await holdRules(`inet flotilla-fault-${id}`, table, network, workDir).catch((error) => {
     closeProxies();
     throw error;

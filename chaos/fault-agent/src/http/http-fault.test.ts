@@ -28,9 +28,9 @@ test("an in-flight request fails when the fault is healed, and the next one succ
   const running = await startHttpFault(deps, { fault: { ...fault, ...never }, tls: undefined, network: b.network });
   client.stdin!.write("\n");
   while (running.effect().hits === 0) await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));
-  const answer = output();
+  const response = output();
   await running.stop();
-  assert.equal(await answer, "ECONNRESET");
+  assert.equal(await response, "ECONNRESET");
   client.stdin!.write("\n");
   assert.equal(await output(), "hello");
 });

@@ -60,10 +60,10 @@ export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<R
 function intercept({ clock, id, workDir }: FaultDeps, { network, tls }: HttpTask, port: number): Interception {
   const proxy = new HttpProxy(port, clock, tls, connectIn(network, workDir));
   const rules = listenIn(network, workDir, proxy.server).then((proxyPort) => {
-    const lead = `chain lead { type nat hook prerouting priority -100; tcp dport ${port} redirect to :${proxyPort}; }`;
+    const redirectChain = `chain lead { type nat hook prerouting priority -100; tcp dport ${port} redirect to :${proxyPort}; }`;
     // Packets of redirected connections have the proxy's port here.
     const close = `chain close { type filter hook input priority 0; iifname != lo tcp dport ${port} reject with tcp reset; }`;
-    return holdRules(`inet flotilla-fault-${id}`, `{ flags owner; ${lead}; ${close}; }`, network, workDir);
+    return holdRules(`inet flotilla-fault-${id}`, `{ flags owner; ${redirectChain}; ${close}; }`, network, workDir);
   });
   return { proxy, tls, rules };
 }

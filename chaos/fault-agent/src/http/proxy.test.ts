@@ -29,7 +29,7 @@ const FAULT: HttpFault = {
 };
 
 /** Runs a JSON echo server behind a proxy with this fault. */
-async function behind(
+async function startProxy(
   fault: Partial<HttpFault>,
   use: (url: string, applied: AppliedFault, proxy: HttpProxy) => Promise<void>,
 ): Promise<void> {
@@ -71,7 +71,7 @@ test("matching requests are modified, and others pass through unchanged", async 
     hasBody: true,
   };
   const patch = { ...CHANGE, headers: [{ name: "X-Extra", value: "1" }], body: '{"y":null,"z":3}', hasBody: true };
-  await behind({ path: "/api/*", method: "POST", replace, patch }, async (url, applied) => {
+  await startProxy({ path: "/api/*", method: "POST", replace, patch }, async (url, applied) => {
     const changed = JSON.parse((await send(`${url}/api/v1?a=1&b=1`, { method: "POST", body: "old" })).body);
     assert.deepEqual(changed, { method: "PUT", url: "/new?a=2&b=1", extra: "1", body: '{"x":1,"z":3}' });
     const same = JSON.parse((await send(`${url}/other`, { method: "POST", body: "old" })).body);
@@ -82,16 +82,16 @@ test("matching requests are modified, and others pass through unchanged", async 
 
 test("responses get another code and body, if they match", async () => {
   const replace = { ...CHANGE, code: 503, body: btoa("broken"), hasBody: true };
-  await behind({ responses: true, code: 200, responseHeaders: { "X-App": "yes" }, replace }, async (url) => {
+  await startProxy({ responses: true, code: 200, responseHeaders: { "X-App": "yes" }, replace }, async (url) => {
     const { status, body, headers } = await send(url);
     assert.deepEqual([status, body, headers.get("x-app")], [503, "broken", "yes"]);
   });
-  await behind({ responses: true, code: 404, replace }, async (url) => assert.equal((await send(url)).status, 200));
+  await startProxy({ responses: true, code: 404, replace }, async (url) => assert.equal((await send(url)).status, 200));
 });
 
 test("several faults on one port all apply, and are healed independently", async () => {
   const patching = (body: string) => ({ responses: true, patch: { ...CHANGE, body, hasBody: true } });
-  await behind(patching('{"first":1,"url":null}'), async (url, first, proxy) => {
+  await startProxy(patching('{"first":1,"url":null}'), async (url, first, proxy) => {
     proxy.add({ ...FAULT, ...patching('{"second":2}') });
     const abort = proxy.add({ ...FAULT, path: "/abort", abort: true });
     assert.deepEqual(JSON.parse((await send(url)).body), { method: "GET", body: "", first: 1, second: 2 });
@@ -104,8 +104,8 @@ test("several faults on one port all apply, and are healed independently", async
 });
 
 test("requests are aborted or delayed", async () => {
-  await behind({ abort: true }, async (url) => assert.rejects(send(url)));
-  await behind({ delayMs: 100 }, async (url) => {
+  await startProxy({ abort: true }, async (url) => assert.rejects(send(url)));
+  await startProxy({ delayMs: 100 }, async (url) => {
     const start_ms = systemClock.monotonic();
     await send(url);
     assert.ok(systemClock.monotonic() - start_ms >= 95);
@@ -131,20 +131,20 @@ test("connections that don't use HTTP/1 are tunneled", async () => {
 
 test("the proxy terminates TLS and re-encrypts, if the pod's certificate is valid", async (t) => {
   const env = { now_ms: systemClock.now(), random: seededRandom(1) };
-  const front = createCa("front", env);
+  const frontend = createCa("front", env);
   const inner = createCa("inner", env);
   const server = { subject: { commonName: "web" }, altNames: ["web.example"], usages: ["server"] as const };
   const app = createTlsServer(issue(inner, server, env), (_, response) => response.end("secret")).listen(0, "127.0.0.1");
   await once(app, "listening");
   const fault = { ...FAULT, port: (app.address() as AddressInfo).port, responses: true, replace: { ...CHANGE, code: 503 } };
   const sendThrough = async (ca: string) => {
-    const proxy = new HttpProxy(fault.port, systemClock, { ...issue(front, server, env), ca });
+    const proxy = new HttpProxy(fault.port, systemClock, { ...issue(frontend, server, env), ca });
     proxy.add(fault);
     proxy.server.listen(0, "127.0.0.1");
     await once(proxy.server, "listening");
     t.after(() => proxy.close());
     const { port } = proxy.server.address() as AddressInfo;
-    const request = get({ host: "127.0.0.1", port, ca: front.cert, servername: "web.example", agent: false });
+    const request = get({ host: "127.0.0.1", port, ca: frontend.cert, servername: "web.example", agent: false });
     const [response] = (await once(request, "response")) as [IncomingMessage];
     return [response.statusCode, await text(response)];
   };
@@ -153,7 +153,7 @@ test("the proxy terminates TLS and re-encrypts, if the pod's certificate is vali
     app.closeAllConnections();
   });
   assert.deepEqual(await sendThrough(inner.cert), [503, "secret"]);
-  const [code, why] = await sendThrough(front.cert);
+  const [code, why] = await sendThrough(frontend.cert);
   assert.equal(code, 502);
   assert.match(String(why), /unable to verify/);
 });

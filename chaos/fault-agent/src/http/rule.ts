@@ -20,5 +20,5 @@ export interface Message {
 export const matchesResponse = ({ code, responseHeaders }: HttpFault, statusCode: number, headers: Headers): boolean =>
   (code === 0 || code === statusCode) && hasHeaders(headers, responseHeaders);
 
-const hasHeaders = (headers: Headers, wanted: Readonly<Record<string, string>>): boolean =>
-  Object.entries(wanted).every(([name, value]) => [headers[name.toLowerCase()]].flat().includes(value));
+const hasHeaders = (headers: Headers, expected: Readonly<Record<string, string>>): boolean =>
+  Object.entries(expected).every(([name, value]) => [headers[name.toLowerCase()]].flat().includes(value));

@@ -44,7 +44,8 @@ test("every packet is delayed, and jitter preserves the order", () => {
 
 test("the configured fraction of packets is lost, duplicated and corrupted", () => {
   assert.equal(send(100, { lossPermille: 1000 }).arrived.length, 0);
-  const near = (value: number, wanted: number) => assert.ok(Math.abs(value - wanted) < wanted / 4, `${value} is not near ${wanted}`);
+  const near = (value: number, expected: number) =>
+    assert.ok(Math.abs(value - expected) < expected / 4, `${value} is not near ${expected}`);
   near(send(4000, { lossPermille: 100 }).counts["lost"]!, 400);
   near(send(4000, {}, { duplicatePermille: 100 }).arrived.length - 4000, 400);
   near(send(4000, {}, { corruptPermille: 100 }).arrived.filter(({ isDamaged }) => isDamaged).length, 400);

@@ -27,17 +27,17 @@ const inContainer = ({ cgroups }: StressedContainer, oomScoreAdj: number): Step[
 ];
 
 /** Holds memory and does nothing else. Node would need more memory than small containers have. */
-export const memoryProgram = (container: StressedContainer, bytes: number, oomScoreAdj: number): Step[] => [
+export const memoryStressSteps = (container: StressedContainer, bytes: number, oomScoreAdj: number): Step[] => [
   ...inContainer(container, oomScoreAdj),
   call("mmap", 0, bytes, PROT_READ_WRITE, MAP_FILLED, -1, 0),
   call("ppoll", 0, 0, 0, 0, 0),
 ];
 
-export const cpuProgram = (container: StressedContainer): Step[] => [...inContainer(container, 0), ...execute("/bin/sh", "")];
+export const cpuStressSteps = (container: StressedContainer): Step[] => [...inContainer(container, 0), ...execute("/bin/sh", "")];
 export const CPU_ARGUMENTS = ["/bin/sh", "-c", "while :; do :; done"];
 
 /** Builds and runs a binary that makes these system calls. Its file is deleted once it has started. */
-export function startProgram(path: string, steps: readonly Step[], args: readonly string[]): ChildProcess {
+export function spawnStressor(path: string, steps: readonly Step[], args: readonly string[]): ChildProcess {
   writeFileSync(path, buildProgram(process.arch, steps, NO_DESCRIPTOR), { mode: 0o700 });
   const child = spawn(path, args, { stdio: "ignore" });
   child.once("spawn", () => rmSync(path, { force: true })).once("error", () => rmSync(path, { force: true }));

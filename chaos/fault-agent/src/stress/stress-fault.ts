@@ -3,7 +3,7 @@ import type { Step } from "@flotilla/linux/launcher/program.ts";
 import type { StressFault } from "@flotilla/rpc/control";
 import type { StressedContainer, StressTask } from "@flotilla/rpc/control/agent";
 import type { FaultDeps, RunningFault } from "../agent.ts";
-import { CPU_ARGUMENTS, cpuProgram, memoryProgram, startProgram } from "./programs.ts";
+import { CPU_ARGUMENTS, cpuStressSteps, memoryStressSteps, spawnStressor } from "./programs.ts";
 import { Worker } from "./worker.ts";
 
 /** The kernel counts CPU time in units of USER_HZ, which is 100 on all platforms that Node runs on. */
@@ -18,15 +18,15 @@ export async function startStressFault({ clock, id, workDir }: FaultDeps, task: 
   const workers = task.containers.flatMap((container, c) => {
     const bytes = Math.floor(memoryOf(fault, container) / fault.memoryWorkers);
     const start = (name: string, steps: readonly Step[], args: readonly string[] = []) =>
-      startProgram(join(workDir, `stress-${id}-${c}-${name}`), steps, args);
+      spawnStressor(join(workDir, `stress-${id}-${c}-${name}`), steps, args);
     return [
       ...repeat(
         fault.cpuWorkers,
-        (i) => new Worker(clock, () => start(`cpu-${i}`, cpuProgram(container), CPU_ARGUMENTS), fault.cpuLoadPercent / 100),
+        (i) => new Worker(clock, () => start(`cpu-${i}`, cpuStressSteps(container), CPU_ARGUMENTS), fault.cpuLoadPercent / 100),
       ),
       ...repeat(
         fault.memoryWorkers,
-        (i) => new Worker(clock, () => start(`memory-${i}`, memoryProgram(container, bytes, fault.oomScoreAdj)), 1),
+        (i) => new Worker(clock, () => start(`memory-${i}`, memoryStressSteps(container, bytes, fault.oomScoreAdj)), 1),
       ),
     ];
   });

@@ -5,13 +5,13 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { readExperiment } from "../experiment/read.ts";
 import { APP_ACTIONS, findApps } from "./app.ts";
-import { create, type Given } from "./wizard.ts";
+import { create, type FlagValues } from "./wizard.ts";
 
 /**
  * The namespace "shop" has a Deployment "frontend" behind the Service "web", and a StatefulSet behind the headless Service "db". No
  * workload manages the pods of "lonely".
  */
-async function experiment(given: Given, typed?: string[]) {
+async function experiment(provided: FlagValues, typed?: string[]) {
   const api = new FakeApiClient(new FakeClock());
   const seed = (type: ResourceType<any>, name: string, spec: object) =>
     api.seed(type as ResourceType<KubeObject>, { metadata: { name, namespace: "shop" }, spec } as KubeObject);
@@ -30,13 +30,13 @@ async function experiment(given: Given, typed?: string[]) {
     questions.push(question);
     return typed!.shift()!;
   };
-  const { name, text, note } = await create(given, typed && prompt, (namespace) => findApps(api, namespace));
+  const { name, text, note } = await create(provided, typed && prompt, (namespace) => findApps(api, namespace));
   return { name, note, questions, spec: readExperiment(text, "new.yaml").spec };
 }
 
 const web = { target: "app", namespace: "shop", app: "web" };
 
-test("every way to break an application is a valid experiment", async () => {
+test("every application fault produces a valid experiment", async () => {
   for (const action of APP_ACTIONS) assert.equal((await experiment({ ...web, action })).name, `web-${action}`);
 });
 

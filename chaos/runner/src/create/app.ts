@@ -103,9 +103,9 @@ export async function findApps(api: ApiClient, namespace: string): Promise<Recor
     return [{ name, text: `Service ${name}`, namespace, labels: selector, workloads: behind, http: httpPortOf(service) }];
   });
   const byWorkload = workloads.map(({ workload, labels }): App => {
-    const own = services.filter(({ workloads }) => workloads.includes(workload));
+    const selectingServices = services.filter(({ workloads }) => workloads.includes(workload));
     const { kind, name } = workload;
-    return { name, text: `${kind} ${name}`, namespace, labels, workloads: [workload], http: onlyHttpPort(own) };
+    return { name, text: `${kind} ${name}`, namespace, labels, workloads: [workload], http: onlyHttpPort(selectingServices) };
   });
   return Object.fromEntries([...byWorkload, ...services].map((app) => [app.name, app]));
 }
@@ -126,11 +126,11 @@ export function describeApp({ text, http }: App, path: string): string {
 
 function requestsTo({ service, port, isDefault }: HttpPort, namespace: string, path: string): object {
   const http = isDefault ? { service: { namespace, name: service, path } } : { url: `http://${service}.${namespace}.svc:${port}${path}` };
-  // With fewer clients, it could happen that none of them uses the pod which is hit.
+  // With fewer clients, none of them might be connected to the targeted pod.
   return { name: "customers", clients: 10, perSecond: 50, http };
 }
 
-/** Writes an experiment that breaks one pod of an application, while others use it. */
+/** Generates an experiment that injects a fault into one pod of an application under load. */
 export function composeApp({ name, app, path, action, lasting, gap, recovery }: AppAnswers): string {
   const { namespace, labels, workloads, http } = app;
   const { happens } = ACTIONS[action]!;

@@ -97,7 +97,7 @@ const workflow = (lasting: string, templateType: string, field: string, spec: ob
   templates: [{ name: "break", templateType, ...(lasting ? { deadline: lasting } : {}), [field]: spec }],
 });
 
-/** Breaks one of the selected pods. */
+/** Injects a fault into one of the selected pods. */
 export function podFault(action: string, lasting: string, selector: object): object {
   const selected = { mode: "one", selector };
   switch (action) {

@@ -11,7 +11,7 @@ export class AnswerError extends Error {
 const DURATION = /^(\d+(\.\d+)?(ms|s|m|h))+$/;
 const NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
-/** The flags of `flotilla chaos new`, by what they answer. */
+/** The flags of `flotilla chaos new`, by the field that they set. */
 const FLAGS = {
   name: "--experiment",
   target: "--break",
@@ -25,79 +25,79 @@ const FLAGS = {
   gap: "--gap",
 };
 
-export type Given = Partial<Record<keyof typeof FLAGS, string>>;
+export type FlagValues = Partial<Record<keyof typeof FLAGS, string>>;
 
 /**
- * Completes the answers that were given by flags, and writes the experiment.
+ * Prompts for the values that no flag provides, and generates the experiment.
  * @param findApps finds the applications of a namespace
  * @throws AnswerError if an answer is invalid, or missing in non-interactive mode
  */
-export async function create(given: Given, prompt: Prompt, findApps: (namespace: string) => Promise<Record<string, App>>) {
+export async function create(provided: FlagValues, prompt: Prompt, findApps: (namespace: string) => Promise<Record<string, App>>) {
   const targets = { ...TARGETS, app: { text: "your own application" } };
-  const target = await choose("What do you want to break?", FLAGS.target, given.target, targets, prompt);
+  const target = await choose("What do you want to break?", FLAGS.target, provided.target, targets, prompt);
   const unsupported = target === "app" ? (["load"] as const) : (["namespace", "app", "path", "gap"] as const);
   for (const name of unsupported)
-    if (given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} cannot be used with --break ${target}`);
+    if (provided[name] !== undefined) throw new AnswerError(`${FLAGS[name]} cannot be used with --break ${target}`);
   if (target !== "app") {
-    const answers = await complete({ ...given, target }, prompt);
+    const answers = await complete({ ...provided, target }, prompt);
     return { name: answers.name, text: compose(answers), note: "" };
   }
-  const answers = await completeApp(given, prompt, findApps);
+  const answers = await completeApp(provided, prompt, findApps);
   return { name: answers.name, text: composeApp(answers), note: describeApp(answers.app, answers.path) };
 }
 
-async function completeApp(given: Given, prompt: Prompt, findApps: Parameters<typeof create>[2]): Promise<AppAnswers> {
-  const namespace = await text("Which namespace is it in?", FLAGS.namespace, given.namespace, "default", NAME, prompt);
+async function completeApp(provided: FlagValues, prompt: Prompt, findApps: Parameters<typeof create>[2]): Promise<AppAnswers> {
+  const namespace = await text("Which namespace is it in?", FLAGS.namespace, provided.namespace, "default", NAME, prompt);
   const apps = await findApps(namespace);
   if (Object.keys(apps).length === 0) {
     throw new AnswerError(`the namespace ${namespace} has no workload, and no Service that selects pods`);
   }
-  const app = apps[await choose("Which one?", FLAGS.app, given.app, apps, prompt)]!;
+  const app = apps[await choose("Which one?", FLAGS.app, provided.app, apps, prompt)]!;
   const whyNoHttp = "whyNot" in app.http ? app.http.whyNot : undefined;
   for (const name of ["path", "gap"] as const) {
-    if (whyNoHttp && given[name] !== undefined) throw new AnswerError(`${FLAGS[name]} needs HTTP requests, but ${whyNoHttp}`);
+    if (whyNoHttp && provided[name] !== undefined) throw new AnswerError(`${FLAGS[name]} needs HTTP requests, but ${whyNoHttp}`);
   }
-  const path = whyNoHttp ? "" : await text("Which HTTP path do its clients request?", FLAGS.path, given.path, "/", /^\/\S*$/, prompt);
-  const { action, lasting } = await completeFault(given, APP_ACTIONS, "Which fault should be injected into one of its pods?", prompt);
+  const path = whyNoHttp ? "" : await text("Which HTTP path do its clients request?", FLAGS.path, provided.path, "/", /^\/\S*$/, prompt);
+  const { action, lasting } = await completeFault(provided, APP_ACTIONS, "Which fault should be injected into one of its pods?", prompt);
   const gap = whyNoHttp
     ? ""
-    : await text("What is the longest acceptable outage for clients?", FLAGS.gap, given.gap, "5s", DURATION, prompt);
-  const end = await completeEnd(given, `${app.name.replaceAll(".", "-")}-${action}`, prompt);
+    : await text("What is the longest acceptable outage for clients?", FLAGS.gap, provided.gap, "5s", DURATION, prompt);
+  const end = await completeRecoveryAndName(provided, `${app.name.replaceAll(".", "-")}-${action}`, prompt);
   return { app, path, action, lasting, gap, ...end };
 }
 
 /** Completes the answers for a cluster component. @throws AnswerError */
-export async function complete(given: Partial<Answers>, prompt: Prompt): Promise<Answers> {
-  const target = await choose("What do you want to break?", FLAGS.target, given.target, TARGETS, prompt);
-  const fault = await completeFault(given, TARGETS[target]!.actions, "How?", prompt);
+export async function complete(provided: Partial<Answers>, prompt: Prompt): Promise<Answers> {
+  const target = await choose("What do you want to break?", FLAGS.target, provided.target, TARGETS, prompt);
+  const fault = await completeFault(provided, TARGETS[target]!.actions, "How?", prompt);
   const load = await choose(
     "Which load should run during the experiment?",
     FLAGS.load,
-    given.load ?? (prompt ? undefined : "writes"),
+    provided.load ?? (prompt ? undefined : "writes"),
     LOADS,
     prompt,
   );
-  return { target, ...fault, load, ...(await completeEnd(given, `${target}-${fault.action}`, prompt)) };
+  return { target, ...fault, load, ...(await completeRecoveryAndName(provided, `${target}-${fault.action}`, prompt)) };
 }
 
-async function completeFault(given: Given, actions: readonly string[], question: string, prompt: Prompt) {
+async function completeFault(provided: FlagValues, actions: readonly string[], question: string, prompt: Prompt) {
   const possible = Object.fromEntries(actions.map((name) => [name, ACTIONS[name]!]));
-  const action = await choose(question, FLAGS.action, given.action, possible, prompt);
+  const action = await choose(question, FLAGS.action, provided.action, possible, prompt);
   const { lasts } = ACTIONS[action]!;
-  if (!lasts && given.lasting !== undefined)
+  if (!lasts && provided.lasting !== undefined)
     throw new AnswerError(`${FLAGS.lasting} cannot be used with --how ${action}, which is instantaneous`);
-  return { action, lasting: lasts ? await text("For how long?", FLAGS.lasting, given.lasting, "10s", DURATION, prompt) : "" };
+  return { action, lasting: lasts ? await text("For how long?", FLAGS.lasting, provided.lasting, "10s", DURATION, prompt) : "" };
 }
 
-async function completeEnd(given: Given, defaultName: string, prompt: Prompt) {
-  const recovery = await text("What is the maximum recovery time?", FLAGS.recovery, given.recovery, "1m", DURATION, prompt);
-  return { recovery, name: await text("What is the experiment called?", FLAGS.name, given.name, defaultName, NAME, prompt) };
+async function completeRecoveryAndName(provided: FlagValues, defaultName: string, prompt: Prompt) {
+  const recovery = await text("What is the maximum recovery time?", FLAGS.recovery, provided.recovery, "1m", DURATION, prompt);
+  return { recovery, name: await text("What is the experiment called?", FLAGS.name, provided.name, defaultName, NAME, prompt) };
 }
 
 async function choose(
   question: string,
   flag: string,
-  given: string | undefined,
+  provided: string | undefined,
   choices: Readonly<Record<string, { text: string }>>,
   prompt: Prompt,
 ) {
@@ -106,9 +106,9 @@ async function choose(
     .map(([name, { text }], i) => `  ${i + 1}. ${text} (${name})\n`)
     .join("");
   const pick = (answer: string) => (names.includes(answer) ? answer : names[Number(answer) - 1]);
-  if (given !== undefined) {
-    if (names.includes(given)) return given;
-    throw new AnswerError(`${flag} can't be "${given}" here; use ${names.join(", ")}`);
+  if (provided !== undefined) {
+    if (names.includes(provided)) return provided;
+    throw new AnswerError(`${flag} can't be "${provided}" here; use ${names.join(", ")}`);
   }
   if (!prompt) throw new AnswerError(`specify ${flag} with one of ${names.join(", ")}`);
   for (;;) {
@@ -120,13 +120,13 @@ async function choose(
 async function text(
   question: string,
   flag: string,
-  given: string | undefined,
+  provided: string | undefined,
   defaultValue: string,
-  form: RegExp,
+  pattern: RegExp,
   prompt: Prompt,
 ): Promise<string> {
-  const value = given ?? (prompt ? (await prompt(`${question} [${defaultValue}]: `)).trim() || defaultValue : defaultValue);
-  if (form.test(value)) return value;
-  if (given !== undefined || !prompt) throw new AnswerError(`${flag} can't be "${value}"`);
-  return text(question, flag, undefined, defaultValue, form, prompt);
+  const value = provided ?? (prompt ? (await prompt(`${question} [${defaultValue}]: `)).trim() || defaultValue : defaultValue);
+  if (pattern.test(value)) return value;
+  if (provided !== undefined || !prompt) throw new AnswerError(`${flag} can't be "${value}"`);
+  return text(question, flag, undefined, defaultValue, pattern, prompt);
 }

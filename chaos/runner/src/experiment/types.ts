@@ -58,7 +58,7 @@ export interface HttpTarget {
   status: number;
 }
 
-/** A Service that is reached from the host, as with `flotilla service NAME --url`. */
+/** A Service that is accessed from the host, as with `flotilla service NAME --url`. */
 export interface ServicePort {
   namespace: string;
   name: string;

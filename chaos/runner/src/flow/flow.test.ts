@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { FieldErrors } from "@flotilla/api";
 import { expressionError, holds } from "./branches.ts";
 import { planSchedule } from "./plan-schedule.ts";
-import { advance, begin, isTrue, matchesStatus, nextCheck_ms, type Outcome } from "./status-check.ts";
+import { advance, initialStatus, isTrue, matchesStatus, nextCheck_ms, type Outcome } from "./status-check.ts";
 import type { ScheduleSpec, StatusCheckSpec } from "./types.ts";
 import { validateWorkflow } from "./validate.ts";
 
@@ -51,9 +51,9 @@ const check = (spec: Partial<StatusCheckSpec>): StatusCheckSpec => ({
 });
 
 /** Checks every ten seconds until the check is completed, and returns why, and how often it was checked. */
-function play(spec: Partial<StatusCheckSpec>, outcomes: string): [string, number] {
+function runChecks(spec: Partial<StatusCheckSpec>, outcomes: string): [string, number] {
   const full = check(spec);
-  let status = begin(at("00:00:00"));
+  let status = initialStatus(at("00:00:00"));
   for (const letter of outcomes) {
     const due_ms = nextCheck_ms(full, status);
     if (due_ms === undefined) break;
@@ -65,16 +65,16 @@ function play(spec: Partial<StatusCheckSpec>, outcomes: string): [string, number
 }
 
 test("a status check completes at a threshold or after its duration", () => {
-  assert.deepEqual(play({}, "--+++"), ["StatusCheckSuccessThresholdExceed", 3]);
-  assert.deepEqual(play({}, "---+"), ["StatusCheckFailureThresholdExceed", 3]);
-  assert.deepEqual(play({ successThreshold: 2 }, "+-+++"), ["StatusCheckSuccessThresholdExceed", 4]);
-  assert.deepEqual(play({ mode: "Continuous" }, "+++++"), ["", 5]);
-  assert.deepEqual(play({ mode: "Continuous", duration: "20s" }, "+++++"), ["StatusCheckDurationExceed", 3]);
-  assert.deepEqual(play({ recordsHistoryLimit: 1 }, "---"), ["StatusCheckFailureThresholdExceed", 3]);
+  assert.deepEqual(runChecks({}, "--+++"), ["StatusCheckSuccessThresholdExceed", 3]);
+  assert.deepEqual(runChecks({}, "---+"), ["StatusCheckFailureThresholdExceed", 3]);
+  assert.deepEqual(runChecks({ successThreshold: 2 }, "+-+++"), ["StatusCheckSuccessThresholdExceed", 4]);
+  assert.deepEqual(runChecks({ mode: "Continuous" }, "+++++"), ["", 5]);
+  assert.deepEqual(runChecks({ mode: "Continuous", duration: "20s" }, "+++++"), ["StatusCheckDurationExceed", 3]);
+  assert.deepEqual(runChecks({ recordsHistoryLimit: 1 }, "---"), ["StatusCheckFailureThresholdExceed", 3]);
 });
 
 test("the duration also expires between checks", () => {
-  const status = advance(check({ duration: "5s" }), begin(at("00:00:00")), undefined, at("00:00:05"));
+  const status = advance(check({ duration: "5s" }), initialStatus(at("00:00:00")), undefined, at("00:00:05"));
   assert.ok(isTrue(status, "Completed") && !isTrue(status, "SuccessThresholdExceed"));
 });
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type End, planWorkflow, type Step, type Work } from "./plan.ts";
+import { type EndReason, planWorkflow, type Step, type Work } from "./plan.ts";
 import type { Template } from "./types.ts";
 
 /** A workflow whose plans are applied immediately. Deadlines are in seconds. */
-class Play {
+class WorkflowDriver {
   now = 0;
   isAborted = false;
   readonly templates: Template[];
@@ -49,7 +49,7 @@ class Play {
     return [...this.work.values()].filter(({ needsCleanup: isThere }) => isThere).length;
   }
 
-  get end(): End | undefined {
+  get end(): EndReason | undefined {
     return this.steps[0]!.end;
   }
 }
@@ -57,52 +57,62 @@ class Play {
 const fault = (name: string, deadline?: string): Template => ({ name, templateType: "PodChaos", ...(deadline ? { deadline } : {}) });
 
 test("steps of Serial run sequentially, and each fault is healed at its deadline", () => {
-  const play = new Play([
+  const driver = new WorkflowDriver([
     { name: "all", templateType: "Serial", children: ["a", "wait", "b"] },
     fault("a", "10s"),
     { name: "wait", templateType: "Suspend", deadline: "5s" },
     fault("b", "10s"),
   ]);
-  assert.deepEqual([play.pass(0).running, play.faults], [["all", "a"], 1]);
-  assert.deepEqual([play.pass(10).running, play.faults], [["all", "wait"], 0]);
-  assert.deepEqual([play.pass(5).running, play.faults, play.end], [["all", "b"], 1, undefined]);
-  assert.deepEqual([play.pass(10).running, play.faults, play.end], [[], 0, "Accomplished"]);
+  assert.deepEqual([driver.pass(0).running, driver.faults], [["all", "a"], 1]);
+  assert.deepEqual([driver.pass(10).running, driver.faults], [["all", "wait"], 0]);
+  assert.deepEqual([driver.pass(5).running, driver.faults, driver.end], [["all", "b"], 1, undefined]);
+  assert.deepEqual([driver.pass(10).running, driver.faults, driver.end], [[], 0, "Accomplished"]);
 });
 
 test("steps of Parallel run concurrently, and end with their parent", () => {
-  const play = new Play([{ name: "all", templateType: "Parallel", children: ["a", "b"], deadline: "10s" }, fault("a"), fault("b", "5s")]);
-  assert.deepEqual([play.pass(0).running, play.faults], [["all", "a", "b"], 2]);
-  assert.deepEqual([play.pass(5).running, play.faults], [["all", "a"], 1]);
-  assert.deepEqual([play.pass(5).running, play.faults, play.end], [[], 0, "DeadlineExceed"]);
-  assert.equal(play.step("a").end, "DeadlineExceed");
+  const driver = new WorkflowDriver([
+    { name: "all", templateType: "Parallel", children: ["a", "b"], deadline: "10s" },
+    fault("a"),
+    fault("b", "5s"),
+  ]);
+  assert.deepEqual([driver.pass(0).running, driver.faults], [["all", "a", "b"], 2]);
+  assert.deepEqual([driver.pass(5).running, driver.faults], [["all", "a"], 1]);
+  assert.deepEqual([driver.pass(5).running, driver.faults, driver.end], [[], 0, "DeadlineExceed"]);
+  assert.equal(driver.step("a").end, "DeadlineExceed");
 });
 
 test("a fault that has finished completes before its deadline", () => {
-  const play = new Play([{ name: "all", templateType: "Serial", children: ["a", "b"] }, fault("a"), fault("b", "5s")]).pass(0);
-  Object.assign(play.work.get(play.step("a").name)!, { end: "Accomplished" });
-  assert.deepEqual(play.pass(0).running, ["all", "b"]);
+  const driver = new WorkflowDriver([{ name: "all", templateType: "Serial", children: ["a", "b"] }, fault("a"), fault("b", "5s")]).pass(0);
+  Object.assign(driver.work.get(driver.step("a").name)!, { end: "Accomplished" });
+  assert.deepEqual(driver.pass(0).running, ["all", "b"]);
 });
 
 test("the outcome of a task decides what follows", () => {
-  const play = new Play([{ name: "ask", templateType: "Task" }, fault("good", "1s"), fault("bad", "1s")]);
-  assert.deepEqual(play.pass(0).running, ["ask"]);
-  Object.assign(play.work.get(play.step("ask").name)!, { end: "Accomplished", next: ["bad"] });
-  assert.deepEqual(play.pass(0).running, ["ask", "bad"]);
-  assert.deepEqual([play.pass(1).running, play.end], [[], "Accomplished"]);
+  const driver = new WorkflowDriver([{ name: "ask", templateType: "Task" }, fault("good", "1s"), fault("bad", "1s")]);
+  assert.deepEqual(driver.pass(0).running, ["ask"]);
+  Object.assign(driver.work.get(driver.step("ask").name)!, { end: "Accomplished", next: ["bad"] });
+  assert.deepEqual(driver.pass(0).running, ["ask", "bad"]);
+  assert.deepEqual([driver.pass(1).running, driver.end], [[], "Accomplished"]);
 });
 
 test("an abort stops all steps, and no new ones start", () => {
   const parallel = { name: "two", templateType: "Parallel", children: ["a", "b"] };
-  const play = new Play([{ name: "all", templateType: "Serial", children: ["two", "c"] }, parallel, fault("a"), fault("b"), fault("c")]);
-  assert.equal(play.pass(0).faults, 2);
-  play.isAborted = true;
-  assert.deepEqual([play.pass(0).running, play.faults, play.end], [[], 0, "Aborted"]);
-  assert.equal(play.step("c"), undefined);
+  const driver = new WorkflowDriver([
+    { name: "all", templateType: "Serial", children: ["two", "c"] },
+    parallel,
+    fault("a"),
+    fault("b"),
+    fault("c"),
+  ]);
+  assert.equal(driver.pass(0).faults, 2);
+  driver.isAborted = true;
+  assert.deepEqual([driver.pass(0).running, driver.faults, driver.end], [[], 0, "Aborted"]);
+  assert.equal(driver.step("c"), undefined);
 });
 
 test("a status check that fails can abort the workflow", () => {
   const check = { name: "check", templateType: "StatusCheck" };
-  const play = new Play([{ name: "all", templateType: "Parallel", children: ["a", "check"] }, fault("a"), check]).pass(0);
-  Object.assign(play.work.get(play.step("check").name)!, { end: "Aborted" });
-  assert.deepEqual([play.pass(0).running, play.faults, play.end], [[], 0, "Aborted"]);
+  const driver = new WorkflowDriver([{ name: "all", templateType: "Parallel", children: ["a", "check"] }, fault("a"), check]).pass(0);
+  Object.assign(driver.work.get(driver.step("check").name)!, { end: "Aborted" });
+  assert.deepEqual([driver.pass(0).running, driver.faults, driver.end], [[], 0, "Aborted"]);
 });

@@ -1,8 +1,8 @@
 import { shortHash } from "./short-hash.ts";
 import type { Workflow } from "./types.ts";
 
-/** Why a step has ended. The names are those of Chaos Mesh. */
-export type End = "Accomplished" | "DeadlineExceed" | "Aborted";
+/** Why a step has terminated. The names match Chaos Mesh's conditions. */
+export type EndReason = "Accomplished" | "DeadlineExceed" | "Aborted";
 
 /** A workflow step that has started. `run/workflow.ts` keeps steps in memory, and `objects/workflow/` stores them as WorkflowNodes. */
 export interface Step {
@@ -17,7 +17,7 @@ export interface Step {
   /** Its deadline, on the same clock as `now_ms`. */
   deadline_ms: number | undefined;
   /** Set once the step has ended and its work is cleaned up. */
-  end: End | undefined;
+  end: EndReason | undefined;
 }
 
 /** What a step does apart from containing others: a fault, a schedule, a status check or a task. */
@@ -59,7 +59,7 @@ export interface WorkflowPlan {
   /** Steps whose work has to be stopped. */
   stop: Step[];
   /** All started steps, parents first. `end` is set if the step has ended or has to end now. */
-  steps: { step: Step; children: readonly StepSlot[]; end: End | undefined }[];
+  steps: { step: Step; children: readonly StepSlot[]; end: EndReason | undefined }[];
   /** The next deadline. */
   next_ms: number | undefined;
 }
@@ -77,17 +77,17 @@ export function planWorkflow({ workflow, uid, steps, work, isAborted, now_ms }: 
   const entry = slotOf(workflow.entry, undefined, 0);
   const plan: WorkflowPlan = { entry, begin: [], start: [], stop: [], steps: [], next_ms: undefined };
   if (!entry.step) return { ...plan, begin: [entry] };
-  const allEnd = isAborted || steps.some(({ end }) => end === "Aborted");
-  const visit = (step: Step, above: End | undefined) => {
-    const own = work.get(step.name);
-    const children = (own?.next ?? step.children).map((template, i) => slotOf(template, step, i));
-    const end = step.end ?? above ?? (allEnd ? "Aborted" : endOf(step, own, children, now_ms));
+  const isAborting = isAborted || steps.some(({ end }) => end === "Aborted");
+  const visit = (step: Step, parentEndReason: EndReason | undefined) => {
+    const stepWork = work.get(step.name);
+    const children = (stepWork?.next ?? step.children).map((template, i) => slotOf(template, step, i));
+    const end = step.end ?? parentEndReason ?? (isAborting ? "Aborted" : endReasonOf(step, stepWork, children, now_ms));
     plan.steps.push({ step, children, end });
     if (end) {
-      if (own?.needsCleanup) plan.stop.push(step);
+      if (stepWork?.needsCleanup) plan.stop.push(step);
     } else {
       if (step.deadline_ms !== undefined) plan.next_ms = Math.min(plan.next_ms ?? step.deadline_ms, step.deadline_ms);
-      if (!own && hasWork(step)) plan.start.push(step);
+      if (!stepWork && hasWork(step)) plan.start.push(step);
       plan.begin.push(...nextOf(step, children));
     }
     for (const child of children) if (child.step) visit(child.step, end === "Accomplished" ? undefined : end);
@@ -98,7 +98,7 @@ export function planWorkflow({ workflow, uid, steps, work, isAborted, now_ms }: 
 
 export const hasWork = ({ type }: Step): boolean => !["Serial", "Parallel", "Suspend"].includes(type);
 
-function endOf(step: Step, work: Work | undefined, children: readonly StepSlot[], now_ms: number): End | undefined {
+function endReasonOf(step: Step, work: Work | undefined, children: readonly StepSlot[], now_ms: number): EndReason | undefined {
   if (step.deadline_ms !== undefined && now_ms >= step.deadline_ms) return "DeadlineExceed";
   if (step.type === "Suspend" || !children.every((child) => child.step?.end)) return undefined;
   return hasWork(step) ? work?.end : "Accomplished";

@@ -169,8 +169,8 @@ export const TEMPLATE: JsonSchema = object(
     requires("deadline", "self.templateType == 'Suspend'", "for Suspend"),
     ...FIELDS_OF_TYPES.flatMap(({ field, types, optional }) => {
       const isOne = `self.templateType in [${types.map((type) => `'${type}'`).join(", ")}]`;
-      const refusal = forbids(field, `!(${isOne})`, `the templateType isn't ${types.join(" or ")}`);
-      return optional ? [refusal] : [requires(field, isOne, `for ${types.join(" and ")}`), refusal];
+      const forbidRule = forbids(field, `!(${isOne})`, `the templateType isn't ${types.join(" or ")}`);
+      return optional ? [forbidRule] : [requires(field, isOne, `for ${types.join(" and ")}`), forbidRule];
     }),
   ],
 );

@@ -8,7 +8,7 @@ export type Outcome = "Success" | "Failure";
 export interface StatusCheckStatus {
   startTime: string;
   completionTime?: string;
-  /** How often it was checked. */
+  /** The number of checks so far. */
   count: number;
   records: { startTime: string; outcome: Outcome }[];
   conditions: StatusCheckCondition[];
@@ -22,7 +22,7 @@ export interface StatusCheckCondition {
   lastTransitionTime: string;
 }
 
-export const begin = (now_ms: number): StatusCheckStatus => ({ startTime: rfc3339(now_ms), count: 0, records: [], conditions: [] });
+export const initialStatus = (now_ms: number): StatusCheckStatus => ({ startTime: rfc3339(now_ms), count: 0, records: [], conditions: [] });
 
 export const isTrue = ({ conditions }: StatusCheckStatus, type: StatusCheckCondition["type"]): boolean =>
   conditions.some((condition) => condition.type === type && condition.status === "True");
@@ -53,12 +53,12 @@ export function advance(
   // The thresholds apply to the latest records, so keep at least that many.
   const kept = Math.max(spec.recordsHistoryLimit, spec.failureThreshold, spec.successThreshold);
   const records = [...status.records, ...created].slice(-kept);
-  const inRow = (outcome: Outcome, wanted: number) =>
-    records.length >= wanted && records.slice(-wanted).every((record) => record.outcome === outcome);
-  const over = now_ms >= durationEnd_ms(spec, status);
-  const failed = inRow("Failure", spec.failureThreshold);
-  const succeeded = inRow("Success", spec.successThreshold);
-  const completed = over || failed || (spec.mode === "Synchronous" && succeeded);
+  const hasConsecutive = (outcome: Outcome, threshold: number) =>
+    records.length >= threshold && records.slice(-threshold).every((record) => record.outcome === outcome);
+  const expired = now_ms >= durationEnd_ms(spec, status);
+  const failed = hasConsecutive("Failure", spec.failureThreshold);
+  const succeeded = hasConsecutive("Success", spec.successThreshold);
+  const completed = expired || failed || (spec.mode === "Synchronous" && succeeded);
   const now = rfc3339(now_ms);
   const condition = (type: StatusCheckCondition["type"], holds: boolean, reason: string): StatusCheckCondition => {
     const before = findCondition(status.conditions, type);
@@ -71,7 +71,7 @@ export function advance(
       lastTransitionTime: transitionTime(before, value, now_ms),
     };
   };
-  const why = over ? "StatusCheckDurationExceed" : failed ? "StatusCheckFailureThresholdExceed" : "StatusCheckSuccessThresholdExceed";
+  const why = expired ? "StatusCheckDurationExceed" : failed ? "StatusCheckFailureThresholdExceed" : "StatusCheckSuccessThresholdExceed";
   return {
     startTime: status.startTime,
     ...(completed ? { completionTime: status.completionTime ?? now } : {}),
@@ -79,14 +79,14 @@ export function advance(
     records,
     conditions: [
       condition("Completed", completed, why),
-      condition("DurationExceed", over, "StatusCheckDurationExceed"),
+      condition("DurationExceed", expired, "StatusCheckDurationExceed"),
       condition("FailureThresholdExceed", failed, "StatusCheckFailureThresholdExceed"),
       condition("SuccessThresholdExceed", succeeded, "StatusCheckSuccessThresholdExceed"),
     ],
   };
 }
 
-/** Whether a response has the status that is wanted, which is a number such as "200" or a range such as "200-299". */
+/** Whether a status code matches the criteria: a single code such as "200", or a range such as "200-299". */
 export function matchesStatus(status: number, { statusCode }: StatusCheckSpec["http"]["criteria"]): boolean {
   const [low, high = low] = split(statusCode, "-");
   return status >= Number(low) && status <= Number(high);

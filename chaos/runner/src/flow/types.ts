@@ -2,7 +2,7 @@ import type { Pod } from "@flotilla/api";
 
 type PodSpec = NonNullable<Pod["spec"]>;
 
-/** The form of a Chaos Mesh Workflow. */
+/** The spec of a Chaos Mesh Workflow. */
 export interface Workflow {
   entry: string;
   templates: Template[];

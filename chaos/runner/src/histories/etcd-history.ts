@@ -116,7 +116,7 @@ export class EtcdHistory {
     return last.revision!;
   }
 
-  /** Retries on each member in turn. @throws the last error on timeout */
+  /** Retries on the members in round-robin order. @throws the last error on timeout */
   private withRetries(request: (attempt: number) => Promise<KvOutput>): Promise<KvOutput> {
     return retry(this.clock, { timeout_ms: RESPONSE_TIMEOUT_MS, interval_ms: RETRY_MS }, request);
   }

@@ -16,8 +16,8 @@ const ZONE = "topology.kubernetes.io/zone";
 const FIELDS = { zone: "zone-outage", requestsPerMinute: "throttle", volume: "stuck-detach" } as const;
 
 /**
- * Faults of the simulated cloud (`flotilla up --cloud`). This kind is Flotilla's own: Chaos Mesh only has provider-specific kinds, such as
- * AWSChaos, which need a cloud account.
+ * Faults of the simulated cloud (`flotilla up --cloud`). This kind is specific to Flotilla: Chaos Mesh only has provider-specific kinds,
+ * such as AWSChaos, which need a cloud account.
  */
 export const cloudChaos: FaultKind<CloudChaos> = {
   name: "CloudChaos",

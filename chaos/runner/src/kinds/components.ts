@@ -63,7 +63,7 @@ export const isStaticPod = ({ metadata }: Pod): boolean =>
   metadata.namespace === "kube-system" && metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 
 /** Selects pods with their own network namespace. @param why the error message for control plane components @throws NoTargetError */
-export function ordinaryPods(
+export function podNetworkTargets(
   targets: Choice & { selector: PodSelector },
   context: FaultContext,
   why: string,
@@ -78,9 +78,9 @@ export function ordinaryPods(
 
 /** @throws NoTargetError if the pod lacks one of these containers */
 export function requireContainers(pod: Pod, names: readonly string[]): void {
-  const own = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map(({ name }) => name);
-  const missing = names.find((name) => !own.includes(name));
-  if (missing !== undefined) throw new NoTargetError(`${idOf(pod)} has no container "${missing}"; it has ${own.join(", ")}`);
+  const containerNames = [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].map(({ name }) => name);
+  const missing = names.find((name) => !containerNames.includes(name));
+  if (missing !== undefined) throw new NoTargetError(`${idOf(pod)} has no container "${missing}"; it has ${containerNames.join(", ")}`);
 }
 
 const withLabel = (pod: Stored<Pod>, key: string, value: string): Stored<Pod> => ({

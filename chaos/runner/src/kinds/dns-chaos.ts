@@ -1,4 +1,4 @@
-import { ordinaryPods } from "./components.ts";
+import { podNetworkTargets } from "./components.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";
 import { choice, described, list, object } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
@@ -30,7 +30,7 @@ export const dnsChaos: FaultKind<DnsChaos> = {
   ),
   isInstant: () => false,
   injections: ({ action, patterns = [], ...targets }, context) =>
-    ordinaryPods(targets, context, "control plane components do not use cluster DNS").map(({ id, podRef }) => ({
+    podNetworkTargets(targets, context, "control plane components do not use cluster DNS").map(({ id, podRef }) => ({
       id,
       what: `DNS of ${id}`,
       hits: NOTHING_HIT,

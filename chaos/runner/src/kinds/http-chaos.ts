@@ -1,7 +1,7 @@
 import type { FieldErrors } from "@flotilla/api";
 import type { Rule } from "@flotilla/api/custom/structural.ts";
 import type { HttpChange, HttpFault, NameValue } from "@flotilla/rpc/control";
-import { ordinaryPods } from "./components.ts";
+import { podNetworkTargets } from "./components.ts";
 import { durationToMs } from "./duration.ts";
 import { type FaultKind, NOTHING_HIT } from "./fault-kind.ts";
 import { forbids } from "./rules.ts";
@@ -118,7 +118,7 @@ export const httpChaos: FaultKind<HttpChaos> = {
   },
   isInstant: () => false,
   injections: (spec, context) =>
-    ordinaryPods(
+    podNetworkTargets(
       spec,
       context,
       "HTTP faults cannot target control plane components, because their clients use HTTP/2 and their own certificates",

@@ -21,8 +21,8 @@ interface PhysicalMachineChaos extends Choice, MachineNetwork {
 const LOST = new Set<PhysicalMachineChaos["action"]>(["power-off", "pause", "network-down", "network-partition"]);
 
 /**
- * Faults of whole nodes. The actions "power-off", "pause", "certificate-expired" and "stale-reads" are Flotilla's own, since Chaos Mesh has
- * no equivalents.
+ * Node-level faults. The actions "power-off", "pause", "certificate-expired" and "stale-reads" are specific to Flotilla; Chaos Mesh has no
+ * equivalents.
  */
 export const machineChaos: FaultKind<PhysicalMachineChaos> = {
   name: "PhysicalMachineChaos",

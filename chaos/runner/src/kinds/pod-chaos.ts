@@ -23,7 +23,7 @@ interface PodChaos extends PodTargets {
   containerNames?: string[];
 }
 
-/** Kills pods, keeps their containers stopped, or pauses them. "pod-pause" is Flotilla's own action. */
+/** Kills pods, keeps their containers stopped, or pauses them. "pod-pause" is specific to Flotilla. */
 export const podChaos: FaultKind<PodChaos> = {
   name: "PodChaos",
   field: "podChaos",

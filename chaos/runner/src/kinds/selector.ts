@@ -34,7 +34,7 @@ const CHOICE = {
     "How many of the matching targets are chosen at random: one, all, `value` of them, `value` percent, or up to `value` percent.",
     choice("one", "all", "fixed", "fixed-percent", "random-max-percent"),
   ),
-  // The modes one and all ignore it. Chaos Mesh's dashboard writes an empty one for them.
+  // Ignored in the modes one and all, for which Chaos Mesh's dashboard writes an empty value.
   value: described("The number or percentage of targets, for the modes that need one.", {
     type: "string",
     maxLength: 9,
@@ -114,23 +114,23 @@ export const POD_TARGETS: Record<string, JsonSchema> = {
 };
 export const CHOICE_FIELDS: Record<string, JsonSchema> = CHOICE;
 
-/** The namespaces in which a selector finds pods. objects/authorization.ts checks the same ones. @param own used if it names none */
-export function namespacesOf({ pods = {}, namespaces = [] }: PodSelector, own: string): string[] {
+/** The namespaces that a selector searches. objects/authorization.ts checks the same ones. @param defaultNamespace used if it names none */
+export function namespacesOf({ pods = {}, namespaces = [] }: PodSelector, defaultNamespace: string): string[] {
   if (Object.keys(pods).length > 0) return Object.keys(pods);
-  return namespaces.length > 0 ? namespaces : [own];
+  return namespaces.length > 0 ? namespaces : [defaultNamespace];
 }
 
-/** @param own the default namespace if the selector names none */
+/** @param defaultNamespace used if the selector names no namespace */
 export function selectPods(
   pods: readonly Stored<Pod>[],
   nodes: readonly Stored<Node>[],
   selector: PodSelector,
-  own: string,
+  defaultNamespace: string,
 ): Stored<Pod>[] {
   const named = new Map(Object.entries(selector.pods ?? {}));
   if (named.size > 0) return pods.filter(({ metadata }) => named.get(metadata.namespace)?.includes(metadata.name));
-  const namespaces = namespacesOf(selector, own);
-  const machines = nodesOf(nodes, selector);
+  const namespaces = namespacesOf(selector, defaultNamespace);
+  const nodeNames = nodesOf(nodes, selector);
   return pods.filter(
     (pod) =>
       namespaces.includes(pod.metadata.namespace) &&
@@ -138,7 +138,7 @@ export function selectPods(
       matchesLabels(selector.annotationSelectors ?? {}, pod.metadata.annotations) &&
       matchesLabelSelector({ matchExpressions: selector.expressionSelectors ?? [] }, pod.metadata.labels) &&
       Object.entries(selector.fieldSelectors ?? {}).every(([field, value]) => (FIELDS[field]?.(pod) ?? "") === value) &&
-      (!machines || machines.has(pod.spec?.nodeName ?? "")) &&
+      (!nodeNames || nodeNames.has(pod.spec?.nodeName ?? "")) &&
       matchesPhase(selector.podPhaseSelectors ?? [], pod.status?.phase ?? "Unknown"),
   );
 }
@@ -152,8 +152,8 @@ function nodesOf(nodes: readonly Stored<Node>[], { nodes: named = [], nodeSelect
 }
 
 function matchesPhase(phases: readonly string[], phase: string): boolean {
-  const wanted = phases.filter((each) => !each.startsWith("!"));
-  return !phases.includes(`!${phase}`) && (wanted.length === 0 || wanted.includes(phase));
+  const included = phases.filter((each) => !each.startsWith("!"));
+  return !phases.includes(`!${phase}`) && (included.length === 0 || included.includes(phase));
 }
 
 /** Samples the found targets according to `mode`. */

@@ -25,7 +25,7 @@ const NO_OPTIONS: Rule = {
   reason: "FieldValueForbidden",
 };
 const SIZE = /^(\d+(?:\.\d+)?) ?(?:([kmgt]?)(i?)b?|(%))$/i;
-/** Allows what `parseSize` can read. */
+/** Accepts the formats that `parseSize` supports. */
 const SIZE_RULE: Rule = {
   rule: `!has(self.size) || (self.size.matches(r'(?i)${SIZE.source}') && double(self.size.find('^[0-9.]+')) > 0.0
     && (!self.size.endsWith('%') || double(self.size.find('^[0-9.]+')) <= 100.0))`,

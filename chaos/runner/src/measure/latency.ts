@@ -15,13 +15,13 @@ export interface Latency {
   after?: Percentiles;
 }
 
-interface Seen {
+interface RunSamples {
   injected_ms: number;
   series: readonly Series[];
 }
 
 /** Aggregates the requests of all runs, by load. Probes are excluded, since they have too few samples. */
-export function latencies(runs: readonly Seen[]): Latency[] {
+export function latencies(runs: readonly RunSamples[]): Latency[] {
   const loads = new Set(runs.flatMap(({ series }) => series.filter(({ kind }) => kind !== "probe").map(({ name }) => name)));
   return [...loads].map((load) => {
     const of = (counts: (sample: Sample, injected_ms: number) => boolean) =>

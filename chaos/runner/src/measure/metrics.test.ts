@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { validateHistory } from "@flotilla/checkers";
 import { measure, type Observations } from "./metrics.ts";
 import { firstGood, longestGap, recovery, type Sample } from "./samples.ts";
-import { judge, overall, type RunResult } from "./verdict.ts";
+import { evaluateRun, overall, type RunResult } from "./verdict.ts";
 
 /** Samples that end every 100 ms. They fail between `from` and `to`. */
 const samples = (from: number, to: number, end = 5000): Sample[] =>
@@ -82,30 +82,30 @@ const run: RunResult = {
 const expect = { recovery: "1m" };
 
 test("a run passes if it meets every limit", () => {
-  assert.deepEqual(judge(run, { ...expect, election: "1s", failedRequests: 8 }), { verdict: "passed", reasons: [] });
+  assert.deepEqual(evaluateRun(run, { ...expect, election: "1s", failedRequests: 8 }), { verdict: "passed", reasons: [] });
 });
 
 test("a run fails if it exceeds a limit or loses an acknowledged write", () => {
-  assert.deepEqual(judge(run, { ...expect, election: "200ms" }).reasons, ["leader elected: 230 ms, and the limit is 200 ms"]);
-  assert.equal(judge({ ...run, lostWrites: ["x"] }, expect).verdict, "failed");
+  assert.deepEqual(evaluateRun(run, { ...expect, election: "200ms" }).reasons, ["leader elected: 230 ms, and the limit is 200 ms"]);
+  assert.equal(evaluateRun({ ...run, lostWrites: ["x"] }, expect).verdict, "failed");
 });
 
 test("a run fails if etcd is not linearizable, regardless of its metrics", () => {
   const history = { name: "etcd", operations: 9, events: 4, violations: [], watches: [] };
-  assert.equal(judge({ ...run, histories: [history] }, { ...expect, linearizable: true, watches: "complete" }).verdict, "passed");
+  assert.equal(evaluateRun({ ...run, histories: [history] }, { ...expect, linearizable: true, watches: "complete" }).verdict, "passed");
   const stale = { ...history, violations: ["x: no order of the 3 operations explains the answers\nmore"] };
-  assert.deepEqual(judge({ ...run, histories: [stale] }, expect).reasons, [
+  assert.deepEqual(evaluateRun({ ...run, histories: [stale] }, expect).reasons, [
     "etcd is not linearizable: x: no order of the 3 operations explains the answers",
   ]);
   assert.equal(
-    judge({ ...run, histories: [{ ...history, watches: ["watch 1: put x at 3 was never delivered"] }] }, expect).verdict,
+    evaluateRun({ ...run, histories: [{ ...history, watches: ["watch 1: put x at 3 was never delivered"] }] }, expect).verdict,
     "failed",
   );
-  assert.equal(judge({ ...run, histories: [{ ...history, undecided: "given up" }] }, expect).verdict, "inconclusive");
-  assert.equal(judge(run, { ...expect, watches: "complete" }).verdict, "inconclusive");
+  assert.equal(evaluateRun({ ...run, histories: [{ ...history, undecided: "given up" }] }, expect).verdict, "inconclusive");
+  assert.equal(evaluateRun(run, { ...expect, watches: "complete" }).verdict, "inconclusive");
 });
 
-test("a watch that skips an event fails the run, and its healthy twin passes", () => {
+test("a watch that skips an event fails the run, and a complete one passes", () => {
   const watch = (name: string, revisions: number[]) => ({
     name,
     key: "a",
@@ -123,7 +123,7 @@ test("a watch that skips an event fails the run, and its healthy twin passes", (
   }));
   const verdictOf = (revisions: number[]) => {
     const history = { name: "etcd", ...validateHistory(writes, [watch("watch 1", [2, 3, 4]), watch("watch 2", revisions)]) };
-    return judge({ ...run, histories: [history] }, { ...expect, watches: "complete" }).verdict;
+    return evaluateRun({ ...run, histories: [history] }, { ...expect, watches: "complete" }).verdict;
   };
   assert.deepEqual([verdictOf([2, 3, 4]), verdictOf([2, 4])], ["passed", "failed"]);
 });
@@ -131,35 +131,35 @@ test("a watch that skips an event fails the run, and its healthy twin passes", (
 test("on a busy host, slowness is inconclusive, but incorrect data still fails", () => {
   const busy = { ...run, load: { cores: 2, perCore: 12, mostPerCore: 20, late_ms: 480, isBusy: true } };
   const limits = { ...expect, election: "200ms" };
-  assert.deepEqual(judge(busy, limits), {
+  assert.deepEqual(evaluateRun(busy, limits), {
     verdict: "inconclusive",
     reasons: [
       "the host was busy: on each of its 2 cores, 12 processes were runnable (peak 20), and timers fired up to 480 ms late",
       "leader elected: 230 ms, and the limit is 200 ms",
     ],
   });
-  assert.equal(judge(busy, expect).verdict, "passed");
-  assert.equal(judge({ ...busy, lostWrites: ["x"] }, limits).verdict, "failed");
-  assert.equal(judge({ ...busy, aborted: "the steady state was not reached before the fault" }, limits).verdict, "inconclusive");
-  assert.equal(judge({ ...busy, aborted: "interrupted" }, limits).verdict, "aborted");
+  assert.equal(evaluateRun(busy, expect).verdict, "passed");
+  assert.equal(evaluateRun({ ...busy, lostWrites: ["x"] }, limits).verdict, "failed");
+  assert.equal(evaluateRun({ ...busy, aborted: "the steady state was not reached before the fault" }, limits).verdict, "inconclusive");
+  assert.equal(evaluateRun({ ...busy, aborted: "interrupted" }, limits).verdict, "aborted");
 });
 
 test("a limit that pods have exceeded names them", () => {
   const stuck = { ...run, metrics: { rescheduling: Number.POSITIVE_INFINITY }, stuck: ["web-2 (Pending)"] };
-  assert.deepEqual(judge(stuck, { ...expect, rescheduling: "1m" }).reasons, [
+  assert.deepEqual(evaluateRun(stuck, { ...expect, rescheduling: "1m" }).reasons, [
     "pods replaced: never, and the limit is 60.0 s (web-2 (Pending))",
   ]);
 });
 
-test("a run proves nothing if the fault had no effect, or nothing was hit that a limit could measure", () => {
+test("a run is inconclusive if the fault had no effect, or a limit has no measurement", () => {
   assert.equal(
-    judge({ ...run, proofs: [{ what: "cp1", effect: "0 packets lost", struck: false, delay_ms: 90 }] }, expect).verdict,
+    evaluateRun({ ...run, proofs: [{ what: "cp1", effect: "0 packets lost", struck: false, delay_ms: 90 }] }, expect).verdict,
     "inconclusive",
   );
-  assert.match(judge(run, { ...expect, rescheduling: "1m" }).reasons[0]!, /"rescheduling"/);
+  assert.match(evaluateRun(run, { ...expect, rescheduling: "1m" }).reasons[0]!, /"rescheduling"/);
 });
 
-test("the worst run decides", () => {
+test("the worst run determines the verdict", () => {
   const each = (verdict: "passed" | "failed" | "aborted") => ({ verdict, reasons: verdict === "passed" ? [] : [verdict] });
   assert.deepEqual(overall([each("passed"), each("failed"), each("failed")]), { verdict: "failed", reasons: ["failed"] });
   assert.equal(overall([each("failed"), each("aborted")]).verdict, "aborted");

@@ -61,8 +61,8 @@ export const METRICS: Record<MetricName, string> = {
 };
 
 /** A metric is missing if it doesn't apply to the run, and Infinity if what it waits for never happened. */
-export function measure(seen: Observations): Metrics {
-  const { injected_ms, end_ms, series } = seen;
+export function measure(observations: Observations): Metrics {
+  const { injected_ms, end_ms, series } = observations;
   const of = (...kinds: Series["kind"][]) => series.filter(({ kind }) => kinds.includes(kind));
   const worst = (values: (number | undefined)[]) =>
     values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
@@ -70,15 +70,15 @@ export function measure(seen: Observations): Metrics {
   const probes = of("probe").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
   const failures = loads.flatMap(({ samples }) => samples.filter(({ error, end_ms }) => error !== undefined && end_ms >= injected_ms));
   const all: { [K in MetricName]: number | undefined } = {
-    detection: seen.detected_ms && since(injected_ms, seen.detected_ms),
-    endpoints: seen.unlisted_ms && since(injected_ms, seen.unlisted_ms),
-    election: worst(seen.elections.map(({ hit_ms, elected_ms }) => since(hit_ms, elected_ms))),
+    detection: observations.detected_ms && since(injected_ms, observations.detected_ms),
+    endpoints: observations.unlisted_ms && since(injected_ms, observations.unlisted_ms),
+    election: worst(observations.elections.map(({ hit_ms, elected_ms }) => since(hit_ms, elected_ms))),
     firstWrite: worst(of("write").map(({ samples }) => firstGood(samples, injected_ms))),
     firstGoodRequest: worst(of("http").map(({ samples }) => firstGood(samples, injected_ms))),
-    rescheduling: seen.rescheduled_ms && since(injected_ms, seen.rescheduled_ms),
+    rescheduling: observations.rescheduled_ms && since(injected_ms, observations.rescheduled_ms),
     recovery: worst(probes.map(({ samples }) => recovery(samples, injected_ms))),
     longestGap: worst(loads.map(({ samples }) => longestGap(samples, injected_ms, end_ms))),
-    oldestAnswer: seen.oldest_ms,
+    oldestAnswer: observations.oldest_ms,
     failedRequests: loads.length > 0 ? failures.length : undefined,
   };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));

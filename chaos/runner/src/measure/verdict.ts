@@ -26,7 +26,7 @@ export interface Proof {
   heal_ms?: number;
 }
 
-/** Something that keeps a run from passing. */
+/** A problem that prevents a run from passing. */
 export interface Finding {
   /**
    * - wrong: fails the run.
@@ -59,7 +59,7 @@ export interface RunResult {
   load: LoadSummary;
 }
 
-export interface Judgement {
+export interface Evaluation {
   verdict: Verdict;
   reasons: string[];
 }
@@ -67,11 +67,11 @@ export interface Judgement {
 /** The abort reason when the user interrupts a run. */
 export const INTERRUPTED = "interrupted";
 
-/** Judges one run by its worst finding. A run without an effective fault is inconclusive, regardless of its metrics. */
-export function judge(run: RunResult, expect: Expectations): Judgement {
+/** Computes a run's verdict from its worst finding. A run without an effective fault is inconclusive, regardless of its metrics. */
+export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   const { aborted, load } = run;
   const found = (kind: Finding["kind"]) => run.findings.filter((finding) => finding.kind === kind).map(({ reason }) => reason);
-  // A CPU-starved host doesn't excuse incorrect data.
+  // Incorrect data fails the run even on a CPU-starved host.
   const wrong = [
     ...run.lostWrites.map((lost) => `an acknowledged write was lost: ${lost}`),
     ...run.histories.flatMap(({ violations }) => violations.map((violation) => `etcd is not linearizable: ${firstLine(violation)}`)),
@@ -84,7 +84,7 @@ export function judge(run: RunResult, expect: Expectations): Judgement {
   }
   if (aborted !== undefined) return { verdict: "aborted", reasons: [...slow, ...wrong] };
   if (wrong.length + slow.length > 0) return { verdict: "failed", reasons: [...wrong, ...slow] };
-  const doubts = [
+  const inconclusiveReasons = [
     ...(run.proofs.length === 0 ? ["no fault was injected"] : []),
     ...found("unproven"),
     ...run.histories.flatMap(({ undecided }) => (undecided ? [`the linearizability check was inconclusive: ${undecided}`] : [])),
@@ -95,7 +95,7 @@ export function judge(run: RunResult, expect: Expectations): Judgement {
     ...run.proofs.filter(({ struck }) => !struck).map(({ what, effect }) => `the fault had no effect on ${what}: ${effect}`),
     ...limits(expect).flatMap(([name]) => (run.metrics[name] === undefined ? [unmeasured(name)] : [])),
   ];
-  return doubts.length > 0 ? { verdict: "inconclusive", reasons: doubts } : { verdict: "passed", reasons: [] };
+  return inconclusiveReasons.length > 0 ? { verdict: "inconclusive", reasons: inconclusiveReasons } : { verdict: "passed", reasons: [] };
 }
 
 const unmeasured = (name: MetricName): string =>
@@ -103,11 +103,11 @@ const unmeasured = (name: MetricName): string =>
 
 const firstLine = (text: string): string => beforeFirst(text, "\n");
 
-/** The verdict about several runs is that of the worst. */
-export function overall(judgements: readonly Judgement[]): Judgement {
+/** The overall verdict is the worst verdict of any run. */
+export function overall(evaluations: readonly Evaluation[]): Evaluation {
   const order: readonly Verdict[] = ["aborted", "failed", "inconclusive", "passed"];
-  const verdict = order.find((each) => judgements.some((judgement) => judgement.verdict === each)) ?? "aborted";
-  const reasons = judgements.filter((judgement) => judgement.verdict === verdict).flatMap((judgement) => judgement.reasons);
+  const verdict = order.find((each) => evaluations.some((evaluation) => evaluation.verdict === each)) ?? "aborted";
+  const reasons = evaluations.filter((evaluation) => evaluation.verdict === verdict).flatMap((evaluation) => evaluation.reasons);
   return { verdict, reasons: [...new Set(reasons)] };
 }
 

@@ -24,7 +24,7 @@ const PAUSE_MS = 500;
 /** Installs the Chaos Mesh CRDs and runs their controllers. */
 export function createControllers(deps: Omit<ControllerDeps, "informers" | "events">): Component {
   const { clock, log, api } = deps;
-  const over = new AbortController();
+  const abortController = new AbortController();
   const manager = new Manager({ ...deps, client: api });
   const events = manager.eventRecorder({ component: "chaos-controller-manager" });
   const all: ControllerDeps = { ...deps, informers: manager.informers, events };
@@ -34,23 +34,23 @@ export function createControllers(deps: Omit<ControllerDeps, "informers" | "even
   const run = async () => {
     const applied = new Set<CustomResourceDefinition>();
     // The API server may just be starting, or be the target of a fault.
-    while (!over.signal.aborted) {
+    while (!abortController.signal.aborted) {
       try {
         await define(api, applied);
         break;
       } catch (error) {
         log.warn("failed to create the Chaos Mesh CRDs, will retry", { error });
-        await sleep(clock, PAUSE_MS, over.signal);
+        await sleep(clock, PAUSE_MS, abortController.signal);
       }
     }
-    if (over.signal.aborted) return;
+    if (abortController.signal.aborted) return;
     log.info("serving chaos objects", { kinds: DEFINITIONS.map(({ spec }) => spec.names.kind) });
-    await manager.run(over.signal);
+    await manager.run(abortController.signal);
   };
   const running = run();
   return {
     async stop() {
-      over.abort();
+      abortController.abort();
       await running;
       await Promise.all(faults.map((controller) => controller.stop()));
     },
@@ -70,7 +70,7 @@ async function define(api: ApiClient, applied: Set<CustomResourceDefinition>): P
     await api.patch(ValidatingAdmissionPolicies, name, { type: "apply", body: policy }, options);
     await api.patch(ValidatingAdmissionPolicyBindings, name, { type: "apply", body: bindingOf(name) }, options);
   }
-  // `flotilla chaos install` takes the last definition, that of WorkflowNode, as the sign that all others exist.
+  // `flotilla chaos install` treats the last CRD, WorkflowNode, as the signal that all others exist.
   for (const definition of DEFINITIONS.filter((each) => !applied.has(each))) {
     await api.patch(CustomResourceDefinitions, definition.metadata.name!, { type: "apply", body: definition }, options);
     applied.add(definition);

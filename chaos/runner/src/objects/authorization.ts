@@ -108,9 +108,9 @@ export const AUTHORIZATION_POLICY: ValidatingAdmissionPolicy = {
 };
 
 /**
- * WorkflowNodes record how far a Workflow has come. Whoever creates, changes or deletes one can make the controller run any template of
- * that Workflow again, and the node doesn't show what those templates do. So namespaced permissions aren't enough. The garbage collector
- * and the namespace controller may delete everything cluster-wide, which lets them delete nodes and change their owner references.
+ * WorkflowNodes record a Workflow's progress. Anyone who can create, update or delete one can make the controller rerun any template of
+ * that Workflow, and the WorkflowNode doesn't show what those templates do. So namespaced permissions aren't enough. The garbage collector
+ * and the namespace controller may delete everything cluster-wide, which lets them delete WorkflowNodes and change their owner references.
  */
 const WORKFLOW_NODE_POLICY: ValidatingAdmissionPolicy = {
   apiVersion: "admissionregistration.k8s.io/v1",

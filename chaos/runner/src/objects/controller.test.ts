@@ -28,11 +28,11 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
   const active = new Map<string, ActiveFault>();
   const stopped = new Set<string>();
   let injected = 0;
-  const refusal = { message: "" };
+  const rejection = { message: "" };
   const control = {
     status: async () => ({ machines: [], components: [] }),
     inject: async (fault: Fault) => {
-      if (refusal.message) throw new Error(refusal.message);
+      if (rejection.message) throw new Error(rejection.message);
       const id = String(injected++);
       const found = { id, fault, owner: "", sinceMs: 0, expiresMs: 0, hits: 1, effect: "paused it" };
       active.set(id, found);
@@ -54,9 +54,9 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
   const deps = { clock, random: seededRandom(1), log: silentLogger, api, control, requests: {} as RequestDeps };
   const informers = createInformerFactory({ client: api, ...deps });
   const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
-  const over = new AbortController();
-  new FaultController(podChaos, PodChaos, { ...deps, informers, events }).start(over.signal);
-  informers.start(over.signal);
+  const abortController = new AbortController();
+  new FaultController(podChaos, PodChaos, { ...deps, informers, events }).start(abortController.signal);
+  informers.start(abortController.signal);
   const spec = { action: "pod-failure", mode: "all", selector: {}, gracePeriod: 0, ...more };
   await api.create(PodChaos, { metadata: { name: "fail", namespace: NAMESPACE, annotations }, spec });
   await clock.advanceAsync(3000);
@@ -71,48 +71,54 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
       records: experiment.containerRecords!,
     };
   };
-  return { clock, api, active, stopped, over, refusal, pause, status, injected: () => injected };
+  return { clock, api, active, stopped, over: abortController, refusal: rejection, pause, status, injected: () => injected };
 }
 
 test("each target of a fault is hit once, and all are healed when the object is deleted", async () => {
-  const { clock, api, active, over, injected } = await failTwoPods();
+  const { clock, api, active, over: abortController, injected } = await failTwoPods();
   assert.equal(active.size, 2);
   assert.equal(injected(), 2);
   await api.delete(PodChaos, "fail", { namespace: NAMESPACE });
   await clock.advanceAsync(3000);
   assert.equal(active.size, 0);
-  over.abort();
+  abortController.abort();
 });
 
 test("a fault that a user has healed pauses its object", async () => {
-  const { clock, api, active, stopped, over, injected } = await failTwoPods();
+  const { clock, api, active, stopped, over: abortController, injected } = await failTwoPods();
   for (const id of active.keys()) stopped.add(id);
   active.clear();
   await clock.advanceAsync(3000);
   assert.equal((await api.get(PodChaos, "fail", { namespace: NAMESPACE })).metadata.annotations?.[PAUSE], "true");
   assert.equal(injected(), 2);
-  over.abort();
+  abortController.abort();
 });
 
 test("a container that the pods don't have is an error, also if they have the others", async () => {
-  const { clock, api, over, injected } = await failTwoPods({ containerNames: ["c", "cc"] });
+  const { clock, api, over: abortController, injected } = await failTwoPods({ containerNames: ["c", "cc"] });
   await clock.advanceAsync(3000);
   assert.equal(injected(), 0);
   assert.match(api.all(Events).find(({ type }) => type === "Warning")?.message ?? "", /default\/[ab] has no container "cc"; it has c$/);
-  over.abort();
+  abortController.abort();
 });
 
 test("a fault that is created paused is injected when it is resumed", async () => {
-  const { active, over, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
+  const { active, over: abortController, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
   assert.deepEqual((await status()).conditions, ["Selected", "AllRecovered", "Paused"]);
   await pause(null);
   assert.deepEqual((await status()).conditions, ["Selected", "AllInjected"]);
   assert.equal(active.size, 2);
-  over.abort();
+  abortController.abort();
 });
 
 test("a resumed fault hits the same pod, also if the selector doesn't find it any more", async () => {
-  const { api, active, over, pause, status } = await failTwoPods({ mode: "one", selector: { labelSelectors: { app: "web" } } });
+  const {
+    api,
+    active,
+    over: abortController,
+    pause,
+    status,
+  } = await failTwoPods({ mode: "one", selector: { labelSelectors: { app: "web" } } });
   const before = [...active.values()].map(({ fault }) => fault);
   await pause("true");
   const name = (await status()).records[0]!.id.split("/")[1]!;
@@ -124,11 +130,11 @@ test("a resumed fault hits the same pod, also if the selector doesn't find it an
   );
   const { phase, injectedCount, recoveredCount } = (await status()).records[0]!;
   assert.deepEqual([phase, injectedCount, recoveredCount], ["Injected", 2, 1]);
-  over.abort();
+  abortController.abort();
 });
 
 test("a pod that was deleted is no longer reported as injected", async () => {
-  const { clock, api, active, over, status } = await failTwoPods();
+  const { clock, api, active, over: abortController, status } = await failTwoPods();
   await api.delete(Pods, "a", { namespace: NAMESPACE, gracePeriodSeconds: 0 });
   await clock.advanceAsync(3000);
   assert.deepEqual((await status()).records.map(({ id, phase }) => `${id} ${phase}`).sort(), [
@@ -136,12 +142,12 @@ test("a pod that was deleted is no longer reported as injected", async () => {
     "default/b Injected",
   ]);
   assert.equal(active.size, 1);
-  over.abort();
+  abortController.abort();
 });
 
 test("a rejected fault is recorded once, and retried until it succeeds", async () => {
-  const { clock, over, refusal, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
-  refusal.message = "it has another fault";
+  const { clock, over: abortController, refusal: rejection, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
+  rejection.message = "it has another fault";
   await pause(null);
   const { conditions, records } = await status();
   assert.ok(!conditions.includes("AllInjected"));
@@ -149,8 +155,8 @@ test("a rejected fault is recorded once, and retried until it succeeds", async (
     records[0]!.events.map(({ message }) => message),
     ["it has another fault"],
   );
-  refusal.message = "";
+  rejection.message = "";
   await clock.advanceAsync(3000);
   assert.ok((await status()).conditions.includes("AllInjected"));
-  over.abort();
+  abortController.abort();
 });

@@ -33,7 +33,7 @@ interface Found {
 const NOT_FOUND: Found = { injections: [], whyNot: "the target is gone or not running" };
 
 /** The events with which Chaos Mesh announces a change of the desired phase. */
-const ANNOUNCEMENTS = {
+const PHASE_EVENTS = {
   started: ["Started", "Experiment has started"],
   paused: ["Paused", "Experiment has been paused"],
   deleted: ["Deleted", "Experiment has been deleted"],
@@ -115,7 +115,7 @@ export class FaultController {
     if (desired.phase === "Stop") state.deleted.clear();
     const isNewPhase = object.status?.experiment.desiredPhase !== desired.phase;
     if (isNewPhase) {
-      const [reason, message] = ANNOUNCEMENTS[desired.phase === "Run" ? "started" : desired.why];
+      const [reason, message] = PHASE_EVENTS[desired.phase === "Run" ? "started" : desired.why];
       events.event(object, "Normal", reason, message);
     }
     let before = object.status?.experiment.containerRecords;
@@ -189,12 +189,12 @@ export class FaultController {
     const isSource = ({ selectorKey }: TargetRecord) => selectorKey === ".";
     const sources = await Promise.all(records.filter(isSource).map((record) => this.syncTarget(object, state, desired, record, found)));
     const isInjected = sources.some(({ phase }) => phase === "Injected");
-    const follow = (record: TargetRecord) => {
+    const mirrorSources = (record: TargetRecord) => {
       if ((record.phase === "Injected") === isInjected) return record;
       const message = `${isInjected ? "hit" : "healed"} as a target of the selected pods`;
       return recorded(record, isInjected ? "Apply" : "Recover", message, false, this.deps.clock.now());
     };
-    return [...sources, ...records.filter((record) => !isSource(record)).map(follow)];
+    return [...sources, ...records.filter((record) => !isSource(record)).map(mirrorSources)];
   }
 
   /** Moves one target to the desired phase. */
@@ -215,7 +215,7 @@ export class FaultController {
     const isInstant = this.kind.isInstant(object.spec);
     if (desired.phase === "Stop" || (deleted.has(id) && !isInstant)) {
       try {
-        // An earlier process may have injected it. flotillad has healed it then, because nobody renewed the lease.
+        // A previous controller process may have injected it. In that case its lease has expired and flotillad has healed it.
         const { effect } = fault ? await fault.release() : { effect: "it had already expired" };
         held.delete(id);
         const message = `${deleted.has(id) ? "the pod was deleted" : "healed"}: ${effect}`;

@@ -8,7 +8,7 @@ import { chaosType, Schedules, StatusChecks, WorkflowNodes, Workflows } from "./
 /** The controllers write the status, so its schema needs no details. */
 const STATUS: JsonSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 
-interface Form {
+interface DefinitionOptions {
   shortNames?: string[];
   /** Fields of the spec that `kubectl get` shows. */
   columns?: string[];
@@ -19,9 +19,9 @@ interface Form {
 function definitionOf(
   { group, version, kind, resource }: ResourceType<unknown>,
   spec: JsonSchema,
-  form: Form = {},
+  options: DefinitionOptions = {},
 ): CustomResourceDefinition {
-  const { shortNames, columns = [], hasStatus } = form;
+  const { shortNames, columns = [], hasStatus } = options;
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",

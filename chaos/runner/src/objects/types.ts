@@ -6,7 +6,7 @@ import { FAULT_KINDS } from "../kinds/index.ts";
 export const GROUP = "chaos-mesh.org";
 export const VERSION = "v1alpha1";
 
-/** A fault as an object of the API, in the form of Chaos Mesh. */
+/** A Chaos Mesh fault custom resource. */
 export interface ChaosObject extends Namespaced<KubeObject> {
   spec: { duration?: string; [field: string]: unknown };
   status?: ChaosStatus;

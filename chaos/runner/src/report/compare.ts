@@ -3,7 +3,7 @@ import { METRICS, type MetricName, type Metrics } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
 import { median } from "./figures.ts";
 
-/** The part of a JSON report that a comparison needs. */
+/** The fields of a JSON report that a comparison needs. */
 export interface Result {
   experiment: string;
   runs: { metrics: { [K in MetricName]?: number | null } }[];

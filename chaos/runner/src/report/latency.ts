@@ -7,7 +7,7 @@ const PERCENTILES = ["p50", "p90", "p99"] as const;
 
 const milliseconds = (value: number): string => `${value < 10 ? value.toFixed(1) : Math.round(value)} ms`;
 
-/** Returns a row for each load and each part of the time: its name, the number of requests, and the percentiles. */
+/** Returns a row for each load and period: its name, the number of requests, and the percentiles. */
 function rows(all: readonly Latency[]): string[][] {
   const row = (name: string, found: Percentiles | undefined) =>
     found ? [[name, String(found.count), ...PERCENTILES.map((each) => milliseconds(found[each]))]] : [];

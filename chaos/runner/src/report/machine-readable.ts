@@ -21,7 +21,7 @@ export function toJson({ experiment, verdict, reasons, runs }: Outcome, date: st
   return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, reasons, runs: results, spec: experiment.spec }, null, 2)}\n`;
 }
 
-/** The results as CI systems read them. Each run is a test case. */
+/** The JUnit XML report for CI systems. Each run is a test case. */
 export function toJUnit({ experiment, verdict, reasons, runs }: Outcome): string {
   const name = escapeXml(experiment.metadata.name);
   const cases = runs.map(({ seed, metrics, observations: { series, end_ms } }) => {
@@ -33,12 +33,12 @@ export function toJUnit({ experiment, verdict, reasons, runs }: Outcome): string
   });
   const kind = verdict === "failed" ? "failure" : "error";
   const details = [...reasons, outputsText(runs)].join("\n").trimEnd();
-  const judged =
+  const verdictCase =
     verdict === "passed"
       ? `    <testcase classname="${name}" name="verdict"/>`
       : `    <testcase classname="${name}" name="verdict"><${kind} message="${escapeXml(verdict)}">${escapeXml(details)}</${kind}></testcase>`;
   const counts = `tests="${runs.length + 1}" failures="${verdict === "failed" ? 1 : 0}" errors="${verdict === "passed" || verdict === "failed" ? 0 : 1}"`;
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[...cases, judged].join("\n")}\n  </testsuite>\n</testsuites>\n`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[...cases, verdictCase].join("\n")}\n  </testsuite>\n</testsuites>\n`;
 }
 
 const ENTITIES: Record<string, string> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };

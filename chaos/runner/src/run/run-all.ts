@@ -1,10 +1,10 @@
 import { type Random, seededRandom } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
-import { type Judgement, judge, overall } from "../measure/verdict.ts";
+import { type Evaluation, evaluateRun, overall } from "../measure/verdict.ts";
 import { ReorderBuffer } from "./reorder-buffer.ts";
 import { type Run, type RunDeps, runOnce } from "./run-once.ts";
 
-export interface Outcome extends Judgement {
+export interface Outcome extends Evaluation {
   experiment: Experiment;
   runs: Run[];
 }
@@ -33,5 +33,5 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
     const progress = (text: string, at_ms: number) => lines.add(text, at_ms);
     runs.push(await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), progress }).finally(() => lines.flush()));
   }
-  return { experiment, runs, ...overall(runs.map((run) => judge(run, spec.expect))) };
+  return { experiment, runs, ...overall(runs.map((run) => evaluateRun(run, spec.expect))) };
 }

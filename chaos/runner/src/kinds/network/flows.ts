@@ -57,8 +57,8 @@ function nodeFlows(source: ComponentPeer, target: ComponentPeer | undefined, dir
   const to = target?.component.machine ?? "";
   if (from === to) return [];
   // Without a target, the component's outgoing connections can't be distinguished from others on its node.
-  const [own, other] = target ? [[...source.ports], [...target.ports]] : [[], []];
-  const there = { from, to, fromPorts: own, toPorts: other };
-  const back = { from: to, to: from, fromPorts: other, toPorts: own };
-  return { to: [there], from: [back], both: [there, back] }[direction];
+  const [sourcePorts, other] = target ? [[...source.ports], [...target.ports]] : [[], []];
+  const forward = { from, to, fromPorts: sourcePorts, toPorts: other };
+  const backward = { from: to, to: from, fromPorts: other, toPorts: sourcePorts };
+  return { to: [forward], from: [backward], both: [forward, backward] }[direction];
 }

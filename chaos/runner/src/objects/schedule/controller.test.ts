@@ -20,7 +20,7 @@ class Api extends FakeApiClient {
 }
 
 /** A Schedule that is created at midnight. Its faults last ten seconds. */
-async function rig(spec: object) {
+async function setUp(spec: object) {
   const clock = new FakeClock(Date.UTC(2026, 0, 1));
   const api = new Api(clock);
   const podChaos = { action: "pod-failure", mode: "one", selector: {}, duration: "10s" };
@@ -29,7 +29,7 @@ async function rig(spec: object) {
     metadata,
     spec: { type: "PodChaos", concurrencyPolicy: "Forbid", historyLimit: 100, podChaos, ...spec } as never,
   });
-  const over = new AbortController();
+  const abortController = new AbortController();
   const started: string[] = [];
   const note = () => {
     for (const { metadata } of api.all(PodChaos)) {
@@ -45,8 +45,8 @@ async function rig(spec: object) {
       const deps = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: {} as RequestDeps };
       const informers = createInformerFactory({ client: api, ...deps });
       const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
-      new ScheduleController({ ...deps, informers, events }).start(over.signal);
-      informers.start(over.signal);
+      new ScheduleController({ ...deps, informers, events }).start(abortController.signal);
+      informers.start(abortController.signal);
     },
     /** Advances time, and marks expired faults as finished, as their controller would. */
     async pass(minutes: number) {
@@ -66,12 +66,12 @@ async function rig(spec: object) {
       }
     },
     events: () => api.all(Events).map(({ reason, message }) => `${reason}: ${message}`),
-    end: () => over.abort(),
+    end: () => abortController.abort(),
   };
 }
 
 test("a run that misses startingDeadlineSeconds is skipped with an event, and the next one is on time", async () => {
-  const { run, pass, started, events, end } = await rig({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
+  const { run, pass, started, events, end } = await setUp({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
   await pass(65);
   run();
   await pass(1);
@@ -85,7 +85,7 @@ test("a run that misses startingDeadlineSeconds is skipped with an event, and th
 });
 
 test("a run within its starting deadline starts immediately", async () => {
-  const { run, pass, started, events, end } = await rig({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
+  const { run, pass, started, events, end } = await setUp({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
   await pass(61);
   run();
   await pass(1);
@@ -95,7 +95,7 @@ test("a run within its starting deadline starts immediately", async () => {
 });
 
 test("runs at a fixed interval are on time, despite other updates to the Schedule", async () => {
-  const { run, pass, started, events, end } = await rig({ schedule: "@every 5m", startingDeadlineSeconds: 10 });
+  const { run, pass, started, events, end } = await setUp({ schedule: "@every 5m", startingDeadlineSeconds: 10 });
   run();
   await pass(21);
   assert.deepEqual(started, ["00:05:00", "00:10:00", "00:15:00", "00:20:00"]);
@@ -108,7 +108,7 @@ test("runs at a fixed interval are on time, despite other updates to the Schedul
 
 test("a run that waits for the previous fault is skipped after its starting deadline", async () => {
   const podChaos = { action: "pod-failure", mode: "one", selector: {}, duration: "90s" };
-  const { run, pass, started, events, end } = await rig({ schedule: "* * * * *", startingDeadlineSeconds: 10, podChaos });
+  const { run, pass, started, events, end } = await setUp({ schedule: "* * * * *", startingDeadlineSeconds: 10, podChaos });
   run();
   await pass(5);
   assert.deepEqual(started, ["00:01:00", "00:03:00", "00:05:00"]);
@@ -117,7 +117,7 @@ test("a run that waits for the previous fault is skipped after its starting dead
 });
 
 test("runs past their starting deadline don't trigger the clock skew warning", async () => {
-  const { run, pass, events, end } = await rig({ schedule: "* * * * *", startingDeadlineSeconds: 90 });
+  const { run, pass, events, end } = await setUp({ schedule: "* * * * *", startingDeadlineSeconds: 90 });
   await pass(200);
   run();
   await pass(1);

@@ -1,7 +1,7 @@
 import { isNotFound, type Stored } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { MutationCache, ownKey, Reconciler, type Result } from "@flotilla/controller";
-import { advance, begin, durationEnd_ms, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
+import { advance, durationEnd_ms, initialStatus, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
 import { checkHttp } from "../../watch/check-http.ts";
 import type { ControllerDeps } from "../deps.ts";
 import { type StatusCheckObject, StatusChecks } from "../types.ts";
@@ -10,7 +10,7 @@ import { type StatusCheckObject, StatusChecks } from "../types.ts";
 export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Reconciler {
   const { clock, api, informers, requests, events } = deps;
   const checks = informers.informer(StatusChecks);
-  const own = new MutationCache(checks);
+  const mutationCache = new MutationCache(checks);
 
   const write = async (check: Stored<StatusCheckObject>, status: StatusCheckStatus): Promise<void> => {
     const { name, namespace } = check.metadata;
@@ -18,12 +18,12 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
     const written = await api.patch(StatusChecks, name, { type: "merge", body: { status } }, options).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
-    if (written) own.mutation(written);
+    if (written) mutationCache.mutation(written);
   };
 
   const reconcile = async (check: Stored<StatusCheckObject>): Promise<Result> => {
     const { spec } = check;
-    const status = check.status?.startTime ? check.status : begin(clock.now());
+    const status = check.status?.startTime ? check.status : initialStatus(clock.now());
     const due_ms = nextCheck_ms(spec, status);
     if (check.metadata.deletionTimestamp || due_ms === undefined) return undefined;
     const end_ms = durationEnd_ms(spec, status);
@@ -37,8 +37,8 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
       events.event(check, "Normal", "StatusCheckCompleted", completed.reason);
     }
     await write(check, next);
-    const again_ms = nextCheck_ms(spec, next);
-    return again_ms === undefined ? undefined : { requeueAfter_ms: Math.min(again_ms, end_ms) - clock.now() };
+    const next_ms = nextCheck_ms(spec, next);
+    return next_ms === undefined ? undefined : { requeueAfter_ms: Math.min(next_ms, end_ms) - clock.now() };
   };
 
   const reconciler = new Reconciler(deps, {
@@ -48,7 +48,7 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
     reconcile: (key) => {
       const { name, namespace } = splitKey(key);
       const check = checks.lister.get(name, namespace);
-      return check ? reconcile(own.latest(check)) : Promise.resolve(undefined);
+      return check ? reconcile(mutationCache.latest(check)) : Promise.resolve(undefined);
     },
   });
   reconciler.watch(checks, ownKey);

@@ -14,15 +14,15 @@ import { ABORT, WorkflowController } from "./controller.ts";
 const NAMESPACE = "default";
 const PodChaos = CHAOS_TYPES.get("PodChaos")!;
 
-async function rig(templates: Template[], requests: Partial<RequestDeps> = {}) {
+async function setUp(templates: Template[], requests: Partial<RequestDeps> = {}) {
   const clock = new FakeClock(Date.UTC(2026, 0, 1));
   const api = new FakeApiClient(clock);
   const deps = { clock, random: seededRandom(1), log: silentLogger, api, control: {} as Control, requests: requests as RequestDeps };
   const informers = createInformerFactory({ client: api, ...deps });
   const events = createEventRecorder({ client: api, clock, log: silentLogger }, { component: "test" });
-  const over = new AbortController();
-  new WorkflowController({ ...deps, informers, events }).start(over.signal);
-  informers.start(over.signal);
+  const abortController = new AbortController();
+  new WorkflowController({ ...deps, informers, events }).start(abortController.signal);
+  informers.start(abortController.signal);
   await api.create(Workflows, { metadata: { name: "w", namespace: NAMESPACE }, spec: { entry: templates[0]!.name, templates } });
   const pass = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) await clock.advanceAsync(1000);
@@ -39,7 +39,7 @@ async function rig(templates: Template[], requests: Partial<RequestDeps> = {}) {
         .find(({ spec }) => spec.templateName === template)!
         .status!.conditions!.map(({ type, status, reason }) => `${type} ${status} ${reason}`.trim()),
     workflow: async () => (await api.get(Workflows, "w", { namespace: NAMESPACE })).status!,
-    end: () => over.abort(),
+    end: () => abortController.abort(),
   };
 }
 
@@ -52,7 +52,7 @@ const fault = (name: string, deadline?: string): Template => ({
 });
 
 test("a Workflow creates the faults of its steps one after another, and deletes each at its deadline", async () => {
-  const { faults, pass, conditions, workflow, end } = await rig([
+  const { faults, pass, conditions, workflow, end } = await setUp([
     { name: "all", templateType: "Serial", children: ["a", "b"] },
     fault("a", "10s"),
     fault("b", "10s"),
@@ -78,7 +78,7 @@ test("a Workflow creates the faults of its steps one after another, and deletes 
 });
 
 test("a node reports whether its fault took effect, even after it has ended", async () => {
-  const { api, pass, conditions, end } = await rig([{ name: "all", templateType: "Serial", children: ["a"] }, fault("a", "5s")]);
+  const { api, pass, conditions, end } = await setUp([{ name: "all", templateType: "Serial", children: ["a"] }, fault("a", "5s")]);
   const [{ metadata }] = api.all(PodChaos) as [ChaosObject];
   const body = { status: { conditions: [{ type: "AllInjected", status: "True" }] } };
   await api.patch(PodChaos, metadata.name!, { type: "merge", body }, { namespace: NAMESPACE, subresource: "status" });
@@ -90,7 +90,10 @@ test("a node reports whether its fault took effect, even after it has ended", as
 });
 
 test("the abort annotation aborts a Workflow", async () => {
-  const { api, faults, pass, conditions, end } = await rig([{ name: "all", templateType: "Parallel", children: ["a"] }, fault("a", "1h")]);
+  const { api, faults, pass, conditions, end } = await setUp([
+    { name: "all", templateType: "Parallel", children: ["a"] },
+    fault("a", "1h"),
+  ]);
   assert.deepEqual(faults(), ["a"]);
   const body = { metadata: { annotations: { [ABORT]: "true" } } };
   await api.patch(Workflows, "w", { type: "merge", body }, { namespace: NAMESPACE });
@@ -104,7 +107,7 @@ test("a status check that fails aborts its Workflow if the template requests it"
   const http = { url: "http://web", method: "GET", criteria: { statusCode: "200" } } as const;
   const thresholds = { timeoutSeconds: 1, intervalSeconds: 1, failureThreshold: 1, successThreshold: 1, recordsHistoryLimit: 1 };
   const statusCheck = { mode: "Synchronous", type: "HTTP", http, ...thresholds } as const;
-  const { api, faults, pass, conditions, end } = await rig([
+  const { api, faults, pass, conditions, end } = await setUp([
     { name: "all", templateType: "Parallel", children: ["a", "check"] },
     fault("a", "1h"),
     { name: "check", templateType: "StatusCheck", statusCheck, abortWithStatusCheck: true },
@@ -133,7 +136,7 @@ test("a fault ends at its deadline although it keeps the log of a task from bein
   let isReachable = false;
   const readLog = async () => (isReachable ? "" : assert.fail("the node is unreachable"));
   const all = { name: "all", templateType: "Parallel", children: ["a", "check"] };
-  const { api, faults, pass, end } = await rig([all, fault("a", "5s"), task, fault("b", "1h")], { readLog });
+  const { api, faults, pass, end } = await setUp([all, fault("a", "5s"), task, fault("b", "1h")], { readLog });
   await endTask(api, { containerStatuses: [{ name: "check", state: { terminated: { exitCode: 1 } } }] });
   await pass(8);
   assert.deepEqual(faults(), []);
@@ -144,7 +147,7 @@ test("a fault ends at its deadline although it keeps the log of a task from bein
 });
 
 test("a task whose pod fails before its container runs has failed", async () => {
-  const { api, faults, pass, end } = await rig([task, fault("b", "1h")]);
+  const { api, faults, pass, end } = await setUp([task, fault("b", "1h")]);
   await endTask(api, { phase: "Failed", reason: "OutOfcpu" });
   await pass(2);
   assert.deepEqual(faults(), ["b"]);

@@ -188,8 +188,8 @@ export class WorkflowController {
   }
 
   /**
-   * Reads the exit codes and logs of tasks that have ended. Resolves to false if a log can't be read yet. That must not hold up the
-   * rest of the workflow, because one of its faults may be the cause, and has to end at its deadline.
+   * Reads the exit codes and logs of terminated tasks. Resolves to false if a log can't be read yet. That must not block the rest of the
+   * workflow, because one of its faults may be the cause and must still be healed at its deadline.
    */
   private async readResults(pods: readonly Stored<Pod>[]): Promise<boolean> {
     let isComplete = true;

@@ -1,14 +1,14 @@
 import type { KubeObject, Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { holds, type TaskResult } from "../../flow/branches.ts";
-import type { End, Step, StepSlot, Work, WorkflowPlan } from "../../flow/plan.ts";
+import type { EndReason, Step, StepSlot, Work, WorkflowPlan } from "../../flow/plan.ts";
 import { isTrue } from "../../flow/status-check.ts";
 import type { Workflow } from "../../flow/types.ts";
 import { durationToMs } from "../../kinds/duration.ts";
 import type { ChaosObject, NodeCondition, StatusCheckObject, WorkflowNodeObject, WorkflowNodeStatus } from "../types.ts";
 
 const REASONS = { Aborted: "WorkflowAborted", DeadlineExceed: "NodeDeadlineExceed" } as const;
-const ENDS = ["Aborted", "DeadlineExceed", "Accomplished"] as const satisfies End[];
+const ENDS = ["Aborted", "DeadlineExceed", "Accomplished"] as const satisfies EndReason[];
 
 /** Reads a step of the plan from its object. */
 export function stepOf({ metadata, spec, status }: Stored<WorkflowNodeObject>): Step {
@@ -83,7 +83,11 @@ const condition = (type: NodeCondition["type"], holds: boolean, reason = ""): No
   reason: holds ? reason : "",
 });
 
-function conditionsOf({ type, abortWithStatusCheck }: WorkflowNodeObject["spec"], end: End | undefined, created: KubeObject | undefined) {
+function conditionsOf(
+  { type, abortWithStatusCheck }: WorkflowNodeObject["spec"],
+  end: EndReason | undefined,
+  created: KubeObject | undefined,
+) {
   switch (type) {
     case "Serial":
     case "Parallel":
@@ -104,7 +108,7 @@ function conditionsOf({ type, abortWithStatusCheck }: WorkflowNodeObject["spec"]
 }
 
 /** Adds the condition for why a node ended, unless it is already present. */
-function withEnd(conditions: NodeCondition[], end: End | undefined): NodeCondition[] {
+function withEnd(conditions: NodeCondition[], end: EndReason | undefined): NodeCondition[] {
   if (!end || end === "Accomplished" || conditions.some(({ type, status }) => type === end && status === "True")) return conditions;
   return [...conditions.filter(({ type }) => type !== end), condition(end, true, REASONS[end])];
 }

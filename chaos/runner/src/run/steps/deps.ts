@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import type { End } from "../../flow/plan.ts";
+import type { EndReason } from "../../flow/plan.ts";
 import type { FaultContext, Injection } from "../../kinds/fault-kind.ts";
 import type { Finding } from "../../measure/verdict.ts";
 import type { RequestDeps } from "../../watch/attempt.ts";
@@ -19,11 +19,11 @@ export interface StepDeps {
   progress: (text: string, at_ms?: number) => void;
   /** Called for everything that keeps the experiment from passing, but doesn't abort the workflow. */
   report: (finding: Finding) => void;
-  /** Aborts when the step has to end, with an `End` as its reason. The step then heals its faults. */
+  /** Aborts when the step has to end, with an `EndReason` as its reason. The step then heals its faults. */
   signal: AbortSignal;
   /** Names the experiment in `flotilla chaos ls`. */
   owner: string;
 }
 
 /** Whether a step was stopped by its own or an ancestor's deadline, rather than by an abort. */
-export const hasTimedOut = (signal: AbortSignal): boolean => signal.reason === ("DeadlineExceed" satisfies End);
+export const hasTimedOut = (signal: AbortSignal): boolean => signal.reason === ("DeadlineExceed" satisfies EndReason);

@@ -1,5 +1,5 @@
 import { assert, sleep } from "@flotilla/base";
-import { advance, begin, durationEnd_ms, isTrue, nextCheck_ms } from "../../flow/status-check.ts";
+import { advance, durationEnd_ms, initialStatus, isTrue, nextCheck_ms } from "../../flow/status-check.ts";
 import type { Template } from "../../flow/types.ts";
 import { checkHttp, type HttpCheckResult } from "../../watch/check-http.ts";
 import { hasTimedOut, type StepDeps } from "./deps.ts";
@@ -11,7 +11,7 @@ import { hasTimedOut, type StepDeps } from "./deps.ts";
 export async function runStatusCheck({ name, statusCheck: spec, abortWithStatusCheck }: Template, deps: StepDeps): Promise<void> {
   const { clock, signal, progress, report, requests } = deps;
   assert(spec, "a validated step of type StatusCheck has a statusCheck");
-  let status = begin(clock.now());
+  let status = initialStatus(clock.now());
   const end_ms = durationEnd_ms(spec, status);
   let lastFailure: HttpCheckResult | undefined;
   for (let at_ms = nextCheck_ms(spec, status); at_ms !== undefined; at_ms = nextCheck_ms(spec, status)) {
