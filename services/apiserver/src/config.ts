@@ -143,9 +143,9 @@ export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Prom
   };
 }
 
-type Given = Flags<typeof FLAGS>;
+type ParsedFlags = Flags<typeof FLAGS>;
 
-async function encryptionOf(flags: Given): Promise<Config["encryption"]> {
+async function encryptionOf(flags: ParsedFlags): Promise<Config["encryption"]> {
   const path = flags["encryption-provider-config"];
   const reload = flags["encryption-provider-config-automatic-reload"];
   if (path === undefined) {

@@ -71,7 +71,7 @@ export class Controllers {
     hooks.finish("bootstrap-controller", "start-kubernetes-service-cidr-controller");
     await retried(() => new ReservationRepair(ctx, network).start(signal));
     hooks.finish("start-service-ip-repair-controllers");
-    // The server is ready when its caches show what the steps above have written.
+    // The server is ready once its caches reflect the writes above.
     await retried(() => ctx.store.waitUntilFresh());
 
     aggregator.start(ctx, signal);

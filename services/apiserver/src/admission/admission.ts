@@ -66,9 +66,9 @@ function restoreManagers({ warnings }: AdmissionAttributes, object: KubeObject, 
 export function throughView(admission: Admission, view: ScaleView, objectDefinition: ResourceDefinition): Admission {
   return {
     async mutate(attributes, object, old) {
-      const part = view.get(object);
-      await admission.mutate({ ...attributes, objectDefinition }, part, old && view.get(old));
-      view.set(object, part);
+      const scale = view.get(object);
+      await admission.mutate({ ...attributes, objectDefinition }, scale, old && view.get(old));
+      view.set(object, scale);
     },
     validate: (attributes, object, old) =>
       admission.validate({ ...attributes, objectDefinition }, object && view.get(object), old && view.get(old)),

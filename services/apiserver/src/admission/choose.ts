@@ -35,5 +35,5 @@ export function enabledPlugins(deps: AdmissionDeps, enable: readonly string[], d
     .map(({ plugin }) => plugin);
 }
 
-const unknown = (flag: string, given: readonly string[], names: ReadonlySet<string>): string[] =>
-  given.filter((name) => !names.has(name)).map((name) => `${flag}-admission-plugins plugin ${JSON.stringify(name)} is unknown`);
+const unknown = (flag: string, requested: readonly string[], names: ReadonlySet<string>): string[] =>
+  requested.filter((name) => !names.has(name)).map((name) => `${flag}-admission-plugins plugin ${JSON.stringify(name)} is unknown`);

@@ -18,7 +18,7 @@ export interface AdmissionAttributes {
   readonly objectDefinition?: ResourceDefinition;
   /** The request's query, which has the options of a create or update. */
   readonly query?: URLSearchParams | undefined;
-  /** The options of a deletion, as the client has sent them. */
+  /** The DeleteOptions sent by the client. */
   readonly deleteOptions?: DeleteOptionsBody;
   readonly user: User;
   readonly dryRun: boolean;

@@ -21,7 +21,7 @@ export class MutationRounds {
   }
 }
 
-/** Decides which webhooks or policies of one plugin run in the current round. It knows them by their ids. */
+/** Decides which webhooks or policies of one plugin run in the current round, tracking them by ID. */
 export class Reinvocation {
   private readonly rounds: MutationRounds;
   /** IDs of the webhooks or policies that have run and must be reinvoked if the object changes. */

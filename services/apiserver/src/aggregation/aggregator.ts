@@ -93,7 +93,7 @@ export class Aggregator {
     const remote = root === "apis" && group && version ? this.byName.get(`${version}.${group}`) : undefined;
     if (!remote) return undefined;
     if (!remote.available) throw apiError("ServiceUnavailable", "service unavailable");
-    // To the extension server, a name with a slash in it would be another path than the one that was authorized here.
+    // The extension server would resolve a name that contains a slash to a different path than the one authorized here.
     if ([call.info.name, call.info.namespace, call.info.resource, call.info.subresource].some((part) => part.includes("/")))
       throw noSuchPath();
     const mark = call.uri.indexOf("?");

@@ -36,16 +36,16 @@ export async function startAuthenticationConfig(
   const controller = new Reconciler(ctx, {
     name: "authentication-config",
     reconcile: async () => {
-      const own = trustData(certificates.current.ca, header);
+      const local = trustData(certificates.current.ca, header);
       await ensure(ctx, definition, NAMESPACE, {
         kind: "ConfigMap",
         apiVersion: "v1",
         metadata: { name: NAME, namespace: NAMESPACE },
-        data: own,
+        data: local,
       });
       await modifyStored(ctx, definition, NAMESPACE, NAME, (live) => {
         const known = (live["data"] ?? {}) as Data;
-        const data = combined(known, own, clock.now());
+        const data = combined(known, local, clock.now());
         return jsonEqual(data, known) ? undefined : { ...live, data };
       });
       written.resolve();
@@ -78,9 +78,9 @@ export function trustData(clientCa: string | undefined, header: RequestHeaderCon
 }
 
 /** Merges this server's data into that of the ConfigMap. Each CA and each name appears once, and expired CAs are removed. */
-export function combined(known: Data, own: Data, now_ms: number): Data {
+export function combined(known: Data, local: Data, now_ms: number): Data {
   const result: Data = { ...known };
-  for (const [key, value] of Object.entries(own)) {
+  for (const [key, value] of Object.entries(local)) {
     const before = known[key];
     if (key.endsWith("-ca-file")) result[key] = combinedBundle(before, value, now_ms);
     else result[key] = JSON.stringify([...new Set([...listOf(before), ...listOf(value)])]);
@@ -88,12 +88,12 @@ export function combined(known: Data, own: Data, now_ms: number): Data {
   return result;
 }
 
-function combinedBundle(before: string | undefined, own: string, now_ms: number): string {
+function combinedBundle(before: string | undefined, local: string, now_ms: number): string {
   const valid = (bundle: string) => readable(bundle).filter(({ validToDate }) => validToDate.getTime() > now_ms);
-  const wanted = valid(own).map(({ fingerprint256 }) => fingerprint256);
-  const all = new Map([...valid(before ?? ""), ...valid(own)].map((certificate) => [certificate.fingerprint256, certificate]));
+  const localFingerprints = valid(local).map(({ fingerprint256 }) => fingerprint256);
+  const all = new Map([...valid(before ?? ""), ...valid(local)].map((certificate) => [certificate.fingerprint256, certificate]));
   // If there are no CAs of other servers, the text of this server's file is used as it is.
-  if (all.size === new Set(wanted).size && wanted.length > 0) return own;
+  if (all.size === new Set(localFingerprints).size && localFingerprints.length > 0) return local;
   return [...all.values()].map(String).join("");
 }
 

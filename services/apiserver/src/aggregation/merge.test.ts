@@ -40,7 +40,7 @@ test("groups and versions are sorted by priority, then by name", () => {
   assert.equal(mergeGroup(undefined, "a.example.com", [remote("a.example.com", "v1")], priorities)!["preferredVersion"].version, "v1");
 });
 
-test("aggregated discovery shows remote resources with their subresources, stale ones too", () => {
+test("aggregated discovery lists remote resources with their subresources, including stale ones", () => {
   const local = { items: [{ metadata: { name: "apps" }, versions: [{ version: "v1", freshness: "Current", resources: [] }] }] };
   const [, item] = mergeAggregated(local, [remote("a.example.com", "v1", false)], priorities)["items"];
   assert.equal(item.versions[0].freshness, "Stale");

@@ -72,8 +72,8 @@ function sortedVersions(group: string, versions: readonly string[], priorities: 
 }
 
 /**
- * Merges the lists of aggregated discovery (APIGroupDiscoveryList). A server that doesn't respond is shown with its last known resources,
- * marked as Stale.
+ * Merges the aggregated discovery lists (APIGroupDiscoveryList). An unresponsive server is listed with its last known resources, marked as
+ * Stale.
  */
 export function mergeAggregated(local: Json, remotes: readonly RemoteVersion[], priorities: Priorities): Json {
   const groups = new Map<string, Json>(

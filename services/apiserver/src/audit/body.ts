@@ -18,7 +18,7 @@ export function captureBody(call: Call): () => Uint8Array | undefined {
   return () => captured;
 }
 
-/** Returns the body for the event, with YAML and Protobuf turned into JSON, or undefined if it is empty or can't be decoded. */
+/** Returns the body for the event, with YAML and Protobuf converted to JSON, or undefined if it is empty or can't be decoded. */
 export function decodeRequestBody(definitions: Pick<Definitions, "find">, call: Call, bytes: Uint8Array | undefined): unknown {
   if (!bytes || bytes.length === 0) return undefined;
   const mediaType = beforeFirst(call.contentType ?? "", ";")

@@ -49,7 +49,7 @@ function setup(more: Partial<BatchOptions> = {}) {
   return { clock, sink, losses, backend, record };
 }
 
-test("a full batch is sent immediately, any other after its waiting time", async () => {
+test("a full batch is sent immediately, a partial one after the maximum wait", async () => {
   const { clock, sink, record } = setup();
   await record(4);
   assert.deepEqual(sink.batches, ["1 2 3"]);
@@ -98,7 +98,7 @@ test("closing sends the remaining events; later ones are lost", async () => {
   assert.equal(clock.nextTimer_ms(), undefined, "no timer stays");
 });
 
-test("events that are too long lose their bodies, and are lost if that does not help", () => {
+test("oversized events are truncated, and dropped if still too large", () => {
   const long = "x".repeat(200);
   const events = [
     eventOf(1),

@@ -89,13 +89,13 @@ function annotationsOf({ annotations }: Outcome, bodies: boolean): Record<string
 const userOf = ({ name, uid, groups, extra }: User) => ({ username: name, ...(uid ? { uid } : {}), groups, ...(extra ? { extra } : {}) });
 
 function objectRefOf({ info }: Call, outcome: Outcome | undefined): object {
-  const made = outcome?.reply?.type === "object" ? (outcome.reply.object as Partial<KubeObject>).metadata : undefined;
-  const name = info.name || (info.verb === "create" ? made?.name : undefined);
+  const responseMeta = outcome?.reply?.type === "object" ? (outcome.reply.object as Partial<KubeObject>).metadata : undefined;
+  const name = info.name || (info.verb === "create" ? responseMeta?.name : undefined);
   return {
     resource: info.resource,
     ...(info.namespace ? { namespace: info.namespace } : {}),
     ...(name ? { name } : {}),
-    ...(made?.uid && info.verb !== "get" ? { uid: made.uid } : {}),
+    ...(responseMeta?.uid && info.verb !== "get" ? { uid: responseMeta.uid } : {}),
     ...(info.group ? { apiGroup: info.group } : {}),
     apiVersion: info.version,
     ...(info.subresource ? { subresource: info.subresource } : {}),

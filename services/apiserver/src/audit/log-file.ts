@@ -25,7 +25,7 @@ interface Waiting {
 }
 
 /** Waiting lines are written together up to this size. */
-const PIECE_BYTES_MAX = 1024 * 1024;
+const BATCH_BYTES_MAX = 1024 * 1024;
 const BACKUP_TIME = /-(\d{4}-\d{2}-\d{2}T\d{2}-\d{2}-\d{2}\.\d{3})$/;
 const STDOUT = 1;
 const writeFully = promisify(write);
@@ -75,12 +75,12 @@ export class LogFile {
     // Yield, so that lines from the same event loop tick are written together.
     await undefined;
     while (this.waiting.length > 0) {
-      const piece = this.takePiece();
+      const batch = this.takePiece();
       try {
-        await this.append(Buffer.concat(piece.map(({ bytes }) => bytes)));
-        for (const { resolve } of piece) resolve();
+        await this.append(Buffer.concat(batch.map(({ bytes }) => bytes)));
+        for (const { resolve } of batch) resolve();
       } catch (error) {
-        for (const { reject } of piece) reject(error as Error);
+        for (const { reject } of batch) reject(error as Error);
       }
     }
     this.writing = undefined;
@@ -89,12 +89,12 @@ export class LogFile {
   /** Takes as many waiting lines as fit into one write and into the file, but at least one. */
   private takePiece(): Waiting[] {
     const { maxSize_bytes } = this.options;
-    const room = maxSize_bytes > 0 ? Math.max(0, maxSize_bytes - this.size_bytes) || maxSize_bytes : PIECE_BYTES_MAX;
+    const available_bytes = maxSize_bytes > 0 ? Math.max(0, maxSize_bytes - this.size_bytes) || maxSize_bytes : BATCH_BYTES_MAX;
     let size = 0;
     let count = 0;
     for (const { bytes } of this.waiting) {
       size += bytes.length;
-      if (count > 0 && size > Math.min(room, PIECE_BYTES_MAX)) break;
+      if (count > 0 && size > Math.min(available_bytes, BATCH_BYTES_MAX)) break;
       count++;
     }
     return this.waiting.splice(0, count);
@@ -108,7 +108,7 @@ export class LogFile {
         offset += (await writeFully(this.fd, bytes, offset, bytes.length - offset, null)).bytesWritten;
       }
     } catch (error) {
-      // A full disk may have taken a part of the lines. Devices and pipes can't be truncated.
+      // A full disk may have caused a partial write. Devices and pipes can't be truncated.
       await truncateFile(this.fd, this.size_bytes).catch((cause) => {
         if (!hasErrorCode(cause, "EINVAL")) this.log.warn("failed to remove a partial line from the audit log", { error: cause });
       });

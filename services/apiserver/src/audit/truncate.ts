@@ -10,7 +10,7 @@ export interface TruncateOptions {
 const TRUNCATED = "audit.k8s.io/truncated";
 
 /**
- * Divides events into batches that aren't too long. Events that are too long lose their bodies, and are omitted if that doesn't suffice
+ * Splits events into batches within the size limit. Oversized events are stripped of their bodies, and dropped if still too large
  * (upstream's plugin/truncate). Pure.
  */
 export function fit(

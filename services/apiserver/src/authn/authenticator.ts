@@ -21,10 +21,13 @@ export type TokenAuthenticator = (
   output: AuthenticationOutput,
 ) => Promise<TokenUser | undefined>;
 
-/** Adapts an authenticator for tokens that name no audience. They are valid for the API's own audiences. */
-export function forAudiences(authenticate: (token: string) => Promise<User | undefined>, own: readonly string[]): TokenAuthenticator {
-  return async (token, wanted) => {
-    const audiences = wanted.filter((audience) => own.includes(audience));
+/** Adapts an authenticator for audience-agnostic tokens. They are valid for the API audiences. */
+export function forAudiences(
+  authenticate: (token: string) => Promise<User | undefined>,
+  apiAudiences: readonly string[],
+): TokenAuthenticator {
+  return async (token, requested) => {
+    const audiences = requested.filter((audience) => apiAudiences.includes(audience));
     const user = audiences.length > 0 ? await authenticate(token) : undefined;
     return user && { user, audiences };
   };
@@ -34,8 +37,8 @@ export interface Authenticator {
   /** Authenticates the sender of a request. Some paths may need no credentials. @throws ApiError Unauthorized */
   authenticate(call: Pick<Call, "credentials" | "info"> & AuthenticationOutput): Promise<User>;
   /**
-   * Authenticates a single token, as for a TokenReview. The default for `audiences` are the API's own. Returns undefined if no
-   * authenticator accepts the token.
+   * Authenticates a single token, as for a TokenReview. `audiences` defaults to the API audiences. Returns undefined if no authenticator
+   * accepts the token.
    */
   token(token: string, output: AuthenticationOutput, audiences?: readonly string[]): Promise<TokenUser | undefined>;
 }
@@ -53,9 +56,9 @@ interface AuthenticatorSettings {
  */
 export function createAuthenticator(
   tokens: readonly TokenAuthenticator[],
-  { allowsAnonymous, audiences: own, frontProxies }: AuthenticatorSettings,
+  { allowsAnonymous, audiences: apiAudiences, frontProxies }: AuthenticatorSettings,
 ): Authenticator {
-  const token: Authenticator["token"] = async (text, output, audiences = own) => {
+  const token: Authenticator["token"] = async (text, output, audiences = apiAudiences) => {
     for (const authenticator of tokens) {
       const found = await authenticator(text, audiences, output);
       if (found) return { ...found, user: { ...found.user, groups: [...found.user.groups, AUTHENTICATED] } };

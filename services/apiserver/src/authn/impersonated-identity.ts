@@ -6,7 +6,7 @@ import { type Attributes, type Authorizer, PRIVILEGED_GROUP } from "../authz/aut
 import type { Credentials, User } from "../request/call.ts";
 import { accessDenied } from "../request/errors.ts";
 
-export type Wanted = NonNullable<Credentials["impersonate"]>;
+export type ImpersonationRequest = NonNullable<Credentials["impersonate"]>;
 
 const GROUP = "authentication.k8s.io";
 /** In the constrained modes, one permission for "*" is enough for this many groups or extra values. */
@@ -36,7 +36,12 @@ type Target = Parameters<typeof checkOf>[2];
  * @param verb the verb of the mode. All but "impersonate" are constrained
  * @throws ApiError Forbidden
  */
-export function authorizeIdentity(authorizer: Authorizer, caller: User, verb: string, { user, uid, groups, extra }: Wanted): void {
+export function authorizeIdentity(
+  authorizer: Authorizer,
+  caller: User,
+  verb: string,
+  { user, uid, groups, extra }: ImpersonationRequest,
+): void {
   const constrained = verb !== "impersonate";
   const group = constrained ? GROUP : "";
   const check = (target: Target) => requireAllowed(authorizer, checkOf(caller, verb, target));

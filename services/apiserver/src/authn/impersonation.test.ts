@@ -96,7 +96,7 @@ test("one permission for all groups is enough for four of them", () => {
   assert.equal((act(parts, { user: "eve", groups: ["a", "b", "c", "d"] }) as string[])[0], "impersonate:user-info");
 });
 
-test("a name that no service account can have is that of an ordinary user", () => {
+test("an invalid service account name is treated as an ordinary user", () => {
   const user = "system:serviceaccount:n_s:a";
   assert.equal((act([`impersonate users/${user}`], { user }) as string[])[0], "impersonate");
 });

@@ -15,7 +15,7 @@ import { type ApiError, apiError } from "@flotilla/api";
 import type { Attributes, Authorizer } from "../authz/authorizer.ts";
 import type { User } from "../request/call.ts";
 import { ANONYMOUS, AUTHENTICATED, UNAUTHENTICATED } from "./authenticator.ts";
-import { accountOf, authorizeIdentity, nodeOf, requireAllowed, type Wanted } from "./impersonated-identity.ts";
+import { accountOf, authorizeIdentity, type ImpersonationRequest, nodeOf, requireAllowed } from "./impersonated-identity.ts";
 
 export interface Impersonated {
   user: User;
@@ -25,14 +25,15 @@ export interface Impersonated {
 
 const NODE_NAME = "authentication.kubernetes.io/node-name";
 
-const hasOnlyName = ({ uid, groups, extra }: Wanted): boolean => !uid && groups.length === 0 && Object.keys(extra).length === 0;
+const hasOnlyName = ({ uid, groups, extra }: ImpersonationRequest): boolean =>
+  !uid && groups.length === 0 && Object.keys(extra).length === 0;
 
-/** The constrained modes. Each function reports whether its mode applies to the user that the caller wants to act as. */
-const CONSTRAINED: Record<string, (wanted: Wanted, caller: User) => boolean> = {
-  "associated-node": (wanted, { name, extra }) =>
-    hasOnlyName(wanted) && accountOf(name) !== undefined && extra?.[NODE_NAME]?.join() === (nodeOf(wanted.user) ?? null),
-  "arbitrary-node": (wanted) => hasOnlyName(wanted) && nodeOf(wanted.user) !== undefined,
-  serviceaccount: (wanted) => hasOnlyName(wanted) && accountOf(wanted.user) !== undefined,
+/** The constrained modes. Each function reports whether its mode applies to the requested user. */
+const CONSTRAINED: Record<string, (requested: ImpersonationRequest, caller: User) => boolean> = {
+  "associated-node": (requested, { name, extra }) =>
+    hasOnlyName(requested) && accountOf(name) !== undefined && extra?.[NODE_NAME]?.join() === (nodeOf(requested.user) ?? null),
+  "arbitrary-node": (requested) => hasOnlyName(requested) && nodeOf(requested.user) !== undefined,
+  serviceaccount: (requested) => hasOnlyName(requested) && accountOf(requested.user) !== undefined,
   "user-info": ({ user }) => nodeOf(user) === undefined && accountOf(user) === undefined,
 };
 
@@ -41,33 +42,33 @@ const CONSTRAINED: Record<string, (wanted: Wanted, caller: User) => boolean> = {
  * @throws ApiError Forbidden with the reason why the first mode that applies doesn't allow it.
  * @throws ApiError BadRequest if the headers name no user.
  */
-export function impersonate(authorizer: Authorizer, request: Attributes, wanted: Wanted): Impersonated {
-  if (wanted.user === "") throw missingUserError(wanted);
+export function impersonate(authorizer: Authorizer, request: Attributes, requested: ImpersonationRequest): Impersonated {
+  if (requested.user === "") throw missingUserError(requested);
   const { user: caller } = request;
   let firstError: unknown;
   for (const [mode, isFor] of Object.entries(CONSTRAINED)) {
-    if (!isFor(wanted, caller)) continue;
+    if (!isFor(requested, caller)) continue;
     const verb = `impersonate:${mode}`;
     try {
       requireAllowed(authorizer, { ...request, verb: `impersonate-on:${mode}:${request.verb}` });
-      authorizeIdentity(authorizer, caller, verb, wanted);
-      return { user: userOf(wanted, true), constraint: verb };
+      authorizeIdentity(authorizer, caller, verb, requested);
+      return { user: userOf(requested, true), constraint: verb };
     } catch (error) {
       firstError ??= error;
     }
   }
   try {
-    authorizeIdentity(authorizer, caller, "impersonate", wanted);
+    authorizeIdentity(authorizer, caller, "impersonate", requested);
   } catch (error) {
     throw firstError ?? error;
   }
-  return { user: userOf(wanted, false) };
+  return { user: userOf(requested, false) };
 }
 
-/** Returns the wanted user with the groups that all users of its kind have. Nodes only get theirs in the constrained modes. */
-function userOf(wanted: Wanted, constrained: boolean): User {
-  const { user: name, uid, extra } = wanted;
-  const groups = [...wanted.groups];
+/** Returns the impersonated user with its implicit groups. Nodes only get theirs in the constrained modes. */
+function userOf(requested: ImpersonationRequest, constrained: boolean): User {
+  const { user: name, uid, extra } = requested;
+  const groups = [...requested.groups];
   const account = accountOf(name);
   if (account && groups.length === 0) groups.push("system:serviceaccounts", `system:serviceaccounts:${account.namespace}`);
   if (constrained && nodeOf(name)) groups.push("system:nodes");
@@ -78,7 +79,7 @@ function userOf(wanted: Wanted, constrained: boolean): User {
 }
 
 /** The error for impersonating groups, a UID or extra fields without a user; upstream prints Go's value. */
-function missingUserError({ groups, uid = "", extra }: Wanted): ApiError {
+function missingUserError({ groups, uid = "", extra }: ImpersonationRequest): ApiError {
   const list = (values: readonly string[]) => `[]string{${values.map((value) => JSON.stringify(value)).join(", ")}}`;
   const entries = Object.entries(extra).map(([key, values]) => `${JSON.stringify(key)}:${list(values)}`);
   const parts = [

@@ -48,7 +48,7 @@ export const headerValues = (headers: RawHeaders, name: string): string[] =>
 const firstOf = (headers: RawHeaders, names: readonly string[]): string =>
   names.map((name) => headerValues(headers, name)[0] ?? "").find((value) => value !== "") ?? "";
 
-/** Yields header names in lower case, and values decoded as UTF-8, since Node turns each of their bytes into a character. */
+/** Yields header names in lower case, and values decoded as UTF-8, since Node decodes them as Latin-1. */
 export function* pairs(headers: RawHeaders): Generator<[string, string]> {
   for (let at = 0; at + 1 < headers.length; at += 2) yield [headers[at]!.toLowerCase(), Buffer.from(headers[at + 1]!, "latin1").toString()];
 }

@@ -15,4 +15,5 @@ test("a token names its user and groups", async () => {
   assert.equal(await authenticate(""), undefined);
 });
 
-test("a line that lacks fields is named", () => assert.throws(() => tokenFileAuthenticator("abc,jane"), /line 1/));
+test("the error for a line with missing fields includes its line number", () =>
+  assert.throws(() => tokenFileAuthenticator("abc,jane"), /line 1/));

@@ -17,10 +17,10 @@ export function tokenFileAuthenticator(text: string): (token: string) => Promise
       return { token: Buffer.from(token), user: { name, uid, groups: list.filter((group) => group !== "") } };
     });
   return async (token) => {
-    const given = Buffer.from(token);
+    const presented = Buffer.from(token);
     // Every token is compared in constant time, to prevent timing attacks.
     let found: (typeof users)[number]["user"] | undefined;
-    for (const known of users) if (known.token.length === given.length && timingSafeEqual(known.token, given)) found = known.user;
+    for (const known of users) if (known.token.length === presented.length && timingSafeEqual(known.token, presented)) found = known.user;
     return found;
   };
 }

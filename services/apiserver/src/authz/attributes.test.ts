@@ -4,7 +4,7 @@ import { parseRequestInfo } from "../request/request-info.ts";
 import { attributesOf } from "./attributes.ts";
 
 const check = (url: string, name: string, method = "GET") =>
-  test(`${method} ${url} asks for ${JSON.stringify(name)}`, () => {
+  test(`${method} ${url} is authorized with the name ${JSON.stringify(name)}`, () => {
     const { pathname, searchParams } = new URL(url, "https://x");
     assert.equal(attributesOf({ name: "u", groups: [] }, parseRequestInfo(method, pathname, searchParams), searchParams).name, name);
   });

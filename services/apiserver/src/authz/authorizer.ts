@@ -1,6 +1,6 @@
 import type { User } from "../request/call.ts";
 
-/** What a user wants to do. These are the attributes of upstream's authorizers. */
+/** The attributes of a request to authorize, as in upstream's authorizer.Attributes. */
 export interface Attributes {
   user: User;
   verb: string;

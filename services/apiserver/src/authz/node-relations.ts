@@ -128,12 +128,12 @@ export function refersTo(pod: Pod, kind: Referred, name: string): boolean {
  */
 function secretsOfVolume({ spec }: PersistentVolume): { name?: string | undefined; namespace?: string | undefined }[] {
   if (!spec) return [];
-  const own = spec.claimRef?.namespace;
+  const claimNamespace = spec.claimRef?.namespace;
   const { azureFile, csi } = spec;
   const references = [spec.cephfs, spec.flexVolume, spec.rbd, spec.scaleIO, spec.iscsi].map((source) => source?.secretRef);
   return [
-    { name: azureFile?.secretName, namespace: azureFile?.secretNamespace || own },
-    ...references.map((secret) => ({ name: secret?.name, namespace: secret?.namespace || own })),
+    { name: azureFile?.secretName, namespace: azureFile?.secretNamespace || claimNamespace },
+    ...references.map((secret) => ({ name: secret?.name, namespace: secret?.namespace || claimNamespace })),
     ...[spec.cinder?.secretRef, spec.storageos?.secretRef],
     ...[csi?.nodePublishSecretRef, csi?.nodeStageSecretRef, csi?.nodeExpandSecretRef],
   ].filter((secret) => secret?.name) as { name: string; namespace?: string }[];

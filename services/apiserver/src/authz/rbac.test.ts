@@ -63,7 +63,7 @@ test("a role that can't be read grants nothing, and all others still count", () 
   assert.deepEqual([may(authorizer, "pods"), may(authorizer, "secrets")], [true, false]);
 });
 
-test("a decision names the binding that allows a request, or the roles that bindings miss", () => {
+test("a decision names the binding that allows a request, or the missing roles that bindings reference", () => {
   const store = new MemoryStore().seed("clusterroles", role("reader", GET("pods")));
   const reader = { kind: "ClusterRole", name: "reader" };
   store.seed("rolebindings", {

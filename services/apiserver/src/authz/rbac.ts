@@ -134,10 +134,13 @@ export function effectiveRules(role: ClusterRole, all: readonly ClusterRole[]): 
 /** Adds what a binding grants to its subjects. `rules` is undefined if its role doesn't exist. */
 function addGrants(into: Map<string, Grant[]>, binding: RoleBinding | ClusterRoleBinding, rules: PolicyRule[] | undefined): void {
   const { kind, name } = binding.roleRef;
-  const own = binding.metadata.namespace ?? "";
-  const source = own === "" ? `ClusterRoleBinding "${binding.metadata.name}"` : `RoleBinding "${binding.metadata.name}/${own}"`;
+  const bindingNamespace = binding.metadata.namespace ?? "";
+  const source =
+    bindingNamespace === ""
+      ? `ClusterRoleBinding "${binding.metadata.name}"`
+      : `RoleBinding "${binding.metadata.name}/${bindingNamespace}"`;
   for (const subject of binding.subjects ?? []) {
-    const namespace = subject.namespace || own;
+    const namespace = subject.namespace || bindingNamespace;
     const key = keyOfSubject(subject, namespace);
     if (key === undefined) continue;
     const subjectName = subject.kind === "ServiceAccount" ? `${subject.name}/${namespace}` : subject.name;
@@ -156,5 +159,5 @@ function keyOfSubject({ kind, name }: { kind: string; name: string }, namespace:
   return kind === "ServiceAccount" && namespace !== "" ? `u:system:serviceaccount:${namespace}:${name}` : undefined;
 }
 
-/** Shows several errors as upstream does. */
+/** Formats several errors like upstream's Aggregate. */
 const aggregate = (messages: readonly string[]): string => (hasLength(messages, 1) ? messages[0] : `[${messages.join(", ")}]`);

@@ -50,7 +50,7 @@ escalates([rule("*", "*", "pods/log")], [rule("get", "core", "pods/log/x")], [ru
 escalates([{ verbs: ["*"], nonResourceURLs: ["/a**"] }], [{ verbs: ["get"], nonResourceURLs: ["/ab"] }], []);
 escalates([rule("get", "core", "secrets", "a b")], [rule("get", "core", "secrets", "b")], []);
 
-test("permissions for the same kind are shown as one rule", () => {
+test("permissions for the same resource are compacted into one rule", () => {
   const missing = uncovered([], [rule("get list", "core", "pods secrets")]);
   assert.deepEqual(compact(missing), [rule("get list", "core", "pods"), rule("get list", "core", "secrets")]);
 });

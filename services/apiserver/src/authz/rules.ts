@@ -29,19 +29,18 @@ function permissionCount({ verbs = [], apiGroups = [], resources = [], resourceN
 }
 
 /**
- * Returns the permissions in `wanted` that `owned` doesn't cover (upstream's validation.Covers). Users can only grant what they
- * hold.
+ * Returns the permissions in `requested` that `owned` doesn't cover (upstream's validation.Covers). Users can only grant what they hold.
  * @throws ApiError RequestEntityTooLarge
  */
-export function uncovered(owned: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
-  if (wanted.reduce((sum, rule) => sum + permissionCount(rule), 0) > PERMISSIONS_MAX) {
+export function uncovered(owned: readonly PolicyRule[], requested: readonly PolicyRule[]): PolicyRule[] {
+  if (requested.reduce((sum, rule) => sum + permissionCount(rule), 0) > PERMISSIONS_MAX) {
     const problem = `a role with more than ${PERMISSIONS_MAX} permissions needs the verb "escalate" or "bind"`;
     throw apiError("RequestEntityTooLarge", `Request entity too large: ${problem}`);
   }
-  return wanted.flatMap(split).filter((one) => !owned.some((rule) => covers(rule, one)));
+  return requested.flatMap(split).filter((one) => !owned.some((rule) => covers(rule, one)));
 }
 
-/** Combines the verbs of rules that apply to the same kind, for messages. Each verb for a path stays a rule of its own. */
+/** Combines the verbs of rules that apply to the same resource, for messages. Each verb for a non-resource URL remains a separate rule. */
 export function compact(rules: readonly PolicyRule[]): PolicyRule[] {
   const groups = Map.groupBy(rules, ({ verbs, ...what }) => JSON.stringify([what, what.nonResourceURLs && verbs]));
   return [...groups.values()].map((same) =>

@@ -51,7 +51,7 @@ export class KubernetesService {
       name: "kubernetes-endpoints",
       reconcile: async () => {
         await this.writeEndpoints();
-        // Users can change or delete the endpoints, so they are checked again after a while.
+        // Users can change or delete the endpoints, so they are resynced periodically.
         return { requeueAfter_ms: ENSURE_MS };
       },
     });

@@ -10,8 +10,8 @@ const NETWORKING = "networking.k8s.io";
 const STORAGE = "storage.k8s.io";
 
 const CHANGE = ["patch", "update"];
-/** What most controllers may do with the objects that they create for others. */
-const OWN = [...READ, "create", "delete", ...CHANGE];
+/** The verbs that most controllers have on the objects they own. */
+const MANAGE = [...READ, "create", "delete", ...CHANGE];
 const SLICES = [...READ, "create", "delete", "update"];
 const POD_CONTROL = rule(["create", "delete", "list", "patch", "watch"], "", ["pods"]);
 
@@ -57,7 +57,7 @@ const EACH: BootstrapRole[] = [
   role(
     "cronjob-controller",
     rule([...READ, "update"], "batch", ["cronjobs"]),
-    rule(OWN, "batch", ["jobs"]),
+    rule(MANAGE, "batch", ["jobs"]),
     rule(["update"], "batch", ["cronjobs/status"]),
     rule(["update"], "batch", ["cronjobs/finalizers"]),
     rule(["delete", "list", "watch"], "", ["pods"]),
@@ -69,13 +69,13 @@ const EACH: BootstrapRole[] = [
     rule(["list", "watch"], "", ["nodes"]),
     POD_CONTROL,
     rule(["create"], "", ["pods/binding"]),
-    rule(OWN, "apps", ["controllerrevisions"]),
+    rule(MANAGE, "apps", ["controllerrevisions"]),
     EVENTS,
   ),
   role(
     "deployment-controller",
     ...workload(APPS, "deployments"),
-    rule(OWN, APPS, ["replicasets"]),
+    rule(MANAGE, APPS, ["replicasets"]),
     rule([...READ, "update"], "", ["pods"]),
     EVENTS,
   ),
@@ -239,7 +239,7 @@ const EACH: BootstrapRole[] = [
     rule(["list", "watch"], "", ["pods"]),
     ...workload("apps", "statefulsets", READ),
     rule(["create", "delete", "get", ...CHANGE], "", ["pods"]),
-    rule(OWN, "apps", ["controllerrevisions"]),
+    rule(MANAGE, "apps", ["controllerrevisions"]),
     rule([...READ, "create"], "", ["persistentvolumeclaims"]),
     rule(["delete", "update"], "", ["persistentvolumeclaims"]),
     rule(["update"], "", ["pods/finalizers"]),

@@ -25,7 +25,7 @@ function may(name: string, permission: string, groups: string[] = []): boolean {
 }
 
 /** The user-facing roles, from least to most privileged. */
-const PEOPLE = ["view", "edit", "admin"];
+const USER_FACING_ROLES = ["view", "edit", "admin"];
 
 for (const [permission, least] of [
   ["get core/pods", "view"],
@@ -48,8 +48,8 @@ for (const [permission, least] of [
   ["get core/nodes", "nobody"],
 ] as const) {
   test(`${permission} is allowed to ${least === "nobody" ? "none of the roles for people" : `${least} and above`}`, () => {
-    const expected = least === "nobody" ? [] : PEOPLE.slice(PEOPLE.indexOf(least));
-    const allowed = PEOPLE.filter((user) => may(user, permission));
+    const expected = least === "nobody" ? [] : USER_FACING_ROLES.slice(USER_FACING_ROLES.indexOf(least));
+    const allowed = USER_FACING_ROLES.filter((user) => may(user, permission));
     assert.deepEqual(allowed, expected);
   });
 }

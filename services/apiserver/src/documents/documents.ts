@@ -64,8 +64,8 @@ export class Documents {
       const { metrics } = this.sources;
       // As in Go's handler, this parameter filters metrics by name.
       const names = call.query.getAll("name[]").filter((name) => metrics.getSingleMetric(name));
-      const wanted = await Promise.all(names.map((name) => metrics.getSingleMetricAsString(name)));
-      const body = call.query.has("name[]") ? `${wanted.join("\n\n")}\n` : await metrics.metrics();
+      const selected = await Promise.all(names.map((name) => metrics.getSingleMetricAsString(name)));
+      const body = call.query.has("name[]") ? `${selected.join("\n\n")}\n` : await metrics.metrics();
       return { type: "document", code: 200, contentType: metrics.contentType, body };
     }
     if (path === "/metrics/slis")
@@ -89,10 +89,10 @@ export class Documents {
     const key = `${path} ${flavor}`;
     const known = this.cached.get(key);
     if (known) return known;
-    const made = await this.make(path, flavor);
-    if (!made) throw noSuchPath();
-    const etag = `"${createHash("sha256").update(made.body).digest("hex").toUpperCase()}"`;
-    const document: Document = { ...made, headers: { ...made.headers, ETag: etag } };
+    const built = await this.make(path, flavor);
+    if (!built) throw noSuchPath();
+    const etag = `"${createHash("sha256").update(built.body).digest("hex").toUpperCase()}"`;
+    const document: Document = { ...built, headers: { ...built.headers, ETag: etag } };
     this.cached.set(key, document);
     return document;
   }

@@ -5,7 +5,7 @@ export function versionDocument(): object {
   return {
     major: KUBERNETES_MAJOR,
     minor: KUBERNETES_MINOR,
-    // Upstream's servers can behave like an older version during an upgrade. This one always behaves like its own.
+    // Upstream can emulate an older version during an upgrade. This server never does.
     emulationMajor: KUBERNETES_MAJOR,
     emulationMinor: KUBERNETES_MINOR,
     minCompatibilityMajor: KUBERNETES_MAJOR,

@@ -65,9 +65,9 @@ export function webhookConverter({ webhooks, random }: ConversionDeps, crd: Cust
 function objectsOf(body: unknown, apiVersion: string, uid: string): unknown[] {
   const review = isObject(body) ? body : {};
   const isStrict = apiVersion.endsWith("/v1");
-  const wanted = `${apiVersion}, Kind=ConversionReview`;
-  const given = `${review["apiVersion"] ?? "/"}, Kind=${review["kind"] ?? ""}`;
-  if (isStrict && given !== wanted) throw new Error(`expected webhook response of ${wanted}, got ${given}`);
+  const expected = `${apiVersion}, Kind=ConversionReview`;
+  const actual = `${review["apiVersion"] ?? "/"}, Kind=${review["kind"] ?? ""}`;
+  if (isStrict && actual !== expected) throw new Error(`expected webhook response of ${expected}, got ${actual}`);
   const { response } = review;
   if (!isObject(response)) throw new Error("no response provided");
   if (isStrict && response["uid"] !== uid) throw new Error(`expected response.uid="${uid}", got ${JSON.stringify(response["uid"] ?? "")}`);

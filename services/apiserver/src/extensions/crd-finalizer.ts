@@ -48,10 +48,7 @@ export function startCrdFinalizer(
   controller.start(signal);
 }
 
-/**
- * Returns whether no instances are left. It checks twice, since a
- * replica that hasn't seen the deletion yet may still create some.
- */
+/** Returns whether no instances are left. It checks twice, since a replica that hasn't observed the deletion yet may still create some. */
 async function isEmptied(ctx: ServerContext, instances: ResourceDefinition, signal: AbortSignal): Promise<boolean> {
   if ((await deleteAll(ctx, instances)) > 0) return false;
   await sleep(ctx.clock, RECHECK_MS, signal);

@@ -6,15 +6,15 @@ import { objectAs } from "../../storage/views.ts";
  * in place. Returns whether it has changed.
  */
 export async function changeAs(
-  own: ResourceDefinition,
+  requestDefinition: ResourceDefinition,
   view: ResourceDefinition,
   object: KubeObject,
   change: (versioned: KubeObject) => KubeObject,
 ): Promise<boolean> {
   const before = JSON.stringify(object);
-  const changed = change(cloneJson(await objectAs(object, own, view)));
+  const changed = change(cloneJson(await objectAs(object, requestDefinition, view)));
   applyDefaults(view, changed);
-  const back = await objectAs(changed, view, own);
+  const back = await objectAs(changed, view, requestDefinition);
   for (const key of Object.keys(object)) delete object[key];
   Object.assign(object, back);
   return JSON.stringify(object) !== before;

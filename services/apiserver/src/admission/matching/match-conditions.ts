@@ -27,7 +27,7 @@ export class MatchConditions {
     return this.conditions.length === 0;
   }
 
-  /** Returns "match" if all conditions are true. A single false one means "no match", even if others end with an error. */
+  /** Returns "match" if all conditions are true. A single false one means "no match", even if others fail with an error. */
   check(bindings: () => Record<string, unknown>): Verdict {
     if (this.empty) return "match";
     this.programs ??= this.conditions.map(({ expression = "" }) => this.compile(expression));

@@ -2,7 +2,7 @@ import type { KubeObject, ResourceDefinition } from "@flotilla/api";
 import { objectAs } from "../../storage/views.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
 
-/** The objects of a request in the version that a webhook or policy wants to see. */
+/** The objects of a request, converted to the version that a webhook or policy expects. */
 export interface VersionedObjects {
   view: ResourceDefinition;
   object: KubeObject | undefined;
@@ -17,7 +17,7 @@ export async function toVersionedObjects(
   old: KubeObject | undefined,
 ): Promise<VersionedObjects> {
   if (subresource !== "" || view === definition) return { view, object, old };
-  const show = (one: KubeObject | undefined) => one && objectAs(one, definition, view);
-  const [now, before] = await Promise.all([show(object), show(old)]);
+  const convert = (one: KubeObject | undefined) => one && objectAs(one, definition, view);
+  const [now, before] = await Promise.all([convert(object), convert(old)]);
   return { view, object: now, old: before };
 }

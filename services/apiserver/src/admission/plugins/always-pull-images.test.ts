@@ -18,7 +18,7 @@ test("container and volume images are always pulled, regardless of the pod's pul
   );
 });
 
-test("an update only gets the policy if it brings a new image", async () => {
+test("an update only sets the pull policy if it adds a new image", async () => {
   const pod = (image: string) => podOf({ containers: [{ name: "c", image, imagePullPolicy: "Never" }] });
   const same = pod("a");
   const other = pod("b");

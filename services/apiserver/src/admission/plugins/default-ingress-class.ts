@@ -4,7 +4,7 @@ import type { AdmissionPlugin } from "../plugin.ts";
 
 const OLD_CLASS = "kubernetes.io/ingress.class";
 
-/** An ingress that names no class gets the default one. */
+/** Assigns the default IngressClass to an Ingress that specifies none. */
 export function defaultIngressClass({ store }: { store: CacheReader }): AdmissionPlugin {
   return {
     name: "DefaultIngressClass",

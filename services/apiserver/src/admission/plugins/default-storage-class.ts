@@ -4,7 +4,7 @@ import type { AdmissionPlugin } from "../plugin.ts";
 
 const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
 
-/** A claim that names no class gets the default one. The name "" means that the claim wants no class at all. */
+/** Assigns the default StorageClass to a PVC that specifies none. An empty class name explicitly requests no class. */
 export function defaultStorageClass({ store }: { store: CacheReader }): AdmissionPlugin {
   return {
     name: "DefaultStorageClass",

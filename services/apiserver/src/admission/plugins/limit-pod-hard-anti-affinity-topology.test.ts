@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { admit, PODS, podOf } from "../testing/rig.ts";
 import { limitPodHardAntiAffinityTopology } from "./limit-pod-hard-anti-affinity-topology.ts";
 
-test("required anti-affinity may only keep pods away from a node, not from a zone", async () => {
+test("required anti-affinity may only use the hostname topology key", async () => {
   const away = (topologyKey: string) =>
     podOf({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: {} }] } } });
   const plugin = limitPodHardAntiAffinityTopology();

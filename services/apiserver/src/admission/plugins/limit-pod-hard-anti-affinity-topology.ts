@@ -4,7 +4,7 @@ import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 
-/** Required pod anti-affinity may keep other pods from a node, but not from a whole zone. */
+/** Rejects required pod anti-affinity with a topology key other than the hostname. */
 export function limitPodHardAntiAffinityTopology(): AdmissionPlugin {
   return {
     name: "LimitPodHardAntiAffinityTopology",

@@ -1,4 +1,4 @@
-/** Plugins that check whether a pod's node can carry out a change of the pod. */
+/** Plugins that check whether a pod's node can apply an update to the pod. */
 import {
   featuresToUpdate,
   jsonEqual,

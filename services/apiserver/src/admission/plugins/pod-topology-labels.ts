@@ -4,7 +4,7 @@ import { type AdmissionPlugin, isPod } from "../plugin.ts";
 
 const TOPOLOGY = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
 
-/** Copies the zone and the region of a pod's node to the pod, so that the downward API can show them (KEP-4742). */
+/** Copies the zone and region labels of a pod's node to the pod, so that the downward API can expose them (KEP-4742). */
 export function podTopologyLabels({ store }: { store: CacheReader }): AdmissionPlugin {
   const copy = async (nodeName: string | undefined, object: KubeObject) => {
     if (!nodeName) return;

@@ -32,10 +32,10 @@ export function priority({ store }: { store: Pick<CacheReader, "cache"> }): Admi
         if (found) spec.priorityClassName = found.metadata.name;
       }
       const value = found?.value ?? SYSTEM.get(spec.priorityClassName ?? "") ?? 0;
-      const rejectOther = (what: string, given: unknown, computed: unknown) => {
-        if (given === undefined || given === computed) return;
+      const rejectOther = (what: string, specified: unknown, computed: unknown) => {
+        if (specified === undefined || specified === computed) return;
         const detail = `priority admission controller computed ${computed} from the given PriorityClass name`;
-        throw forbiddenError(attributes, object, `the ${what} (${given}) must not be provided in pod spec; ${detail}`);
+        throw forbiddenError(attributes, object, `the ${what} (${specified}) must not be provided in pod spec; ${detail}`);
       };
       rejectOther("integer value of priority", spec.priority, value);
       spec.priority = value;

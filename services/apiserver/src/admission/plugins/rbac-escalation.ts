@@ -18,10 +18,10 @@ const GROUP = "rbac.authorization.k8s.io";
 export function rbacEscalation({ store, authorizer }: { store: EtcdStore; authorizer: Authorizer }): AdmissionPlugin {
   return {
     name: "RBACEscalation",
-    precheck(given, object, old) {
-      if (given.definition.group !== GROUP) return;
+    precheck(original, object, old) {
+      if (original.definition.group !== GROUP) return;
       // A webhook may have named the object. A generated name doesn't exist yet.
-      const attributes = { ...given, name: old ? given.name : (object.metadata.name ?? "") };
+      const attributes = { ...original, name: old ? original.name : (object.metadata.name ?? "") };
       if (old && isOnlyMutatingGcFields(object, old)) return;
       const { resource } = attributes.definition;
       if (resource === "roles" || resource === "clusterroles") checkRole(authorizer, attributes, object, old);
@@ -88,15 +88,15 @@ function may(authorizer: Authorizer, { user, namespace }: AdmissionAttributes, v
   return authorizer.authorize(checkOf(user, verb, { group: GROUP, resource, namespace, name })).allowed;
 }
 
-function checkCovered(authorizer: Authorizer, attributes: AdmissionAttributes, wanted: PolicyRule[]): void {
+function checkCovered(authorizer: Authorizer, attributes: AdmissionAttributes, requested: PolicyRule[]): void {
   const { user, namespace, definition, name } = attributes;
-  const missing = uncovered(authorizer.rulesFor(user, namespace), wanted);
+  const missing = uncovered(authorizer.rulesFor(user, namespace), requested);
   if (missing.length === 0) return;
   const groups = user.groups.map((group) => JSON.stringify(group)).join(" ");
   throw forbidden(
     definition,
     name,
-    `user ${JSON.stringify(user.name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${compact(missing).map(show).sort().join("\n")}${missingRoles(authorizer, attributes)}`,
+    `user ${JSON.stringify(user.name)} (groups=[${groups}]) is attempting to grant RBAC permissions not currently held:\n${compact(missing).map(formatRule).sort().join("\n")}${missingRoles(authorizer, attributes)}`,
   );
 }
 
@@ -107,7 +107,7 @@ function missingRoles(authorizer: Authorizer, { user, namespace }: AdmissionAttr
   return `; resolution errors: [${aggregate(problems.map((problem) => problem.replace(`.${GROUP}`, `s.${GROUP}`)))}]`;
 }
 
-function show(rule: PolicyRule): string {
+function formatRule(rule: PolicyRule): string {
   const list = (values: string[]) => `[${values.map((value) => JSON.stringify(value)).join(" ")}]`;
   const parts = [
     rule.apiGroups && `APIGroups:${list(rule.apiGroups)}`,

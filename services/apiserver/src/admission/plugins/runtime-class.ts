@@ -47,8 +47,11 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
 }
 
 /** Returns how the pod conflicts with its RuntimeClass. An empty overhead counts as none. */
-function conflictOf({ overhead: own = {}, nodeSelector = {} }: PodSpec, { overhead, scheduling }: RuntimeClass): string | undefined {
-  if (overhead && Object.keys(own).length > 0 && !sameAmounts(own, overhead.podFixed)) return OTHER_OVERHEAD;
+function conflictOf(
+  { overhead: podOverhead = {}, nodeSelector = {} }: PodSpec,
+  { overhead, scheduling }: RuntimeClass,
+): string | undefined {
+  if (overhead && Object.keys(podOverhead).length > 0 && !sameAmounts(podOverhead, overhead.podFixed)) return OTHER_OVERHEAD;
   for (const [key, value] of Object.entries(scheduling?.nodeSelector ?? {})) {
     if (!Object.hasOwn(nodeSelector, key) || nodeSelector[key] === value) continue;
     return `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${nodeSelector[key]}`;

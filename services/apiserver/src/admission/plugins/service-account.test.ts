@@ -55,7 +55,7 @@ test("a service account can limit its pods to the secrets that it lists", async 
   assert.match(await debug(envFrom("other")), /: ephemeral container c with envFrom referencing/);
 });
 
-test("the account that a webhook has given a pod must exist, too", async () => {
+test("a service account set by a webhook must also exist", async () => {
   const plugin = serviceAccount({ store: new MemoryStore() as never, random: seededRandom(1) });
   const validate = async () => plugin.validate!(attributesFor(PODS), podOf({ serviceAccountName: "gone" }) as never, undefined);
   await assert.rejects(validate, /serviceaccount "gone" not found/);

@@ -56,7 +56,7 @@ export function serviceAccount({ store, random }: { store: EtcdStore; random: Ra
       const pod = object as Pod;
       if (operation === "UPDATE" && subresource === "ephemeralcontainers") return checkAccount(attributes, pod, true);
       if (operation !== "CREATE" || subresource !== "") return;
-      // A webhook may have changed the pod after `mutate` has seen it.
+      // A webhook may have changed the pod after `mutate` ran.
       return pod.metadata.annotations?.[MIRROR] === undefined ? checkAccount(attributes, pod, false) : checkMirror(attributes, pod);
     },
   };

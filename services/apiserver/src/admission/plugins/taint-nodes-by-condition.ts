@@ -3,7 +3,7 @@ import type { AdmissionPlugin } from "../plugin.ts";
 
 const NOT_READY = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
 
-/** Taints a new node, so that it gets no pods until the node controller has seen that it is ready. */
+/** Taints a new node, so that no pods are scheduled to it until the node controller observes that it is ready. */
 export function taintNodesByCondition(): AdmissionPlugin {
   return {
     name: "TaintNodesByCondition",

@@ -52,9 +52,7 @@ export function setters(pod: boolean, containers: readonly Container[]): string 
 /** Whether the pod is exempt from checks of Linux settings. Since version 1.25, Windows pods are. */
 export const isWindows = ({ os }: PodSpec, minor: number): boolean => minor >= 25 && os?.name === "windows";
 
-/**
- * Whether a pod has its own user namespace. Its root has no rights outside, so since version 1.35 fewer checks apply to the pod.
- */
+/** Whether a pod runs in its own user namespace. Its root user is unprivileged on the host, so since version 1.35 fewer checks apply. */
 export const hasOwnUsers = ({ hostUsers }: PodSpec, minor: number): boolean => minor >= 35 && hostUsers === false;
 
 /** Finds containers whose procMount isn't the default. They would see parts of /proc that are normally masked. */

@@ -4,11 +4,11 @@ import { type LevelVersion, minorOf } from "./policy.ts";
 import { RESTRICTED } from "./restricted.ts";
 
 /** Returns everything about the pod that the level forbids. Findings of the baseline level come first. */
-export function findViolations(wanted: LevelVersion, subject: Subject): Finding[] {
-  if (wanted.level === "privileged") return [];
-  const minor = minorOf(wanted);
+export function findViolations(levelVersion: LevelVersion, subject: Subject): Finding[] {
+  if (levelVersion.level === "privileged") return [];
+  const minor = minorOf(levelVersion);
   const appliesToVersion = (check: Check) => minor >= check.since;
-  const stricter = wanted.level === "restricted" ? RESTRICTED.filter(appliesToVersion) : [];
+  const stricter = levelVersion.level === "restricted" ? RESTRICTED.filter(appliesToVersion) : [];
   const overridden = new Set(stricter.flatMap(({ overrides }) => overrides ?? []));
   return [...BASELINE.filter((check) => appliesToVersion(check) && !overridden.has(check.id)), ...stricter]
     .map((check) => check.find(subject, minor))

@@ -4,12 +4,12 @@ import { type CacheReader, cachedNamespace, cachedObjects } from "../../storage/
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { containersOf, type Finding, type Subject } from "./check.ts";
 import { detailsOf, findViolations, reasonsOf } from "./evaluate.ts";
-import { LEVELS, type LevelVersion, type Policy, policyOf, showLevel } from "./policy.ts";
+import { formatLevel, LEVELS, type LevelVersion, type Policy, policyOf } from "./policy.ts";
 import { exemptionOf, ignoredLabels, NO_SETTINGS, type PodSecuritySettings } from "./settings.ts";
 import { templateOf, templatePath } from "./templates.ts";
 
 /** Subresources of pods that don't change the pod's spec. */
-const HARMLESS = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
+const IGNORED_SUBRESOURCES = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
 /** At most this many existing pods are checked when a namespace gets a stricter level. */
 const CHECKED_PODS_MAX = 3_000;
 const AUDIT = "pod-security.kubernetes.io/";
@@ -25,7 +25,7 @@ export function podSecurity({
   store: CacheReader;
   settings?: { podSecurity: PodSecuritySettings } | undefined;
 }): AdmissionPlugin {
-  const own = settings?.podSecurity ?? NO_SETTINGS;
+  const config = settings?.podSecurity ?? NO_SETTINGS;
   return {
     name: "PodSecurity",
     validate(attributes, object, old) {
@@ -33,19 +33,19 @@ export function podSecurity({
       if (!object || (operation !== "CREATE" && operation !== "UPDATE")) return;
       const core = definition.group === "";
       if (core && definition.resource === "namespaces") {
-        if (subresource === "") checkNamespace(store, own, attributes, object as Namespace, old as Namespace | undefined);
+        if (subresource === "") checkNamespace(store, config, attributes, object as Namespace, old as Namespace | undefined);
         return;
       }
-      const isPodWrite = core && definition.resource === "pods" && !HARMLESS.has(subresource);
+      const isPodWrite = core && definition.resource === "pods" && !IGNORED_SUBRESOURCES.has(subresource);
       if (!isPodWrite && (subresource !== "" || templatePath(definition) === undefined)) return;
       const subject = isPodWrite ? (object as Pod as Subject) : templateOf(definition, object);
       if (!subject || (isPodWrite && old && !significant(object as Pod, old as Pod))) return;
-      const exemption = exemptionOf(own, attributes, subject);
+      const exemption = exemptionOf(config, attributes, subject);
       if (exemption) {
         attributes.annotations[`${AUDIT}exempt`] = exemption;
         return;
       }
-      const { policy } = policyOf(cachedNamespace(store, namespace)?.metadata.labels, own.defaults);
+      const { policy } = policyOf(cachedNamespace(store, namespace)?.metadata.labels, config.defaults);
       evaluatePod(attributes, policy, subject, isPodWrite);
     },
   };
@@ -58,16 +58,17 @@ export function podSecurity({
 function evaluatePod(attributes: AdmissionAttributes, policy: Policy, subject: Subject, enforced: boolean): void {
   const { enforce, audit, warn } = policy;
   const { annotations } = attributes;
-  if (enforced) annotations[`${AUDIT}enforce-policy`] = showLevel(enforce);
+  if (enforced) annotations[`${AUDIT}enforce-policy`] = formatLevel(enforce);
   if ([enforce, audit, warn].every(({ level }) => level === "privileged")) return;
   const known = new Map<string, Finding[]>();
-  const findings = (wanted: LevelVersion): Finding[] => {
-    const key = showLevel(wanted);
+  const findings = (levelVersion: LevelVersion): Finding[] => {
+    const key = formatLevel(levelVersion);
     let found = known.get(key);
-    if (!found) known.set(key, (found = findViolations(wanted, subject)));
+    if (!found) known.set(key, (found = findViolations(levelVersion, subject)));
     return found;
   };
-  const violates = (wanted: LevelVersion) => `PodSecurity ${JSON.stringify(showLevel(wanted))}: ${detailsOf(findings(wanted))}`;
+  const violates = (levelVersion: LevelVersion) =>
+    `PodSecurity ${JSON.stringify(formatLevel(levelVersion))}: ${detailsOf(findings(levelVersion))}`;
   if (findings(audit).length > 0) annotations[`${AUDIT}audit-violations`] = `would violate ${violates(audit)}`;
   if (enforced && findings(enforce).length > 0) throw forbidden(attributes.definition, attributes.name, `violates ${violates(enforce)}`);
   if (findings(warn).length > 0) attributes.warnings.push(`would violate ${violates(warn)}`);
@@ -116,6 +117,6 @@ function existingViolations(store: CacheReader, { exemptions }: PodSecuritySetti
     const more = others.length === 0 ? "" : ` (and ${others.length} other ${others.length === 1 ? "pod" : "pods"})`;
     return `${first}${more}: ${reasons}`;
   });
-  const head = `existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${JSON.stringify(showLevel(level))}`;
+  const head = `existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${JSON.stringify(formatLevel(level))}`;
   return [head, ...lines.sort()];
 }

@@ -19,7 +19,7 @@ const VERSION = /^v1\.(0|[1-9][0-9]*)$/;
 export const minorOf = ({ minor }: LevelVersion): number => (minor === "latest" ? Number(KUBERNETES_MINOR) : minor);
 
 /** Returns a text such as "restricted:latest" or "baseline:v1.25". */
-export const showLevel = ({ level, minor }: LevelVersion): string => `${level}:${minor === "latest" ? minor : `v1.${minor}`}`;
+export const formatLevel = ({ level, minor }: LevelVersion): string => `${level}:${minor === "latest" ? minor : `v1.${minor}`}`;
 
 export const sameLevel = (a: LevelVersion, b: LevelVersion): boolean => a.level === b.level && a.minor === b.minor;
 

@@ -84,8 +84,8 @@ export const RESTRICTED: Check[] = [
       );
       const reason = "runAsNonRoot != true";
       if (who) return { reason, detail: `${who} must not set securityContext.runAsNonRoot=false` };
-      const silent = pod === true ? [] : containersWhere(spec, (context) => context?.runAsNonRoot === undefined);
-      return silent.length > 0 ? { reason, detail: `pod or ${naming(silent)} must set securityContext.runAsNonRoot=true` } : undefined;
+      const unset = pod === true ? [] : containersWhere(spec, (context) => context?.runAsNonRoot === undefined);
+      return unset.length > 0 ? { reason, detail: `pod or ${naming(unset)} must set securityContext.runAsNonRoot=true` } : undefined;
     },
   },
   {
@@ -118,9 +118,9 @@ export const RESTRICTED: Check[] = [
         ]);
         return { reason, detail: `${who} must not set securityContext.seccompProfile.type to ${quoted(values)}` };
       }
-      const silent = pod ? [] : containersOf(spec).filter(({ securityContext }) => !securityContext?.seccompProfile);
-      if (silent.length === 0) return undefined;
-      return { reason, detail: `pod or ${naming(silent)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"` };
+      const unset = pod ? [] : containersOf(spec).filter(({ securityContext }) => !securityContext?.seccompProfile);
+      if (unset.length === 0) return undefined;
+      return { reason, detail: `pod or ${naming(unset)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"` };
     },
   },
 ];

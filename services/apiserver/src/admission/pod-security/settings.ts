@@ -1,6 +1,6 @@
 import type { AdmissionAttributes } from "../plugin.ts";
 import type { Subject } from "./check.ts";
-import { LABEL, MODES, type Policy, PRIVILEGED, sameLevel, showLevel } from "./policy.ts";
+import { formatLevel, LABEL, MODES, type Policy, PRIVILEGED, sameLevel } from "./policy.ts";
 
 /** The PodSecurity section of --admission-control-config-file. */
 export interface PodSecuritySettings {
@@ -39,6 +39,6 @@ export function ignoredLabels(
     checking.includes(mode) ? sameLevel(policy[mode], defaults[mode]) : defaults[mode].level === "privileged";
   if (checking.length === 0 || MODES.every(isDefault)) return [];
   const labeled = checking.filter((mode) => LABEL + mode in labels || `${LABEL}${mode}-version` in labels);
-  const policyText = labeled.map((mode) => `${mode}=${showLevel(policy[mode])}`).join(", ");
+  const policyText = labeled.map((mode) => `${mode}=${formatLevel(policy[mode])}`).join(", ");
   return [`namespace ${JSON.stringify(name)} is exempt from Pod Security, and the policy (${policyText}) will be ignored`];
 }

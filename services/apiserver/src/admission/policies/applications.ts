@@ -119,11 +119,11 @@ export async function namesFor(
 ): Promise<Record<string, unknown>> {
   const names = bindingsOf(deps.authorizer, attributes, await toVersionedObjects(attributes, view, object, old));
   const namespace = namespaceOf(deps, attributes);
-  return { ...names, namespaceObject: namespace ? shownNamespace(namespace) : null, params: param };
+  return { ...names, namespaceObject: namespace ? namespaceForCel(namespace) : null, params: param };
 }
 
 /** Expressions don't see a namespace's type, field managers and owners. */
-function shownNamespace({ metadata, spec = {}, status = {} }: KubeObject): object {
+function namespaceForCel({ metadata, spec = {}, status = {} }: KubeObject): object {
   const { managedFields: _, ownerReferences: __, ...visibleMetadata } = metadata;
   return { metadata: visibleMetadata, spec, status };
 }

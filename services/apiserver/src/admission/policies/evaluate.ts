@@ -34,7 +34,7 @@ export function evaluatePolicy(policy: CompiledValidation, names: Record<string,
 }
 
 /**
- * Evaluates one mutation of a policy. Each mutation has a cost budget of its own.
+ * Evaluates one mutation of a policy. Each mutation has a separate cost budget.
  * @throws Error with upstream's message if the expression fails.
  */
 export function evaluatePatch(policy: CompiledMatch, patch: Compiled, names: Record<string, unknown>): Value {

@@ -102,7 +102,7 @@ async function applyMutation(
   const { objectDefinition, definition } = attributes;
   const value = evaluatePatch(application.compiled, patch, await namesFor(deps, request, application));
   const view = objectDefinition ?? application.view;
-  return changeAs(objectDefinition ?? definition, view, object, (seen) => patched(patchType, view, seen, value));
+  return changeAs(objectDefinition ?? definition, view, object, (versioned) => patched(patchType, view, versioned, value));
 }
 
 /** Creates an error with the message of the first problem and all problems as causes. Its code is always 403, as in upstream. */

@@ -11,7 +11,7 @@ export function patched(patchType: PatchType, definition: ResourceDefinition, ob
   const json = toJson(value);
   const wrong = typeNameErrors(value);
   if (wrong.length > 0) throw new Error(`type mismatch: ${wrong.join("\n")}`);
-  // The patch may contain parts of the request's own object. They are copied, so that they don't change together with the object.
+  // The patch may alias values of the request's object. Clone it, so that they aren't mutated along with the object.
   const patch = cloneJson(json) as object;
   return patchType === "JSONPatch" ? operated(definition, object, patch) : configured(definition, object, patch);
 }

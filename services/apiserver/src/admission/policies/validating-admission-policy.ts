@@ -22,7 +22,7 @@ interface Decision extends Failure {
   actions: string[];
 }
 
-/** The values of each audit annotation. A policy can give several, one for each binding and parameter. */
+/** The values of each audit annotation. A policy can produce several, one per binding and parameter. */
 type Notes = Map<string, Set<string>>;
 
 /** Runs ValidatingAdmissionPolicies (KEP-3488). */
@@ -81,7 +81,7 @@ async function failuresOf(deps: PolicyDeps, application: Applied, request: Polic
 }
 
 /**
- * Turns failures into warnings, audit annotations or a rejection, as their bindings say.
+ * Converts failures to warnings, audit annotations or a rejection, according to each binding's validationActions.
  * @throws ApiError for the first failure with the action Deny.
  */
 function publish(attributes: AdmissionAttributes, decisions: readonly Decision[]): void {

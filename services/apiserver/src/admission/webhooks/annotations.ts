@@ -17,24 +17,28 @@ export interface Invocation {
 }
 
 /** The first value of a key wins, even if an update is retried. */
-function note({ annotations, rounds }: AdmissionAttributes, prefix: string, { index }: Invocation, value: string): void {
+function annotate({ annotations, rounds }: AdmissionAttributes, prefix: string, { index }: Invocation, value: string): void {
   annotations[`${prefix}round_${rounds?.round ?? 0}_index_${index}`] ??= value;
 }
 
 const namesOf = ({ hook }: Invocation) => ({ configuration: hook.configuration, webhook: hook.name });
 
 export const annotateMutation = (attributes: AdmissionAttributes, invocation: Invocation, mutated: boolean): void =>
-  note(attributes, MUTATION, invocation, JSON.stringify({ ...namesOf(invocation), mutated }));
+  annotate(attributes, MUTATION, invocation, JSON.stringify({ ...namesOf(invocation), mutated }));
 
 export const annotatePatch = (attributes: AdmissionAttributes, invocation: Invocation, patch: unknown[]): void =>
-  note(attributes, PATCH_ANNOTATION, invocation, JSON.stringify({ ...namesOf(invocation), patch, patchType: "JSONPatch" }));
+  annotate(attributes, PATCH_ANNOTATION, invocation, JSON.stringify({ ...namesOf(invocation), patch, patchType: "JSONPatch" }));
 
 export const annotateFailedOpen = (attributes: AdmissionAttributes, invocation: Invocation): void =>
-  note(attributes, `failed-open.${invocation.type === "admit" ? MUTATION : VALIDATING}`, invocation, invocation.hook.name);
+  annotate(attributes, `failed-open.${invocation.type === "admit" ? MUTATION : VALIDATING}`, invocation, invocation.hook.name);
 
 /** Adds the annotations from a webhook's response under its name. Those with invalid keys are omitted. */
-export function annotateResponse({ annotations }: AdmissionAttributes, { hook }: Invocation, given: Record<string, string>): void {
-  for (const [name, value] of Object.entries(given)) {
+export function annotateResponse(
+  { annotations }: AdmissionAttributes,
+  { hook }: Invocation,
+  auditAnnotations: Record<string, string>,
+): void {
+  for (const [name, value] of Object.entries(auditAnnotations)) {
     const key = `${hook.name}/${name}`;
     if (qualifiedNameErrors(key).length === 0) annotations[key] ??= value;
   }

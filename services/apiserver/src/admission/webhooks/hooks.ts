@@ -80,7 +80,7 @@ export interface Selection {
 }
 
 /**
- * Returns what the webhook gets to see, or undefined if it isn't called for this request.
+ * Returns the versioned objects to send to the webhook, or undefined if it doesn't match this request.
  * @throws ApiError if the objects can't be converted into the webhook's version
  */
 export function selects(

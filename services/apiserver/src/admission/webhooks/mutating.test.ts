@@ -15,7 +15,7 @@ import { mutatingWebhooks } from "./mutating.ts";
 
 const definitions = builtinDefinitions();
 
-/** The number of calls of a webhook for everything about pods while admission changes and checks one request. */
+/** Counts the calls to a webhook that matches all pod operations, during the admission of one request. */
 async function calls(operation: AdmissionAttributes["operation"], subresource: string): Promise<number> {
   const rule = { operations: ["*"], apiGroups: ["*"], apiVersions: ["*"], resources: ["pods", "pods/*"] };
   const hook = {

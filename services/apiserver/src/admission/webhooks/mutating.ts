@@ -78,8 +78,8 @@ async function patchInPlace(
   patch: unknown[],
 ): Promise<boolean> {
   try {
-    return await changeAs(objectDefinition ?? definition, objectDefinition ?? view, object, (seen) =>
-      applyOperations(objectDefinition ?? view, withNulls(view, seen, false), patch),
+    return await changeAs(objectDefinition ?? definition, objectDefinition ?? view, object, (versioned) =>
+      applyOperations(objectDefinition ?? view, withNulls(view, versioned, false), patch),
     );
   } catch (error) {
     if (!(error instanceof JsonPatchError)) throw error;

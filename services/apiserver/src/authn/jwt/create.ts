@@ -14,7 +14,7 @@ export interface AuthenticationSettings {
   file: { path: string; text: string } | undefined;
   /** The --oidc flags, converted to the format of that file. */
   oidc: { document: AuthenticationDocument; algorithms: readonly string[] } | undefined;
-  /** Whether --anonymous-auth allows requests without credentials. Undefined if the flag isn't given. */
+  /** The value of --anonymous-auth. Undefined if the flag isn't set. */
   anonymous: boolean | undefined;
 }
 

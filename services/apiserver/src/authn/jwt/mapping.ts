@@ -66,10 +66,10 @@ function groupReader({ claim, prefix = "", expression }: PrefixedClaimOrExpressi
   };
 }
 
-function requiredClaim(claim: string, wanted: string): (claims: Claims) => void {
+function requiredClaim(claim: string, expected: string): (claims: Claims) => void {
   return (claims) => {
     const value = textClaim(claims, claim);
-    if (value !== wanted) throw new Error(`required claim ${claim} value does not match. Got = ${value}, want = ${wanted}`);
+    if (value !== expected) throw new Error(`required claim ${claim} value does not match. Got = ${value}, want = ${expected}`);
   };
 }
 

@@ -21,7 +21,7 @@ export interface Claims {
   [legacy: `kubernetes.io/serviceaccount/${string}`]: string | undefined;
 }
 
-/** To which objects a token is bound. It is only valid while they exist. */
+/** The objects that a token is bound to. It is only valid while they exist. */
 export interface BoundClaims {
   namespace: string;
   serviceaccount: Reference;

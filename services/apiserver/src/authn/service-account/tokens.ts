@@ -77,16 +77,16 @@ export class ServiceAccountTokens {
     };
   }
 
-  readonly authenticate: TokenAuthenticator = async (token, wanted, output) => {
+  readonly authenticate: TokenAuthenticator = async (token, requested, output) => {
     const claims = await this.verify(token);
     if (!claims) return undefined;
     const now = this.deps.clock.now() / 1000;
     if (claims.exp !== undefined && claims.exp + LEEWAY_SECONDS < now) return undefined;
     if (claims.nbf !== undefined && claims.nbf - LEEWAY_SECONDS > now) return undefined;
     const legacy = claims.iss === LEGACY_ISSUER;
-    // Tokens of the older kind name no audience. They are valid for the API itself.
-    const given = legacy ? this.audiences : [claims.aud ?? []].flat();
-    const audiences = wanted.filter((audience) => given.includes(audience));
+    // Legacy tokens have no audience. They are valid for the API audiences.
+    const tokenAudiences = legacy ? this.audiences : [claims.aud ?? []].flat();
+    const audiences = requested.filter((audience) => tokenAudiences.includes(audience));
     if (audiences.length === 0) return undefined;
     const user = legacy ? await this.legacyUser(claims, token, output) : await this.boundUser(claims, output);
     return user && { user, audiences };

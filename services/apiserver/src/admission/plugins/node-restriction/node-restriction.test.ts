@@ -5,7 +5,7 @@ import type { Authorizer } from "../../../authz/authorizer.ts";
 import { admit, MemoryStore, type What } from "../../testing/rig.ts";
 import { nodeRestriction } from "./node-restriction.ts";
 
-/** The pod gets tokens for the API, for `db`, and for `store`, which the CSI driver of its claim wants. */
+/** The pod gets tokens for the API, for `db`, and for `store`, which the CSI driver of its PVC requests. */
 const VOLUMES = [
   { name: "api", projected: { sources: [{ serviceAccountToken: { path: "t" } }, { serviceAccountToken: { path: "u", audience: "db" } }] } },
   { name: "data", persistentVolumeClaim: { claimName: "data" } },
