@@ -96,7 +96,10 @@ async function applyPlan(context: ClassroomContext, classroom: Stored<Classroom>
   if (errors.length > 0) throw errors[0];
 }
 
-/** Whether the controller has created an object for a student's cluster. The results of "ana" aren't part of the cluster of "ana-results". */
+/**
+ * Whether the controller created an object for a student's cluster. The results ConfigMap of "ana" doesn't belong to the cluster of
+ * "ana-results".
+ */
 function isPartOfCluster(object: KubeObject, { metadata }: Stored<Classroom>): boolean {
   const student = object.metadata.labels?.[STUDENT] ?? "";
   return controllerOf(object)?.uid === metadata.uid && object.metadata.name === clusterName(metadata.name, student);

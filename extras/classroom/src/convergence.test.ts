@@ -12,10 +12,10 @@ const NAMES = ["ana", "ben", "eva", "leo", "mia"];
  * Simulates random events in a class: students join and leave, use their clusters or go idle, objects are deleted, and the API server
  * rejects requests.
  */
-function world(random: Random) {
+function simulate(random: Random) {
   const c = startWithClassroom(classroom(["ana", "ben"]));
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
-  const refusals: (() => void)[] = [];
+  const rejections: (() => void)[] = [];
   const some = () => NAMES.filter(() => pick(true, false)).concat("zoe");
   const change = (spec: object) => c.api.patch(Classrooms, "math", { type: "merge", body: { spec } }, { namespace: NAMESPACE });
   const use = async (student: string) => {
@@ -34,7 +34,7 @@ function world(random: Random) {
         if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Conflict"), "not now");
         return undefined;
       });
-      refusals.push(stop);
+      rejections.push(stop);
     },
     drop: () => c.api.disconnectWatches(),
     wait: () => c.run(pick(1, 10, 40) * MINUTE_MS),
@@ -47,14 +47,14 @@ function world(random: Random) {
     await c.run(1000);
   };
   const calm = () => {
-    for (const stop of refusals) stop();
+    for (const stop of rejections) stop();
   };
   return { ...c, change, use, step, calm };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
   test(`each student eventually has a cluster, and only those in use are running, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = simulate(seededRandom(seed));
     await w.run(1000);
     for (let i = 0; i < 40; i++) await w.step();
     w.calm();

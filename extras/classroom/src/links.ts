@@ -16,10 +16,10 @@ export const tokenOf = (key: string, { metadata, spec }: Stored<StatefulSet>): s
 /** The cookie that the dashboard sets for a token (`Access` in flotillad). */
 export const sessionOf = (token: string): string => hmac(token, "cookie");
 
-function isEqual(given: string, wanted: string): boolean {
-  const givenBytes = Buffer.from(given);
-  const wantedBytes = Buffer.from(wanted);
-  return givenBytes.length === wantedBytes.length && timingSafeEqual(givenBytes, wantedBytes);
+function isEqual(actual: string, expected: string): boolean {
+  const actualBytes = Buffer.from(actual);
+  const expectedBytes = Buffer.from(expected);
+  return actualBytes.length === expectedBytes.length && timingSafeEqual(actualBytes, expectedBytes);
 }
 
 /** Whether a request has this token in its URL, or the session cookie for it. */

@@ -43,12 +43,12 @@ await runMain(
       },
     );
     const checks = [eventLoopCheck(deps.clock), ...service.checks];
-    const pages = await servePages(address, flags["healthz-port"], async (path) =>
+    const healthServer = await servePages(address, flags["healthz-port"], async (path) =>
       path === "/healthz" ? healthPage(path, checks, new URLSearchParams()) : undefined,
     );
     return {
       async stop() {
-        pages.close();
+        healthServer.close();
         await service.stop();
         client.close();
       },

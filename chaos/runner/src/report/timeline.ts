@@ -23,7 +23,7 @@ export function bucketsOf(samples: readonly Sample[], from_ms: number, to_ms: nu
 }
 
 /** Probes run infrequently, so each result is extended until the next one. */
-function lasting(samples: readonly Sample[], to_ms: number, width_ms: number): Sample[] {
+function extendSamples(samples: readonly Sample[], to_ms: number, width_ms: number): Sample[] {
   return samples.flatMap((sample, i) => {
     const until_ms = samples[i + 1]?.end_ms ?? to_ms;
     const count = Math.max(1, Math.ceil((until_ms - sample.end_ms) / width_ms));
@@ -55,7 +55,7 @@ ${series.map((each) => lane(each, from_ms, end_ms, width_ms)).join("\n")}
 }
 
 function lane({ name, kind, samples }: Series, from_ms: number, to_ms: number, width_ms: number): string {
-  const shown = kind === "probe" ? lasting(samples, to_ms, width_ms) : samples;
+  const shown = kind === "probe" ? extendSamples(samples, to_ms, width_ms) : samples;
   const buckets = bucketsOf(shown, from_ms, to_ms, width_ms);
   const most = Math.max(1, ...buckets.map(({ successes, failures }) => successes + failures));
   const bars = (count: (bucket: Bucket) => number, below: (bucket: Bucket) => number) =>

@@ -10,7 +10,7 @@ import {
   type StatusReply,
 } from "@flotilla/rpc/control";
 
-/** The part of flotillad's control API that experiments use. */
+/** The subset of flotillad's control API that experiments use. */
 export interface Control {
   status(): Promise<StatusReply>;
   kill(target: string): Promise<ActReply>;
@@ -41,7 +41,7 @@ const TIMEOUT_MS = 30_000;
 export function connectControl(socket: string, clock: Clock): Control {
   const channel = new Channel(`unix://${socket}`, { clock });
   const options = { timeout_ms: TIMEOUT_MS };
-  const whyEnded = (error: unknown): "lost" | "healed" => {
+  const classifyError = (error: unknown): "lost" | "healed" => {
     if (error instanceof RpcError && error.code === Code.NOT_FOUND) return "lost";
     if (error instanceof RpcError && error.code === Code.ABORTED) return "healed";
     throw error;
@@ -59,16 +59,16 @@ export function connectControl(socket: string, clock: Clock): Control {
       return { message: effect, atMs: sinceMs };
     },
     renew: (id, leaseMs) =>
-      channel.call(ControlService.renew, { ids: [id], leaseMs }, options).then(({ faults }) => faults[0] ?? "lost", whyEnded),
+      channel.call(ControlService.renew, { ids: [id], leaseMs }, options).then(({ faults }) => faults[0] ?? "lost", classifyError),
     heal: (id) =>
       channel.call(ControlService.heal, { ids: [id] }, options).then(
         ({ faults }) => faults[0],
-        (error) => void whyEnded(error),
+        (error) => void classifyError(error),
       ),
     async healOwned(owner) {
       const { faults } = await channel.call(ControlService.listFaults, {}, options);
       const ids = faults.filter((fault) => fault.owner === owner).map(({ id }) => id);
-      if (ids.length > 0) await channel.call(ControlService.heal, { ids }, options).catch(whyEnded);
+      if (ids.length > 0) await channel.call(ControlService.heal, { ids }, options).catch(classifyError);
     },
     serviceUrls: async (namespace, name) =>
       (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls,

@@ -1,5 +1,5 @@
-// Tests the verdicts: for each kind of expectation, an application with a planted bug must fail, and its healthy twin must pass.
-// tests/e2e/chaos/verdicts.test.ts does the same for cases that need real processes.
+// Tests the verdicts: for each kind of expectation, an application with a planted bug must fail, and the same application without it must
+// pass. tests/e2e/chaos/verdicts.test.ts does the same for cases that need real processes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError, ConfigMaps, EndpointSlices, Pods } from "@flotilla/api";
@@ -317,7 +317,7 @@ const schedule = {
   schedule: { schedule: "0 0 1 6 *", type: "PodChaos", podChaos: kill.podChaos },
 };
 
-/** Runs that prove nothing, although nothing has failed. */
+/** Runs that are inconclusive although nothing has failed. */
 const UNPROVEN: Record<string, [spec: object, reason: RegExp]> = {
   "there is no fault": [{ faults: serial(wait) }, /no fault was injected/],
   "a Schedule never starts its fault": [{ faults: serial(pause("worker1"), schedule) }, /step yearly injected no fault/],

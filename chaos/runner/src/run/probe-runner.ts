@@ -105,7 +105,7 @@ export class ProbeRunner {
     return (await Promise.all(this.clients.map(({ finish }) => finish()))).flatMap((lost) => lost ?? []);
   }
 
-  /** Opens the histories that are judged, by the name of their load. */
+  /** Starts recording the histories to validate. Returns them by load name. */
   private async startHistories({ metadata, spec }: Experiment): Promise<Map<string, EtcdHistory>> {
     const { clock, random, log, control, requests } = this.deps;
     const loads = spec.load.filter(({ etcd }) => etcd);

@@ -10,7 +10,7 @@ import type { Series } from "../measure/samples.ts";
 import { type Finding, INTERRUPTED, type RunResult } from "../measure/verdict.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
-import { RecoveryObserver, type Watched } from "../watch/recovery-observer.ts";
+import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-observer.ts";
 import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
 import { HeldFault } from "./held-fault.ts";
@@ -47,21 +47,21 @@ const RESTART_POLL_INTERVAL_MS = 250;
 const BASELINE_MS = 2000;
 const POLL_INTERVAL_MS = 50;
 
-/** Runs an experiment once. What goes wrong is part of the result, so that there is a report in any case. */
+/** Runs an experiment once. Failures are returned in the result, so that a report is always written. */
 export async function runOnce(experiment: Experiment, seed: number, deps: RunDeps): Promise<Run> {
   const { clock, control, signal } = deps;
   const { spec, metadata } = experiment;
   const events: Run["events"] = [];
-  const note = (mark: boolean) => (text: string, at_ms: number) => {
+  const recordEvent = (mark: boolean) => (text: string, at_ms: number) => {
     events.push({ at_ms, text, mark });
     deps.progress(text, at_ms);
   };
-  const progress = (text: string, at_ms = clock.monotonic()) => note(true)(text, at_ms);
-  const over = new AbortController();
-  const probeRunner = new ProbeRunner({ ...deps, onChange: note(false) });
+  const progress = (text: string, at_ms = clock.monotonic()) => recordEvent(true)(text, at_ms);
+  const runFinished = new AbortController();
+  const probeRunner = new ProbeRunner({ ...deps, onChange: recordEvent(false) });
   const view = new ClusterView(deps);
   const etcdLeader = () => control.leader("etcd");
-  const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: over.signal });
+  const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: runFinished.signal });
   const load = new HostLoad(clock, deps.cpuStats);
   const context = () => readContext(deps, "default", watchedObjects(view));
   const { series } = probeRunner;
@@ -75,17 +75,17 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   try {
     if (spec.restartBackOff === "none") backoffOverrides.push(...(await suspendBackOff(control, clock, owner)));
     await waitForComponents(control, clock, progress, signal);
-    await Promise.all([probeRunner.start(experiment), view.start(over.signal)]);
+    await Promise.all([probeRunner.start(experiment), view.start(runFinished.signal)]);
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
     await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
-    const flowOver = new AbortController();
-    const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, flowOver.signal);
+    const workflowFinished = new AbortController();
+    const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
     const onInjection = (injection: Injection) => observeInjection(injection, observer, load);
     const steps = { clock, control, requests: deps.requests, context, onInjection, progress, report, signal: flow, owner };
-    const result = await runWorkflow(spec.faults, steps).finally(() => flowOver.abort());
+    const result = await runWorkflow(spec.faults, steps).finally(() => workflowFinished.abort());
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
@@ -93,7 +93,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     probeRunner.faultsEnded();
     const limit_ms = durationToMs(spec.expect.recovery);
     // Recovery and the steady state share one timeout.
-    await Promise.race([observer.results(), sleep(clock, limit_ms, signal, over.signal)]);
+    await Promise.race([observer.results(), sleep(clock, limit_ms, signal, runFinished.signal)]);
     const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
     const unrecovered = await poll(decide, clock, signal);
     stuck = observer.stuck();
@@ -107,7 +107,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }
   await probeRunner.stop();
-  over.abort();
+  runFinished.abort();
   load.stop();
   const end_ms = clock.monotonic();
   const { injected_ms } = observer;
@@ -133,12 +133,12 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
 }
 
 /** Starts observing the cluster's recovery from an injection. */
-async function observeInjection(injection: Injection, observer: RecoveryObserver, load: HostLoad): Promise<Watched> {
+async function observeInjection(injection: Injection, observer: RecoveryObserver, load: HostLoad): Promise<InjectionCallbacks> {
   const watched = await observer.expect(injection);
   if (!consumesCpu(injection)) return watched;
-  const end = load.suspend();
+  const resumeMeasuring = load.suspend();
   const healed = () => {
-    end();
+    resumeMeasuring();
     watched.healed();
   };
   return { ...watched, healed };
@@ -189,7 +189,7 @@ function waitForSteadyState(series: readonly Series[], clock: Clock, signal: Abo
   const decide = () => {
     const failing = failingNow(counted);
     if (failing.length > 0) return clock.monotonic() > end_ms ? failing : undefined;
-    // A first attempt has a timeout of its own.
+    // The first attempt has its own timeout.
     return counted.every(({ samples }) => samples.length > 0) ? [] : undefined;
   };
   return poll(decide, clock, signal);

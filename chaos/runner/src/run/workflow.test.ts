@@ -41,7 +41,7 @@ function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
 
 const machines = ["worker1", "worker2"].map((name) => ({ name, role: "worker", address: "", state: "running", runtime: "" }));
 
-async function play(templates: Template[], ended?: "lost" | "healed") {
+async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
   const clock = new FakeClock();
   const { calls, control } = fakeControl(clock, ended);
   const context = async (): Promise<FaultContext> => ({
@@ -85,7 +85,7 @@ const pause = (name: string, machine: string, deadline: string): Template => ({
 
 test("children of Serial run one after another, and each fault is healed after its deadline", async () => {
   const serial = { name: "all", templateType: "Serial", children: ["a", "wait", "b"] };
-  const { calls, proofs } = await play([
+  const { calls, proofs } = await runTemplates([
     serial,
     pause("a", "worker1", "5s"),
     { name: "wait", templateType: "Suspend", deadline: "3s" },
@@ -102,7 +102,7 @@ test("children of Serial run one after another, and each fault is healed after i
 });
 
 test("children of Parallel run at the same time", async () => {
-  const { calls } = await play([
+  const { calls } = await runTemplates([
     { name: "all", templateType: "Parallel", children: ["a", "b"] },
     pause("a", "worker1", "5s"),
     pause("b", "worker2", "2s"),
@@ -110,20 +110,20 @@ test("children of Parallel run at the same time", async () => {
   assert.deepEqual(calls, ["0 s inject", "0 s inject", "2 s heal", "5 s heal"]);
 });
 
-test("a fault is injected again if flotillad has forgotten it", async () => {
-  const { calls } = await play([pause("a", "worker1", "5s")], "lost");
+test("a fault is reinjected if flotillad has lost it", async () => {
+  const { calls } = await runTemplates([pause("a", "worker1", "5s")], "lost");
   assert.deepEqual(calls, ["0 s inject", "1 s inject", "5 s heal"]);
 });
 
 test("a manually healed fault is not reinjected, and no further faults are injected", async () => {
   const serial = { name: "all", templateType: "Serial", children: ["a", "b"] };
-  const { calls, error } = await play([serial, pause("a", "worker1", "5s"), pause("b", "worker2", "2s")], "healed");
+  const { calls, error } = await runTemplates([serial, pause("a", "worker1", "5s"), pause("b", "worker2", "2s")], "healed");
   assert.deepEqual(calls, ["0 s inject", "1 s heal"]);
   assert.match(error ?? "", /healed/);
 });
 
 test("a fault without a target aborts its parallel siblings, and no new steps start", async () => {
-  const { calls, error } = await play([
+  const { calls, error } = await runTemplates([
     { name: "all", templateType: "Serial", children: ["both", "c"] },
     { name: "both", templateType: "Parallel", children: ["a", "b"] },
     pause("a", "worker1", "50s"),
@@ -135,7 +135,7 @@ test("a fault without a target aborts its parallel siblings, and no new steps st
 });
 
 test("the deadline of a step ends the faults in it", async () => {
-  const { calls } = await play([
+  const { calls } = await runTemplates([
     { name: "all", templateType: "Serial", children: ["a", "b"], deadline: "3s" },
     pause("a", "worker1", "5s"),
     pause("b", "worker2", "2s"),
@@ -152,13 +152,23 @@ test("a schedule starts its fault until its deadline", async () => {
     deadline: "21s",
     schedule: { schedule: every, type, concurrencyPolicy, physicalmachineChaos },
   });
-  assert.deepEqual((await play([schedule("Forbid", "*/10 * * * * *")])).calls, ["10 s inject", "13 s heal", "20 s inject", "21 s heal"]);
-  assert.deepEqual((await play([schedule("Forbid", "@every 2s")])).calls.slice(0, 4), ["2 s inject", "5 s heal", "6 s inject", "9 s heal"]);
+  assert.deepEqual((await runTemplates([schedule("Forbid", "*/10 * * * * *")])).calls, [
+    "10 s inject",
+    "13 s heal",
+    "20 s inject",
+    "21 s heal",
+  ]);
+  assert.deepEqual((await runTemplates([schedule("Forbid", "@every 2s")])).calls.slice(0, 4), [
+    "2 s inject",
+    "5 s heal",
+    "6 s inject",
+    "9 s heal",
+  ]);
 });
 
 test("a scheduled fault without a duration lasts until the schedule's deadline, as in Chaos Mesh", async () => {
   const physicalmachineChaos = { action: "pause", mode: "one", address: ["worker1"] };
   const schedule = { schedule: "@every 2s", type: "PhysicalMachineChaos", concurrencyPolicy: "Forbid", physicalmachineChaos } as const;
-  const { calls } = await play([{ name: "often", templateType: "Schedule", deadline: "9s", schedule }]);
+  const { calls } = await runTemplates([{ name: "often", templateType: "Schedule", deadline: "9s", schedule }]);
   assert.deepEqual(calls, ["2 s inject", "9 s heal"]);
 });

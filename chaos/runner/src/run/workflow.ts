@@ -83,21 +83,21 @@ class WorkflowRun {
     for (const step of plan.start) this.start(step);
     for (const { step, end } of plan.steps) if (plan.stop.includes(step)) this.jobs.get(step.name)?.stop.abort(end);
     // A step has ended when everything in it has, and its fault is healed. Inner steps come first here.
-    const over = plan.steps.toReversed().filter(({ step, children, end }) => {
+    const finished = plan.steps.toReversed().filter(({ step, children, end }) => {
       if (!end || step.end || this.jobs.get(step.name)?.needsCleanup || children.some((child) => child.step && !child.step.end))
         return false;
       step.end = end;
       return true;
     });
-    return plan.begin.length + over.length > 0;
+    return plan.begin.length + finished.length > 0;
   }
 
   private begin({ name, template }: StepSlot): void {
     const { clock, progress } = this.deps;
     const { templateType: type, children = [], deadline } = this.template(template);
     // The deadline of a fault determines how long its effect lasts, so `runFault` waits for it.
-    const ownDeadline = FAULT_KINDS.some((kind) => kind.name === type) ? undefined : deadline;
-    const deadline_ms = ownDeadline ? clock.monotonic() + durationToMs(ownDeadline) : undefined;
+    const stepDeadline = FAULT_KINDS.some((kind) => kind.name === type) ? undefined : deadline;
+    const deadline_ms = stepDeadline ? clock.monotonic() + durationToMs(stepDeadline) : undefined;
     this.steps.set(name, { name, uid: name, template, type, children, deadline_ms, end: undefined });
     if (type === "Suspend") progress(`waiting for ${deadline}`);
   }
@@ -119,7 +119,7 @@ class WorkflowRun {
       });
   }
 
-  /** Does the work of a step until it is over or aborted. Resolves to the names of the templates that follow. */
+  /** Runs a step's work until it completes or is aborted. Resolves to the names of the templates that follow. */
   private async work(template: Template, deps: StepDeps): Promise<string[]> {
     switch (template.templateType) {
       case "Task":

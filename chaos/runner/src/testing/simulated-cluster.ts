@@ -22,7 +22,7 @@ export class SimulatedCluster {
   onFault: () => void = () => {};
   /** The application's HTTP server. It decides on its response first, and sends it after `delay_ms`. */
   serve: (path: string) => { status: number; body?: string; delay_ms?: number } = () => ({ status: 200 });
-  /** How the pod of a Task ends; undefined if it never does. */
+  /** The result of a Task's pod; undefined if it never terminates. */
   task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
   etcdLeader = "cp1";
   /** How often a lasting fault has had an effect. */
@@ -62,7 +62,7 @@ export class SimulatedCluster {
     this.clock.setTimeout(action, delay_ms);
   }
 
-  /** Runs an experiment with this spec to its end. */
+  /** Runs an experiment with this spec to completion. */
   async run(spec: object): Promise<Outcome> {
     const { clock, api } = this;
     const file = JSON.stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name: "test" }, spec });
@@ -77,11 +77,11 @@ export class SimulatedCluster {
       print: () => {},
       signal: this.interrupt.signal,
     });
-    let isOver = false;
+    let isFinished = false;
     void Promise.allSettled([running]).then(() => {
-      isOver = true;
+      isFinished = true;
     });
-    while (!isOver) {
+    while (!isFinished) {
       if (clock.monotonic() > RUN_MS_MAX) throw new Error("the experiment never ended");
       await clock.advanceAsync(STEP_MS);
     }

@@ -7,7 +7,7 @@ import { CheckError, OUTPUT_LENGTH_MAX, withLastLine } from "./output.ts";
 export function commandAttempt([command, ...args]: readonly string[], env: Record<string, string>): Attempt {
   return (signal) =>
     new Promise((resolve, reject) => {
-      // In a process group of its own, so that a timeout also kills what a shell has started.
+      // Runs in a separate process group, so that a timeout also kills a shell's children.
       const child = spawn(command!, args, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
       let output = "";
       // One character more than is reported shows that the output was truncated.

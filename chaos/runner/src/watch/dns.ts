@@ -15,25 +15,25 @@ export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"
   const host = server ?? service?.spec.clusterIP;
   if (host === undefined) throw new Error("the Service kube-dns has no cluster IP");
   const target = server && !isIP(server) ? { host, port: PORT } : { path: await reach(`${host}:${PORT}`) };
-  const question = streamEncode({ type: "query", id: 1, flags: RECURSION_DESIRED, questions: [{ type, name }] });
+  const query = streamEncode({ type: "query", id: 1, flags: RECURSION_DESIRED, questions: [{ type, name }] });
   return (signal) =>
     new Promise((resolve, reject) => {
       const socket = connect({ ...target, signal });
-      let seen = Buffer.alloc(0);
+      let received = Buffer.alloc(0);
       socket.once("error", reject);
       socket.once("close", () => reject(new Error("the connection was closed without a response")));
       socket.on("data", (chunk) => {
-        seen = Buffer.concat([seen, chunk]);
-        if (seen.length < 2 || seen.length < seen.readUInt16BE(0) + 2) return;
+        received = Buffer.concat([received, chunk]);
+        if (received.length < 2 || received.length < received.readUInt16BE(0) + 2) return;
         try {
-          checkResponse(seen, name, type);
+          checkResponse(received, name, type);
           resolve();
         } catch (error) {
           reject(error);
         }
         socket.destroy();
       });
-      socket.write(question);
+      socket.write(query);
     });
 }
 

@@ -52,12 +52,12 @@ async function resolveServicePort({ metadata, spec }: Service, url: URL, { servi
 
 /** @throws Error if there is no such Service */
 export async function targetUrl(
-  { url, service: wanted }: { url?: string; service?: ServicePort },
+  { url, service: serviceRef }: { url?: string; service?: ServicePort },
   deps: RequestDeps,
 ): Promise<Destination> {
   if (url) return reachableUrl(url, deps);
-  assert(wanted, "a validated target has a url or a service");
-  const { namespace, name, path } = wanted;
+  assert(serviceRef, "a validated target has a url or a service");
+  const { namespace, name, path } = serviceRef;
   const service = await deps.api.get(Services, name, { namespace });
   const first = service.spec?.ports?.find(({ protocol }) => protocol !== "UDP")?.port ?? 80;
   return resolveServicePort(service, new URL(path, `http://${name}.${namespace}:${first}`), deps);

@@ -10,10 +10,10 @@ async function writer() {
   const api = new FakeApiClient(new FakeClock());
   const { attempt, finish } = await countingWriter("e", "writes", 0, api);
   /** Sends a write that gets this response without being applied. Returns a function that applies it later. */
-  async function withheld(answer: () => Promise<unknown>): Promise<() => Promise<unknown>> {
+  async function withheld(respond: () => Promise<unknown>): Promise<() => Promise<unknown>> {
     const { patch } = api;
     const sent: Parameters<typeof patch>[] = [];
-    Object.assign(api, { patch: (...request: Parameters<typeof patch>) => sent.push(request) && answer() });
+    Object.assign(api, { patch: (...request: Parameters<typeof patch>) => sent.push(request) && respond() });
     await attempt(signal).catch(() => {});
     Object.assign(api, { patch });
     return () => api.patch(...sent[0]!);

@@ -69,7 +69,7 @@ export async function loadClients(load: Load, experiment: string, deps: RequestD
     return Promise.all(clients.map((client) => cachedReads(objectOf(client), deps)));
   }
   if (load.api) {
-    // Each client has a connection of its own, so that several clients reach several API servers.
+    // Each client has a separate connection, to spread the reads over the API servers.
     return clients.map(() => {
       const reader = connectApi();
       return {

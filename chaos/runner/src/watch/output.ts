@@ -18,12 +18,12 @@ export class CheckError extends Error {
 
 /** Returns the tail of a check's output, without control characters, which could garble a terminal and are invalid in XML. */
 export function boundedOutput(text: string): string {
-  const end = stripVTControlCharacters(text.slice(-OUTPUT_LENGTH_MAX))
+  const tail = stripVTControlCharacters(text.slice(-OUTPUT_LENGTH_MAX))
     .toWellFormed()
     .replace(/\r\n?|[\u2028\u2029]/g, "\n")
     .replace(/[^\P{Cc}\n\t]|[\ufffe\uffff]/gu, "")
     .trim();
-  return text.length > OUTPUT_LENGTH_MAX ? `[truncated] ${end}` : end;
+  return text.length > OUTPUT_LENGTH_MAX ? `[truncated] ${tail}` : tail;
 }
 
 /** Appends the last line of a check's output to a message: "exit code 1: lost 443 of 570 writes". */

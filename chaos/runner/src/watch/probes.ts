@@ -44,7 +44,7 @@ const tcpAttempt =
 
 const WORKLOADS = { Deployment: Deployments, StatefulSet: StatefulSets, DaemonSet: DaemonSets } as const;
 
-/** Returns the objects with this name, or all if there is none. @throws Error if that is nothing */
+/** Returns the objects with this name, or all objects if the name is undefined. @throws Error if none match */
 function select<T extends { metadata: { name?: string } }>(items: readonly T[], name: string | undefined, kind: string): T[] {
   const found = items.filter(({ metadata }) => name === undefined || metadata.name === name);
   if (found.length === 0) throw new Error(`there is no ${kind}${name ? ` "${name}"` : ""}`);
@@ -71,14 +71,14 @@ function readyAttempt({ kind, namespace, name, labelSelector }: NonNullable<Prob
       const { items } = await api.list(WORKLOADS[kind] as typeof Deployments, { ...options, namespace });
       for (const { metadata, spec, status } of select(items, name, kind)) {
         const { desiredNumberScheduled, numberReady } = (status ?? {}) as { desiredNumberScheduled?: number; numberReady?: number };
-        const [ready, wanted] =
+        const [ready, desired] =
           kind === "DaemonSet" ? [numberReady ?? 0, desiredNumberScheduled ?? 0] : [status?.readyReplicas ?? 0, spec?.replicas ?? 1];
-        if (ready >= wanted) continue;
+        if (ready >= desired) continue;
         const labels = Object.entries(spec?.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
         const pods = await api.list(Pods, { ...fromCache(labels.join(), signal), namespace: metadata.namespace ?? namespace });
         const unready = pods.items.filter((pod) => !isReady(pod)).map(unreadyPod);
         const which = unready.length > 0 ? `; missing: ${unready.join(", ")}` : "";
-        missing.push(`${metadata.name} has ${ready} of ${wanted} pods ready${which}`);
+        missing.push(`${metadata.name} has ${ready} of ${desired} pods ready${which}`);
       }
     }
     if (missing.length > 0) throw new Error(missing.join(", "));

@@ -12,12 +12,12 @@ export interface RecoveryObserverDeps {
   view: ClusterView;
   etcdLeader: () => Promise<string>;
   progress: (text: string, at_ms: number) => void;
-  /** Aborts at the end of the run. What hasn't happened by then never did. */
+  /** Aborts at the end of the run. Events that are still pending then are reported as "never". */
   over: AbortSignal;
 }
 
 /** Callbacks that notify `RecoveryObserver` about an injection. */
-export interface Watched {
+export interface InjectionCallbacks {
   /** Call it after the injection, with its Unix time. Returns that time on the monotonic clock. */
   injected: (unix_ms: number) => number;
   /** Call when the fault is healed. */
@@ -45,7 +45,7 @@ export class RecoveryObserver {
   }
 
   /** Starts observing the recovery from an injection. Call just before injecting. */
-  async expect({ hits }: Injection): Promise<Watched> {
+  async expect({ hits }: Injection): Promise<InjectionCallbacks> {
     const { clock, view, over } = this.deps;
     const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.deps) })));
     const healed = new AbortController();

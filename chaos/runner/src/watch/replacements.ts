@@ -27,7 +27,7 @@ export class Replacements {
 
   /** Adds the targets of an injection. `pods` is the state before the injection. */
   expect(pods: readonly Pod[], hits: Hits): void {
-    for (const machine of hits.machines) this.machines.add(machine);
+    for (const nodeName of hits.machines) this.machines.add(nodeName);
     for (const uid of hits.pods) this.lost.add(uid);
     const before = readyByOwner(pods, () => false);
     for (const pod of pods) {
@@ -39,7 +39,7 @@ export class Replacements {
 
   /** Counts the pods on these recovered nodes again. */
   nodesRecovered(machines: readonly string[]): void {
-    for (const machine of machines) this.machines.delete(machine);
+    for (const nodeName of machines) this.machines.delete(nodeName);
   }
 
   get any(): boolean {
@@ -56,9 +56,9 @@ export class Replacements {
     const ready = readyByOwner(pods, (pod) => this.isLost(pod));
     return [...this.wanted].flatMap(([uid, count]) => {
       if ((ready.get(uid) ?? 0) >= count) return [];
-      const own = pods.filter((pod) => ownerOf(pod)?.uid === uid);
-      const starting = own.filter((pod) => !this.isLost(pod) && !isReady(pod));
-      const owner = ownerOf(own[0] ?? ({ metadata: {} } as Pod));
+      const ownedPods = pods.filter((pod) => ownerOf(pod)?.uid === uid);
+      const starting = ownedPods.filter((pod) => !this.isLost(pod) && !isReady(pod));
+      const owner = ownerOf(ownedPods[0] ?? ({ metadata: {} } as Pod));
       return starting.length > 0
         ? starting.map(unreadyPod)
         : [owner ? `${owner.kind} ${owner.name} has not created a replacement` : "no controller replaces it"];

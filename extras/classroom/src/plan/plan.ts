@@ -38,18 +38,18 @@ export interface ClassroomPlan {
 export function planClassroom(view: ClassroomView): ClassroomPlan {
   const { classroom, sets, now_ms } = view;
   const students = [...new Set(classroom.spec.students)];
-  const isOwn = (set: StatefulSet) => controllerOf(set)?.uid === classroom.metadata.uid;
-  const wanted = new Set(students.map((student) => clusterName(classroom.metadata.name, student)));
-  const remove = sets.filter((set) => isOwn(set) && !wanted.has(set.metadata.name)).map((set) => set.metadata.name);
+  const isOwned = (set: StatefulSet) => controllerOf(set)?.uid === classroom.metadata.uid;
+  const desired = new Set(students.map((student) => clusterName(classroom.metadata.name, student)));
+  const remove = sets.filter((set) => isOwned(set) && !desired.has(set.metadata.name)).map((set) => set.metadata.name);
   const write: ClusterWrite[] = [];
   const clusters: StudentCluster[] = [];
-  const taken: string[] = [];
+  const conflicts: string[] = [];
   const left_ms: number[] = [];
   for (const student of students) {
     const objects = view.objectsOf(student);
     const set = sets.find(({ metadata }) => metadata.name === objects.name);
-    if (set && !isOwn(set)) {
-      taken.push(objects.name);
+    if (set && !isOwned(set)) {
+      conflicts.push(objects.name);
       continue;
     }
     const useLeft_ms = classroom.spec.paused ? 0 : (lastUse(set) ?? Number.NEGATIVE_INFINITY) + view.idleTimeout_ms - now_ms;
@@ -73,7 +73,7 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
       total: clusters.length,
       running: clusters.filter(({ phase }) => phase === "Running").length,
       clusters,
-      conditions: withCondition(classroom.status?.conditions ?? [], readiness(taken, write.length + remove.length), now_ms),
+      conditions: withCondition(classroom.status?.conditions ?? [], readiness(conflicts, write.length + remove.length), now_ms),
     },
     ...(left_ms.length > 0 && { requeueAfter_ms: Math.min(...left_ms) }),
   };
@@ -98,9 +98,9 @@ function eventOf(classroom: Classroom, student: string, set: StatefulSet | undef
 }
 
 /** @param changes the number of clusters that this plan applies or deletes */
-function readiness(taken: readonly string[], changes: number): StatusCondition {
-  if (taken.length > 0) {
-    const message = `There are other StatefulSets with these names: ${taken.join(", ")}. Rename the classroom or the students`;
+function readiness(conflicts: readonly string[], changes: number): StatusCondition {
+  if (conflicts.length > 0) {
+    const message = `There are other StatefulSets with these names: ${conflicts.join(", ")}. Rename the classroom or the students`;
     return { type: "Ready", status: "False", reason: "NameTaken", message };
   }
   if (changes > 0) return { type: "Ready", status: "False", reason: "Changing", message: "Clusters are being written" };

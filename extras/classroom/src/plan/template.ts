@@ -38,8 +38,8 @@ export function clusterRenderer(template: ClusterTemplate, key: string, classroo
     const name = clusterName(classroom.metadata.name, student);
     const labels = { [CLASSROOM]: classroom.metadata.name, [STUDENT]: student };
     const version = versions.get(student) ?? 0;
-    const own: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, dashboardToken(key, name, version)));
-    const objects = own.map((object) => prepare(object, classroom, labels, version));
+    const rendered: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, dashboardToken(key, name, version)));
+    const objects = rendered.map((object) => prepare(object, classroom, labels, version));
     const hash = createHash("sha256").update(JSON.stringify(objects)).digest("hex").slice(0, 16);
     for (const { kind, metadata } of objects) if (kind === "StatefulSet") metadata.annotations = { [MADE_FROM]: hash };
     return { name, objects, hash };
@@ -71,7 +71,7 @@ function withNodes(object: KubeObject, { spec }: Classroom): KubeObject {
   const { data } = object as ConfigMap;
   const file = object.kind === "ConfigMap" && data?.["cluster.yaml"];
   if (!file) return object;
-  const machines = (role: string, count: number) => Array.from({ length: count }, () => ({ role }));
-  const nodes = [...machines("control-plane", spec.controlPlanes), ...machines("worker", spec.workers)];
+  const nodesWithRole = (role: string, count: number) => Array.from({ length: count }, () => ({ role }));
+  const nodes = [...nodesWithRole("control-plane", spec.controlPlanes), ...nodesWithRole("worker", spec.workers)];
   return { ...object, data: { ...data, "cluster.yaml": stringify({ ...parse(file), nodes }) } } as KubeObject;
 }

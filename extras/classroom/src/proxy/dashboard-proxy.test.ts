@@ -12,8 +12,8 @@ import { DashboardProxy } from "./dashboard-proxy.ts";
 
 const HTML = { accept: "text/html" };
 const COOKIE = { cookie: `flotilla=${sessionOf("x")}` };
-let page: Server;
-let pageAt: Listening;
+let dashboard: Server;
+let dashboardAt: Listening;
 let proxy: Listening;
 let isRunning = true;
 let token = "x";
@@ -21,25 +21,25 @@ let address = "127.0.0.1";
 let used: string[] = [];
 
 before(async () => {
-  page = createServer((request, response) => {
+  dashboard = createServer((request, response) => {
     request.resume();
     response.writeHead(201, { "x-host": request.headers.host! }).end(`${request.method} ${request.url}`);
   });
-  const sockets = new WebSocketServer({ server: page });
+  const sockets = new WebSocketServer({ server: dashboard });
   sockets.on("connection", (socket) => {
     socket.send("hello");
     socket.on("message", (text) => socket.send(`heard ${text}`));
   });
-  pageAt = await listenOn(page, "127.0.0.1", 0);
+  dashboardAt = await listenOn(dashboard, "127.0.0.1", 0);
   const locator = {
     tokenOf: (cluster: string) => (cluster === "math-ana" ? token : undefined),
-    serverOf: () => (isRunning ? `${address}:${pageAt.port}` : undefined),
+    serverOf: () => (isRunning ? `${address}:${dashboardAt.port}` : undefined),
   };
   proxy = await new DashboardProxy(locator, { record: (cluster) => void used.push(cluster) }, silentLogger).listen("127.0.0.1", 0);
 });
 after(() => {
   proxy.close();
-  pageAt.close();
+  dashboardAt.close();
 });
 beforeEach(() => {
   isRunning = true;
@@ -90,17 +90,17 @@ test("a visit to a paused cluster resumes it and gets a page that refreshes itse
   const visit = await send("/?token=x", HTML);
   assert.deepEqual([visit.code, used], [503, ["math-ana"]]);
   assert.match(visit.body, /http-equiv="refresh"/);
-  const part = await send("/secret/table", COOKIE);
-  assert.deepEqual([part.code, part.headers["content-type"]], [503, "text/plain; charset=utf-8"]);
+  const chunk = await send("/secret/table", COOKIE);
+  assert.deepEqual([chunk.code, chunk.headers["content-type"]], [503, "text/plain; charset=utf-8"]);
 });
 
 test("WebSockets are proxied, and keystrokes in a terminal count as use", async () => {
-  const heard: string[] = [];
+  const received: string[] = [];
   for (const path of ["/secret/stream", "/secret/terminal?columns=80"]) {
     const socket = open(path);
-    socket.on("message", (text) => heard.push(String(text)));
+    socket.on("message", (text) => received.push(String(text)));
     socket.on("open", () => socket.send(path));
-    await eventually("the answer", () => heard.includes(`heard ${path}`));
+    await eventually("the answer", () => received.includes(`heard ${path}`));
     socket.close();
     await once(socket, "close");
     if (path.endsWith("stream")) assert.deepEqual(used, []);
@@ -108,7 +108,7 @@ test("WebSockets are proxied, and keystrokes in a terminal count as use", async 
   assert.ok(used.length > 0);
 });
 
-test("a wrong token or cookie neither resumes a cluster nor reaches it", async () => {
+test("a request with a wrong token or cookie is not proxied and doesn't resume the cluster", async () => {
   assert.equal((await send("/?token=wrong", HTML)).code, 401);
   assert.equal((await send("/secret/", { ...HTML, cookie: "flotilla=wrong" })).code, 401);
   assert.deepEqual(used, []);
@@ -116,20 +116,20 @@ test("a wrong token or cookie neither resumes a cluster nor reaches it", async (
 
 test("a revoked link stops working at once, also on open WebSockets", async () => {
   const socket = open("/secret/terminal");
-  const heard: string[] = [];
-  socket.on("message", (text) => heard.push(String(text)));
+  const received: string[] = [];
+  socket.on("message", (text) => received.push(String(text)));
   await once(socket, "message");
   token = "y";
   socket.send("ls");
   await once(socket, "close");
-  assert.deepEqual([heard, used], [["hello"], []]);
+  assert.deepEqual([received, used], [["hello"], []]);
   assert.equal((await send("/?token=x", HTML)).code, 401);
   assert.equal((await send("/secret/", COOKIE)).code, 401);
   assert.match((await once(open("/secret/terminal"), "error"))[0].message, /401/);
   assert.equal((await send("/?token=y", HTML)).code, 201);
 });
 
-test("pods with an IPv6 address are reached", async (t) => {
+test("requests are proxied to pods with an IPv6 address", async (t) => {
   if (!Object.values(networkInterfaces()).some((list) => list?.some(({ family }) => family === "IPv6"))) return t.skip("no IPv6");
   address = "[::ffff:127.0.0.1]";
   assert.equal((await send("/secret/table", COOKIE)).code, 201);

@@ -12,7 +12,7 @@ import { beforeFirst, type Logger } from "@flotilla/base";
 import { type Listening, listenOn } from "@flotilla/process";
 import { HOP_BY_HOP, passUpgrade } from "@flotilla/streaming";
 import { isAuthenticated } from "../links.ts";
-import { isUse, isVisit, type UsageRecorder } from "../proxy/usage.ts";
+import { isNavigation, isUserActivity, type UsageRecorder } from "../proxy/usage.ts";
 import { WAITING_PAGE } from "../proxy/waiting-page.ts";
 import type { ClusterLocator } from "./cluster-locator.ts";
 
@@ -72,7 +72,7 @@ export class DashboardProxy {
     const rejection = this.admit(request, response);
     if (rejection) return void response.writeHead(rejection.code, TEXT).end(rejection.message);
     const cluster = clusterOf(request);
-    if (isUse(request)) this.usage.record(cluster);
+    if (isUserActivity(request)) this.usage.record(cluster);
     const server = this.locator.serverOf(cluster);
     if (!server) return unavailable(request, response);
     try {
@@ -131,7 +131,7 @@ function rejectUpgrade(socket: Duplex, code: number): void {
 
 function unavailable(request: IncomingMessage, response: ServerResponse): void {
   const headers = { "cache-control": "no-store", "retry-after": "3" };
-  if (isVisit(request)) response.writeHead(503, { ...headers, "content-type": "text/html; charset=utf-8" }).end(WAITING_PAGE);
+  if (isNavigation(request)) response.writeHead(503, { ...headers, "content-type": "text/html; charset=utf-8" }).end(WAITING_PAGE);
   else response.writeHead(503, { ...headers, ...TEXT }).end("The cluster is paused or starting\n");
 }
 

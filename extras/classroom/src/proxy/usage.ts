@@ -8,11 +8,11 @@ import { LAST_USED } from "../types.ts";
 const PRECISION_MS = 60_000;
 
 /** Whether a request is a page navigation, as opposed to a request made by an open page. */
-export const isVisit = ({ method, headers }: IncomingMessage): boolean =>
+export const isNavigation = ({ method, headers }: IncomingMessage): boolean =>
   method === "GET" && (headers.accept?.includes("text/html") ?? false);
 
 /** Whether a request indicates user activity. Background reads by an open dashboard don't. */
-export const isUse = (request: IncomingMessage): boolean => isVisit(request) || request.method === "POST";
+export const isUserActivity = (request: IncomingMessage): boolean => isNavigation(request) || request.method === "POST";
 
 /** Records in an annotation when each cluster was last used. The controller resumes and pauses clusters based on it. */
 export class UsageRecorder {

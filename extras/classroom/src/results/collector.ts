@@ -72,8 +72,8 @@ export class ResultsCollector {
         return log.warn("results are not saved, because another ConfigMap has their name", { cluster: name, configMap: target });
       }
       if (semanticEqual(before?.data, data)) return;
-      const own = { [CLASSROOM]: labels?.[CLASSROOM], [STUDENT]: student };
-      const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: target, labels: own, ownerReferences }, data };
+      const resultLabels = { [CLASSROOM]: labels?.[CLASSROOM], [STUDENT]: student };
+      const body = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: target, labels: resultLabels, ownerReferences }, data };
       await client.patch(ConfigMaps, target, { type: "apply", body }, { namespace, fieldManager: MANAGER, force: true });
     } catch (error) {
       // This is normal while the cluster starts.

@@ -68,7 +68,7 @@ export interface LoadBalancerSpec {
 
 export interface LoadBalancer extends LoadBalancerSpec {
   id: string;
-  /** The addresses at which clients reach it. */
+  /** Its frontend addresses. */
   addresses: string[];
 }
 

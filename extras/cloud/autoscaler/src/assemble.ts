@@ -33,7 +33,7 @@ export interface AutoscalerDeps extends BaseDeps {
   provider: Provider;
 }
 
-const ROUND = "round";
+const SCAN_KEY = "round";
 
 /** Creates a manager that adds nodes for unschedulable pods and removes unneeded nodes. */
 export function createAutoscaler(deps: AutoscalerDeps, config: AutoscalerConfig): Manager {
@@ -50,7 +50,7 @@ export function createAutoscaler(deps: AutoscalerDeps, config: AutoscalerConfig)
     },
   });
   const autoscaler = new Autoscaler(deps, config, manager.eventRecorder({ component: "cluster-autoscaler" }), rounds.queue);
-  rounds.queue.add(ROUND);
+  rounds.queue.add(SCAN_KEY);
   manager.addReconciler("rounds", () => rounds);
   return manager;
 }
@@ -106,7 +106,7 @@ class Autoscaler {
     await this.deps.client.patch(Nodes, name!, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
     this.deps.log.info("marked unneeded node for deletion", { node: name, group: due.group.id });
     this.recorder.event(due.node, "Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");
-    this.queue.addAfter(ROUND, 1_000);
+    this.queue.addAfter(SCAN_KEY, 1_000);
   }
 
   /** Evicts the pods of a node that is marked for deletion. Once it is empty, the cloud provider deletes it. */
@@ -115,7 +115,7 @@ class Autoscaler {
     if (!group) return; // its instance has already been deleted
     const left = pods.filter((pod) => pod.spec?.nodeName === node.metadata.name && !staysWithNode(pod));
     for (const pod of left) if (!pod.metadata.deletionTimestamp) await this.evict(pod);
-    if (left.length > 0) return void this.queue.addAfter(ROUND, 1_000);
+    if (left.length > 0) return void this.queue.addAfter(SCAN_KEY, 1_000);
     await this.deps.provider.remove(group.id, [node]);
     this.recorder.event(node, "Normal", "ScaleDown", "node removed by cluster autoscaler");
   }

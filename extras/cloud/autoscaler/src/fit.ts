@@ -36,7 +36,7 @@ export const isReady = ({ status }: Node): boolean => isConditionTrue(status?.co
 
 export const acceptsPods = (node: Node): boolean => isReady(node) && !node.spec?.unschedulable && !isMarkedForDeletion(node);
 
-/** A copy of the cluster in which nodes can be added and removed, and pods placed as the scheduler would. */
+/** A cluster snapshot in which nodes can be added and removed, and scheduling is simulated. */
 export class Simulation {
   /** Includes nodes that accept no pods, because their pods still count for affinity and topology spread. */
   readonly nodes: NodeInfo[];
@@ -59,7 +59,7 @@ export class Simulation {
     return new Simulation(nodes, this.listers);
   }
 
-  /** Adds an empty node like the group's template, with a name and host name of its own. */
+  /** Adds an empty node from the group's template, with a unique name and hostname. */
   addNode({ template }: Group): NodeInfo {
     const name = `${template.metadata.name}-${this.nodes.length}`;
     const labels = { ...template.metadata.labels, "kubernetes.io/hostname": name };
@@ -68,7 +68,7 @@ export class Simulation {
     return node;
   }
 
-  /** Adds a node if the pod fits on it, and places the pod there. */
+  /** Adds a node if the pod fits on it, and schedules the pod there. */
   placeOnNewNode(pod: Pod, group: Group): NodeInfo | undefined {
     const node = this.addNode(group);
     if (this.place(pod, [node])) return node;
@@ -76,7 +76,7 @@ export class Simulation {
     return undefined;
   }
 
-  /** Places a pod on the first candidate that passes all filters. Returns false if there is none. */
+  /** Schedules a pod on the first candidate that passes all filters. Returns false if there is none. */
   place(pod: Pod, candidates: readonly NodeInfo[]): boolean {
     const amounts = podAmounts(pod);
     const requested = [...amounts.requested];

@@ -65,12 +65,12 @@ await runMain("cluster-autoscaler", "Adds nodes for unschedulable pods, and remo
   const running = autoscaler.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
   const at = flags.address.lastIndexOf(":");
   const eventLoop = eventLoopCheck(deps.clock);
-  const pages = await servePages(flags.address.slice(0, at) || undefined, Number(flags.address.slice(at + 1)), async (path) =>
+  const healthServer = await servePages(flags.address.slice(0, at) || undefined, Number(flags.address.slice(at + 1)), async (path) =>
     path === "/health-check" ? healthPage("/healthz", [eventLoop, ...autoscaler.checks()], new URLSearchParams()) : undefined,
   );
   return {
     async stop() {
-      pages.close();
+      healthServer.close();
       await running.stop();
       provider.close();
       client.close();

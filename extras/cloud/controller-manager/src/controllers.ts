@@ -22,15 +22,15 @@ export const CONTROLLERS: readonly CloudController[] = [
  * Returns the controllers that `--controllers` selects: "*" stands for all, "foo" adds one, and "-foo" removes one.
  * @throws Error if a name is unknown
  */
-export function selectControllers(wanted: readonly string[]): CloudController[] {
+export function selectControllers(selection: readonly string[]): CloudController[] {
   const isNamed = ({ name, alias }: CloudController, text: string) => text === name || text === alias;
-  for (const text of wanted) {
+  for (const text of selection) {
     if (text !== "*" && !CONTROLLERS.some((one) => isNamed(one, text.replace(/^-/, "")))) {
       throw new Error(`"${text}" is not in the list of known controllers`);
     }
   }
   return CONTROLLERS.filter((one) => {
-    if (wanted.some((text) => text.startsWith("-") && isNamed(one, text.slice(1)))) return false;
-    return wanted.some((text) => text === "*" || isNamed(one, text));
+    if (selection.some((text) => text.startsWith("-") && isNamed(one, text.slice(1)))) return false;
+    return selection.some((text) => text === "*" || isNamed(one, text));
   });
 }

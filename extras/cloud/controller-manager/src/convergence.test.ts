@@ -11,7 +11,7 @@ import { startControllers } from "./testing/controllers.ts";
  * Simulates random events: instances are created, deleted, stopped and started, Services are created and deleted, the cloud rejects
  * requests, and watches disconnect. Once the disruptions stop, the cluster and the cloud must converge.
  */
-function world(random: Random) {
+function simulate(random: Random) {
   const c = startControllers(CONTROLLERS.map(({ start }) => start));
   let created = 3;
   c.cloud.objects.instances = ["n0", "n1", "n2"].map((name) => instance(name));
@@ -19,7 +19,7 @@ function world(random: Random) {
   const instances = () => c.cloud.objects.instances;
 
   /** Simulates the kubelets: each running instance has a Ready node, and the others send no heartbeats. */
-  const beat = async () => {
+  const heartbeat = async () => {
     for (const one of instances()) {
       if (one.state !== "running" || c.api.all(Nodes).some(({ metadata }) => metadata.name === one.name)) continue;
       const taints = [{ key: UNINITIALIZED, value: "true", effect: "NoSchedule" }];
@@ -65,15 +65,15 @@ function world(random: Random) {
     await Promise.resolve(pick(steps)!()).catch((error) => {
       if (!isApiError(error)) throw error;
     });
-    await beat();
+    await heartbeat();
     await c.run(1_000);
   };
-  return { ...c, beat, step, instances };
+  return { ...c, beat: heartbeat, step, instances };
 }
 
 for (let seed = 1; seed <= 10; seed++) {
   test(`the cluster and its cloud converge, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = simulate(seededRandom(seed));
     for (let i = 0; i < 40; i++) await w.step();
     w.cloud.refuse = 0;
     for (let i = 0; i < 40; i++) {
@@ -84,12 +84,12 @@ for (let seed = 1; seed <= 10; seed++) {
     const ids = (list: readonly Node[]) => list.map(({ spec }) => spec!.providerID!.split("/").at(-1)).sort();
     // An instance that was stopped before its node registered has none.
     for (const { metadata, spec } of nodes) {
-      const own = w.instances().find(({ name }) => name === metadata.name);
-      assert.ok(own, `${metadata.name} has no instance`);
-      assert.equal(metadata.labels!["topology.kubernetes.io/zone"], own.zone);
+      const matching = w.instances().find(({ name }) => name === metadata.name);
+      assert.ok(matching, `${metadata.name} has no instance`);
+      assert.equal(metadata.labels!["topology.kubernetes.io/zone"], matching.zone);
       assert.deepEqual(
         (spec!.taints ?? []).map(({ key }) => key),
-        own.state === "stopped" ? ["node.cloudprovider.kubernetes.io/shutdown"] : [],
+        matching.state === "stopped" ? ["node.cloudprovider.kubernetes.io/shutdown"] : [],
       );
     }
     for (const { name, state } of w.instances()) if (state === "running") assert.ok(nodes.some(({ metadata }) => metadata.name === name));

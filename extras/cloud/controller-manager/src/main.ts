@@ -72,11 +72,11 @@ await runMain(
     );
     const eventLoop = eventLoopCheck(deps.clock);
     const port = flags["healthz-port"];
-    const pages = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...manager.checks()]) : undefined;
+    const healthServer = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...manager.checks()]) : undefined;
     const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
     return {
       async stop() {
-        pages?.close();
+        healthServer?.close();
         await running.stop();
         client.close();
         cloud.close();

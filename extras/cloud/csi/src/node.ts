@@ -9,7 +9,7 @@ import { type NodeService, NodeServiceCapability_RPC_Type } from "@flotilla/rpc/
 /** The attachment limit of the smallest instances in real clouds. */
 const VOLUMES_MAX = 16;
 
-interface Machine {
+interface NodeConfig {
   nodeName: string;
   machineRoot: string;
 }
@@ -18,7 +18,7 @@ interface Machine {
  * The CSI node service. A volume's device is a symlink to its data directory, and publishing creates another symlink to it, so no mount
  * privileges are needed.
  */
-export function nodeHandlers({ nodeName, machineRoot }: Machine): Handlers<typeof NodeService> {
+export function nodeHandlers({ nodeName, machineRoot }: NodeConfig): Handlers<typeof NodeService> {
   const unused = (call: string) => async (): Promise<never> => {
     throw new RpcError(Code.UNIMPLEMENTED, `${call} is not implemented`);
   };

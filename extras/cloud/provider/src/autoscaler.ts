@@ -19,7 +19,7 @@ const OTHER_ERROR = 99;
 
 /** The `externalgrpc` service through which cluster-autoscaler resizes the node groups. */
 export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): ServiceBinding {
-  const shown = ({ id, min, max, target, type }: NodeGroup) => ({
+  const toProto = ({ id, min, max, target, type }: NodeGroup) => ({
     id,
     minSize: min,
     maxSize: max,
@@ -32,10 +32,10 @@ export function autoscalerService(groups: NodeGroups, zones: readonly Zone[]): S
     return undefined;
   };
   const handlers = {
-    nodeGroups: async () => ({ nodeGroups: groups.list().map(shown) }),
+    nodeGroups: async () => ({ nodeGroups: groups.list().map(toProto) }),
     nodeGroupForNode: async ({ node }: { node: ExternalGrpcNode | undefined }) => {
       const group = await groupOf(node);
-      return { nodeGroup: group ? shown(group) : { id: "", minSize: 0, maxSize: 0, debug: "" } };
+      return { nodeGroup: group ? toProto(group) : { id: "", minSize: 0, maxSize: 0, debug: "" } };
     },
     gpuLabel: async () => ({ label: "" }),
     getAvailableGpuTypes: async () => ({}),

@@ -106,9 +106,9 @@ test("the API requires its token, and rejects unknown paths", async (t) => {
   const { url, client } = await startCloud(t);
   const response = await fetch(`${url}/v1/instances`);
   assert.deepEqual([response.status, ((await response.json()) as { error: { code: string } }).error.code], [401, "Unauthorized"]);
-  const stranger = new CloudClient({ url, token: "wrong" });
-  t.after(() => stranger.close());
-  await assert.rejects(stranger.list("instances"), refused("Unauthorized", /token/));
+  const unauthenticated = new CloudClient({ url, token: "wrong" });
+  t.after(() => unauthenticated.close());
+  await assert.rejects(unauthenticated.list("instances"), refused("Unauthorized", /token/));
   await assert.rejects(client.list("toString" as never), refused("NotFound", /there are \/v1\/zones/));
 });
 

@@ -54,9 +54,9 @@ export class Instances {
     if (!NAME.test(chosen))
       throw new CloudError("BadRequest", `"${chosen}" can't be the name of an instance: it must match ${NAME.source}`);
     if (others.some((other) => other.name === chosen)) throw new CloudError("Conflict", `there is already an instance "${chosen}"`);
-    const like = Object.values(store.records.instances).filter((other) => other.group === group);
+    const groupMembers = Object.values(store.records.instances).filter((other) => other.group === group);
     this.creating.add(chosen);
-    store.records.instances[chosen] = { id: this.newId(), zone: zone ?? emptiestZone(this.zones, like), type, group };
+    store.records.instances[chosen] = { id: this.newId(), zone: zone ?? emptiestZone(this.zones, groupMembers), type, group };
     store.save();
     try {
       await machines.create(chosen, capacity);

@@ -4,9 +4,9 @@ import { run } from "@flotilla/process/command.ts";
 const PROTOCOL = "214";
 
 /** Returns the `ip` commands that turn the existing routes into the desired ones. Both map CIDRs to instance addresses. */
-export function planRoutes(existing: ReadonlyMap<string, string>, wanted: ReadonlyMap<string, string>): string[] {
-  const stale = [...existing.keys()].filter((cidr) => !wanted.has(cidr));
-  const changed = [...wanted].filter(([cidr, via]) => existing.get(cidr) !== via);
+export function planRoutes(existing: ReadonlyMap<string, string>, desired: ReadonlyMap<string, string>): string[] {
+  const stale = [...existing.keys()].filter((cidr) => !desired.has(cidr));
+  const changed = [...desired].filter(([cidr, via]) => existing.get(cidr) !== via);
   return [
     ...stale.map((cidr) => `route del ${cidr} proto ${PROTOCOL}`),
     ...changed.map(([cidr, via]) => `route replace ${cidr} via ${via} proto ${PROTOCOL}`),
@@ -18,8 +18,8 @@ export const parseRoutes = (text: string): Map<string, string> =>
   new Map([...text.matchAll(/^(\S+) via (\S+)/gm)].flatMap(([, cidr, via]) => (cidr && via ? [[cidr, via] as const] : [])));
 
 /** Updates the routing table of this process's network namespace, which connects all instances. */
-export async function applyRoutes(wanted: ReadonlyMap<string, string>): Promise<void> {
-  const shown = await Promise.all(["-4", "-6"].map((family) => run(["ip", family, "route", "show", "proto", PROTOCOL])));
-  const existing = new Map(shown.flatMap((stdout) => [...parseRoutes(stdout)]));
-  for (const command of planRoutes(existing, wanted)) await run(["ip", ...command.split(" ")]);
+export async function applyRoutes(desired: ReadonlyMap<string, string>): Promise<void> {
+  const outputs = await Promise.all(["-4", "-6"].map((family) => run(["ip", family, "route", "show", "proto", PROTOCOL])));
+  const existing = new Map(outputs.flatMap((stdout) => [...parseRoutes(stdout)]));
+  for (const command of planRoutes(existing, desired)) await run(["ip", ...command.split(" ")]);
 }

@@ -2,20 +2,20 @@ import type { Clock } from "@flotilla/base";
 import { Channel } from "@flotilla/rpc";
 import { ActRequest_Action, ControlService } from "@flotilla/rpc/control";
 
-/** The computer behind a cluster node, which the cloud exposes as an instance. */
+/** The VM that backs a Node object. The cloud exposes it as an instance. */
 export interface Machine {
   name: string;
   isControlPlane: boolean;
   isOn: boolean;
   addresses: string[];
-  /** The labels that the cluster file gives its node. */
+  /** The node labels from the cluster file. */
   labels: Record<string, string>;
 }
 
-/** Manages machines, like a cloud's hypervisor. */
+/** Manages the nodes' VMs, like a cloud's hypervisor. */
 export interface Machines {
   list(): Promise<Machine[]>;
-  /** Resolves when the machine is powered on. @param capacity the node's capacity; if empty, that of the host */
+  /** Resolves when the VM is powered on. @param capacity the node's capacity; if empty, that of the host */
   create(name: string, capacity: Record<string, string>): Promise<void>;
   remove(name: string): Promise<void>;
   /** Resolves when its node is Ready. */
@@ -28,7 +28,7 @@ export interface Machines {
 const TIMEOUT_MS = 60_000;
 const START_TIMEOUT_MS = 120_000;
 
-/** Manages machines through flotillad. @param socket its control socket */
+/** Manages the nodes' VMs through flotillad. @param socket its control socket */
 export function connectMachines(socket: string, clock: Clock): Machines {
   const channel = new Channel(`unix://${socket}`, { clock });
   const options = { timeout_ms: TIMEOUT_MS };

@@ -101,9 +101,9 @@ export class NodeGroups {
       let failed = false;
       for (const { id, type, target } of this.list()) {
         try {
-          const lacks = target - (await this.members(id)).length;
-          if (lacks <= 0) continue;
-          missing += lacks;
+          const deficit = target - (await this.members(id)).length;
+          if (deficit <= 0) continue;
+          missing += deficit;
           await instances.create({ type }, id);
           this.failures.delete(id);
         } catch (error) {

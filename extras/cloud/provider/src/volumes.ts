@@ -10,8 +10,8 @@ export interface Disks {
   /** Deletes the volume's data. */
   remove(volume: string): Promise<void>;
   /** Creates the volume's device on a node. */
-  plug(volume: string, machine: string): Promise<void>;
-  unplug(volume: string, machine: string): Promise<void>;
+  plug(volume: string, nodeName: string): Promise<void>;
+  unplug(volume: string, nodeName: string): Promise<void>;
 }
 
 interface Deps {
@@ -67,8 +67,8 @@ export class Volumes {
   async attach(id: string, to: string): Promise<Volume> {
     const instance = await this.deps.instances.find(to);
     const volume = this.find(id);
-    const isHere = volume.state === "attached" && volume.instance === instance.id;
-    if (volume.state !== "available" && !isHere) {
+    const isAlreadyAttached = volume.state === "attached" && volume.instance === instance.id;
+    if (volume.state !== "available" && !isAlreadyAttached) {
       throw new CloudError(
         "Conflict",
         `the volume ${id} is ${volume.state === "attached" ? "attached to" : "detaching from"} ${volume.instance}`,
@@ -81,7 +81,7 @@ export class Volumes {
       );
     }
     // A retry also completes an attach that failed halfway.
-    const attached = isHere ? volume : this.save({ ...volume, state: "attached", instance: instance.id });
+    const attached = isAlreadyAttached ? volume : this.save({ ...volume, state: "attached", instance: instance.id });
     await this.deps.disks.plug(id, instance.name);
     return attached;
   }

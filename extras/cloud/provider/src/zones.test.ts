@@ -44,7 +44,7 @@ test("a recreated node is a new instance", () => {
   assert.notEqual(again["w2"]!.id, first["w2"]!.id);
 });
 
-test("the first of the emptiest zones is chosen", () => {
+test("a tie between the least populated zones goes to the first", () => {
   assert.equal(emptiestZone(ZONES, [{ zone: "a" }, { zone: "b" }]), "c");
   assert.equal(emptiestZone(ZONES, []), "a");
 });

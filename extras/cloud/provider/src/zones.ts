@@ -11,8 +11,8 @@ export function emptiestZone(zones: readonly Zone[], instances: readonly { zone:
 }
 
 /**
- * Assigns an instance record to each machine. Control plane nodes and workers are spread over the zones, unless a label names one. Records
- * of deleted machines are dropped, so reusing a name yields a new instance. Pure.
+ * Assigns an instance record to each node. Control plane nodes and workers are spread over the zones, unless a label names one. Records of
+ * deleted nodes are dropped, so reusing a name yields a new instance. Pure.
  * @param newId returns an unused ID
  * @returns undefined if nothing changes
  */
@@ -27,9 +27,9 @@ export function adopt(
   const fresh = machines.filter(({ name }) => !known[name]);
   if (fresh.length === 0 && Object.keys(next).length === Object.keys(known).length) return undefined;
   for (const { name, isControlPlane, labels } of fresh) {
-    const like = machines.flatMap((other) => (other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : []));
+    const sameRole = machines.flatMap((other) => (other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : []));
     const requested = zones.find(({ id }) => id === labels[ZONE_LABEL])?.id;
-    next[name] = { id: newId(), zone: requested ?? emptiestZone(zones, like), type: "host", group: "" };
+    next[name] = { id: newId(), zone: requested ?? emptiestZone(zones, sameRole), type: "host", group: "" };
   }
   return next;
 }

@@ -44,7 +44,7 @@ export interface ClusterStatus {
   };
 }
 
-/** Selects clusters. Everything that is given must match. */
+/** Selects clusters. All fields that are set must match. */
 export interface ClusterAffinity {
   labelSelector?: LabelSelector;
   /** Compares `provider`, `region` and `zone`. */
@@ -65,7 +65,7 @@ export interface ResourceSelector {
 export interface ReplicaScheduling {
   /** Duplicated: every cluster gets all replicas. Divided: the clusters share them. */
   replicaSchedulingType?: "Duplicated" | "Divided";
-  /** Aggregated: in as few clusters as possible. Weighted: in proportion to weights, which are equal if none are given. */
+  /** Aggregated: in as few clusters as possible. Weighted: in proportion to weights, which default to equal. */
   replicaDivisionPreference?: "Aggregated" | "Weighted";
   weightPreference?: {
     staticWeightList?: { targetCluster: ClusterAffinity; weight: number }[];

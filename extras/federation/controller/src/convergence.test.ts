@@ -16,7 +16,7 @@ const STRATEGIES: (ReplicaScheduling | undefined)[] = [
  * Simulates random events: Deployments and policies change, clusters fail, recover, leave and join, objects are deleted in a member, and
  * watches disconnect. Once the disruptions stop, every cluster must converge to the bindings.
  */
-function world(random: Random) {
+function simulate(random: Random) {
   const f = startFederation({ madrid: 30, berlin: 20, paris: 10 });
   const pick = <T>(list: readonly T[]): T => list[randomInt(random, list.length)]!;
   const web = () => f.api.all(Deployments)[0];
@@ -60,7 +60,7 @@ function world(random: Random) {
 
 for (let seed = 1; seed <= 12; seed++) {
   test(`every cluster converges to its desired state, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = simulate(seededRandom(seed));
     for (let i = 0; i < 40; i++) await w.step();
     for (const member of w.members) member.power(true);
     await w.run(900);
@@ -73,7 +73,7 @@ for (let seed = 1; seed <= 12; seed++) {
       const sum = targets.reduce((all, { replicas = 0 }) => all + replicas, 0);
       assert.equal(sum, w.web()!.spec!.replicas, "all replicas are somewhere");
     }
-    const wanted =
+    const desired =
       w.api.all(PropagationPolicies).length > 0
         ? w.api
             .all(ConfigMaps)
@@ -86,7 +86,7 @@ for (let seed = 1; seed <= 12; seed++) {
           .all(ConfigMaps)
           .map(({ metadata }) => metadata.name)
           .sort(),
-        wanted,
+        desired,
         name,
       );
     for (const work of w.api.all(Works)) assert.equal(work.status?.conditions?.[0]?.status, "True");

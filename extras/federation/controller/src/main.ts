@@ -49,11 +49,11 @@ await runMain("federation", "Propagates objects to member clusters, and aggregat
   );
   const eventLoop = eventLoopCheck(deps.clock);
   const port = flags["healthz-port"];
-  const pages = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...federation.checks()]) : undefined;
+  const healthServer = port ? await serveHealth(flags["bind-address"], port, () => [eventLoop, ...federation.checks()]) : undefined;
   const running = federation.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
   return {
     async stop() {
-      pages?.close();
+      healthServer?.close();
       await running.stop();
       client.close();
       http.close();

@@ -53,7 +53,7 @@ export class Templates {
     return found && { ...found, apiVersion: ref.apiVersion, kind: ref.kind };
   }
 
-  /** Returns the object that a binding refers to. A binding only reaches objects of its own namespace, whoever has written it. */
+  /** Returns the object that a binding refers to. A binding can only refer to objects in its own namespace, regardless of its author. */
   async findByBinding({ metadata, spec: { resource } }: ResourceBinding): Promise<KubeObject | undefined> {
     const object = await this.find(resource, resource);
     return object?.metadata.namespace === metadata.namespace ? object : undefined;

@@ -4,7 +4,7 @@ import { type Fact, factsOf } from "./facts.ts";
 
 export interface Difference {
   key: Key;
-  /** "new" and "gone" entries have no changed facts. */
+  /** "new" and "gone" entries have no changed fields. */
   kind: "new" | "gone" | "changed";
   changes: { label: string; before: string; after: string }[];
 }

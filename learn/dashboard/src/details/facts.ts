@@ -11,10 +11,12 @@ export function factsOf(key: Key, table: Table, texts: Texts): Fact[] {
   if (!entry) return [];
   // The key's type decides the entry's type.
   const rows = (FACTS[typeOf(key)] as (entry: Entry, texts: Texts) => [keyof Texts["facts"], unknown][])(entry, texts);
-  return rows.flatMap(([label, value]): Fact[] => (value === undefined || value === "" ? [] : [[texts.facts[label], shown(value, texts)]]));
+  return rows.flatMap(([label, value]): Fact[] =>
+    value === undefined || value === "" ? [] : [[texts.facts[label], formatValue(value, texts)]],
+  );
 }
 
-function shown(value: unknown, texts: Texts): string {
+function formatValue(value: unknown, texts: Texts): string {
   if (typeof value === "boolean") return value ? texts.facts.yes : texts.facts.no;
   if (typeof value === "number") return value.toLocaleString(texts.locale);
   if (Array.isArray(value)) return value.length > 0 ? texts.list(value.map((key) => innerNameOf(String(key), texts))) : texts.facts.none;
@@ -22,16 +24,16 @@ function shown(value: unknown, texts: Texts): string {
 }
 
 type FactsOf<T> = (entry: T, texts: Texts) => [keyof Texts["facts"], unknown][];
-const word = (state: string, texts: Texts) => texts.states[state] ?? state;
+const stateLabel = (state: string, texts: Texts) => texts.states[state] ?? state;
 
 const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
   cluster: (e, t) => [
-    ["state", word(e.state, t)],
+    ["state", stateLabel(e.state, t)],
     ["server", e.server],
     ["failover", e.failover],
   ],
   machine: (e, t) => [
-    ["state", word(e.state, t)],
+    ["state", stateLabel(e.state, t)],
     ["role", e.role === "worker" ? t.machines.worker : t.machines.controlPlane],
     ["ready", e.ready],
     ["address", e.address],
@@ -42,13 +44,13 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["memory", e.memoryBytes === undefined ? undefined : byteSize(e.memoryBytes)],
   ],
   process: (e, t) => [
-    ["state", word(e.state, t)],
+    ["state", stateLabel(e.state, t)],
     ["pid", e.pid ? String(e.pid) : undefined],
     ["started", e.startedAt === undefined ? undefined : clockTime(e.startedAt, t.locale)],
     ["restarts", e.restarts],
   ],
   member: (e, t) => [
-    ["role", word(e.role, t)],
+    ["role", stateLabel(e.role, t)],
     ["term", e.term],
     ["last", e.last],
     ["committed", e.committed],

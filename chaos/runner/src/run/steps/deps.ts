@@ -3,7 +3,7 @@ import type { EndReason } from "../../flow/plan.ts";
 import type { FaultContext, Injection } from "../../kinds/fault-kind.ts";
 import type { Finding } from "../../measure/verdict.ts";
 import type { RequestDeps } from "../../watch/attempt.ts";
-import type { Watched } from "../../watch/recovery-observer.ts";
+import type { InjectionCallbacks } from "../../watch/recovery-observer.ts";
 import type { Control } from "../control.ts";
 
 /** The dependencies of workflow steps. */
@@ -14,12 +14,12 @@ export interface StepDeps {
   /** Takes a snapshot of the cluster, from which faults select their targets. */
   context: () => Promise<FaultContext>;
   /** Called before a target is hit. */
-  onInjection: (injection: Injection) => Promise<Watched>;
+  onInjection: (injection: Injection) => Promise<InjectionCallbacks>;
   /** Reports progress to the user. */
   progress: (text: string, at_ms?: number) => void;
   /** Called for everything that keeps the experiment from passing, but doesn't abort the workflow. */
   report: (finding: Finding) => void;
-  /** Aborts when the step has to end, with an `EndReason` as its reason. The step then heals its faults. */
+  /** Aborts when the step must stop, with an `EndReason` as its reason. The step then heals its faults. */
   signal: AbortSignal;
   /** Names the experiment in `flotilla chaos ls`. */
   owner: string;

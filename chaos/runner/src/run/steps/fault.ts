@@ -16,9 +16,9 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
   const start_ms = deps.clock.monotonic();
   const injections = await findTargets(kind, template[kind.field], deps);
   // Wait for all injections even if some fail, so that the successful ones are healed.
-  const begun = await Promise.allSettled(injections.map((injection) => begin(injection, start_ms, deps)));
-  const held = begun.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
-  const failure = begun.find((each) => each.status === "rejected");
+  const results = await Promise.allSettled(injections.map((injection) => inject(injection, start_ms, deps)));
+  const held = results.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  const failure = results.find((each) => each.status === "rejected");
   const stopped = AbortSignal.any(held.flatMap((fault) => fault.stopped ?? []));
   if (template.deadline && !failure) await sleep(deps.clock, durationToMs(template.deadline), AbortSignal.any([deps.signal, stopped]));
   const proofs = await Promise.all(held.map(({ end }) => end()));
@@ -38,7 +38,7 @@ async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, con
   }
 }
 
-interface Begun {
+interface InjectedFault {
   /** Heals the fault and returns its proof. */
   end: () => Promise<RunResult["proofs"][number]>;
   /** Aborts if the fault is healed externally. */
@@ -46,7 +46,7 @@ interface Begun {
 }
 
 /** Hits one target. @param start_ms when the step began */
-async function begin(injection: Injection, start_ms: number, deps: StepDeps): Promise<Begun> {
+async function inject(injection: Injection, start_ms: number, deps: StepDeps): Promise<InjectedFault> {
   const { control, clock, owner, progress } = deps;
   const { what } = injection;
   const watched = await deps.onInjection(injection);

@@ -11,9 +11,9 @@ export async function runSchedule(spec: ScheduleSpec, deadline: string | undefin
   const { clock, signal, progress } = deps;
   const kind = faultKind(spec.type);
   const { field } = kind;
-  const { duration: ownDuration, ...fault } = spec[field] as { duration?: string };
+  const { duration: faultDuration, ...fault } = spec[field] as { duration?: string };
   // As in Chaos Mesh, a fault without a duration lasts as long as its schedule, whose end also ends the fault.
-  const duration = ownDuration ?? (kind.isInstant(fault) ? undefined : deadline);
+  const duration = faultDuration ?? (kind.isInstant(fault) ? undefined : deadline);
   const template = { name: spec.type, templateType: spec.type, [field]: fault, ...(duration ? { deadline: duration } : {}) };
   const proofs: RunResult["proofs"] = [];
   const running = new Set<Promise<void>>();

@@ -14,7 +14,7 @@ const LOG_TIMEOUT_MS = 120_000;
 /** Without a deadline, nothing else ends the wait for an image that can't be pulled or a pod that can't be scheduled. */
 const START_TIMEOUT_MINUTES = 5;
 
-type TaskEnd = { state: "exited"; exitCode: number } | { state: "lost"; why: string } | { state: "stopped"; lastSeen: string };
+type TaskOutcome = { state: "exited"; exitCode: number } | { state: "lost"; why: string } | { state: "stopped"; lastSeen: string };
 
 /**
  * Runs a task's pod to completion. Resolves to the names of the templates that follow.
@@ -29,13 +29,13 @@ export async function runTask({ name, task, deadline, conditionalBranches = [] }
   const metadata = { name: pod, namespace: NAMESPACE, ...(task.labels ? { labels: task.labels } : {}) };
   await requests.api.create(Pods, { metadata, spec: taskPodSpec(task) } as Pod);
   try {
-    const end = await waitForTask(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, deps);
-    if (end.state !== "exited") {
-      if (end.state === "lost") report({ kind: "unavailable", reason: `task ${name} did not finish: ${end.why}` });
-      else if (hasTimedOut(signal)) report({ kind: "unavailable", reason: `task ${name} missed its deadline: ${end.lastSeen}` });
+    const outcome = await waitForTask(pod, deadline ? Infinity : START_TIMEOUT_MINUTES, deps);
+    if (outcome.state !== "exited") {
+      if (outcome.state === "lost") report({ kind: "unavailable", reason: `task ${name} did not finish: ${outcome.why}` });
+      else if (hasTimedOut(signal)) report({ kind: "unavailable", reason: `task ${name} missed its deadline: ${outcome.lastSeen}` });
       return [];
     }
-    const { exitCode } = end;
+    const { exitCode } = outcome;
     const log = await readLog(pod, task.container.name, deps);
     if ("error" in log) {
       const reason = `task ${name} exited with code ${exitCode}, and its log can't be read: ${log.error}`;
@@ -57,7 +57,7 @@ export async function runTask({ name, task, deadline, conditionalBranches = [] }
 }
 
 /** Failed requests are retried, since an API server may be the target of a fault. */
-async function waitForTask(name: string, startMinutes: number, { requests, clock, signal }: StepDeps): Promise<TaskEnd> {
+async function waitForTask(name: string, startMinutes: number, { requests, clock, signal }: StepDeps): Promise<TaskOutcome> {
   let lastSeen = "its pod was just created";
   const startBy_ms = clock.monotonic() + startMinutes * 60_000;
   for (; !signal.aborted; await sleep(clock, POLL_INTERVAL_MS, signal)) {

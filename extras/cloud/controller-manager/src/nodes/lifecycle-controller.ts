@@ -16,7 +16,7 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
     reconcile: async (name) => {
       const node = nodes.lister.get(name);
       if (!node || node.metadata.deletionTimestamp) return undefined;
-      const again = { requeueAfter_ms: config.nodeMonitorPeriod_ms };
+      const requeue = { requeueAfter_ms: config.nodeMonitorPeriod_ms };
       if (!needsCheck(node)) return undefined;
       const action = planLifecycle(node, instanceOf(node, await cloud.list("instances")));
       if (action.kind === "delete") {
@@ -30,7 +30,7 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
         const taints = action.taints.length > 0 ? action.taints : null;
         await tolerateNotFound(client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } }));
       }
-      return again;
+      return requeue;
     },
   });
   controller.watch(nodes, ownKey, { changed: needsCheck });

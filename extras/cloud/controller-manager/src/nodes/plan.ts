@@ -37,8 +37,8 @@ type Addresses = NonNullable<NonNullable<Node["status"]>["addresses"]>;
 
 /** Returns the node's addresses as the cloud knows them, in the kubelet's order. Returns undefined if its status has them already. */
 export function planAddresses({ status }: Node, { addresses, name }: Instance): Addresses | undefined {
-  const wanted: Addresses = [...addresses.map((address) => ({ type: "InternalIP", address })), { type: "Hostname", address: name }];
-  return jsonEqual(status?.addresses, wanted) ? undefined : wanted;
+  const desired: Addresses = [...addresses.map((address) => ({ type: "InternalIP", address })), { type: "Hostname", address: name }];
+  return jsonEqual(status?.addresses, desired) ? undefined : desired;
 }
 
 export type LifecycleAction =

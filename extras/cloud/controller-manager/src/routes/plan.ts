@@ -12,15 +12,15 @@ const podCidrsOf = ({ spec }: Node): string[] => spec?.podCIDRs ?? (spec?.podCID
 
 /** Diffs the cloud's routes against the nodes: each pod CIDR must be routed to its node's instance. Pure. */
 export function planRoutes(nodes: readonly Stored<Node>[], routes: readonly Route[]): RoutePlan {
-  const wanted = nodes.flatMap((node) => {
+  const desired = nodes.flatMap((node) => {
     const instance = instanceIdOf(node.spec?.providerID);
     return instance ? podCidrsOf(node).map((destination) => ({ node: node.metadata.name, instance, destination })) : [];
   });
   const isSame = (a: Pick<Route, "instance" | "destination">, b: Pick<Route, "instance" | "destination">) =>
     a.instance === b.instance && a.destination === b.destination;
   return {
-    create: wanted.filter((one) => !routes.some((route) => isSame(one, route))),
-    remove: routes.flatMap((route) => (wanted.some((one) => isSame(one, route)) ? [] : [route.id])),
+    create: desired.filter((one) => !routes.some((route) => isSame(one, route))),
+    remove: routes.flatMap((route) => (desired.some((one) => isSame(one, route)) ? [] : [route.id])),
   };
 }
 

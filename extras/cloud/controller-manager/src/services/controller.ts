@@ -4,7 +4,7 @@ import type { LoadBalancerSpec } from "@flotilla/cloud-api";
 import { ownKey, Reconciler } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
-import { balancerIdOf, balancerSpecOf, FINALIZER, wantsBalancer } from "./plan.ts";
+import { balancerIdOf, balancerSpecOf, FINALIZER, wantsLoadBalancer } from "./plan.ts";
 
 /** Provisions a cloud load balancer for each Service of type LoadBalancer, and deletes it with the Service. */
 export function startServiceController(context: CloudContext): Reconciler {
@@ -21,18 +21,18 @@ export function startServiceController(context: CloudContext): Reconciler {
       const { name, namespace } = splitKey(key);
       const service = services.lister.get(name, namespace);
       if (!service) return balancers.forget(key);
-      if (wantsBalancer(service)) return balancers.ensure(service, nodes.lister.list());
+      if (wantsLoadBalancer(service)) return balancers.ensure(service, nodes.lister.list());
       if (service.metadata.finalizers?.includes(FINALIZER)) await balancers.release(service);
     },
   });
   controller.watch(services, ownKey);
-  const everyBalanced = () =>
+  const loadBalancerServiceKeys = () =>
     services.lister
       .list()
-      .filter(wantsBalancer)
+      .filter(wantsLoadBalancer)
       .map(({ metadata }) => objectKey(metadata));
   // All nodes are backends, except those that a user or an autoscaler has excluded.
-  controller.watch(nodes, everyBalanced, {
+  controller.watch(nodes, loadBalancerServiceKeys, {
     changed: (node: Node, old: Node) =>
       node.spec?.providerID !== old.spec?.providerID || takesExternalTraffic(node) !== takesExternalTraffic(old),
   });

@@ -6,8 +6,8 @@ export const FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 /** Returns the ID of a Service's load balancer, derived from its UID like upstream's default name. */
 export const balancerIdOf = ({ metadata }: Stored<Service>): string => `a${metadata.uid.replaceAll("-", "")}`.slice(0, 32);
 
-/** Whether a Service should have a load balancer of this cloud. One with a class belongs to whoever implements the class. */
-export const wantsBalancer = ({ metadata, spec }: Service): boolean =>
+/** Whether a Service needs a load balancer from this cloud. Services with a loadBalancerClass are handled by that class's controller. */
+export const wantsLoadBalancer = ({ metadata, spec }: Service): boolean =>
   spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined && !metadata.deletionTimestamp;
 
 /** Returns the desired load balancer spec for a Service. @throws Error if the cloud doesn't support it */

@@ -51,7 +51,7 @@ test("a load balancer tracks the nodes, and excludes those marked for deletion",
   c.stop.abort();
 });
 
-test("the policy Local, source ranges and session affinity reach the load balancer", async () => {
+test("externalTrafficPolicy Local, source ranges and session affinity are applied to the load balancer", async () => {
   const c = await setUp();
   c.api.seed(
     Services,

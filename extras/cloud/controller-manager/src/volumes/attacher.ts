@@ -64,8 +64,8 @@ class DiskAttacher {
     try {
       const found = await this.deps.cloud.find("volumes", disk);
       // The node may have been deleted, and the disk attached to another instance since.
-      const isHere = found?.instance !== undefined && found.instance === attachment.status?.attachmentMetadata?.["instance"];
-      const after = isHere ? await this.deps.cloud.act("volumes", disk, "detach") : undefined;
+      const isAttachedToNode = found?.instance !== undefined && found.instance === attachment.status?.attachmentMetadata?.["instance"];
+      const after = isAttachedToNode ? await this.deps.cloud.act("volumes", disk, "detach") : undefined;
       if (after && after.state !== "available") {
         const message = `the volume ${disk} is still ${after.state} from ${after.instance}`;
         const isKnown = attachment.status?.detachError?.message === message;

@@ -1,6 +1,6 @@
 import type { Machine, Machines } from "../machines.ts";
 
-/** A fake for flotillad that creates machines instantly. */
+/** A fake flotillad that creates nodes instantly. */
 export function fakeMachines(names: readonly string[] = []): Machines & { all: Machine[]; fail?: string } {
   const make = (name: string, i: number, labels: Record<string, string> = {}): Machine => ({
     name,

@@ -98,9 +98,9 @@ export function taintsOf(cluster: Stored<Cluster>, policies: readonly ClusterTai
   };
   if (isConditionTrue(conditions, "Ready")) remove(NOT_READY, "NoSchedule");
   else add({ key: NOT_READY, effect: "NoSchedule" });
-  const matches = (wanted: ClusterTaintPolicy["spec"]["addOnConditions"] = []) =>
-    wanted.length > 0 &&
-    wanted.every(({ conditionType, operator, statusValues }) => {
+  const matches = (desired: ClusterTaintPolicy["spec"]["addOnConditions"] = []) =>
+    desired.length > 0 &&
+    desired.every(({ conditionType, operator, statusValues }) => {
       const status = findCondition(conditions, conditionType)?.status;
       return status !== undefined && statusValues.includes(status) === (operator === "In");
     });

@@ -53,12 +53,12 @@ export class Member {
 
   /** Waits for these caches to sync. @throws ApiError on timeout, for example if the cluster has just failed */
   async waitForCacheSync(caches: readonly InformerSync[]): Promise<void> {
-    const ended = new AbortController();
+    const done = new AbortController();
     await Promise.race([
       Promise.all(caches.map((cache) => cache.synced())),
-      sleep(this.clock, CACHE_SYNC_TIMEOUT_MS, ended.signal, this.stop.signal),
+      sleep(this.clock, CACHE_SYNC_TIMEOUT_MS, done.signal, this.stop.signal),
     ]);
-    ended.abort();
+    done.abort();
     const empty = caches.find((cache) => !cache.hasSynced());
     if (empty) throw apiError("ServiceUnavailable", `cluster ${this.name} has not listed its ${empty.type.resource} yet`);
   }

@@ -22,15 +22,15 @@ export function startNamespaceController(context: FederationContext): Reconciler
       for (const { metadata } of clusters.lister.list()) {
         const at = { name: work, namespace: worksNamespace(metadata.name) };
         const present = works.lister.get(at.name, at.namespace);
-        const isWanted = found && !metadata.deletionTimestamp;
-        if (isWanted && !present) {
+        const isDesired = found && !metadata.deletionTimestamp;
+        if (isDesired && !present) {
           const object: KubeObject = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels: labelsOf(found) } };
           const manifest = manifestFor(object, { resource }, metadata.name, at);
           await client.create(Works, {
             metadata: { ...at, finalizers: [WORK_FINALIZER] },
             spec: { workload: { manifests: [manifest] } },
           } as Work);
-        } else if (!isWanted && present && !present.metadata.deletionTimestamp) {
+        } else if (!isDesired && present && !present.metadata.deletionTimestamp) {
           await client.delete(Works, at.name, { namespace: at.namespace }).catch(ignoreNotFound);
         }
       }

@@ -12,16 +12,16 @@ type Status = NonNullable<ResourceBinding["status"]>;
 
 /** Returns the policy recorded in a binding's annotations. */
 export function policyOf(binding: ResourceBinding | undefined): PolicyRef | undefined {
-  const ownAnnotations = binding?.metadata.annotations ?? {};
-  if (ownAnnotations[POLICY_NAME]) return { name: ownAnnotations[POLICY_NAME], namespace: ownAnnotations[POLICY_NAMESPACE] };
-  return ownAnnotations[CLUSTER_POLICY_NAME] ? { name: ownAnnotations[CLUSTER_POLICY_NAME] } : undefined;
+  const bindingAnnotations = binding?.metadata.annotations ?? {};
+  if (bindingAnnotations[POLICY_NAME]) return { name: bindingAnnotations[POLICY_NAME], namespace: bindingAnnotations[POLICY_NAMESPACE] };
+  return bindingAnnotations[CLUSTER_POLICY_NAME] ? { name: bindingAnnotations[CLUSTER_POLICY_NAME] } : undefined;
 }
 
 const policyAnnotations = ({ metadata }: Stored<PropagationPolicy>): Record<string, string> =>
   metadata.namespace ? { [POLICY_NAME]: metadata.name, [POLICY_NAMESPACE]: metadata.namespace } : { [CLUSTER_POLICY_NAME]: metadata.name };
 
 /** Builds the binding spec from the object and its policy. Without a policy, the previous policy's settings are kept. */
-function wantedSpec(object: KubeObject, policy: PropagationPolicy | undefined, before: Spec | undefined): Spec {
+function desiredSpec(object: KubeObject, policy: PropagationPolicy | undefined, before: Spec | undefined): Spec {
   const { apiVersion = "", kind = "", metadata } = object;
   const { name = "", namespace, uid } = metadata;
   const rules = rulesFor(object);
@@ -62,10 +62,10 @@ export interface BindingInput {
 
 /** Schedules an object to clusters. Pure. */
 export function planBinding({ object, policy, binding, clusters, now_ms }: BindingInput): BindingPlan {
-  const wanted = wantedSpec(object, policy, binding?.spec);
+  const desired = desiredSpec(object, policy, binding?.spec);
   const staying = new Set(clusters.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ metadata }) => metadata.name));
-  const known = (wanted.clusters ?? []).filter(({ name }) => staying.has(name));
-  const evicted = withEvictions({ ...wanted, ...(wanted.clusters ? { clusters: known } : {}) }, clusters, now_ms);
+  const known = (desired.clusters ?? []).filter(({ name }) => staying.has(name));
+  const evicted = withEvictions({ ...desired, ...(desired.clusters ? { clusters: known } : {}) }, clusters, now_ms);
   const isCurrent = binding?.status?.schedulerObservedGeneration === binding?.metadata.generation;
   const pruned = withoutDoneTasks(evicted.spec, binding?.status?.aggregatedStatus ?? [], isCurrent, now_ms);
   const { spec } = pruned;
@@ -79,7 +79,7 @@ export function planBinding({ object, policy, binding, clusters, now_ms }: Bindi
   return {
     binding: {
       ...binding,
-      metadata: { ...binding?.metadata, name: bindingName(wanted.resource), ...(namespace ? { namespace } : {}), annotations },
+      metadata: { ...binding?.metadata, name: bindingName(desired.resource), ...(namespace ? { namespace } : {}), annotations },
       spec: { ...spec, clusters: targets },
     },
     status: statusOf(binding?.status, decision, isTriggered || !jsonEqual(targets, binding?.spec.clusters), now_ms),

@@ -71,11 +71,11 @@ export function withoutDoneTasks(
     const running = item?.status?.["replicas"];
     return item?.health === "Healthy" && (replicas === undefined || running === undefined || running === replicas);
   });
-  const endOf = ({ creationTimestamp }: EvictionTask) => Date.parse(creationTimestamp) + EVICTION_TIMEOUT_MS;
-  const left = tasks.filter((task) => !(isScheduled && isHealthy && targets.length > 0) && endOf(task) > now_ms);
+  const deadlineOf = ({ creationTimestamp }: EvictionTask) => Date.parse(creationTimestamp) + EVICTION_TIMEOUT_MS;
+  const left = tasks.filter((task) => !(isScheduled && isHealthy && targets.length > 0) && deadlineOf(task) > now_ms);
   const { gracefulEvictionTasks: _, ...rest } = spec;
   return {
     spec: left.length > 0 ? { ...rest, gracefulEvictionTasks: left } : rest,
-    next_ms: Math.min(Infinity, ...left.map(endOf)),
+    next_ms: Math.min(Infinity, ...left.map(deadlineOf)),
   };
 }

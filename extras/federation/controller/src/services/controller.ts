@@ -150,8 +150,8 @@ function sourcesOf(members: readonly Member[], name: string, namespace: string, 
     const exported = exports.lister.get(name, namespace);
     if (!exported || exported.metadata.deletionTimestamp) return [];
     const service = services.lister.get(name, namespace);
-    const own = slices.lister.byIndex("service", `${namespace}/${name}`);
-    return [{ cluster: member.name, isReady: isReady(member.name), export: exported, service, slices: own }];
+    const serviceSlices = slices.lister.byIndex("service", `${namespace}/${name}`);
+    return [{ cluster: member.name, isReady: isReady(member.name), export: exported, service, slices: serviceSlices }];
   });
 }
 
@@ -170,12 +170,12 @@ async function syncMember(
 ): Promise<"done" | "retry"> {
   const { exports, imports, services, slices } = cachesOf(member);
   const { client } = member.access;
-  const put = async <T extends KubeObject>(informer: Informer<T>, wanted: T): Promise<T> => {
-    const live = informer.lister.get(wanted.metadata.name!, namespace);
-    if (live && covers(live, wanted)) return live;
+  const put = async <T extends KubeObject>(informer: Informer<T>, desired: T): Promise<T> => {
+    const live = informer.lister.get(desired.metadata.name!, namespace);
+    if (live && covers(live, desired)) return live;
     const { type } = informer;
-    const body = { ...wanted, apiVersion: type.group ? `${type.group}/${type.version}` : type.version, kind: type.kind };
-    return client.patch(type, wanted.metadata.name!, { type: "apply", body }, { namespace, fieldManager: "federation", force: true });
+    const body = { ...desired, apiVersion: type.group ? `${type.group}/${type.version}` : type.version, kind: type.kind };
+    return client.patch(type, desired.metadata.name!, { type: "apply", body }, { namespace, fieldManager: "federation", force: true });
   };
   try {
     const exported = exports.lister.get(name, namespace);

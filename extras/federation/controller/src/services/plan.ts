@@ -128,10 +128,10 @@ export const serviceImport = (name: string, namespace: string, ports: readonly P
 });
 
 /** Whether an object has all these fields with these values. It may have more, which its API server has set. */
-export function covers(live: unknown, wanted: unknown): boolean {
-  if (typeof wanted !== "object" || wanted === null) return live === wanted;
-  if (typeof live !== "object" || live === null) return Object.keys(wanted).length === 0;
-  if (Array.isArray(wanted))
-    return Array.isArray(live) && live.length === wanted.length && wanted.every((each, i) => covers(live[i], each));
-  return Object.entries(wanted).every(([key, value]) => value === undefined || covers((live as KubeObject)[key], value));
+export function covers(live: unknown, desired: unknown): boolean {
+  if (typeof desired !== "object" || desired === null) return live === desired;
+  if (typeof live !== "object" || live === null) return Object.keys(desired).length === 0;
+  if (Array.isArray(desired))
+    return Array.isArray(live) && live.length === desired.length && desired.every((each, i) => covers(live[i], each));
+  return Object.entries(desired).every(([key, value]) => value === undefined || covers((live as KubeObject)[key], value));
 }

@@ -65,7 +65,7 @@ export class FakeMember implements ApiAccess {
     if (this.isDown) this.client.disconnectWatches();
   }
 
-  /** Acts as the controllers and kubelets of this cluster: all replicas run. */
+  /** Simulates this cluster's controllers and kubelets by marking all replicas ready. */
   async serve(): Promise<void> {
     if (this.isDown) return;
     for (const one of this.client.all(Deployments)) {

@@ -115,14 +115,14 @@ class Executor {
     if (!this.subscribed.has(informer)) {
       this.subscribed.add(informer);
       const onEvent = (object: KubeObject) => {
-        const { [WORK_NAME]: work, [WORK_NAMESPACE]: space } = object.metadata.annotations ?? {};
-        if (work && space) enqueue(`${space}/${work}`);
+        const { [WORK_NAME]: work, [WORK_NAMESPACE]: workNamespace } = object.metadata.annotations ?? {};
+        if (work && workNamespace) enqueue(`${workNamespace}/${work}`);
       };
       informer.subscribe({ add: onEvent, update: onEvent, delete: onEvent });
     }
     const cached = informer.lister.get(name, namespace);
-    const markOf = (live: KubeObject) => `${metadata.uid} ${metadata.generation} ${versionOf(live)}`;
-    if (cached && this.applied.get(key) === markOf(cached)) return { live: cached };
+    const appliedVersion = (live: KubeObject) => `${metadata.uid} ${metadata.generation} ${versionOf(live)}`;
+    if (cached && this.applied.get(key) === appliedVersion(cached)) return { live: cached };
     const at = namespace ? { namespace } : {};
     const { client } = member.access;
     // The cache may be stale, and the cluster may have replaced the object with one of its own.
@@ -142,7 +142,7 @@ class Executor {
         !existing && isNamespace(manifest)
           ? await client.create(type, body)
           : await client.patch(type, name, { type: "apply", body }, { ...at, fieldManager: "federation", force: true });
-      this.applied.set(key, markOf(live));
+      this.applied.set(key, appliedVersion(live));
       return { live };
     } catch (error) {
       if (!isApiError(error) || error.status.reason === "ServiceUnavailable") throw error;

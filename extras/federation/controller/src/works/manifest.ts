@@ -13,10 +13,10 @@ export const CONFLICT_RESOLUTION = "work.karmada.io/conflict-resolution";
 export function withoutServerFields(object: KubeObject): AnyObject {
   const { status: _, ...rest } = cloneJson(object) as AnyObject;
   const { name, namespace, labels, annotations = {} } = object.metadata;
-  const { [LAST_APPLIED]: __, ...ownAnnotations } = annotations;
+  const { [LAST_APPLIED]: __, ...keptAnnotations } = annotations;
   const pruned: AnyObject = {
     ...rest,
-    metadata: { name, ...(namespace ? { namespace } : {}), ...(labels ? { labels: { ...labels } } : {}), annotations: ownAnnotations },
+    metadata: { name, ...(namespace ? { namespace } : {}), ...(labels ? { labels: { ...labels } } : {}), annotations: keptAnnotations },
   };
   // Each cluster allocates its own cluster IP.
   if (object.apiVersion === "v1" && object.kind === "Service" && pruned.spec.clusterIP !== "None") {

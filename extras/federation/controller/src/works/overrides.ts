@@ -11,7 +11,7 @@ export class OverrideError extends Error {
   override name = "OverrideError";
 }
 
-/** About the number of characters that the overrides of one object may process. */
+/** The approximate number of characters that the overrides of one object may process. */
 const COST_MAX = 5_000_000;
 /** What it costs to visit one container. */
 const CONTAINER_COST = 20;

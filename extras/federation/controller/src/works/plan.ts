@@ -22,7 +22,7 @@ export interface WorksInput {
 export function planWorks({ binding, object, clusters, overrides, works }: WorksInput): WorkAction[] {
   const { spec, metadata } = binding;
   const targets = (spec.clusters ?? []).flatMap(({ name }) => clusters.find((cluster) => cluster.metadata.name === name) ?? []);
-  const wanted = targets.map((cluster): WorkAction[] => {
+  const desired = targets.map((cluster): WorkAction[] => {
     const at = { namespace: worksNamespace(cluster.metadata.name), name: workName(spec.resource) };
     const manifest = manifestFor(object, spec, cluster.metadata.name, at, (plain) => withOverrides(plain, overrides, cluster));
     const annotations = { [BINDING_NAME]: metadata.name!, ...(metadata.namespace ? { [BINDING_NAMESPACE]: metadata.namespace } : {}) };
@@ -36,5 +36,5 @@ export function planWorks({ binding, object, clusters, overrides, works }: Works
     ...(spec.gracefulEvictionTasks ?? []).filter(({ purgeMode }) => purgeMode !== "Directly").map(({ fromCluster }) => fromCluster),
   ]);
   const orphans = works.filter((work) => !kept.has(clusterOfWorks(work.metadata.namespace)) && !work.metadata.deletionTimestamp);
-  return [...wanted.flat(), ...orphans.map((work): WorkAction => ({ kind: "delete", work }))];
+  return [...desired.flat(), ...orphans.map((work): WorkAction => ({ kind: "delete", work }))];
 }

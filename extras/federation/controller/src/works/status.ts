@@ -77,10 +77,10 @@ export function startStatusController(context: FederationContext): Reconciler {
       const status = withAggregated(binding, works.lister.byIndex("binding", key), clock.now());
       if (!jsonEqual(binding.status, status)) await client.updateStatus(bindingType(binding.metadata.namespace), { ...binding, status });
       const object = await templates.findByBinding(binding);
-      const wanted = object && templateStatus(object, binding, status.aggregatedStatus ?? []);
-      if (!object || !wanted || jsonEqual(object["status"] ?? {}, wanted)) return;
+      const desired = object && templateStatus(object, binding, status.aggregatedStatus ?? []);
+      if (!object || !desired || jsonEqual(object["status"] ?? {}, desired)) return;
       const type = await templates.typeOf(binding.spec.resource);
-      if (type) await client.updateStatus(type, { ...object, status: wanted }).catch(ignoreNotFound);
+      if (type) await client.updateStatus(type, { ...object, status: desired }).catch(ignoreNotFound);
     },
   });
   for (const informer of bindings.informers) controller.watch(informer, ownKey);
