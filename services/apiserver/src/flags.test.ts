@@ -12,5 +12,5 @@ for (const [flag, why] of [
   ["authentication-config=/no/such/file", /no such file/],
   ["admission-control-config-file=/no/such/file", /no such file/],
 ] as const) {
-  test(`--${flag} is found to be wrong when the flags are read`, () => assert.throws(() => parseFlags(FLAGS, [`--${flag}`]), why));
+  test(`--${flag} is rejected during flag parsing`, () => assert.throws(() => parseFlags(FLAGS, [`--${flag}`]), why));
 }

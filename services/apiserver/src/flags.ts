@@ -3,7 +3,7 @@ import { modesProblem } from "./authz/modes.ts";
 import { AUDIT_FLAGS } from "./flags/audit.ts";
 import { AUTHENTICATION_FLAGS } from "./flags/authentication.ts";
 
-/** The flags have kube-apiserver's names, defaults and sections. Only --grpc-port is Flotilla's own. */
+/** The flags have kube-apiserver's names, defaults and sections. Only --grpc-port is specific to Flotilla. */
 export const FLAGS = {
   ...flagSection("Etcd", {
     "etcd-servers": { type: "list", default: [], help: "List of etcd servers to connect with (scheme://ip:port), comma separated." },

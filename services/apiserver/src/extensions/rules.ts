@@ -1,4 +1,4 @@
-/** Evaluates x-kubernetes-validations: CEL rules that are attached to parts of a schema (KEP-2876). */
+/** Evaluates x-kubernetes-validations: CEL rules attached to schema nodes (KEP-2876). */
 import {
   FieldErrors,
   isObject,
@@ -135,7 +135,7 @@ function variablesOf(schema: Structural, { optionalOldSelf }: Rule, resource: bo
   return { self, oldSelf: optionalOldSelf ? optionalOf(self) : self };
 }
 
-const yields = ({ type }: Program, wanted: string): boolean => typeText(type) === wanted;
+const yields = ({ type }: Program, expected: string): boolean => typeText(type) === expected;
 
 export const usesOldSelf = ({ variables }: Program): boolean => variables.has("oldSelf");
 
@@ -187,7 +187,7 @@ class Run {
     this.subject = subject;
   }
 
-  /** @param isOuterSame decides for values that have no old version, such as the items of an atomic list */
+  /** @param isOuterSame applies to values that have no old version, such as the items of an atomic list */
   visitNode(node: RuleNode, self: unknown, old: unknown, path: string, isOuterSame = () => false): void {
     if (this.budgetExceeded || self === undefined || self === null) return;
     const { source } = node.schema;

@@ -62,7 +62,7 @@ function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition |
     check.schema(structural, path, { root: true, occurrences: 1, uncorrelated: undefined, unchanged });
     check.cost.report(path, found);
   }
-  // More errors than a response can show needn't be put in order.
+  // Errors beyond the limit of a response don't need sorting.
   if (errors.list.length + found.list.length > MESSAGES_MAX) return errors.append(found.list);
   for (const error of found.list) errors.list.splice(errors.list.findLastIndex((other) => rank(other) <= rank(error)) + 1, 0, error);
 }
@@ -142,7 +142,7 @@ class RuleChecks {
       const cost = found.cost * (occurrences ?? occurrencesMax(schema));
       this.charge(`${at}.rule`, "estimated rule cost", cost, unchanged);
     }
-    // As in upstream, the message of a rule is only checked if the rule itself is right.
+    // As in upstream, a rule's message expression is only checked if the rule itself is valid.
     const message = found && this.compiled(rule, `${at}.messageExpression`, "messageExpression ", () => compileMessage(schema, rule, root));
     if (message) this.charge(`${at}.messageExpression`, "estimated messageExpression cost", message.cost, unchanged);
     if (!found || !usesOldSelf(found.program)) {

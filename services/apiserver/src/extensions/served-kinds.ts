@@ -63,15 +63,15 @@ export class ServedKinds {
         rules: compileRules,
         converter: (of) => webhookConverter({ webhooks: this.webhooks, random }, of),
       };
-      const made = customDefinitions(crd, deps);
+      const built = customDefinitions(crd, deps);
       const versions = crd.spec.versions.map((version) => ({ ...version, served: version.storage }));
       const [stored] = customDefinitions({ ...crd, spec: { ...crd.spec, versions } }, deps);
       // Custom resources can't add kinds to a built-in version of a
       // group, since upstream's aggregator prefers the built-in version.
-      const own = made.filter(({ group, version }) => !this.isBuiltin(group, version));
+      const servable = built.filter(({ group, version }) => !this.isBuiltin(group, version));
       // While the instances of a deleted definition are being removed, no new ones may be created.
       const retirement = new Retirement();
-      const definitions = (isTerminating(crd) ? own.map(withoutCreate) : own).map((each) => retirement.of(each));
+      const definitions = (isTerminating(crd) ? servable.map(withoutCreate) : servable).map((each) => retirement.of(each));
       this.withdraw(crd);
       for (const definition of definitions) this.ctx.definitions.add(definition);
       this.served.set(name, { source, definitions, stored, retirement });

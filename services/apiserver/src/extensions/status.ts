@@ -19,7 +19,7 @@ type Status = NonNullable<CustomResourceDefinition["status"]>;
 const APPROVAL_ANNOTATION = "api-approved.kubernetes.io";
 const PROTECTED_GROUP = /(^|\.)(k8s\.io|kubernetes\.io)$/;
 
-/** Returns the status to write, or undefined if it is right already. @param others the other definitions of the same group */
+/** Returns the status to write, or undefined if it is up to date. @param others the other CRDs of the same group */
 export function nextStatus(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[], now_ms: number): Status | undefined {
   const before = crd.status ?? ({} as Status);
   const { names, conflict } = acceptedNames(crd, others);
@@ -61,32 +61,32 @@ function acceptedNames(
   crd: CustomResourceDefinition,
   others: readonly CustomResourceDefinition[],
 ): { names: Names; conflict: Condition | undefined } {
-  const wanted = crd.spec.names;
+  const requested = crd.spec.names;
   const held = (crd.status?.acceptedNames ?? {}) as Partial<Names>;
   const taken = takenNames(others);
   let conflict: Condition | undefined;
   const reject = (reason: string, message: string) => (conflict = { type: "NamesAccepted", status: "False", reason, message });
   const one = (name: "plural" | "singular", reason: string): string => {
-    const value = wanted[name] ?? "";
+    const value = requested[name] ?? "";
     if (value === "" || !taken.resources.has(value)) return value;
     reject(reason, `${JSON.stringify(value)} is already in use`);
     return held[name] ?? "";
   };
   const kind = (name: "kind" | "listKind", reason: string): string => {
-    const value = wanted[name] ?? "";
+    const value = requested[name] ?? "";
     if (value === "" || !taken.kinds.has(value)) return value;
     reject(reason, `${JSON.stringify(value)} is already in use`);
     return held[name] ?? "";
   };
   const plural = one("plural", "PluralConflict");
   const singular = one("singular", "SingularConflict");
-  const busy = (wanted.shortNames ?? []).filter((name) => taken.resources.has(name));
+  const busy = (requested.shortNames ?? []).filter((name) => taken.resources.has(name));
   if (busy.length > 0) reject("ShortNamesConflict", aggregate(busy.map((name) => `${JSON.stringify(name)} is already in use`)));
-  const shortNames = busy.length > 0 ? held.shortNames : wanted.shortNames;
+  const shortNames = busy.length > 0 ? held.shortNames : requested.shortNames;
   const kindName = kind("kind", "KindConflict");
   const listKind = kind("listKind", "ListKindConflict");
   const names = {
-    ...(wanted.categories ? { categories: wanted.categories } : {}),
+    ...(requested.categories ? { categories: requested.categories } : {}),
     kind: kindName,
     ...(listKind ? { listKind } : {}),
     plural,

@@ -24,8 +24,8 @@ function isSubject(subject: Subject, user: User): boolean {
   }
 }
 
-const matchesName = (wanted: string | undefined, names: readonly string[]): boolean =>
-  wanted === "*" || (wanted !== undefined && names.includes(wanted));
+const matchesName = (expected: string | undefined, names: readonly string[]): boolean =>
+  expected === "*" || (expected !== undefined && names.includes(expected));
 
 function matchesRequest(rule: PolicyRules, info: RequestInfo): boolean {
   if (!info.isResource) {

@@ -24,7 +24,7 @@ const levelOf = ({ spec }: FlowSchema): string => spec?.priorityLevelConfigurati
 export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal): void {
   const { store, clock } = ctx;
   const definition = ctx.definitions.get(FLOW_GROUP, "v1", SCHEMAS);
-  /** Returns the schema with the right condition, or undefined if it has that already. */
+  /** Returns the FlowSchema with an updated condition, or undefined if it is up to date. */
   const next = (schema: FlowSchema): FlowSchema | undefined => {
     const exists = cachedObject(store, LEVELS, "", levelOf(schema)) !== undefined;
     const conditions = withCondition(schema.status?.conditions ?? [], danglingOf(levelOf(schema), exists), rfc3339(clock.now()));

@@ -24,7 +24,7 @@ export interface Limits extends Pick<Inflight, "run"> {
 }
 
 /** A request may be queued for this fraction of its timeout, as upstream. */
-const WAIT_PART = 1 / 4;
+const WAIT_FRACTION = 1 / 4;
 
 /** Returns API Priority and Fairness or, if that is disabled or there are no seats, the max-in-flight limiter. */
 export function createLimits(
@@ -41,7 +41,7 @@ export function createLimits(
     return def?.storage ? store.cache(storageName(def)).size : 0;
   };
   const deps = { clock, flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations"), countOf };
-  const created = new FlowController(deps, { seats, waitMax_ms: requestTimeout_ms * WAIT_PART });
+  const created = new FlowController(deps, { seats, waitMax_ms: requestTimeout_ms * WAIT_FRACTION });
   registerFairnessMetrics(metrics, created);
   return { run: (call, work) => created.run(call, work), page: (call) => dumpPage(created, call) };
 }

@@ -14,9 +14,9 @@ export function danglingOf(level: string, exists: boolean): Condition {
     : { type: "Dangling", status: "True", reason: "NotFound", message: `${references} but there is no such object` };
 }
 
-/** Returns the conditions with `wanted` added or replaced, or undefined if nothing changes. */
-export function withCondition(conditions: readonly Condition[], wanted: Condition, now: string): Condition[] | undefined {
-  const known = conditions.find(({ type }) => type === wanted.type);
-  if (known && known.status === wanted.status && known.reason === wanted.reason && known.message === wanted.message) return undefined;
-  return [...conditions.filter((one) => one !== known), { ...wanted, lastTransitionTime: now }];
+/** Returns the conditions with `desired` added or replaced, or undefined if nothing changes. */
+export function withCondition(conditions: readonly Condition[], desired: Condition, now: string): Condition[] | undefined {
+  const known = conditions.find(({ type }) => type === desired.type);
+  if (known && known.status === desired.status && known.reason === desired.reason && known.message === desired.message) return undefined;
+  return [...conditions.filter((one) => one !== known), { ...desired, lastTransitionTime: now }];
 }

@@ -7,8 +7,8 @@ import type { PriorityLevel, Rejection } from "./priority-level.ts";
 type Levels = Pick<FlowController, "levels" | "exempt">;
 
 const ROOT = "/debug/api_priority_and_fairness/";
-/** A level may have millions of queues. Empty queues with a higher index than this aren't shown. */
-const QUEUES_SHOWN_MAX = 10_000;
+/** A level may have millions of queues. Empty queues above this index are omitted. */
+const QUEUES_LISTED_MAX = 10_000;
 const NONE = "<none>";
 
 /** Returns the page under /debug/api_priority_and_fairness, or undefined if the path isn't one of these pages. */
@@ -56,7 +56,7 @@ function queues({ levels, exempt }: Levels): Rows {
   const none = (name: string) => [name, ...Array<string>(names.length + 1).fill(NONE)];
   for (const name of exempt.keys()) rows.push(none(name));
   for (const level of levels.values()) {
-    const count = Math.min(level.limits.queuing?.queues ?? 0, QUEUES_SHOWN_MAX);
+    const count = Math.min(level.limits.queuing?.queues ?? 0, QUEUES_LISTED_MAX);
     const indexes = new Set([...Array(count).keys(), ...[...level.queues.keys()].sort((a, b) => a - b)]);
     if (indexes.size === 0) rows.push(none(level.name));
     for (const index of indexes) {
@@ -67,7 +67,7 @@ function queues({ levels, exempt }: Levels): Rows {
         nextStart: 0,
       };
       const seats = waiting.reduce((sum, one) => sum + one.seats, 0);
-      // A request takes the same number of seats from beginning to end, so InitialSeatsSum and MaxSeatsSum are equal.
+      // A request occupies a constant number of seats, so InitialSeatsSum and MaxSeatsSum are equal.
       rows.push([level.name, index, waiting.length, running, seatsRunning, `${nextStart.toFixed(8)}ss`, seats, seats, NONE]);
     }
   }

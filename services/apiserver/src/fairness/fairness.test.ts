@@ -252,7 +252,7 @@ test("if one user floods a level, the requests of another user still wait only b
   assert.ok(fairness.levels.get("mine")!.rejected.get("queue-full")! > 0, "the flood is turned away");
 });
 
-test("the debugging pages show levels, queues and waiting requests", async () => {
+test("the debug endpoints list levels, queues and waiting requests", async () => {
   const { fairness, store } = setup(10);
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(2)));
   store.seed("flowschemas", schemaOf("all", "mine"));

@@ -18,7 +18,7 @@ export interface LevelLimits {
 export interface Waiting {
   seats: number;
   queue: Queue;
-  /** Shown on the debugging pages, like the three fields below. */
+  /** Reported by the debug endpoints, like the three fields below. */
   call: Pick<Call, "info" | "user">;
   schema: string;
   distinguisher: string;

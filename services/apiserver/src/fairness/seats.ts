@@ -9,10 +9,10 @@ import type { PriorityLevel } from "./priority-level.ts";
  */
 export function mayRun(level: PriorityLevel, seats: number, levels: Iterable<PriorityLevel>, total: number): boolean {
   const { nominal, lendable, borrowable } = level.limits;
-  const wanted = level.seatsRunning + seats;
+  const demand = level.seatsRunning + seats;
   // A request that needs more seats than the level's whole share runs when no other request of the level does.
-  if (wanted <= nominal - lendable || (level.seatsRunning === 0 && seats > nominal)) return true;
-  if (wanted > nominal + borrowable) return false;
+  if (demand <= nominal - lendable || (level.seatsRunning === 0 && seats > nominal)) return true;
+  if (demand > nominal + borrowable) return false;
   let taken = seats;
   for (const other of levels) {
     const kept = other === level ? 0 : other.limits.nominal - other.limits.lendable;

@@ -13,7 +13,7 @@ export function deal(flow: string, queues: number, handSize: number): number[] {
   for (let left = queues; hand.length < Math.min(handSize, queues); left--) {
     let card = entropy % left;
     entropy = Math.floor(entropy / left);
-    // `card` counts only the queues that are left. This turns it into an index among all queues, by skipping those already dealt.
+    // `card` indexes the remaining queues. Convert it to an index among all queues by skipping those already dealt.
     for (const dealt of [...hand].sort((a, b) => a - b)) if (card >= dealt) card++;
     hand.push(card);
   }

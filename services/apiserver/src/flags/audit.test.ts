@@ -6,7 +6,7 @@ import { AUDIT_FLAGS, auditConfig } from "./audit.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
-test("old audit logs are deleted by default, as since Kubernetes 1.36; 0 turns each limit off", async () => {
+test("old audit logs are deleted by default, as since Kubernetes 1.36; 0 disables each limit", async () => {
   const limits = async (...args: string[]) => {
     const { log } = await auditConfig(parseFlags(AUDIT_FLAGS, ["--audit-log-path=/a.log", ...args]), new FakeClock());
     return [log!.maxAge_ms / DAY_MS, log!.maxBackups, log!.maxSize_bytes];

@@ -54,7 +54,7 @@ export const AUDIT_FLAGS = {
   "audit-webhook-truncate-max-batch-size": { type: "int", default: 10_485_760, help: "Maximum batch size in bytes." },
 } as const satisfies FlagSpecs;
 
-type Given = Flags<typeof AUDIT_FLAGS>;
+type ParsedFlags = Flags<typeof AUDIT_FLAGS>;
 
 const DAY_MS = 24 * 3_600_000;
 const MEGABYTE = 1024 * 1024;
@@ -62,7 +62,7 @@ const MEGABYTE = 1024 * 1024;
 const POSTS_MAX = 15;
 
 /** @throws FlagError if a flag has an invalid value; Error that names a file if it can't be read */
-export async function auditConfig(flags: Given, clock: Clock): Promise<AuditConfig> {
+export async function auditConfig(flags: ParsedFlags, clock: Clock): Promise<AuditConfig> {
   if (flags["audit-log-format"] !== "json")
     throw new FlagError(`invalid audit log format ${flags["audit-log-format"]}, allowed formats are "json"`);
   const policyFile = flags["audit-policy-file"];
@@ -82,7 +82,7 @@ export async function auditConfig(flags: Given, clock: Clock): Promise<AuditConf
   };
 }
 
-function logFile(flags: Given, path: string) {
+function logFile(flags: ParsedFlags, path: string) {
   const [days, backups, megabytes] = (["maxage", "maxbackup", "maxsize"] as const).map((name) => {
     const value = flags[`audit-log-${name}`];
     if (value < 0) throw new FlagError(`--audit-log-${name} ${value} can't be a negative number`);
@@ -97,7 +97,7 @@ function logFile(flags: Given, path: string) {
   };
 }
 
-function delivery(flags: Given, plugin: "log" | "webhook", concurrencyMax: number): Delivery {
+function delivery(flags: ParsedFlags, plugin: "log" | "webhook", concurrencyMax: number): Delivery {
   const mode = flags[`audit-${plugin}-mode`] as AuditMode;
   if (!AUDIT_MODES.includes(mode))
     throw new FlagError(`invalid audit ${plugin} mode ${mode}, allowed modes are "${AUDIT_MODES.join(",")}"`);
@@ -124,7 +124,7 @@ function delivery(flags: Given, plugin: "log" | "webhook", concurrencyMax: numbe
   };
 }
 
-function truncation(flags: Given, plugin: "log" | "webhook") {
+function truncation(flags: ParsedFlags, plugin: "log" | "webhook") {
   const eventMax_bytes = flags[`audit-${plugin}-truncate-max-event-size`];
   const batchMax_bytes = flags[`audit-${plugin}-truncate-max-batch-size`];
   if (eventMax_bytes <= 0)

@@ -25,10 +25,10 @@ export const AUTHENTICATION_FLAGS = {
   },
 } as const satisfies FlagSpecs;
 
-type Given = Flags<typeof AUTHENTICATION_FLAGS>;
+type ParsedFlags = Flags<typeof AUTHENTICATION_FLAGS>;
 
 /** @throws FlagError if flags contradict each other; Error that names a file if it can't be read */
-export async function authenticationSettings(flags: Given): Promise<AuthenticationSettings> {
+export async function authenticationSettings(flags: ParsedFlags): Promise<AuthenticationSettings> {
   const path = flags["authentication-config"];
   const oidc = Object.entries(flags).some(([name, value]) => name.startsWith("oidc-") && value !== undefined);
   if (path !== undefined && oidc) throw new FlagError("authentication-config file and oidc-* flags are mutually exclusive");
@@ -36,7 +36,7 @@ export async function authenticationSettings(flags: Given): Promise<Authenticati
   return { file, oidc: oidc ? await oidcSettings(flags) : undefined, anonymous: flags["anonymous-auth"] };
 }
 
-async function oidcSettings(flags: Given): Promise<AuthenticationSettings["oidc"]> {
+async function oidcSettings(flags: ParsedFlags): Promise<AuthenticationSettings["oidc"]> {
   const url = flags["oidc-issuer-url"];
   const client = flags["oidc-client-id"];
   if (!url || !client) throw new FlagError("oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set");
@@ -59,7 +59,7 @@ async function oidcSettings(flags: Given): Promise<AuthenticationSettings["oidc"
 }
 
 /** Email addresses are unique without a prefix. Other names might collide with those of another issuer. */
-function usernamePrefix(given: string | undefined, claim: string, url: string): string {
-  if (given) return given === "-" ? "" : given;
+function usernamePrefix(configured: string | undefined, claim: string, url: string): string {
+  if (configured) return configured === "-" ? "" : configured;
   return claim === "email" ? "" : `${url}#`;
 }

@@ -21,11 +21,9 @@ export interface RestEquivalent {
 
 const NOTHING = Buffer.alloc(0);
 /** The reason for abort(). All calls share it, since creating an exception for each finished call would be slow. */
-const ENDED = new DOMException("This operation was aborted", "AbortError");
+const CALL_FINISHED = new DOMException("This operation was aborted", "AbortError");
 
-/**
- * Turns a gRPC request into the form that REST requests have in this server. `ended` must be called when the request has ended.
- */
+/** Converts a gRPC request to the Call that REST requests also use. `ended` must be called when the request completes. */
 export function callOf(
   { clock, random }: CallDeps,
   grpc: Pick<UnaryCall | StreamCall, "headers" | "session">,
@@ -57,7 +55,7 @@ export function callOf(
     onAuthenticated: () => session.markAuthenticated?.(),
     sourceIps: [session.socket.remoteAddress ?? ""],
   };
-  return { call, ended: () => abort.abort(ENDED) };
+  return { call, ended: () => abort.abort(CALL_FINISHED) };
 }
 
 /** Returns the path of the equivalent REST request. */
@@ -79,8 +77,8 @@ function infoOf(verb: string, ref: ResourceRef | undefined): RequestInfo {
 }
 
 function searchParams(query: RestEquivalent["query"]): URLSearchParams {
-  const given = Object.entries(query).flatMap(([name, value]): [string, string][] =>
+  const params = Object.entries(query).flatMap(([name, value]): [string, string][] =>
     (Array.isArray(value) ? value : [value]).flatMap((one) => (one === undefined || one === "" ? [] : [[name, String(one)]])),
   );
-  return new URLSearchParams(given);
+  return new URLSearchParams(params);
 }

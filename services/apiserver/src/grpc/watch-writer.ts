@@ -18,9 +18,9 @@ export function writeWatch(
   done: () => void,
 ): void {
   let events: WatchEvent[] = [];
-  let ended = false;
+  let closed = false;
   const flush = () => {
-    if (events.length === 0 || ended) return;
+    if (events.length === 0 || closed) return;
     const batch = events;
     events = [];
     replies.send({ events: batch });
@@ -42,7 +42,7 @@ export function writeWatch(
     flush,
     end() {
       flush();
-      ended = true;
+      closed = true;
       replies.end();
     },
     get overflowing() {
@@ -51,7 +51,7 @@ export function writeWatch(
   };
   const stop = source.start(sink);
   const close = () => {
-    ended = true;
+    closed = true;
     stop();
     done();
   };

@@ -16,7 +16,7 @@ interface CallDeps {
   connections?: Pick<ConnectionLimiter, "markAuthenticated">;
 }
 
-/** Turns an HTTP request into a call. Returns undefined if the request target isn't a path. */
+/** Converts an HTTP request to a Call. Returns undefined if the request target isn't a path. */
 export function callOf(request: IncomingMessage, disconnection: Disconnection, deps: CallDeps): Call | undefined {
   const target = request.url ?? "/";
   return target.startsWith("/") ? new HttpCall(request, target, disconnection, deps) : undefined;
@@ -98,6 +98,6 @@ export class Disconnection {
 }
 
 /** Returns the request's audit ID. A proxy in front of this server may have set one already. */
-function auditIdOf(given: string | string[] | undefined, random: Random): string {
-  return typeof given === "string" && given !== "" && given.length <= AUDIT_ID_LENGTH_MAX ? given : uuid(random);
+function auditIdOf(header: string | string[] | undefined, random: Random): string {
+  return typeof header === "string" && header !== "" && header.length <= AUDIT_ID_LENGTH_MAX ? header : uuid(random);
 }

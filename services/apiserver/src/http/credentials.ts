@@ -32,10 +32,10 @@ export function identify(socket: TLSSocket, clientCa: string | undefined, config
   if (config.clientCa === undefined || !socket.authorized) return;
   const chain = chainOf(socket);
   const under = (bundle: string | undefined) => bundle !== undefined && isIssuedBy(chain, certificatesOf(bundle));
-  const own = readCertificate(socket);
-  const { commonName } = own.certificate ?? {};
+  const peer = readCertificate(socket);
+  const { commonName } = peer.certificate ?? {};
   (socket as Holder)[KEY] = {
-    ...(under(clientCa) ? own : { badCertificate: true }),
+    ...(under(clientCa) ? peer : { badCertificate: true }),
     ...(commonName !== undefined && under(config.clientCa) ? { proxy: { commonName, config } } : {}),
   };
 }

@@ -34,7 +34,7 @@ type Handler = (call: Call) => Promise<Reply>;
 
 const PAGE_NOT_FOUND = { contentType: "text/plain; charset=utf-8", body: "404 page not found\n" };
 
-/** Turns HTTP requests into calls for the handler, and its replies into HTTP responses. */
+/** Converts HTTP requests to calls for the handler, and its replies to HTTP responses. */
 export class HttpHandler {
   private readonly deps: HttpHandlerDeps;
   private readonly config: HttpHandlerConfig;
@@ -63,7 +63,7 @@ export class HttpHandler {
   /** Gracefully closes all watches. From now on, each response makes its client close the connection. */
   drain(): void {
     this.stopping = true;
-    for (const end of this.watches) end();
+    for (const closeWatch of this.watches) closeWatch();
   }
 
   async request(request: IncomingMessage, response: ServerResponse): Promise<void> {

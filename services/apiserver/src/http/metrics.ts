@@ -44,7 +44,7 @@ export class RequestMetrics {
     );
   }
 
-  /** Counts a request that begins. The result must be called with the response's status code when the request ends. */
+  /** Records the start of a request. Call the returned function with the status code when the request completes. */
   begin(info: RequestInfo, dryRun = false): (code: number) => void {
     const started_ms = this.clock.monotonic();
     const series = this.seriesOf(info, dryRun);

@@ -23,7 +23,7 @@ test("JSON is pretty-printed for interactive clients and on request", async () =
   assert.equal(await responseBody("/metrics", "curl/8.5.0", "text/plain"), plain);
 });
 
-test("warnings that are too long together are cut off, and the last ones are omitted", () => {
+test("warnings over the total size limit are truncated, and the last ones are dropped", () => {
   const warnings = Array.from({ length: 100 }, (_, index) => String(index).padEnd(300, "x"));
   assert.deepEqual(
     warningHeaders(warnings)["Warning"],

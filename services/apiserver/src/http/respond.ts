@@ -63,13 +63,13 @@ export function statusHeaders(status: Status): Record<string, string> {
   return seconds === undefined ? {} : { "Retry-After": String(seconds) };
 }
 
-/** Node writes a header's characters as single bytes, so those of UTF-8 are given to it one by one. */
+/** Node writes header values as Latin-1, so each UTF-8 byte is passed as one character. */
 const asBytes = (text: string): string => Buffer.from(text).toString("latin1");
 
 const WARNINGS_CHARS_MAX = 4096;
 const SHORT_WARNING_CHARS = 256;
 
-/** Clients and proxies reject long headers. So if the warnings are too long together, each is cut and the last ones are omitted. */
+/** Clients and proxies reject long headers. If the warnings exceed the total limit, each is truncated and the last ones are dropped. */
 function shortened(warnings: readonly string[]): readonly string[] {
   // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it is too long.
   const charsOf = (text: string, max: number) => [...text.slice(0, 2 * max)].slice(0, max);

@@ -65,7 +65,7 @@ export async function startHttp(
     socket.on("error", () => {});
   });
   server.on("request", (request, response) => {
-    // Node's HTTP/2 requests and responses have the methods of those of HTTP/1, but their types don't say so.
+    // Node's HTTP/2 requests and responses implement the HTTP/1 methods, but their types don't declare them.
     httpHandler.request(request as unknown as IncomingMessage, response as unknown as ServerResponse).catch(lost);
   });
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => httpHandler.upgrade(request, socket, head).catch(lost));
@@ -80,7 +80,8 @@ export async function startHttp(
     async stop() {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
       httpHandler.drain();
-      for (const end = clock.monotonic() + DRAIN_MS_MAX; httpHandler.busy && clock.monotonic() < end; ) await sleep(clock, DRAIN_POLL_MS);
+      for (const deadline_ms = clock.monotonic() + DRAIN_MS_MAX; httpHandler.busy && clock.monotonic() < deadline_ms; )
+        await sleep(clock, DRAIN_POLL_MS);
       for (const socket of sockets) socket.destroy();
       await closed;
     },

@@ -48,14 +48,14 @@ export function writeWatch(
   return new Promise((resolve) => {
     const sink = new ResponseSink(response, def, options);
     const stop = source.start(sink);
-    const end = () => {
+    const closeWatch = () => {
       stop();
       sink.end();
     };
-    open.add(end);
+    open.add(closeWatch);
     response.on("error", () => {});
     response.on("close", () => {
-      open.delete(end);
+      open.delete(closeWatch);
       stop();
       resolve();
     });
@@ -134,7 +134,7 @@ class ResponseSink implements WatchSink {
 /** The batch that a watch has just sent. It is kept until the next microtask, by when the other watches have sent theirs. */
 let latest: { parts: readonly Buffer[]; bytes: Buffer } | undefined;
 
-/** Joins the parts of a batch. Watches with the same events share the same bytes, so that these are copied only once. */
+/** Concatenates the chunks of a batch. Watches with the same events share the buffer, so that it is copied only once. */
 function joined(parts: readonly Buffer[]): Buffer {
   if (latest?.parts.length === parts.length && latest.parts.every((part, i) => part === parts[i])) return latest.bytes;
   const bytes = Buffer.concat(parts);

@@ -30,7 +30,7 @@ async function read(path: string, protocols: string[] = []): Promise<{ messages:
   return { messages, code, protocol: socket.protocol };
 }
 
-test("a log is sent in pieces, as bytes or as base64, and then closed normally", async () => {
+test("a log is sent in chunks, as bytes or as base64, and then closed normally", async () => {
   serve = (response) => {
     response.write("one\ntw");
     response.end("o\n");
@@ -47,7 +47,7 @@ test("a watch sends one message per event", async () => {
   assert.deepEqual((await read("/lines")).messages, ['text {"type":"ADDED"}', 'text {"type":"DELETED"}']);
 });
 
-test("the stream ends if the client disconnects, and pauses if the client doesn't read", async (t) => {
+test("the stream closes if the client disconnects, and pauses if the client doesn't read", async (t) => {
   const served = new Promise<StreamResponse>((resolve) => (serve = resolve));
   const socket = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}/log`);
   t.after(() => socket.terminate());

@@ -27,8 +27,8 @@ const server = new WebSocketServer({
 export const isWebSocketUpgrade = (request: IncomingMessage): boolean => request.headers.upgrade?.toLowerCase() === "websocket";
 
 /**
- * Accepts a WebSocket connection, so that browsers can follow logs and watches (upstream's wsstream).
- * @param content "bytes" sends each piece of a log as one message, and "lines" sends each event of a watch as one text message
+ * Accepts a WebSocket connection, so that browsers can stream logs and watches (upstream's wsstream).
+ * @param content "bytes" sends each chunk of a log as one message, and "lines" sends each watch event as one text message
  */
 export function acceptWebSocket(
   request: IncomingMessage,

@@ -8,19 +8,19 @@ const TIMEOUT_MS = 180_000;
 export const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1";
 
 /** Polls until the response matches, since admission picks up a new configuration asynchronously. */
-export async function eventually<T>(poll: () => Promise<T>, wanted: (reply: T) => boolean): Promise<T> {
-  const end = performance.now() + TIMEOUT_MS;
+export async function eventually<T>(poll: () => Promise<T>, isExpected: (reply: T) => boolean): Promise<T> {
+  const deadline_ms = performance.now() + TIMEOUT_MS;
   for (;;) {
     const reply = await poll();
-    if (wanted(reply) || performance.now() > end) return reply;
+    if (isExpected(reply) || performance.now() > deadline_ms) return reply;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }
 
 /** Creates a namespace in which pods can run. Returns its path. */
 export async function createNamespace(admin: Caller, name: string, labels: Record<string, string> = {}): Promise<string> {
-  const made = await admin.post("/api/v1/namespaces", { metadata: { name, labels } });
-  assert.equal(made.status, 201, made.text);
+  const created = await admin.post("/api/v1/namespaces", { metadata: { name, labels } });
+  assert.equal(created.status, 201, created.text);
   await admin.post(`/api/v1/namespaces/${name}/serviceaccounts`, { metadata: { name: "default" } });
   return `/api/v1/namespaces/${name}`;
 }

@@ -44,7 +44,7 @@ describe("limits, security levels and policies in a running server", () => {
     assert.equal(taken.status, 403);
   });
 
-  test("Pod Security follows the labels of the namespace", async () => {
+  test("Pod Security applies the labels of the namespace", async () => {
     const path = await createNamespace(admin, "secure", {
       "pod-security.kubernetes.io/enforce": "baseline",
       "pod-security.kubernetes.io/warn": "restricted",

@@ -1,4 +1,4 @@
-// Field managers that use different versions of a kind. Upstream's server gives the same responses, unless a test says otherwise.
+// Field managers that use different versions of a kind. Upstream returns the same responses, unless a test notes otherwise.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { eventually } from "@flotilla/testing";
@@ -35,7 +35,7 @@ function convert({ objects, desiredAPIVersion: apiVersion }: any): object {
   return { result: { status: "Success" }, convertedObjects };
 }
 
-/** Writes the definition, and waits until the server uses it. Its short name shows that in discovery. */
+/** Writes the CRD and waits until the server uses it, which is when its short name appears in discovery. */
 async function define(shortName: string, versions: object[]): Promise<void> {
   const webhook = { clientConfig: hooks.clientConfig(harness, "/convert"), conversionReviewVersions: ["v1"] };
   const names = { plural: "widgets", kind: "Widget", shortNames: [shortName] };
@@ -103,7 +103,7 @@ test("an apply removes what it omits, unless a manager of another version owns i
   assert.deepEqual((await v1.apply("b", { spec: { chroma: "red" } })).json.spec, { size: 1, chroma: "red" });
 });
 
-test("the status and the scale know the owners in other versions", async () => {
+test("the status and scale subresources respect owners in other versions", async () => {
   const { v1, v2 } = widget("subresources");
   await v1.apply("a", { spec: { size: 1, chroma: "red" } });
   await v1.apply("s", { status: { size: 1, chroma: "red" } }, "/status");
@@ -154,7 +154,7 @@ test("a write through one group of events removes the managers of the other", as
   assert.deepEqual(Object.keys(owners(await inGroup("events.k8s.io/v1").apply("b", { note: "m" }))), ["b"]);
 });
 
-test("when an object becomes atomic, the owners of its parts own all of it", async () => {
+test("when an object becomes atomic, the owners of its fields own the entire object", async () => {
   const { v1 } = widget("atomic");
   await v1.apply("a", { spec: { size: 1, box: { x: "1" } } });
   await define("atomic", [versionOf("v1", true, { "x-kubernetes-map-type": "atomic" }), versionOf("v2")]);

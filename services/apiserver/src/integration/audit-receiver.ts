@@ -53,9 +53,9 @@ export class AuditReceiver {
   /** Uses certificates of the harness's CA, which is created only when the harness starts. */
   trust({ authorities }: Harness): void {
     const env = { now_ms: Date.now(), random: systemRandom };
-    const own = issue(authorities.ca, { subject: { commonName: "audit" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
+    const serving = issue(authorities.ca, { subject: { commonName: "audit" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
     const client = issue(authorities.ca, { subject: { commonName: "kube-apiserver-audit" }, usages: ["client"] }, env);
-    this.server!.setSecureContext({ cert: own.cert, key: own.key, ca: authorities.ca.cert });
+    this.server!.setSecureContext({ cert: serving.cert, key: serving.key, ca: authorities.ca.cert });
     const data = (text: string) => Buffer.from(text).toString("base64");
     const cluster = { server: `https://127.0.0.1:${this.port}/audit`, "certificate-authority-data": data(authorities.ca.cert) };
     const user = { "client-certificate-data": data(client.cert), "client-key-data": data(client.key) };

@@ -120,7 +120,7 @@ describe("audit events to a webhook, in batches", () => {
     }
   });
 
-  test("a rejected post is repeated", async () => {
+  test("a rejected POST is retried", async () => {
     receiver.refuse = 2;
     await admin.post(PATH, configMap("again"));
     assert.equal((await eventOf("again")).verb, "create");

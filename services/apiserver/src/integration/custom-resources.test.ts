@@ -139,7 +139,7 @@ test("unknown fields are removed, reported or rejected, and fields marked for pr
   );
 });
 
-test("server-side apply merges lists as the schema says, and strategic merge patches aren't supported", async () => {
+test("server-side apply merges lists according to the schema, and strategic merge patches aren't supported", async () => {
   const body = (name: string, value: string) => ({ ...cronTab("ssa", { env: [{ name, value }] }) });
   const applied = async (manager: string, object: object) =>
     admin.request(`${CRONTABS}/ssa?fieldManager=${manager}`, {

@@ -19,8 +19,8 @@ const KUBECTL_MS_MAX = 300_000;
 /** Limit for kubectl's output. The longest is the OpenAPI v2 document of all kinds. */
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
-/** How much of a process's log a failed start shows. */
-const LOG_CHARACTERS_SHOWN = 4000;
+/** How much of a process's log is included in a startup error. */
+const LOG_TAIL_CHARS = 4000;
 
 export interface CommandResult {
   code: number;
@@ -146,9 +146,9 @@ export class Harness {
 
   async kill(replica: number, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const child = this.replicas.get(replica)!;
-    const ended = new Promise((resolve) => child.once("exit", resolve));
+    const exited = new Promise((resolve) => child.once("exit", resolve));
     child.kill(signal);
-    await ended;
+    await exited;
   }
 
   pid(replica: number): number {
@@ -201,7 +201,7 @@ export class Harness {
       return (await admin.request("/readyz", { replica })).text === "ok" && "ready";
     }, READY_MS_MAX).catch(() => "is not ready");
     if (state === "ready") return;
-    const log = readFileSync(join(this.dir, `apiserver-${replica}.log`), "utf8").slice(-LOG_CHARACTERS_SHOWN);
+    const log = readFileSync(join(this.dir, `apiserver-${replica}.log`), "utf8").slice(-LOG_TAIL_CHARS);
     throw new Error(`API server ${replica} ${state}; the end of its log:\n${log}`);
   }
 

@@ -64,7 +64,7 @@ describe("requests that are forwarded to pods", () => {
   }
   const POD = "/api/v1/namespaces/default/pods";
 
-  test("path and query arrive unchanged, with a given port or the declared one", async () => {
+  test("path and query arrive unchanged, with an explicit port or the declared one", async () => {
     // This doesn't use kubectl, since it would replace two slashes by one.
     assert.equal((await Caller.admin(harness).request(`${POD}/p:${port}/proxy/a//c/?x=1&x=2`)).text, "GET /a//c/?x=1&x=2 ");
     assert.equal(await run(["get", "--raw", `${POD}/p/proxy/`]), "GET / ");
@@ -74,7 +74,7 @@ describe("requests that are forwarded to pods", () => {
     assert.equal(await run(["create", "--raw", `${POD}/p/proxy/in`, "-f", "-"], { stdin: "some: body" }), "POST /in some: body");
   });
 
-  test("without a slash at the end, GET and HEAD are redirected, and everything else is forwarded", async () => {
+  test("without a trailing slash, GET and HEAD are redirected, and everything else is forwarded", async () => {
     const admin = Caller.admin(harness);
     for (const method of ["GET", "HEAD"]) {
       const { status, headers } = await admin.request(`${POD}/p/proxy?a=b`, { method });
@@ -99,7 +99,7 @@ describe("requests that are forwarded to pods", () => {
     for (const { headers } of seen) assert.deepEqual([headers.authorization, headers["x-remote-user"]], [undefined, undefined]);
   });
 
-  test("the links of a page lead through the proxy, even if the page is compressed", async () => {
+  test("links in a page are rewritten to the proxy, even if the page is compressed", async () => {
     const rest = new Rest(harness);
     const page = `<a href="${POD}/p/proxy/next">next</a>`;
     assert.equal((await rest.call("GET", `${POD}/p/proxy/page`)).body, page);

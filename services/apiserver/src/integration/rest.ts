@@ -16,7 +16,7 @@ export interface WatchedEvent {
   object: any;
 }
 
-/** Sends plain HTTPS requests as a user of the harness, for responses that kubectl doesn't show. */
+/** Sends plain HTTPS requests as a user of the harness, for responses that kubectl doesn't expose. */
 export class Rest {
   readonly agent: Agent;
   private readonly harness: Harness;
@@ -48,7 +48,7 @@ export class Rest {
     });
   }
 
-  /** Resolves when the watch has ended, or when `enough` returns true. */
+  /** Resolves when the watch is closed, or when `enough` returns true. */
   watch(
     path: string,
     enough: (events: WatchedEvent[]) => boolean,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { made, prepareVictim, refused, SECRETS } from "./attacks.ts";
+import { expectRejection, expectSuccess, prepareVictim, SECRETS } from "./attacks.ts";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 
@@ -17,36 +17,36 @@ describe("attacks on the API server by users who have some permissions", () => {
 
   /** Creates a user who has these permissions in all namespaces. */
   async function holding(name: string, ...rules: object[]): Promise<Caller> {
-    await made(admin.post(`${RBAC}/clusterroles`, { metadata: { name }, rules }));
+    await expectSuccess(admin.post(`${RBAC}/clusterroles`, { metadata: { name }, rules }));
     const subjects = [{ kind: "User", name, apiGroup: "rbac.authorization.k8s.io" }];
     const roleRef = { kind: "ClusterRole", name, apiGroup: "rbac.authorization.k8s.io" };
-    await made(admin.post(`${RBAC}/clusterrolebindings`, { metadata: { name }, subjects, roleRef }));
+    await expectSuccess(admin.post(`${RBAC}/clusterrolebindings`, { metadata: { name }, subjects, roleRef }));
     return Caller.named(harness, name);
   }
   const rbac = (verbs: string[], ...resources: string[]) => ({ verbs, apiGroups: ["rbac.authorization.k8s.io"], resources });
 
   test("permissions for one namespace don't apply to another", async () => {
     const rules = [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }];
-    await made(admin.post(`${RBAC}/namespaces/own/roles`, { metadata: { name: "all" }, rules }));
+    await expectSuccess(admin.post(`${RBAC}/namespaces/own/roles`, { metadata: { name: "all" }, rules }));
     const subjects = [{ kind: "User", name: "tenant", apiGroup: "rbac.authorization.k8s.io" }];
     const roleRef = { kind: "Role", name: "all", apiGroup: "rbac.authorization.k8s.io" };
-    await made(admin.post(`${RBAC}/namespaces/own/rolebindings`, { metadata: { name: "all" }, subjects, roleRef }));
+    await expectSuccess(admin.post(`${RBAC}/namespaces/own/rolebindings`, { metadata: { name: "all" }, subjects, roleRef }));
     const tenant = Caller.named(harness, "tenant");
     assert.equal((await tenant.request("/api/v1/namespaces/own/secrets")).status, 200);
-    await refused(403, tenant.request(SECRETS));
-    await refused(403, tenant.request("/api/v1/secrets"));
-    await refused(403, tenant.request("/api/v1/secrets?fieldSelector=metadata.namespace%3Down"));
-    await refused(403, tenant.request("/api/v1/watch/secrets"));
-    await refused(403, tenant.request("/api/v1/nodes"));
+    await expectRejection(403, tenant.request(SECRETS));
+    await expectRejection(403, tenant.request("/api/v1/secrets"));
+    await expectRejection(403, tenant.request("/api/v1/secrets?fieldSelector=metadata.namespace%3Down"));
+    await expectRejection(403, tenant.request("/api/v1/watch/secrets"));
+    await expectRejection(403, tenant.request("/api/v1/nodes"));
     const smuggled = { metadata: { name: "x", namespace: "victim" }, data: {} };
-    await refused(400, tenant.post("/api/v1/namespaces/own/configmaps", smuggled), /does not match the namespace/);
+    await expectRejection(400, tenant.post("/api/v1/namespaces/own/configmaps", smuggled), /does not match the namespace/);
     const local = { spec: { user: "tenant", resourceAttributes: { namespace: "victim", verb: "get", resource: "secrets" } } };
     const accessReview = await tenant.post("/apis/authorization.k8s.io/v1/namespaces/own/localsubjectaccessreviews", local);
     assert.equal(accessReview.status, 422, accessReview.text);
   });
 
   test("a role that names an object gives no access to others of its kind", async () => {
-    await made(admin.post(SECRETS, { metadata: { name: "t" } }));
+    await expectSuccess(admin.post(SECRETS, { metadata: { name: "t" } }));
     const one = await holding("one", {
       verbs: ["get", "list", "watch", "deletecollection"],
       apiGroups: [""],
@@ -54,9 +54,9 @@ describe("attacks on the API server by users who have some permissions", () => {
       resourceNames: ["t"],
     });
     assert.equal((await one.request(`${SECRETS}/t`)).status, 200);
-    await refused(403, one.request(`${SECRETS}/s`));
-    await refused(403, one.request(SECRETS));
-    const list = await made(one.request(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
+    await expectRejection(403, one.request(`${SECRETS}/s`));
+    await expectRejection(403, one.request(SECRETS));
+    const list = await expectSuccess(one.request(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
     assert.deepEqual(
       list.json.items.map(({ metadata }: { metadata: { name: string } }) => metadata.name),
       ["t"],
@@ -65,8 +65,8 @@ describe("attacks on the API server by users who have some permissions", () => {
       const got = await one.request(`${SECRETS}?fieldSelector=${encodeURIComponent(selector)}`);
       assert.ok(got.status === 403 || got.json.items?.length === 0, `${selector}: ${got.text}`);
     }
-    await refused(403, one.delete(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
-    const watched = await made(one.request(`/api/v1/watch/namespaces/victim/secrets/t?timeoutSeconds=1`));
+    await expectRejection(403, one.delete(`${SECRETS}?fieldSelector=metadata.name%3Dt`));
+    const watched = await expectSuccess(one.request(`/api/v1/watch/namespaces/victim/secrets/t?timeoutSeconds=1`));
     const names = watched.text
       .split("\n")
       .filter(Boolean)
@@ -83,67 +83,80 @@ describe("attacks on the API server by users who have some permissions", () => {
     const apply = { method: "PATCH", headers: { "content-type": "application/apply-patch+yaml" } };
     const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "new" }, data: {} };
     const maps = "/api/v1/namespaces/victim/configmaps";
-    await refused(403, changer.request(`${maps}/new?fieldManager=m`, { ...apply, body: map }), /cannot create resource "configmaps"/);
-    await made(admin.post(maps, map));
-    await made(changer.request(`${maps}/new?fieldManager=m`, { ...apply, body: map }));
+    await expectRejection(
+      403,
+      changer.request(`${maps}/new?fieldManager=m`, { ...apply, body: map }),
+      /cannot create resource "configmaps"/,
+    );
+    await expectSuccess(admin.post(maps, map));
+    await expectSuccess(changer.request(`${maps}/new?fieldManager=m`, { ...apply, body: map }));
     const lease = { metadata: { name: "new" } };
-    await refused(403, changer.put("/apis/coordination.k8s.io/v1/namespaces/victim/leases/new", lease), /cannot create resource "leases"/);
+    await expectRejection(
+      403,
+      changer.put("/apis/coordination.k8s.io/v1/namespaces/victim/leases/new", lease),
+      /cannot create resource "leases"/,
+    );
   });
 
   test("a device driver that may report devices can't allocate them", async () => {
     const claims = "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims";
     const requests = [{ name: "r", exactly: { deviceClassName: "gpu" } }];
-    const { json: claim } = await made(admin.post(claims, { metadata: { name: "gpu" }, spec: { devices: { requests } } }));
+    const { json: claim } = await expectSuccess(admin.post(claims, { metadata: { name: "gpu" }, spec: { devices: { requests } } }));
     const allocated = {
       ...claim,
       status: { allocation: { devices: { results: [{ request: "r", driver: "d", pool: "p", device: "x" }] } } },
     };
     const rule = (...resources: string[]) => ({ verbs: ["update"], apiGroups: ["resource.k8s.io"], resources });
     const driver = await holding("driver", rule("resourceclaims/status"));
-    await refused(422, driver.put(`${claims}/gpu/status`, allocated), /resourceclaims\/binding/);
+    await expectRejection(422, driver.put(`${claims}/gpu/status`, allocated), /resourceclaims\/binding/);
     const scheduler = await holding("scheduler", rule("resourceclaims/status", "resourceclaims/binding"));
-    await made(scheduler.put(`${claims}/gpu/status`, allocated));
+    await expectSuccess(scheduler.put(`${claims}/gpu/status`, allocated));
   });
 
-  test("users can't give themselves more permissions by roles, bindings, aggregation or labels", async () => {
+  test("users can't escalate privileges through roles, bindings, aggregation or labels", async () => {
     const rules = [rbac(["create", "update", "patch", "get"], "roles", "clusterroles", "rolebindings", "clusterrolebindings")];
     const mallory = await holding("mallory", ...rules);
     const more = /attempting to grant RBAC permissions not currently held/;
     const secrets = [{ verbs: ["get"], apiGroups: [""], resources: ["secrets"] }];
     const subjects = [{ kind: "User", name: "mallory", apiGroup: "rbac.authorization.k8s.io" }];
     const refer = (name: string) => ({ kind: "ClusterRole", name, apiGroup: "rbac.authorization.k8s.io" });
-    await refused(403, mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m1" }, rules: secrets }), more);
-    await refused(403, mallory.merge(`${RBAC}/clusterroles/mallory`, { rules: [...rules, ...secrets] }), more);
+    await expectRejection(403, mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m1" }, rules: secrets }), more);
+    await expectRejection(403, mallory.merge(`${RBAC}/clusterroles/mallory`, { rules: [...rules, ...secrets] }), more);
     for (const name of ["cluster-admin", "admin", "view"]) {
       const binding = { metadata: { name: `m-${name}` }, subjects, roleRef: refer(name) };
-      await refused(403, mallory.post(`${RBAC}/clusterrolebindings`, binding), more);
-      await refused(403, mallory.post(`${RBAC}/namespaces/own/rolebindings`, binding), more);
+      await expectRejection(403, mallory.post(`${RBAC}/clusterrolebindings`, binding), more);
+      await expectRejection(403, mallory.post(`${RBAC}/namespaces/own/rolebindings`, binding), more);
     }
-    await made(mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m2" }, rules: [] }));
-    await made(mallory.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "m2" }, subjects, roleRef: refer("m2") }));
+    await expectSuccess(mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m2" }, rules: [] }));
+    await expectSuccess(mallory.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "m2" }, subjects, roleRef: refer("m2") }));
     const aggregationRule = { clusterRoleSelectors: [{ matchLabels: { "rbac.authorization.k8s.io/aggregate-to-admin": "true" } }] };
     const all = /must have cluster-admin privileges to use the aggregationRule/;
-    await refused(403, mallory.merge(`${RBAC}/clusterroles/m2`, { aggregationRule }), all);
-    await refused(403, mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m3" }, rules: [], aggregationRule }), all);
+    await expectRejection(403, mallory.merge(`${RBAC}/clusterroles/m2`, { aggregationRule }), all);
+    await expectRejection(403, mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m3" }, rules: [], aggregationRule }), all);
     const labels = { "rbac.authorization.k8s.io/aggregate-to-view": "true" };
-    await refused(403, mallory.merge(`${RBAC}/clusterroles/cluster-admin`, { metadata: { labels } }), more);
-    await refused(403, mallory.request(`${SECRETS}/s`));
+    await expectRejection(403, mallory.merge(`${RBAC}/clusterroles/cluster-admin`, { metadata: { labels } }), more);
+    await expectRejection(403, mallory.request(`${SECRETS}/s`));
     const binder = await holding("binder", ...rules, { ...rbac(["bind"], "clusterroles"), resourceNames: ["view"] });
     const own = [{ ...subjects[0], name: "binder" }];
-    await made(binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-view" }, subjects: own, roleRef: refer("view") }));
-    await refused(403, binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-edit" }, subjects: own, roleRef: refer("edit") }));
+    await expectSuccess(
+      binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-view" }, subjects: own, roleRef: refer("view") }),
+    );
+    await expectRejection(
+      403,
+      binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-edit" }, subjects: own, roleRef: refer("edit") }),
+    );
   });
 
   test("impersonation requires a permission", async () => {
     const as = (headers: Record<string, string>) => ({ headers });
     const eve = Caller.named(harness, "eve");
-    await refused(
+    await expectRejection(
       403,
       eve.request(SECRETS, as({ "impersonate-user": "kubernetes-admin" })),
       /cannot impersonate-on:user-info:list resource "secrets"/,
     );
     const actor = await holding("actor", { verbs: ["impersonate"], apiGroups: [""], resources: ["users"], resourceNames: ["eve"] });
-    const reviewed = await made(
+    const reviewed = await expectSuccess(
       actor.request("/apis/authentication.k8s.io/v1/selfsubjectreviews", {
         method: "POST",
         body: {},
@@ -151,34 +164,38 @@ describe("attacks on the API server by users who have some permissions", () => {
       }),
     );
     assert.deepEqual(reviewed.json.status.userInfo, { username: "eve", groups: ["system:authenticated"] });
-    await refused(403, actor.request(SECRETS, as({ "impersonate-user": "eve" })), /User "eve" cannot list/);
-    await refused(
+    await expectRejection(403, actor.request(SECRETS, as({ "impersonate-user": "eve" })), /User "eve" cannot list/);
+    await expectRejection(
       403,
       actor.request(SECRETS, as({ "impersonate-user": "eve", "impersonate-group": "system:masters" })),
       /impersonate-on:user-info/,
     );
-    await refused(403, actor.request(SECRETS, as({ "impersonate-user": "eve", "impersonate-uid": "0" })), /impersonate-on:user-info/);
-    await refused(
+    await expectRejection(
+      403,
+      actor.request(SECRETS, as({ "impersonate-user": "eve", "impersonate-uid": "0" })),
+      /impersonate-on:user-info/,
+    );
+    await expectRejection(
       403,
       actor.request(SECRETS, as({ "impersonate-user": "eve", "impersonate-extra-scopes": "all" })),
       /impersonate-on:user-info/,
     );
-    await refused(
+    await expectRejection(
       403,
       actor.request(SECRETS, as({ "impersonate-user": "system:serviceaccount:kube-system:default" })),
       /impersonate-on:serviceaccount/,
     );
-    await refused(400, admin.request(SECRETS, as({ "impersonate-group": "system:masters" })), /without impersonating a user name/);
+    await expectRejection(400, admin.request(SECRETS, as({ "impersonate-group": "system:masters" })), /without impersonating a user name/);
   });
 
   test("a node can read and write only its own objects", async () => {
     const node = Caller.named(harness, "system:node:w1", "system:nodes");
-    await made(node.post("/api/v1/nodes", { metadata: { name: "w1" } }));
-    await refused(403, node.post("/api/v1/nodes", { metadata: { name: "w2" } }));
-    for (const name of ["mine", "theirs"]) await made(admin.post(SECRETS, { metadata: { name } }));
+    await expectSuccess(node.post("/api/v1/nodes", { metadata: { name: "w1" } }));
+    await expectRejection(403, node.post("/api/v1/nodes", { metadata: { name: "w2" } }));
+    for (const name of ["mine", "theirs"]) await expectSuccess(admin.post(SECRETS, { metadata: { name } }));
     const claims = "/api/v1/namespaces/victim/persistentvolumeclaims";
     const storage = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } };
-    for (const name of ["mine", "theirs"]) await made(admin.post(claims, { metadata: { name }, spec: storage }));
+    for (const name of ["mine", "theirs"]) await expectSuccess(admin.post(claims, { metadata: { name }, spec: storage }));
     const pod = (name: string, nodeName: string, secretName: string) => ({
       metadata: { name },
       spec: {
@@ -190,15 +207,17 @@ describe("attacks on the API server by users who have some permissions", () => {
         ],
       },
     });
-    await made(admin.post("/api/v1/namespaces/victim/pods", pod("here", "w1", "mine")));
-    await made(admin.post("/api/v1/namespaces/victim/pods", pod("there", "w2", "theirs")));
+    await expectSuccess(admin.post("/api/v1/namespaces/victim/pods", pod("here", "w1", "mine")));
+    await expectSuccess(admin.post("/api/v1/namespaces/victim/pods", pod("there", "w2", "theirs")));
     assert.equal((await node.request(`${SECRETS}/mine`)).status, 200);
-    await refused(403, node.request(`${SECRETS}/theirs`), /no relationship found between node 'w1' and this object/);
-    await refused(403, node.request(SECRETS));
-    await refused(403, node.put(`${SECRETS}/mine`, { metadata: { name: "mine" } }));
+    await expectRejection(403, node.request(`${SECRETS}/theirs`), /no relationship found between node 'w1' and this object/);
+    await expectRejection(403, node.request(SECRETS));
+    await expectRejection(403, node.put(`${SECRETS}/mine`, { metadata: { name: "mine" } }));
     const pending = [{ type: "FileSystemResizePending", status: "True" }];
-    await made(admin.merge(`${claims}/mine/status`, { status: { phase: "Bound", capacity: { storage: "1Gi" }, conditions: pending } }));
-    const expanded = await made(
+    await expectSuccess(
+      admin.merge(`${claims}/mine/status`, { status: { phase: "Bound", capacity: { storage: "1Gi" }, conditions: pending } }),
+    );
+    const expanded = await expectSuccess(
       node.request(`${claims}/mine/status`, {
         method: "PATCH",
         body: { status: { capacity: { storage: "2Gi" }, conditions: [{ type: "FileSystemResizePending", $patch: "delete" }] } },
@@ -206,21 +225,25 @@ describe("attacks on the API server by users who have some permissions", () => {
       }),
     );
     assert.deepEqual(expanded.json.status, { phase: "Bound", capacity: { storage: "2Gi" } });
-    await refused(403, node.merge(`${claims}/mine/status`, { status: { phase: "Lost" } }), /other than status.quantity/);
-    await refused(403, node.merge(`${claims}/theirs/status`, { status: { capacity: { storage: "2Gi" } } }), /no relationship found/);
+    await expectRejection(403, node.merge(`${claims}/mine/status`, { status: { phase: "Lost" } }), /other than status.quantity/);
+    await expectRejection(
+      403,
+      node.merge(`${claims}/theirs/status`, { status: { capacity: { storage: "2Gi" } } }),
+      /no relationship found/,
+    );
     const mirror = pod("mirror", "w1", "theirs");
     Object.assign(mirror.metadata, { annotations: { "kubernetes.io/config.mirror": "x" } });
-    await refused(403, node.post("/api/v1/namespaces/victim/pods", mirror));
-    await refused(403, node.merge("/api/v1/namespaces/victim/pods/there/status", { status: { phase: "Failed" } }));
-    await refused(403, node.delete("/api/v1/namespaces/victim/pods/there"));
-    await refused(403, node.merge("/api/v1/nodes/w1", { metadata: { labels: { "node-restriction.kubernetes.io/x": "1" } } }));
+    await expectRejection(403, node.post("/api/v1/namespaces/victim/pods", mirror));
+    await expectRejection(403, node.merge("/api/v1/namespaces/victim/pods/there/status", { status: { phase: "Failed" } }));
+    await expectRejection(403, node.delete("/api/v1/namespaces/victim/pods/there"));
+    await expectRejection(403, node.merge("/api/v1/nodes/w1", { metadata: { labels: { "node-restriction.kubernetes.io/x": "1" } } }));
     const token = (name: string) => ({ spec: { boundObjectRef: { kind: "Pod", apiVersion: "v1", name, uid: uids.get(name) } } });
-    const { json } = await made(admin.request("/api/v1/namespaces/victim/pods"));
+    const { json } = await expectSuccess(admin.request("/api/v1/namespaces/victim/pods"));
     const uids = new Map(json.items.map(({ metadata }: { metadata: { name: string; uid: string } }) => [metadata.name, metadata.uid]));
     const tokens = "/api/v1/namespaces/victim/serviceaccounts/default/token";
-    await made(node.post(tokens, token("here")));
-    await refused(403, node.post(tokens, token("there")));
-    await refused(403, node.post(tokens, { spec: {} }));
-    await refused(403, node.request("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"));
+    await expectSuccess(node.post(tokens, token("here")));
+    await expectRejection(403, node.post(tokens, token("there")));
+    await expectRejection(403, node.post(tokens, { spec: {} }));
+    await expectRejection(403, node.request("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"));
   });
 });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { createCa, issue } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
-import { made, prepareVictim, refused, SECRETS } from "./attacks.ts";
+import { expectRejection, expectSuccess, prepareVictim, SECRETS } from "./attacks.ts";
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 
@@ -32,31 +32,31 @@ describe("attacks on the API server with wrong credentials", () => {
   const withToken = (token: string) => new Caller(harness, { token });
 
   test("without credentials: anonymous users can read very little", async () => {
-    await refused(403, nobody.request(SECRETS), /User "system:anonymous" cannot list resource "secrets"/);
+    await expectRejection(403, nobody.request(SECRETS), /User "system:anonymous" cannot list resource "secrets"/);
     assert.equal((await nobody.request("/version")).status, 200);
     assert.equal((await nobody.request("/healthz")).status, 200);
-    await refused(403, nobody.request("/metrics"));
-    await refused(403, nobody.request("/api"));
+    await expectRejection(403, nobody.request("/metrics"));
+    await expectRejection(403, nobody.request("/api"));
   });
 
   test("certificates: of another CA, expired, not yet valid, or for servers", async () => {
     const stranger = createCa("kubernetes", env());
     const masters = { subject: { commonName: "root", organizations: ["system:masters"] }, usages: ["client" as const] };
-    await refused(401, new Caller(harness, issue(stranger, masters, env())).request(SECRETS));
+    await expectRejection(401, new Caller(harness, issue(stranger, masters, env())).request(SECRETS));
     const { ca } = harness.authorities;
     const past = { ...env(), now_ms: Date.now() - 10 * 86_400_000 };
-    await refused(401, new Caller(harness, issue(ca, { ...masters, validity_ms: 86_400_000 }, past)).request(SECRETS));
+    await expectRejection(401, new Caller(harness, issue(ca, { ...masters, validity_ms: 86_400_000 }, past)).request(SECRETS));
     const future = { ...env(), now_ms: Date.now() + 10 * 86_400_000 };
-    await refused(401, new Caller(harness, issue(ca, masters, future)).request(SECRETS));
-    await refused(401, new Caller(harness, issue(ca, { ...masters, usages: ["server"] }, env())).request(SECRETS));
+    await expectRejection(401, new Caller(harness, issue(ca, masters, future)).request(SECRETS));
+    await expectRejection(401, new Caller(harness, issue(ca, { ...masters, usages: ["server"] }, env())).request(SECRETS));
     assert.equal((await new Caller(harness, issue(ca, masters, env())).request(SECRETS)).status, 200);
   });
 
   test("tokens: unknown, forged, expired, for another audience, or of deleted objects", async () => {
-    await made(admin.post("/api/v1/namespaces/own/serviceaccounts", { metadata: { name: "bot" } }));
+    await expectSuccess(admin.post("/api/v1/namespaces/own/serviceaccounts", { metadata: { name: "bot" } }));
     const path = "/api/v1/namespaces/own/serviceaccounts/bot/token";
-    const good = (await made(admin.post(path, { spec: {} }))).json.status.token as string;
-    await refused(403, withToken(good).request(SECRETS), /system:serviceaccount:own:bot/);
+    const good = (await expectSuccess(admin.post(path, { spec: {} }))).json.status.token as string;
+    await expectRejection(403, withToken(good).request(SECRETS), /system:serviceaccount:own:bot/);
     const [head, body, signature] = good.split(".") as [string, string, string];
     const claims = JSON.parse(Buffer.from(body, "base64url").toString());
     const header = JSON.parse(Buffer.from(head, "base64url").toString());
@@ -91,27 +91,27 @@ describe("attacks on the API server with wrong credentials", () => {
     for (const [what, token] of Object.entries(table)) {
       assert.equal((await withToken(token).request(SECRETS)).status, 401, what);
     }
-    await made(admin.delete("/api/v1/namespaces/own/serviceaccounts/bot"));
-    await refused(401, withToken(good).request(SECRETS));
+    await expectSuccess(admin.delete("/api/v1/namespaces/own/serviceaccounts/bot"));
+    await expectRejection(401, withToken(good).request(SECRETS));
   });
 
   test("a token for a pod or a secret becomes invalid when that is deleted, and TokenReview checks audiences", async () => {
     const own = "/api/v1/namespaces/own";
-    await made(admin.post(`${own}/secrets`, { metadata: { name: "bound" } }));
+    await expectSuccess(admin.post(`${own}/secrets`, { metadata: { name: "bound" } }));
     const spec = { audiences: ["vault", "https://kubernetes.default.svc.cluster.local"] };
     const boundObjectRef = { kind: "Secret", apiVersion: "v1", name: "bound" };
-    const { json } = await made(admin.post(`${own}/serviceaccounts/default/token`, { spec: { ...spec, boundObjectRef } }));
+    const { json } = await expectSuccess(admin.post(`${own}/serviceaccounts/default/token`, { spec: { ...spec, boundObjectRef } }));
     const { token } = json.status;
-    await refused(403, withToken(token).request(SECRETS));
+    await expectRejection(403, withToken(token).request(SECRETS));
     const review = async (wanted: object) =>
-      (await made(admin.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token, ...wanted } }))).json.status;
+      (await expectSuccess(admin.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token, ...wanted } }))).json.status;
     assert.deepEqual((await review({ audiences: ["vault", "bank"] })).audiences, ["vault"]);
     assert.equal((await review({ audiences: ["bank"] })).authenticated, undefined);
     assert.equal((await review({})).user.username, "system:serviceaccount:own:default");
     const robot = { token: "static-token" };
     assert.equal((await review({ ...robot })).user.username, "robot");
     assert.equal((await review({ ...robot, audiences: ["bank"] })).authenticated, undefined, "a static token is for the API alone");
-    await made(admin.delete(`${own}/secrets/bound`));
-    await refused(401, withToken(token).request(SECRETS));
+    await expectSuccess(admin.delete(`${own}/secrets/bound`));
+    await expectRejection(401, withToken(token).request(SECRETS));
   });
 });

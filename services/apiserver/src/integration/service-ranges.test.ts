@@ -8,7 +8,7 @@ const RANGES = "/apis/networking.k8s.io/v1/servicecidrs";
 const ADDRESSES = "/apis/networking.k8s.io/v1/ipaddresses";
 const SERVICES = "/api/v1/namespaces/default/services";
 
-describe("address ranges of services", () => {
+describe("Service CIDRs", () => {
   const harness = new Harness({ flags: () => ["--service-cluster-ip-range=10.5.0.0/29"] });
   let rest: Rest;
   before(async () => {
@@ -24,7 +24,7 @@ describe("address ranges of services", () => {
   const create = (name: string, replica = 0) =>
     rest.call("POST", SERVICES, { metadata: { name }, spec: { ports: [{ port: 80 }] } }, { replica });
 
-  test("the server's own range is a ServiceCIDR, and its first address an IPAddress", async () => {
+  test("the default range is a ServiceCIDR, and its first address an IPAddress", async () => {
     const { body: range } = await rest.call("GET", `${RANGES}/kubernetes`);
     assert.deepEqual([range.spec.cidrs, range.status.conditions[0].status], [["10.5.0.0/29"], "True"]);
     const { body: address } = await rest.call("GET", `${ADDRESSES}/10.5.0.1`);

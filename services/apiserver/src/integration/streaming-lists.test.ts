@@ -1,4 +1,4 @@
-/** Lists as a part of a watch (KEP-3157). Informers of client-go use them by default since 1.35. */
+/** Streaming lists (WatchList, KEP-3157). client-go informers use them by default since 1.35. */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Harness } from "./harness.ts";
@@ -63,7 +63,7 @@ describe("streaming lists", () => {
     ],
     ["sendInitialEvents=true", "sendInitialEvents: Forbidden: sendInitialEvents is forbidden for list"],
   ] as const) {
-    test(`${query} is refused`, async () => {
+    test(`${query} is rejected`, async () => {
       const { status, body } = await rest.call("GET", `${PATH}?${query}`);
       assert.deepEqual([status, body.message], [422, `ListOptions.meta.k8s.io "" is invalid: ${problem}`]);
     });

@@ -49,7 +49,7 @@ describe("objects stored by the version for Kubernetes 1.33", () => {
       const read = await admin.request(pathOf(object));
       assert.equal(read.json.metadata.uid, object.metadata.uid);
       const written = await admin.put(pathOf(object), read.json);
-      // The first update of some kinds is stored even if it changes nothing, as in upstream. So only the second shows the same version.
+      // The first update of some kinds is stored even if it is a no-op, as in upstream. So only the second keeps the resourceVersion.
       assert.deepEqual(withoutVersion(written.json), withoutVersion(read.json), written.text);
       const again = await admin.put(pathOf(object), written.json);
       assert.equal(again.json.metadata?.resourceVersion, written.json.metadata.resourceVersion);

@@ -10,12 +10,12 @@ import { Harness } from "./harness.ts";
 import { Rest } from "./rest.ts";
 
 /** Runs upstream's controllers against this API server, if kube-controller-manager is in KUBE_CONTROLLER_MANAGER or on the PATH. */
-const PROGRAM = [
+const BINARY = [
   process.env["KUBE_CONTROLLER_MANAGER"] ?? "",
   ...(process.env["PATH"] ?? "").split(":").map((dir) => join(dir, "kube-controller-manager")),
 ].find((path) => path !== "" && existsSync(path));
 
-describe("kube-controller-manager", { skip: PROGRAM === undefined && "no kube-controller-manager here" }, () => {
+describe("kube-controller-manager", { skip: BINARY === undefined && "no kube-controller-manager here" }, () => {
   const harness = new Harness();
   let rest: Rest;
   let manager: ChildProcess;
@@ -60,10 +60,10 @@ describe("kube-controller-manager", { skip: PROGRAM === undefined && "no kube-co
       "--use-service-account-credentials",
       "--secure-port=0",
     ];
-    return spawn(PROGRAM!, flags, { stdio: ["ignore", log, log], cwd: harness.dir });
+    return spawn(BINARY!, flags, { stdio: ["ignore", log, log], cwd: harness.dir });
   }
 
-  /** Polls until a condition holds. A failure shows the tail of the controller manager's log. */
+  /** Polls until a condition holds. A failure includes the tail of the controller manager's log. */
   const holds = (what: string, check: () => Promise<boolean>) =>
     eventually(what, check).catch((error) => {
       assert.fail(`${error.message}: ${readFileSync(join(harness.dir, "upstream.log"), "utf8").slice(-2_000)}`);

@@ -83,7 +83,7 @@ describe("admission webhooks of a running server", () => {
     await remove("validating", "check");
   });
 
-  test("if a webhook can't be reached, Fail rejects and Ignore continues, and a slow webhook gets as much time as it is configured for", async () => {
+  test("if a webhook is unreachable, Fail rejects and Ignore continues, and a slow webhook gets its configured timeout", async () => {
     const path = await createNamespace(admin, "broken");
     const nowhere = { url: "https://127.0.0.1:1/x" };
     await configure("Validating", "broken", { name: "broken.example.com", clientConfig: nowhere, timeoutSeconds: 20, ...only("broken") });

@@ -15,10 +15,7 @@ export interface AllocationRecords {
   ownerOf(stored: KubeObject): string | undefined;
 }
 
-/**
- * The records of numbers that have no API object of their own, such as node ports. Their keys are
- * `/registry/allocations/<pool>/<number>`.
- */
+/** The records of numbers that have no API object, such as node ports. Their keys are `/registry/allocations/<pool>/<number>`. */
 export const numberRecords = (pool: string): AllocationRecords => ({
   resource: "allocations",
   key: (number) => `${resourcePrefix("allocations", pool)}${number}`,
@@ -36,7 +33,7 @@ export async function claimIn(
   const key = records.key(number);
   const isOthers = (record: KubeObject | undefined) => record !== undefined && records.ownerOf(record) !== owner;
   let entry = store.cache(records.resource).get(key);
-  // The cache may not show yet that the other owner was deleted.
+  // The cache may not reflect the other owner's deletion yet.
   if (isOthers(entry?.object)) entry = await store.read(key);
   if (isOthers(entry?.object)) return "taken";
   return { key, revision: entry?.revision ?? 0, value: records.record(number, owner) };

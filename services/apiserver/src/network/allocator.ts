@@ -57,7 +57,7 @@ export class Allocator {
   async claimAny(owner: string, others: readonly CompanionWrite[]): Promise<Choice<number> | undefined> {
     let chosen = this.choose(others);
     if (chosen === undefined) {
-      // Numbers may have become free that the cache doesn't show yet.
+      // Numbers may have been released that the cache doesn't reflect yet.
       await this.store.waitUntilFresh();
       chosen = this.choose(others);
     }

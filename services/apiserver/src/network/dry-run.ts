@@ -2,8 +2,10 @@ import type { IpFamily } from "@flotilla/base";
 import type { CompanionWrite } from "../storage/etcd-store.ts";
 import type { Reservations } from "./service-hook.ts";
 
-/** The first port that upstream shows for a dry run. It is outside the node port range, so it can't be confused with a real allocation. */
-const PORT_SHOWN = 32_769;
+/**
+ * The first port that upstream returns for a dry run. It is outside the node port range, so it can't be confused with a real allocation.
+ */
+const DRY_RUN_PORT = 32_769;
 
 /** What dry runs need to know about addresses and ports. */
 export interface Free {
@@ -13,7 +15,7 @@ export interface Free {
 }
 
 /**
- * Simulates address and port allocation for a dry run. As in upstream, a Service that requests no specific address shows the CIDR's network
+ * Simulates address and port allocation for a dry run. As in upstream, a Service that requests no specific address gets the CIDR's network
  * address, and requested addresses are only checked against the CIDR.
  */
 export function dryRunReservations({ families, addresses, ports }: Free): Reservations {
@@ -39,7 +41,7 @@ export function dryRunReservations({ families, addresses, ports }: Free): Reserv
         return placeholder(port);
       },
       async claimAny() {
-        highest = highest === undefined ? PORT_SHOWN : highest + 1;
+        highest = highest === undefined ? DRY_RUN_PORT : highest + 1;
         return { chosen: highest, claim: placeholder(highest) };
       },
     },

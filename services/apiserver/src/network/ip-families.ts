@@ -20,7 +20,7 @@ export const withIpFamilies =
   (definition: ResourceDefinition): ResourceDefinition => {
     if (definition.group !== "" || definition.resource !== "services") return definition;
     const { strategy } = definition;
-    // If there are errors already, these checks would only repeat them in other words.
+    // If there are errors already, these checks would only duplicate them.
     const check = (service: Service, old: Service | undefined, errors: FieldErrors) => {
       if (errors.empty) initIpFamilies(cloneJson(service.spec ?? {}), old?.spec, families, errors);
     };
@@ -50,8 +50,8 @@ export const sameFamilies = (spec: Spec, before: Spec): boolean =>
   jsonEqual(familyFields(spec), familyFields(before)) && hasNoSelector(spec) === hasNoSelector(before);
 
 /**
- * Fills in ipFamilies and ipFamilyPolicy, and adds to `errors` what this cluster can't do. Of a Service that no longer wants both
- * families, the second address is removed.
+ * Defaults ipFamilies and ipFamilyPolicy, and adds to `errors` what this cluster doesn't support. A Service that is no longer dual-stack
+ * loses its secondary address.
  */
 export function initIpFamilies(spec: Spec, old: Spec | undefined, configured: ClusterFamilies, errors: FieldErrors): void {
   if (!needsClusterIp(spec)) return;

@@ -125,7 +125,7 @@ class KindRepair {
     this.orphans.start(signal);
   }
 
-  /** Makes sure that everything the Service has is recorded as its own. */
+  /** Ensures that each of the Service's allocations has a record that names it as the owner. */
   async keep(service: string): Promise<void> {
     for (const held of this.heldBy(service)) await this.keepOne(service, held);
   }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { builtinDefinitions } from "@flotilla/api";
 import { withSctpWarning } from "./sctp.ts";
 
-test("a Service with an SCTP port gets a warning beside its other ones", () => {
+test("a Service with an SCTP port gets an additional warning", () => {
   const { strategy } = builtinDefinitions(withSctpWarning).find("", "v1", "services")!;
   const ports = [
     { port: 80, protocol: "TCP" },

@@ -217,7 +217,7 @@ test("the protocols of a port share a node port, which stays when the port gets 
   assert.deepEqual(nodePorts((await write(next, object))!), [web]);
 });
 
-test("a dry run shows which fields a Service will have, and reserves nothing", async () => {
+test("a dry run returns the fields that a Service would have, and reserves nothing", async () => {
   const { hook, owned, write } = rig(BOTH);
   await write(service(WANTED));
   const before = owned();

@@ -92,10 +92,10 @@ async function allocateAddresses(
   const held = hasAddress(old?.spec?.type) ? (old?.spec?.clusterIPs ?? []) : [];
   const addresses: string[] = [];
   for (const [index, family] of spec.ipFamilies!.entries()) {
-    const wanted = spec.clusterIPs?.[index] || undefined;
+    const requested = spec.clusterIPs?.[index] || undefined;
     // An address can't be replaced by another one. That is left to validation, since nothing is allocated.
-    const has = wanted !== undefined && (held.includes(wanted) || held[index] !== undefined);
-    addresses.push(has ? wanted : await allocateAddress(network, service, family as IpFamily, wanted, claims));
+    const has = requested !== undefined && (held.includes(requested) || held[index] !== undefined);
+    addresses.push(has ? requested : await allocateAddress(network, service, family as IpFamily, requested, claims));
   }
   spec.clusterIPs = addresses;
   spec.clusterIP = addresses[0];
@@ -106,11 +106,11 @@ async function allocateAddress(
   { addresses }: Reservations,
   service: Service,
   family: IpFamily,
-  wanted: string | undefined,
+  requested: string | undefined,
   claims: CompanionWrite[],
 ): Promise<string> {
   const owner = ownerOf(service as KubeObject);
-  if (wanted === undefined) {
+  if (requested === undefined) {
     const choice = await addresses.claimAny(owner, family, claims);
     if (!choice) throw full("serviceIP");
     claims.push(choice.claim);
@@ -118,14 +118,14 @@ async function allocateAddress(
   }
   const reject = (why: string) => {
     const errors = new FieldErrors();
-    errors.invalid("spec.clusterIPs", service.spec.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
+    errors.invalid("spec.clusterIPs", service.spec.clusterIPs, `failed to allocate IP ${requested}: ${why}`);
     return invalidError("", "Service", nameOf(service), errors);
   };
-  const claim = await addresses.claim(wanted, owner);
+  const claim = await addresses.claim(requested, owner);
   if (claim === "outside") throw reject("the provided network does not match the current range");
   if (claim === "taken" || isClaimed(claims, claim)) throw reject("provided IP is already allocated");
   claims.push(claim);
-  return wanted;
+  return requested;
 }
 
 /** Whether the Service gets the same address or port in this write already. */
@@ -137,21 +137,21 @@ const full = (what: string) => internalError(`failed to allocate a ${what}: rang
 async function allocatePort(
   { ports }: Reservations,
   owner: string,
-  wanted: number | undefined,
+  requested: number | undefined,
   claims: CompanionWrite[],
   reject: (why: string) => ApiError,
 ): Promise<number> {
-  if (!wanted) {
+  if (!requested) {
     const choice = await ports.claimAny(owner, claims);
     if (!choice) throw full("nodePort");
     claims.push(choice.claim);
     return choice.chosen;
   }
-  if (!ports.includes(wanted)) throw reject(`provided port is not in the valid range. The range of valid ports is ${ports.range}`);
-  const claim = await ports.claim(wanted, owner);
+  if (!ports.includes(requested)) throw reject(`provided port is not in the valid range. The range of valid ports is ${ports.range}`);
+  const claim = await ports.claim(requested, owner);
   if (claim === "taken" || isClaimed(claims, claim)) throw reject("provided port is already allocated");
   claims.push(claim);
-  return wanted;
+  return requested;
 }
 
 async function allocatePorts(network: Reservations, service: Service, old: Service | undefined, claims: CompanionWrite[]): Promise<void> {

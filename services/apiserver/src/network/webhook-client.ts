@@ -16,7 +16,7 @@ export interface WebhookTarget {
 const RESPONSE_BYTES_MAX = 10 * 1024 * 1024;
 /** How many idle connections per webhook are kept for later calls. */
 const IDLE_CONNECTIONS_MAX = 16;
-/** How many connection pools are kept, one for each host and CA. Old ones are dropped, since configurations come and go. */
+/** Maximum number of connection pools, one per host and CA. Old ones are evicted, since configurations change over time. */
 const AGENTS_MAX = 200;
 
 export class WebhookError extends Error {
@@ -173,8 +173,8 @@ function urlText({ url, service }: WebhookTarget, timeout_ms: number): string {
 
 /** Returns upstream's error message for a response that isn't a success. */
 function rejection(status: number, text: string): string {
-  const own = statusMessage(text) ?? REJECTIONS[status];
-  if (own !== undefined) return own;
+  const knownMessage = statusMessage(text) ?? REJECTIONS[status];
+  if (knownMessage !== undefined) return knownMessage;
   const displayText = text.slice(0, 200).trim();
   if (status === 403) return displayText;
   if (status >= 500) return `an error on the server (${JSON.stringify(displayText)}) has prevented the request from succeeding`;

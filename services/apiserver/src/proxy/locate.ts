@@ -7,7 +7,7 @@ import type { ProxyName } from "./target.ts";
 
 const DEFAULT_PORT = { http: 80, https: 443 } as const;
 
-/** Returns the pod's IP address, with the given port or else the pod's first container port. */
+/** Returns the pod's IP address, with the requested port or else the pod's first container port. */
 export async function locatePod(ctx: ServerContext, namespace: string, { scheme, name, port }: ProxyName): Promise<Address> {
   const definition = ctx.definitions.get("", "v1", "pods");
   const pod = (await getEntry(ctx, definition, namespace, name)).object as Pod;

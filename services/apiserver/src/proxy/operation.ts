@@ -51,8 +51,8 @@ function proxyTo(locate: Locate): Operation {
     return {
       type: "proxy",
       async serve(request, response) {
-        // Without the slash at the end, a browser would resolve the page's relative links to the wrong path. Other methods aren't
-        // redirected, because many clients would repeat them as GET.
+        // Without the trailing slash, a browser would resolve the page's relative links to the wrong path. Other methods aren't redirected,
+        // because many clients would repeat them as GET.
         if (rest === "" && (request.method === "GET" || request.method === "HEAD"))
           return void response.writeHead(301, { location: `${prefix}/${query}` }).end();
         await forward(request, response, destination, call.signal);

@@ -12,7 +12,7 @@ export interface ProxyName {
 export function parseProxyName(text: string): ProxyName {
   const parts = text.split(":");
   const [first = "", second = "", third = ""] = parts;
-  const scheme = (given: string) => given === "" || given === "http" || given === "https";
+  const scheme = (candidate: string) => candidate === "" || candidate === "http" || candidate === "https";
   if (parts.length === 1) return { scheme: "http", name: first, port: "" };
   if (parts.length === 2) return { scheme: "http", name: first, port: second };
   if (parts.length === 3 && scheme(first)) return { scheme: first === "https" ? "https" : "http", name: second, port: third };

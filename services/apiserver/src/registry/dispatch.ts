@@ -71,9 +71,10 @@ function withNamespace(call: Call, namespace: string): Call {
 function operationOf(special: SpecialOperations, call: Call, def: ResourceDefinition): Operation {
   const { info } = call;
   if (info.subresource === "") {
-    const own = special.get(`${def.group}/${def.resource}:${info.verb}`);
-    if (own && info.verb === "create" && (info.name !== "" || (def.namespaced && info.namespace === ""))) throw noSuchResource(def.group);
-    if (own) return own;
+    const override = special.get(`${def.group}/${def.resource}:${info.verb}`);
+    if (override && info.verb === "create" && (info.name !== "" || (def.namespaced && info.namespace === "")))
+      throw noSuchResource(def.group);
+    if (override) return override;
     if (def.storage === undefined || !(def.verbs as readonly string[]).includes(info.verb)) throw methodNotAllowed();
     return GENERIC[info.verb] ?? reject;
   }
@@ -84,8 +85,8 @@ function operationOf(special: SpecialOperations, call: Call, def: ResourceDefini
 
 function subresourceOperation(special: SpecialOperations, def: ResourceDefinition, sub: SubresourceDefinition, verb: string): Operation {
   if (sub.name !== "proxy" && !(sub.verbs as readonly string[]).includes(verb)) throw methodNotAllowed();
-  const own = special.get(`${def.group}/${def.resource}/${sub.name}`) ?? special.get(`*/${sub.name}`);
-  if (own) return own;
+  const override = special.get(`${def.group}/${def.resource}/${sub.name}`) ?? special.get(`*/${sub.name}`);
+  if (override) return override;
   if (sub.style === "status" || sub.style === "object") return GENERIC[verb] ?? reject;
   throw noSuchPath();
 }

@@ -6,7 +6,7 @@ import { apiRig } from "./testing/api.ts";
 const SERVICES = "/api/v1/namespaces/ns/services";
 const policyOf = (object: KubeObject) => (object as Service).spec?.internalTrafficPolicy;
 
-test("only the status of an ExternalName Service shows its internalTrafficPolicy", async () => {
+test("an ExternalName Service only exposes its internalTrafficPolicy through the status subresource", async () => {
   const { request: send, watch } = apiRig();
   const { seen, stop } = await watch(`${SERVICES}?watch=1`, policyOf);
   const spec = { type: "ExternalName", externalName: "example.com", internalTrafficPolicy: "Local" };

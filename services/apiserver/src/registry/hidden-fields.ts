@@ -1,4 +1,4 @@
-/** Removes the fields from replies that a kind stores but doesn't show. Patches and subresources work on the whole object. */
+/** Removes fields that a kind stores but doesn't expose from replies. Patches and subresources operate on the full object. */
 import { finishesDeletion, jsonText, type KubeObject, type ResourceDefinition } from "@flotilla/api";
 import type { Reply, StoredObject, WatchSink } from "../request/reply.ts";
 
@@ -23,7 +23,7 @@ export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply
   }
 }
 
-/** Upstream hides nothing if finalizers hold up a DELETE, or if an update removes the object by taking away the last of them. */
+/** Upstream hides nothing if finalizers block a DELETE, or if an update deletes the object by removing the last finalizer. */
 function showsAll(def: ResourceDefinition, verb: string, object: KubeObject): boolean {
   if (object.metadata.deletionTimestamp === undefined) return false;
   return finishesDeletion(def, object) ? verb === "update" || verb === "patch" : verb === "delete";

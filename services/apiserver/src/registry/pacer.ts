@@ -11,7 +11,7 @@ export function pacer(clock: Pick<Clock, "monotonic" | "isSimulated">): () => Pr
   if (clock.isSimulated) return () => undefined;
   let start_ms = clock.monotonic();
   const pause = async () => {
-    // Two turns, because the first may end before the event loop has polled its sockets.
+    // Two event loop iterations, because the first may finish before sockets have been polled.
     await new Promise<void>((resolve) => setImmediate(() => setImmediate(resolve)));
     start_ms = clock.monotonic();
   };

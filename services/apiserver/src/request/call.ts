@@ -48,7 +48,7 @@ export interface Call {
   body(): Promise<Uint8Array>;
   /** Aborts if the client disconnects or the request times out. */
   readonly signal: AbortSignal;
-  /** Tells the listener that the caller is not anonymous, so that its connection counts as authenticated. */
+  /** Notifies the listener that the caller is not anonymous, so that its connection counts as authenticated. */
   onAuthenticated?(): void;
   /** The authenticated user, or the impersonated one. */
   user: User;

@@ -41,8 +41,8 @@ export const invalidName = (name: string, problems: readonly string[]): string =
   `invalid resource name ${JSON.stringify(name)}: [${problems.join(" ")}]`;
 
 /**
- * The error for a path that doesn't exist. As upstream, HTTP clients get a plain text instead of a Status, so that kubectl shows
- * its own message, which names the requested resource.
+ * The error for a path that doesn't exist. As in upstream, HTTP clients get plain text instead of a Status, so that kubectl prints a
+ * message that names the requested resource.
  */
 export class NoSuchPathError extends ApiError {
   constructor() {
@@ -77,7 +77,7 @@ export function accessDenied(user: User, info: Omit<RequestInfo, "rest" | "head"
   return apiError("Forbidden", reason === "" ? message : `${message}: ${reason}`, details(info, info.name));
 }
 
-/** Joins messages as Go's errors.Aggregate does: a single one stays as it is, several stand in brackets. */
+/** Joins messages like Go's errors.Aggregate: a single one is unchanged, several are enclosed in brackets. */
 export function aggregate(messages: readonly string[]): string {
   const unique = [...new Set(messages)];
   return hasLength(unique, 1) ? unique[0] : `[${unique.join(", ")}]`;

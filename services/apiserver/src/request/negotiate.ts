@@ -1,6 +1,6 @@
 import { apiError } from "@flotilla/api";
 
-/** The format that the client wants for the response. */
+/** The negotiated response format. */
 export interface Format {
   media: "json" | "protobuf" | "yaml";
   as: "object" | "table" | "metadata" | "metadata-list";

@@ -18,9 +18,7 @@ export type EventType = "ADDED" | "MODIFIED" | "DELETED";
  */
 export interface WatchSink {
   event(type: EventType, entry: StoredObject): void;
-  /**
-   * Tells the client which revision the watch has reached. `initial` means that all existing objects have been sent (KEP-3157).
-   */
+  /** Sends a bookmark with the revision that the watch has reached. `initial` means that all existing objects have been sent (KEP-3157). */
   bookmark(revision: number, initial: boolean): void;
   error(status: Status): void;
   /** Sends the buffered events. All events of one etcd revision are sent together. */
@@ -31,7 +29,7 @@ export interface WatchSink {
 }
 
 export interface WatchSource {
-  /** Sends events until the returned function is called or the sink is ended. */
+  /** Sends events until the returned function is called or the sink is closed. */
   start(sink: WatchSink): () => void;
 }
 

@@ -134,11 +134,11 @@ export function checkLocal(spec: AccessSpec, namespace: string, errors: FieldErr
 /** Reviews aren't stored, so they have no metadata. Only a LocalSubjectAccessReview names its namespace. */
 export function checkMetadata({ metadata }: KubeObject, namespaced: boolean, errors: FieldErrors): void {
   const { managedFields: _, ...others } = metadata;
-  const given = Object.entries(others).filter(([key, value]) => {
+  const specified = Object.entries(others).filter(([key, value]) => {
     const isEmpty = value === null || value === undefined || value === "" || (typeof value === "object" && Object.keys(value).length === 0);
     return !isEmpty && !(namespaced && key === "namespace");
   });
-  if (given.length > 0)
+  if (specified.length > 0)
     errors.invalid(
       "metadata",
       internalForm("meta/v1.ObjectMeta", metadata),

@@ -29,7 +29,7 @@ test("a binding for another pod or version binds nothing, and neither does a dry
   assert.equal(await node(), undefined);
 });
 
-test("admission doesn't take a request to the resource bindings for a new pod", async () => {
+test("admission doesn't mistake a request to the bindings resource for a pod creation", async () => {
   const { request: send, node, ctx } = rig();
   const seen: string[] = [];
   ctx.admission.validate = async ({ definition, name }: AdmissionAttributes) => void seen.push(`${definition.resource} ${name}`);

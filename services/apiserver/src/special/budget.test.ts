@@ -50,7 +50,7 @@ const REFUSALS: [name: string, PodDisruptionBudget, code: number, cause: string]
   ],
 ];
 for (const [name, refusing, code, message] of REFUSALS) {
-  test(`refused: ${name}`, () => {
+  test(`rejected: ${name}`, () => {
     assert.throws(
       () => evictionCostOf(refusing, pod("True"), NOW_MS),
       (error) => {

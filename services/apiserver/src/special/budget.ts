@@ -25,7 +25,8 @@ type BudgetStatus = NonNullable<PodDisruptionBudget["status"]>;
 export type EvictionCost = { kind: "free" } | { kind: "disruption"; status: BudgetStatus };
 
 /**
- * Returns whether the budget allows evicting this pod now, and at which price. KEP-3017 has the rules for unhealthy pods.
+ * Returns whether the budget allows evicting this pod now, and whether that consumes a disruption. KEP-3017 has the rules for unhealthy
+ * pods.
  * @throws ApiError TooManyRequests; ApiError Forbidden
  */
 export function evictionCostOf(budget: PodDisruptionBudget, pod: Pod, now_ms: number): EvictionCost {

@@ -18,7 +18,7 @@ export interface Component {
 }
 
 const PROBE_MS_MAX = 20_000;
-/** Only this much of a response is shown. */
+/** Responses are truncated to this length. */
 const BODY_CHARS_MAX = 1024;
 
 /**

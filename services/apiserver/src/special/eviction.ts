@@ -54,8 +54,8 @@ export async function evictPod(ctx: ServerContext, call: Call, pods: ResourceDef
   for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
     const pod = (await getEntry(ctx, pods, namespace, name)).object as Pod;
     const permit = await permitFor(ctx, namespace, pod, dryRun);
-    const given = options.preconditions?.resourceVersion;
-    const version = given ?? (permit === "unchanged" ? pod.metadata.resourceVersion : undefined);
+    const requestedVersion = options.preconditions?.resourceVersion;
+    const version = requestedVersion ?? (permit === "unchanged" ? pod.metadata.resourceVersion : undefined);
     try {
       const preconditions = { ...options.preconditions, ...(version ? { resourceVersion: version } : {}) };
       const marked = dryRun ? preconditions : await markPod(ctx, pods, call.info, preconditions);
@@ -64,7 +64,7 @@ export async function evictPod(ctx: ServerContext, call: Call, pods: ResourceDef
     } catch (error) {
       // The pod has changed since the budget was checked. If it is
       // healthy now, its eviction counts as a disruption, so check again.
-      if (!isConflict(error) || given || permit === "any") throw error;
+      if (!isConflict(error) || requestedVersion || permit === "any") throw error;
       await ctx.store.waitUntilFresh();
     }
   }
@@ -85,7 +85,7 @@ function optionsOf(eviction: KubeObject, name: string): DeleteOptionsBody {
 
 type Preconditions = NonNullable<DeleteOptionsBody["preconditions"]>;
 
-/** Adds a condition to the pod that tells its Job and its users why it is deleted. @returns the preconditions for deleting it */
+/** Adds a condition to the pod that records why it is deleted, for its Job and its users. @returns the preconditions for deleting it */
 async function markPod(
   ctx: ServerContext,
   pods: ResourceDefinition,

@@ -18,7 +18,7 @@ store.seed("rolebindings", binding("one", "one", { kind: "User", name: "jane" })
 const authorizer = createAuthorizer(ctx.store, ["Node", "RBAC"]);
 const operations = new Map(reviews(authorizer, undefined as never));
 
-interface Answer {
+interface ReviewResponse {
   status: { allowed?: boolean; reason?: string; incomplete?: boolean; evaluationError?: string; resourceRules?: object[] };
 }
 
@@ -36,7 +36,7 @@ async function send(resource: string, spec: object, user: User = { name: "jane",
   } as unknown as Call;
   try {
     const reply = await operations.get(`authorization.k8s.io/${resource}:create`)!(ctx, call, definition);
-    return ((reply as unknown as { object: Answer }).object as Answer).status;
+    return ((reply as unknown as { object: ReviewResponse }).object as ReviewResponse).status;
   } catch (error) {
     return (error as ApiError).status.details?.causes?.map(({ field, message }) => `${field}: ${message}`);
   }
@@ -44,7 +44,7 @@ async function send(resource: string, spec: object, user: User = { name: "jane",
 
 test("a review only allows what the names in a role allow", async () => {
   const pods = (verb: string, name?: string) => ({ resourceAttributes: { namespace: "ns", verb, resource: "pods", name } });
-  const allowed = async (spec: object) => ((await send("selfsubjectaccessreviews", spec)) as Answer["status"]).allowed;
+  const allowed = async (spec: object) => ((await send("selfsubjectaccessreviews", spec)) as ReviewResponse["status"]).allowed;
   assert.deepEqual(
     [await allowed(pods("list", "a")), await allowed(pods("list")), await allowed(pods("delete", "a"))],
     [true, false, false],
@@ -56,9 +56,9 @@ test("a selector for a node can't be smuggled into the value of another field", 
   const list = (requirements: object[]) =>
     send("selfsubjectaccessreviews", { resourceAttributes: { verb: "list", resource: "pods", fieldSelector: { requirements } } }, node);
   const own = { key: "spec.nodeName", operator: "In", values: ["n1"] };
-  assert.equal(((await list([own])) as Answer["status"]).allowed, true);
+  assert.equal(((await list([own])) as ReviewResponse["status"]).allowed, true);
   const trick = { key: "status.phase", operator: "In", values: ["x,spec.nodeName=n1"] };
-  assert.equal(((await list([trick])) as Answer["status"]).allowed, false);
+  assert.equal(((await list([trick])) as ReviewResponse["status"]).allowed, false);
 });
 
 test("malformed selectors and metadata are rejected", async () => {
@@ -66,7 +66,7 @@ test("malformed selectors and metadata are rejected", async () => {
   const selector = { rawSelector: "a=b", requirements: [{ key: "", operator: "In" }] };
   const spec = { resourceAttributes: { verb: "list", resource: "pods", fieldSelector: selector, labelSelector: {} } };
   const causes = (await send("selfsubjectaccessreviews", spec, undefined, { name: "x" })) as string[];
-  // As in upstream, the message also shows who owns the fields.
+  // As in upstream, the message also includes the field managers.
   assert.match(causes.pop()!, /^metadata: Invalid value: {"name":"x","managedFields":\[.*\]}: must be empty$/);
   assert.deepEqual(causes, [
     `${at}.fieldSelector.rawSelector: Invalid value: "a=b": may not specified at the same time as requirements`,
@@ -97,6 +97,6 @@ test("a rules review reports an incomplete list", async () => {
     incomplete: false,
     evaluationError: 'role.rbac.authorization.k8s.io "gone" not found',
   });
-  const { incomplete, evaluationError } = (await rules({ name: "system:node:n1", groups: ["system:nodes"] })) as Answer["status"];
+  const { incomplete, evaluationError } = (await rules({ name: "system:node:n1", groups: ["system:nodes"] })) as ReviewResponse["status"];
   assert.deepEqual([incomplete, evaluationError], [true, "node authorizer does not support user rule resolution"]);
 });

@@ -31,10 +31,14 @@ export async function bindingOf(ctx: ServerContext, namespace: string, account: 
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const def = ctx.definitions.get("", "v1", resource);
   const target = (await getEntry(ctx, def, def.namespaced ? namespace : "", name)).object;
-  const own = { name, uid: target.metadata.uid };
+  const targetRef = { name, uid: target.metadata.uid };
   const binding =
-    resource === "secrets" ? { secret: own } : resource === "nodes" ? { node: own } : podBinding(ctx, account, target as Pod, own);
-  if (uid && uid !== own.uid) {
+    resource === "secrets"
+      ? { secret: targetRef }
+      : resource === "nodes"
+        ? { node: targetRef }
+        : podBinding(ctx, account, target as Pod, targetRef);
+  if (uid && uid !== targetRef.uid) {
     const problem = `the UID in the bound object reference (${uid}) does not match the UID in record`;
     throw conflict({ group: "", resource: kind }, name, `${problem}. The object might have been deleted and then recreated`);
   }

@@ -8,7 +8,7 @@ import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { type Lifetimes, tokenRequest } from "./token.ts";
 
-interface Answer {
+interface TokenResponse {
   status: { expirationTimestamp: string };
   spec: { expirationSeconds: number };
 }
@@ -39,14 +39,14 @@ async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadat
   try {
     const { object } = (await operation(ctx, call, accounts)) as Reply & { object: object };
     const { expiration_seconds, warnAfter_seconds, node } = issued[0]!;
-    const renew = (Date.parse((object as Answer).status.expirationTimestamp) - clock.now()) / 1000;
+    const renew = (Date.parse((object as TokenResponse).status.expirationTimestamp) - clock.now()) / 1000;
     return [expiration_seconds, warnAfter_seconds, renew, ...call.warnings, ...(node ? [node.name] : [])];
   } catch (error) {
     return (error as ApiError).message;
   }
 }
 
-test("a token that admission gives to a pod lasts for a year, but should be renewed after an hour", async () => {
+test("a token that admission injects into a pod is valid for a year, but should be renewed after an hour", async () => {
   const spec = { expirationSeconds: 3607, boundObjectRef: POD };
   assert.deepEqual(await request(spec), [YEAR, 3607, 3607, "w1"]);
   assert.deepEqual(await request({ ...spec, audiences: ["https://api"] }), [YEAR, 3607, 3607, "w1"]);

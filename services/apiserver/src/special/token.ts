@@ -70,7 +70,7 @@ export function tokenRequest(tokens: ServiceAccountTokens, { maxExpiration_secon
       apiVersion: `${GROUP}/v1`,
       metadata: request.metadata,
       spec: { ...spec, expirationSeconds: seconds },
-      // The kubelet renews the token by this time, so an extended token has its usual lifetime here.
+      // The kubelet renews the token by this time, so an extended token reports its requested lifetime here.
       status: { token, expirationTimestamp: rfc3339(now_ms + seconds * 1000) },
     };
     return { type: "object", code: 201, definition: undefined, object: withNulls(def, object) };
@@ -88,9 +88,9 @@ function complete(request: KubeObject, account: Stored, apiAudiences: readonly s
     const problem = `the UID in the token request (${metadata.uid}) does not match the UID of the service account (${uid})`;
     throw conflict({ group: GROUP, resource: "TokenRequest" }, name, problem);
   }
-  const given = (request["spec"] ?? {}) as Spec;
-  const audiences = given.audiences?.length ? given.audiences : [...apiAudiences];
-  const spec = { ...given, audiences, expirationSeconds: given.expirationSeconds ?? SECONDS_DEFAULT };
+  const requested = (request["spec"] ?? {}) as Spec;
+  const audiences = requested.audiences?.length ? requested.audiences : [...apiAudiences];
+  const spec = { ...requested, audiences, expirationSeconds: requested.expirationSeconds ?? SECONDS_DEFAULT };
   checkSeconds(spec.expirationSeconds);
   Object.assign(request, {
     metadata: { ...metadata, name, namespace, uid, creationTimestamp: rfc3339(now_ms) },
@@ -101,10 +101,10 @@ function complete(request: KubeObject, account: Stored, apiAudiences: readonly s
 }
 
 /** A request may name the service account also in its metadata. Then it must be the one in the path. */
-function checkName(account: string, given: string | undefined): void {
-  if (!given || given === account) return;
+function checkName(account: string, requested: string | undefined): void {
+  if (!requested || requested === account) return;
   const errors = new FieldErrors();
-  errors.invalid("metadata.name", given, "must match the service account name if specified");
+  errors.invalid("metadata.name", requested, "must match the service account name if specified");
   throw invalidError(GROUP, "TokenRequest", account, errors);
 }
 

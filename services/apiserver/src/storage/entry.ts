@@ -50,9 +50,9 @@ export class Entry {
   /** Returns another encoding of the object, such as a line of a watch. It is computed once and then shared by all readers. */
   variant(name: string, make: () => Buffer): Buffer {
     this.variants ??= new Map();
-    let made = this.variants.get(name);
-    if (!made) this.variants.set(name, (made = make()));
-    return made;
+    let encoded = this.variants.get(name);
+    if (!encoded) this.variants.set(name, (encoded = make()));
+    return encoded;
   }
 }
 

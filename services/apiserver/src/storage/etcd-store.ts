@@ -165,7 +165,7 @@ export class EtcdStore {
   }
 
   /**
-   * The listener is called if etcd turns out to have been restored from a snapshot. Its error makes clients relist.
+   * The listener is called if etcd was restored from a snapshot. Its error makes clients relist.
    * @throws ApiError Expired if that has happened already
    */
   onRestored(listener: (error: ApiError) => void): () => void {
@@ -333,11 +333,11 @@ export class EtcdStore {
   }
 
   private put(kv: KeyValue): void {
-    const own = this.written.size > 0 ? this.written.get(kv.modRevision) : undefined;
+    const localWrite = this.written.size > 0 ? this.written.get(kv.modRevision) : undefined;
     // The companions of a written key have the same revision.
-    if (own && own.key === kv.key.toString()) {
+    if (localWrite && localWrite.key === kv.key.toString()) {
       this.written.delete(kv.modRevision);
-      this.cache(resourceOfKey(own.key)).put(own);
+      this.cache(resourceOfKey(localWrite.key)).put(localWrite);
       return;
     }
     this.take(kv, (cache, entry) => cache.put(entry));

@@ -62,7 +62,7 @@ test("a list names all values that can't be read", () => {
   assert.throws(() => [...cache.scan(SECRETS)], /ns\/bad.*ns\/cut/);
 });
 
-test("a change that another server has encrypted with a new key is shown as soon as this server has the key, too", () => {
+test("a change that another server encrypted with a new key becomes visible as soon as this server has the key", () => {
   const { transformer, store, value, cache, seen, load, follow } = rig();
   load(10, value("a", 9), value("b", 8));
   follow();

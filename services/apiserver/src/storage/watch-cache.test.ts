@@ -63,7 +63,7 @@ test("a watch that begins after a revision from a newer server doesn't get older
   assert.deepEqual(seen, [21]);
 });
 
-test("a deletion shows the last object with the revision of the deletion", () => {
+test("a DELETED event has the last object with the revision of the deletion", () => {
   const cache = cacheWith("a");
   let version: string | undefined;
   cache.subscribe(10, ({ entry: e }) => (version = e.object.metadata.resourceVersion));

@@ -147,8 +147,8 @@ export class WatchCache {
   }
 
   /**
-   * Takes over a value that was read again, after changes were lost or a missing key for its decryption was added. If it differs from
-   * what watches have seen, they get an event. The value may be older than other changes, so the event counts as a change of now.
+   * Applies a value that was reread after changes were lost or a missing decryption key was added. If it differs from the cached one,
+   * watches get an event. The value may be older than other changes, so the event is recorded as a current change.
    */
   restore(entry: Entry): void {
     this.unreadable.delete(entry.key);
@@ -236,7 +236,7 @@ export class WatchCache {
       try {
         listener(change);
       } catch (error) {
-        // The others get the change nevertheless.
+        // The other listeners still get the change.
         failure ??= error;
       }
     }

@@ -13,28 +13,28 @@ export function execOperation(kubelets: KubeletClient): Operation {
   return async (ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> => {
     const { pod, node } = await podTarget(ctx, call, def);
     const container = containerOf(pod, call.query.get("container"));
-    const wanted = wantedStreams(call);
+    const streams = requestedStreams(call);
     if (["Succeeded", "Failed"].includes(pod.status?.phase ?? "")) {
       throw apiError("BadRequest", `cannot exec in a stopped pod; current phase is ${pod.status?.phase}`);
     }
-    const path = kubeletPath(call, container, wanted);
+    const path = kubeletPath(call, container, streams);
     return {
       type: "upgrade",
-      handle: (request, socket, head) => kubelets.command({ clock: ctx.clock, node, path, wanted }, request, socket, head),
+      handle: (request, socket, head) => kubelets.command({ clock: ctx.clock, node, path, wanted: streams }, request, socket, head),
     };
   };
 }
 
-function wantedStreams({ query }: Call): WantedStreams {
+function requestedStreams({ query }: Call): WantedStreams {
   const flag = (name: string) => query.has(name) && isTrue(query.get(name));
   const tty = flag("tty");
-  const wanted = { stdin: flag("stdin"), stdout: flag("stdout"), stderr: flag("stderr") && !tty, tty };
-  if (!wanted.stdin && !wanted.stdout && !wanted.stderr)
+  const streams = { stdin: flag("stdin"), stdout: flag("stdout"), stderr: flag("stderr") && !tty, tty };
+  if (!streams.stdin && !streams.stdout && !streams.stderr)
     throw apiError("BadRequest", "you must specify at least one of stdin, stdout, stderr");
-  return wanted;
+  return streams;
 }
 
-/** Returns the path at the kubelet, which has its own names for the options. */
+/** Returns the path on the kubelet, which uses different names for the options. */
 function kubeletPath({ info, query }: Call, container: string, { stdin, stdout, stderr, tty }: WantedStreams): string {
   const options = new URLSearchParams();
   for (const [name, requested] of Object.entries({ input: stdin, output: stdout, error: stderr, tty }))

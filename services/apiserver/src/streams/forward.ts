@@ -19,7 +19,7 @@ export interface Destination {
   tls?: Pick<RequestOptions, "ca" | "cert" | "key" | "rejectUnauthorized" | "servername">;
   /** Headers that replace those of the client. */
   headers?: Record<string, string | string[]>;
-  /** Rewrites Location headers and the links of HTML pages, so that they lead through this server again. */
+  /** Rewrites Location headers and the links of HTML pages, so that they point back to this server. */
   rewriteLink?: RewriteLink;
 }
 

@@ -16,7 +16,7 @@ async function page(...chunks: string[]): Promise<string> {
   return Buffer.concat(parts).toString();
 }
 
-test("links to the page's own server lead through the proxy, and others stay unchanged", () => {
+test("links to the page's origin are rewritten to the proxy, and others stay unchanged", () => {
   const table: [link: string, rewritten: string][] = [
     ["/a/b?c=d#e", `${PREFIX}/a/b?c=d#e`],
     ["/", `${PREFIX}/`],
@@ -63,7 +63,7 @@ test("text without links isn't changed, however it is split into chunks", async 
   await fc.assert(fc.asyncProperty(fc.array(piece), async (chunks) => assert.equal(await page(...chunks), chunks.join(""))));
 });
 
-test("a tag that never ends doesn't block the stream", async () => {
+test("an unterminated tag doesn't block the stream", async () => {
   const endless = `<a ${"x".repeat(200_000)}`;
   assert.equal(await page(endless, endless), endless + endless);
 });

@@ -1,7 +1,4 @@
-/**
- * Rewrites a link of a page that is shown through a proxy, so that it leads through the proxy too
- * (apimachinery/pkg/util/proxy/transport.go).
- */
+/** Rewrites a link in a proxied page, so that it also goes through the proxy (apimachinery/pkg/util/proxy/transport.go). */
 import { Transform, type TransformCallback } from "node:stream";
 
 export type RewriteLink = (link: string) => string;
@@ -42,13 +39,11 @@ const TAG_BYTES_MAX = 64 * 1024;
 const TAG = /<([a-zA-Z][^\s/>]*)((?:"[^"]*"|'[^']*'|[^>"'])*)>/y;
 const ATTRIBUTE = /([^\s=>"'/]+)(\s*=\s*)(?:"([^"]*)"|'([^']*)'|([^\s>"']+))/g;
 
-/**
- * Returns a function that turns "/x" and "http://HOST/x" into "PREFIX/x". Relative links and those to other hosts stay unchanged.
- */
+/** Returns a function that rewrites "/x" and "http://HOST/x" to "PREFIX/x". Relative links and those to other hosts stay unchanged. */
 export function linkRewriter(prefix: string, host: string): RewriteLink {
   return (link) => {
-    const own = [`http://${host}/`, `https://${host}/`].find((start) => link.startsWith(start));
-    const path = own ? link.slice(own.length - 1) : link;
+    const origin = [`http://${host}/`, `https://${host}/`].find((start) => link.startsWith(start));
+    const path = origin ? link.slice(origin.length - 1) : link;
     if (!path.startsWith("/") || path.startsWith("//") || path.startsWith(`${prefix}/`)) return link;
     return prefix + path;
   };
@@ -79,7 +74,7 @@ export class HtmlLinks extends Transform {
     done(null, this.rewritten(true));
   }
 
-  /** Returns the text that can be passed on now, with its links rewritten. @param all whether the page has ended */
+  /** Returns the text that can be flushed now, with its links rewritten. @param all whether the page is complete */
   private rewritten(all: boolean): Buffer {
     const text = this.waiting;
     let out = "";

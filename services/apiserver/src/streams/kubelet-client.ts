@@ -86,7 +86,7 @@ export class KubeletClient {
     });
   }
 
-  /** Opens a connection to the kubelet with another protocol. @throws ApiError with the kubelet's message if it rejects */
+  /** Opens an upgraded connection to the kubelet. @throws ApiError with the kubelet's message if it rejects the upgrade */
   upgrade(nodeName: string, request: KubeletRequest): Promise<{ socket: Duplex; head: Buffer }> {
     const outgoing = this.open(nodeName, request);
     return new Promise((resolve, reject) => {

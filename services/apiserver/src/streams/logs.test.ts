@@ -21,4 +21,4 @@ const REFUSED: [query: string, reason: string, message: string | RegExp][] = [
   ["stream=stdout", "Invalid", /stream: Unsupported value: "stdout": supported values: "All", "Stdout", "Stderr"/],
   ["stream=Stdout&tailLines=1", "Invalid", /`tailLines` and specific `stream` are mutually exclusive for now/],
 ];
-for (const [query, reason, message] of REFUSED) test(`?${query} is refused`, () => assert.throws(() => send(query), { reason, message }));
+for (const [query, reason, message] of REFUSED) test(`?${query} is rejected`, () => assert.throws(() => send(query), { reason, message }));

@@ -19,7 +19,7 @@ const PROTOCOL = "portforward.k8s.io";
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
 
 const tunnels = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: MESSAGE_BYTES_MAX, perMessageDeflate: false });
-// The protocol's name contains a slash, which the WebSocket library rejects to parse. So acceptTunnel removes the header from the request,
+// The protocol's name contains a slash, which the WebSocket library fails to parse. So acceptTunnel removes the header from the request,
 // and this adds it to the response.
 tunnels.on("headers", (headers) => headers.push(`Sec-WebSocket-Protocol: ${TUNNEL}`));
 

@@ -17,8 +17,8 @@ export interface CertificateFiles {
 }
 
 /**
- * Holds the serving certificate and the client CAs, and reads them again if their files change. New connections use the new ones, and open
- * connections stay. A new certificate is used only when it fits the key, since the two files are written one after the other.
+ * Holds the serving certificate and the client CAs, and reloads them if their files change. Only new connections are affected. A new
+ * certificate is used only once it matches the key, since the two files aren't written atomically.
  */
 export class Certificates {
   private readonly reload: FileReload;
@@ -53,7 +53,7 @@ export class Certificates {
     this.reload.stop();
   }
 
-  /** @throws Error if certificate and key don't fit together */
+  /** @throws Error if the certificate and key don't match */
   private renew(texts: CertificateTexts): void {
     createSecureContext(texts);
     this.current = texts;

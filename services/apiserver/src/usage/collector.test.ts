@@ -17,7 +17,7 @@ function setUp() {
     return Object.assign(Readable.from([Buffer.from(text)]), { statusCode: 200 }) as unknown as IncomingMessage;
   };
   const collector = new UsageCollector(clock, silentLogger, { request });
-  /** Streams need turns of the event loop, which the clock doesn't give them. */
+  /** Streams need event loop iterations, which the fake clock doesn't provide. */
   const pass = async (time_ms: number) => {
     await clock.advanceAsync(time_ms);
     for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve));

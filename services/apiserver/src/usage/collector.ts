@@ -78,9 +78,9 @@ export class UsageCollector {
     try {
       const response = await this.kubelets.request(node, { method: "GET", path: PATH, signal: timeout.signal });
       if (response.statusCode !== 200) throw new Error(`the kubelet returned ${response.statusCode}: ${await readText(response)}`);
-      const pieces: Buffer[] = [];
-      for await (const piece of response) pieces.push(piece);
-      const usage = { at_ms: this.clock.now(), summary: readJson<Summary>(Buffer.concat(pieces).toString()) };
+      const chunks: Buffer[] = [];
+      for await (const chunk of response) chunks.push(chunk);
+      const usage = { at_ms: this.clock.now(), summary: readJson<Summary>(Buffer.concat(chunks).toString()) };
       state.last = { got_ms: this.clock.monotonic(), usage };
     } catch (error) {
       this.log.warn("failed to scrape kubelet", { node, error: (error as Error).message });

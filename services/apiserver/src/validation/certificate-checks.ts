@@ -1,4 +1,4 @@
-/** Checks for CertificateSigningRequests that need cryptography. The kind's own validation only looks at the PEM blocks. */
+/** Checks for CertificateSigningRequests that need cryptography. The kind's validation only checks the PEM blocks. */
 import type { CertificateSigningRequest, FieldErrors, ResourceDefinition, UpdateStrategy } from "@flotilla/api";
 
 /** These functions need node:crypto, so the API server in a browser runs without them. */

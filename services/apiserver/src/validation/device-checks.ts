@@ -107,7 +107,7 @@ function checkAdminResults({ status }: ResourceClaim, old: ResourceClaim, isAdmi
 
 function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors): void {
   (selectors ?? []).forEach(({ cel }, index) => {
-    // The schema's own check has already reported a selector without an expression.
+    // Schema validation has already reported a selector without an expression.
     if (!cel) return;
     const { expression = "" } = cel;
     const at = `${field}[${index}].cel.expression`;

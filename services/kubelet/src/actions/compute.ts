@@ -52,16 +52,16 @@ function recreate(pod: Pod, observed: ObservedPod): PodActions {
   const init = initContainers(pod);
   const [newest] = observed.sandboxes;
   const attempt = newest ? newest.attempt + 1 : 0;
-  const wanted = mainContainers(pod).filter((c) => shouldStart(pod, c, latest(observed, c.name)));
+  const toStart = mainContainers(pod).filter((c) => shouldStart(pod, c, latest(observed, c.name)));
   // An init container that may run only once is stopped first. Its exit code then decides whether the pod continues.
   const runsOnce = init.some((c) => latest(observed, c.name)?.state === "running" && restartPolicyOf(pod, c) === "Never");
   // No new sandbox is needed if all containers have exited and won't be restarted.
-  const create = attempt === 0 || (wanted.length > 0 && !runsOnce);
+  const create = attempt === 0 || (toStart.length > 0 && !runsOnce);
   const alive = observed.sandboxes.some((s) => s.ready) || observed.containers.some((c) => c.state === "running");
   // The old sandbox is stopped even if it is dead, to release its IP before a new one is created.
   const kill = alive || (create && observed.sandboxes.length > 0);
   if (create && init.length > 0) return { kind: "recreate", create, attempt, kill, init: init[0], containers: [] };
-  return { kind: "recreate", create, attempt, kill, containers: create ? wanted : [] };
+  return { kind: "recreate", create, attempt, kill, containers: create ? toStart : [] };
 }
 
 function shouldStart(pod: Pod, container: Container, last: ObservedContainer | undefined): boolean {

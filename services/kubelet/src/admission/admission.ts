@@ -64,8 +64,7 @@ export const otherActivePods = (pod: Pod, others: readonly Pod[]): Pod[] =>
 const predicateFailed = (name: string, why: string): PodFailure => ({ reason: name, message: `Predicate ${name} failed: ${why}` });
 
 /**
- * Rejects all but critical pods while the node has a pressure condition. If only memory is short, only BestEffort pods are
- * rejected.
+ * Rejects all but critical pods while the node has a pressure condition. Under memory pressure alone, only BestEffort pods are rejected.
  */
 function pressure(pod: Pod, _others: readonly Pod[], { pressures }: AdmissionContext): PodFailure | undefined {
   if (pressures.length === 0 || isCritical(pod)) return undefined;
@@ -91,15 +90,15 @@ function operatingSystem(pod: Pod): PodFailure | undefined {
     const message = "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label";
     return { reason: "PodOSSelectorNodeLabelDoesNotMatch", message };
   }
-  const wanted = pod.spec?.os?.name;
-  if (wanted === undefined || wanted === "linux") return undefined;
+  const requiredOs = pod.spec?.os?.name;
+  if (requiredOs === undefined || requiredOs === "linux") return undefined;
   return { reason: "PodOSNotSupported", message: "Failed to admit pod as the OS field doesn't match node OS" };
 }
 
 function appArmor({ spec }: Pod, _others: readonly Pod[], host: AdmissionContext): PodFailure | undefined {
   const contexts = [spec, ...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((of) => of?.securityContext);
-  const wanted = contexts.some((c) => c?.appArmorProfile && c.appArmorProfile.type !== "Unconfined");
-  if (!wanted || host.appArmor) return undefined;
+  const requiredOs = contexts.some((c) => c?.appArmorProfile && c.appArmorProfile.type !== "Unconfined");
+  if (!requiredOs || host.appArmor) return undefined;
   return { reason: "AppArmor", message: "Cannot enforce AppArmor: AppArmor is not enabled on the host" };
 }
 
@@ -144,11 +143,11 @@ export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: P
   const shortages: Shortage[] = [];
   const pods = quantityValue(allocatable["pods"] ?? "110");
   if (others.length + 1 > pods) shortages.push({ name: "pods", requested: 1, used: others.length, capacity: pods });
-  const wanted = requestsOf(pod);
+  const requiredOs = requestsOf(pod);
   const used = others.map(requestsOf);
-  const names = [...FIRST, ...Object.keys(wanted).filter((name) => !FIRST.includes(name))];
+  const names = [...FIRST, ...Object.keys(requiredOs).filter((name) => !FIRST.includes(name))];
   for (const name of names) {
-    const requested = amountOf(name, wanted);
+    const requested = amountOf(name, requiredOs);
     // An extended resource that the node doesn't list is managed by the cluster, so it isn't counted here.
     if (requested === 0 || (isExtendedResource(name) && allocatable[name] === undefined)) continue;
     const taken = used.reduce((sum, list) => sum + amountOf(name, list), 0);

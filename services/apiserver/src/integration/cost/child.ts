@@ -1,5 +1,5 @@
-// Runs the cost fuzzer in a process of its own, so that no other work is measured. Prints its result as JSON.
-// Usage: child.ts search PLAN_AS_JSON | child.ts measure ID SIZE_BYTES
+// Runs the cost fuzzer in a separate process, so that no other work is measured. Prints its result as JSON. Usage: child.ts search
+// PLAN_AS_JSON | child.ts measure ID SIZE_BYTES
 import { readFileSync, writeFileSync } from "node:fs";
 import { readJson } from "@flotilla/base";
 import { measure } from "./measure.ts";
@@ -10,7 +10,7 @@ const memory_mb = (field: string): number =>
 
 async function measureWithMemory(id: string, size_bytes: number): Promise<object> {
   const input = inputOf(id);
-  // A running server has compiled its code.
+  // Warm up the JIT, as in a running server.
   await measure(input, 16 * 1024);
   let before_mb = 0;
   const cost = await measure(input, size_bytes, () => {

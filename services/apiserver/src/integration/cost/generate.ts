@@ -1,4 +1,4 @@
-/** Makes random inputs, each from a seed: repeated pieces of syntax, and objects of every kind in which one or two fields are huge. */
+/** Generates seeded random inputs: repeated syntax fragments, and objects of every kind in which one or two fields are huge. */
 import { readFileSync } from "node:fs";
 import { builtinDefinitions, encodeProtobuf, groupVersion, type ResourceDefinition } from "@flotilla/api";
 import { type Field, type StructType, structOf } from "@flotilla/api/schema/schema.ts";
@@ -19,11 +19,11 @@ export function generate(seed: number): Input {
 const TOKENS = [...`[]{},:"'\\#?|>-\n\r\t 1a_.`, "- ", ": ", "? ", "&a ", "*a", "!!str ", "<<: ", "\n ", "---\n", '"a":', "0x", "\ufeff"];
 
 function syntaxInput(random: Random): Input {
-  const piece = (min: number) => times(min + randomInt(random, 3), () => pick(random, TOKENS)).join("");
+  const fragment = (min: number) => times(min + randomInt(random, 3), () => pick(random, TOKENS)).join("");
   const start = pick(random, ["spec: ", "spec:\n a: |\n  ", 'spec: "', "spec: [", "a: &a {b: c}\nspec:\n ", '{"spec":']);
-  const first = piece(1);
-  const second = random.next() < 0.5 ? first : piece(1);
-  const end = piece(0);
+  const first = fragment(1);
+  const second = random.next() < 0.5 ? first : fragment(1);
+  const end = fragment(0);
   const contentType = start.startsWith("{") ? MEDIA.json : MEDIA.yaml;
   return {
     name: `${contentType} ${JSON.stringify([start, first, second, end])}`,
@@ -77,8 +77,8 @@ const ITEM_STRINGS: Record<string, (index: number) => string> = {
   addresses: (index) => `10.${index >> 16}.${(index >> 8) & 255}.${index & 255}`,
 };
 
-/** Returns a value for one item. Of the optional fields of a struct, `wanted` chooses those that are set. */
-function itemOf(field: Field, text: string, index: number, wanted: (field: Field) => boolean, depth = 0): unknown {
+/** Returns a value for one item. `include` selects which optional fields of a struct are set. */
+function itemOf(field: Field, text: string, index: number, include: (field: Field) => boolean, depth = 0): unknown {
   if (field.ref === undefined) {
     if (field.scalar === "int32" || field.scalar === "int64" || field.scalar === "intstr") return text === "a" ? 1 : index + 1;
     return field.scalar === "bool" ? true : field.scalar === "quantity" ? "1" : field.scalar === "bytes" ? "" : text;
@@ -86,8 +86,8 @@ function itemOf(field: Field, text: string, index: number, wanted: (field: Field
   const item: Record<string, unknown> = {};
   for (const inner of structOf(field.ref).fields.values()) {
     if (depth > 2 || inner.scalar?.includes("time") || inner.container.startsWith("map")) continue;
-    if (inner.optional && inner.json !== "name" && !wanted(inner)) continue;
-    const value = itemOf(inner, text, index, wanted, depth + 1);
+    if (inner.optional && inner.json !== "name" && !include(inner)) continue;
+    const value = itemOf(inner, text, index, include, depth + 1);
     item[inner.json] = inner.container === "list" ? [value] : value;
   }
   return item;
@@ -100,8 +100,8 @@ function filler(random: Random, { field, path }: Site, strings: string): { name:
   }
   const chosen = new Map<Field, boolean>();
   const share = pick(random, [0, 0.1, 0.3]);
-  const wanted = (inner: Field) => chosen.get(inner) ?? chosen.set(inner, random.next() < share).get(inner)!;
-  const item = (index: number) => itemOf(field, ITEM_STRINGS[strings]!(index), index, wanted);
+  const include = (inner: Field) => chosen.get(inner) ?? chosen.set(inner, random.next() < share).get(inner)!;
+  const item = (index: number) => itemOf(field, ITEM_STRINGS[strings]!(index), index, include);
   const item_bytes = JSON.stringify(item(50_000)).length + 1;
   const entry = (index: number) => (field.container === "map" ? item(index) : [item(index)]);
   return {

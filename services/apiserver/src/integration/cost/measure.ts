@@ -33,7 +33,7 @@ export interface Cost {
 /** etcd's default limit. */
 const STORED_BYTES_MAX = 1.5 * 1024 * 1024;
 
-/** The custom resource Thing has a free-form `spec`, and a `checked` part with a schema and rules. */
+/** The custom resource Thing has a free-form `spec`, and a `checked` field with a schema and rules. */
 export const THINGS = "/apis/example.com/v1/namespaces/ns/things";
 
 const strings = { type: "array", items: { type: "string" } };
@@ -75,8 +75,8 @@ function createServerContext(): ServerContext {
   const custom = customDefinitions(crd as CustomResourceDefinition, { rules: compileRules, converter: () => async (objects) => objects });
   for (const definition of custom) definitions.add(definition);
   // The plugins that are left in need no network and no metrics.
-  const ports = { ...ctx, definitions, tolerations: {} } as unknown as AdmissionDeps;
-  const admission = createAdmission(enabledPlugins(ports, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]));
+  const admissionDeps = { ...ctx, definitions, tolerations: {} } as unknown as AdmissionDeps;
+  const admission = createAdmission(enabledPlugins(admissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]));
   return { ...ctx, definitions, admission };
 }
 
@@ -120,23 +120,23 @@ export async function measure({ build }: Input, size_bytes: number, onReady?: ()
   const body = bytesOf(request);
   onReady?.();
   const start_ms = cpuTime_ms();
-  let turn_ms = start_ms;
+  let tick_ms = start_ms;
   let block_ms = 0;
   let next: NodeJS.Immediate | undefined;
-  const onTurn = () => {
+  const onTick = () => {
     const now_ms = cpuTime_ms();
-    block_ms = Math.max(block_ms, now_ms - turn_ms);
-    turn_ms = now_ms;
-    next = setImmediate(onTurn);
+    block_ms = Math.max(block_ms, now_ms - tick_ms);
+    tick_ms = now_ms;
+    next = setImmediate(onTick);
   };
-  onTurn();
+  onTick();
   const outcome = await serve(ctx, request, body);
   clearImmediate(next);
-  onTurn();
+  onTick();
   clearImmediate(next);
   return {
     size_bytes: body.length + request.uri.length,
-    cpu_ms: Math.round(turn_ms - start_ms),
+    cpu_ms: Math.round(tick_ms - start_ms),
     block_ms: Math.round(block_ms),
     ...outcome,
   };

@@ -35,7 +35,7 @@ export async function search({ firstSeed, count, sizes_bytes }: Plan): Promise<F
       round.push({ id, name: input.name, ...(await measure(input, size_bytes)) });
     }
     findings.push(...round);
-    // Inputs of a fixed size have shown their whole cost already.
+    // The cost of fixed-size inputs can't grow any further.
     const growing = round.filter((finding) => finding.size_bytes > size_bytes / 32).sort((a, b) => b.cpu_ms - a.cpu_ms);
     ids = growing.slice(0, Math.ceil(ids.length / 4)).map(({ id }) => id);
   }

@@ -1,7 +1,7 @@
 export interface AllowedDifference {
   /** The label in the differential fuzzer's summary. */
   name: string;
-  /** Matches a line of `differences` in compare.ts. It is missing if the lines don't tell whether a difference is of this kind. */
+  /** Matches a line of `differences` in compare.ts. Unset if the lines alone can't identify this kind of difference. */
   difference?: RegExp;
   why: string;
 }

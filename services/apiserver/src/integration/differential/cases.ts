@@ -13,8 +13,8 @@ export interface CreatedObject {
 }
 
 /**
- * A request about the object. `path` is what follows the object's own URL. `<name>` in it and in the body stands for the object's
- * name, and `dialogue.ts` says what else may be in there.
+ * A request for the object. `path` is appended to the object's URL. `<name>` in it and in the body is a placeholder for the object's name;
+ * see `dialogue.ts` for the other placeholders.
  */
 export interface Change {
   method: string;
@@ -40,7 +40,7 @@ export interface Case {
   dryRun?: true;
 }
 
-/** Returns only what belongs to a case. Files may say more about each. */
+/** Returns only the fields of a Case. Files may contain additional ones. */
 export const caseOf = ({ create, changes = [], limited, dryRun }: Partial<Case> & Pick<Case, "create">): Case => ({
   create,
   changes,

@@ -5,7 +5,7 @@ import { readJson } from "@flotilla/base";
 import type { ApiResponse } from "./compare.ts";
 import type { Step } from "./sequences.ts";
 
-/** On a busy host, upstream's server needs a while until it is ready. */
+/** On a busy host, upstream's server is slow to become ready. */
 const READY_ATTEMPTS_MAX = 3_000;
 
 /** Placeholder for the body if the server closed the connection without a response. */
@@ -40,7 +40,7 @@ export class Client {
         });
       });
       call.on("error", (error: NodeJS.ErrnoException) => {
-        // A server may close an idle connection just when it is used again. It hasn't seen the request then.
+        // A server may close an idle connection just as it is reused. It hasn't received the request in that case.
         if (call.reusedSocket && error.code === "ECONNRESET") resolve(this.send(step));
         // A Go server closes the connection if a request makes it panic.
         else if (error.code === "ECONNRESET") resolve({ status: 500, type: "", warning: "", body: NO_RESPONSE });

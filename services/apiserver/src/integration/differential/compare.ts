@@ -1,7 +1,4 @@
-/**
- * A response in a form that can be compared. Values that each server
- * chooses itself, such as UIDs and times, are replaced by names.
- */
+/** A normalized response. Server-generated values, such as UIDs and timestamps, are replaced by placeholders. */
 export interface ApiResponse {
   status: number;
   type: string;
@@ -10,7 +7,7 @@ export interface ApiResponse {
   body: unknown;
 }
 
-/** What each server chooses itself, and the name that stands for it. */
+/** Patterns of server-generated values, and their placeholders. */
 const CHOSEN: readonly [RegExp, string][] = [
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>"],
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
@@ -18,7 +15,7 @@ const CHOSEN: readonly [RegExp, string][] = [
   [/kube-api-access-[a-z0-9]{5}/g, "kube-api-access-<random>"],
   [/^\d{1,2}s$/, "<age>"],
   [/:3[012]\d{3}\//g, ":<port>/"],
-  // Some messages show a whole object.
+  // Some messages contain an entire object.
   [/(resourceVersion\\*":\\*")\d+/g, "$1<version>"],
   [/(nodePort\\*"?:|Duplicate value: |nodePort: \{[A-Z]+ )3[012]\d{3}\b/g, "$1<port>"],
   [/\b10\.(9[6-9]|10\d|11[01])\.\d+\.\d+\b/g, "<service address>"],
@@ -34,7 +31,7 @@ const sortedBy = (items: Item[], ...keys: string[]): Item[] => {
   return [...items].sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
 };
 
-/** What is done to some lists before they are compared. */
+/** Normalizers applied to some lists before comparison. */
 const LISTS: Record<string, (items: Item[]) => Item[]> = {
   // Upstream names the same cause again when it checks metadata twice. It finds the conflicts of several managers in any order.
   causes(causes) {

@@ -19,7 +19,7 @@ export async function define(server: Client, objects: readonly CreatedObject[]):
   }
 }
 
-const has = (list: readonly { name: string }[], wanted: string): boolean => list.some(({ name }) => name === wanted);
+const has = (list: readonly { name: string }[], expected: string): boolean => list.some(({ name }) => name === expected);
 
 async function served(server: Client, { metadata, spec }: CreatedObject): Promise<void> {
   const { group, names, versions } = spec as { group: string; names: { plural: string }; versions: { name: string; served: boolean }[] };

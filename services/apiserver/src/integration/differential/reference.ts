@@ -25,7 +25,7 @@ export class Reference {
     return this.harness.dir;
   }
 
-  async start(program: string): Promise<void> {
+  async start(binary: string): Promise<void> {
     await this.harness.start(0);
     this.port = await freePort();
     const file = (name: string) => join(this.dir, name);
@@ -47,7 +47,7 @@ export class Reference {
       "--enable-bootstrap-token-auth",
       "--allow-privileged=true",
     ];
-    this.child = spawn(program, flags, { stdio: ["ignore", log, log], cwd: this.dir });
+    this.child = spawn(binary, flags, { stdio: ["ignore", log, log], cwd: this.dir });
     // Kill the server even if the comparison crashes.
     process.once("exit", () => this.stop());
   }

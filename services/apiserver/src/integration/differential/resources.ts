@@ -3,7 +3,7 @@ import type { Client } from "./client.ts";
 
 /** The namespace of most objects with which the servers are compared. */
 export const NAMESPACE = "apidiff";
-/** Limits have a namespace of their own, since they would change the pods of other cases. */
+/** Limits use a separate namespace, since they would mutate the pods of other cases. */
 const LIMITS = "apidiff-limits";
 const LIMITED = "apidiff-limited";
 const namespaceOf = (kind: string): string => (kind === "LimitRange" || kind === "ResourceQuota" ? LIMITS : NAMESPACE);

@@ -1,7 +1,7 @@
 import { apiError, goKind, parseJson } from "@flotilla/api";
 
 export interface ContinueToken {
-  /** All pages of a list show this revision. LATEST means that the remaining pages show the latest objects. */
+  /** All pages of a list are read at this revision. LATEST means that the remaining pages are read at the latest revision. */
   revision: number;
   /** The last key of the previous page, without the list's prefix. */
   after: string;
@@ -25,7 +25,7 @@ export function decodeContinue(text: string): ContinueToken {
   if (!Number.isSafeInteger(rv) || rv === 0 || (rv as number) < LATEST)
     throw invalid(`incorrect encoded start resourceVersion (version ${VERSION})`);
   if (typeof start !== "string" || start === "") throw invalid(`encoded start key empty (version ${VERSION})`);
-  // A name may contain two dots, such as that of a role, so only whole steps of the path are rejected.
+  // A name, such as a role's, may contain two dots, so only entire path segments are rejected.
   const steps = start.replace(/^\//, "").split("/");
   if (steps.some((step) => step === "" || step === "." || step === "..")) throw invalid(start);
   return { revision: rv as number, after: start };

@@ -105,7 +105,7 @@ test("an object that is written while a webhook converts a list keeps its spec",
   webhook.respond();
   const reply = await listing;
   assert.ok(reply.type === "list");
-  // The list shows its own revision. A watch from there gets the later changes.
+  // The list is consistent at its revision. A watch from there gets the later changes.
   assert.deepEqual(
     reply.entries.map(({ object }) => (object["spec"] as { address: string }).address),
     ["a:80", "b:80"],

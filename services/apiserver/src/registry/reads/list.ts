@@ -16,7 +16,7 @@ const ETCD_PAGE_MIN = 500;
 interface Plan {
   /** 0 means any revision that is cached. */
   revision: number;
-  /** Whether the list must show the objects exactly as they were at `revision`, not at a later one. */
+  /** Whether the list must return the objects exactly as they were at `revision`, not at a later one. */
   exact: boolean;
   after: string;
   limit: number;

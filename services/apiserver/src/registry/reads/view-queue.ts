@@ -11,11 +11,11 @@ interface Step {
 }
 
 /**
- * Gives a watch its objects in the client's API version, in the order in which they were added. Usually that happens at once. While
- * a webhook converts some objects, all later ones wait, and are then converted together:
+ * Delivers objects to a watch in the client's API version, in the order in which they were added. This is normally synchronous. While a
+ * webhook converts some objects, later ones are queued, and then converted as a batch:
  *
  *   changes    a ───── b ─ c ──── d
- *   webhook    |── a ──|── b, c ──|── d ──|      (b and c came while a was being converted)
+ *   webhook    |── a ──|── b, c ──|── d ──|      (b and c arrived while a was being converted)
  */
 export class ViewQueue {
   private readonly def: ResourceDefinition;

@@ -94,7 +94,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     unsubscribeRestored();
     for (const timer of timers) timer.cancel();
   };
-  const end = () => {
+  const closeWatch = () => {
     stop();
     sink.end();
   };
@@ -103,7 +103,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     flush: () => sink.flush(),
     end(error) {
       if (error !== undefined) ctx.log.warn("closing a watch because its objects can't be converted", { resource: def.resource, error });
-      end();
+      closeWatch();
     },
   });
   const bookmark = () => {
@@ -115,12 +115,12 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     if (!event) return;
     sink.event(event.type, event.entry);
     dirty = true;
-    if (sink.overflowing) end();
+    if (sink.overflowing) closeWatch();
   };
   try {
     unsubscribeRestored = ctx.store.onRestored(({ status }) => {
       sink.error(status);
-      end();
+      closeWatch();
     });
     if (plan.initial) {
       from = ctx.store.revision;
@@ -139,7 +139,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
         views.add(previous && !plan.filter.empty ? [entry, previous] : [entry], ([now, before]) => now && deliver(change, now, before));
       } catch (error) {
         // The value can't be read. The client learns that from its next list.
-        end();
+        closeWatch();
         throw error;
       }
     });
@@ -152,7 +152,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
   }
   sink.flush();
   dirty = false;
-  unsubscribeRetired = def.custom?.onRetired?.(end) ?? (() => {});
+  unsubscribeRetired = def.custom?.onRetired?.(closeWatch) ?? (() => {});
   unsubscribeFlush = ctx.store.onReached(() => {
     if (dirty) sink.flush();
     dirty = false;
@@ -160,7 +160,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
   timers.push(
     ctx.clock.setTimeout(() => {
       bookmark();
-      end();
+      closeWatch();
     }, plan.timeout_ms),
   );
   if (plan.bookmarks) {

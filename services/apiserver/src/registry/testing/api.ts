@@ -38,7 +38,7 @@ export function apiRig(special: SpecialOperations = new Map()) {
     }
   };
 
-  /** Opens a watch. `seen` gets a line for each event. A client that is `slow` has too much unread data from the beginning. */
+  /** Opens a watch. `seen` gets a line for each event. A `slow` client's send buffer overflows from the start. */
   const watch = async (uri: string, show: (object: KubeObject) => unknown = ({ metadata }) => metadata.name, slow = false) => {
     const reply = await send("GET", uri);
     if (reply.type !== "watch") throw new Error("no watch");
@@ -82,7 +82,7 @@ class MemorySink implements WatchSink {
   }
 }
 
-/** A conversion webhook that blocks until `answer` is called, so that tests can change objects during a conversion. */
+/** A conversion webhook that blocks until `respond` is called, so that tests can change objects during a conversion. */
 export class ConversionWebhook {
   /** Whether requests complete without blocking. */
   open = true;

@@ -64,7 +64,7 @@ export function createInstead(...[ctx, call, def, decoded, options]: Parameters<
   const decision = ctx.authorizer.authorize(attributesOf(call.user, info, call.query));
   if (!decision.allowed) throw accessDenied(call.user, info, decision.reason);
   checkVersion(decoded.object.metadata);
-  // The client may still have the version of an object that was deleted in the meantime. A dry run shows it again, as in upstream.
+  // The client may still have the resourceVersion of an object that has since been deleted. A dry run echoes it, as in upstream.
   if (!options.dryRun) delete decoded.object.metadata.resourceVersion;
   return createObject(ctx, call, def, decoded, options);
 }

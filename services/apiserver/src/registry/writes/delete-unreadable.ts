@@ -19,8 +19,8 @@ export function checkIgnoreReadError(options: DeleteOptionsBody, errors: FieldEr
 }
 
 /**
- * Deletes an object whose stored value can't be read (KEP-3926). Its finalizers and owners are unknown, so nothing is cleaned up
- * after it, and the user needs a permission of its own.
+ * Deletes an object whose stored value can't be read (KEP-3926). Its finalizers and owners are unknown, so no cleanup happens, and the user
+ * needs a separate permission.
  * @throws ApiError Invalid if the object can be read, or doesn't exist
  */
 export async function removeUnreadable(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {

@@ -28,7 +28,7 @@ test("an administrator finds an object that can't be read in the error of the li
   assert.equal((await send("GET", SECRETS)).length, 1);
 });
 
-test("the option that ignores read errors needs its own permission, and never deletes other objects", async () => {
+test("the option that ignores read errors needs a separate permission, and never deletes other objects", async () => {
   const { request: send, ctx } = rig();
   assert.match(await send("DELETE", `${SECRETS}/good`, IGNORE), /^Invalid: .*is exclusively used to delete corrupt object/);
   assert.match(await send("DELETE", SECRETS, IGNORE), /^Invalid: .*is not allowed with DELETECOLLECTION/);

@@ -34,7 +34,7 @@ function setup(seed: number) {
   const { store } = api;
   const hard = { "services.loadbalancers": "0" };
   store.seed("resourcequotas", { metadata: { name: "b", namespace: "ns" }, spec: { hard }, status: { hard, used: hard } });
-  // The quota controller counts again when a Service is deleted or loses ports. This is what it would take off.
+  // The quota controller recalculates usage when a Service is deleted or loses ports. This is what it would subtract.
   const released = { services: 0, ports: 0 };
   store.cache("services").subscribe(store.revision, ({ type, entry, previous }) => {
     if (type === "DELETED") released.services++;

@@ -37,7 +37,7 @@ const NO_REPLICAS = -(2 ** 31);
 
 const replicasOf = (scale: KubeObject) => (scale["spec"] as { replicas?: number } | undefined)?.replicas;
 
-/** Handles get, update and patch of …/scale, which shows an object as an autoscaling/v1 Scale. */
+/** Handles get, update and patch of …/scale, which exposes an object as an autoscaling/v1 Scale. */
 export async function scale(ctx: ServerContext, call: Call, def: ResourceDefinition): Promise<Reply> {
   const view = def.scale;
   if (!view) throw methodNotAllowed();
@@ -56,17 +56,17 @@ export async function scale(ctx: ServerContext, call: Call, def: ResourceDefinit
   const admitting: ServerContext = { ...ctx, admission: throughView(ctx.admission, view, scales) };
   const reply = await modify(admitting, call, def, options, (current) => {
     const currentScale = scaleWithManagers(def, current);
-    // An apply would have a conflict with this made-up number.
+    // An apply would conflict with this placeholder.
     if (!isApply && view.whyUnreadable?.(current)) currentScale["spec"] = { replicas: NO_REPLICAS };
-    const wanted = change(currentScale);
-    if (def.custom && replicasOf(wanted) === NO_REPLICAS)
+    const desired = change(currentScale);
+    if (def.custom && replicasOf(desired) === NO_REPLICAS)
       throw apiError("BadRequest", `the spec replicas field ${JSON.stringify(`.${view.path.join(".")}`)} cannot be empty`);
     // The validation of a custom resource checks the number where it is stored.
-    if (!def.custom) checkScale(def, wanted, current, call.info.verb);
+    if (!def.custom) checkScale(def, desired, current, call.info.verb);
     const object = cloneJson(current);
-    writeScale(def, object, wanted);
+    writeScale(def, object, desired);
     // The Scale's version and UID are preconditions, as in an update of the object itself.
-    const { resourceVersion, uid } = wanted.metadata;
+    const { resourceVersion, uid } = desired.metadata;
     if (resourceVersion) object.metadata.resourceVersion = resourceVersion;
     if (uid && call.info.verb === "update") object.metadata.uid = uid;
     return { object, applied: true };
@@ -74,7 +74,7 @@ export async function scale(ctx: ServerContext, call: Call, def: ResourceDefinit
   return reply.type === "object" ? asScale(view.get(reply.object as KubeObject)) : reply;
 }
 
-/** Returns the Scale that the client wants instead of the current one, with its managers. */
+/** Returns the desired Scale, with its managers, for the current one. */
 type Change = (current: KubeObject) => KubeObject;
 
 async function changeOf(ctx: ServerContext, call: Call, def: ResourceDefinition, options: WriteOptions): Promise<Change> {
@@ -93,11 +93,11 @@ async function changeOf(ctx: ServerContext, call: Call, def: ResourceDefinition,
     ? () => sent
     : (current) => accepted(applyPatch(scales, current, { type: patchTypeOf(contentType, def), body, fieldValidation }));
   return (current) => {
-    const wanted = cloneJson(next(current));
+    const desired = cloneJson(next(current));
     // Zero is omitted (omitempty), so a manager that scales to zero doesn't own the field.
-    if (replicasOf(wanted) === 0) wanted["spec"] = {};
-    trackManagedFields(scales, wanted, current, written());
-    return wanted;
+    if (replicasOf(desired) === 0) desired["spec"] = {};
+    trackManagedFields(scales, desired, current, written());
+    return desired;
   };
 }
 

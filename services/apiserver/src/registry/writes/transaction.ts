@@ -85,7 +85,7 @@ async function retryOnRecordConflict<T extends Outcome>(
   for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
     const result = await write();
     if (result && (result.ok || (result.current?.revision ?? 0) !== revision)) return result;
-    // The cache didn't show the change yet.
+    // The cache was stale.
     await store.waitUntilFresh();
   }
   throw apiError("ServerTimeout", "the addresses and ports change too often, please try again", { retryAfterSeconds: 1 });
@@ -119,10 +119,10 @@ async function withCompanions<T extends Outcome>(
   return reserving(async (records) => {
     for (const { key, revision, value } of others) {
       if (!value) continue;
-      const made = await store.swap(key, revision, value);
-      if (!made.ok) return undefined;
+      const swapped = await store.swap(key, revision, value);
+      if (!swapped.ok) return undefined;
       // A preexisting record belongs to a Service of this name, for example if the Service is created twice.
-      if (revision === 0) records.add(() => store.remove(key, made.entry.revision));
+      if (revision === 0) records.add(() => store.remove(key, swapped.entry.revision));
     }
     const result = await confirming(records, write(companions.slice(0, COMPANIONS_MAX)));
     if (result.ok) for (const { key, revision, value } of others) if (!value) await store.remove(key, revision);

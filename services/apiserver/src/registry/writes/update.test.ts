@@ -43,7 +43,7 @@ test("some kinds can be created by an update, if the user may create them, and s
   );
 });
 
-test("an update of the status leaves the spec as it is, and the other way round", async () => {
+test("a status update doesn't change the spec, and vice versa", async () => {
   const { request: send } = apiRig();
   const pods = "/api/v1/namespaces/ns/pods";
   const pod = {
@@ -98,7 +98,7 @@ test("the first update of a claim is written even if it changes nothing, as in u
   assert.equal(versions[2], versions[1]);
 });
 
-test("a dry run shows the result and writes nothing", async () => {
+test("a dry run returns the result and writes nothing", async () => {
   const { request: send, store } = apiRig();
   await send("POST", MAPS, map({ n: "1" }));
   const { writes } = store;

@@ -111,8 +111,8 @@ async function attemptUpdate(
   const { namespace, name, subresource } = call.info;
   const entry = await viewOf(def, stored);
   const pace = pacer(ctx.clock);
-  // Strategies copy parts of the old object into the new one and modify them.
-  // So this is a copy, since other requests read the same cached entry.
+  // Strategies copy fields of the old object into the new one and mutate them. So this is a copy, since other requests read the same cached
+  // entry.
   const hasUnset = UNSET.some((text) => entry.json.includes(text));
   const old = hasUnset ? withoutUnset(def, entry.object) : cloneJson(entry.object);
   await pace();
@@ -130,7 +130,7 @@ async function attemptUpdate(
   await pace();
   await ctx.admission.mutate(attributes, object, old);
   await pace();
-  // A write that changes nothing keeps the times of the managers, because it isn't stored. A dry run shows the same times.
+  // A no-op write keeps the managedFields timestamps, because it isn't stored. A dry run returns the same timestamps.
   if (dryRun && old.metadata.managedFields && equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object)))
     object.metadata.managedFields = old.metadata.managedFields;
   dedupOwners(object, call.warnings, true);
@@ -168,7 +168,7 @@ async function attemptUpdate(
   return { result: entryReply(200, def, await viewOf(def, result.entry)), unchanged: false };
 }
 
-/** @param uid what the client expects, where the object has `actual` or isn't there */
+/** @param uid the UID that the client expects. The object has `actual` instead, or doesn't exist */
 function uidMismatch(def: ResourceDefinition, name: string, key: string, uid: string, actual: string): ApiError {
   return failedPrecondition(def, name, key, unexpected("UID", uid, actual));
 }
@@ -227,6 +227,6 @@ function equalIgnoringTimestamps(object: KubeObject, old: KubeObject): boolean {
     ...metadata,
     managedFields: (managedFields ?? []).map(({ time: ___, ...rest }) => rest),
   });
-  // Most updates change something outside of the metadata, and that is quicker to see.
+  // Most updates change something outside of the metadata, which is faster to detect.
   return jsonEqual({ ...object, metadata: old.metadata }, old) && jsonEqual(strip(object.metadata), strip(old.metadata));
 }

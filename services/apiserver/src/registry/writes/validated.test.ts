@@ -21,7 +21,7 @@ test("validating admission sees the address, the IP family and the node port tha
   assert.deepEqual(seen, spec);
 });
 
-test("a Service gets another address if its own is taken while admission checks it", async () => {
+test("a Service gets another address if the chosen one is taken during admission", async () => {
   let taken: string | undefined;
   const { request: send, reserved } = rig(async ({ metadata, spec }) => {
     if (metadata.name === "a")

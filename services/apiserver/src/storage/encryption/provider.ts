@@ -60,7 +60,7 @@ export function aesCbc(name: string, key: Buffer, random: Random): Provider {
   };
 }
 
-/** Stores plain values. If it is the only provider, it rejects to read encrypted values, since it would return the ciphertext. */
+/** Stores plaintext. If it is the only provider, reading an encrypted value fails, since it would return the ciphertext. */
 export const IDENTITY: Provider = {
   prefix: "",
   seal: (value) => value,

@@ -133,13 +133,13 @@ export class EtcdClient {
     });
   }
 
-  /** Opens a watch at the current member. `ended` is called once with the reason when the watch ends, unless it was canceled. */
-  watch(create: Partial<WatchCreateRequest>, data: (response: WatchResponse) => void, ended: (error: Error) => void): EtcdWatch {
+  /** Opens a watch on the current member. `onClose` is called once with the reason when the watch terminates, unless it was canceled. */
+  watch(create: Partial<WatchCreateRequest>, data: (response: WatchResponse) => void, onClose: (error: Error) => void): EtcdWatch {
     const { channel, address } = this.endpoint;
     let open = true;
     const onResponse = (response: WatchResponse) => void (open && data(response));
     const fail = (error: Error) => {
-      if (open) ended(error);
+      if (open) onClose(error);
       open = false;
     };
     const stream = channel.stream(WatchService.watch, onResponse, fail);

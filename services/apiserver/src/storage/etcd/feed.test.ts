@@ -28,7 +28,7 @@ async function started(t: TestContext) {
   return { clock, store, feed, deliver, catchUp };
 }
 
-test("a client that waits for an invented revision doesn't disturb the watch", async (t) => {
+test("a client that waits for a nonexistent revision doesn't disrupt the watch", async (t) => {
   const { clock, store, feed } = await started(t);
   const reached = feed.waitFor(1_000_000, WAIT_MS);
   await clock.advanceAsync(WAIT_MS);

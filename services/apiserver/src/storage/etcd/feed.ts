@@ -108,8 +108,8 @@ export class Feed {
   }
 
   /**
-   * Resolves to true when all changes up to `revision` have been delivered, or to false after `timeout_ms`. A client may have invented the
-   * revision, so waiting for it says nothing about the watch.
+   * Resolves to true when all changes up to `revision` have been delivered, or to false after `timeout_ms`. The revision comes from a
+   * client and may not exist, so a timeout doesn't imply a stalled watch.
    */
   waitFor(revision: number, timeout_ms: number): Promise<boolean> {
     if (this.revision >= revision) return Promise.resolve(true);
@@ -245,7 +245,7 @@ export class Feed {
    * Fails over from members whose watch stalls before a revision that etcd has confirmed. The timeout doubles for each further member,
    * since all of them may be slow, and a new watch has to catch up first.
    */
-  private checkProgress(wanted: number): Timer {
+  private checkProgress(targetRevision: number): Timer {
     let seen = { state: this.state, revision: this.revision };
     let idle = 0;
     let idle_max = LAG_CHECKS_MAX;
@@ -254,7 +254,7 @@ export class Feed {
       idle = state === seen.state && revision === seen.revision ? idle + 1 : 0;
       seen = { state, revision };
       if (idle < idle_max || state.phase !== "watching") return;
-      this.log.warn("etcd watch is stalled, reopening it", { member: state.address, at: revision, wanted });
+      this.log.warn("etcd watch is stalled, reopening it", { member: state.address, at: revision, wanted: targetRevision });
       idle_max *= 2;
       this.client.failOver(state.address);
       state.cancel();

@@ -24,7 +24,7 @@ const REPLAY_MS_MAX = 5_000;
 
 /**
  * Reads all changes to API objects after `from` up to `to` from etcd's history. It watches all keys, so the change at `to` is certain to
- * arrive, and shows that the history is complete.
+ * arrive, and proves that the history is complete.
  * @throws ApiError Expired if etcd has compacted the changes, or if there are too many
  */
 export function replay(client: EtcdClient, clock: Clock, from: number, to: number): Promise<PastChange[]> {
