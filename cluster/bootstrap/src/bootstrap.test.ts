@@ -16,13 +16,13 @@ const terminal = () => {
 
 test("all failed checks are listed, and ignored ones are warnings", async () => {
   const failing = (name: string): Check => ({ name, problem: async () => `${name} is wrong` });
-  const fine: Check = { name: "Fine", problem: async () => undefined };
-  const shown = terminal();
+  const passing: Check = { name: "Fine", problem: async () => undefined };
+  const output = terminal();
   await assert.rejects(
-    runChecks([failing("One"), fine, failing("Two"), failing("Three")], ["two"], shown),
+    runChecks([failing("One"), passing, failing("Two"), failing("Three")], ["two"], output),
     /^Error: preflight checks failed$/,
   );
-  assert.deepEqual(shown.lines, [
+  assert.deepEqual(output.lines, [
     "\t[WARNING Two]: Two is wrong",
     "[preflight] Some fatal errors occurred:\n\t[ERROR One]: One is wrong\n\t[ERROR Three]: Three is wrong",
     "[preflight] If you know what you are doing, you can make a check non-fatal with `--ignore-preflight-errors=...`",
@@ -47,11 +47,11 @@ test("the kubelet's flags are read from kubeadm's file, also after an edit", () 
 test("tokens are listed as kubeadm does", () => {
   const now_ms = Date.UTC(2026, 0, 1);
   const token = { id: "abcdef", secret: "0123456789abcdef" };
-  const usual = tokenSecret({ token, ttl_ms: 86_399_000 }, now_ms);
+  const expiring = tokenSecret({ token, ttl_ms: 86_399_000 }, now_ms);
   const forever = tokenSecret({ token, ttl_ms: 0, description: "mine", usages: ["signing"], groups: [] }, now_ms);
-  assert.equal(usual.metadata.name, "bootstrap-token-abcdef");
+  assert.equal(expiring.metadata.name, "bootstrap-token-abcdef");
   const text = "abcdef.0123456789abcdef";
-  assert.deepEqual(tokenRows([usual, forever], now_ms).slice(1), [
+  assert.deepEqual(tokenRows([expiring, forever], now_ms).slice(1), [
     [text, "23h", "2026-01-01T23:59:59Z", "authentication,signing", "<none>", "system:bootstrappers:kubeadm:default-node-token"],
     [text, "<forever>", "<never>", "signing", "mine", "<none>"],
   ]);

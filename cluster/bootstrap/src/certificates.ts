@@ -117,5 +117,5 @@ export function writeControlPlaneCredentials(
   conf("scheduler.conf", "system:kube-scheduler", certs.scheduler, local);
 }
 
-/** The group of the `admin.conf` user. Unlike those of system:masters, its permissions can be revoked. */
+/** The group of the `admin.conf` user. Unlike system:masters, its permissions can be revoked. */
 export const ADMINS = "kubeadm:cluster-admins";

@@ -77,7 +77,7 @@ function expiry(expiry_ms: number): string {
 
 const residual = (expiry_ms: number, now_ms: number): string => (expiry_ms < now_ms ? "<invalid>" : humanDuration(expiry_ms - now_ms));
 
-/** Prints when the certificates of this host expire, as `kubeadm certs check-expiration` does. A worker only has that of its kubelet. */
+/** Prints when this host's certificates expire, as `kubeadm certs check-expiration` does. A worker only has the kubelet's certificate. */
 export function checkExpiration({ clock, terminal }: HostDeps): void {
   const now_ms = clock.now();
   const entry = CERTIFICATES.filter(({ path }) => existsSync(path));
@@ -100,10 +100,10 @@ export function checkExpiration({ clock, terminal }: HostDeps): void {
 
 /** Returns advice if certificates on this host have expired or expire soon, and undefined otherwise. */
 export function expiryAdvice(now_ms: number): string | undefined {
-  const soon = CERTIFICATES.filter((each) => existsSync(each.path) && expiryOf(certificateOf(each)) < now_ms + SOON_MS);
-  if (soon.length === 0) return undefined;
-  const names = soon.map(({ name }) => name).join(", ");
-  const expired = soon.some((each) => expiryOf(certificateOf(each)) < now_ms);
+  const expiring = CERTIFICATES.filter((each) => existsSync(each.path) && expiryOf(certificateOf(each)) < now_ms + EXPIRY_WARNING_MS);
+  if (expiring.length === 0) return undefined;
+  const names = expiring.map(({ name }) => name).join(", ");
+  const expired = expiring.some((each) => expiryOf(certificateOf(each)) < now_ms);
   const what = `certificates of this host ${expired ? "have expired" : "expire within 30 days"}: ${names}.`;
   if (existsSync(join(PKI, "ca.key"))) return `${what} Renew them, and restart what uses them: flotilla certs renew all --restart`;
   // The kubelet rotates its certificate before it expires, unless the node was powered off.
@@ -111,7 +111,7 @@ export function expiryAdvice(now_ms: number): string | undefined {
   return `${what} This host has to rejoin: flotilla reset, and then the command that \`flotilla token create --print-join-command\` prints on the control plane`;
 }
 
-const SOON_MS = 30 * 86_400_000;
+const EXPIRY_WARNING_MS = 30 * 86_400_000;
 
 /**
  * Reissues a certificate with the same subject, SANs and key usages.

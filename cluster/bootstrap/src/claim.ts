@@ -31,8 +31,8 @@ const LEAF_KEYS = [
   "etcd/healthcheck-client",
 ].map((name) => `${name}.key`);
 
-/** The other file of a key pair. */
-const partnerOf = (file: string): string =>
+/** Returns the matching certificate or key file of a key pair. */
+const pairedFileOf = (file: string): string =>
   file === "sa.key" ? "sa.pub" : file.replace(/\.\w+$/, (extension) => (extension === ".key" ? ".crt" : ".key"));
 
 /**
@@ -40,7 +40,7 @@ const partnerOf = (file: string): string =>
  * @param downloadsCAs whether the CAs are replaced by those of the cluster
  */
 export function foreignKeyChecks({ host }: HostLayout, downloadsCAs: boolean): Check[] {
-  const replaced = SHARED_FILES.filter((file) => downloadsCAs || !existsSync(join(PKI, partnerOf(file))));
+  const replaced = SHARED_FILES.filter((file) => downloadsCAs || !existsSync(join(PKI, pairedFileOf(file))));
   return [
     ...CONTROL_PLANE_KUBECONFIGS.map((name) => join(host.kubernetes, name)),
     ...[...LEAF_KEYS, ...replaced].map((file) => join(PKI, file)),

@@ -38,7 +38,7 @@ const IGNORE = [
 ] as const;
 
 /** The commands that turn hosts into nodes of a cluster. Options that exist in kubeadm have the same names and defaults. */
-export function hostCommands(deps: HostDeps, stacks: (level: string) => void): Command {
+export function hostCommands(deps: HostDeps, onVerbosity: (level: string) => void): Command {
   const program = new Command(deps.program).exitOverride();
   initCommand(program, deps);
   joinCommand(program, deps);
@@ -53,7 +53,7 @@ export function hostCommands(deps: HostDeps, stacks: (level: string) => void): C
     .action(({ force = false, ignorePreflightErrors = [] }) => reset(deps, { force, ignored: ignorePreflightErrors }));
   for (const command of allCommands(program)) {
     command.exitOverride().allowExcessArguments(false);
-    command.option("--v <level>", "number for the log level verbosity; from 5 on, errors have a stack trace").on("option:v", stacks);
+    command.option("--v <level>", "number for the log level verbosity; from 5 on, errors have a stack trace").on("option:v", onVerbosity);
   }
   return program;
 }
@@ -105,8 +105,8 @@ function initCommand(program: Command, deps: HostDeps): void {
     )
     .option(...IGNORE, parseList)
     .argument("[phase...]", "'phase upload-certs' only uploads the certificates of a control plane that exists")
-    .action(async (words: string[], options) => {
-      if (words.length > 0) return runPhase(deps, words.join(" "), options);
+    .action(async (args: string[], options) => {
+      if (args.length > 0) return runPhase(deps, args.join(" "), options);
       if (options.certificateKey && !options.uploadCerts) throw new Error("cannot use --certificate-key without --upload-certs");
       checkCidrs(options.podNetworkCidr, options.serviceCidr);
       await init(deps, {
@@ -127,8 +127,8 @@ function initCommand(program: Command, deps: HostDeps): void {
     });
 }
 
-async function runPhase(deps: HostDeps, words: string, { certificateKey }: { certificateKey?: string }): Promise<void> {
-  if (words !== "phase upload-certs") throw new Error(`'init ${words}': only 'init phase upload-certs' can be run by itself`);
+async function runPhase(deps: HostDeps, args: string, { certificateKey }: { certificateKey?: string }): Promise<void> {
+  if (args !== "phase upload-certs") throw new Error(`'init ${args}': only 'init phase upload-certs' can be run by itself`);
   const client = clientOf(deps, "admin.conf");
   await uploadCertificates(deps, client, certificateKey ?? createCertificateKey(deps.random)).finally(() => client.close());
 }

@@ -96,7 +96,7 @@ export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { 
   await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: 500 }, () => isHealthy(`${server}/readyz`));
 }
 
-export async function mark({ clock, terminal }: HostDeps, client: ApiClient, name: string): Promise<void> {
+export async function markControlPlanePhase({ clock, terminal }: HostDeps, client: ApiClient, name: string): Promise<void> {
   const note = (what: string) => terminal.print(`[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`);
   note(`labels: [${Object.keys(CONTROL_PLANE_LABELS).join(" ")}]`);
   note(`taints [${CONTROL_PLANE_TAINT.key}:${CONTROL_PLANE_TAINT.effect}]`);

@@ -21,7 +21,7 @@ export function etcdCredentials(): { ca: string; cert: string; key: string } {
 export const etcdChannel = (clock: Clock, address: string): Channel =>
   new Channel(`https://${address}:2379`, { clock, dial: hotPathDial, tls: etcdCredentials() });
 
-/** Runs `work` against each etcd member in turn until it succeeds. */
+/** Runs `work` against each etcd member in order until it succeeds. */
 async function call<T>(clock: Clock, addresses: readonly string[], work: (channel: Channel) => Promise<T>): Promise<T> {
   let failure: unknown = new Error("no control plane is known");
   for (const address of addresses) {
@@ -68,10 +68,10 @@ const tryAddLearner = (clock: Clock, others: readonly string[], { name, address 
   });
 
 /** A member has no name before its first start. If another one joins concurrently, its ID is used as its name, as in kubeadm. */
-export const initialCluster = (members: readonly Pick<Member, "ID" | "name" | "peerURLs">[], fresh: EtcdMember): string =>
+export const initialCluster = (members: readonly Pick<Member, "ID" | "name" | "peerURLs">[], newMember: EtcdMember): string =>
   members
     .flatMap(({ ID, name, peerURLs }) =>
-      peerURLs.map((url) => `${name || (url === peerUrl(fresh.address) ? fresh.name : BigInt(ID).toString(16))}=${url}`),
+      peerURLs.map((url) => `${name || (url === peerUrl(newMember.address) ? newMember.name : BigInt(ID).toString(16))}=${url}`),
     )
     .join(",");
 

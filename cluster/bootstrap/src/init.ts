@@ -13,7 +13,7 @@ import {
   type ClusterSettings,
   clientOf,
   controlPlaneChecks,
-  mark,
+  markControlPlanePhase,
   specOf,
   waitForControlPlane,
   writeCredentials,
@@ -89,7 +89,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
       if (certificateKey) await uploadCertificates(deps, client, certificateKey, options.uploadCerts !== "permanent");
       else terminal.print("[upload-certs] Skipping phase. Please see --upload-certs");
     });
-    await phase("mark-control-plane", () => mark(deps, client, node.name));
+    await phase("mark-control-plane", () => markControlPlanePhase(deps, client, node.name));
     await phase("bootstrap-token", () => createToken(deps, client, options, spec, token));
     await phase("addon", async () => {
       if (encryptPodNetwork) await putAll(client, clock, [encryptionKey(deps)]);

@@ -30,7 +30,7 @@ export function installBinaries(layout: HostLayout, dist: string): void {
 
 /** Copies a file atomically, so that processes running the old one aren't affected. */
 function copy(from: string, to: string): void {
-  const fresh = `${to}.new`;
-  copyFileSync(from, fresh, constants.COPYFILE_FICLONE);
-  renameSync(fresh, to);
+  const tempFile = `${to}.new`;
+  copyFileSync(from, tempFile, constants.COPYFILE_FICLONE);
+  renameSync(tempFile, to);
 }

@@ -3,7 +3,14 @@ import { Nodes } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import { parse } from "yaml";
-import { type ClusterSettings, clientOf, mark, waitForControlPlane, writeCredentials, writeManifests } from "./control-plane.ts";
+import {
+  type ClusterSettings,
+  clientOf,
+  markControlPlanePhase,
+  waitForControlPlane,
+  writeCredentials,
+  writeManifests,
+} from "./control-plane.ts";
 import type { HostDeps } from "./dependencies.ts";
 import { addLearner, promoteMember } from "./etcd.ts";
 import type { HostLayout } from "./layout.ts";
@@ -74,7 +81,7 @@ export async function startControlPlane(deps: HostDeps, layout: HostLayout, spec
     terminal.print("[etcd] Waiting for the new etcd member to join the cluster. This can take up to 2m0s");
     await promoteMember(clock, others, node.address);
     await waitForControlPlane(deps, layout, spec);
-    await mark(deps, client, node.name);
+    await markControlPlanePhase(deps, client, node.name);
   } finally {
     client.close();
   }

@@ -1,4 +1,4 @@
-import { clusterLayout, type Layout, type MachineLayout } from "@flotilla/cluster-spec";
+import { clusterLayout, type Layout, type NodeLayout } from "@flotilla/cluster-spec";
 
 /** kubeadm's directory for certificates, kubeconfigs and static pods. */
 export const KUBERNETES = "/etc/kubernetes";
@@ -10,7 +10,7 @@ const RUN = "/run/flotilla";
 export const CLUSTER = `${STATE}/cluster`;
 
 /** The paths on a host, which are kubeadm's wherever it has the same files. */
-const machine: MachineLayout = {
+const paths: NodeLayout = {
   root: "/",
   kubernetes: KUBERNETES,
   manifests: `${KUBERNETES}/manifests`,
@@ -26,7 +26,7 @@ const machine: MachineLayout = {
 };
 
 export interface HostLayout extends Layout {
-  host: MachineLayout;
+  host: NodeLayout;
   /** The node's name and address, written by `flotilla init` or `flotilla join`. */
   nodeFile: string;
   /** Node.js and the component bundles. They are copies, so that the node doesn't depend on a user's directory. */
@@ -41,12 +41,12 @@ export const hostLayout = (node: string): HostLayout => ({
   ...clusterLayout(STATE),
   cgroup: `flotilla-host-${node}`,
   run: RUN,
-  logs: machine.logs,
+  logs: paths.logs,
   imageStore: `${STATE}/image-store`,
   registriesFile: "/etc/flotilla/registries.yaml",
   adminKubeconfig: `${KUBERNETES}/admin.conf`,
-  machine: () => machine,
-  host: machine,
+  machine: () => paths,
+  host: paths,
   nodeFile: `${STATE}/node.json`,
   program: `${STATE}/program`,
   bootstrapKubeconfig: `${KUBERNETES}/bootstrap-kubelet.conf`,

@@ -18,7 +18,7 @@ const terminal: Terminal = {
   warn: (line) => void process.stderr.write(`${line}\n`),
   async prompt(question) {
     const lines = createInterface({ input: process.stdin, output: process.stdout });
-    // Without a terminal, stdin may close before there is an answer.
+    // Without a TTY, stdin may close before the user responds.
     const exited = new Promise<string>((resolve) => lines.once("close", () => resolve("")));
     return Promise.race([lines.question(question), exited]).finally(() => lines.close());
   },

@@ -26,10 +26,10 @@ const PREFIX_MAX = { service: 24, pod: 23 };
 export const cidrParser =
   (kind: keyof typeof PREFIX_MAX) =>
   (text: string): string => {
-    const range = parseCidr(text);
-    if (!range) throw new InvalidArgumentError("Use a CIDR such as 10.244.0.0/16.");
+    const cidr = parseCidr(text);
+    if (!cidr) throw new InvalidArgumentError("Use a CIDR such as 10.244.0.0/16.");
     if (familyOf(text) === "IPv6") throw new InvalidArgumentError("Multi-host clusters only support IPv4.");
-    if (range.prefix > PREFIX_MAX[kind]) throw new InvalidArgumentError(`Use /${PREFIX_MAX[kind]} or a larger range.`);
+    if (cidr.prefix > PREFIX_MAX[kind]) throw new InvalidArgumentError(`Use /${PREFIX_MAX[kind]} or a larger range.`);
     return text;
   };
 
@@ -80,8 +80,8 @@ const USAGES = ["signing", "authentication"];
 
 export function parseUsages(text: string, before?: readonly string[]): string[] {
   const usages = parseList(text, before);
-  const wrong = usages.find((usage) => !USAGES.includes(usage));
-  if (wrong !== undefined)
-    throw new InvalidArgumentError(`invalid bootstrap token usage string: ${wrong}, valid usage options: ${USAGES.join(", ")}`);
+  const invalid = usages.find((usage) => !USAGES.includes(usage));
+  if (invalid !== undefined)
+    throw new InvalidArgumentError(`invalid bootstrap token usage string: ${invalid}, valid usage options: ${USAGES.join(", ")}`);
   return usages;
 }

@@ -55,7 +55,7 @@ const entriesOf = (directory: string): string[] =>
 
 const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 
-/** Lists those of the paths that exist, and their entries. */
+/** Lists the paths that exist, and their directory entries. */
 export const existingAt = (paths: readonly string[]): string[] => paths.filter(exists).flatMap((path) => [path, ...entriesOf(path)]);
 
 /** Returns what may be deleted recursively. A directory that existed before stays, and so does everything that it contained. */

@@ -49,7 +49,7 @@ export async function reset(deps: HostDeps, { force, ignored }: ResetOptions): P
   terminal.print(HINT);
 }
 
-/** Earlier versions wrote no record. Their node file proves that this host is a node, but not what was on it before. */
+/** Earlier versions wrote no ownership record. Their node file shows that this host is a node, but not which files preexisted. */
 function ownershipOfOlderNode(): Ownership | undefined {
   const node = readNode(hostLayout("").nodeFile);
   if (!node) return undefined;

@@ -23,7 +23,7 @@ const PACKAGES = {
   "containernetworking-plugins": () => existsSync("/usr/lib/cni/bridge") || existsSync("/opt/cni/bin/bridge"),
 };
 
-/** Whether the user has asked to install nothing, with a flag among `args` or in the environment. */
+/** Whether the user has disabled package installation, with a flag in `args` or an environment variable. */
 export const isInstallDisabled = (args = process.argv) =>
   args.includes("--no-install") || !["", "0", "false"].includes(process.env.FLOTILLA_NO_INSTALL ?? "");
 

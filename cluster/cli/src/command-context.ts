@@ -22,8 +22,8 @@ export interface CommandContext {
 export interface CommandSession {
   settings: Pick<Settings, "name" | "output" | "stateDir">;
   control: Control;
-  /** Returns the given namespace, or else that of the user's kubectl context. */
-  resolveNamespace(given: string | undefined): Promise<string>;
+  /** Returns the requested namespace, or else the namespace of the user's kubectl context. */
+  resolveNamespace(requested: string | undefined): Promise<string>;
 }
 
 export const display = ({ hostEnv, printErr, clock }: CommandContext): Display =>

@@ -1,6 +1,6 @@
 import type { HostEnvironment } from "./settings.ts";
 
-/** The end of a command that Docker runs in the container, such as `docker compose exec flotilla flotilla`. */
+/** Matches the suffix of a command that Docker runs in the container, such as `docker compose exec flotilla flotilla`. */
 const INSIDE = /exec (?:-it )?(\S+) flotilla$/;
 /** A command that Kubernetes runs in a pod: `kubectl exec -it -n lab flotilla-0 -- flotilla`. */
 const IN_POD = /^kubectl exec -it -n (\S+) (\S+) -- flotilla$/;

@@ -30,7 +30,7 @@ export async function addContext(settings: Settings, yaml: string, clock: Clock)
 
 /**
  * Removes the cluster's context from all kubeconfigs. A cluster of the same name in another state directory keeps its context.
- * @param exists whether there is a cluster; only then is a context removed that doesn't name its state directory
+ * @param exists whether the cluster exists; a context without a state directory label is only removed if it does
  * @returns warnings about files that could not be changed
  */
 export async function removeContexts(settings: Settings, exists: boolean, clock: Clock): Promise<string[]> {

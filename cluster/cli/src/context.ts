@@ -44,7 +44,7 @@ export async function withControl<T>(
   }
   const control = await connectDaemon(settings, context.hostEnv, context.clock);
   try {
-    return await work({ settings, control, resolveNamespace: (given) => resolveNamespace(control, settings, given) });
+    return await work({ settings, control, resolveNamespace: (requested) => resolveNamespace(control, settings, requested) });
   } finally {
     control.close();
   }
@@ -67,7 +67,7 @@ async function withHostControl<T>(context: Context, found: Settings, work: (sess
   const settings = { ...found, stateDir: HOST_STATE_DIR, controlSocket: HOST_SOCKET };
   const control = new Control(new Channel(`unix://${HOST_SOCKET}`, { clock: context.clock }));
   try {
-    return await work({ settings, control, resolveNamespace: (given) => resolveNamespace(control, settings, given) });
+    return await work({ settings, control, resolveNamespace: (requested) => resolveNamespace(control, settings, requested) });
   } finally {
     control.close();
   }

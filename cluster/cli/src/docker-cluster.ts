@@ -3,10 +3,10 @@ import { basename, resolve } from "node:path";
 import { isNonEmpty } from "@flotilla/base";
 
 /** Runs a process. With `inherit` it is attached to the user's terminal, and its output isn't captured. */
-export type RunProgram = (argv: readonly string[], inherit?: boolean) => Promise<{ code: number; output: string }>;
+export type RunProcess = (argv: readonly string[], inherit?: boolean) => Promise<{ code: number; output: string }>;
 
 export interface DockerDeps {
-  run: RunProgram;
+  run: RunProcess;
   printErr: (text: string) => void;
   openBrowser: (url: string) => Promise<void>;
   /** Whether the command is interactive. */
@@ -31,7 +31,7 @@ interface Container {
  * Finds the cluster container started by `docker compose up` or `docker run`. Stopped containers only count if none is running.
  * @throws Error if there are several
  */
-async function findContainer(run: RunProgram): Promise<Container | undefined> {
+async function findContainer(run: RunProcess): Promise<Container | undefined> {
   const format = '{{.Names}} {{.State}} {{.Label "com.docker.compose.project"}}';
   const { code, output } = await run(["docker", "ps", "--all", "--filter", "label=io.flotilla.cluster=yes", "--format", format]);
   const lines = code === 0 ? output.split("\n").filter((line) => line.trim() !== "") : [];
@@ -60,7 +60,7 @@ function notRunning({ name, state, isCompose }: Container): string {
  * the host. Only called if the host has no local cluster.
  */
 export async function runInDocker(argv: readonly string[], deps: DockerDeps): Promise<number | undefined> {
-  if (!isNonEmpty(argv) || LOCAL.has(argv[0]) || argv.some((word) => /^--(name|state-dir|help)(=|$)/.test(word))) return undefined;
+  if (!isNonEmpty(argv) || LOCAL.has(argv[0]) || argv.some((arg) => /^--(name|state-dir|help)(=|$)/.test(arg))) return undefined;
   const container = await findContainer(deps.run);
   if (!container) return undefined;
   const { name } = container;
@@ -87,19 +87,19 @@ export async function runInDocker(argv: readonly string[], deps: DockerDeps): Pr
     return 2;
   }
   const copies: string[] = [];
-  const words: string[] = [];
-  for (const word of argv) {
-    if (!READS_FILES.test(`${argv.join(" ")} `) || !/[./]/.test(word) || !existsSync(word)) {
-      words.push(word);
+  const args: string[] = [];
+  for (const arg of argv) {
+    if (!READS_FILES.test(`${argv.join(" ")} `) || !/[./]/.test(arg) || !existsSync(arg)) {
+      args.push(arg);
       continue;
     }
-    const copy = `/tmp/from-host-${copies.length}-${basename(resolve(word))}`;
-    const { code, output } = await deps.run(["docker", "cp", resolve(word), `${name}:${copy}`]);
-    if (code !== 0) throw new Error(`could not copy ${word} into the container: ${output.trim()}`);
+    const copy = `/tmp/from-host-${copies.length}-${basename(resolve(arg))}`;
+    const { code, output } = await deps.run(["docker", "cp", resolve(arg), `${name}:${copy}`]);
+    if (code !== 0) throw new Error(`could not copy ${arg} into the container: ${output.trim()}`);
     copies.push(copy);
-    words.push(copy);
+    args.push(copy);
   }
-  const { code } = await deps.run(["docker", "exec", deps.isTerminal ? "-it" : "-i", name, "flotilla", ...words], true);
+  const { code } = await deps.run(["docker", "exec", deps.isTerminal ? "-it" : "-i", name, "flotilla", ...args], true);
   if (copies.length > 0) await deps.run(["docker", "exec", name, "rm", "-rf", ...copies]);
   return code;
 }

@@ -34,7 +34,7 @@ const GROUPS: Record<string, Record<string, string>> = {
   "Other:": { completion: "bash" },
 };
 
-/** Groups the commands in the program's help by task, and shows an example below each summary. */
+/** Groups the commands in `--help` by task, and shows an example below each summary. */
 export function groupCommands(program: Command): void {
   const examples = new Map<Command, string>();
   for (const [heading, commands] of Object.entries(GROUPS)) {

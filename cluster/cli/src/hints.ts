@@ -1,9 +1,8 @@
 import { DEFAULT_NAME } from "./select-cluster.ts";
 
 /**
- * Rewrites the commands in a message so that they can be copied. Messages, also those of flotillad, contain commands such as
- * "flotilla start worker1" in backquotes or after a colon. These get the program name that the user typed and the name of the
- * cluster.
+ * Rewrites the commands in a message so that they can be copied. Messages, including flotillad's, contain commands such as "flotilla start
+ * worker1" in backquotes or after a colon. Each gets the executable name that the user typed and the cluster's name.
  */
 export function rewriteHints(text: string, command: string, cluster: string): string {
   const flag = cluster === DEFAULT_NAME ? "" : ` --name ${cluster}`;

@@ -118,7 +118,7 @@ export async function writeContext(files: readonly string[], yaml: string, clock
   return file;
 }
 
-/** @param isOurs decides by the state directory with which the context is labeled, if it is */
+/** @param isOurs determines ownership from the context's state directory label, which may be undefined */
 export async function removeContext(
   files: readonly string[],
   name: string,

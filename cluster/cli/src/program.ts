@@ -42,27 +42,27 @@ function addCommands(program: Command, context: Context): void {
 
 type BaseContext = Omit<Context, "rewriteHints" | "selected" | "withCluster">;
 
-function createContext(given: BaseContext): Context {
+function createContext(base: BaseContext): Context {
   const selected = { cluster: DEFAULT_NAME };
-  const rewrite = (text: string) => rewriteHints(text, given.hostEnv.command, selected.cluster);
+  const rewrite = (text: string) => rewriteHints(text, base.hostEnv.command, selected.cluster);
   const context: Context = {
-    ...given,
+    ...base,
     selected,
     rewriteHints: rewrite,
-    printErr: (text) => given.printErr(rewrite(text)),
+    printErr: (text) => base.printErr(rewrite(text)),
     withCluster: (options, work) => withControl(context, options, work),
   };
   return context;
 }
 
 /** Returns all commands without running any. The CLI reference is generated from them. */
-export function commandTree(given: BaseContext): Command {
-  const context = createContext(given);
+export function commandTree(base: BaseContext): Command {
+  const context = createContext(base);
   return createProgram(context, (program) => addCommands(program, context));
 }
 
 /** Runs one command line and resolves to the exit code. */
-export function runProgram(given: BaseContext, argv: readonly string[]): Promise<number> {
-  const context = createContext(given);
+export function runProgram(base: BaseContext, argv: readonly string[]): Promise<number> {
+  const context = createContext(base);
   return runCommands(context, (program) => addCommands(program, context), argv);
 }

@@ -24,8 +24,8 @@ export function createProgram(context: CommandContext, add: (program: Command) =
 }
 
 /**
- * Moves options before a command behind it, so that `--name b status` becomes `status --name b`. The parser only knows options
- * that belong to a command.
+ * Moves leading options after the subcommand, so that `--name b status` becomes `status --name b`. The parser only accepts options on a
+ * subcommand.
  */
 function commandFirst(program: Command, argv: readonly string[]): string[] {
   const named = (command: Command, word: string | undefined) => command.commands.find((c) => c.name() === word);

@@ -71,13 +71,13 @@ export interface ControlBackend extends FaultBackend {
   tunnel?(address: string): Promise<string>;
 }
 
-/** Injects a fault of `flotilla chaos inject`, which heals by itself after its duration. @throws UsageError */
+/** Injects a fault for `flotilla chaos inject`. It is healed automatically after its duration. @throws UsageError */
 export function injectSimpleFault(backend: FaultBackend, request: BreakRequest): Promise<ActiveFault> {
   backend.beforeFault?.();
   return backend.faults.leases.inject(simpleFault(request), request.owner, request.durationMs);
 }
 
-/** Heals the given faults, or all of them if `ids` is empty. @throws NoSuchFaultError */
+/** Heals the faults with these IDs, or all of them if `ids` is empty. @throws NoSuchFaultError */
 export async function healFaults({ faults }: FaultBackend, ids: readonly string[]): Promise<HealReply> {
   if (ids.length > 0) return { faults: await faults.leases.heal(ids), causes: [], problems: [] };
   return faults.healAll?.() ?? { ...(await faults.leases.healAll()), causes: [] };

@@ -1,10 +1,10 @@
-/** The control API (flotilla.control.v1), as far as it is the same for every kind of cluster. Start with `backend.ts`. */
+/** The cluster-independent implementation of the control API (flotilla.control.v1). Start with `backend.ts`. */
 
 export { type ControlBackend, type FaultBackend, healFaults, injectSimpleFault } from "./backend.ts";
 export { ACTION_NAMES } from "./faults/action-names.ts";
 export type { Effect, InjectedFault } from "./faults/injected.ts";
 export { FaultLeases, type FaultLeasesDeps, type SavedFault } from "./faults/leases.ts";
-export { droppedPackets, isLossOnly, networkRules, portMatches, tableOf, withoutRules } from "./faults/network-rules.ts";
+export { deleteTableScript, droppedPackets, isLossOnly, networkRules, portMatches, tableOf } from "./faults/network-rules.ts";
 export { pinTarget } from "./faults/pin-target.ts";
 export { simpleFault } from "./faults/simple-fault.ts";
 export { streamHandler, unaryHandler } from "./grpc-errors.ts";

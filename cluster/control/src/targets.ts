@@ -49,45 +49,45 @@ const COMPONENT_ALIASES: Record<string, string> = {
 
 export function resolveTarget<C extends Component>(
   text: string,
-  machines: readonly string[],
+  nodes: readonly string[],
   components: readonly C[],
   leaders: Leaders,
 ): Target<C> {
-  if (machines.includes(text)) return { kind: "machine", name: text };
+  if (nodes.includes(text)) return { kind: "machine", name: text };
   const elected = parseLeaderAlias(text);
   if (elected) return leaderTarget(elected, components, leaders);
   const at = text.indexOf("@");
   const exact = components.filter((c) => c.name === text);
   if (exact.length > 0) return { kind: "components", components: exact };
-  const split: [string, string] | undefined = at > 0 ? [text.slice(0, at), text.slice(at + 1)] : splitAtMachine(text, machines);
+  const split: [string, string] | undefined = at > 0 ? [text.slice(0, at), text.slice(at + 1)] : splitAtNode(text, nodes);
   if (split) {
-    const [alias, machine] = split;
+    const [alias, node] = split;
     const component = COMPONENT_ALIASES[alias] ?? alias;
-    if (!machines.includes(machine)) return { kind: "unknown", why: `there is no node "${machine}"; there are ${machines.join(", ")}` };
-    const found = components.filter((c) => c.machine === machine && c.component === component);
+    if (!nodes.includes(node)) return { kind: "unknown", why: `there is no node "${node}"; there are ${nodes.join(", ")}` };
+    const found = components.filter((c) => c.machine === node && c.component === component);
     if (found.length > 0) return { kind: "components", components: found };
-    const there = components.filter((c) => c.machine === machine).map((c) => c.component);
-    return { kind: "unknown", why: `there is no "${component}" on ${machine}; there are ${[...new Set(there)].join(", ")}` };
+    const onNode = components.filter((c) => c.machine === node).map((c) => c.component);
+    return { kind: "unknown", why: `there is no "${component}" on ${node}; there are ${[...new Set(onNode)].join(", ")}` };
   }
   const name = COMPONENT_ALIASES[text] ?? text;
-  const everywhere = components.filter((c) => c.component === name);
-  if (everywhere.length === 1) return { kind: "components", components: everywhere };
-  if (everywhere.length > 1) {
+  const replicas = components.filter((c) => c.component === name);
+  if (replicas.length === 1) return { kind: "components", components: replicas };
+  if (replicas.length > 1) {
     return {
       kind: "unknown",
-      why: `"${text}" runs on several nodes; specify one: ${everywhere.map((c) => `${name}@${c.machine}`).join(", ")}`,
+      why: `"${text}" runs on several nodes; specify one: ${replicas.map((c) => `${name}@${c.machine}`).join(", ")}`,
     };
   }
   return { kind: "unknown", why: `there is no node or component "${text}"; \`flotilla status\` lists them` };
 }
 
 function leaderTarget<C extends Component>(component: keyof Leaders, components: readonly C[], leaders: Leaders): Target<C> {
-  const machine = leaders[component];
-  const found = components.filter((c) => c.component === component && c.machine === machine);
+  const node = leaders[component];
+  const found = components.filter((c) => c.component === component && c.machine === node);
   return found.length > 0 ? { kind: "components", components: found } : { kind: "unknown", why: `${component} has no leader right now` };
 }
 
-function splitAtMachine(text: string, machines: readonly string[]): [string, string] | undefined {
-  const machine = machines.find((name) => text.endsWith(`-${name}`));
-  return machine ? [text.slice(0, -machine.length - 1), machine] : undefined;
+function splitAtNode(text: string, nodes: readonly string[]): [string, string] | undefined {
+  const node = nodes.find((name) => text.endsWith(`-${name}`));
+  return node ? [text.slice(0, -node.length - 1), node] : undefined;
 }

@@ -47,7 +47,7 @@ const FLAGS = {
 } as const satisfies FlagSpecs;
 
 /** Appends the system directories to PATH, since ip and nsenter are often in /usr/sbin. */
-const searchPath = (given: string): string => [...new Set([...given.split(":"), ...SYSTEM_PATH.split(":")])].filter(Boolean).join(":");
+const searchPath = (path: string): string => [...new Set([...path.split(":"), ...SYSTEM_PATH.split(":")])].filter(Boolean).join(":");
 
 /** The container image sets flags through variables such as FLOTILLAD_BIND_ADDRESS, because `flotilla` starts flotillad there too. */
 const withEnvironment = (argv: readonly string[]): string[] => [...flagsFromEnvironment(FLAGS, "FLOTILLAD", process.env, argv), ...argv];
@@ -65,7 +65,7 @@ await runMain(
       await deleteCluster(deps, { stateDir, dockerEndpoint: flags["docker-endpoint"], isRoot });
       process.exit(0);
     }
-    // On a full disk, a cluster of an earlier version has to go on without the marker.
+    // On a full disk, a cluster from an earlier version must keep working without the marker.
     unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(stateDir, CLUSTER_DIRECTORY));
     setSessionPriority(NICE);
     return createFlotillad(

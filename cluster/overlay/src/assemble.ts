@@ -14,7 +14,7 @@ export interface OverlayDeps {
   /** Runs a batch of `ip` commands. If one fails, the others still run and the promise rejects. */
   ip(...lines: string[]): Promise<void>;
   /** Creates the overlay interface. */
-  createLink(own: Peer): Promise<Link>;
+  createLink(local: Peer): Promise<Link>;
   /** Configures the CNI to allocate pod IPs from this CIDR. Flotilla's kubelet may do that itself. */
   writeCniConfig(pods: string, isFlotillaKubelet: boolean): void;
   /** Returns the MTU of the host's underlay interface. */
@@ -69,12 +69,12 @@ export class Overlay {
   private async reconcile(): Promise<void> {
     const { nodes } = this.deps;
     const self = nodes.lister.get(this.config.nodeName);
-    const own = self && peerOf(self);
+    const local = self && peerOf(self);
     // The controller manager assigns the pod CIDR shortly after the node registers.
-    if (!own) return;
-    if (!this.link || own.pods !== this.own?.pods || own.host !== this.own.host) {
-      this.deps.writeCniConfig(own.pods, hasFlotillaKubelet(self));
-      await this.open(own);
+    if (!local) return;
+    if (!this.link || local.pods !== this.own?.pods || local.host !== this.own.host) {
+      this.deps.writeCniConfig(local.pods, hasFlotillaKubelet(self));
+      await this.open(local);
     }
     const after = peersOf(nodes.lister.list(), this.config.nodeName);
     const { removed, added } = diffPeers(this.peers, after);
@@ -102,23 +102,23 @@ export class Overlay {
     await this.deps.ip(...lines).catch((error) => this.deps.log.debug("nothing was removed", { lines, error: errorMessage(error) }));
   }
 
-  private async open(own: Peer): Promise<void> {
+  private async open(local: Peer): Promise<void> {
     const { device } = this.config;
     this.link?.close();
     this.link = undefined;
     this.own = undefined;
     this.peers = [];
     await this.remove(`link delete ${device}`);
-    const link = await this.deps.createLink(own);
+    const link = await this.deps.createLink(local);
     // If a step below fails, the retry closes this link, and with it the UDP port that the next one needs.
     this.link = link;
-    const mtu = this.deps.mtuOf(own.host) - link.overhead_bytes;
+    const mtu = this.deps.mtuOf(local.host) - link.overhead_bytes;
     await this.deps.ip(
-      `link set ${device} address ${own.mac} mtu ${mtu}`,
+      `link set ${device} address ${local.mac} mtu ${mtu}`,
       `link set ${device} up`,
-      `address replace ${own.gateway}/32 dev ${device}`,
+      `address replace ${local.gateway}/32 dev ${device}`,
     );
-    this.own = own;
-    this.deps.log.info("serving", { device, pods: own.pods, host: own.host, implementation: link.kind, mtu });
+    this.own = local;
+    this.deps.log.info("serving", { device, pods: local.pods, host: local.host, implementation: link.kind, mtu });
   }
 }

@@ -21,7 +21,7 @@ function hasVxlan(): boolean {
 
 const isRoot = process.getuid?.() === 0;
 
-/** Puts the second host behind NAT: it sends from another address, and its own is unreachable. */
+/** Puts the second host behind NAT: it sends from a translated address, and its real address is unreachable. */
 const NAT = `ip address add 10.62.0.77/24 dev eth0 && nft -f - <<END
 table ip nat {
   chain out { type nat hook postrouting priority 100; udp dport 8472 snat to 10.62.0.77:4000-5000; }

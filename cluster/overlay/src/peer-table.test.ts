@@ -19,13 +19,13 @@ const at = (address: string, port = PORT) => ({ address, port });
 
 /** Builds one host's peer table after it has received datagrams from others. */
 function knownBy(
-  own: Peer,
+  local: Peer,
   observed: [Peer, ReturnType<typeof at>][],
 ): { table: PeerTable; endpointOf(peer: Peer, now_ms?: number): unknown } {
-  const table = new PeerTable(own, PORT);
+  const table = new PeerTable(local, PORT);
   table.change(
     [],
-    [berlin, paris, home, cabin].filter((other) => other !== own),
+    [berlin, paris, home, cabin].filter((other) => other !== local),
   );
   for (const [{ mac }, endpoint] of observed) table.observe(macToHex(mac), endpoint, 0);
   return { table, endpointOf: ({ mac }, now_ms = 1_000) => table.endpointOf(macToHex(mac), now_ms) };

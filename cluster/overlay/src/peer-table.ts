@@ -37,8 +37,8 @@ export class PeerTable {
   private readonly port: number;
 
   /** @param port the UDP port of the tunnel */
-  constructor(own: Peer, port: number) {
-    this.isBehindNat = own.host === undefined;
+  constructor(local: Peer, port: number) {
+    this.isBehindNat = local.host === undefined;
     this.port = port;
   }
 
@@ -72,9 +72,9 @@ export class PeerTable {
   /** Returns the keepalives to send. They announce this host's endpoint to each peer and keep NAT mappings open. */
   keepalives(now_ms: number): { target: string; endpoint: Endpoint }[] {
     return [...this.hosts].flatMap(([target, { address }]) => {
-      const own = this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
+      const local = this.isBehindNat && address !== undefined ? { address, port: this.port } : undefined;
       const endpoint = this.endpointOf(target, now_ms);
-      const endpoints = [own, endpoint?.address === own?.address ? undefined : endpoint];
+      const endpoints = [local, endpoint?.address === local?.address ? undefined : endpoint];
       return endpoints.flatMap((endpoint) => (endpoint ? [{ target, endpoint }] : []));
     });
   }

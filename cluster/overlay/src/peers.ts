@@ -5,7 +5,7 @@ import { beforeFirst, familyOf, formatCidr, parseCidr } from "@flotilla/base";
 export interface Peer {
   /** The host's pod CIDR, such as 10.244.1.0/24. */
   pods: string;
-  /** The first address of the pod CIDR, which is never given to a pod. It is assigned to the host's overlay interface. */
+  /** The first address of the pod CIDR, which is never allocated to a pod. It is assigned to the host's overlay interface. */
   gateway: string;
   /** The overlay interface's MAC address. It is derived from the gateway, so hosts don't need to exchange it. */
   mac: string;
@@ -18,9 +18,9 @@ export interface Peer {
  * address as its InternalIP, with the kubelet flag --node-ip-in-pod-network.
  */
 export function peerOf({ spec, status }: Node): Peer | undefined {
-  const range = (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).find((cidr) => familyOf(cidr) === "IPv4");
+  const podCidr = (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).find((cidr) => familyOf(cidr) === "IPv4");
   const host = status?.addresses?.find(({ type, address }) => type === "InternalIP" && familyOf(address) === "IPv4")?.address;
-  const parsed = range === undefined ? undefined : parseCidr(range);
+  const parsed = podCidr === undefined ? undefined : parseCidr(podCidr);
   if (!parsed || !host) return undefined;
   const pods = formatCidr(parsed);
   const gateway = beforeFirst(pods, "/");
@@ -39,7 +39,7 @@ export const peersOf = (nodes: readonly Node[], self: string): Peer[] =>
 
 /** The MAC address is 0a:58 followed by the IPv4 address, as for pods. */
 const macOf = (address: string): string =>
-  ["0a", "58", ...address.split(".").map((part) => Number(part).toString(16).padStart(2, "0"))].join(":");
+  ["0a", "58", ...address.split(".").map((octet) => Number(octet).toString(16).padStart(2, "0"))].join(":");
 
 const same = (a: Peer, b: Peer): boolean => a.pods === b.pods && a.host === b.host;
 

@@ -11,8 +11,8 @@ const ROOT = "/sys/fs/cgroup";
 const SHARES = 1024;
 const WEIGHT = 100;
 /**
- * The CPU weight of a whole cluster, relative to one regular process. With a higher weight, a cluster that starts hundreds of containers
- * starves the user's own processes: with a weight of 2, `kubectl get` takes twice as long.
+ * The CPU weight of an entire cluster, relative to one regular process. With a higher weight, a cluster that starts hundreds of containers
+ * starves the user's processes: with a weight of 2, `kubectl get` takes twice as long.
  */
 export const CLUSTER_WEIGHT = 1;
 /**
@@ -37,7 +37,7 @@ export function setCgroupWeight(parent: string, processes: number, root = ROOT):
       writeFileSync(join(root, "cpu", parent, "cpu.shares"), String(SHARES * processes));
     }
   } catch {
-    // Without root the cgroups can't be written. The containers have no group of their own then, so nothing is lost.
+    // Without root, cgroups aren't writable. Containers then have no cgroups either, so the weight doesn't matter.
   }
 }
 
@@ -66,9 +66,9 @@ export function cgroupProcesses(parent: string, root = ROOT): ProcessId[] {
 
 function pidsBelow(dir: string): number[] {
   try {
-    const inside = readdirSync(dir, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-    const own = readFileSync(join(dir, "cgroup.procs"), "utf8").split("\n").filter(Boolean).map(Number);
-    return [...own, ...inside.flatMap(({ name }) => pidsBelow(join(dir, name)))];
+    const children = readdirSync(dir, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    const pids = readFileSync(join(dir, "cgroup.procs"), "utf8").split("\n").filter(Boolean).map(Number);
+    return [...pids, ...children.flatMap(({ name }) => pidsBelow(join(dir, name)))];
   } catch (error) {
     // The cgroup was removed in the meantime, belongs to another user, or is a threaded one, whose processes its parent lists.
     if (hasErrorCode(error, "ENOENT", "ENODEV", "EACCES", "ENOTSUP")) return [];

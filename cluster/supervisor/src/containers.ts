@@ -4,7 +4,7 @@ import { Channel } from "@flotilla/rpc";
 import { RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 import { loggedComponents } from "./logs.ts";
 
-/** A container with one of the cluster's own components, such as etcd. */
+/** A container that runs a system component, such as etcd. */
 export interface SystemContainer {
   component: string;
   /** The container's restart count. */

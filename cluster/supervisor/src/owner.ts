@@ -29,8 +29,8 @@ export const isLabeled = (pid: number, directory: string): boolean =>
 
 /** Whether a process has its own record elsewhere, so that `recordFile` is only a copy, such as one in a backup of a running cluster. */
 export function hasOtherRecord(pid: number, recordFile: string): boolean {
-  const own = labelOf(pid);
-  return own !== undefined && existsSync(own) && !isSameFile(own, recordFile);
+  const label = labelOf(pid);
+  return label !== undefined && existsSync(label) && !isSameFile(label, recordFile);
 }
 
 /** Whether `path` resolves to our `directory` for a process. A cluster in a container may have the same path as one on the host. */

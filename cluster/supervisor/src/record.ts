@@ -11,7 +11,7 @@ export interface ProcessRecord extends ProcessId {
 const bootId = (): string =>
   unlessErrorCode(["ENOENT", "EACCES"], () => readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()) ?? "";
 
-/** Matches the start time of no process. */
+/** A start time that matches no process. */
 const NEVER = "";
 
 /**

@@ -19,9 +19,9 @@ export async function unmountForRemoval(dir: string, log: Logger): Promise<void>
   // A mount can hide others, which can only be unmounted after it.
   while (mounts.length > 0) {
     await unmount(mounts, log);
-    const left = mountsBelow(dir);
-    if (left.length >= mounts.length) throw new Error(`${left[0]} could not be unmounted, so ${dir} was not deleted`);
-    mounts = left;
+    const remaining = mountsBelow(dir);
+    if (remaining.length >= mounts.length) throw new Error(`${remaining[0]} could not be unmounted, so ${dir} was not deleted`);
+    mounts = remaining;
   }
 }
 

@@ -13,7 +13,7 @@ interface AuditEvent {
 }
 
 const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection"]);
-/** The User-Agent of the cluster's own components. */
+/** The User-Agent of Flotilla's system components. */
 const COMPONENT_USER_AGENT = "flotilla";
 
 /** Converts an audit log line to an event. Returns undefined for requests that the dashboard doesn't show. */

@@ -18,7 +18,7 @@ export interface Sources {
   recordObject(key: string, object: unknown): void;
   /** Whether a browser is connected or there was recent activity. */
   isWatched(): boolean;
-  /** Whether something has just happened. */
+  /** Whether a disruptive event, such as a fault, occurred in the last few seconds. */
   isEventful(): boolean;
   /** Start time of this flotillad in Unix milliseconds. Older events from sources with a history are ignored. */
   since_ms: number;

@@ -15,13 +15,13 @@ const ACTIONS: Record<string, ActRequest_Action> = {
 };
 
 /** Formats a command for this cluster as the user would type it. */
-export type FormatCommand = (...words: (string | undefined)[]) => string;
+export type FormatCommand = (...args: (string | undefined)[]) => string;
 
 export const commandFormatter =
   (cluster: () => string): FormatCommand =>
-  (...words) => {
+  (...args) => {
     const name = cluster() === DEFAULT_CLUSTER ? undefined : `--name ${cluster()}`;
-    return ["flotilla", ...words, name].filter(Boolean).join(" ");
+    return ["flotilla", ...args, name].filter(Boolean).join(" ");
   };
 
 export interface CommandBackend extends FaultBackend {

@@ -58,7 +58,7 @@ export class DashboardServer {
     this.address = { ...readAddress(this.file, deps.random), ...(port && { port }), ...(token && { token }) };
     this.externalUrl = options.url ? new URL(options.url).origin : undefined;
     this.access = new Authenticator(this.address.token, this.externalUrl);
-    this.observer = new Observer({ ...deps, files: (part) => segmentFiles(join(dir, "recording", part)) });
+    this.observer = new Observer({ ...deps, files: (stream) => segmentFiles(join(dir, "recording", stream)) });
   }
 
   /** Returns the login URL, with the permanent token or a single-use one. */

@@ -87,7 +87,7 @@ export function experimentRoutes({ clock, layout, install, formatCommand }: Expe
     },
     "DELETE experiment": async (): Promise<ActionReply> => {
       const found = running();
-      for (const note of found) signal(note.process, "SIGINT");
+      for (const record of found) signal(record.process, "SIGINT");
       return {
         command: "Ctrl+C",
         message: found.map(({ experiment }) => `${experiment} is healing its faults and exiting`).join(", ") || "no experiment is running",

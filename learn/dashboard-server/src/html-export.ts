@@ -6,7 +6,7 @@ import type { Excerpt } from "@flotilla/recording";
 
 /** Embeds an excerpt of a recording in the standalone dashboard from the build. Returns the HTML. */
 export async function exportHtml(assets: string, excerpt: Excerpt): Promise<string> {
-  const page = await readFile(join(assets, "recorded.html"), "utf8");
-  const packed = await promisify(gzip)(JSON.stringify(excerpt));
-  return page.replace("RECORDING", packed.toString("base64"));
+  const template = await readFile(join(assets, "recorded.html"), "utf8");
+  const compressed = await promisify(gzip)(JSON.stringify(excerpt));
+  return template.replace("RECORDING", compressed.toString("base64"));
 }

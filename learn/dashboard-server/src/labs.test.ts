@@ -17,7 +17,7 @@ const deps = {
   install: { node: process.execPath, dist: join(dir, "dist"), path: "/usr/bin:/bin" },
 };
 
-/** The server's end of a WebSocket. */
+/** The server side of a WebSocket. */
 class Socket extends EventEmitter {
   readonly sent: string[] = [];
   closed = false;
@@ -31,9 +31,9 @@ class Socket extends EventEmitter {
   }
 }
 
-function connect(language: string, program: string): Socket {
+function connect(language: string, script: string): Socket {
   mkdirSync(join(dir, "dist"), { recursive: true });
-  writeFileSync(join(dir, "dist/cli.mjs"), program);
+  writeFileSync(join(dir, "dist/cli.mjs"), script);
   const socket = new Socket();
   connectLabs(deps, socket as unknown as WebSocket, new URLSearchParams({ language }));
   return socket;

@@ -39,8 +39,8 @@ function textOf(line: string): string {
   if (typeof entry?.["log"] === "string") return textOf(entry["log"].trimEnd()); // Docker's json-file format
   if (typeof entry?.["msg"] !== "string") return plain;
   const { level, time, component, msg, ...fields } = entry;
-  const words = Object.entries(fields).map(([name, value]) => `${name}=${valueText(value)}`);
-  return [...(level === "info" ? [] : [`${level}:`]), msg, ...words].join(" ");
+  const pairs = Object.entries(fields).map(([name, value]) => `${name}=${valueText(value)}`);
+  return [...(level === "info" ? [] : [`${level}:`]), msg, ...pairs].join(" ");
 }
 
 /** Errors are logged with their stack, which would crowd out the other lines. */

@@ -20,7 +20,7 @@ export interface ObserverDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  files: (part: "frames" | "objects" | "events") => SegmentFiles;
+  files: (stream: "frames" | "objects" | "events") => SegmentFiles;
   /** Returns a multiplier for poll intervals while nothing happens. Simulated time may pass faster than real time. */
   pace?: () => number;
 }

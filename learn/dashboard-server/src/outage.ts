@@ -36,7 +36,7 @@ export class OutageDetector {
     };
   }
 
-  /** Checks whether an outage has start_ms. */
+  /** Checks whether an outage has started. */
   check(now: number): void {
     // Before the first success, the cluster may just be starting.
     if (this.since !== undefined || this.durations_ms.length === 0) return;

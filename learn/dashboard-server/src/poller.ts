@@ -49,7 +49,7 @@ export class Poller {
     return this.isEventful ? 1 : this.pace();
   }
 
-  /** Polls faster for a while, because something has happened in the cluster. */
+  /** Temporarily polls faster after an event in the cluster. */
   boost(): void {
     const wasIdle = !this.isWatched || this.intervalFactor > 1;
     this.boosted_ms = this.clock.monotonic();

@@ -16,7 +16,7 @@ export function segmentFiles(dir: string): SegmentFiles {
     // The disk is full. flotillad works without a recording, and logs when writes fail.
   }
   const plain = (start: number) => join(dir, `${start}.jsonl`);
-  const packed = (start: number) => `${plain(start)}.gz`;
+  const gzipPath = (start: number) => `${plain(start)}.gz`;
   return {
     list() {
       const sizes = new Map<number, number>();
@@ -29,21 +29,21 @@ export function segmentFiles(dir: string): SegmentFiles {
     append: (start, text) => appendFileSync(plain(start), text, { mode: 0o600 }),
     async pack(start) {
       const text = await readFile(plain(start)).catch(undefinedIfMissing);
-      if (!text) return statSync(packed(start)).size;
-      const small = await promisify(gzip)(text);
+      if (!text) return statSync(gzipPath(start)).size;
+      const compressed = await promisify(gzip)(text);
       // The compressed file is renamed into place atomically. If flotillad crashes before the removal, both exist with the same contents.
-      await writeFile(`${packed(start)}.new`, small, { mode: 0o600 });
-      await rename(`${packed(start)}.new`, packed(start));
+      await writeFile(`${gzipPath(start)}.new`, compressed, { mode: 0o600 });
+      await rename(`${gzipPath(start)}.new`, gzipPath(start));
       await rm(plain(start));
-      return small.length;
+      return compressed.length;
     },
     async read(start) {
       const text = await readFile(plain(start), "utf8").catch(undefinedIfMissing);
-      return text ?? (await promisify(gunzip)(await readFile(packed(start)))).toString("utf8");
+      return text ?? (await promisify(gunzip)(await readFile(gzipPath(start)))).toString("utf8");
     },
     remove(start) {
       rmSync(plain(start), { force: true });
-      rmSync(packed(start), { force: true });
+      rmSync(gzipPath(start), { force: true });
     },
   };
 }

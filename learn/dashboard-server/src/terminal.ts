@@ -72,15 +72,15 @@ function parseSize(text: string): { columns: number; rows: number } | undefined 
 function commandOf({ daemon, layout, install }: TerminalDeps, query: URLSearchParams): Command {
   const { homedir, shell } = userInfo();
   const host = hostEnvironment(layout, install);
-  const [machine, pod, container] = ["machine", "pod", "container"].map((name) => query.get(name));
-  if (machine) {
-    const { argv, shell, env, workdir } = daemon.enter(machine);
+  const [node, pod, container] = ["machine", "pod", "container"].map((name) => query.get(name));
+  if (node) {
+    const { argv, shell, env, workdir } = daemon.enter(node);
     return { argv: [...argv, shell], cwd: workdir, env: { ...env, HOME: homedir, PATH: install.path } };
   }
   if (pod) {
     const [namespace = "", name = ""] = pod.split("/");
-    const of = container ? [`--container=${container}`] : [];
-    const argv = ["kubectl", "exec", "-it", `--namespace=${namespace}`, ...of, `pod/${name}`, "--", "sh", "-c", POD_SHELL];
+    const containerFlag = container ? [`--container=${container}`] : [];
+    const argv = ["kubectl", "exec", "-it", `--namespace=${namespace}`, ...containerFlag, `pod/${name}`, "--", "sh", "-c", POD_SHELL];
     return { argv, cwd: homedir, env: host };
   }
   return { argv: [shell && existsSync(shell) ? shell : "/bin/sh"], cwd: homedir, env: host };

@@ -10,10 +10,10 @@ const dir = mkdtempSync(join(tmpdir(), "flotilla-why-"));
 after(() => rmSync(dir, { recursive: true }));
 
 /** Requests an explanation, with this script as `flotilla`. */
-function explain(program: string, query: Record<string, string>): Promise<unknown> {
+function explain(script: string, query: Record<string, string>): Promise<unknown> {
   const install = { node: process.execPath, dist: join(dir, "dist"), path: "/usr/bin:/bin" };
   mkdirSync(install.dist, { recursive: true });
-  writeFileSync(join(install.dist, "cli.mjs"), program);
+  writeFileSync(join(install.dist, "cli.mjs"), script);
   return whyRoutes({ layout: clusterLayout(join(dir, "test")), install })["GET why"](new URLSearchParams(query), undefined, "");
 }
 

@@ -12,9 +12,9 @@ export function whyRoutes({ layout, install }: { layout: Layout; install: Instal
     "GET why": async (query): Promise<Explanation[]> => {
       const [type, name, namespace] = ["type", "name", "namespace"].map((field) => query.get(field) ?? "") as [string, string, string];
       const object = type && name ? [kindOf(type), name] : [];
-      const words = ["why", "-o", "json", ...(namespace ? ["--namespace", namespace] : []), "--", ...object];
+      const args = ["why", "-o", "json", ...(namespace ? ["--namespace", namespace] : []), "--", ...object];
       try {
-        return JSON.parse(await run([cliWrapper(layout, install), ...words], { env: hostEnvironment(layout, install) }));
+        return JSON.parse(await run([cliWrapper(layout, install), ...args], { env: hostEnvironment(layout, install) }));
       } catch (error) {
         throw error instanceof CommandError ? new UsageError(error.printed || error.message) : error;
       }

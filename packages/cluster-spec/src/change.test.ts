@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { type ChangeRequest, planChange } from "./change.ts";
 import { parseClusterFile } from "./cluster-file.ts";
 import { DEFAULT_NETWORK } from "./network.ts";
-import { type ClusterSpec, machinesOf, plainMachines } from "./spec.ts";
+import { type ClusterSpec, defaultNodes, nodesOf } from "./spec.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
-  machines: plainMachines(3, 2),
+  machines: defaultNodes(3, 2),
   runtime: "process",
   failover: "default",
   apiPort: 6443,
@@ -40,7 +40,7 @@ for (const [request, refused, workers, leaving] of COUNTS) {
   test(`a second up with ${JSON.stringify(request)}`, () => {
     const plan = change(request);
     assert.deepEqual(plan.refused, refused);
-    const names = machinesOf(plan.spec).flatMap(({ role, name }) => (role === "worker" ? [name] : []));
+    const names = nodesOf(plan.spec).flatMap(({ role, name }) => (role === "worker" ? [name] : []));
     assert.equal(names.join(" "), workers);
     assert.equal(plan.leaving.join(" "), leaving);
   });
@@ -67,7 +67,7 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
   assert.deepEqual(plan.refused, []);
   assert.deepEqual(plan.leaving, ["worker1"]);
   assert.deepEqual(
-    machinesOf(plan.spec)
+    nodesOf(plan.spec)
       .slice(3)
       .map(({ name, address, kubeletFlags }) => [name, address, kubeletFlags]),
     [

@@ -3,7 +3,7 @@ import type { ClusterFile } from "./cluster-file.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
 import { familiesOf } from "./network.ts";
 import type { GrpcTransport } from "./spec.ts";
-import { type CloudSpec, type ClusterSpec, controlPlanesOf, type MachineSpec, type Runtime, withMachine, workersOf } from "./spec.ts";
+import { type CloudSpec, type ClusterSpec, controlPlanesOf, type MachineSpec, type Runtime, withNode, workersOf } from "./spec.ts";
 
 /** The settings requested by `flotilla up`. A field is undefined if neither the command line nor the cluster file sets it. */
 export interface ChangeRequest {
@@ -53,25 +53,25 @@ export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[
 export function planChange(before: ClusterSpec, request: ChangeRequest): Change {
   const { file } = request;
   const refused: string[] = [];
-  const fixed = (what: string, was: unknown, want: unknown) => {
+  const immutable = (what: string, was: unknown, want: unknown) => {
     if (want !== undefined && was !== want) refused.push(`${what} is ${was} and cannot become ${want}`);
   };
-  fixed("--control-planes", controlPlanesOf(before).length, request.controlPlanes);
-  fixed("--runtime", before.runtime, request.runtime);
-  fixed("runtime", before.runtime, file?.runtime);
-  fixed("--etcd-program", before.etcd?.program ?? "not set", request.etcdProgram);
-  fixed("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
+  immutable("--control-planes", controlPlanesOf(before).length, request.controlPlanes);
+  immutable("--runtime", before.runtime, request.runtime);
+  immutable("runtime", before.runtime, file?.runtime);
+  immutable("--etcd-program", before.etcd?.program ?? "not set", request.etcdProgram);
+  immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
   if (before.federation && request.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
   if (request.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
   const zones = (cloud: CloudSpec | undefined) => cloud?.zones.join(",") ?? "not set";
-  fixed("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
+  immutable("--cloud", zones(before.cloud), request.cloud && zones(request.cloud));
   const families = familiesOf(before.network);
-  fixed("networking.ipFamily", families.length > 1 ? "dual" : families[0]!.toLowerCase(), file?.network.ipFamily);
+  immutable("networking.ipFamily", families.length > 1 ? "dual" : families[0]!.toLowerCase(), file?.network.ipFamily);
   for (const field of ["podSubnet", "serviceSubnet"] as const) {
-    fixed(`networking.${field}`, before.network[field], file?.network[field]);
-    if (before.network.ipv6) fixed(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
+    immutable(`networking.${field}`, before.network[field], file?.network[field]);
+    if (before.network.ipv6) immutable(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
   }
-  const named = file?.machines ? matchMachines(before, file.machines, refused) : { machines: before.machines, leaving: [] };
+  const named = file?.machines ? matchNodes(before, file.machines, refused) : { machines: before.machines, leaving: [] };
   const isResized = request.workers !== undefined && !before.federation;
   const { machines, leaving } = isResized ? resize(before.machines, request.workers!) : named;
   const spec: ClusterSpec = {
@@ -89,23 +89,23 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
 export function resize(machines: readonly MachineSpec[], workers: number): { machines: MachineSpec[]; leaving: string[] } {
   const present = machines.filter(({ role, madeByCloud }) => role === "worker" && !madeByCloud);
   let grown = [...machines];
-  for (let count = present.length; count < workers; count++) grown = withMachine(grown, "worker");
+  for (let count = present.length; count < workers; count++) grown = withNode(grown, "worker");
   return { machines: grown, leaving: present.slice(workers).map(({ name }) => name) };
 }
 
 /** Applies the file's node settings to existing nodes, matched by name. Their addresses don't change. */
-function matchMachines(
+function matchNodes(
   before: ClusterSpec,
-  wanted: readonly MachineSpec[],
+  desired: readonly MachineSpec[],
   refused: string[],
 ): { machines: MachineSpec[]; leaving: string[] } {
   const names = (list: readonly MachineSpec[]) => list.map(({ name }) => name).join(", ");
   const planes = controlPlanesOf(before);
-  const wantedPlanes = wanted.filter(({ role }) => role === "control-plane");
-  if (names(planes) !== names(wantedPlanes)) {
-    refused.push(`nodes: the control planes are ${names(planes)} and cannot become ${names(wantedPlanes)}`);
+  const desiredPlanes = desired.filter(({ role }) => role === "control-plane");
+  if (names(planes) !== names(desiredPlanes)) {
+    refused.push(`nodes: the control planes are ${names(planes)} and cannot become ${names(desiredPlanes)}`);
   }
-  const byName = new Map(wanted.map((machine) => [machine.name, machine]));
+  const byName = new Map(desired.map((node) => [node.name, node]));
   let machines = before.machines.map((old): MachineSpec => {
     const now = byName.get(old.name);
     byName.delete(old.name);
@@ -119,7 +119,7 @@ function matchMachines(
     }
     return { ...now, address: old.address };
   });
-  for (const { address: _, role, ...more } of byName.values()) if (role === "worker") machines = withMachine(machines, role, more);
-  const kept = new Set(wanted.map(({ name }) => name));
+  for (const { address: _, role, ...more } of byName.values()) if (role === "worker") machines = withNode(machines, role, more);
+  const kept = new Set(desired.map(({ name }) => name));
   return { machines, leaving: workersOf(before).flatMap(({ name, madeByCloud }) => (kept.has(name) || madeByCloud ? [] : [name])) };
 }

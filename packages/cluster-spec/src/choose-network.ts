@@ -1,5 +1,5 @@
 import { parseCidr, rangesOverlap } from "@flotilla/base";
-import { ipv6MachineSubnet, ipv6RangesFor, type Network, type Ranges } from "./network.ts";
+import { ipv6NodeSubnet, ipv6RangesFor, type Network, type Ranges } from "./network.ts";
 
 const span = (first: number, last: number, step = 1): number[] =>
   Array.from({ length: Math.floor((last - first) / step) + 1 }, (_, i) => first + i * step);
@@ -34,7 +34,7 @@ export interface NetworkOptions extends Partial<Ranges> {
 
 /** Returns the CIDRs that a candidate implies: the candidate, the IPv6 CIDR with the same digits, or both. */
 function usedRanges(field: SubnetField, candidate: string, ipFamily: NonNullable<NetworkOptions["ipFamily"]>): string[] {
-  if (field === "machineSubnet") return ipFamily === "ipv4" ? [candidate] : [candidate, ipv6MachineSubnet(candidate)];
+  if (field === "machineSubnet") return ipFamily === "ipv4" ? [candidate] : [candidate, ipv6NodeSubnet(candidate)];
   const ipv6 = ipv6RangesFor({ podSubnet: candidate, serviceSubnet: candidate })[field];
   return { ipv4: [candidate], ipv6: [ipv6], dual: [candidate, ipv6] }[ipFamily];
 }

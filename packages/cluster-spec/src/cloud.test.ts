@@ -4,7 +4,7 @@ import { planChange } from "./change.ts";
 import { cloudOf } from "./cloud.ts";
 import { parseClusterFile } from "./cluster-file.ts";
 import { DEFAULT_NETWORK } from "./network.ts";
-import { type ClusterSpec, plainMachines, withMachine } from "./spec.ts";
+import { type ClusterSpec, defaultNodes, withNode } from "./spec.ts";
 
 const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
@@ -30,7 +30,7 @@ test("a cluster's cloud is immutable, and cloud-created nodes don't count as wor
     network: DEFAULT_NETWORK,
     flags: {},
     cloud: cloudOf({}),
-    machines: withMachine(plainMachines(1, 2), "worker", { name: "pool-x", madeByCloud: true }),
+    machines: withNode(defaultNodes(1, 2), "worker", { name: "pool-x", madeByCloud: true }),
   };
   assert.deepEqual(planChange(spec, { flags: [], cloud: cloudOf({ zones: ["b"] }) }).refused, [
     "--cloud is eu-1a,eu-1b,eu-1c and cannot become b",

@@ -22,8 +22,8 @@ export interface CloudDoc {
  * @throws SpecError
  */
 export function cloudOf({ region, zones = DEFAULT_ZONES, nodeGroups }: Partial<CloudSpec>): CloudSpec {
-  const wrong = zones.find((zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i);
-  if (wrong !== undefined) throw new SpecError(`--cloud: "${wrong}" is not a valid zone name; use distinct names such as eu-1a,eu-1b`);
+  const invalid = zones.find((zone, i) => !/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/.test(zone) || zones.indexOf(zone) !== i);
+  if (invalid !== undefined) throw new SpecError(`--cloud: "${invalid}" is not a valid zone name; use distinct names such as eu-1a,eu-1b`);
   return { region: region ?? /^(.*\d)[a-z]$/.exec(zones[0]!)?.[1] ?? "region-1", zones, nodeGroups: nodeGroups ?? DEFAULT_GROUPS };
 }
 

@@ -74,7 +74,7 @@ const FAULTS: [string, RegExp][] = [
   [`${HEAD}networking: {podSubnet: 10.1.2.3/16}`, /networking\.podSubnet: .*beginning at its first address/],
 ];
 for (const [text, message] of FAULTS) {
-  test(`refused: ${JSON.stringify(text.replace(HEAD, "")).slice(0, 70)}`, () => {
+  test(`rejects ${JSON.stringify(text.replace(HEAD, "")).slice(0, 70)}`, () => {
     assert.throws(() => parseClusterFile(text, "/"), message);
   });
 }

@@ -8,10 +8,10 @@ import { familyOf, type IpFamily } from "@flotilla/base";
 import type { NetworkOptions } from "./choose-network.ts";
 import { type CloudDoc, cloudFrom } from "./cloud.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
-import { DEFAULT_NETWORK, ipv6MachineSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
+import { DEFAULT_NETWORK, ipv6NodeSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
 import { CLUSTER_SCHEMA } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
-import { type CloudSpec, type MachineSpec, type PortMapping, type Runtime, SpecError, withMachine } from "./spec.ts";
+import { type CloudSpec, type MachineSpec, type PortMapping, type Runtime, SpecError, withNode } from "./spec.ts";
 
 /** A cluster file with defaults filled in. A field is undefined if the file doesn't mention it and a flag may still set it. */
 export interface ClusterFile {
@@ -94,7 +94,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
     network: networkOf(networking, errors),
     flags: flagsOf(doc, errors),
-    machines: doc.nodes && machinesFrom(doc.nodes, host, errors),
+    machines: doc.nodes && nodesFrom(doc.nodes, host, errors),
   };
 }
 
@@ -103,23 +103,23 @@ const BITS = { IPv4: { podSubnet: 8, serviceSubnet: 4 }, IPv6: { podSubnet: 72, 
 
 /** Parses the CIDRs. In a dual-stack cluster, a field may have one per IP family, separated by a comma, as in kind. */
 function networkOf({ ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>, errors: FieldErrors): NetworkOptions {
-  const given: NetworkOptions = { ...(ipFamily ? { ipFamily } : {}) };
+  const specified: NetworkOptions = { ...(ipFamily ? { ipFamily } : {}) };
   for (const field of ["serviceSubnet", "podSubnet"] as const) {
     for (const cidr of texts[field]?.split(",") ?? []) {
       const family = familyOf(cidr);
-      if (family === (ipFamily === "ipv6" ? "IPv6" : "IPv4")) given[field] = cidr;
-      else if (ipFamily === "dual") given.ipv6 = { ...given.ipv6, [field]: cidr };
+      if (family === (ipFamily === "ipv6" ? "IPv6" : "IPv4")) specified[field] = cidr;
+      else if (ipFamily === "dual") specified.ipv6 = { ...specified.ipv6, [field]: cidr };
       else errors.invalid(`networking.${field}`, cidr, `${family} ranges need ipFamily: dual or ${family.toLowerCase()}`);
     }
   }
   if (ipFamily === "ipv6") {
-    validateRanges("IPv6", { ...ipv6RangesFor(DEFAULT_NETWORK), ...given }, [ipv6MachineSubnet(DEFAULT_NETWORK.machineSubnet)], errors);
-    return given;
+    validateRanges("IPv6", { ...ipv6RangesFor(DEFAULT_NETWORK), ...specified }, [ipv6NodeSubnet(DEFAULT_NETWORK.machineSubnet)], errors);
+    return specified;
   }
-  const ipv4 = { ...DEFAULT_NETWORK, ...given };
+  const ipv4 = { ...DEFAULT_NETWORK, ...specified };
   validateRanges("IPv4", ipv4, [ipv4.machineSubnet], errors);
-  if (ipFamily === "dual") validateRanges("IPv6", { ...ipv6RangesFor(ipv4), ...given.ipv6 }, [], errors);
-  return given;
+  if (ipFamily === "dual") validateRanges("IPv6", { ...ipv6RangesFor(ipv4), ...specified.ipv6 }, [], errors);
+  return specified;
 }
 
 function validateRanges(family: IpFamily, ranges: Ranges, others: readonly string[], errors: FieldErrors): void {
@@ -131,11 +131,11 @@ function validateRanges(family: IpFamily, ranges: Ranges, others: readonly strin
 }
 
 function flagsOf({ flags = {}, featureGates }: ClusterDoc, errors: FieldErrors): ComponentFlags {
-  const given = COMPONENT_NAMES.flatMap((name) => {
+  const specified = COMPONENT_NAMES.flatMap((name) => {
     const { field } = COMPONENTS[name];
     return flags[field] ? [[name, flagValues(flags[field], `flags.${field}`, COMPONENTS[name].owned, errors)] as const] : [];
   });
-  return withGates(Object.fromEntries(given), featureGates ?? {});
+  return withGates(Object.fromEntries(specified), featureGates ?? {});
 }
 
 /** Sets the feature gates on every component except etcd, which has no such flag. */
@@ -157,7 +157,7 @@ function flagValues(values: Record<string, unknown>, path: string, owned: Record
   );
 }
 
-function machinesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): MachineSpec[] {
+function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): MachineSpec[] {
   const names = new Set<string>();
   const hostPorts = new Set<number>();
   const described = nodes.map((node, i) => {
@@ -173,12 +173,12 @@ function machinesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors
   if (!nodes.some(({ role }) => role === "control-plane")) errors.required("nodes", "one must have the role control-plane");
   // Generated names must differ from all names in the file, including those of later nodes.
   const ordered = [...described.filter(({ role }) => role === "control-plane"), ...described.filter(({ role }) => role === "worker")];
-  const machines: MachineSpec[] = [];
+  const specs: MachineSpec[] = [];
   for (const { role, more } of ordered) {
     const others = [...names].filter((name) => name !== more.name).map((name) => ({ name, role, address: "" }));
-    machines.push(withMachine([...others, ...machines], role, more).at(-1)!);
+    specs.push(withNode([...others, ...specs], role, more).at(-1)!);
   }
-  return machines;
+  return specs;
 }
 
 function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors): Partial<MachineSpec> {

@@ -72,9 +72,9 @@ export const COMPONENT_NAMES = Object.keys(COMPONENTS) as ComponentName[];
 const APPENDED = new Set(["node-labels", "enable-admission-plugins"]);
 
 /** Adds the user's flags to `args`, overriding flags with the same name. Each argument has the form --name=value. */
-export function withFlags(args: readonly string[], ...given: (FlagValues | undefined)[]): string[] {
+export function withFlags(args: readonly string[], ...overrides: (FlagValues | undefined)[]): string[] {
   const flags = new Map(args.map((arg) => [arg.slice(2, arg.indexOf("=")), arg.slice(arg.indexOf("=") + 1)]));
-  for (const [name, value] of given.flatMap((values) => Object.entries(values ?? {}))) {
+  for (const [name, value] of overrides.flatMap((values) => Object.entries(values ?? {}))) {
     const before = flags.get(name);
     flags.set(name, APPENDED.has(name) && before ? `${before},${value}` : value);
   }

@@ -5,7 +5,7 @@ export { CLOUD_PORTS, cloudAddress, cloudOf } from "./cloud.ts";
 export { parseClusterFile } from "./cluster-file.ts";
 export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
 export { bundleOf, componentCommand, componentEnv, type Install, installDirsOf, nodeCommand } from "./install.ts";
-export { clusterLayout, type Layout, type MachineLayout, machineDirs } from "./layout.ts";
+export { clusterLayout, type Layout, type NodeLayout, nodeDirs } from "./layout.ts";
 export { loadBalancerAddresses, loadBalancerRanges, localAddressCommands } from "./load-balancer-addresses.ts";
 export {
   addressesOf,
@@ -14,7 +14,7 @@ export {
   familiesOf,
   gatewayOf,
   hostAddressOf,
-  ipv6MachineSubnet,
+  ipv6NodeSubnet,
   ipv6Of,
   isIPv6Only,
   type Network,
@@ -25,18 +25,18 @@ export {
   type ClusterSpec,
   controlPlanesOf,
   DNS_DOMAIN,
+  defaultNodes,
   describeSpec,
   dnsAddress,
   inSubnet,
   type MachineSpec,
-  machinesOf,
   nodeAddress,
+  nodesOf,
   type PortMapping,
-  plainMachines,
   readSpec,
   SpecError,
   type UpstreamEtcd,
   validateSpec,
-  withMachine,
+  withNode,
   workersOf,
 } from "./spec.ts";

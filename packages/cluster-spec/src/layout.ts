@@ -34,10 +34,10 @@ export interface Layout {
   images: string;
   logs: string;
   adminKubeconfig: string;
-  machine(name: string): MachineLayout;
+  machine(name: string): NodeLayout;
 }
 
-export interface MachineLayout {
+export interface NodeLayout {
   root: string;
   kubernetes: string;
   manifests: string;
@@ -85,11 +85,11 @@ export function clusterLayout(state: string): Layout {
     images: join(state, "images"),
     logs: join(state, "logs"),
     adminKubeconfig: join(state, "admin.conf"),
-    machine: (name) => machineLayout(join(state, "machines", name)),
+    machine: (name) => nodeLayout(join(state, "machines", name)),
   };
 }
 
-function machineLayout(root: string): MachineLayout {
+function nodeLayout(root: string): NodeLayout {
   const kubernetes = join(root, "etc/kubernetes");
   return {
     root,
@@ -107,7 +107,7 @@ function machineLayout(root: string): MachineLayout {
   };
 }
 
-export function machineDirs(layout: MachineLayout): string[] {
+export function nodeDirs(layout: NodeLayout): string[] {
   const { manifests, pki, cniConf, etcdData, kubelet, cri, podLogs, run } = layout;
   return [manifests, join(pki, "etcd"), cniConf, etcdData, join(kubelet, "pki"), cri, podLogs, run];
 }

@@ -36,7 +36,7 @@ export const rangesOf = ({ podSubnet, serviceSubnet, ipv6 }: Network, family: Ip
 export const allRangesOf = (network: Network): string[] => [
   ...rangesOf(network, "IPv4"),
   network.machineSubnet,
-  ...(familiesOf(network).includes("IPv6") ? [...rangesOf(network, "IPv6"), ipv6MachineSubnet(network.machineSubnet)] : []),
+  ...(familiesOf(network).includes("IPv6") ? [...rangesOf(network, "IPv6"), ipv6NodeSubnet(network.machineSubnet)] : []),
 ];
 
 /** Returns the pod or Service CIDRs, comma-separated as in component flags. */
@@ -69,7 +69,7 @@ export function ipv6Of(address: string): string {
 }
 
 /** The IPv6 counterpart of a node subnet: fd00:172:30::/64. */
-export const ipv6MachineSubnet = (machineSubnet: string): string => `${ipv6Of(addressIn(machineSubnet, 0))}/64`;
+export const ipv6NodeSubnet = (machineSubnet: string): string => `${ipv6Of(addressIn(machineSubnet, 0))}/64`;
 
 /**
  * Maps IPv4 CIDRs to IPv6 CIDRs with the same digits, as in kind: 10.244.0.0/16 and fd00:10:244::/56. Clusters with disjoint IPv4 CIDRs

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addressesOf, DEFAULT_NETWORK, type Network } from "./network.ts";
-import { apiServiceAddress, type ClusterSpec, dnsAddress, machinesOf, plainMachines, readSpec, validateSpec, withMachine } from "./spec.ts";
+import { apiServiceAddress, type ClusterSpec, defaultNodes, dnsAddress, nodesOf, readSpec, validateSpec, withNode } from "./spec.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
-  machines: plainMachines(3, 2),
+  machines: defaultNodes(3, 2),
   runtime: "process",
   failover: "default",
   apiPort: 6443,
@@ -17,7 +17,7 @@ const SPEC: ClusterSpec = {
 
 test("nodes get sequential names and addresses; a new one takes the first free ones", () => {
   assert.deepEqual(
-    machinesOf(SPEC).map((m) => `${m.name} ${m.role} ${m.address}`),
+    nodesOf(SPEC).map((m) => `${m.name} ${m.role} ${m.address}`),
     [
       "cp1 control-plane 172.30.0.11",
       "cp2 control-plane 172.30.0.12",
@@ -27,7 +27,7 @@ test("nodes get sequential names and addresses; a new one takes the first free o
     ],
   );
   const without = SPEC.machines.filter(({ name }) => name !== "worker1");
-  assert.deepEqual(withMachine(without, "worker").at(-1), { name: "worker1", role: "worker", address: "172.30.0.21" });
+  assert.deepEqual(withNode(without, "worker").at(-1), { name: "worker1", role: "worker", address: "172.30.0.21" });
 });
 
 test("system Services have fixed offsets in the Service CIDR", () => {
@@ -56,7 +56,7 @@ for (const [name, message] of [
   ["a-", /--name "a-"/],
   ["a".repeat(33), /--name/],
 ] as const) {
-  test(`refused name: ${name}`, () => assert.throws(() => validateSpec({ ...SPEC, name }), message));
+  test(`rejects the name ${name}`, () => assert.throws(() => validateSpec({ ...SPEC, name }), message));
 }
 
 for (const [controlPlanes, workers, message] of [
@@ -64,5 +64,6 @@ for (const [controlPlanes, workers, message] of [
   [8, 1, /--control-planes 8/],
   [1, -1, /--workers -1/],
 ] as const) {
-  test(`refused: ${controlPlanes} and ${workers}`, () => assert.throws(() => plainMachines(controlPlanes, workers), message));
+  test(`rejects ${controlPlanes} control plane nodes and ${workers} workers`, () =>
+    assert.throws(() => defaultNodes(controlPlanes, workers), message));
 }

@@ -11,12 +11,12 @@ export interface ClusterSpec {
   name: string;
   /** Control plane nodes first, then workers in the order in which they joined. */
   machines: MachineSpec[];
-  /** Runs pods that name no RuntimeClass. The control plane's own components are always plain processes. */
+  /** The runtime for pods without a RuntimeClass. Control plane components always run as plain processes. */
   runtime: Runtime;
   failover: "default" | "fast";
-  /** What carries the gRPC calls of etcd and flotilla.api.v1. By default "builtin". */
+  /** The gRPC transport for etcd and flotilla.api.v1. Defaults to "builtin". */
   grpcTransport?: GrpcTransport;
-  /** Port of 127.0.0.1 on which the host reaches the API servers. */
+  /** The port on 127.0.0.1 at which the host connects to the API servers. */
   apiPort: number;
   /** Port of the Service proxy on 127.0.0.1. Undefined until a free one is found. */
   servicesPort?: number;
@@ -90,7 +90,7 @@ const CONTROL_PLANES_MAX = 7;
 /** Workers have the addresses .21 to .199 of the node subnet. */
 const WORKERS_MAX = 179;
 
-/** @throws SpecError that names the wrong flag and the values it allows */
+/** @throws SpecError that names the invalid flag and its allowed values */
 export function validateSpec(spec: ClusterSpec): void {
   if (!/^[a-z0-9]([-a-z0-9]{0,30}[a-z0-9])?$/.test(spec.name)) {
     throw new SpecError(
@@ -116,7 +116,7 @@ export const apiServiceAddress = (spec: ClusterSpec): string => addressIn(spec.n
 export const dnsAddress = (spec: ClusterSpec): string => addressIn(spec.network.serviceSubnet, 10);
 
 /** The node's primary InternalIP. */
-export const nodeAddress = (spec: ClusterSpec, machine: MachineSpec): string => addressesOf(spec.network, machine.address)[0]!;
+export const nodeAddress = (spec: ClusterSpec, node: MachineSpec): string => addressesOf(spec.network, node.address)[0]!;
 
 const FIRST: Record<Role, { prefix: string; octet: number }> = {
   "control-plane": { prefix: "cp", octet: 11 },
@@ -124,37 +124,37 @@ const FIRST: Record<Role, { prefix: string; octet: number }> = {
 };
 
 /** Adds a node with the first free address in the others' subnet and, unless `more` has one, the first free name. */
-export function withMachine(machines: readonly MachineSpec[], role: Role, more: Partial<MachineSpec> = {}): MachineSpec[] {
+export function withNode(nodes: readonly MachineSpec[], role: Role, more: Partial<MachineSpec> = {}): MachineSpec[] {
   const { prefix, octet } = FIRST[role];
-  const subnet = subnetOf(machines.find(({ address }) => address)?.address ?? DEFAULT_NETWORK.machineSubnet);
-  const taken = new Set(machines.flatMap((machine) => [machine.name, machine.address]));
+  const subnet = subnetOf(nodes.find(({ address }) => address)?.address ?? DEFAULT_NETWORK.machineSubnet);
+  const taken = new Set(nodes.flatMap((node) => [node.name, node.address]));
   const free = (make: (n: number) => string, first: number): string => {
     let n = first;
     while (taken.has(make(n))) n++;
     return make(n);
   };
   const name = more.name ?? free((n) => `${prefix}${n}`, 1);
-  return [...machines, { ...more, name, role, address: free((n) => `${subnet}${n}`, octet) }];
+  return [...nodes, { ...more, name, role, address: free((n) => `${subnet}${n}`, octet) }];
 }
 
 /** The prefix of a /24: "172.30.0." */
 const subnetOf = (address: string): string => address.slice(0, address.lastIndexOf(".") + 1);
 
 /** Moves nodes to another subnet, keeping the last octet of their addresses. */
-export const inSubnet = (machines: readonly MachineSpec[], subnet: string): MachineSpec[] =>
-  machines.map((machine) => ({ ...machine, address: subnetOf(subnet) + machine.address.slice(subnetOf(machine.address).length) }));
+export const inSubnet = (nodes: readonly MachineSpec[], subnet: string): MachineSpec[] =>
+  nodes.map((node) => ({ ...node, address: subnetOf(subnet) + node.address.slice(subnetOf(node.address).length) }));
 
 /**
  * Returns nodes with default settings, named cp1, cp2 … and worker1, worker2 …
  * @throws SpecError
  */
-export function plainMachines(controlPlanes: number, workers: number): MachineSpec[] {
+export function defaultNodes(controlPlanes: number, workers: number): MachineSpec[] {
   checkCounts(controlPlanes, workers);
   const roles: Role[] = [...Array<Role>(controlPlanes).fill("control-plane"), ...Array<Role>(workers).fill("worker")];
-  return roles.reduce<MachineSpec[]>((machines, role) => withMachine(machines, role), []);
+  return roles.reduce<MachineSpec[]>((nodes, role) => withNode(nodes, role), []);
 }
 
-export const machinesOf = (spec: ClusterSpec): MachineSpec[] => spec.machines;
+export const nodesOf = (spec: ClusterSpec): MachineSpec[] => spec.machines;
 export const controlPlanesOf = (spec: Pick<ClusterSpec, "machines">): MachineSpec[] =>
   spec.machines.filter(({ role }) => role === "control-plane");
 export const workersOf = (spec: ClusterSpec): MachineSpec[] => spec.machines.filter(({ role }) => role === "worker");
@@ -178,5 +178,5 @@ export function readSpec(stored: ClusterSpec | OldSpec): ClusterSpec {
   if ("machines" in stored)
     return stored.network.machineSubnet ? stored : { ...stored, network: { ...DEFAULT_NETWORK, ...stored.network } };
   const { controlPlanes, workers, ...rest } = stored;
-  return { ...rest, machines: plainMachines(controlPlanes, workers), network: DEFAULT_NETWORK, flags: {} };
+  return { ...rest, machines: defaultNodes(controlPlanes, workers), network: DEFAULT_NETWORK, flags: {} };
 }

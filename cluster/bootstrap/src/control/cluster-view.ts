@@ -31,7 +31,7 @@ export class ClusterView {
     return { nodes, pods: items, leaders };
   }
 
-  /** Returns the node of each component's leader, or "" if it has none. */
+  /** Returns the leader's node for each component, or "" if it has no leader. */
   async leaders(): Promise<Leaders> {
     const holder = async (name: string) => {
       const lease = await this.api.get(Leases, name, { namespace: "kube-system" }).catch(ignoreNotFound);
@@ -41,7 +41,7 @@ export class ClusterView {
     const [scheduler, manager, etcd] = await Promise.all([
       holder("kube-scheduler"),
       holder("kube-controller-manager"),
-      // The local etcd member may be the very component that is paused or killed. No leader is known then.
+      // The local etcd member may itself be paused or killed, in which case the leader is unknown.
       self ? etcdLeader(this.clock, addressOf(self)).catch(() => "") : "",
     ]);
     return { "kube-scheduler": scheduler, "kube-controller-manager": manager, etcd };

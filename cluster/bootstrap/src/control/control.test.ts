@@ -10,7 +10,7 @@ import type { Hosts } from "./hosts.ts";
 import { unreachableKubeletWarnings } from "./kubelet-ports.ts";
 import { linkTable } from "./link-rules.ts";
 import { RemoteFault } from "./remote-fault.ts";
-import { componentsOf, hostWarnings, machinesOf } from "./status.ts";
+import { componentsOf, hostWarnings, nodeStatusesOf } from "./status.ts";
 
 const flow = (from: string, to: string, toPorts: number[] = []) => ({ from, to, toPorts, fromPorts: [] });
 const addresses = new Map([
@@ -67,7 +67,7 @@ const pod = (labels: Record<string, string>, nodeName: string, ready: string): P
 test("the status of hosts and components comes from the API", () => {
   const nodes = [node("berlin", "True", { "node-role.kubernetes.io/control-plane": "" }), node("madrid", "Unknown")];
   assert.deepEqual(
-    machinesOf(nodes).map(({ name, role, address, state }) => [name, role, address, state]),
+    nodeStatusesOf(nodes).map(({ name, role, address, state }) => [name, role, address, state]),
     [
       ["berlin", "control-plane", "10.61.1.2", "running"],
       ["madrid", "worker", "10.61.2.2", "unreachable"],

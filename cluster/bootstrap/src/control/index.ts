@@ -3,4 +3,4 @@ export type { DashboardHandle, HostActor } from "./actor.ts";
 export { type Hosts, inHostMountNamespace } from "./hosts.ts";
 export { terminateLocal } from "./processes.ts";
 export { startControlServer } from "./server.ts";
-export { machinesOf } from "./status.ts";
+export { nodeStatusesOf } from "./status.ts";

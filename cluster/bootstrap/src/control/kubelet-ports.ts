@@ -2,7 +2,7 @@ import type { Node } from "@flotilla/api";
 import { joinHostPort } from "@flotilla/base";
 import { isTcpReachable } from "../tcp-probe.ts";
 import { addressOf } from "./hosts.ts";
-import { machinesOf } from "./status.ts";
+import { nodeStatusesOf } from "./status.ts";
 
 const DEFAULT_PORT = 10250;
 
@@ -10,7 +10,7 @@ const DEFAULT_PORT = 10250;
  * Returns a warning for each kubelet that this host's API server can't reach. Nodes that aren't Ready are skipped: they may be powered off.
  */
 export async function unreachableKubeletWarnings(nodes: readonly Node[]): Promise<string[]> {
-  const running = new Set(machinesOf(nodes).flatMap(({ name, state }) => (state === "running" ? [name] : [])));
+  const running = new Set(nodeStatusesOf(nodes).flatMap(({ name, state }) => (state === "running" ? [name] : [])));
   const warnings = nodes.map(async (node) => {
     const name = node.metadata.name!;
     const host = addressOf(node);

@@ -10,17 +10,17 @@ import type { FaultCommand } from "./remote-fault.ts";
  * Returns the remote commands that inject a network fault between hosts.
  * @throws UsageError if the fault isn't supported
  */
-export async function linkFaultCommands(hosts: Hosts, id: string, given: NetworkFault): Promise<FaultCommand[]> {
-  const fault = NetworkFault.create(given);
+export async function linkFaultCommands(hosts: Hosts, id: string, requested: NetworkFault): Promise<FaultCommand[]> {
+  const fault = NetworkFault.create(requested);
   const { podFlows, flows } = fault;
   if (podFlows.length > 0)
     throw new UsageError("on multi-host clusters, network faults only apply to links between hosts, not to individual pods");
   const nodes = await hosts.nodes();
   const addresses = new Map(nodes.map((node) => [node.metadata.name!, addressOf(node)]));
-  const ends = [...new Set(flows.flatMap(({ from, to }) => [from, to]))];
-  const unknown = ends.find((name) => !addresses.get(name));
+  const hostNames = [...new Set(flows.flatMap(({ from, to }) => [from, to]))];
+  const unknown = hostNames.find((name) => !addresses.get(name));
   if (unknown !== undefined) throw new UsageError(`there is no host "${unknown}"; there are ${[...addresses.keys()].join(", ")}`);
-  const natted = nodes.filter(isBehindNat).find(({ metadata }) => ends.includes(metadata.name!));
+  const natted = nodes.filter(isBehindNat).find(({ metadata }) => hostNames.includes(metadata.name!));
   if (natted) {
     const name = natted.metadata.name;
     throw new UsageError(`${name} is behind a router with NAT, so its packets can't be told apart from those of others there`);
@@ -34,8 +34,8 @@ export async function linkFaultCommands(hosts: Hosts, id: string, given: Network
  */
 function lossCommand(hosts: Hosts, id: string, fault: NetworkFault, addresses: ReadonlyMap<string, string>): FaultCommand {
   const { flows } = fault;
-  const ends = flows.flatMap(({ from, to }) => [from, to]);
-  const host = ends.includes(hosts.self) ? hosts.self : ends[0]!;
+  const hostNames = flows.flatMap(({ from, to }) => [from, to]);
+  const host = hostNames.includes(hosts.self) ? hosts.self : hostNames[0]!;
   if (flows.some(({ from, to }) => from !== host && to !== host)) throw new UsageError("one fault can only hit the links of one host");
   const name = tableOf(id);
   return {

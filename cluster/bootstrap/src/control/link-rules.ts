@@ -9,12 +9,12 @@ import type { Flow, NetworkFault } from "@flotilla/rpc/control";
  * @param addresses host addresses by name
  */
 export function linkTable(id: string, { flows, lossPermille }: NetworkFault, host: string, addresses: ReadonlyMap<string, string>): string {
-  const share = lossPermille < 1000 ? `numgen random mod 1000 < ${lossPermille} ` : "";
+  const sampling = lossPermille < 1000 ? `numgen random mod 1000 < ${lossPermille} ` : "";
   const rules = (incoming: boolean): string =>
     flows
       .filter(({ from, to }) => (incoming ? to : from) === host)
       .flatMap((flow) => matches(flow, addresses.get(incoming ? flow.from : flow.to)!, incoming))
-      .map((match) => `${match} ${share}counter drop; `)
+      .map((match) => `${match} ${sampling}counter drop; `)
       .join("");
   // These priorities run first on ingress and last on egress.
   const chains = [

@@ -9,7 +9,8 @@ import type { Hosts } from "./hosts.ts";
 const GRACE_MS = 5_000;
 
 /**
- * Signals all processes of the given containers and prints their pids. Every container runtime puts the container ID in the cgroup path.
+ * Signals all processes of the specified containers and prints their pids. Every container runtime puts the container ID in the cgroup
+ * path.
  */
 const SCRIPT = `signal=$1
 shift

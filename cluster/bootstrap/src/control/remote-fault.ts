@@ -80,7 +80,7 @@ export class RemoteFaultGroup implements InjectedFault {
     this.faults = faultCommands.map((faultCommand) => ({ host: faultCommand.host, fault: new RemoteFault(deps, faultCommand) }));
   }
 
-  /** When the last of them became active. */
+  /** The time at which the last fault became active. */
   get since_ms(): number | undefined {
     const times = this.faults.map(({ fault }) => fault.since_ms ?? Number.NaN);
     return Number.isNaN(Math.max(...times)) ? undefined : Math.max(...times);

@@ -55,25 +55,25 @@ const PROTOCOL = "v5.channel.k8s.io";
 /** Starts a process in a pod in kube-system, like `kubectl exec -i`. */
 export function startInPod({ server, tls }: ClientConfig, pod: string, command: readonly string[]): HostProcess {
   const query = new URLSearchParams({ stdin: "true", stdout: "true", stderr: "true" });
-  for (const word of command) query.append("command", word);
+  for (const arg of command) query.append("command", arg);
   const url = `${server.replace(/^http/, "ws")}/api/v1/namespaces/kube-system/pods/${pod}/exec?${query}`;
   const socket = new WebSocket(url, [PROTOCOL], { ca: tls.ca, cert: tls.cert, key: tls.key });
   const buffer = new OutputBuffer();
-  const waiting: Buffer[] = [];
+  const queued: Buffer[] = [];
   const send = (channel: number, content: Buffer) => {
     const message = Buffer.concat([Buffer.of(channel), content]);
     if (socket.readyState === WebSocket.OPEN) socket.send(message);
-    else waiting.push(message);
+    else queued.push(message);
   };
   socket.on("open", () => {
-    for (const message of waiting.splice(0)) socket.send(message);
+    for (const message of queued.splice(0)) socket.send(message);
   });
   const exited = new Promise<string | undefined>((resolve) => {
     socket.on("message", (message: Buffer) => {
       const content = message.subarray(1);
       if (message[0] === STDOUT) buffer.add("output", content);
       else if (message[0] === STDERR) buffer.add("errors", content);
-      else if (message[0] === RESULT && content.length > 0) resolve(problemOf(content, buffer));
+      else if (message[0] === RESULT && content.length > 0) resolve(exitErrorOf(content, buffer));
     });
     socket.on("error", (error) => resolve(error.message));
     socket.on("close", () => resolve("the connection to the host was closed"));
@@ -85,7 +85,7 @@ export function startInPod({ server, tls }: ClientConfig, pod: string, command: 
   });
 }
 
-function problemOf(status: Buffer, buffer: OutputBuffer): string | undefined {
+function exitErrorOf(status: Buffer, buffer: OutputBuffer): string | undefined {
   const { status: result, message = "" } = JSON.parse(status.toString("utf8")) as { status?: string; message?: string };
   return result === "Success" ? undefined : `${message}: ${buffer.errors().trim()}`;
 }

@@ -18,7 +18,7 @@ import { ClusterView } from "./cluster-view.ts";
 import { Hosts } from "./hosts.ts";
 import { unreachableKubeletWarnings } from "./kubelet-ports.ts";
 import { RemoteFaultGroup } from "./remote-fault.ts";
-import { type ClusterSnapshot, componentsOf, hostWarnings, machinesOf } from "./status.ts";
+import { type ClusterSnapshot, componentsOf, hostWarnings, nodeStatusesOf } from "./status.ts";
 
 const ADMIN = join(KUBERNETES, "admin.conf");
 const readFile = (path: string): string => readFileSync(path, "utf8");
@@ -46,7 +46,7 @@ export async function startControlServer(
     ...deps,
     pinTarget: (fault) => pinTarget(fault, view.find),
     prepare: async (id, { kind }) => new RemoteFaultGroup({ clock: deps.clock, hosts }, await view.faultCommands(id, kind)),
-    // All faults end when this process exits, so there is nothing to persist.
+    // All faults are reverted when this process exits, so there is nothing to persist.
     save: () => {},
   });
   const actor = new HostActor(api, view, faults);
@@ -90,14 +90,17 @@ function controlBackend(
         throw advice ? new UsageError(`${error.message}\n${advice}`, { cause: error }) : error;
       });
       // An active fault may be why a kubelet is unreachable.
-      const closed = (await leases.list()).length > 0 ? [] : await unreachableKubeletWarnings(snapshot.nodes);
-      return { ...statusOf(snapshot, server), warnings: [...hostWarnings(snapshot.nodes), ...closed, ...(advice ? [advice] : [])] };
+      const kubeletWarnings = (await leases.list()).length > 0 ? [] : await unreachableKubeletWarnings(snapshot.nodes);
+      return {
+        ...statusOf(snapshot, server),
+        warnings: [...hostWarnings(snapshot.nodes), ...kubeletWarnings, ...(advice ? [advice] : [])],
+      };
     },
     leader: async (component) => (await view.leaders())[component],
     dashboard: (once) => ({ url: dashboard.url(once), servicesUrl: "" }),
     tunnel: (address) => tunnels.open(address),
     async etcdAccess() {
-      const controlPlanes = machinesOf(await view.hosts.nodes()).filter(({ role }) => role === "control-plane");
+      const controlPlanes = nodeStatusesOf(await view.hosts.nodes()).filter(({ role }) => role === "control-plane");
       const members = controlPlanes.map(({ name, address }) => ({ machine: name, address: joinHostPort(address, 2379) }));
       return { members, ...etcdCredentials() };
     },
@@ -109,7 +112,7 @@ function controlBackend(
 }
 
 function statusOf(snapshot: ClusterSnapshot, server: string): Omit<StatusReply, "warnings"> {
-  const machines = machinesOf(snapshot.nodes);
+  const machines = nodeStatusesOf(snapshot.nodes);
   const controlPlanes = machines.filter(({ role }) => role === "control-plane").length;
   return {
     config: ClusterConfig.create({

@@ -14,7 +14,7 @@ export interface ClusterSnapshot {
   leaders: Leaders;
 }
 
-type Machine = StatusReply["machines"][number];
+type NodeSummary = StatusReply["machines"][number];
 type Component = StatusReply["components"][number];
 
 /** If a kubelet stops reporting, there is no way to know from here whether its host is running. */
@@ -23,7 +23,7 @@ function stateOf({ status }: Node): string {
   return ready === "True" ? "running" : ready === "False" ? "not ready" : "unreachable";
 }
 
-export const machinesOf = (nodes: readonly Node[]): Machine[] =>
+export const nodeStatusesOf = (nodes: readonly Node[]): NodeSummary[] =>
   nodes.map((node) => ({
     name: node.metadata.name!,
     role: CONTROL_PLANE in (node.metadata.labels ?? {}) ? "control-plane" : "worker",
@@ -44,7 +44,13 @@ function kubeletUidOf({ metadata }: Pod): string {
 
 /** `podUid` is empty for components that don't run in a pod. */
 export function componentsOf({ nodes, pods, leaders }: ClusterSnapshot): (Component & { podUid: string })[] {
-  const kubelets = machinesOf(nodes).map(({ name, state }) => ({ component: "kubelet", machine: name, state, restarts: 0, podUid: "" }));
+  const kubelets = nodeStatusesOf(nodes).map(({ name, state }) => ({
+    component: "kubelet",
+    machine: name,
+    state,
+    restarts: 0,
+    podUid: "",
+  }));
   const others = pods.flatMap((pod) => {
     const component = nameOf(pod);
     const machine = pod.spec?.nodeName;
@@ -55,18 +61,18 @@ export function componentsOf({ nodes, pods, leaders }: ClusterSnapshot): (Compon
   });
   const rank = (component: string) => (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) % (COMPONENT_ORDER.length + 1);
   return [...others, ...kubelets]
-    .map((one) => ({
-      ...one,
-      name: `${one.component}-${one.machine}`,
+    .map((entry) => ({
+      ...entry,
+      name: `${entry.component}-${entry.machine}`,
       pid: 0,
-      leader: leaders[one.component as keyof Leaders] === one.machine,
+      leader: leaders[entry.component as keyof Leaders] === entry.machine,
     }))
     .sort((a, b) => rank(a.component) - rank(b.component) || (a.machine < b.machine ? -1 : 1));
 }
 
 /** Returns a warning with advice for each unreachable host. */
 export const hostWarnings = (nodes: readonly Node[]): string[] =>
-  machinesOf(nodes)
+  nodeStatusesOf(nodes)
     .filter(({ state }) => state === "unreachable")
     .map(
       ({ name }) =>

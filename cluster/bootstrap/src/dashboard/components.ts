@@ -4,7 +4,7 @@ import type { ApiClient } from "@flotilla/client";
 import type { MachineSpec } from "@flotilla/cluster-spec";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import { entriesOf, type Key, type ProcessEntry } from "@flotilla/recording";
-import { machinesOf } from "../control/index.ts";
+import { nodeStatusesOf } from "../control/index.ts";
 import type { MultiHostCluster } from "./cluster.ts";
 
 const STATIC_PODS = { namespace: "kube-system", labelSelector: "tier=control-plane" };
@@ -53,7 +53,7 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         present.add(key);
         live.set(key, entry);
       };
-      cluster.spec.machines = machinesOf(all.items).map(({ name, role, address }) => ({
+      cluster.spec.machines = nodeStatusesOf(all.items).map(({ name, role, address }) => ({
         name,
         address,
         role: role as MachineSpec["role"],

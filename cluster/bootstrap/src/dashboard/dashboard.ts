@@ -41,8 +41,8 @@ export async function openHostDashboard(
   const cluster = new MultiHostCluster(actor.api);
   const { leases } = actor;
   const channels = new Map<string, Channel>();
-  const etcdClient = async (machine: string): Promise<Channel> => {
-    const { address = "" } = cluster.spec.machines.find(({ name }) => name === machine) ?? {};
+  const etcdClient = async (nodeName: string): Promise<Channel> => {
+    const { address = "" } = cluster.spec.machines.find(({ name }) => name === nodeName) ?? {};
     const channel = channels.get(address) ?? etcdChannel(deps.clock, address);
     channels.set(address, channel);
     return channel;
@@ -87,7 +87,7 @@ export async function openHostDashboard(
     const common = { shell: "/bin/sh", env: { PS1: `${name}# `, KUBECONFIG: layout.adminKubeconfig }, workdir: "/" };
     if (name === actor.hosts.self) return { argv: ["env"], ...common };
     const [helperPod] = [...entriesOf(live.table, "pod")].find(
-      ([key, { machine, ready }]) => machine === name && ready && key.startsWith("pod/kube-system/pod-network-"),
+      ([key, { machine: nodeName, ready }]) => nodeName === name && ready && key.startsWith("pod/kube-system/pod-network-"),
     ) ?? [""];
     if (!helperPod) throw new UsageError(`${name} can't be reached: no pod of the DaemonSet pod-network is ready there`);
     const inside = inHostMountNamespace(["env", `PS1=${name}# `]);

@@ -25,11 +25,11 @@ export function logFiles(key: string, container = "*"): string {
 }
 
 /** Reads logs on the hosts themselves. @param machineOf returns the host of a pod */
-export function hostLogs(hosts: Hosts, machineOf: (pod: string) => string | undefined): Record<"GET logs" | "GET lines", RouteHandler> {
+export function hostLogs(hosts: Hosts, nodeOf: (pod: string) => string | undefined): Record<"GET logs" | "GET lines", RouteHandler> {
   const read = async (query: URLSearchParams, until: number) => {
     const key = query.get("key") ?? "";
     const files = logFiles(key, query.get("container") ?? undefined);
-    const host = key.startsWith("process/") ? key.split("/")[1] : machineOf(key);
+    const host = key.startsWith("process/") ? key.split("/")[1] : nodeOf(key);
     if (!host) throw new NotFoundError(`${key} is on no host`);
     const text = await hosts.run(host, inHostMountNamespace(["sh", "-c", SCRIPT, "sh", files])).catch((error) => {
       throw new NotFoundError(`${key} has no log that can be read now: ${(error as Error).message}`, { cause: error });

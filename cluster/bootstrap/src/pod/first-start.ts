@@ -11,9 +11,9 @@ import type { JoinCredentials } from "./join-credentials.ts";
 import type { NodeOrdinal } from "./ordinals.ts";
 
 /** Marker file: `init` or `join` has completed on this node. */
-const MEMBER = joinPath(STATE, "member");
+const MEMBER_MARKER = joinPath(STATE, "member");
 /** Marker file: this node has started `init`. */
-const FOUNDER = joinPath(STATE, "founder");
+const INIT_MARKER = joinPath(STATE, "founder");
 const JOIN_MS = 600_000;
 
 export interface PodNode extends JoinCredentials {
@@ -30,28 +30,28 @@ export interface PodNode extends JoinCredentials {
   otherControlPlanes: readonly string[];
 }
 
-export const isMember = (): boolean => existsSync(MEMBER);
+export const isMember = (): boolean => existsSync(MEMBER_MARKER);
 
 /**
  * Runs `init` or `join` in this pod. All pods start concurrently: the first control plane node creates the cluster, and the others wait for
  * it. If the first one has lost its disk, the others already have a cluster, and it joins that.
  */
-export async function firstStart(deps: HostDeps, layout: HostLayout, machine: PodNode): Promise<void> {
-  const { name: nodeName, address, ordinal, endpoint, token, certificateKey, certificateNames } = machine;
+export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNode): Promise<void> {
+  const { name: nodeName, address, ordinal, endpoint, token, certificateKey, certificateNames } = node;
   const isControlPlane = ordinal.role === "control-plane";
   const isFirst = isControlPlane && ordinal.number === 0;
-  // Others may have joined since an interrupted `init`, so it resumes with the existing files.
-  const isResuming = existsSync(FOUNDER);
-  if (isResuming || (isFirst && !(await clusterExists(deps.clock, machine.otherControlPlanes)))) {
-    replaceFile(FOUNDER, "");
+  // Other nodes may have joined since `init` was interrupted, so resume with the existing files.
+  const isResuming = existsSync(INIT_MARKER);
+  if (isResuming || (isFirst && !(await clusterExists(deps.clock, node.otherControlPlanes)))) {
+    replaceFile(INIT_MARKER, "");
     await init(deps, {
       nodeName,
       address,
       certificateNames,
       token,
       certificateKey,
-      podSubnet: machine.podSubnet,
-      serviceSubnet: machine.serviceSubnet,
+      podSubnet: node.podSubnet,
+      serviceSubnet: node.serviceSubnet,
       controlPlaneEndpoint: endpoint,
       tokenTtl_ms: 0,
       skipTokenPrint: true,
@@ -76,7 +76,7 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, machine: Po
       ignored: [BRIDGE_CHECK],
     });
   }
-  replaceFile(MEMBER, "");
+  replaceFile(MEMBER_MARKER, "");
 }
 
 /** Cleans up after an interrupted join. Nothing is running yet, and the directories themselves are mounted volumes. */

@@ -28,7 +28,7 @@ test("rejects CIDRs that the outer cluster uses", () => {
   assert.throws(() => checkOuterConflicts({ ...ranges, pods: "10.200.0.0/14" }, []), /ranges\.machines and ranges\.pods overlap/);
 });
 
-test("finds peers through DNS, even while their pods come and go", async () => {
+test("discovers peers through DNS while their pods are created and deleted", async () => {
   const names = ["flotilla-cp-0", "flotilla-worker-0", "flotilla-worker-1"];
   const queries: string[] = [];
   const dns = {
@@ -51,16 +51,16 @@ test("finds peers through DNS, even while their pods come and go", async () => {
 test("nodes reach each other at stable addresses, also from their pods and after a pod IP changes", {
   skip: process.getuid?.() !== 0 && "not root",
 }, async (t) => {
-  const spaces: ChildProcess[] = [];
-  t.after(() => spaces.forEach((space) => void space.kill("SIGKILL")));
+  const namespaces: ChildProcess[] = [];
+  t.after(() => namespaces.forEach((netns) => void netns.kill("SIGKILL")));
   for (const _ of [1, 2, 3]) {
-    const space = spawn("unshare", ["--net", "sh", "-c", "ip link set lo up; echo ready; exec sleep infinity"], {
+    const netns = spawn("unshare", ["--net", "sh", "-c", "ip link set lo up; echo ready; exec sleep infinity"], {
       stdio: ["ignore", "pipe", "inherit"],
     });
-    spaces.push(space);
-    await once(space.stdout!, "data");
+    namespaces.push(netns);
+    await once(netns.stdout!, "data");
   }
-  const [one, two, inner] = spaces as [ChildProcess, ChildProcess, ChildProcess];
+  const [one, two, inner] = namespaces as [ChildProcess, ChildProcess, ChildProcess];
   const inside = ({ pid }: ChildProcess, script: string, input = "") =>
     execFileSync("nsenter", [`--net=/proc/${pid}/ns/net`, "sh", "-ec", script], { encoding: "utf8", input });
   inside(
@@ -72,20 +72,20 @@ ip address add 10.1.0.1/24 dev eth0; ip link set eth0 up; ip address add 10.201.
   inside(inner, "ip address add 10.201.0.2/24 dev eth0; ip link set eth0 up; ip route add default via 10.201.0.1");
   const first = { stable: "10.200.0.11", pod: "10.1.0.1" };
   const second = { stable: "10.200.0.12", pod: "10.1.0.2" };
-  const configure = (space: ChildProcess, self: typeof first, other: typeof first) => {
-    inside(space, `ip address replace ${self.stable}/32 dev eth0; ip route replace ${RANGE} dev eth0 src ${self.stable}`);
-    inside(space, "nft -f -", natScript({ range: RANGE, self, others: [other] }));
+  const configure = (netns: ChildProcess, self: typeof first, other: typeof first) => {
+    inside(netns, `ip address replace ${self.stable}/32 dev eth0; ip route replace ${RANGE} dev eth0 src ${self.stable}`);
+    inside(netns, "nft -f -", natScript({ range: RANGE, self, others: [other] }));
   };
   configure(one, first, second);
   configure(two, second, first);
 
   // The server responds with the client's source address.
-  const request = (space: ChildProcess, address: string) => inside(space, `busybox nc -w 3 ${address} 8080 </dev/null`).trim();
+  const request = (netns: ChildProcess, address: string) => inside(netns, `busybox nc -w 3 ${address} 8080 </dev/null`).trim();
   const server = `require("node:net").createServer((s) => s.end(s.remoteAddress + " " + s.localAddress)).listen(8080, "0.0.0.0", () => console.log("ready"))`;
   const listening = spawn("nsenter", [`--net=/proc/${two.pid}/ns/net`, process.execPath, "-e", server], {
     stdio: ["ignore", "pipe", "inherit"],
   });
-  spaces.push(listening);
+  namespaces.push(listening);
   await once(listening.stdout!, "data");
   assert.equal(request(one, second.stable), `${first.stable} ${second.stable}`);
   assert.equal(request(inner, second.stable), `${first.stable} ${second.stable}`, "from a pod of the cluster in the pods");

@@ -20,9 +20,9 @@ export function parseOrdinal(pod: string): NodeOrdinal | undefined {
  * the first worker 10.200.1.1.
  * @throws Error if the CIDR is too small
  */
-export function addressOf(range: string, { role, number }: NodeOrdinal): string {
-  const parsed = parseCidr(range)!;
+export function addressOf(cidr: string, { role, number }: NodeOrdinal): string {
+  const parsed = parseCidr(cidr)!;
   const offset = FIRST[role] + number;
-  if (offset > sizeOf(parsed) - 2n) throw new Error(`the range ${range} has no address for ${role} ${number}: use a larger one`);
+  if (offset > sizeOf(parsed) - 2n) throw new Error(`the range ${cidr} has no address for ${role} ${number}: use a larger one`);
   return addressAt(parsed, offset);
 }

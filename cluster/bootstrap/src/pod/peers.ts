@@ -21,7 +21,7 @@ export interface Dns {
  * @param self the name of this pod
  * @throws Error if the DNS query fails
  */
-export async function findPeers(dns: Dns, service: string, port: string, range: string, self: string): Promise<Peer[]> {
+export async function findPeers(dns: Dns, service: string, port: string, cidr: string, self: string): Promise<Peer[]> {
   const hosts = [...new Set((await dns.resolveSrv(`_${port}._tcp.${service}`)).map(({ name }) => name))].sort();
   const found = hosts.map(async (host) => {
     const pod = beforeFirst(host, ".");
@@ -29,7 +29,7 @@ export async function findPeers(dns: Dns, service: string, port: string, range: 
     if (!ordinal || pod === self) return [];
     // A pod may have been deleted since the SRV query.
     const [address] = (await dns.resolve4(host).catch(ignoreErrorCodes("ENOTFOUND", "ENODATA"))) ?? [];
-    return address === undefined ? [] : [{ stable: addressOf(range, ordinal), pod: address, role: ordinal.role }];
+    return address === undefined ? [] : [{ stable: addressOf(cidr, ordinal), pod: address, role: ordinal.role }];
   });
   return (await Promise.all(found)).flat();
 }

@@ -52,7 +52,7 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
   const network = await startNetwork(deps, flags, { name, range, address });
   const running: Component[] = [];
   const supervise = () => void running.push(createSupervisor(layout, name, deps, dashboardOptions(flags)));
-  const machine = {
+  const node = {
     name,
     address,
     ordinal,
@@ -64,11 +64,11 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
     otherControlPlanes: network.others.filter(({ role }) => role === "control-plane").map(({ stable }) => stable),
   };
   if (isMember()) {
-    await renewCredentials(deps, layout, machine);
+    await renewCredentials(deps, layout, node);
     // The pod may have a newer image than last time.
     await installNode(layout, deps.dist);
     supervise();
-  } else await firstStart({ ...deps, supervise }, layout, machine);
+  } else await firstStart({ ...deps, supervise }, layout, node);
   const isFirst = ordinal.role === "control-plane" && ordinal.number === 0;
   const stopSync = isFirst ? syncJoinCredentials(deps, () => readJoinCredentials(flags["join-dir"])) : () => {};
   return {

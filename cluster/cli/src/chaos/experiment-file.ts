@@ -8,13 +8,13 @@ import { UsageError } from "../errors.ts";
  * @param examples the directory with the built-in experiments
  * @throws UsageError listing the known names if there is no match
  */
-export function experimentFile(given: string, examples: string): string {
-  const path = resolve(given);
+export function experimentFile(nameOrPath: string, examples: string): string {
+  const path = resolve(nameOrPath);
   if (existsSync(path)) return path;
   const known = new Map(globSync("**/*.yaml", { cwd: examples }).map((file) => [basename(file, ".yaml"), join(examples, file)]));
-  const isPath = given.includes("/") && !given.startsWith("examples/chaos/");
-  const found = isPath ? undefined : known.get(basename(given, ".yaml"));
+  const isPath = nameOrPath.includes("/") && !nameOrPath.startsWith("examples/chaos/");
+  const found = isPath ? undefined : known.get(basename(nameOrPath, ".yaml"));
   if (found) return found;
   const names = [...known.keys()].sort().join(", ");
-  throw new UsageError(isPath ? `${path}: no such file` : `${given} is neither a file nor a built-in experiment: ${names}`);
+  throw new UsageError(isPath ? `${path}: no such file` : `${nameOrPath} is neither a file nor a built-in experiment: ${names}`);
 }

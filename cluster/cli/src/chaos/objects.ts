@@ -10,7 +10,7 @@ interface ChaosObject extends KubeObject {
   status?: { conditions?: { type: string; status: string }[]; time?: string };
 }
 
-/** It usually takes seconds, but minutes on an overloaded host. */
+/** Installation usually takes seconds, but can take minutes on an overloaded host. */
 const INSTALL_TIMEOUT_MS = 600_000;
 const POLL_INTERVAL_MS = 500;
 
@@ -41,10 +41,10 @@ export async function chaosObjects(api: ApiClient): Promise<{ kind: string; name
       const { kind, plural } = spec.names;
       const list = await api.list(resourceType<ChaosObject>(GROUP, spec.versions[0]!.name, plural, kind));
       return list.items.map(({ metadata, status }) => {
-        const holds = (status?.conditions ?? []).filter((condition) => condition.status === "True").map(({ type }) => type);
+        const trueConditions = (status?.conditions ?? []).filter((condition) => condition.status === "True").map(({ type }) => type);
         // A paused schedule is recognized by its annotation, because schedules have no condition for it.
         const paused = status?.time && metadata.annotations?.[PAUSE] === "true" ? "paused, " : "";
-        const state = status?.time ? `${paused}last start ${status.time}` : holds.join(", ");
+        const state = status?.time ? `${paused}last start ${status.time}` : trueConditions.join(", ");
         return { kind, name: `${metadata.namespace}/${metadata.name}`, state: state || "-" };
       });
     }),

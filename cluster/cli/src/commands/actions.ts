@@ -23,10 +23,10 @@ export function actCommands(program: Command, context: CommandContext): void {
       .summary(summary)
       .description(`${summary}.\n${TARGETS}`)
       .option("-n, --namespace <namespace>", "the namespace of pod/NAME (default: from your kubectl context)")
-      .action((given: string, options) =>
+      .action((arg: string, options) =>
         context.withCluster(options, async ({ control, settings, resolveNamespace }) => {
-          const pod = /^pod\/([^/]+)$/.exec(given)?.[1];
-          const target = pod === undefined ? given : `pod/${await resolveNamespace(options.namespace)}/${pod}`;
+          const pod = /^pod\/([^/]+)$/.exec(arg)?.[1];
+          const target = pod === undefined ? arg : `pod/${await resolveNamespace(options.namespace)}/${pod}`;
           const reply = await control.call(ControlService.act, { action, target });
           if (settings.output === "json")
             context.print(`${JSON.stringify({ action: name, target, components: reply.components }, null, 2)}\n`);

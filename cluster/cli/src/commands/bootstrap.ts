@@ -28,8 +28,8 @@ export function hostCommands(program: Command, context: Context): void {
       .allowExcessArguments()
       .passThroughOptions()
       .argument("[arguments...]")
-      .action(async (words: string[]) => {
-        const { code } = await runLocal([...argv, ...words], true);
+      .action(async (args: string[]) => {
+        const { code } = await runLocal([...argv, ...args], true);
         process.exitCode = code;
       });
   const { dist } = context.hostEnv;

@@ -19,7 +19,7 @@ import { common, count, parseInteger } from "./common.ts";
 import { faultCommands } from "./faults.ts";
 
 /** All clusters share one report directory, so that their reports can be compared. */
-const reportsOf = ({ stateDir }: Settings, given?: string): string => resolve(given ?? join(stateDir, "../.reports"));
+const reportsOf = ({ stateDir }: Settings, dir?: string): string => resolve(dir ?? join(stateDir, "../.reports"));
 
 const kubeconfigOf = ({ stateDir }: Settings): string => join(stateDir, "admin.conf");
 /** The command that runs an experiment on this cluster, without the file argument. */
@@ -59,8 +59,8 @@ function experimentCommands(chaos: Command, context: Context): void {
       ...(options.runs === undefined ? [] : [`--runs=${options.runs}`]),
       ...(options.seed === undefined ? [] : [`--seed=${options.seed}`]),
     ]);
-    const outside = containerCommands(context.hostEnv, reports);
-    if (outside) context.printErr(`Reports are in the container. Copy them with: ${outside.copy}\n`);
+    const hints = containerCommands(context.hostEnv, reports);
+    if (hints) context.printErr(`Reports are in the container. Copy them with: ${hints.copy}\n`);
     return code;
   };
 
@@ -108,13 +108,13 @@ function experimentCommands(chaos: Command, context: Context): void {
     .option("--experiment <name>", "the name of the experiment")
     .action(async (file: string | undefined, options: CommonOptions & Record<string, string>) => {
       const settings = settingsOf(options, context.hostEnv);
-      const answers = ["break", "namespace", "app", "path", "how", "for", "load", "gap", "recovery", "experiment"];
+      const promptFlags = ["break", "namespace", "app", "path", "how", "for", "load", "gap", "recovery", "experiment"];
       process.exitCode = await runChaos(context.hostEnv.dist, [
         "--new",
         ...(file ? [`--output=${resolve(file)}`] : []),
         `--kubeconfig=${kubeconfigOf(settings)}`,
         `--command=${runCommand(settings, context)}`,
-        ...answers.flatMap((name) => (options[name] === undefined ? [] : [`--${name}=${options[name]}`])),
+        ...promptFlags.flatMap((name) => (options[name] === undefined ? [] : [`--${name}=${options[name]}`])),
       ]);
     });
 }

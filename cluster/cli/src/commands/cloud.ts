@@ -6,8 +6,8 @@ import { type Context, withControl } from "../context.ts";
 import { UsageError } from "../errors.ts";
 import { common, parseInteger } from "./common.ts";
 
-type Listed = Exclude<keyof Resources, "faults">;
-type Columns = { [R in Listed]: Record<string, (one: Resources[R]) => string | number> };
+type ListableKind = Exclude<keyof Resources, "faults">;
+type Columns = { [R in ListableKind]: Record<string, (item: Resources[R]) => string | number> };
 
 /** What `flotilla cloud ls` shows of each kind of object. */
 const COLUMNS: Columns = {
@@ -70,9 +70,9 @@ export function cloudCommands(program: Command, context: Context): void {
   common(cloud.command("ls"))
     .summary("list instances, volumes, load balancers, routes, node groups or zones")
     .addArgument(new Argument("[what]", "what to list").choices(Object.keys(COLUMNS)).default("instances"))
-    .action((what: Listed, options) => {
-      const columns = Object.entries(COLUMNS[what]) as [string, (one: object) => string | number][];
-      const rows = (found: object[]) => found.map((one) => columns.map(([, read]) => String(read(one))));
+    .action((what: ListableKind, options) => {
+      const columns = Object.entries(COLUMNS[what]) as [string, (item: object) => string | number][];
+      const rows = (found: object[]) => found.map((item) => columns.map(([, read]) => String(read(item))));
       return call<object[]>(
         options,
         (client) => client.list(what),

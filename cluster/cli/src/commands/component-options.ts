@@ -46,9 +46,9 @@ export function componentOptions(command: Command): Command {
 
 /** Converts these options into the changes that flotillad expects. */
 export function componentChanges(options: Record<string, unknown>): FlagChange[] {
-  const given = Object.keys(FLAG_OPTIONS).flatMap((option) => (options[camelCase(option)] as FlagChange[] | undefined) ?? []);
+  const changes = Object.keys(FLAG_OPTIONS).flatMap((option) => (options[camelCase(option)] as FlagChange[] | undefined) ?? []);
   const value = options["featureGates"] as string | undefined;
-  return [...given, ...(value ? WITH_GATES.map((component) => ({ component, name: "feature-gates", value, remove: false })) : [])];
+  return [...changes, ...(value ? WITH_GATES.map((component) => ({ component, name: "feature-gates", value, remove: false })) : [])];
 }
 
 const camelCase = (option: string): string => option.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
@@ -61,7 +61,7 @@ export interface ConfigFile {
   name: string | undefined;
 }
 
-/** Reads the file given by --config. flotillad validates its content. @throws UsageError if the file can't be read */
+/** Reads the file passed to --config. flotillad validates its content. @throws UsageError if the file can't be read */
 export function readConfigFile(path: string): ConfigFile {
   try {
     const text = readFileSync(path === "-" ? 0 : path, "utf8");

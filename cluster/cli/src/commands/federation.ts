@@ -32,7 +32,7 @@ function federationDir(options: CommonOptions, context: Context): string {
   throw new UsageError("there is no federation; create one with: flotilla up --name fleet --federation");
 }
 
-/** Returns a member's kubeconfig: the given one, or that of the local cluster with this name. */
+/** Returns a member's kubeconfig: --cluster-kubeconfig if set, or else the kubeconfig of the local cluster with this name. */
 function memberFile(name: string, options: MemberOptions, federation: string): string {
   if (options.clusterKubeconfig) return options.clusterKubeconfig;
   const file = joinPath(dirname(federation), name, "admin.conf");

@@ -1,7 +1,7 @@
 import { ControlService } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import { type Context, withControl } from "../context.ts";
-import { atServer, httpsUrl } from "../kubeconfig-server.ts";
+import { httpsUrl, withServer } from "../kubeconfig-server.ts";
 import { openBrowser } from "../open-browser.ts";
 import { common } from "./common.ts";
 import { serviceCommand } from "./service.ts";
@@ -16,7 +16,7 @@ export function inspectCommands(program: Command, context: Context): void {
     .action((options) =>
       withControl(context, options, async ({ control }) => {
         const { yaml } = await control.call(ControlService.kubeconfig, {});
-        context.print(options.server === undefined ? yaml : atServer(yaml, options.server));
+        context.print(options.server === undefined ? yaml : withServer(yaml, options.server));
       }),
     );
 

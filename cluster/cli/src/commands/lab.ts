@@ -43,15 +43,15 @@ export function labCommands(program: Command, context: Context): void {
     if (name === "check") command.option("-w, --watch", "keep checking until the lab is done");
     if (name === "results") command.option("--file <file>", "output file (default: labs-NAME.json in the current directory)");
     if (name === "test") command.option("--timeout <seconds>", "timeout for each step after its solution has run", count(1, 86_400), 60);
-    command.action(async (...given) => {
-      const options = given.at(-2);
-      const args = [given.slice(0, -2)].flat(2).filter((word) => word !== undefined) as string[];
+    command.action(async (...actionArgs) => {
+      const options = actionArgs.at(-2);
+      const args = [actionArgs.slice(0, -2)].flat(2).filter((word) => word !== undefined) as string[];
       const run = async () => {
         process.exitCode = await spawnLabRunner(context, name, args, options);
       };
-      const outside = containerCommands(context.hostEnv, "");
-      if (name === "start" && outside) {
-        context.printErr(`In a shell of the container, commands are shorter, and kubectl knows the lab's namespace: ${outside.shell}\n\n`);
+      const hints = containerCommands(context.hostEnv, "");
+      if (name === "start" && hints) {
+        context.printErr(`In a shell of the container, commands are shorter, and kubectl knows the lab's namespace: ${hints.shell}\n\n`);
       }
       if (offline) return run();
       return withControl(context, options, ({ settings }) => {
@@ -81,9 +81,9 @@ function spawnLabRunner({ hostEnv }: Context, command: string, args: readonly st
     file: options["file"] ? resolve(options["file"]) : "",
     limit: `${options["timeout"] ?? 60}s`,
   };
-  const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
+  const flagArgs = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
   return new Promise((done, reject) => {
-    const child = spawn(process.execPath, [join(hostEnv.dist, "lab-runner.mjs"), ...words], {
+    const child = spawn(process.execPath, [join(hostEnv.dist, "lab-runner.mjs"), ...flagArgs], {
       stdio: "inherit",
     });
     // The terminal sends Ctrl-C to both processes. The lab runner then prints how to continue.

@@ -1,7 +1,7 @@
 import type { KubeconfigReply } from "@flotilla/rpc/control";
 import { DEFAULT_NAME } from "../select-cluster.ts";
 
-export interface Started {
+export interface StartedCluster {
   name: string;
   kubeconfig: Pick<KubeconfigReply, "server" | "context">;
   /** The kubeconfig file with the cluster's context. */
@@ -19,12 +19,12 @@ export interface Started {
  * @param command how the user invokes the CLI, such as `npx flotilla`
  * @param removal the command that removes the cluster, if it is in a container. The user then runs all commands outside of it.
  */
-export function nextSteps(started: Started, command: string, removal?: string): string {
-  const { name, kubeconfig, file, elapsed_s, services, page, isFederation } = started;
+export function nextSteps(started: StartedCluster, command: string, removal?: string): string {
+  const { name, kubeconfig, file, elapsed_s, services, page: dashboardUrl, isFederation } = started;
   const flag = name === DEFAULT_NAME ? "" : ` --name ${name}`;
   const kubectl = removal ? command.replace(/flotilla$/, "kubectl") : "kubectl";
   // A TTY would change the line endings.
-  const saving = `  ${command.replace("compose exec", "compose exec -T").replace(" -it ", " ")} kubeconfig${flag} > kubeconfig.yaml      # for kubectl outside of the container`;
+  const saveKubeconfig = `  ${command.replace("compose exec", "compose exec -T").replace(" -it ", " ")} kubeconfig${flag} > kubeconfig.yaml      # for kubectl outside of the container`;
   const forPods = [
     `  ${kubectl} get nodes -o wide`,
     `  ${kubectl} create deployment web --image=IMAGE`,
@@ -41,10 +41,10 @@ export function nextSteps(started: Started, command: string, removal?: string): 
     "",
     `Cluster "${name}" is up after ${elapsed_s.toFixed(1)} s: ${kubeconfig.server}${removal ? "" : `, context ${kubeconfig.context} in ${file}`}`,
     ...(isFederation ? [] : [`Open your Services and Ingresses in your browser: ${services}`]),
-    `Dashboard: ${page}`,
+    `Dashboard: ${dashboardUrl}`,
     "",
     "Next steps:",
-    ...(removal ? [saving] : []),
+    ...(removal ? [saveKubeconfig] : []),
     ...(isFederation ? forClusters : forPods),
     `  ${removal ?? `${command} down${flag}`}`,
     "",

@@ -19,9 +19,9 @@ export function nodeExecCommands(program: Command, context: Context): void {
       const { selector, rest } = clusterOptions(command.args);
       return withControl(context, selector, async ({ control }) => {
         const { machines } = await control.call(ControlService.status, {});
-        const machine = machines.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
-        if (!machine) throw new Error("no control plane node is running; see: flotilla status");
-        const enter = await control.call(ControlService.enter, { machine });
+        const node = machines.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
+        if (!node) throw new Error("no control plane node is running; see: flotilla status");
+        const enter = await control.call(ControlService.enter, { machine: node });
         const etcdctl = [process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
         process.exitCode = await runOnNode({ ...enter, workdir: process.cwd() }, [...etcdctl, ...rest], context.hostEnv.path);
       });
@@ -30,10 +30,10 @@ export function nodeExecCommands(program: Command, context: Context): void {
   const ssh = common(program.command("ssh <node> [command...]"))
     .summary("Run a shell or a command on a node")
     .passThroughOptions()
-    .action((machine: string, rest: string[], before) => {
+    .action((node: string, rest: string[], before) => {
       const { command, options } = splitOptions(ssh, rest);
       return withControl(context, { ...before, ...options }, async ({ control }) => {
-        const enter = await control.call(ControlService.enter, { machine });
+        const enter = await control.call(ControlService.enter, { machine: node });
         process.exitCode = await runOnNode(enter, command, context.hostEnv.path);
       });
     });
@@ -50,8 +50,8 @@ function splitOptions(ssh: Command, rest: string[]): { command: string[]; option
     .copyInheritedSettings(ssh)
     .action(() => {});
   parser.parse(rest, { from: "user" });
-  const given = Object.entries(parser.opts()).filter(([name]) => parser.getOptionValueSource(name) === "cli");
-  return { command: parser.args, options: Object.fromEntries(given) };
+  const explicit = Object.entries(parser.opts()).filter(([name]) => parser.getOptionValueSource(name) === "cli");
+  return { command: parser.args, options: Object.fromEntries(explicit) };
 }
 
 /** Extracts `--name` and `--state-dir`, which select the cluster, from an etcdctl command line. */
@@ -59,10 +59,10 @@ function clusterOptions(args: readonly string[]): { selector: { name?: string; s
   const rest = [...args];
   const take = (option: string): string | undefined => {
     const end = rest.indexOf("--");
-    const at = rest.findIndex((word, i) => (end < 0 || i < end) && (word === option || word.startsWith(`${option}=`)));
+    const at = rest.findIndex((arg, i) => (end < 0 || i < end) && (arg === option || arg.startsWith(`${option}=`)));
     if (at < 0) return undefined;
-    const [word, next] = rest.splice(at, rest[at] === option ? 2 : 1);
-    return word === option ? next : word?.slice(option.length + 1);
+    const [arg, next] = rest.splice(at, rest[at] === option ? 2 : 1);
+    return arg === option ? next : arg?.slice(option.length + 1);
   };
   const name = take("--name");
   const stateDir = take("--state-dir");

@@ -15,12 +15,12 @@ export interface ClusterPowerHooks {
 export function powerCommands(program: Command, context: CommandContext, hooks: ClusterPowerHooks): void {
   common(program.command("stop [node]"))
     .summary("Stop a cluster or a node, keeping its data")
-    .action((machine: string | undefined, options) =>
+    .action((node: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {
-        await control.callWithProgress(ControlService.stop, { machine: machine ?? "" }, display(context));
-        const startCommand = machine ? `flotilla start ${machine}` : "flotilla start";
+        await control.callWithProgress(ControlService.stop, { machine: node ?? "" }, display(context));
+        const startCommand = node ? `flotilla start ${node}` : "flotilla start";
         context.printErr(
-          machine
+          node
             ? `Start it with: ${startCommand}\n`
             : `Stopped; its data is in ${await hooks.stopped(options)}. Start it with: ${startCommand}\n`,
         );
@@ -30,11 +30,11 @@ export function powerCommands(program: Command, context: CommandContext, hooks: 
   common(program.command("start [node]"))
     .summary("Start a stopped cluster, or a stopped or killed node")
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
-    .action((machine: string | undefined, options) =>
+    .action((node: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {
-        const request = { machine: machine ?? "", timeoutMs: options.timeout * 1000 };
+        const request = { machine: node ?? "", timeoutMs: options.timeout * 1000 };
         await control.callWithProgress(ControlService.start, request, display(context));
-        if (machine) return;
+        if (node) return;
         const { yaml } = await control.call(ControlService.kubeconfig, {});
         await hooks.started(options, yaml);
       }),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { toLine } from "./timeline.ts";
 
-test("an event is a line with its time in UTC, its type and its details", () => {
+test("formats an event as one line with its UTC time, type and details", () => {
   const at = Date.UTC(2026, 11, 20, 2, 20, 58, 123);
   assert.equal(
     toLine({ at, type: "role-changed", member: "member/cp3", role: "leader", term: 5 }),

@@ -53,10 +53,10 @@ async function fetchDashboard(link: string, path: string): Promise<string> {
   return text;
 }
 
-/** "02:20:58.123  role-changed       member/cp3 role=leader term=5": the first detail is what the event is about. */
+/** Formats an event as "02:20:58.123  role-changed       member/cp3 role=leader term=5". The first detail is the event's subject. */
 export function toLine({ at, type, ...details }: TimelineEvent): string {
   const time = new Date(at).toISOString().slice(11, 23);
   const shown = Object.entries(details).filter(([, value]) => value !== "" && !(Array.isArray(value) && value.length === 0));
-  const words = shown.map(([name, value], i) => (i === 0 ? String(value) : `${name}=${Array.isArray(value) ? value.join(",") : value}`));
-  return `${time}  ${type.padEnd(18)} ${words.join(" ")}\n`;
+  const fields = shown.map(([name, value], i) => (i === 0 ? String(value) : `${name}=${Array.isArray(value) ? value.join(",") : value}`));
+  return `${time}  ${type.padEnd(18)} ${fields.join(" ")}\n`;
 }

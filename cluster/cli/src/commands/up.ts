@@ -122,7 +122,7 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
         if (!(error instanceof ControlError)) throw error;
         return { urls: [] };
       });
-      const { url: page, servicesUrl: services } = await control.call(ControlService.dashboard, { once: false });
+      const { url: dashboardUrl, servicesUrl: services } = await control.call(ControlService.dashboard, { once: false });
       if (settings.output === "json") {
         const result = {
           name: settings.name,
@@ -131,13 +131,21 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
           kubeconfig: file,
           ingress: urls[0],
           services,
-          page,
+          page: dashboardUrl,
           elapsed_s: Number(elapsed_s.toFixed(2)),
         };
         context.print(`${JSON.stringify(result, null, 2)}\n`);
         return;
       }
-      const started = { name: settings.name, kubeconfig, file, elapsed_s, services, page, isFederation: options.federation === true };
+      const started = {
+        name: settings.name,
+        kubeconfig,
+        file,
+        elapsed_s,
+        services,
+        page: dashboardUrl,
+        isFederation: options.federation === true,
+      };
       context.print(nextSteps(started, context.hostEnv.command, context.hostEnv.removal));
     },
     true,

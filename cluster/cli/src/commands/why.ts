@@ -25,10 +25,10 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
     .option("-n, --namespace <namespace>", "the object's namespace (default: that of your kubectl context)")
     .option("--language <language>", "en or es (default: from your locale)")
     .option("-v, --verbose", "also show field managers, and don't truncate the evidence")
-    .action((words: string[], options) =>
+    .action((args: string[], options) =>
       context.withCluster(options, async (session) => {
         const language = languageOf(options.language, locale);
-        const named = parseObject(words);
+        const named = parseObject(args);
         const { snapshot, found, warnings } = await withApi(session, (deps) => explainTarget(deps, session, named, options.namespace));
         if (session.settings.output === "json") {
           context.print(`${JSON.stringify(found.map(toJson), null, 2)}\n`);
@@ -49,9 +49,9 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
 }
 
 /** Reads `pod/web-1` or `pod web-1`. @throws UsageError */
-function parseObject(words: readonly string[]): Named | undefined {
-  if (words.length === 0) return undefined;
-  const [kind, name, ...rest] = hasLength(words, 1) ? words[0].split("/") : words;
-  if (!kind || !name || rest.length > 0) throw new UsageError(`"${words.join(" ")}": specify one object, such as pod/web-1`);
+function parseObject(args: readonly string[]): Named | undefined {
+  if (args.length === 0) return undefined;
+  const [kind, name, ...rest] = hasLength(args, 1) ? args[0].split("/") : args;
+  if (!kind || !name || rest.length > 0) throw new UsageError(`"${args.join(" ")}": specify one object, such as pod/web-1`);
   return { kind, name };
 }

@@ -22,7 +22,7 @@ export interface ClientOptions {
 
 /** One client address of a member. */
 export interface Endpoint {
-  /** As given, with or without a scheme. */
+  /** As specified on the command line, with or without a scheme. */
   address: string;
   channel: Channel;
 }
@@ -79,7 +79,7 @@ export class EtcdClient {
     throw new RpcError(Code.UNAVAILABLE, "no endpoint is given");
   }
 
-  /** Returns the given endpoints or, with `--cluster`, those of all members. */
+  /** Returns the configured endpoints or, with `--cluster`, those of all members. */
   async selectEndpoints(cluster: boolean): Promise<Endpoint[]> {
     if (!cluster) return this.endpoints;
     const { members } = await this.call(ClusterService.memberList, { linearizable: true });

@@ -14,7 +14,7 @@ import type { Add } from "./command.ts";
 import { BAD_ARGS, CtlError, idFromHex, json, pairs } from "./output.ts";
 
 const BAD_FEATURE = 4;
-const NOTHING = Buffer.alloc(0);
+const EMPTY = Buffer.alloc(0);
 /** As a key or range end, this byte means unbounded. */
 const ZERO = Buffer.from([0]);
 
@@ -47,7 +47,7 @@ export function rangeOf(args: readonly string[], { prefix, fromKey }: RangeOptio
   const allKeys = first === "" && (prefix || fromKey);
   return {
     key: allKeys ? ZERO : key,
-    rangeEnd: end !== undefined ? Buffer.from(end) : allKeys || fromKey ? ZERO : prefix ? prefixRangeEnd(key) : NOTHING,
+    rangeEnd: end !== undefined ? Buffer.from(end) : allKeys || fromKey ? ZERO : prefix ? prefixRangeEnd(key) : EMPTY,
   };
 }
 

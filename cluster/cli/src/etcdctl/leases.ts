@@ -75,7 +75,7 @@ export function addLeaseCommands(program: Command, add: Add): void {
   add(program, "lock <lockname> [command...]", "Acquires a named lock", lock).option("--ttl <seconds>", "timeout for session", "10");
 }
 
-/** Holds a lock until it is interrupted, the command has ended, or the lease has expired. */
+/** Holds a lock until the process is interrupted, the command exits, or the lease expires. */
 async function lock(session: Session, [name = "", ...command]: string[], { ttl }: OptionValues): Promise<void> {
   const { client, print } = session;
   const interrupted = session.interruption();

@@ -75,7 +75,7 @@ function timeoutOf(text: string): number {
   return ms;
 }
 
-/** Moves options before the command behind it, because the parser only knows options that belong to a command. */
+/** Moves leading options after the subcommand, because the parser only accepts options on a subcommand. */
 export function commandFirst(program: Command, argv: readonly string[]): string[] {
   let first = 0;
   for (let arg = argv[0]; arg?.startsWith("-") && !/^(--|--help|-h)$/.test(arg); arg = argv[first]) first += arg.includes("=") ? 1 : 2;
@@ -90,8 +90,8 @@ export function commandFirst(program: Command, argv: readonly string[]): string[
 /** Runs one command line. Resolves to the exit code. */
 export async function runEtcdctl(deps: CtlDeps, argv: readonly string[]): Promise<number> {
   const program = createProgram(deps);
-  const everything = (command: Command): Command[] => [command, ...command.commands.flatMap(everything)];
-  for (const command of everything(program)) command.exitOverride().configureOutput({ writeOut: deps.print, writeErr: deps.printErr });
+  const allCommands = (command: Command): Command[] => [command, ...command.commands.flatMap(allCommands)];
+  for (const command of allCommands(program)) command.exitOverride().configureOutput({ writeOut: deps.print, writeErr: deps.printErr });
   try {
     await program.parseAsync(commandFirst(program, argv), { from: "user" });
     return 0;

@@ -24,7 +24,7 @@ test("join doesn't make an existing service account an administrator, and unjoin
   assert.deepEqual(member.writes(), []);
 });
 
-test("the namespace of the accounts is deleted with the last of them", async () => {
+test("the credentials namespace is deleted with its last service account", async () => {
   const member = new FakeApiClient(new FakeClock());
   member.seed(Namespaces, { metadata: { name: namespace, labels } });
   for (const name of ["karmada-a", "karmada-b"]) member.seed(ServiceAccounts, { metadata: { name, namespace, labels } });

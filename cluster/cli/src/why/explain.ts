@@ -50,13 +50,13 @@ async function withSuggestion(
   api: ApiClient,
   type: ResourceType<KubeObject>,
   error: unknown,
-  wanted: string,
+  missingName: string,
   namespace: string | undefined,
 ): Promise<never> {
   if (!isNotFound(error)) throw error;
   const { items } = await api.list(type, { namespace, resourceVersion: "0" });
   const name = similarName(
-    wanted,
+    missingName,
     items.map(({ metadata }) => metadata.name),
   );
   throw name === undefined ? error : new Error(`${(error as Error).message}; did you mean "${name}"?`);

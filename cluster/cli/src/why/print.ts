@@ -3,7 +3,7 @@ import { type Evidence, type Explanation, type Language, refOf, type Weight } fr
 
 const MARKS: Record<Weight, string> = { problem: "✗", waiting: "…", fact: "·" };
 
-const WORDS = {
+const MESSAGES = {
   en: {
     condition: "condition",
     event: "event",
@@ -42,16 +42,16 @@ export interface PrintOptions {
 
 /** Writes explanations as text: one paragraph for each object, and the evidence below each sentence. */
 export function explanationText(explanations: readonly Explanation[], options: PrintOptions): string {
-  const words = WORDS[options.language];
+  const messages = MESSAGES[options.language];
   const lines: string[] = [];
   let about: unknown;
   for (const { about: object, weight, text, evidence, alike, next } of explanations) {
     if (object !== about) {
       const { namespace } = object.metadata;
-      lines.push(`${about ? "\n" : ""}${refOf(object).replace(/^part\//, "")}${namespace ? words.inNamespace(namespace) : ""}`);
+      lines.push(`${about ? "\n" : ""}${refOf(object).replace(/^part\//, "")}${namespace ? messages.inNamespace(namespace) : ""}`);
       about = object;
     }
-    lines.push(`  ${MARKS[weight]} ${text[options.language]}${alike > 0 ? ` ${words.alike(alike)}` : ""}`);
+    lines.push(`  ${MARKS[weight]} ${text[options.language]}${alike > 0 ? ` ${messages.alike(alike)}` : ""}`);
     const shown = evidence.filter(({ kind }) => options.verbose || kind !== "manager");
     for (const item of shown) lines.push(`      ${evidenceText(item, options)}`);
     if (next && weight !== "fact") lines.push(`      → ${options.rewriteHints(next)}`);
@@ -60,11 +60,11 @@ export function explanationText(explanations: readonly Explanation[], options: P
 }
 
 function evidenceText({ kind, name, text, at_ms }: Evidence, { language, now_ms, verbose }: PrintOptions): string {
-  const words = WORDS[language];
-  const age = at_ms === undefined || Number.isNaN(at_ms) ? "" : words.ago(humanDuration(now_ms - at_ms));
+  const messages = MESSAGES[language];
+  const age = at_ms === undefined || Number.isNaN(at_ms) ? "" : messages.ago(humanDuration(now_ms - at_ms));
   const shown = verbose || text.length <= EVIDENCE_MAX ? text : `${text.slice(0, EVIDENCE_MAX)}…`;
-  return `${words[kind]} ${name}${age}: ${shown.replaceAll(/\s+/g, " ")}`;
+  return `${messages[kind]} ${name}${age}: ${shown.replaceAll(/\s+/g, " ")}`;
 }
 
 /** The message for a healthy object or cluster. */
-export const healthyMessage = (language: Language, isCluster: boolean): string => WORDS[language][isCluster ? "healthy" : "nothing"];
+export const healthyMessage = (language: Language, isCluster: boolean): string => MESSAGES[language][isCluster ? "healthy" : "nothing"];

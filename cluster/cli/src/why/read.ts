@@ -23,7 +23,7 @@ export async function readSnapshot(
   status: Pick<StatusReply, "machines" | "components">,
 ): Promise<ClusterSnapshot> {
   const kinds = await readKinds(api, clock, NEEDED);
-  kinds.set(ComponentStates.kind, partsOf(status));
+  kinds.set(ComponentStates.kind, componentStatesOf(status));
   kinds.set(PodSockets.kind, await socketsOf(new ClusterSnapshot(kinds, clock.now()), control));
   for (const [kind, objects] of await readKinds(api, clock, missingKinds(new ClusterSnapshot(kinds, clock.now()))))
     kinds.set(kind, objects);
@@ -68,7 +68,7 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
 }
 
 /** Components of a stopped node are omitted, since the node's state explains theirs. */
-function partsOf({ machines, components }: Pick<StatusReply, "machines" | "components">): ComponentState[] {
+function componentStatesOf({ machines, components }: Pick<StatusReply, "machines" | "components">): ComponentState[] {
   const running = new Set(machines.filter(({ state }) => state === "running").map(({ name }) => name));
   return [
     ...machines.map(({ name, state }) => componentState(name, "", name, state)),

@@ -86,10 +86,10 @@ export class FaultLeases {
     }
   }
 
-  async inject(wanted: Fault, owner: string, lease_ms: number): Promise<ActiveFault> {
+  async inject(requested: Fault, owner: string, lease_ms: number): Promise<ActiveFault> {
     const { clock, random, log } = this.deps;
     const id = randomName(random);
-    const fault = await this.deps.pinTarget(wanted);
+    const fault = await this.deps.pinTarget(requested);
     const injected = await this.deps.prepare(id, fault);
     this.rejectConflicts(injected);
     const since_ms = clock.now();
@@ -267,7 +267,7 @@ export class FaultLeases {
 
   private describe({ id, fault, owner, since_ms }: Entry, { hits, text }: Effect, expires_ms: number): ActiveFault {
     const { clock } = this.deps;
-    const left_ms = Math.max(0, expires_ms - clock.monotonic());
-    return { id, fault, owner, sinceMs: since_ms, expiresMs: clock.now() + left_ms, hits, effect: text };
+    const remaining_ms = Math.max(0, expires_ms - clock.monotonic());
+    return { id, fault, owner, sinceMs: since_ms, expiresMs: clock.now() + remaining_ms, hits, effect: text };
   }
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { droppedPackets, networkRules, withoutRules } from "./network-rules.ts";
+import { deleteTableScript, droppedPackets, networkRules } from "./network-rules.ts";
 
 const flow = { from: "cp1", to: "cp2", toPorts: [], fromPorts: [] };
 const LOSS = { rateBytes: 0, delayMs: 0, jitterMs: 0, podFlows: [], packets: undefined };
@@ -37,5 +37,5 @@ test("partial loss can be limited to certain ports", () => {
 test("packet counters are summed over all rules, and deleting the table is idempotent", () => {
   const rule = (packets: number) => ({ rule: { expr: [{ match: {} }, { counter: { packets, bytes: 1 } }] } });
   assert.equal(droppedPackets(JSON.stringify({ nftables: [{ table: {} }, rule(2), rule(40)] })), 42);
-  assert.equal(withoutRules("x"), "table bridge flotilla-fault-x\ndelete table bridge flotilla-fault-x\n");
+  assert.equal(deleteTableScript("x"), "table bridge flotilla-fault-x\ndelete table bridge flotilla-fault-x\n");
 });

@@ -18,14 +18,14 @@ const HOOKS = ["forward", "input", "output"] as const;
  */
 export function networkRules(id: string, fault: NetworkFault): string {
   const chains = HOOKS.map((hook) => {
-    const rules = fault.flows.flatMap((flow) => matches(flow, hook).map((match) => `    ${match}${share(fault)} counter drop\n`));
+    const rules = fault.flows.flatMap((flow) => matches(flow, hook).map((match) => `    ${match}${sampling(fault)} counter drop\n`));
     return `  chain ${hook} {\n    type filter hook ${hook} priority 0; policy accept;\n${rules.join("")}  }\n`;
   });
   return `table bridge ${tableOf(id)} {\n${chains.join("")}}\n`;
 }
 
 /** Removes the table whether it exists or not. */
-export const withoutRules = (id: string): string => `table bridge ${tableOf(id)}\ndelete table bridge ${tableOf(id)}\n`;
+export const deleteTableScript = (id: string): string => `table bridge ${tableOf(id)}\ndelete table bridge ${tableOf(id)}\n`;
 
 /** Returns the match expressions of a flow: one rule each for source and destination ports, because nft ANDs expressions. */
 function matches({ from, to, toPorts, fromPorts }: Flow, hook: (typeof HOOKS)[number]): string[] {
@@ -46,7 +46,7 @@ export const portMatches = ({ toPorts, fromPorts }: Pick<Flow, "toPorts" | "from
 export const isLossOnly = ({ podFlows, rateBytes, delayMs, jitterMs, packets }: NetworkFault): boolean =>
   podFlows.length === 0 && rateBytes === 0 && delayMs === 0 && jitterMs === 0 && !packets;
 
-const share = ({ lossPermille }: NetworkFault): string => (lossPermille < 1000 ? ` numgen random mod 1000 < ${lossPermille}` : "");
+const sampling = ({ lossPermille }: NetworkFault): string => (lossPermille < 1000 ? ` numgen random mod 1000 < ${lossPermille}` : "");
 
 /** Sums the packet counters in the output of `nft -j list table`. */
 export function droppedPackets(json: string): number {

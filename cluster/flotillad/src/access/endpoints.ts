@@ -21,6 +21,6 @@ function addressesIn({ ports, endpoints }: EndpointSlice, port: string, hostname
   const number = ports?.find(({ name }) => (name ?? "") === port)?.port;
   if (!number) return [];
   return (endpoints ?? [])
-    .filter((one) => one.conditions?.ready !== false && (hostname === undefined || one.hostname === hostname))
+    .filter((endpoint) => endpoint.conditions?.ready !== false && (hostname === undefined || endpoint.hostname === hostname))
     .map(({ addresses }) => joinHostPort(addresses[0]!, number));
 }

@@ -18,15 +18,15 @@ export interface HeldPort extends InheritedDescriptor {
 }
 
 /**
- * Binds the first free port starting at `wanted`. The port stays bound, so a cluster that starts concurrently picks another one.
+ * Binds the first free port starting at `preferredPort`. The port stays bound, so a cluster that starts concurrently picks another one.
  * @throws Error if 200 consecutive ports are in use
  */
-export async function choosePort(wanted: number, host: string): Promise<HeldPort> {
-  for (let port = wanted; port < wanted + PORT_ATTEMPTS; port++) {
+export async function choosePort(preferredPort: number, host: string): Promise<HeldPort> {
+  for (let port = preferredPort; port < preferredPort + PORT_ATTEMPTS; port++) {
     const held = await listeningDescriptor(port, host).catch(ignoreErrorCodes("EADDRINUSE", "EACCES"));
     if (held) return { ...held, port };
   }
-  throw new Error(`no free port on ${host} from ${wanted} to ${wanted + PORT_ATTEMPTS - 1}: give one with --api-port`);
+  throw new Error(`no free port on ${host} from ${preferredPort} to ${preferredPort + PORT_ATTEMPTS - 1}: give one with --api-port`);
 }
 
 /**

@@ -14,21 +14,21 @@ export class PortMappings {
 
   /** Listens on the ports in the spec and closes all others. @throws Error that names a port that can't be bound */
   async set(spec: ClusterSpec): Promise<void> {
-    const wanted = new Map(
-      spec.machines.flatMap((machine) =>
-        (machine.ports ?? []).map((port) => [`${JSON.stringify(port)} ${machine.address}`, { machine, port }]),
+    const desired = new Map(
+      spec.machines.flatMap((node) =>
+        (node.ports ?? []).map((port) => [`${JSON.stringify(port)} ${node.address}`, { machine: node, port }]),
       ),
     );
     for (const [key, server] of this.servers) {
-      if (wanted.has(key)) continue;
+      if (desired.has(key)) continue;
       server.close();
       this.servers.delete(key);
     }
-    for (const [key, { machine, port }] of wanted) {
+    for (const [key, { machine: node, port }] of desired) {
       if (this.servers.has(key)) continue;
-      const server = forwardServer(this.forwardSocket, () => [joinHostPort(nodeAddress(spec, machine), port.machinePort)]);
+      const server = forwardServer(this.forwardSocket, () => [joinHostPort(nodeAddress(spec, node), port.machinePort)]);
       await listen(server, port).catch((error) => {
-        throw new Error(`port ${port.hostPort} for ${machine.name} can't be bound on ${port.listenAddress}: ${(error as Error).message}`, {
+        throw new Error(`port ${port.hostPort} for ${node.name} can't be bound on ${port.listenAddress}: ${(error as Error).message}`, {
           cause: error,
         });
       });

@@ -13,7 +13,7 @@ import { ServiceForwards } from "./service-forwards.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "flotilla-forwards-"));
 const socket = join(dir, "forward.sock");
-/** A fake relay. It responds with the address that it was asked to connect to. */
+/** A fake relay. It responds with the address in the CONNECT request. */
 const relay = createServer((client) => {
   client.once("data", (line) => client.end(`OK\nHTTP/1.1 200 OK\r\nconnection: close\r\n\r\n${String(line).split(" ")[1]}`));
 });

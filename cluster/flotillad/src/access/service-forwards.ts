@@ -64,13 +64,13 @@ export class ServiceForwards {
     this.servers.clear();
   }
 
-  /** Listens on a host port: `wanted` (by default the node port's number), or an ephemeral port if that is in use. */
-  private async open(target: Target, wanted = "nodePort" in target ? target.nodePort : 0): Promise<number> {
+  /** Listens on a host port: `preferredPort` (by default the node port's number), or an ephemeral port if that is in use. */
+  private async open(target: Target, preferredPort = "nodePort" in target ? target.nodePort : 0): Promise<number> {
     const key = JSON.stringify(target);
     const existing = this.servers.get(key);
     if (existing) return existing.forward.port;
     const server = forwardServer(this.forwardSocket, this.targetsOf(target));
-    const port = await listen(server, wanted).catch((error) => {
+    const port = await listen(server, preferredPort).catch((error) => {
       if (!hasErrorCode(error, "EADDRINUSE", "EACCES")) throw error;
       return listen(server, 0);
     });

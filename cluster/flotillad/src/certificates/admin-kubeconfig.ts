@@ -3,8 +3,8 @@ import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
 import { type ClusterCas, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 
-/** Writes the kubeconfig with which users on the host reach the cluster, with the context `flotilla-<name>`. Returns its text. */
-export function adminKubeconfig(layout: Layout, spec: ClusterSpec, authorities: ClusterCas, env: IssueEnv): string {
+/** Writes the admin kubeconfig for users on the host, with the context `flotilla-<name>`. Returns its content. */
+export function adminKubeconfig(layout: Layout, spec: ClusterSpec, cas: ClusterCas, env: IssueEnv): string {
   const file = layout.adminKubeconfig;
   const server = `https://127.0.0.1:${spec.apiPort}`;
   const before = existsSync(file) ? readFileSync(file, "utf8") : "";
@@ -13,10 +13,10 @@ export function adminKubeconfig(layout: Layout, spec: ClusterSpec, authorities: 
   const text = kubeconfigYaml({
     clusterName: name,
     server,
-    caCert: authorities.ca.cert,
+    caCert: cas.ca.cert,
     user: name,
     contextName: name,
-    credentials: issueAdmin(authorities, env),
+    credentials: issueAdmin(cas, env),
   });
   replaceFile(file, text, 0o600);
   return text;

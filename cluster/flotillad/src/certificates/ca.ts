@@ -7,7 +7,7 @@ import { syncDirectory } from "@flotilla/process";
 import { DamagedFileError } from "../errors.ts";
 
 /** Reads the cluster's CAs from `<state>/pki`. The first call creates them. */
-export function loadAuthorities(layout: Layout, env: IssueEnv): ClusterCas {
+export function loadCas(layout: Layout, env: IssueEnv): ClusterCas {
   const file = (name: string) => join(layout.pki, name);
   const known = loadOrCreate(file("authorities.json"), env, () => createClusterCas(env));
   if (known.frontProxyCa) return known;
@@ -46,7 +46,7 @@ export interface EtcdCredentials {
 }
 
 /** Issues a certificate with which flotillad can call etcd members on both their client and peer ports. */
-export function etcdCredentials(authorities: ClusterCas, clock: Clock, random: Random): EtcdCredentials {
-  const pair = issue(authorities.etcdCa, { subject: { commonName: "flotillad" }, usages: ["client"] }, { now_ms: clock.now(), random });
-  return { ca: authorities.etcdCa.cert, cert: pair.cert, key: pair.key };
+export function etcdCredentials(cas: ClusterCas, clock: Clock, random: Random): EtcdCredentials {
+  const pair = issue(cas.etcdCa, { subject: { commonName: "flotillad" }, usages: ["client"] }, { now_ms: clock.now(), random });
+  return { ca: cas.etcdCa.cert, cert: pair.cert, key: pair.key };
 }

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import type { Layout, MachineLayout } from "@flotilla/cluster-spec";
+import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
 import { createClusterCas } from "@flotilla/pki";
-import { loadAuthorities } from "./ca.ts";
+import { loadCas } from "./ca.ts";
 import { writeNodeCredentials } from "./node-files.ts";
 
 const env = { now_ms: Date.UTC(2026, 0, 1), random: seededRandom(1) };
@@ -18,15 +18,15 @@ test("a cluster created before API aggregation gets the missing certificates and
   const { frontProxyCa: _, ...old } = createClusterCas(env);
   mkdirSync(layout.pki);
   writeFileSync(join(layout.pki, "authorities.json"), JSON.stringify(old));
-  const authorities = loadAuthorities(layout, env);
-  assert.equal(authorities.ca.cert, old.ca.cert);
-  assert.equal(loadAuthorities(layout, env).frontProxyCa.cert, authorities.frontProxyCa.cert, "made once");
+  const cas = loadCas(layout, env);
+  assert.equal(cas.ca.cert, old.ca.cert);
+  assert.equal(loadCas(layout, env).frontProxyCa.cert, cas.frontProxyCa.cert, "made once");
 
-  const machine = { kubernetes: join(root, "kubernetes"), pki: join(root, "kubernetes/pki") } as MachineLayout;
+  const machine = { kubernetes: join(root, "kubernetes"), pki: join(root, "kubernetes/pki") } as NodeLayout;
   mkdirSync(machine.pki, { recursive: true });
   writeFileSync(join(machine.kubernetes, "kubelet.conf"), "as it was");
   const spec = { name: "cp1", role: "control-plane" } as never;
-  writeNodeCredentials({ spec: {} as never, machine: spec, layout: machine, authorities, env });
+  writeNodeCredentials({ spec: {} as never, machine: spec, layout: machine, authorities: cas, env });
   assert.ok(existsSync(join(machine.pki, "front-proxy-client.key")));
   assert.equal(readFileSync(join(machine.kubernetes, "kubelet.conf"), "utf8"), "as it was");
 });

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
-import type { MachineLayout } from "@flotilla/cluster-spec";
+import type { NodeLayout } from "@flotilla/cluster-spec";
 import { addressesOf, apiServiceAddress, type ClusterSpec, controlPlanesOf, type MachineSpec, nodeAddress } from "@flotilla/cluster-spec";
 import {
   type ClusterCas,
@@ -25,53 +25,53 @@ const FEDERATION = "system:federation";
 export interface NodeCredentialsInput {
   spec: ClusterSpec;
   machine: MachineSpec;
-  layout: MachineLayout;
+  layout: NodeLayout;
   authorities: ClusterCas;
   env: IssueEnv;
 }
 
 /** Writes a node's certificates and kubeconfigs, with the same names as kubeadm. Existing files are kept. */
-export function writeNodeCredentials(access: NodeCredentialsInput): void {
-  const { machine, layout, authorities, env } = access;
+export function writeNodeCredentials(input: NodeCredentialsInput): void {
+  const { machine, layout, authorities: cas, env } = input;
   const pki = (name: string) => join(layout.pki, name);
   if (existsSync(join(layout.kubernetes, "kubelet.conf"))) {
-    if (machine.role === "control-plane" && !existsSync(pki("front-proxy-client.crt"))) writeFrontProxy(access);
+    if (machine.role === "control-plane" && !existsSync(pki("front-proxy-client.crt"))) writeFrontProxy(input);
     return;
   }
-  replaceFile(pki("ca.crt"), authorities.ca.cert);
-  const kubelet = issueKubelet(authorities, { name: machine.name, addresses: addressesOf(access.spec.network, machine.address) }, env);
+  replaceFile(pki("ca.crt"), cas.ca.cert);
+  const kubelet = issueKubelet(cas, { name: machine.name, addresses: addressesOf(input.spec.network, machine.address) }, env);
   writePair(join(layout.kubelet, "pki/kubelet"), kubelet.serving);
   writePair(join(layout.kubelet, "pki/kubelet-client"), kubelet.client);
-  const proxy = user(access, "system:kube-proxy");
-  const dns = user(access, "system:kube-dns");
-  writeConf(access, "kube-proxy.conf", "system:kube-proxy", proxy);
-  writeConf(access, "dns.conf", "system:kube-dns", dns);
-  if (machine.role === "control-plane") writeControlPlane(access);
+  const proxy = user(input, "system:kube-proxy");
+  const dns = user(input, "system:kube-dns");
+  writeConf(input, "kube-proxy.conf", "system:kube-proxy", proxy);
+  writeConf(input, "dns.conf", "system:kube-dns", dns);
+  if (machine.role === "control-plane") writeControlPlane(input);
   // This file must be written last: it marks the set as complete for the next start.
-  writeConf(access, "kubelet.conf", `system:node:${machine.name}`, kubelet.client);
+  writeConf(input, "kubelet.conf", `system:node:${machine.name}`, kubelet.client);
 }
 
-function writeControlPlane(access: NodeCredentialsInput): void {
-  const { machine, layout, authorities, env } = access;
+function writeControlPlane(input: NodeCredentialsInput): void {
+  const { machine, layout, authorities: cas, env } = input;
   const pki = (name: string) => join(layout.pki, name);
-  const certs = issueControlPlane(authorities, namesOf(access.spec, machine), env);
-  replaceFile(pki("ca.key"), authorities.ca.key, SECRET_MODE);
-  replaceFile(pki("etcd/ca.crt"), authorities.etcdCa.cert);
-  replaceFile(pki("etcd/ca.key"), authorities.etcdCa.key, SECRET_MODE);
-  replaceFile(pki("sa.pub"), authorities.serviceAccount.publicPem);
-  replaceFile(pki("sa.key"), authorities.serviceAccount.privatePem, SECRET_MODE);
+  const certs = issueControlPlane(cas, namesOf(input.spec, machine), env);
+  replaceFile(pki("ca.key"), cas.ca.key, SECRET_MODE);
+  replaceFile(pki("etcd/ca.crt"), cas.etcdCa.cert);
+  replaceFile(pki("etcd/ca.key"), cas.etcdCa.key, SECRET_MODE);
+  replaceFile(pki("sa.pub"), cas.serviceAccount.publicPem);
+  replaceFile(pki("sa.key"), cas.serviceAccount.privatePem, SECRET_MODE);
   writePair(pki("apiserver"), certs.apiserver);
   writePair(pki("apiserver-kubelet-client"), certs.apiserverKubeletClient);
   writePair(pki("apiserver-etcd-client"), certs.apiserverEtcdClient);
-  writeFrontProxy(access);
+  writeFrontProxy(input);
   writePair(pki("etcd/server"), certs.etcdServer);
   writePair(pki("etcd/peer"), certs.etcdPeer);
   writePair(pki("etcd/healthcheck-client"), certs.etcdHealthcheckClient);
-  writeConf(access, "scheduler.conf", "system:kube-scheduler", certs.scheduler);
-  writeConf(access, "controller-manager.conf", "system:kube-controller-manager", certs.controllerManager);
-  if (access.spec.cloud) writeConf(access, "cloud-controller-manager.conf", CLOUD_MANAGER, user(access, CLOUD_MANAGER));
-  if (access.spec.federation) writeConf(access, "federation.conf", FEDERATION, user(access, FEDERATION));
-  writeConf(access, "admin.conf", "kubernetes-admin", issueAdmin(authorities, env));
+  writeConf(input, "scheduler.conf", "system:kube-scheduler", certs.scheduler);
+  writeConf(input, "controller-manager.conf", "system:kube-controller-manager", certs.controllerManager);
+  if (input.spec.cloud) writeConf(input, "cloud-controller-manager.conf", CLOUD_MANAGER, user(input, CLOUD_MANAGER));
+  if (input.spec.federation) writeConf(input, "federation.conf", FEDERATION, user(input, FEDERATION));
+  writeConf(input, "admin.conf", "kubernetes-admin", issueAdmin(cas, env));
 }
 
 /** Returns the subject alternative names for a control plane node's serving certificates. */
@@ -80,13 +80,13 @@ export function namesOf(spec: ClusterSpec, { name, address }: MachineSpec): Cont
   return { node: name, address, extra: [...others, apiServiceAddress(spec), spec.loadBalancer] };
 }
 
-function writeFrontProxy({ layout, authorities, env }: NodeCredentialsInput): void {
-  replaceFile(join(layout.pki, "front-proxy-ca.crt"), authorities.frontProxyCa.cert);
-  writePair(join(layout.pki, "front-proxy-client"), issueFrontProxy(authorities, env));
+function writeFrontProxy({ layout, authorities: cas, env }: NodeCredentialsInput): void {
+  replaceFile(join(layout.pki, "front-proxy-ca.crt"), cas.frontProxyCa.cert);
+  writePair(join(layout.pki, "front-proxy-client"), issueFrontProxy(cas, env));
 }
 
-function user(access: NodeCredentialsInput, commonName: string): KeyPair {
-  return issue(access.authorities.ca, { subject: { commonName }, usages: ["client"] }, access.env);
+function user(input: NodeCredentialsInput, commonName: string): KeyPair {
+  return issue(input.authorities.ca, { subject: { commonName }, usages: ["client"] }, input.env);
 }
 
 function writePair(base: string, pair: KeyPair): void {
@@ -94,13 +94,13 @@ function writePair(base: string, pair: KeyPair): void {
   replaceFile(`${base}.key`, pair.key, SECRET_MODE);
 }
 
-function writeConf(access: NodeCredentialsInput, name: string, userName: string, pair: KeyPair): void {
-  const { spec, machine, layout, authorities } = access;
+function writeConf(input: NodeCredentialsInput, name: string, userName: string, pair: KeyPair): void {
+  const { spec, machine, layout, authorities: cas } = input;
   const server = machine.role === "control-plane" ? nodeAddress(spec, machine) : spec.loadBalancer;
   const options: KubeconfigOptions = {
     clusterName: spec.name,
     server: `https://${joinHostPort(server, 6443)}`,
-    caCert: authorities.ca.cert,
+    caCert: cas.ca.cert,
     user: userName,
     credentials: pair,
     grpcServers: grpcServers(spec, machine),

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, controlPlanesOf, describeSpec, machinesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, controlPlanesOf, describeSpec, nodesOf } from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
@@ -29,7 +29,7 @@ import {
   lastError,
   type Machine,
   NodeProvisioner,
-  type Prepared,
+  type PrepareResult,
   type ProvisionerDeps,
   removeContainers,
 } from "../nodes/index.ts";
@@ -96,7 +96,7 @@ export class Cluster {
     const { forwardSocket } = layout;
     this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
     this.hostServices = new HostServices(layout, deps);
-    for (const { name } of machinesOf(this.spec)) this.machines.set(name, this.provisioner.create(name));
+    for (const { name } of nodesOf(this.spec)) this.machines.set(name, this.provisioner.create(name));
   }
 
   get spec(): ClusterSpec {
@@ -123,7 +123,7 @@ export class Cluster {
     writeState(this.layout.clusterFile, this.state);
   }
 
-  /** A client that reaches the API servers through the relay, as kubectl does. */
+  /** Returns a client that connects to the API servers through the relay, as kubectl does. */
   apiClient(): ApiClient {
     const { clock, random, log } = this.deps;
     const readFile = (path: string) => readFileSync(path, "utf8");
@@ -148,13 +148,12 @@ export class Cluster {
   async launch(steps: Steps, restore: readonly string[]): Promise<void> {
     const { clock, random, driver, uplink, log } = this.deps;
     // Child processes create the node networks while this process issues the certificates.
-    const hosts = driver.ensure(machinesOf(this.spec), this.spec.network);
+    const hosts = driver.ensure(nodesOf(this.spec), this.spec.network);
     const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
       await this.provisioner.prepareAll();
       await this.reserveApiPort();
-      for (const { name } of machinesOf(this.spec))
-        for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
+      for (const { name } of nodesOf(this.spec)) for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
       adminKubeconfig(this.layout, this.spec, this.provisioner.authorities(), { now_ms: clock.now(), random });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
@@ -176,8 +175,8 @@ export class Cluster {
   }
 
   private async startMachines(): Promise<void> {
-    const wanted = this.all().filter(({ name }) => !this.state.down.includes(name));
-    await Promise.all(wanted.map(({ power }) => power.start()));
+    const predicate = this.all().filter(({ name }) => !this.state.down.includes(name));
+    await Promise.all(predicate.map(({ power }) => power.start()));
   }
 
   private async connectEtcd(): Promise<void> {
@@ -188,12 +187,12 @@ export class Cluster {
 
   /** Routes external traffic through the first node that isn't down. */
   private async updateRoutes(): Promise<void> {
-    const through = machinesOf(this.spec).find(({ name }) => !this.state.down.includes(name));
-    if (through) await this.deps.driver.routeThrough(through, this.spec.network);
+    const gateway = nodesOf(this.spec).find(({ name }) => !this.state.down.includes(name));
+    if (gateway) await this.deps.driver.routeThrough(gateway, this.spec.network);
   }
 
   /** Writes a node's files according to the current spec. See `NodeProvisioner.prepare`. */
-  prepare(name: string, restore: boolean): Prepared {
+  prepare(name: string, restore: boolean): PrepareResult {
     return this.provisioner.prepare(name, restore);
   }
 
@@ -207,9 +206,9 @@ export class Cluster {
     await this.mappings.set(this.spec);
   }
 
-  /** Returns the components of all nodes, or of those that `wanted` accepts. */
-  async components(wanted: (machine: Machine) => boolean = () => true): Promise<ComponentStatus[]> {
-    const machines = this.all().filter(wanted);
+  /** Returns the components of all nodes, or of those that match `predicate`. */
+  async components(predicate: (machine: Machine) => boolean = () => true): Promise<ComponentStatus[]> {
+    const machines = this.all().filter(predicate);
     return (await Promise.all(machines.map((machine) => machine.components()))).flat();
   }
 
@@ -280,8 +279,8 @@ export class Cluster {
   /** Replaces the spec. New nodes are started by the next `launch`. */
   change(spec: ClusterSpec): void {
     this.state.spec = spec;
-    for (const name of this.machines.keys()) if (!machinesOf(spec).some((machine) => machine.name === name)) this.machines.delete(name);
-    for (const { name } of machinesOf(spec)) if (!this.machines.has(name)) this.machines.set(name, this.provisioner.create(name));
+    for (const name of this.machines.keys()) if (!nodesOf(spec).some((machine) => machine.name === name)) this.machines.delete(name);
+    for (const { name } of nodesOf(spec)) if (!this.machines.has(name)) this.machines.set(name, this.provisioner.create(name));
     this.save();
   }
 

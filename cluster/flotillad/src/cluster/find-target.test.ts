@@ -30,7 +30,7 @@ async function search(text: string, elected_ms: number): Promise<[string, number
   return found;
 }
 
-test("the leader is found at once if there is one, and else as soon as it is elected", async () => {
+test("an existing leader is returned immediately, and otherwise as soon as one is elected", async () => {
   assert.deepEqual(await search("etcd-leader", 0), ["etcd-cp2", 0]);
   assert.deepEqual(await search("etcd-leader", 3000), ["etcd-cp2", 3000]);
 });

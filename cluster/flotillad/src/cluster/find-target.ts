@@ -16,12 +16,12 @@ const LEADER_POLL_INTERVAL_MS = 100;
 /** Resolves a target in the running cluster. If the text names a node, only that node is queried. */
 export async function findTarget(cluster: TargetSource, clock: Clock, text: string): Promise<Target> {
   const names = cluster.all().map(({ name }) => name);
-  const machine = names.find((name) => text === name || text.endsWith(`@${name}`));
-  if (text === machine) return { kind: "machine", name: text };
+  const node = names.find((name) => text === name || text.endsWith(`@${name}`));
+  if (text === node) return { kind: "machine", name: text };
   const elected = parseLeaderAlias(text);
   const deadline_ms = clock.monotonic() + LEADER_WAIT_MS;
   for (;;) {
-    const components = await cluster.components(({ name }) => machine === undefined || name === machine);
+    const components = await cluster.components(({ name }) => node === undefined || name === node);
     // Query the leader last, to minimize the window in which it can change before the caller acts on it.
     const leaders = elected ? { [elected]: (await cluster.leader(elected))?.split("_")[0] } : {};
     const target = resolveTarget(text, names, components, leaders);

@@ -41,8 +41,8 @@ export class EtcdLeaderFinder {
     this.clock = clock;
   }
 
-  async open(machines: readonly MachineSpec[], dir: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
-    for (const machine of machines) {
+  async open(nodes: readonly MachineSpec[], dir: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
+    for (const machine of nodes) {
       const path = join(dir, `etcd-${machine.name}.sock`);
       const server = forwardServer(forwardSocket, () => [`${machine.address}:2379`]);
       await listenUnix(server, path);

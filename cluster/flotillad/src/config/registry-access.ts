@@ -6,7 +6,7 @@ import { type Proxies, proxiesOf } from "@flotilla/oci";
 import { replaceFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
-/** How this cluster reaches image registries. */
+/** This cluster's settings for accessing image registries. */
 export interface RegistryAccess {
   /** File in which `docker login` keeps the user's credentials. */
   dockerConfig: string;
@@ -26,14 +26,14 @@ export function withClusterNoProxy(network: Network, proxies: Proxies): Proxies 
  * process's arguments.
  */
 export function persistProxies(file: string, env: Readonly<Record<string, string | undefined>>): Proxies {
-  const given = proxiesOf(env);
+  const fromEnv = proxiesOf(env);
   try {
-    if (env["HTTPS_PROXY"] === undefined) return readOptionalJson<Proxies>(file) ?? given;
+    if (env["HTTPS_PROXY"] === undefined) return readOptionalJson<Proxies>(file) ?? fromEnv;
     mkdirSync(dirname(file), { recursive: true });
-    replaceFile(file, JSON.stringify(given), 0o600);
+    replaceFile(file, JSON.stringify(fromEnv), 0o600);
   } catch (error) {
     // A full disk must not prevent startup.
     if (!hasErrorCode(error, "ENOSPC", "EDQUOT")) throw error;
   }
-  return given;
+  return fromEnv;
 }

@@ -10,15 +10,15 @@ import {
   cloudOf,
   componentCommand,
   componentEnv,
+  defaultNodes,
   type FlagCheck,
   type FlagValues,
   flagProblem,
   gatewayOf,
   type Install,
   inSubnet,
-  machinesOf,
+  nodesOf,
   parseClusterFile,
-  plainMachines,
   resize,
   SpecError,
 } from "@flotilla/cluster-spec";
@@ -70,16 +70,16 @@ export function initialSpec(
   const { file } = requested;
   if (file?.machines && requested.controlPlanes !== undefined)
     throw new SpecError("--control-planes: the number is set by the nodes in the cluster file");
-  const given = file?.machines ?? plainMachines(...countsOf(requested));
-  const sized = requested.workers === undefined ? { machines: given, leaving: [] } : resize(given, requested.workers);
+  const initial = file?.machines ?? defaultNodes(...countsOf(requested));
+  const sized = requested.workers === undefined ? { machines: initial, leaving: [] } : resize(initial, requested.workers);
   if (requested.federation && sized.machines.some(({ role }) => role === "worker")) {
     throw new SpecError("--federation: a federation runs no pods itself, so it has no workers");
   }
   const network = chooseNetwork(file?.network ?? {}, taken);
-  const staying = sized.machines.filter(({ name }) => !sized.leaving.includes(name));
+  const remaining = sized.machines.filter(({ name }) => !sized.leaving.includes(name));
   return {
     name: config.name,
-    machines: inSubnet(staying, network.machineSubnet),
+    machines: inSubnet(remaining, network.machineSubnet),
     runtime,
     failover: requested.failover ?? file?.failover ?? "default",
     apiPort: requested.apiPort ?? DEFAULT_API_PORT,
@@ -105,14 +105,14 @@ const countsOf = ({ controlPlanes, workers, federation }: ChangeRequest): [numbe
  */
 export async function checkFlags(spec: ClusterSpec, install: Install, before?: ClusterSpec): Promise<void> {
   const check = componentCheck(install, spec);
-  const machines = machinesOf(spec).flatMap(({ name, kubeletFlags }) =>
+  const nodeFlags = nodesOf(spec).flatMap(({ name, kubeletFlags }) =>
     kubeletFlags ? [{ where: `kubelet of ${name}`, component: "kubelet" as const, flags: kubeletFlags }] : [],
   );
   const all = COMPONENT_NAMES.map((component) => ({ where: component as string, component, flags: spec.flags[component] ?? {} }));
   const known = before
-    ? Object.values(before.flags).concat(machinesOf(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])))
+    ? Object.values(before.flags).concat(nodesOf(before).flatMap(({ kubeletFlags }) => (kubeletFlags ? [kubeletFlags] : [])))
     : [];
-  const changed = [...all, ...machines].filter(({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)));
+  const changed = [...all, ...nodeFlags].filter(({ flags }) => !known.some((other) => isDeepStrictEqual(other, flags)));
   await Promise.all(
     changed.map(async ({ where, component, flags }) => {
       const problem = await flagProblem(component, flags, check);

@@ -78,8 +78,8 @@ export class ContainerdImages {
   }
 
   private async named(names: readonly string[]): Promise<Image[]> {
-    const wanted = new Set(names.map(canonicalName));
-    return (await this.list()).filter(({ name }) => wanted.has(name));
+    const requested = new Set(names.map(canonicalName));
+    return (await this.list()).filter(({ name }) => requested.has(name));
   }
 
   private each<T>(work: (channel: Channel) => Promise<T>): Promise<T[]> {

@@ -6,10 +6,10 @@ const FREE_BYTES_MIN = 50e6;
 /** Warns if the state directory's disk is full. Nothing else can report it, because the API server can't store events then. */
 export async function fullDiskWarnings(dir: string, read: typeof statfs = statfs): Promise<string[]> {
   const { bavail, bsize } = await read(dir);
-  const left_bytes = bavail * bsize;
-  if (left_bytes >= FREE_BYTES_MIN) return [];
-  const left = `${Math.floor(left_bytes / 1e6)} MB`;
+  const free_bytes = bavail * bsize;
+  if (free_bytes >= FREE_BYTES_MIN) return [];
+  const free = `${Math.floor(free_bytes / 1e6)} MB`;
   return [
-    `the disk with ${dir} is full (${left} left). etcd can't write, so kubectl requests hang. Free up space, and the cluster recovers automatically.`,
+    `the disk with ${dir} is full (${free} left). etcd can't write, so kubectl requests hang. Free up space, and the cluster recovers automatically.`,
   ];
 }

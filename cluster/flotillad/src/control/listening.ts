@@ -6,7 +6,7 @@ import { listeningIn, sandboxProcess } from "../faults/index.ts";
  * Returns the listening TCP ports in each pod's network namespace. Omits pods that have terminated or whose container runtime is
  * unresponsive.
  */
-export async function listeningPods(runtime: (machine: string) => Pick<Channel, "call">, pods: readonly PodRef[]): Promise<ListeningPod[]> {
+export async function listeningPods(runtime: (node: string) => Pick<Channel, "call">, pods: readonly PodRef[]): Promise<ListeningPod[]> {
   const found = await Promise.all(
     pods.map(async (pod): Promise<ListeningPod[]> => {
       try {

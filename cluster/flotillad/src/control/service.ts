@@ -7,7 +7,7 @@ import type { Dashboard } from "../dashboard/index.ts";
 import { controlBackend } from "./backend.ts";
 import { imageHandlers } from "./image-handlers.ts";
 import { listeningPods } from "./listening.ts";
-import { cloudMachines } from "./status.ts";
+import { cloudInstances } from "./status.ts";
 
 /** Implements flotilla.control.v1: the handlers that all kinds of clusters share, and the RPCs that only flotillad has. */
 export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handlers<typeof ControlService> => ({
@@ -29,7 +29,7 @@ export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handler
 function cloudHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   return {
     cloudAccess: unaryHandler(() => cloudAccess(daemon.cluster())),
-    listMachines: unaryHandler(async () => ({ machines: cloudMachines(daemon.cluster()) })),
+    listMachines: unaryHandler(async () => ({ machines: cloudInstances(daemon.cluster()) })),
     addMachine: unaryHandler(async ({ name, capacity }) => {
       await daemon.addMachine(name, capacity);
       return {};

@@ -46,7 +46,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
 }
 
 /** Describes the nodes as instances for the simulated cloud provider. */
-export const cloudMachines = (cluster: Cluster): CloudMachine[] =>
+export const cloudInstances = (cluster: Cluster): CloudMachine[] =>
   cluster.all().map(({ name, state, context }) => {
     const { role, address, labels = {} } = context.machine;
     return { name, role, addresses: addressesOf(cluster.spec.network, address), state, labels };
@@ -62,8 +62,8 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );
   const cloudZones = spec.cloud?.zones ?? [];
-  const given = { configFile: "", configDir: "", flags, etcdProgram, cloudZones, federation: spec.federation === true };
-  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, ...given };
+  const extra = { configFile: "", configDir: "", flags, etcdProgram, cloudZones, federation: spec.federation === true };
+  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, ...extra };
 }
 
 /** Returns kube-proxy's events about NetworkPolicies that a node can't enforce. It repeats them while the problem persists. */
@@ -76,10 +76,10 @@ async function unenforcedPolicies(client: ApiClient): Promise<string[]> {
   );
 }
 
-/** Names of control-plane pods that fail their health checks: their process runs, but hangs or can't do its work. */
+/** Returns the names of control plane pods that are running but fail their readiness probes. */
 async function unreadyPods(client: ApiClient): Promise<Set<string>> {
   const options = { namespace: "kube-system", labelSelector: "tier=control-plane", resourceVersion: "0" };
-  // As above, any failure of the API only means that nothing is added to the status.
+  // As above, API errors are ignored and add nothing to the status.
   const list = await client.list(Pods, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => undefined);
   const unready = (list?.items ?? []).filter((pod) => pod.status?.conditions && !isConditionTrue(pod.status.conditions, "Ready"));
   return new Set(unready.map((pod) => pod.metadata.name));

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Backoff, Mutex, sleep } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ChangeRequest, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withMachine } from "@flotilla/cluster-spec";
+import { type ChangeRequest, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withNode } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type ClusterConfig, type EnterReply, type KubeconfigReply, Progress_State } from "@flotilla/rpc/control";
@@ -21,7 +21,7 @@ import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
 export interface DaemonDeps extends ClusterDeps {
   /** The process that restarts flotillad after a crash. It runs while the cluster's desired state is "running". */
   watchdog?: Supervised;
-  /** Exits this process after the current RPC has been responded to. */
+  /** Exits this process after the current RPC's response is sent. */
   exit: () => void;
 }
 
@@ -102,35 +102,35 @@ export class Daemon {
     });
   }
 
-  start(machine: string, timeout_ms: number, steps: Steps): Promise<void> {
+  start(node: string, timeout_ms: number, steps: Steps): Promise<void> {
     const { signal } = this.starting;
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
       const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
-      if (!machine) {
+      if (!node) {
         cluster.state.down = [];
         const all = cluster.all().map(({ name }) => name);
         return this.bringUp(all, [], waitTimeout_ms, steps, signal);
       }
-      this.machine(machine);
-      cluster.setDown(machine, false);
+      this.machine(node);
+      cluster.setDown(node, false);
       cluster.state.wanted = "running";
       cluster.save();
       const infoOnly = new Steps(this.deps.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
-      return steps.step("start", `Starting ${machine}`, async () => {
-        await cluster.launch(infoOnly, [machine]);
-        await this.machine(machine).power.start(); // throws the reason if the node can't start
-        await waitForNode(cluster, this.deps.clock, machine, waitTimeout_ms, signal);
+      return steps.step("start", `Starting ${node}`, async () => {
+        await cluster.launch(infoOnly, [node]);
+        await this.machine(node).power.start(); // throws the reason if the node can't start
+        await waitForNode(cluster, this.deps.clock, node, waitTimeout_ms, signal);
       });
     });
   }
 
-  stop(machine: string, steps: Steps): Promise<void> {
-    if (!machine) {
+  stop(node: string, steps: Steps): Promise<void> {
+    if (!node) {
       this.starting.abort();
       this.starting = new AbortController();
     }
-    return this.mutex.runExclusive(() => (machine ? this.stopMachine(machine, steps) : this.stopAll(steps)));
+    return this.mutex.runExclusive(() => (node ? this.stopMachine(node, steps) : this.stopAll(steps)));
   }
 
   /**
@@ -145,7 +145,7 @@ export class Daemon {
       const kubeletFlags = capacityPairs.length > 0 ? { kubeletFlags: { "node-capacity": capacityPairs.join(",") } } : {};
       const spec = {
         ...cluster.spec,
-        machines: withMachine(cluster.spec.machines, "worker", { name, madeByCloud: true, ...kubeletFlags }),
+        machines: withNode(cluster.spec.machines, "worker", { name, madeByCloud: true, ...kubeletFlags }),
       };
       validateSpec(spec);
       cluster.change(spec);
@@ -180,11 +180,11 @@ export class Daemon {
   }
 
   enter(name: string): EnterReply {
-    const machine = this.machine(name);
-    if (machine.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+    const node = this.machine(name);
+    if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
     const root = this.layout.machine(name).root;
     return {
-      argv: machine.enter("visitor"),
+      argv: node.enter("visitor"),
       shell: "/bin/sh",
       env: {
         MACHINE: name,
@@ -208,14 +208,14 @@ export class Daemon {
     if (found) return found;
     const names = this.cluster()
       .all()
-      .map((machine) => machine.name);
+      .map((node) => node.name);
     throw new UsageError(`there is no node "${name}"; there are ${names.join(", ")}`);
   }
 
   private stopMachine(name: string, steps: Steps): Promise<void> {
-    const machine = this.machine(name);
+    const node = this.machine(name);
     this.cluster().setDown(name, true);
-    return steps.step("stop", `Stopping ${name}`, () => machine.power.stop());
+    return steps.step("stop", `Stopping ${name}`, () => node.power.stop());
   }
 
   private async stopAll(steps: Steps): Promise<void> {

@@ -36,7 +36,7 @@ export class Actor {
       return { components: [], message, atMs };
     }
     const reply = await act(daemon.cluster(), clock, action, target);
-    const processKeys = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
+    const processKeys = reply.components.map(({ machine: node, component }): Key => `process/${node}/${component}`);
     this.record(reply.atMs, action, processKeys.length > 0 ? processKeys : [`machine/${target}`]);
     return reply;
   }
@@ -47,10 +47,10 @@ export class Actor {
 
   private async actOnPod(action: ActRequest_Action, key: Key<"pod">): Promise<string> {
     const { clock, daemon, live, recording } = this.deps;
-    const machine = daemon.cluster().machine(live.get(key)?.machine ?? "");
+    const node = daemon.cluster().machine(live.get(key)?.machine ?? "");
     // The recording has the pod even if all API servers are down.
     const pod = (await recording.object(key, clock.now())) as KubeObject | undefined;
-    if (!machine || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`);
-    return actOnPod(clock, machine, daemon.faults.runtime(machine.name), pod.metadata.uid!, key, action);
+    if (!node || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`);
+    return actOnPod(clock, node, daemon.faults.runtime(node.name), pod.metadata.uid!, key, action);
   }
 }

@@ -26,9 +26,9 @@ export class Dashboard {
   constructor(layout: Layout, daemon: DashboardDaemon, install: Install, deps: DashboardDeps, options: DashboardOptions = {}) {
     const { clock } = deps;
     this.frame = new DashboardServer(layout.state, deps, options);
-    const { observer: observation } = this.frame;
-    const { live, recording } = observation;
-    this.actor = new Actor({ clock, daemon, live, recording, beforeAction: () => observation.boost() });
+    const { observer } = this.frame;
+    const { live, recording } = observer;
+    this.actor = new Actor({ clock, daemon, live, recording, beforeAction: () => observer.boost() });
     const steps = () => new Steps(clock, () => {});
     const { faults } = daemon;
     const backend: CommandBackend = {
@@ -41,7 +41,7 @@ export class Dashboard {
     this.content = {
       assets: assetsOf(install),
       routes: {
-        ...sharedRoutes({ clock, layout, install, observer: observation, backend, cluster: () => daemon.cluster().spec.name }),
+        ...sharedRoutes({ clock, layout, install, observer, backend, cluster: () => daemon.cluster().spec.name }),
         ...logHandlers(daemon, live),
       },
       sockets: {

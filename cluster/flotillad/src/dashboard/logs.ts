@@ -44,14 +44,14 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
 /** The kubelet's log directories are named NAMESPACE_NAME_UID, with a subdirectory per container and a file per restart. */
 function podLog(daemon: DashboardDaemon, live: LiveTable, namespace: string, name: string, container: string | null): string | undefined {
   const key: Key<"pod"> = `pod/${namespace}/${name}`;
-  const machine = live.get(key)?.machine;
-  const dir = machine && daemon.cluster().layout.machine(machine).podLogs;
+  const node = live.get(key)?.machine;
+  const dir = node && daemon.cluster().layout.machine(node).podLogs;
   if (!dir || !existsSync(dir)) return undefined;
   const pods = readdirSync(dir).filter((pod) => pod.startsWith(`${namespace}_${name}_`));
   const files = pods.flatMap((pod) =>
     readdirSync(join(dir, pod))
-      .filter((one) => container === null || one === container)
-      .flatMap((one) => readdirSync(join(dir, pod, one)).map((run) => join(dir, pod, one, run))),
+      .filter((entry) => container === null || entry === container)
+      .flatMap((entry) => readdirSync(join(dir, pod, entry)).map((run) => join(dir, pod, entry, run))),
   );
   const dated = files.flatMap((path) => {
     const mtime_ms = statSync(path, { throwIfNoEntry: false })?.mtimeMs;

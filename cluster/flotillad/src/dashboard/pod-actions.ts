@@ -12,7 +12,7 @@ const GRACE_MS = 5000;
 /** Acts on the containers of a regular pod. The kubelet restarts them according to the pod's restartPolicy. @throws UsageError */
 export async function actOnPod(
   clock: Clock,
-  host: Machine,
+  node: Machine,
   runtime: Pick<Channel, "call">,
   uid: string,
   name: string,
@@ -20,7 +20,7 @@ export async function actOnPod(
 ): Promise<string> {
   const containers = await podContainers(runtime, uid, []);
   if (containers.length === 0) throw new UsageError(`no container of ${name} is running`);
-  const processes = containers.flatMap((container) => processesOf(container, host.processNamespace));
+  const processes = containers.flatMap((container) => processesOf(container, node.processNamespace));
   switch (action) {
     case ActRequest_Action.KILL:
       for (const { main } of containers) signal(main, "SIGKILL");

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterLast, type Logger, shellQuote, unlessErrorCode } from "@flotilla/base";
-import { familiesOf, gatewayOf, hostAddressOf, ipv6MachineSubnet, type Network, rangesOf } from "@flotilla/cluster-spec";
+import { familiesOf, gatewayOf, hostAddressOf, ipv6NodeSubnet, type Network, rangesOf } from "@flotilla/cluster-spec";
 import { FORWARDING, LINK_PREFIX, needsForwarding } from "@flotilla/forwarding/ip-forwarding.ts";
 import { run } from "@flotilla/process/command.ts";
 import { closeFirewall, type FirewallScope, openFirewall } from "./firewall.ts";
@@ -10,8 +10,8 @@ import type { Uplink } from "./uplink.ts";
 
 const DEVICES = "/sys/class/net";
 const FORWARDING_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
-/** Stored in a link's alias to record that IP forwarding was off before, so that the last cluster turns it off again. */
-const TURNED_ON = "turned on ip_forward";
+/** Stored in a link's alias to record that IP forwarding was disabled before, so that the last cluster disables it again. */
+const FORWARDING_MARKER = "turned on ip_forward";
 /** A high metric, so that other routes to the same CIDR, such as a VPN's, take precedence. */
 const METRIC = 4096;
 
@@ -83,7 +83,7 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
   private async openIPv6(network: Network): Promise<string | undefined> {
     const gateway = gatewayOf(network, "IPv6");
     const host = hostAddressOf(network, "IPv6");
-    const ranges = [ipv6MachineSubnet(network.machineSubnet), ...rangesOf(network, "IPv6")];
+    const ranges = [ipv6NodeSubnet(network.machineSubnet), ...rangesOf(network, "IPv6")];
     // Routers need link-local addresses (fe80::) for neighbor discovery, and this link doesn't generate any.
     const script = `
 ip -6 -batch - <<'END'
@@ -116,7 +116,7 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
   /** IPv6 pod traffic isn't masqueraded on the node. */
   private linkIPv6(network: Network): FirewallScope {
     const [podSubnet] = rangesOf(network, "IPv6");
-    return { name: this.name, machineSubnet: ipv6MachineSubnet(network.machineSubnet), podSubnet: podSubnet! };
+    return { name: this.name, machineSubnet: ipv6NodeSubnet(network.machineSubnet), podSubnet: podSubnet! };
   }
 
   async close(network: Network): Promise<void> {
@@ -132,14 +132,14 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
   /** Whether this or another cluster enabled forwarding. The guard survives a crash, and the alias survives a firewall reload. */
   private async ownsForwarding(): Promise<boolean> {
     const alias = unlessErrorCode(["ENOENT"], () => readFileSync(aliasOf(this.name), "utf8"));
-    return alias?.trim() === TURNED_ON || (await run(["sh", "-c", FIND_GUARD])) !== "";
+    return alias?.trim() === FORWARDING_MARKER || (await run(["sh", "-c", FIND_GUARD])) !== "";
   }
 
   /** Enables forwarding for clusters only. Returns false, and changes nothing, if the host was already configured to forward. */
   private async forwardPackets(): Promise<boolean> {
     if (readFileSync(FORWARDING, "utf8").trim() === "1" && !(await this.ownsForwarding())) return false;
     await run(["sh", "-eu"], { stdin: INSTALL_GUARD });
-    writeFileSync(aliasOf(this.name), TURNED_ON);
+    writeFileSync(aliasOf(this.name), FORWARDING_MARKER);
     writeFileSync(FORWARDING, "1");
     return true;
   }
@@ -149,7 +149,7 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
     if (!(await this.ownsForwarding())) return;
     const others = readdirSync(DEVICES).filter((device) => device !== this.name);
     const successor = others.find((device) => device.startsWith(LINK_PREFIX));
-    if (successor) return writeFileSync(aliasOf(successor), TURNED_ON);
+    if (successor) return writeFileSync(aliasOf(successor), FORWARDING_MARKER);
     if (!others.some(needsForwarding)) writeFileSync(FORWARDING, "0");
     await run(["sh", "-eu"], { stdin: REMOVE_GUARD });
   }

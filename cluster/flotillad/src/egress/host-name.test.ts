@@ -8,19 +8,19 @@ const exchange = (name: string, type: "A" | "AAAA", address = "172.30.0.254") =>
   return response && (decode(response) as any);
 };
 
-test("the host's name has the host's address", () => {
+test("HOST_NAME resolves to the host's address", () => {
   const response = exchange("Host.flotilla.internal", "A");
   assert.deepEqual([response.id, response.type, response.rcode], [7, "response", "NOERROR"]);
   assert.deepEqual(response.answers[0].data, "172.30.0.254");
 });
 
-test("the host's name exists without an IPv6 address", () => {
+test("an AAAA query for HOST_NAME returns NODATA without an IPv6 address", () => {
   const response = exchange("host.flotilla.internal", "AAAA");
   assert.equal(response.rcode, "NOERROR");
   assert.deepEqual(response.answers, []);
 });
 
-test("in a cluster with IPv6 only, the host's name has an IPv6 address", () => {
+test("in an IPv6-only cluster, HOST_NAME resolves to an IPv6 address", () => {
   assert.equal(exchange("host.flotilla.internal", "AAAA", "fd00:172:30::254").answers[0].data, "fd00:172:30::254");
   assert.deepEqual(exchange("host.flotilla.internal", "A", "fd00:172:30::254").answers, []);
 });

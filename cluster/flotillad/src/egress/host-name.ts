@@ -1,7 +1,7 @@
 import { familyOf } from "@flotilla/base";
 import { AUTHORITATIVE_ANSWER, decode, encode } from "dns-packet";
 
-/** The name at which pods reach the host, as `host.minikube.internal` and `host.docker.internal` elsewhere. */
+/** The DNS name of the host for pods, like `host.minikube.internal` and `host.docker.internal`. */
 export const HOST_NAME = "host.flotilla.internal";
 
 const TTL_S = 60;

@@ -11,9 +11,9 @@ import { PAUSE } from "../nodes/index.ts";
  * connections to this server.
  */
 export async function openMirror(layout: Layout, { dockerConfig, proxies }: RegistryAccess): Promise<Server> {
-  const made = new Map([[PAUSE.repository, await imageFromBinary("/pause", pauseBinary(process.arch), process.arch)]]);
+  const builtin = new Map([[PAUSE.repository, await imageFromBinary("/pause", pauseBinary(process.arch), process.arch)]]);
   const config = { registriesFile: layout.registriesFile, dockerConfigFile: dockerConfig };
-  const server = serveMirror({ dial: dialDirectly(proxies), config, builtin: made });
+  const server = serveMirror({ dial: dialDirectly(proxies), config, builtin });
   await listenUnix(server, layout.mirrorSocket);
   return server;
 }

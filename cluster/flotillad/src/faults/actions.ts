@@ -14,15 +14,15 @@ export async function act(cluster: Cluster, clock: Clock, action: ActRequest_Act
   if (target.kind === "unknown") throw new UsageError(target.why);
   const atMs = clock.now();
   if (target.kind === "machine") {
-    const message = await actOnMachine(cluster, cluster.machine(target.name)!, action);
+    const message = await actOnNode(cluster, cluster.machine(target.name)!, action);
     return { components: [], message, atMs };
   }
   await Promise.all(target.components.map((component) => actOnComponent(cluster, clock, component, action)));
   const listed = target.components.map((c) => `${c.name} (pid ${c.pid})`).join(", ");
-  return { components: target.components.map((c) => ({ ...c, leader: false })), message: `${PAST[action]} ${listed}`, atMs };
+  return { components: target.components.map((c) => ({ ...c, leader: false })), message: `${PAST_TENSE[action]} ${listed}`, atMs };
 }
 
-const PAST: Record<ActRequest_Action, string> = {
+const PAST_TENSE: Record<ActRequest_Action, string> = {
   [ActRequest_Action.KILL]: "killed",
   [ActRequest_Action.PAUSE]: "paused",
   [ActRequest_Action.RESUME]: "resumed",
@@ -30,30 +30,30 @@ const PAST: Record<ActRequest_Action, string> = {
 };
 
 /** Resolves to a message for the user. */
-async function actOnMachine(cluster: Cluster, machine: Machine, action: ActRequest_Action): Promise<string> {
+async function actOnNode(cluster: Cluster, node: Machine, action: ActRequest_Action): Promise<string> {
   switch (action) {
     case ActRequest_Action.KILL:
-      cluster.setDown(machine.name, true);
-      await machine.power.kill();
-      return `killed ${machine.name} and all of its processes; start it with: flotilla start ${machine.name}`;
+      cluster.setDown(node.name, true);
+      await node.power.kill();
+      return `killed ${node.name} and all of its processes; start it with: flotilla start ${node.name}`;
     case ActRequest_Action.PAUSE:
-      if (machine.state === "dead") throw new UsageError(`${machine.name} is not running; start it with: flotilla start ${machine.name}`);
-      await machine.power.pause();
-      return `paused ${machine.name}; resume it with: flotilla resume ${machine.name}`;
+      if (node.state === "dead") throw new UsageError(`${node.name} is not running; start it with: flotilla start ${node.name}`);
+      await node.power.pause();
+      return `paused ${node.name}; resume it with: flotilla resume ${node.name}`;
     case ActRequest_Action.RESUME:
-      if (machine.state === "dead") return start(cluster, machine);
-      await machine.power.resume();
-      return `resumed ${machine.name}`;
+      if (node.state === "dead") return start(cluster, node);
+      await node.power.resume();
+      return `resumed ${node.name}`;
     case ActRequest_Action.RESTART:
-      await machine.power.stop();
-      return start(cluster, machine);
+      await node.power.stop();
+      return start(cluster, node);
   }
 }
 
-async function start(cluster: Cluster, machine: Machine): Promise<string> {
-  cluster.setDown(machine.name, false);
-  await machine.power.start();
-  return `started ${machine.name}`;
+async function start(cluster: Cluster, node: Machine): Promise<string> {
+  cluster.setDown(node.name, false);
+  await node.power.start();
+  return `started ${node.name}`;
 }
 
 async function actOnComponent(cluster: Cluster, clock: Clock, component: ComponentStatus, action: ActRequest_Action): Promise<void> {

@@ -10,7 +10,7 @@ import { HOST_NAME } from "../egress/index.ts";
 import type { AgentPlan, Task } from "./agent-fault.ts";
 import { limitsOf } from "./container-limits.ts";
 import type { FaultDeps } from "./dependencies.ts";
-import { listensAt } from "./listening.ts";
+import { listensOn } from "./listening.ts";
 import { memoize } from "./memoize.ts";
 import { interfacesOf, isIpOrCidr } from "./network-interfaces.ts";
 import { type PodContainer, podContainers } from "./pod-containers.ts";
@@ -53,8 +53,8 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
     case "network": {
       const fault = kind.value;
       const pods = await Promise.all(fault.podFlows.map(({ pod }) => holder(pod!)));
-      const machines = new Set(fault.flows.flatMap(({ from, to }) => [from, to]).filter(Boolean));
-      const networks = [...machines].map((name) => driver.network(cluster.machine(name)!.context.machine));
+      const nodes = new Set(fault.flows.flatMap(({ from, to }) => [from, to]).filter(Boolean));
+      const networks = [...nodes].map((name) => driver.network(cluster.machine(name)!.context.machine));
       const task = async (): Promise<Task> => {
         const podFlows = await Promise.all(
           fault.podFlows.map(async (flow) => ({
@@ -72,7 +72,7 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
       const fault = kind.value;
       const process = await holder(fault.pod!);
       const task = async (): Promise<Task> => {
-        if (!listensAt(process.pid, fault.port)) {
+        if (!listensOn(process.pid, fault.port)) {
           throw new UsageError(`nothing listens on port ${fault.port} of the pod; name the port of its container, not that of a Service`);
         }
         const tls = fault.tls && (await tlsFiles(cluster.apiClient(), fault.tls));
@@ -107,21 +107,21 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
       return { identity: identify(found.map(({ main }) => main)), task: async () => ({ $case: "clock", value }) };
     }
     case "staleReads": {
-      const machine = cluster.machine(kind.value.machine)!.context.machine;
-      return { identity: identify([driver.network(machine)]), task: async () => etcdWatchTask(cluster, deps, machine) };
+      const node = cluster.machine(kind.value.machine)!.context.machine;
+      return { identity: identify([driver.network(node)]), task: async () => etcdWatchTask(cluster, deps, node) };
     }
   }
 }
 
 /** The agent gets the certificates of both sides, so that it can intercept the connection transparently. */
-function etcdWatchTask({ spec }: Cluster, { layout, driver }: FaultDeps, machine: MachineSpec): Task {
+function etcdWatchTask({ spec }: Cluster, { layout, driver }: FaultDeps, node: MachineSpec): Task {
   const file = (name: string, path: string) => join(layout.machine(name).pki, path);
   const pair = (name: string, path: string) => ({ cert: file(name, `${path}.crt`), key: file(name, `${path}.key`) });
   const value = {
-    network: driver.networkFile(machine),
+    network: driver.networkFile(node),
     address: spec.loadBalancer,
-    client: pair(machine.name, "apiserver-etcd-client"),
-    ca: file(machine.name, "etcd/ca.crt"),
+    client: pair(node.name, "apiserver-etcd-client"),
+    ca: file(node.name, "etcd/ca.crt"),
     members: controlPlanesOf(spec).map(({ name, address }) => ({ address, port: ETCD_PORT, server: pair(name, "etcd/server") })),
   };
   return { $case: "etcdWatch", value };

@@ -8,14 +8,14 @@ import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 import { Channel } from "@flotilla/rpc";
 import type { HealReply } from "@flotilla/rpc/control";
 import { Supervised } from "@flotilla/supervisor";
-import { etcdCredentials, loadAuthorities } from "../certificates/index.ts";
+import { etcdCredentials, loadCas } from "../certificates/index.ts";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import type { Driver } from "../nodes/index.ts";
 import { FaultAgent } from "./fault-agent.ts";
 import { interruptExperiments, stopFaultSources } from "./fault-sources.ts";
 import { openMemberChannel } from "./member-channel.ts";
 import { memoize } from "./memoize.ts";
-import { machineRuntime } from "./node-runtime.ts";
+import { nodeRuntime } from "./node-runtime.ts";
 import { prepareFault } from "./prepare.ts";
 
 export interface ClusterFaults {
@@ -28,11 +28,11 @@ export interface ClusterFaults {
   /** Heals the faults of a flotillad that crashed. */
   healOrphans: () => Promise<void>;
   /** Returns a shared channel to an etcd member's peer port. */
-  etcdPeer: (machine: string) => Promise<Channel>;
+  etcdPeer: (node: string) => Promise<Channel>;
   /** Returns a shared channel to an etcd member's client port. */
-  etcdClient: (machine: string) => Promise<Channel>;
+  etcdClient: (node: string) => Promise<Channel>;
   /** Returns a shared channel to a node's container runtime. */
-  runtime: (machine: string) => Pick<Channel, "call">;
+  runtime: (node: string) => Pick<Channel, "call">;
 }
 
 /** Wires up fault injection for a cluster. */
@@ -45,14 +45,14 @@ export function clusterFaults(
   const file = join(layout.run, "faults.json");
   const orphans = readOptionalJson<SavedFault[]>(file) ?? [];
   const openMember = (port: "peer" | "client") => (name: string) => {
-    const machine = controlPlanesOf(cluster().spec).find((machine) => machine.name === name)!;
-    const authorities = loadAuthorities(layout, { now_ms: clock.now(), random });
-    return openMemberChannel(layout, machine, port, etcdCredentials(authorities, clock, random), clock);
+    const node = controlPlanesOf(cluster().spec).find((node) => node.name === name)!;
+    const cas = loadCas(layout, { now_ms: clock.now(), random });
+    return openMemberChannel(layout, node, port, etcdCredentials(cas, clock, random), clock);
   };
   // Faults on the same node share its channels, which stay open until flotillad exits.
   const etcdPeer = memoize(openMember("peer"));
   const etcdClient = memoize(openMember("client"));
-  const runtime = memoize((name: string) => machineRuntime(name, new Channel(`unix://${layout.machine(name).criSocket}`, { clock })));
+  const runtime = memoize((name: string) => nodeRuntime(name, new Channel(`unix://${layout.machine(name).criSocket}`, { clock })));
   const agent = new FaultAgent({
     clock,
     command: () => [...driver.enter(undefined), ...nodeCommand(deps.install, "fault-agent"), `--work-dir=${layout.run}`],

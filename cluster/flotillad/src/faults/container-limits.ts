@@ -13,9 +13,9 @@ const CONTROLLERS = ["cpu", "cpuacct", "memory"];
  * @throws UsageError if the container has no cgroup of its own, since the load would then affect the whole node
  */
 export function limitsOf(name: string, pid: number): StressedContainer {
-  const own = groupsOf("self");
-  const cgroups = [...groupsOf(pid)].flatMap(([hierarchy, path]) =>
-    path === "/" || own.get(hierarchy) === path ? [] : [join(ROOT, hierarchy, path)],
+  const selfCgroups = cgroupsOf("self");
+  const cgroups = [...cgroupsOf(pid)].flatMap(([hierarchy, path]) =>
+    path === "/" || selfCgroups.get(hierarchy) === path ? [] : [join(ROOT, hierarchy, path)],
   );
   if (cgroups.length === 0)
     throw new UsageError(`${name} has no cgroup of its own, because cgroups can't be written here; run Flotilla as root`);
@@ -29,7 +29,7 @@ export function limitsOf(name: string, pid: number): StressedContainer {
 }
 
 /** Returns a process's cgroups by hierarchy: one per controller (cgroup v1), or a single one named "" (cgroup v2). */
-function groupsOf(pid: number | "self"): Map<string, string> {
+function cgroupsOf(pid: number | "self"): Map<string, string> {
   const lines = (readOptional(`/proc/${pid}/cgroup`) ?? "").split("\n").map((line) => line.split(":"));
   const version1 = lines.filter(([, names = ""]) => names.split(",").some((name) => CONTROLLERS.includes(name)));
   const used = version1.length > 0 ? version1 : lines.filter(([, names]) => names === "");

@@ -4,7 +4,7 @@ import type { Channel } from "@flotilla/rpc";
 import type { Driver } from "../nodes/index.ts";
 import type { FaultAgent } from "./fault-agent.ts";
 
-/** What faults need to reach their targets. */
+/** The dependencies of fault injection. */
 export interface FaultDeps {
   clock: Clock;
   random: Random;
@@ -12,9 +12,9 @@ export interface FaultDeps {
   driver: Driver;
   agent: FaultAgent;
   /** Connects to an etcd member's peer port, which also serves the fault API. */
-  etcdPeer: (machine: string) => Promise<Channel>;
+  etcdPeer: (node: string) => Promise<Channel>;
   /** Connects to an etcd member's client port. */
-  etcdClient: (machine: string) => Promise<Channel>;
+  etcdClient: (node: string) => Promise<Channel>;
   /** Connects to a node's container runtime. */
-  runtime: (machine: string) => Pick<Channel, "call">;
+  runtime: (node: string) => Pick<Channel, "call">;
 }

@@ -61,12 +61,12 @@ export class EtcdMemberFault implements InjectedFault {
     const reply = await this.channel.call(FaultsService.getFaults, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
     if (reply) this.count(reply.hits);
     else await this.hasExited();
-    const parts = [...this.hits].map(([what, times]) => `${what} ${times} times`);
+    const details = [...this.hits].map(([counter, count]) => `${counter} ${count} times`);
     const { offsetMs = 0, driftPpm = 0 } = (this.faults.clock && reply?.faults?.clock) ?? {};
     const skewed = offsetMs !== 0 || driftPpm !== 0;
-    if (skewed) parts.push(`clock off by ${offsetMs} ms${driftPpm ? `, drifting by ${driftPpm} ppm` : ""}`);
-    const hits = [...this.hits.values()].reduce((sum, times) => sum + times, skewed ? 1 : 0);
-    return { hits, text: parts.join(", ") || "nothing yet" };
+    if (skewed) details.push(`clock off by ${offsetMs} ms${driftPpm ? `, drifting by ${driftPpm} ppm` : ""}`);
+    const hits = [...this.hits.values()].reduce((sum, count) => sum + count, skewed ? 1 : 0);
+    return { hits, text: details.join(", ") || "nothing yet" };
   }
 
   async heal(): Promise<void> {
@@ -113,11 +113,11 @@ export class EtcdMemberFault implements InjectedFault {
   }
 
   private count(now: Readonly<Record<string, number>>): void {
-    for (const [what, times] of Object.entries(now)) {
-      if (!this.faults[DISK_COUNTERS.has(what) ? "disk" : "network"]) continue; // counted for another fault of the same member
-      const before = this.seen.get(what) ?? 0;
-      const more = times >= before ? times - before : times;
-      if (more > 0) this.hits.set(what, (this.hits.get(what) ?? 0) + more);
+    for (const [counter, count] of Object.entries(now)) {
+      if (!this.faults[DISK_COUNTERS.has(counter) ? "disk" : "network"]) continue; // counted for another fault of the same member
+      const before = this.seen.get(counter) ?? 0;
+      const more = count >= before ? count - before : count;
+      if (more > 0) this.hits.set(counter, (this.hits.get(counter) ?? 0) + more);
     }
     this.seen = new Map(Object.entries(now));
   }

@@ -10,7 +10,7 @@ import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { issueControlPlane, type KeyPair } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/control";
-import { loadAuthorities, namesOf } from "../certificates/index.ts";
+import { loadCas, namesOf } from "../certificates/index.ts";
 
 /** Certificates are valid for a year, so one issued this long ago has expired. */
 const AGE_MS = 400 * 86_400_000;
@@ -37,10 +37,10 @@ export class ExpiredCertificate implements InjectedFault {
   private readonly deps: { clock: Clock; random: Random };
 
   /** @throws UsageError if the component has no such certificate */
-  constructor(layout: Layout, spec: ClusterSpec, { machine, component }: CertificateFault, deps: { clock: Clock; random: Random }) {
-    const found = controlPlanesOf(spec).find(({ name }) => name === machine);
+  constructor(layout: Layout, spec: ClusterSpec, { machine: node, component }: CertificateFault, deps: { clock: Clock; random: Random }) {
+    const found = controlPlanesOf(spec).find(({ name }) => name === node);
     const server = SERVERS[component];
-    if (!found) throw new UsageError(`"${machine}" is not a control plane node`);
+    if (!found) throw new UsageError(`"${node}" is not a control plane node`);
     if (!server) throw new UsageError(`the certificate of "${component}" can't expire; that of ${Object.keys(SERVERS).join(" and ")} can`);
     this.layout = layout;
     this.spec = spec;
@@ -53,7 +53,7 @@ export class ExpiredCertificate implements InjectedFault {
     if (this.paths().every((path) => existsSync(path + BACKUP_SUFFIX))) return;
     const { clock, random } = this.deps;
     const env = { now_ms: clock.now() - AGE_MS, random };
-    const certificates = issueControlPlane(loadAuthorities(this.layout, env), namesOf(this.spec, this.machine), env);
+    const certificates = issueControlPlane(loadCas(this.layout, env), namesOf(this.spec, this.machine), env);
     const pairs: Record<string, KeyPair> = {
       apiserver: certificates.apiserver,
       "etcd/server": certificates.etcdServer,

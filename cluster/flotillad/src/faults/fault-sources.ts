@@ -21,9 +21,9 @@ const FAULT_SOURCES = [
 
 /** Sends SIGINT to running experiments, as Ctrl-C does. Returns a message for each. */
 export function interruptExperiments(layout: Layout): string[] {
-  return readProcessRecords<{ experiment: string }>(join(layout.run, "experiments")).map((note) => {
-    signal(note.process, "SIGINT");
-    return `interrupted the experiment ${note.experiment}`;
+  return readProcessRecords<{ experiment: string }>(join(layout.run, "experiments")).map((record) => {
+    signal(record.process, "SIGINT");
+    return `interrupted the experiment ${record.experiment}`;
   });
 }
 

@@ -20,8 +20,8 @@ export function listeningIn(pid: number): ListeningPort[] {
   const files = ["tcp", "tcp6"].map((name) => `/proc/${pid}/net/${name}`).filter(existsSync);
   const all = files.flatMap((file) => listeningPorts(readFileSync(file, "utf8")));
   const ports = [...new Set(all.map(({ port }) => port))].sort((a, b) => a - b);
-  return ports.map((port) => ({ port, loopbackOnly: all.every((one) => one.port !== port || one.loopbackOnly) }));
+  return ports.map((port) => ({ port, loopbackOnly: all.every((socket) => socket.port !== port || socket.loopbackOnly) }));
 }
 
 /** Whether a TCP port has a listener in a process's network namespace. */
-export const listensAt = (pid: number, port: number): boolean => listeningIn(pid).some((one) => one.port === port);
+export const listensOn = (pid: number, port: number): boolean => listeningIn(pid).some((socket) => socket.port === port);

@@ -12,13 +12,13 @@ const PORTS = { peer: 2380, client: 2379 } as const;
 /** Connects to an etcd member through the relay. */
 export async function openMemberChannel(
   layout: Layout,
-  machine: MachineSpec,
+  node: MachineSpec,
   port: keyof typeof PORTS,
   access: EtcdCredentials,
   clock: Clock,
 ): Promise<Channel> {
-  const path = join(layout.run, `${port}-${machine.name}.sock`);
-  const server = forwardServer(layout.forwardSocket, () => [`${machine.address}:${PORTS[port]}`]);
+  const path = join(layout.run, `${port}-${node.name}.sock`);
+  const server = forwardServer(layout.forwardSocket, () => [`${node.address}:${PORTS[port]}`]);
   await listenUnix(server, path);
-  return new Channel(`unix://${path}`, { clock, dial: hotPathDial, tls: { ...access, servername: machine.name } });
+  return new Channel(`unix://${path}`, { clock, dial: hotPathDial, tls: { ...access, servername: node.name } });
 }

@@ -1,6 +1,6 @@
 import type { Clock } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
-import { droppedPackets, networkRules, tableOf, withoutRules } from "@flotilla/control";
+import { deleteTableScript, droppedPackets, networkRules, tableOf } from "@flotilla/control";
 import { run } from "@flotilla/process/command.ts";
 import type { NetworkFault } from "@flotilla/rpc/control";
 
@@ -33,7 +33,7 @@ export class PacketLoss implements InjectedFault {
   }
 
   async heal(): Promise<void> {
-    await this.nft(["-f", "-"], withoutRules(this.id));
+    await this.nft(["-f", "-"], deleteTableScript(this.id));
     this.since_ms = undefined;
   }
 

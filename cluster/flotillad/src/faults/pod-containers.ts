@@ -20,9 +20,9 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
     labelSelector: { "io.kubernetes.pod.uid": podUid },
   };
   const { containers } = await runtime.call(Cri.listContainers, { filter }, { timeout_ms: TIMEOUT_MS });
-  const wanted = containers.filter(({ metadata }) => names.length === 0 || names.includes(metadata?.name ?? ""));
+  const selected = containers.filter(({ metadata }) => names.length === 0 || names.includes(metadata?.name ?? ""));
   const found = await Promise.all(
-    wanted.map(async ({ id, metadata }): Promise<PodContainer | undefined> => {
+    selected.map(async ({ id, metadata }): Promise<PodContainer | undefined> => {
       const { info, status } = await runtime.call(Cri.containerStatus, { containerId: id, verbose: true }, { timeout_ms: TIMEOUT_MS });
       // The container may have exited since it was listed, and its pid may have been reused.
       if (status?.state !== ContainerState.CONTAINER_RUNNING) return undefined;
@@ -39,9 +39,9 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
  * is returned. If the pod's containers share it, they are distinguished by mount namespace.
  * @param machine the path of the node's PID namespace
  */
-export function processesOf({ main }: PodContainer, machine: string | undefined): ProcessId[] {
+export function processesOf({ main }: PodContainer, node: string | undefined): ProcessId[] {
   const namespace = namespaceOf(main.pid, "pid");
-  const shared = [undefined, namespaceOf("self", "pid"), machine && readlinkSync(machine)];
+  const shared = [undefined, namespaceOf("self", "pid"), node && readlinkSync(node)];
   if (!isAlive(main) || shared.includes(namespace)) return [main];
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && namespaceOf(Number(name), "pid") === namespace);
   const mounts = namespaceOf(main.pid, "mnt");

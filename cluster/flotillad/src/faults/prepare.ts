@@ -15,7 +15,7 @@ import { ExpiredCertificate } from "./expired-certificate.ts";
 import { PacketLoss } from "./network-fault.ts";
 import { type PodContainer, podContainers, processesOf } from "./pod-containers.ts";
 import { hasSandbox } from "./pod-sandbox.ts";
-import { MachineFault, type NamedProcess, ProcessesFault } from "./process-fault.ts";
+import { type NamedProcess, NodePowerFault, ProcessesFault } from "./process-fault.ts";
 import { RestartFault } from "./restart-fault.ts";
 import { revisionsOf } from "./revisions.ts";
 import { StaleReads } from "./stale-reads.ts";
@@ -37,31 +37,31 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
     case "clock":
       return new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
     case "staleReads": {
-      const machine = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.machine);
-      if (!machine) throw new UsageError(`no API server runs on "${kind.value.machine}"; use a control plane node`);
+      const node = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.machine);
+      if (!node) throw new UsageError(`no API server runs on "${kind.value.machine}"; use a control plane node`);
       const holding = new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
-      return exclusively(new StaleReads(holding, revisionsOf(machine, deps)), [`the watch of kube-apiserver@${machine.name}`]);
+      return exclusively(new StaleReads(holding, revisionsOf(node, deps)), [`the watch of kube-apiserver@${node.name}`]);
     }
     case "etcd": {
-      const { machine, faults } = kind.value;
+      const { machine: node, faults } = kind.value;
       const members = controlPlanesOf(cluster.spec).map(({ name }) => name);
-      if (!members.includes(machine)) throw new UsageError(`no etcd member runs on "${machine}"; they run on ${members.join(", ")}`);
+      if (!members.includes(node)) throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
       const { etcd } = cluster.spec;
       if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
       const { disk, network, clock } = faults;
       if (etcd && clock && !disk && !network && clock.driftPpm === 0) {
-        const value = { target: `etcd@${machine}`, pod: undefined, containers: [], offsetMs: clock.offsetMs };
+        const value = { target: `etcd@${node}`, pod: undefined, containers: [], offsetMs: clock.offsetMs };
         return new AgentFault(id, () => planAgent(cluster, deps, { $case: "clock", value }), deps);
       }
       if (etcd) throw new UsageError(`this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`);
       const runs = async () => {
-        const components = await cluster.components(({ name }) => name === machine);
+        const components = await cluster.components(({ name }) => name === node);
         return components.some(({ component, pid }) => component === "etcd" && pid > 0 && readStat(pid) !== undefined);
       };
       const resources = Object.entries({ disk, network, clock }).flatMap(([subsystem, set]) =>
-        set ? [`the ${subsystem} of etcd@${machine}`] : [],
+        set ? [`the ${subsystem} of etcd@${node}`] : [],
       );
-      return exclusively(new EtcdMemberFault(faults, await deps.etcdPeer(machine), deps.clock, runs), resources);
+      return exclusively(new EtcdMemberFault(faults, await deps.etcdPeer(node), deps.clock, runs), resources);
     }
     case "certificate": {
       const certificate = `the certificate of ${kind.value.component}@${kind.value.machine}`;
@@ -72,9 +72,9 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
     case "container":
       return containerFault(cluster, deps, id, kind.value);
     case "restart": {
-      const { machine } = kind.value;
-      if (!cluster.machine(machine)) throw new UsageError(`there is no node "${machine}"`);
-      return new RestartFault(machine, cluster.layout.machine(machine).kubelet, deps.clock);
+      const { machine: node } = kind.value;
+      if (!cluster.machine(node)) throw new UsageError(`there is no node "${node}"`);
+      return new RestartFault(node, cluster.layout.machine(node).kubelet, deps.clock);
     }
     default:
       throw new UsageError(
@@ -89,10 +89,10 @@ async function processFault(cluster: Cluster, clock: Clock, { target: text, stat
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind === "machine") {
-    return exclusively(new MachineFault(cluster, cluster.machine(target.name)!, state), [`the node ${target.name}`]);
+    return exclusively(new NodePowerFault(cluster, cluster.machine(target.name)!, state), [`the node ${target.name}`]);
   }
   const hit = new Set(target.components.map(({ name }) => name));
-  const machines = new Set(target.components.map(({ machine }) => machine));
+  const nodes = new Set(target.components.map(({ machine: node }) => node));
   const identify = (components: readonly { name: string; pid: number }[]): NamedProcess[] =>
     components.flatMap(({ name, pid }) => {
       const id = pid > 0 ? readStat(pid) : undefined;
@@ -102,7 +102,7 @@ async function processFault(cluster: Cluster, clock: Clock, { target: text, stat
   const present = async () => {
     // Listing components is slow, and paused processes don't change.
     if (found.length < hit.size || !found.every(({ id }) => isAlive(id) && readStat(id.pid)?.state === "T")) {
-      found = identify((await cluster.components(({ name }) => machines.has(name))).filter(({ name }) => hit.has(name)));
+      found = identify((await cluster.components(({ name }) => nodes.has(name))).filter(({ name }) => hit.has(name)));
     }
     return found;
   };
@@ -113,10 +113,10 @@ async function processFault(cluster: Cluster, clock: Clock, { target: text, stat
 const CONTAINER_CACHE_MS = 1000;
 
 async function containerFault(cluster: Cluster, deps: FaultDeps, id: string, fault: ContainerFault): Promise<InjectedFault> {
-  const { machine, podUid, containers, state } = fault;
-  const host = cluster.machine(machine);
-  if (!host) throw new UsageError(`there is no node "${machine}"`);
-  const runtime = deps.runtime(machine);
+  const { machine: node, podUid, containers, state } = fault;
+  const host = cluster.machine(node);
+  if (!host) throw new UsageError(`there is no node "${node}"`);
+  const runtime = deps.runtime(node);
   const listProcesses = async () => {
     const found = await podContainers(runtime, podUid, containers);
     const processes = (container: PodContainer) =>
@@ -126,7 +126,7 @@ async function containerFault(cluster: Cluster, deps: FaultDeps, id: string, fau
   let last = await listProcesses();
   let listed_ms = deps.clock.monotonic();
   // Another fault may already keep the containers stopped, and this one may overlap with it.
-  if (last.length === 0 && !fault.keepStopped) throw new UsageError(`no container of the pod runs on ${machine}`);
+  if (last.length === 0 && !fault.keepStopped) throw new UsageError(`no container of the pod runs on ${node}`);
   const recent = async () => {
     if (deps.clock.monotonic() - listed_ms > CONTAINER_CACHE_MS) {
       last = await listProcesses();
@@ -138,8 +138,8 @@ async function containerFault(cluster: Cluster, deps: FaultDeps, id: string, fau
   if (state === ProcessFault_State.PAUSED)
     return exclusively(signaling, [...new Set(last.map(({ name }) => `${name} of the pod ${podUid}`))]);
   if (!fault.keepStopped) return signaling;
-  if (last.length === 0 && !(await hasSandbox(runtime, podUid))) throw new UsageError(`the pod does not run on ${machine}`);
-  return new StoppedContainers(id, fault, cluster.layout.machine(machine).kubelet, signaling, deps.clock);
+  if (last.length === 0 && !(await hasSandbox(runtime, podUid))) throw new UsageError(`the pod does not run on ${node}`);
+  return new StoppedContainers(id, fault, cluster.layout.machine(node).kubelet, signaling, deps.clock);
 }
 
 function checkFlows(cluster: Cluster, { flows, podFlows }: NetworkFault): void {

@@ -42,12 +42,12 @@ export class ProcessesFault implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    const word = this.state === ProcessFault_State.PAUSED ? "paused" : "killed";
+    const verb = this.state === ProcessFault_State.PAUSED ? "paused" : "killed";
     const byName = Map.groupBy(this.hit.values(), ({ name }) => name);
     const list = [...byName]
       .map(([name, hits]) => `${name} (${hasLength(hits, 1) ? `pid ${hits[0].id.pid}` : `${hits.length} processes`})`)
       .join(", ");
-    return { hits: this.hit.size, text: list ? `${word} ${list}` : `${word} nothing yet` };
+    return { hits: this.hit.size, text: list ? `${verb} ${list}` : `${verb} nothing yet` };
   }
 
   async heal(): Promise<void> {
@@ -66,15 +66,15 @@ export class ProcessesFault implements InjectedFault {
 }
 
 /** Keeps a node paused or powered off. */
-export class MachineFault implements InjectedFault {
+export class NodePowerFault implements InjectedFault {
   private readonly cluster: Cluster;
   private readonly machine: Machine;
   private readonly state: ProcessFault_State;
   private hits = 0;
 
-  constructor(cluster: Cluster, machine: Machine, state: ProcessFault_State) {
+  constructor(cluster: Cluster, node: Machine, state: ProcessFault_State) {
     this.cluster = cluster;
-    this.machine = machine;
+    this.machine = node;
     this.state = state;
   }
 

@@ -15,8 +15,8 @@ export class RestartFault implements InjectedFault {
   private readonly clock: Clock;
 
   /** @param kubelet the kubelet's root directory */
-  constructor(machine: string, kubelet: string, clock: Clock) {
-    this.machine = machine;
+  constructor(node: string, kubelet: string, clock: Clock) {
+    this.machine = node;
     this.file = join(kubelet, FILE);
     this.clock = clock;
   }

@@ -21,7 +21,7 @@ export class StoppedContainers implements InjectedFault {
   private readonly clock: Clock;
   private renewed_ms = Number.NEGATIVE_INFINITY;
 
-  /** @param kubelet the kubelet's root directory @param killing kills the containers that run @throws UsageError */
+  /** @param kubelet the kubelet's root directory @param killing kills the running containers @throws UsageError */
   constructor(id: string, fault: ContainerFault, kubelet: string, killing: InjectedFault, clock: Clock) {
     if (!/^[\w-]+$/.test(fault.podUid)) throw new UsageError(`"${fault.podUid}" is not the UID of a pod`);
     this.file = join(kubelet, `keep-stopped.${fault.podUid}.${id}`);

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { getuid } from "node:process";
-import type { Layout, MachineLayout } from "@flotilla/cluster-spec";
+import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
 import {
   addressesOf,
   type ClusterSpec,
@@ -16,7 +16,7 @@ import {
 import { joinDaemons, type ProcessSpec } from "@flotilla/supervisor";
 import type { RegistryAccess } from "../config/index.ts";
 import { containerdPaths, findBinary } from "./containerd.ts";
-import type { MachineHosts, View } from "./driver.ts";
+import type { NodeNamespaces, PidNamespaceMode } from "./driver.ts";
 
 /**
  * Labels on every Docker container of a cluster. `flotilla kill` and `flotilla down` find the containers by them. The name isn't enough,
@@ -24,7 +24,7 @@ import type { MachineHosts, View } from "./driver.ts";
  */
 export const clusterLabels = (cluster: string, layout: Layout): string[] => [`flotilla.cluster=${cluster}`, `flotilla.id=${layout.id}`];
 /** Labels on a node's Docker containers. */
-export const machineLabels = ({ spec, machine, layout }: Pick<MachineContext, "spec" | "machine" | "layout">): string[] => [
+export const nodeContainerLabels = ({ spec, machine, layout }: Pick<NodeContext, "spec" | "machine" | "layout">): string[] => [
   ...clusterLabels(spec.name, layout),
   `flotilla.machine=${machine.name}`,
 ];
@@ -32,7 +32,7 @@ export const machineLabels = ({ spec, machine, layout }: Pick<MachineContext, "s
 /** Name of the parent cgroup of a node's containerd containers. */
 export const containerdCgroup = (layout: Layout, machine: string): string => `${layout.cgroup}/${machine}`;
 
-export interface MachineContext {
+export interface NodeContext {
   /** The current spec. A later `flotilla up` may change it, so don't keep a copy. */
   readonly spec: ClusterSpec;
   readonly machine: MachineSpec;
@@ -40,13 +40,13 @@ export interface MachineContext {
   install: Install;
   cniBinDir: string;
   registries: RegistryAccess;
-  hosts: MachineHosts;
+  hosts: NodeNamespaces;
 }
 
 /**
  * Returns the processes that flotillad supervises on a node: the container runtimes and the kubelet. The kubelet starts everything else.
  */
-export function machineProcesses(context: MachineContext): ProcessSpec[] {
+export function nodeProcessSpecs(context: NodeContext): ProcessSpec[] {
   const paths = context.layout.machine(context.machine.name);
   return [
     ...(context.spec.runtime === "containerd" ? [containerd(context, paths)] : []),
@@ -56,23 +56,23 @@ export function machineProcesses(context: MachineContext): ProcessSpec[] {
 }
 
 const process = (
-  context: MachineContext,
-  paths: MachineLayout,
+  context: NodeContext,
+  paths: NodeLayout,
   component: string,
-  view: View | undefined,
+  view: PidNamespaceMode | undefined,
   args: () => string[],
 ): ProcessSpec => processSpec(context, paths, component, view, () => [...nodeCommand(context.install, component), ...args()]);
 
-const containerd = (context: MachineContext, paths: MachineLayout): ProcessSpec =>
+const containerd = (context: NodeContext, paths: NodeLayout): ProcessSpec =>
   processSpec(context, paths, "containerd", undefined, () => {
     return [findBinary("containerd", context.install.path) ?? "containerd", "--config", containerdPaths(paths).config];
   });
 
 function processSpec(
-  context: MachineContext,
-  paths: MachineLayout,
+  context: NodeContext,
+  paths: NodeLayout,
   component: string,
-  view: View | undefined,
+  view: PidNamespaceMode | undefined,
   command: () => string[],
 ): ProcessSpec {
   return {
@@ -91,7 +91,7 @@ function processSpec(
  */
 const IMAGE_GC_FLAGS = ["--image-gc-high-threshold=95", "--image-gc-low-threshold=90"];
 
-function runtimeArgs(context: MachineContext, paths: MachineLayout): string[] {
+function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
   const args = [
     `--listen=unix://${paths.criSocket}`,
     `--root-dir=${paths.cri}`,
@@ -108,7 +108,12 @@ function runtimeArgs(context: MachineContext, paths: MachineLayout): string[] {
   const processes = context.hosts.processes(context.machine);
   if (processes) args.push(`--pid-namespace=${processes}`);
   if (context.spec.runtime !== "docker") return args;
-  return [...args, `--docker-endpoint=${context.spec.dockerEndpoint}`, "--handlers=docker,process", `--labels=${machineLabels(context)}`];
+  return [
+    ...args,
+    `--docker-endpoint=${context.spec.dockerEndpoint}`,
+    "--handlers=docker,process",
+    `--labels=${nodeContainerLabels(context)}`,
+  ];
 }
 
 /**
@@ -127,7 +132,7 @@ const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
 const CONTROL_PLANE_RESTARTS = "--max-container-restart-period=20s";
 
 /** containerd can't run processes in the node's own filesystem, which the cluster's components require, so they use a second runtime. */
-function runtimeEndpoints({ spec, machine, layout }: MachineContext, paths: MachineLayout): string[] {
+function runtimeEndpoints({ spec, machine, layout }: NodeContext, paths: NodeLayout): string[] {
   if (spec.runtime !== "containerd") return [`--container-runtime-endpoint=unix://${paths.criSocket}`];
   return [
     `--container-runtime-endpoint=unix://${containerdPaths(paths).socket}`,
@@ -140,10 +145,10 @@ function runtimeEndpoints({ spec, machine, layout }: MachineContext, paths: Mach
  * Our runtime validates subPaths itself. Docker and containerd need the kubelet's bind mounts, but Docker can't see them if the kubelet
  * runs in the user namespace of a rootless cluster.
  */
-const needsSubPathMounts = ({ spec }: MachineContext): boolean =>
+const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);
 
-function kubeletArgs(context: MachineContext, paths: MachineLayout): string[] {
+function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
   const { machine, spec } = context;
   const isControlPlane = machine.role === "control-plane";
   const role = isControlPlane ? "node-role.kubernetes.io/control-plane" : "node-role.kubernetes.io/worker";
@@ -152,8 +157,8 @@ function kubeletArgs(context: MachineContext, paths: MachineLayout): string[] {
   const labels = [`${role}=`, ...Object.entries(machine.labels ?? {}).map(([key, value]) => `${key}=${value}`)];
   // CSI drivers and device plugins mount /var/lib/kubelet. Remapping it lets them run unmodified on a node whose files are in a directory
   // of the host.
-  const ownMounts = { "/var/lib/kubelet": paths.kubelet, ...machine.mounts };
-  const mounts = Object.entries(ownMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
+  const allMounts = { "/var/lib/kubelet": paths.kubelet, ...machine.mounts };
+  const mounts = Object.entries(allMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
   const args = [
     `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
     `--hostname-override=${machine.name}`,

@@ -1,11 +1,11 @@
 import { accessSync, chmodSync, constants, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort, shellQuote, unlessErrorCode } from "@flotilla/base";
-import type { MachineLayout } from "@flotilla/cluster-spec";
+import type { NodeLayout } from "@flotilla/cluster-spec";
 import { gatewayOf, type Install, type Network, nodeCommand } from "@flotilla/cluster-spec";
 import { lowestOomScoreAdj } from "@flotilla/process";
 
-/** The address at which nodes reach the registry mirror (`serveMirror`). */
+/** The address of the registry mirror (`serveMirror`) in the node network. */
 export const mirrorOf = (network: Network): string => joinHostPort(gatewayOf(network), 5000);
 /** The pause image. Only our mirror serves it. */
 export const PAUSE = { repository: "flotilla.dev/pause", tag: "0.1.0" };
@@ -18,7 +18,7 @@ const SHIM_SOCKETS = "/run/containerd/s";
 const CNI_RESULTS = "/var/lib/cni/results";
 
 /** Paths of a node's containerd. */
-export const containerdPaths = ({ root, run }: Pick<MachineLayout, "root" | "run">) => ({
+export const containerdPaths = ({ root, run }: Pick<NodeLayout, "root" | "run">) => ({
   config: join(root, "etc/containerd/config.toml"),
   registries: join(root, "etc/containerd/certs.d"),
   cniConf: join(root, "etc/containerd/cni"),
@@ -52,7 +52,7 @@ export function containerdProblem(path: string, isRoot: boolean): string | undef
 }
 
 /** Writes a node's containerd configuration and CNI plugins. */
-export function writeContainerdFiles(layout: MachineLayout, install: Install, cniBinDir: string, network: Network): void {
+export function writeContainerdFiles(layout: NodeLayout, install: Install, cniBinDir: string, network: Network): void {
   const paths = containerdPaths(layout);
   const write = (file: string, text: string) => {
     mkdirSync(dirname(file), { recursive: true });
@@ -122,7 +122,7 @@ SystemdCgroup = false
 }
 
 /** Removes the files that a node's containerd left outside the node's directory. Its processes must have exited. */
-export function removeContainerdLeftovers(layout: MachineLayout): void {
+export function removeContainerdLeftovers(layout: NodeLayout): void {
   const tasks = join(containerdPaths(layout).state, "io.containerd.runtime.v2.task/k8s.io");
   for (const id of listed(tasks)) {
     const address = read(join(tasks, id, "address")).replace("unix://", "");

@@ -8,8 +8,8 @@ const MOUNTS = `871 860 254:0 /var/lib/docker/containers/${ID}/resolv.conf /etc/
 const DIR = "/var/lib/docker/volumes/flotilla-compose/_data";
 const volume = { Source: DIR, Destination: DIR };
 
-const problem = (own: ContainerInspect | undefined, mounts = MOUNTS) => {
-  const container = async (id: string) => (id === ID ? own : undefined);
+const problem = (withMounts: ContainerInspect | undefined, mounts = MOUNTS) => {
+  const container = async (id: string) => (id === ID ? withMounts : undefined);
   return dockerProblem({ container } as Partial<Docker> as Docker, mounts, `${DIR}/flotilla`);
 };
 

@@ -4,8 +4,8 @@ import type { Docker } from "./docker.ts";
 const DOCKER_MOUNT = /\/([0-9a-f]{64})\/\S* \/etc\/(?:hostname|hosts|resolv\.conf) /;
 
 /**
- * Returns the id of the container in which flotillad runs, or undefined if it runs in none.
- * @param mounts the text of /proc/self/mountinfo
+ * Returns the ID of the container that flotillad runs in, or undefined if it isn't containerized.
+ * @param mounts the content of /proc/self/mountinfo
  */
 export const currentContainerId = (mounts: string): string | undefined => DOCKER_MOUNT.exec(mounts)?.[1];
 
@@ -18,8 +18,8 @@ export const currentContainerId = (mounts: string): string | undefined => DOCKER
 export async function dockerProblem(docker: Docker, mounts: string, dir: string): Promise<string | undefined> {
   const id = currentContainerId(mounts);
   if (!id) return undefined;
-  const own = await docker.container(id);
-  const isSame = own?.Mounts.some(({ Source, Destination }) => Source === Destination && `${dir}/`.startsWith(`${Destination}/`));
-  if (own?.HostConfig.PidMode === "host" && isSame) return undefined;
+  const container = await docker.container(id);
+  const isSame = container?.Mounts.some(({ Source, Destination }) => Source === Destination && `${dir}/`.startsWith(`${Destination}/`));
+  if (container?.HostConfig.PidMode === "host" && isSame) return undefined;
   return "flotillad's container doesn't share the host's PID namespace and state directory; start it with deploy/pods-in-docker.yml (docs/guides/docker.md)";
 }

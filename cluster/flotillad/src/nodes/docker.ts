@@ -103,12 +103,12 @@ export async function removeContainers(deps: { clock: Clock; docker: Docker; log
   const { clock, docker, log } = deps;
   for (const deadline_ms = clock.monotonic() + REMOVAL_MS; ; ) {
     await eachContainer(deps, labels, (id) => docker.remove(id));
-    const left = await docker.ids(labels).catch((error) => {
+    const remaining = await docker.ids(labels).catch((error) => {
       log.warn("could not check whether Docker has removed all containers", { labels, error });
       return [];
     });
-    if (left.length === 0) return;
-    if (clock.monotonic() > deadline_ms) return log.warn("Docker has not removed all containers", { labels, left: left.length });
+    if (remaining.length === 0) return;
+    if (clock.monotonic() > deadline_ms) return log.warn("Docker has not removed all containers", { labels, left: remaining.length });
     await sleep(clock, 250);
   }
 }

@@ -34,12 +34,12 @@ export async function drain(client: ApiClient, clock: Clock, node: string, deadl
   await cordon(client, node, true);
   let why = "";
   for (;;) {
-    const left = (await pods()).filter((pod) => drainVerdict(pod) !== "leave");
-    if (left.length === 0) return;
-    for (const pod of left) why = (await evict(client, pod)) ?? why;
+    const remaining = (await pods()).filter((pod) => drainVerdict(pod) !== "leave");
+    if (remaining.length === 0) return;
+    for (const pod of remaining) why = (await evict(client, pod)) ?? why;
     if (clock.monotonic() > deadline_ms) {
       await cordon(client, node, false);
-      throw new Error(`${node} was not removed: ${left.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`);
+      throw new Error(`${node} was not removed: ${remaining.map(nameOf).join(", ")} were not evicted in time${why ? ` (${why})` : ""}`);
     }
     await sleep(clock, RETRY_MS);
   }

@@ -4,16 +4,16 @@ import type { MachineSpec, Network } from "@flotilla/cluster-spec";
  * How a process joins a node's PID namespace. A "member" runs in it. A "visitor" also gets the node's /proc, so it only sees the node's
  * processes.
  */
-export type View = "member" | "visitor";
+export type PidNamespaceMode = "member" | "visitor";
 
 /** The namespaces in which nodes run. */
-export interface MachineHosts {
+export interface NodeNamespaces {
   /** Returns the command prefix that runs a process on a node. Without a view, it only joins the network and UTS namespaces. */
-  enter(machine: MachineSpec, view?: View): string[];
+  enter(node: MachineSpec, view?: PidNamespaceMode): string[];
   /** Identifies a node's network namespace by the link target of /proc/PID/ns/net; undefined if the node has none. */
-  network(machine: MachineSpec): string | undefined;
+  network(node: MachineSpec): string | undefined;
   /** Returns the file of a node's PID namespace, creating it if needed. Undefined if the node shares this process's namespace. */
-  processes(machine: MachineSpec): string | undefined;
+  processes(node: MachineSpec): string | undefined;
 }
 
 export interface BridgePort {
@@ -23,9 +23,9 @@ export interface BridgePort {
 }
 
 /** Manages the namespaces of all nodes, and the network between them. */
-export interface Driver extends MachineHosts {
+export interface Driver extends NodeNamespaces {
   /** Creates the namespaces of new nodes. Idempotent. */
-  ensure(machines: readonly MachineSpec[], network: Network): Promise<void>;
+  ensure(nodes: readonly MachineSpec[], network: Network): Promise<void>;
   /** The address at which nodes and pods reach the host. */
   hostAddress(network: Network): string;
   /** Returns user-facing messages about what containers can't do on these nodes. */
@@ -34,17 +34,17 @@ export interface Driver extends MachineHosts {
    * Routes external traffic for Services and pods through this node: its kube-proxy serves the cluster IPs, and it has routes to all pods.
    * The host uses both, and flotillad queries the cluster DNS.
    */
-  routeThrough(machine: MachineSpec, network: Network): Promise<void>;
+  routeThrough(node: MachineSpec, network: Network): Promise<void>;
   /** Without a node, the process runs in the outer namespace, which has the node bridge. */
-  enter(machine: MachineSpec | undefined, view?: View): string[];
+  enter(node: MachineSpec | undefined, view?: PidNamespaceMode): string[];
   /**
    * Returns the file of a node's network namespace, as seen by processes started with `enter`. Without a node, returns the outer namespace.
    */
-  networkFile(machine: MachineSpec | undefined): string;
+  networkFile(node: MachineSpec | undefined): string;
   /** Returns the bridge side of the node's veth pair. */
-  bridgePort(machine: MachineSpec): BridgePort;
+  bridgePort(node: MachineSpec): BridgePort;
   /** Removes a node's namespaces. Its directory is kept. */
-  remove(machine: MachineSpec): Promise<void>;
+  remove(node: MachineSpec): Promise<void>;
   /** Removes all namespaces and the node network. The nodes' directories are kept. */
   destroy(): Promise<void>;
 }

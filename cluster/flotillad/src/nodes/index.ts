@@ -4,10 +4,10 @@ export { containerdPaths, containerdProblem, findBinary, mirrorOf, PAUSE, remove
 export { currentContainerId, dockerProblem } from "./current-container.ts";
 export { createDocker, type Docker, removeContainers } from "./docker.ts";
 export { drain, removeNode } from "./drain.ts";
-export type { BridgePort, Driver, MachineHosts, View } from "./driver.ts";
+export type { BridgePort, Driver, NodeNamespaces, PidNamespaceMode } from "./driver.ts";
 export { ComponentFailedError, CrashLoopDetector, lastError } from "./failures.ts";
 export { type ComponentStatus, Machine } from "./machine.ts";
 export { natScript } from "./nat.ts";
 export { NetnsDriver } from "./netns.ts";
-export { manifestWriter, type Prepared } from "./prepare.ts";
+export { manifestWriter, type PrepareResult } from "./prepare.ts";
 export { NodeProvisioner, type ProvisionerDeps } from "./provisioner.ts";

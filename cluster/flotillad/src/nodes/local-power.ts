@@ -1,9 +1,9 @@
 import { mkdirSync } from "node:fs";
 import { type Clock, type Logger, parseDuration } from "@flotilla/base";
-import { machineDirs } from "@flotilla/cluster-spec";
+import { nodeDirs } from "@flotilla/cluster-spec";
 import { type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { cgroupProcesses, nodeProcesses, type Supervised, type SystemContainers, terminateProcess } from "@flotilla/supervisor";
-import { containerdCgroup, type MachineContext, machineLabels } from "./components.ts";
+import { containerdCgroup, type NodeContext, nodeContainerLabels } from "./components.ts";
 import { type Docker, eachContainer } from "./docker.ts";
 import type { Power, PowerState } from "./power.ts";
 import { shareMounts } from "./share-mounts.ts";
@@ -15,7 +15,7 @@ const LEASE_HOLDERS = new Set(["kube-scheduler", "kube-controller-manager"]);
 
 /** Power control for a node whose processes this flotillad supervises. */
 export class LocalPower implements Power {
-  private readonly context: MachineContext;
+  private readonly context: NodeContext;
   private readonly deps: { clock: Clock; log: Logger; docker: Docker };
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
@@ -25,7 +25,7 @@ export class LocalPower implements Power {
   private touched = false;
 
   constructor(
-    context: MachineContext,
+    context: NodeContext,
     deps: { clock: Clock; log: Logger; docker: Docker },
     supervised: readonly Supervised[],
     containers: SystemContainers,
@@ -44,7 +44,7 @@ export class LocalPower implements Power {
   async start(): Promise<void> {
     if (this.up) return;
     this.touched = true;
-    for (const dir of machineDirs(this.paths)) mkdirSync(dir, { recursive: true });
+    for (const dir of nodeDirs(this.paths)) mkdirSync(dir, { recursive: true });
     this.up = true;
     await shareMounts(this.paths.kubelet, this.deps.log);
     if (!this.up) return; // it was powered off in the meantime
@@ -101,10 +101,10 @@ export class LocalPower implements Power {
   }
 
   private allProcesses(): ProcessId[] {
-    const own = this.supervised.flatMap((process) => process.process ?? []);
+    const daemons = this.supervised.flatMap((process) => process.process ?? []);
     const { spec, machine, layout, hosts } = this.context;
     const rest = spec.runtime === "containerd" ? cgroupProcesses(containerdCgroup(layout, machine.name)) : [];
-    const all = new Map([...own, ...nodeProcesses(hosts.network(machine), this.paths.cri), ...rest].map((id) => [id.pid, id]));
+    const all = new Map([...daemons, ...nodeProcesses(hosts.network(machine), this.paths.cri), ...rest].map((id) => [id.pid, id]));
     all.delete(process.pid);
     return [...all.values()];
   }
@@ -114,12 +114,12 @@ export class LocalPower implements Power {
   }
 
   private async eachContainer(act: (id: string) => Promise<void>): Promise<void> {
-    if (this.context.spec.runtime === "docker") await eachContainer(this.deps, machineLabels(this.context), act);
+    if (this.context.spec.runtime === "docker") await eachContainer(this.deps, nodeContainerLabels(this.context), act);
   }
 }
 
 /** Returns the graceful node shutdown period that the kubelet's flags configure. */
-function shutdownPeriod_ms({ spec, machine }: MachineContext): number {
+function shutdownPeriod_ms({ spec, machine }: NodeContext): number {
   const flags = { ...spec.flags.kubelet, ...machine.kubeletFlags };
   const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "").split(",").map((step) => Number(step.split("=")[1] ?? 0) * 1000);
   return (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) + steps.reduce((sum, ms) => sum + ms, 0);

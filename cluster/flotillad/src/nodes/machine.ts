@@ -1,8 +1,8 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { containerLogs, isPaused, Supervised, SystemContainers } from "@flotilla/supervisor";
-import { type MachineContext, machineProcesses } from "./components.ts";
+import { type NodeContext, nodeProcessSpecs } from "./components.ts";
 import type { Docker } from "./docker.ts";
-import type { View } from "./driver.ts";
+import type { PidNamespaceMode } from "./driver.ts";
 import { LocalPower } from "./local-power.ts";
 import type { Power, PowerState } from "./power.ts";
 
@@ -24,17 +24,17 @@ export interface MachineDeps {
 
 /** A node of the cluster, as opposed to its Node object. `power` starts and stops it; the other members inspect what runs on it. */
 export class Machine {
-  readonly context: MachineContext;
+  readonly context: NodeContext;
   readonly power: Power;
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
 
-  constructor(context: MachineContext, deps: MachineDeps) {
+  constructor(context: NodeContext, deps: MachineDeps) {
     this.context = context;
     const { name } = context.machine;
     const paths = context.layout.machine(name);
     const log = deps.log.with({ machine: name });
-    this.supervised = machineProcesses(context).map((spec) => new Supervised(spec, { ...deps, log }));
+    this.supervised = nodeProcessSpecs(context).map((spec) => new Supervised(spec, { ...deps, log }));
     this.containers = new SystemContainers(paths.criSocket, paths.podLogs, deps.clock);
     this.power = new LocalPower(context, { ...deps, log }, this.supervised, this.containers);
   }
@@ -48,7 +48,7 @@ export class Machine {
   }
 
   /** Returns the command prefix that runs a process on the node. */
-  enter(view?: View): string[] {
+  enter(view?: PidNamespaceMode): string[] {
     return this.context.hosts.enter(this.context.machine, view);
   }
 
@@ -64,8 +64,8 @@ export class Machine {
 
   /** Paths of a component's logs. If it runs in containers, the newest one's comes first. */
   logFiles(component: string): string[] {
-    const own = this.find(component)?.spec.logFile;
-    return own ? [own] : containerLogs(this.context.layout.machine(this.name).podLogs, component);
+    const daemon = this.find(component)?.spec.logFile;
+    return daemon ? [daemon] : containerLogs(this.context.layout.machine(this.name).podLogs, component);
   }
 
   /** Closes this object's connections. The node keeps running. */
@@ -84,7 +84,7 @@ export class Machine {
       machine: this.name,
       ...rest,
     });
-    const own = this.supervised.map((each) => {
+    const daemon = this.supervised.map((each) => {
       const id = each.process;
       const state = !id ? "exited" : isPaused(id) ? "paused" : "running";
       return status(each.spec.component, { pid: id?.pid ?? 0, state, restarts: each.restartCount });
@@ -92,6 +92,6 @@ export class Machine {
     const pods = (await this.containers.list()).map(({ component, main, state, attempt }) =>
       status(component, { pid: main?.pid ?? 0, state, restarts: attempt }),
     );
-    return [...pods, ...own];
+    return [...pods, ...daemon];
   }
 }

@@ -10,24 +10,24 @@ test("a new or unmodified manifest is written; an edited one is kept", (t) => {
   t.after(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, "manifests"));
   const file = join(root, "manifests/etcd.yaml");
-  const own = () => new ManifestWriter(join(root, "manifests"), join(root, "manifests.json"));
+  const writer = () => new ManifestWriter(join(root, "manifests"), join(root, "manifests.json"));
 
-  assert.equal(own().put("etcd.yaml", "1", false), "written");
-  assert.equal(own().put("etcd.yaml", "1", false), "same");
-  assert.equal(own().put("etcd.yaml", "2", false), "written");
-  assert.equal(own().isEdited("etcd.yaml"), false);
+  assert.equal(writer().put("etcd.yaml", "1", false), "written");
+  assert.equal(writer().put("etcd.yaml", "1", false), "same");
+  assert.equal(writer().put("etcd.yaml", "2", false), "written");
+  assert.equal(writer().isEdited("etcd.yaml"), false);
 
   writeFileSync(file, "2 and more");
-  assert.equal(own().isEdited("etcd.yaml"), true);
-  assert.equal(own().put("etcd.yaml", "2", true), "edited");
-  assert.equal(own().put("etcd.yaml", "3", true), "edited");
+  assert.equal(writer().isEdited("etcd.yaml"), true);
+  assert.equal(writer().put("etcd.yaml", "2", true), "edited");
+  assert.equal(writer().put("etcd.yaml", "3", true), "edited");
   assert.equal(readFileSync(file, "utf8"), "2 and more");
 
   writeFileSync(file, "3"); // changed back to what we would write
-  assert.equal(own().put("etcd.yaml", "3", false), "same");
-  assert.equal(own().put("etcd.yaml", "4", false), "written");
+  assert.equal(writer().put("etcd.yaml", "3", false), "same");
+  assert.equal(writer().put("etcd.yaml", "4", false), "written");
 
   rmSync(file);
-  assert.equal(own().put("etcd.yaml", "4", false), "removed");
-  assert.equal(own().put("etcd.yaml", "4", true), "written");
+  assert.equal(writer().put("etcd.yaml", "4", false), "removed");
+  assert.equal(writer().put("etcd.yaml", "4", true), "written");
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { replaceFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
-/** What `put` found or did: the wanted text was there already, was written, or the user has edited or removed the file. */
+/** The result of `put`: the manifest was up to date, was written, or was edited or removed by the user. */
 export type Outcome = "same" | "written" | "edited" | "removed";
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
@@ -26,8 +26,8 @@ export class ManifestWriter {
   }
 
   /**
-   * Writes `text` to the manifest `name`, unless a user has edited it. A manifest that a user has removed is written again
-   * only with `restore`, because moving a manifest away is the usual way to stop a component.
+   * Writes `text` to the manifest `name`, unless a user has edited it. A removed manifest is only recreated with `restore`, because moving
+   * a manifest away is the standard way to stop a static pod.
    */
   put(name: string, text: string, restore: boolean): Outcome {
     const file = join(this.dir, name);

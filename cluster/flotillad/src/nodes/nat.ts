@@ -15,8 +15,8 @@ const PRIORITY: Record<NatRule["chain"], number> = { prerouting: -100, output: -
  */
 export function natScript(rules: readonly NatRule[]): string {
   const chains = [...new Set(rules.map(({ chain }) => chain))].map((chain) => {
-    const own = rules.filter((rule) => rule.chain === chain).map(({ nft }) => `    ${nft}`);
-    return `  chain ${chain} {\n    type nat hook ${chain} priority ${PRIORITY[chain]}; policy accept;\n${own.join("\n")}\n  }`;
+    const chainRules = rules.filter((rule) => rule.chain === chain).map(({ nft }) => `    ${nft}`);
+    return `  chain ${chain} {\n    type nat hook ${chain} priority ${PRIORITY[chain]}; policy accept;\n${chainRules.join("\n")}\n  }`;
   });
   const commands = rules.map(({ chain, iptables }) => {
     const rule = `${chain.toUpperCase()} ${iptables}`;

@@ -21,7 +21,7 @@ test("a partially created node network is recreated, and the others are kept", {
   try {
     await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
     const untouched = driver.network(WORKER1!);
-    // This is how a killed shell leaves the network of cp1 behind.
+    // Simulates the state of cp1's network after the setup script was killed.
     await run([...driver.enter(CP1), "ip", "address", "flush", "dev", "eth0"]);
     writeFileSync(join(dir, "cp1.making"), "");
 

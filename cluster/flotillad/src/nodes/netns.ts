@@ -16,7 +16,7 @@ import { mountPoints } from "@flotilla/process/mount-table.ts";
 import { hasOtherUsers, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { startMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
 import { readRecord, SHELL_WRAPPER, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
-import type { BridgePort, Driver, View } from "./driver.ts";
+import type { BridgePort, Driver, PidNamespaceMode } from "./driver.ts";
 import { masqueradePods } from "./nat.ts";
 import { ProcessNamespaces } from "./process-namespaces.ts";
 
@@ -59,7 +59,7 @@ export class NetnsDriver implements Driver {
     this.processNamespaces = new ProcessNamespaces(join(dir, "processes"), () => this.enter(undefined));
   }
 
-  async ensure(machines: readonly MachineSpec[], network: Network): Promise<void> {
+  async ensure(nodes: readonly MachineSpec[], network: Network): Promise<void> {
     mkdirSync(this.dir, { recursive: true });
     if (!this.isRoot) await this.ensureHolder();
     for (const name of this.interrupted()) {
@@ -70,10 +70,10 @@ export class NetnsDriver implements Driver {
       await this.unpin(name);
     }
     const pinned = await this.pinned();
-    const missing = machines.filter((machine) => !pinned.has(this.file(machine.name, "net")));
+    const missing = nodes.filter((node) => !pinned.has(this.file(node.name, "net")));
     const outer = pinned.has(this.file("outer", "net")) ? [] : this.outerScript(network);
     // The shell creates all nodes in parallel and then waits for each. It fails if any of them fails.
-    const each = missing.flatMap((machine) => ["(", ...this.machineScript(machine, network), ") &", 'jobs="$jobs $!"']);
+    const each = missing.flatMap((node) => ["(", ...this.machineScript(node, network), ") &", 'jobs="$jobs $!"']);
     const script = [...outer, "jobs=", ...each, "for job in $jobs; do wait $job; done"];
     if (outer.length + missing.length > 0) await run([...this.privileged(), "sh", "-eu"], { stdin: script.join("\n") });
   }
@@ -92,11 +92,11 @@ export class NetnsDriver implements Driver {
     ];
   }
 
-  async routeThrough(machine: MachineSpec, network: Network): Promise<void> {
+  async routeThrough(node: MachineSpec, network: Network): Promise<void> {
     const route = (range: string, via: string) => `route replace ${range} via ${via} onlink dev machines`;
     const routes = [
-      ...rangesOf(network, "IPv4").map((range) => route(range, machine.address)),
-      ...rangesOf(network, "IPv6").map((range) => route(range, ipv6Of(machine.address))),
+      ...rangesOf(network, "IPv4").map((range) => route(range, node.address)),
+      ...rangesOf(network, "IPv6").map((range) => route(range, ipv6Of(node.address))),
     ];
     await run([...this.enter(undefined), "ip", "-batch", "-"], { stdin: routes.join("\n") });
   }
@@ -110,40 +110,40 @@ export class NetnsDriver implements Driver {
       : { net: `/proc/${pid}/root${outer}`, user: `/proc/${pid}/ns/user` };
   }
 
-  enter(machine: MachineSpec | undefined, view?: View): string[] {
-    if (!machine) return [...this.privileged(), "nsenter", `--net=${this.file("outer", "net")}`];
-    const network = [...this.privileged(), "nsenter", `--net=${this.file(machine.name, "net")}`, `--uts=${this.file(machine.name, "uts")}`];
+  enter(node: MachineSpec | undefined, view?: PidNamespaceMode): string[] {
+    if (!node) return [...this.privileged(), "nsenter", `--net=${this.file("outer", "net")}`];
+    const network = [...this.privileged(), "nsenter", `--net=${this.file(node.name, "net")}`, `--uts=${this.file(node.name, "uts")}`];
     if (!view) return network;
-    const inside = [...network, `--pid=${this.processes(machine)}`];
+    const inside = [...network, `--pid=${this.processes(node)}`];
     return view === "visitor" ? [...inside, ...MOUNT_PROC] : [...inside, "--no-fork", ...SHELL_WRAPPER];
   }
 
-  processes(machine: MachineSpec): string {
-    return this.processNamespaces.open(machine.name);
+  processes(node: MachineSpec): string {
+    return this.processNamespaces.open(node.name);
   }
 
-  network(machine: MachineSpec): string | undefined {
+  network(node: MachineSpec): string | undefined {
     try {
       // When rootless, this mount is only visible in the cluster's mount namespace.
       const root = this.isRoot ? "" : `/proc/${readRecord(this.holderFile)?.pid}/root`;
-      return `net:[${statSync(root + this.file(machine.name, "net")).ino}]`;
+      return `net:[${statSync(root + this.file(node.name, "net")).ino}]`;
     } catch (error) {
       if (!hasErrorCode(error, ...PROCESS_GONE_OR_FOREIGN)) throw error;
       return undefined;
     }
   }
 
-  networkFile(machine: MachineSpec | undefined): string {
-    return this.file(machine?.name ?? "outer", "net");
+  networkFile(node: MachineSpec | undefined): string {
+    return this.file(node?.name ?? "outer", "net");
   }
 
   bridgePort({ name }: MachineSpec): BridgePort {
     return { network: this.networkFile(undefined), device: `m-${name}` };
   }
 
-  async remove(machine: MachineSpec): Promise<void> {
-    this.processNamespaces.remove(machine.name);
-    await this.unpin(machine.name);
+  async remove(node: MachineSpec): Promise<void> {
+    this.processNamespaces.remove(node.name);
+    await this.unpin(node.name);
   }
 
   private async unpin(name: string): Promise<void> {
@@ -178,11 +178,11 @@ export class NetnsDriver implements Driver {
 
   private outerScript(network: Network): string[] {
     const outer = shellQuote(this.file("outer", "net"));
-    const making = shellQuote(this.file("outer", "making"));
+    const marker = shellQuote(this.file("outer", "making"));
     const inside = `nsenter --net=${outer}`;
     const hasIPv6 = familiesOf(network).includes("IPv6");
     return [
-      `: > ${making}`,
+      `: > ${marker}`,
       `: > ${outer}`,
       `unshare --net=${outer} true`,
       `${inside} ip -batch - <<'END'`,
@@ -194,21 +194,21 @@ export class NetnsDriver implements Driver {
       ...localAddressCommands(network, "machines"),
       "END",
       ...(hasIPv6 ? [`${inside} sh -c 'echo 1 > ${FORWARD_IPV6}'`] : []),
-      `rm ${making}`,
+      `rm ${marker}`,
     ];
   }
 
-  private machineScript(machine: MachineSpec, network: Network): string[] {
-    const net = shellQuote(this.file(machine.name, "net"));
-    const uts = shellQuote(this.file(machine.name, "uts"));
-    const making = shellQuote(this.file(machine.name, "making"));
-    const veth = `m-${machine.name}`;
+  private machineScript(node: MachineSpec, network: Network): string[] {
+    const net = shellQuote(this.file(node.name, "net"));
+    const uts = shellQuote(this.file(node.name, "uts"));
+    const marker = shellQuote(this.file(node.name, "making"));
+    const veth = `m-${node.name}`;
     const hasIPv6 = familiesOf(network).includes("IPv6");
     return [
-      `: > ${making}`,
+      `: > ${marker}`,
       `: > ${net}`,
       `: > ${uts}`,
-      `unshare --net=${net} --uts=${uts} hostname ${machine.name}`,
+      `unshare --net=${net} --uts=${uts} hostname ${node.name}`,
       // ip's batch mode has no escaping, so the namespace is passed as a file descriptor.
       `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - 3< ${net} <<'END'`,
       `link add ${veth} type veth peer name eth0 netns /proc/self/fd/3`,
@@ -217,13 +217,13 @@ export class NetnsDriver implements Driver {
       `nsenter --net=${net} sh -eu <<'OUT'`,
       "ip -batch - <<'END'",
       "link set lo up",
-      `address add ${machine.address}/${PREFIX_LENGTH} dev eth0`,
+      `address add ${node.address}/${PREFIX_LENGTH} dev eth0`,
       "link set eth0 up",
       `route add default via ${gatewayOf(network, "IPv4")}`,
       `route add ${hostAddressOf(network, "IPv4")} via ${gatewayOf(network, "IPv4")}`,
       ...(hasIPv6
         ? [
-            `address add ${ipv6Of(machine.address)}/64 dev eth0 nodad`,
+            `address add ${ipv6Of(node.address)}/64 dev eth0 nodad`,
             `route add ::/0 via ${gatewayOf(network, "IPv6")}`,
             `route add ${hostAddressOf(network, "IPv6")} via ${gatewayOf(network, "IPv6")}`,
           ]
@@ -233,7 +233,7 @@ export class NetnsDriver implements Driver {
       "echo 1 > /proc/sys/net/ipv4/ip_forward",
       masqueradePods(network),
       "OUT",
-      `rm ${making}`,
+      `rm ${marker}`,
     ];
   }
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterSpec, cloudAddress, type MachineLayout, type MachineSpec, machineDirs } from "@flotilla/cluster-spec";
+import { type ClusterSpec, cloudAddress, type MachineSpec, type NodeLayout, nodeDirs } from "@flotilla/cluster-spec";
 import {
   AUDIT_POLICY,
   auditPolicyFile,
@@ -15,10 +15,10 @@ import { parseDocument } from "yaml";
 import { writeNodeCredentials } from "../certificates/index.ts";
 import { ManifestWriter } from "./manifest-writer.ts";
 
-export interface Preparation {
+export interface PrepareOptions {
   spec: ClusterSpec;
   machine: MachineSpec;
-  layout: MachineLayout;
+  layout: NodeLayout;
   /** Directories with the Node.js binary and the components' bundles. Components must be able to read them. */
   installDirs: readonly string[];
   authorities: ClusterCas;
@@ -29,10 +29,10 @@ export interface Preparation {
   restore: boolean;
 }
 
-export const manifestWriter = (layout: MachineLayout): ManifestWriter =>
+export const manifestWriter = (layout: NodeLayout): ManifestWriter =>
   new ManifestWriter(layout.manifests, join(layout.kubernetes, "manifests.json"));
 
-export interface Prepared {
+export interface PrepareResult {
   /** Messages for the user about manifests that were edited or removed by hand and have been left as they are. */
   kept: string[];
   /** Components whose manifest is new or has changed. The kubelet restarts these. */
@@ -40,23 +40,19 @@ export interface Prepared {
 }
 
 /** Writes a node's directories, certificates, kubeconfigs and static pod manifests, as `kubeadm init` and `kubeadm join` do. */
-export function prepareMachine(preparation: Preparation): Prepared {
-  const prepared: Prepared = { kept: [], written: [] };
-  const { spec, machine, layout, authorities, env, restore, installDirs } = preparation;
-  for (const dir of machineDirs(layout)) mkdirSync(dir, { recursive: true });
-  writeNodeCredentials({ spec, machine, layout, authorities, env });
+export function prepareNode(options: PrepareOptions): PrepareResult {
+  const prepared: PrepareResult = { kept: [], written: [] };
+  const { spec, machine, layout, authorities: cas, env, restore, installDirs } = options;
+  for (const dir of nodeDirs(layout)) mkdirSync(dir, { recursive: true });
+  writeNodeCredentials({ spec, machine, layout, authorities: cas, env });
   if (machine.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
   if (spec.cloud)
-    replaceFile(
-      cloudConfigFile(layout),
-      `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: preparation.cloudToken })}\n`,
-      0o600,
-    );
+    replaceFile(cloudConfigFile(layout), `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: options.cloudToken })}\n`, 0o600);
   const writer = manifestWriter(layout);
   for (const pod of controlPlanePods(spec, machine, layout)) {
     const name = `${pod.component}.yaml`;
-    const text = staticPodManifest(pod, componentImage(pod.component, spec), machineVolumes(machine, layout, installDirs));
+    const text = staticPodManifest(pod, componentImage(pod.component, spec), nodeVolumes(machine, layout, installDirs));
     switch (writer.put(name, text, restore)) {
       case "edited":
         prepared.kept.push(
@@ -74,16 +70,16 @@ export function prepareMachine(preparation: Preparation): Prepared {
 }
 
 /** Describes a syntax error in an edited manifest. The kubelet would only log it, leaving the user waiting. */
-function yamlError(layout: MachineLayout, name: string): string {
-  const [fault] = parseDocument(readFileSync(join(layout.manifests, name), "utf8")).errors;
-  return fault ? `, though no kubelet can read it: ${fault.message.split("\n")[0]}` : "";
+function yamlError(layout: NodeLayout, name: string): string {
+  const [syntaxError] = parseDocument(readFileSync(join(layout.manifests, name), "utf8")).errors;
+  return syntaxError ? `, though no kubelet can read it: ${syntaxError.message.split("\n")[0]}` : "";
 }
 
 /**
  * Returns the directories to mount into components that read user files (policies, keys, configuration), if the node has extra mounts. A
  * component with mounts gets its own root filesystem, so its binary and the node's directory must be mounted too.
  */
-function machineVolumes(machine: MachineSpec, layout: MachineLayout, installDirs: readonly string[]): string[] {
+function nodeVolumes(machine: MachineSpec, layout: NodeLayout, installDirs: readonly string[]): string[] {
   const mounts = Object.entries(machine.mounts ?? {}).filter(([path, hostPath]) => path !== hostPath);
   return mounts.length === 0 ? [] : [...new Set([layout.root, ...installDirs]), ...mounts.map(([path]) => path)];
 }

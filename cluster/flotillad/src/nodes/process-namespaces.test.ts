@@ -19,15 +19,15 @@ test("a process joins its node's PID namespace, is found by its host pid, and is
     const file = namespaces.open("worker1");
     assert.equal(new ProcessNamespaces(dir, () => []).open("worker1"), file, "the next flotillad finds the namespace");
     const shell = spawn("nsenter", [`--pid=${file}`, "--no-fork", ...SHELL_WRAPPER, "sleep", "600"], { stdio: "ignore" });
-    const program = await eventually("the program runs", async () => {
+    const child = await eventually("the program runs", async () => {
       const { pid } = wrappedProcess(readStat(shell.pid!)!);
       return commandLine(pid).startsWith("sleep\0") && pid;
     });
-    assert.equal(namespaceOf(program, "pid"), readlinkSync(file));
+    assert.equal(namespaceOf(child, "pid"), readlinkSync(file));
     assert.notEqual(readlinkSync(file), namespaceOf("self", "pid"));
-    const ended = once(shell, "exit");
+    const exited = once(shell, "exit");
     namespaces.remove("worker1");
-    assert.deepEqual(await ended, [137, null]);
+    assert.deepEqual(await exited, [137, null]);
   } finally {
     namespaces.remove("worker1");
     rmSync(dir, { recursive: true });

@@ -24,35 +24,35 @@ export class ProcessNamespaces {
   }
 
   /** Returns the file of a node's namespace, creating it if needed. @throws Error if that fails */
-  open(machine: string): string {
-    const before = this.first(machine);
-    return `/proc/${(before ?? this.create(machine)).pid}/ns/pid`;
+  open(node: string): string {
+    const before = this.first(node);
+    return `/proc/${(before ?? this.create(node)).pid}/ns/pid`;
   }
 
   /** Returns a node's PID 1, identified by its host pid. */
-  first(machine: string): ProcessId | undefined {
-    const record = readRecord(this.file(machine));
+  first(node: string): ProcessId | undefined {
+    const record = readRecord(this.file(node));
     return isAlive(record) ? record : undefined;
   }
 
   /** Kills everything in a node's namespace. */
-  remove(machine: string): void {
-    signal(this.first(machine), "SIGKILL");
-    rmSync(this.file(machine), { force: true });
+  remove(node: string): void {
+    signal(this.first(node), "SIGKILL");
+    rmSync(this.file(node), { force: true });
   }
 
-  private create(machine: string): ProcessId {
+  private create(node: string): ProcessId {
     mkdirSync(this.dir, { recursive: true });
     const pause = installPause(join(this.dir, "pause"));
     const start = ["setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh", pause];
-    const [executable, ...args] = [...this.enterNetwork(), ...withOwnerLabel(this.file(machine)), ...start];
+    const [executable, ...args] = [...this.enterNetwork(), ...withOwnerLabel(this.file(node)), ...start];
     const { stdout, stderr, error } = spawnSync(executable!, args, { encoding: "utf8" });
-    const record = Number(stdout) > 0 ? writeRecord(this.file(machine), Number(stdout), 0) : undefined;
-    if (!record) throw new Error(`could not create a PID namespace for ${machine}: ${error?.message ?? stderr.trim()}`);
+    const record = Number(stdout) > 0 ? writeRecord(this.file(node), Number(stdout), 0) : undefined;
+    if (!record) throw new Error(`could not create a PID namespace for ${node}: ${error?.message ?? stderr.trim()}`);
     return record;
   }
 
-  private file(machine: string): string {
-    return join(this.dir, `${machine}.json`);
+  private file(node: string): string {
+    return join(this.dir, `${node}.json`);
   }
 }

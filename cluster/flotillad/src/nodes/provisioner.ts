@@ -1,23 +1,23 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, type Install, installDirsOf, type MachineSpec, machinesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, type Install, installDirsOf, type MachineSpec, nodesOf } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
 import { CLUSTER_WEIGHT, NODE_WEIGHT, removeCgroups, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
-import { loadAuthorities } from "../certificates/index.ts";
+import { loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
-import { containerdCgroup, type MachineContext, machineLabels } from "./components.ts";
+import { containerdCgroup, type NodeContext, nodeContainerLabels } from "./components.ts";
 import { removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
 import { removeContainers } from "./docker.ts";
-import type { MachineHosts } from "./driver.ts";
+import type { NodeNamespaces } from "./driver.ts";
 import { Machine, type MachineDeps } from "./machine.ts";
-import { type Prepared, prepareMachine } from "./prepare.ts";
-import { machineResolvConf } from "./resolv-conf.ts";
+import { type PrepareResult, prepareNode } from "./prepare.ts";
+import { nodeResolvConf } from "./resolv-conf.ts";
 
 export interface ProvisionerDeps extends MachineDeps {
-  hosts: MachineHosts;
+  hosts: NodeNamespaces;
   install: Install;
   cniBinDir: string;
   registries: RegistryAccess;
@@ -37,7 +37,7 @@ export class NodeProvisioner {
   }
 
   authorities(): ClusterCas {
-    return loadAuthorities(this.layout, this.env());
+    return loadCas(this.layout, this.env());
   }
 
   /** Writes the files that all nodes share: the component images and resolv.conf. */
@@ -45,7 +45,7 @@ export class NodeProvisioner {
     const { run, logs, images, resolvConf, cgroup } = this.layout;
     for (const dir of [run, logs, images]) mkdirSync(dir, { recursive: true });
     setCgroupWeight(cgroup, CLUSTER_WEIGHT);
-    replaceFile(resolvConf, machineResolvConf(this.spec().loadBalancer));
+    replaceFile(resolvConf, nodeResolvConf(this.spec().loadBalancer));
     await registerComponentImages(images, this.deps.install, this.spec());
   }
 
@@ -53,7 +53,7 @@ export class NodeProvisioner {
    * Writes a node's certificates and manifests according to the current spec.
    * @param restore whether to rewrite manifests that the user has removed
    */
-  prepare(name: string, restore: boolean): Prepared {
+  prepare(name: string, restore: boolean): PrepareResult {
     const { install, cniBinDir } = this.deps;
     const spec = this.spec();
     const layout = this.layout.machine(name);
@@ -61,15 +61,15 @@ export class NodeProvisioner {
       writeContainerdFiles(layout, install, cniBinDir, spec.network);
       setCgroupWeight(containerdCgroup(this.layout, name), NODE_WEIGHT);
     }
-    const authorities = this.authorities();
+    const cas = this.authorities();
     const env = this.env();
     const cloudToken = spec.cloud ? readFileSync(join(this.layout.cloud, "token"), "utf8") : "";
-    return prepareMachine({
+    return prepareNode({
       spec,
       machine: this.find(name),
       layout,
       installDirs: installDirsOf(install),
-      authorities,
+      authorities: cas,
       env,
       restore,
       cloudToken,
@@ -93,7 +93,7 @@ export class NodeProvisioner {
 
   /** Removes the Docker containers of a node's pods. */
   async removeContainers(name: string): Promise<void> {
-    if (this.spec().runtime === "docker") await removeContainers(this.deps, machineLabels(this.context(name)));
+    if (this.spec().runtime === "docker") await removeContainers(this.deps, nodeContainerLabels(this.context(name)));
   }
 
   private env() {
@@ -102,13 +102,13 @@ export class NodeProvisioner {
 
   /** Returns a node's spec. @throws Error that lists the nodes, if there is no such node */
   find(name: string): MachineSpec {
-    const all = machinesOf(this.spec());
-    const found = all.find((machine) => machine.name === name);
-    if (!found) throw new Error(`there is no node "${name}"; the cluster has ${all.map((machine) => machine.name).join(", ")}`);
+    const all = nodesOf(this.spec());
+    const found = all.find((node) => node.name === name);
+    if (!found) throw new Error(`there is no node "${name}"; the cluster has ${all.map((node) => node.name).join(", ")}`);
     return found;
   }
 
-  private context(name: string): MachineContext {
+  private context(name: string): NodeContext {
     const provisioner = this;
     const { install, cniBinDir, registries, hosts } = this.deps;
     return {

@@ -45,11 +45,11 @@ export class Balancer {
    */
   get activity(): "requests" | "watches" | "none" {
     const now_ms = this.clock.monotonic();
-    const past_ms = now_ms - this.sampled_ms;
-    if (past_ms >= SAMPLE_INTERVAL_MS) {
+    const elapsed_ms = now_ms - this.sampled_ms;
+    if (elapsed_ms >= SAMPLE_INTERVAL_MS) {
       let sent_bytes = 0;
       for (const sockets of this.open) for (const socket of sockets) sent_bytes += socket.bytesWritten;
-      if ((sent_bytes - this.sent_bytes) / past_ms >= IDLE_BYTES_PER_S / 1000) this.requested_ms = now_ms;
+      if ((sent_bytes - this.sent_bytes) / elapsed_ms >= IDLE_BYTES_PER_S / 1000) this.requested_ms = now_ms;
       this.sent_bytes = sent_bytes;
       this.sampled_ms = now_ms;
     }

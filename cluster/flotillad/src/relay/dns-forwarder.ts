@@ -16,7 +16,7 @@ export async function serveDnsForwarder(clock: Clock, log: Logger, listen: Backe
   const udp = createSocket(isIPv6(listen.host) ? "udp6" : "udp4");
   let pending = 0;
   udp.on("message", (query, from) => {
-    // A raw socket can send from port 0, but `send` throws if it is asked to reply there.
+    // A raw socket can send from port 0, but `send` throws for that destination port.
     if (from.port === 0 || pending >= PENDING_MAX) return;
     pending++;
     exchange(clock, socketPath, query)

@@ -1,7 +1,7 @@
 import { connect, type Socket } from "node:net";
 import type { Clock } from "@flotilla/base";
 
-/** Copies bytes in both directions until both sides have ended. If one side fails, the other is closed. */
+/** Copies bytes in both directions until both sides have closed. If one side fails, the other is closed. */
 export function splice(a: Socket, b: Socket): void {
   a.setNoDelay(true);
   b.setNoDelay(true);

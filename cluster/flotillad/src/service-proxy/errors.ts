@@ -6,10 +6,10 @@ export class ProxyError extends Error {
   /** Suggested commands for troubleshooting. */
   readonly suggestions: readonly string[];
 
-  constructor(code: number, message: string, next: readonly string[] = [], options?: ErrorOptions) {
+  constructor(code: number, message: string, suggestions: readonly string[] = [], options?: ErrorOptions) {
     super(message, options);
     this.code = code;
-    this.suggestions = next;
+    this.suggestions = suggestions;
   }
 
   /** Whether the error may clear within seconds, so that browsers should retry. */

@@ -45,18 +45,18 @@ export class Resolver {
   }
 
   /** @param secure whether the client uses TLS @throws ProxyError */
-  async service(wanted: ServiceRef, secure: boolean): Promise<Backend> {
-    const service = await this.find(wanted);
+  async service(ref: ServiceRef, secure: boolean): Promise<Backend> {
+    const service = await this.find(ref);
     const all = tcpPorts(service);
-    const ports = all.filter(({ port }) => wanted.port === undefined || port === wanted.port);
-    const named = wanted.portOrPod === undefined ? undefined : findPort(ports, wanted.portOrPod);
+    const ports = all.filter(({ port }) => ref.port === undefined || port === ref.port);
+    const named = ref.portOrPod === undefined ? undefined : findPort(ports, ref.portOrPod);
     const port = named ?? mainPort(ports, secure);
     const names = all.map(({ name, port }) => (name ? `${port} (${name})` : port)).join(", ") || "none";
-    if (!port) throw new ProxyError(404, `Service "${wanted.name}" has no such TCP port. It has these: ${names}.`, [describe(service)]);
-    if (named || wanted.portOrPod === undefined) return this.serviceBackend(service, port);
-    const pods = await this.endpoints(service, port, wanted.portOrPod);
-    if (pods.length > 0) return this.serviceBackend(service, port, wanted.portOrPod);
-    const message = `Service "${wanted.name}" has no port and no ready pod "${wanted.portOrPod}". It has these ports: ${names}.`;
+    if (!port) throw new ProxyError(404, `Service "${ref.name}" has no such TCP port. It has these: ${names}.`, [describe(service)]);
+    if (named || ref.portOrPod === undefined) return this.serviceBackend(service, port);
+    const pods = await this.endpoints(service, port, ref.portOrPod);
+    if (pods.length > 0) return this.serviceBackend(service, port, ref.portOrPod);
+    const message = `Service "${ref.name}" has no port and no ready pod "${ref.portOrPod}". It has these ports: ${names}.`;
     throw new ProxyError(404, message, [describe(service)]);
   }
 
@@ -168,7 +168,7 @@ export class Resolver {
       }
       return undefined;
     };
-    const absent = () =>
+    const noReadyPods = () =>
       new ProxyError(503, `Service "${metadata.name}" has no pod that is ready.`, [
         `kubectl get pods -n ${metadata.namespace}${selectorOf(service)}`,
         describe(service),
@@ -179,7 +179,7 @@ export class Resolver {
         const direct = await first(clusterAddresses);
         if (direct) return direct;
         const pods = await this.endpoints(service, port, pod);
-        if (pods.length === 0) throw absent();
+        if (pods.length === 0) throw noReadyPods();
         const socket = await first(pods);
         if (socket) return socket;
         const target = port.targetPort ?? port.port;
@@ -190,7 +190,7 @@ export class Resolver {
         );
       },
       noResponseError: async () => {
-        if ((await this.endpoints(service, port, pod)).length === 0) return absent();
+        if ((await this.endpoints(service, port, pod)).length === 0) return noReadyPods();
         const why = isWeb(port) ? "Either the application has failed, or it doesn't speak HTTP" : "This port is usually not one for HTTP";
         return new ProxyError(502, `Service "${metadata.name}" closed the connection without a response. ${why}. For other protocols:`, [
           portForward(service, [port.port]),

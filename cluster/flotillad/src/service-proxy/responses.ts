@@ -20,18 +20,18 @@ small { opacity: .7 }`;
 
 /** Renders an error with suggested commands. Browsers reload the page if the error is transient. */
 export function errorResponse(
-  { code, message, suggestions: next, isTransient: isPassing }: ProxyError,
+  { code, message, suggestions, isTransient }: ProxyError,
   request: Pick<IncomingMessage, "headers">,
 ): LocalResponse {
-  const retry: Record<string, string> = isPassing ? { "retry-after": String(RETRY_S) } : {};
-  if (!wantsHtml(request)) return plain(code, [message, ...next.map((command) => `  ${command}`)].join("\n"), retry);
-  const commands = next.length > 0 ? `<p>Next steps:</p><pre>${next.map(escapeHtml).join("\n")}</pre>` : "";
-  const again = isPassing ? "<p><small>This page reloads every two seconds.</small></p>" : "";
+  const retry: Record<string, string> = isTransient ? { "retry-after": String(RETRY_S) } : {};
+  if (!wantsHtml(request)) return plain(code, [message, ...suggestions.map((command) => `  ${command}`)].join("\n"), retry);
+  const commands = suggestions.length > 0 ? `<p>Next steps:</p><pre>${suggestions.map(escapeHtml).join("\n")}</pre>` : "";
+  const reloadNotice = isTransient ? "<p><small>This page reloads every two seconds.</small></p>" : "";
   return html(
     code,
     message,
-    `<h1>${escapeHtml(message)}</h1>${commands}${again}`,
-    isPassing ? { ...retry, refresh: String(RETRY_S) } : retry,
+    `<h1>${escapeHtml(message)}</h1>${commands}${reloadNotice}`,
+    isTransient ? { ...retry, refresh: String(RETRY_S) } : retry,
   );
 }
 
@@ -79,4 +79,4 @@ const html = (code: number, title: string, body: string, headers: Record<string,
 
 const wantsHtml = ({ headers }: Pick<IncomingMessage, "headers">): boolean => (headers.accept ?? "").includes("text/html");
 
-const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
+const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (char) => `&#${char.charCodeAt(0)};`);

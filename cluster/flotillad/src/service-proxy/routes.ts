@@ -34,25 +34,25 @@ export interface HostRoute {
 
 /** Lists the hosts of all Ingresses and Gateways, whichever controller serves them. */
 export function hostRoutesOf(ingresses: readonly Ingress[], gateways: readonly Gateway[], routes: readonly HttpRoute[]): HostRoute[] {
-  return [...ingresses.flatMap(ofIngress), ...routes.flatMap((route) => ofRoute(route, gateways))];
+  return [...ingresses.flatMap(ingressRoutes), ...routes.flatMap((route) => gatewayRoutes(route, gateways))];
 }
 
-function ofIngress({ metadata, spec, status }: Ingress): HostRoute[] {
+function ingressRoutes({ metadata, spec, status }: Ingress): HostRoute[] {
   const hosts = new Set((spec?.rules ?? []).map(({ host }) => host ?? ""));
   if (spec?.defaultBackend) hosts.add("");
   const address = status?.loadBalancer?.ingress?.find(({ ip }) => ip)?.ip;
   const source = `ingress ${metadata.namespace}/${metadata.name}`;
-  const secure = new Set((spec?.tls ?? []).flatMap((one) => one.hosts ?? []));
+  const secure = new Set((spec?.tls ?? []).flatMap((each) => each.hosts ?? []));
   return [...hosts].map((host) => ({ host, source, address, http: 80, https: 443, isSecure: secure.has(host) }));
 }
 
-function ofRoute({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): HostRoute[] {
+function gatewayRoutes({ metadata, spec }: HttpRoute, gateways: readonly Gateway[]): HostRoute[] {
   return (spec.parentRefs ?? []).flatMap(({ kind = "Gateway", namespace = metadata.namespace, name, sectionName }) => {
-    const gateway = gateways.find((one) => one.metadata.name === name && one.metadata.namespace === namespace);
+    const gateway = gateways.find((each) => each.metadata.name === name && each.metadata.namespace === namespace);
     if (kind !== "Gateway" || !gateway) return [];
-    const listeners = gateway.spec.listeners.filter((one) => sectionName === undefined || one.name === sectionName);
+    const listeners = gateway.spec.listeners.filter((each) => sectionName === undefined || each.name === sectionName);
     const hosts = spec.hostnames?.length ? spec.hostnames : [...new Set(listeners.map(({ hostname }) => hostname ?? ""))];
-    const portFor = (protocol: string) => listeners.find((one) => one.protocol === protocol)?.port;
+    const portFor = (protocol: string) => listeners.find((each) => each.protocol === protocol)?.port;
     const address = gateway.status?.addresses?.[0]?.value;
     const source = `httproute ${metadata.namespace}/${metadata.name}`;
     const http = portFor("HTTP");

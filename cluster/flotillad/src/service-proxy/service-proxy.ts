@@ -85,12 +85,12 @@ export class ServiceProxy {
     return this.opened !== undefined && this.opened.host !== LOOPBACK;
   }
 
-  /** Listens on the wanted port, or on the next free one, and returns it. */
-  async open(host: string, wanted = FIRST_PORT): Promise<number> {
-    if (this.opened?.host === host && this.opened.port === wanted) return wanted;
+  /** Listens on the preferred port, or on the next free one, and returns it. */
+  async open(host: string, preferredPort = FIRST_PORT): Promise<number> {
+    if (this.opened?.host === host && this.opened.port === preferredPort) return preferredPort;
     this.close();
     this.server = createTcpServer({ noDelay: true }, (socket) => this.accept(socket));
-    this.opened = { host, port: await listenOnFreePort(this.server, host, wanted) };
+    this.opened = { host, port: await listenOnFreePort(this.server, host, preferredPort) };
     return this.opened.port;
   }
 

@@ -31,7 +31,7 @@ test("pausing a container pauses its node, but a brief delay doesn't", () => {
   assert.equal(one.poll(undefined), "kill");
 });
 
-test("a new flotillad leaves running containers alone, and waits for those that are still starting", () => {
+test("a new flotillad ignores running containers, and waits for those that are still starting", () => {
   assert.deepEqual(polls(new Switch(), 100, "."), []);
   const late = new Switch();
   assert.deepEqual(polls(late, 39, undefined), []);

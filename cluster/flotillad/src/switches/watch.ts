@@ -33,16 +33,16 @@ export function watchSwitches(dir: string, { daemon, dashboard }: SwitchTarget, 
   const execute = async (name: string, command: PowerCommand): Promise<void> => {
     const cluster = daemon.running();
     if (!cluster) return;
-    const machine = cluster.machine(name);
+    const node = cluster.machine(name);
     const isDown = cluster.state.down.includes(name);
     if (command === "shut down") {
-      if (!machine || isDown) return;
+      if (!node || isDown) return;
       cluster.setDown(name, true);
-      await machine.power.stop();
+      await node.power.stop();
     } else if (command === "start") {
       // Without this check, it would start a node that `flotilla up` is still preparing.
       if (isDown) await dashboard.act(ActRequest_Action.RESUME, name);
-    } else if (machine && !isDown) {
+    } else if (node && !isDown) {
       await dashboard.act(ACTIONS[command], name);
     }
   };

@@ -30,7 +30,7 @@ const createLink = (own: Peer) => {
   return carrier === "kernel" ? createKernelLink(config) : createUserspaceLink(config, workDir);
 };
 const deps = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf, createLink, writeCniConfig: () => {} };
-// The overlay only uses these parts of an informer.
+// The overlay only uses these members of an informer.
 await new Overlay({ ...deps, nodes: informer as unknown as Informer<Node> }, { device: "overlay", nodeName }).sync();
 process.stdout.write("ready\n");
 

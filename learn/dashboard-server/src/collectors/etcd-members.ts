@@ -13,9 +13,9 @@ const ROLES = new Set(["leader", "candidate", "follower"]);
 /** Connects to etcd members by node name. */
 export interface MemberAccess {
   /** Connects to etcd's API. */
-  etcdClient(machine: string): Promise<Channel>;
-  /** Connects to the more detailed API of our own members. Undefined if it isn't reachable from here. */
-  etcdPeer?: (machine: string) => Promise<Channel>;
+  etcdClient(node: string): Promise<Channel>;
+  /** Connects to the more detailed API of Flotilla's etcd. Undefined if it isn't reachable from this process. */
+  etcdPeer?: (node: string) => Promise<Channel>;
 }
 
 interface EtcdCluster {
@@ -30,9 +30,9 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
   const timeouts = new Map<string, number>();
 
   /** Upstream etcd keeps no history of role changes, so a change is reported when it is observed. */
-  const pollUpstream = async (machine: string) => {
-    const key: Key<"member"> = `member/${machine}`;
-    const channel = await faults.etcdClient(machine);
+  const pollUpstream = async (node: string) => {
+    const key: Key<"member"> = `member/${node}`;
+    const channel = await faults.etcdClient(node);
     const entry = entryOfStatus(await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }));
     const before = live.get(key);
     live.set(key, entry);
@@ -40,24 +40,24 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
     if (before && before.role !== role) live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
   };
 
-  const pollFlotillaMember = async (machine: string, { etcdPeer: member }: Required<MemberAccess>) => {
-    const key: Key<"member"> = `member/${machine}`;
-    const channel = await member(machine);
+  const pollFlotillaMember = async (node: string, { etcdPeer: member }: Required<MemberAccess>) => {
+    const key: Key<"member"> = `member/${node}`;
+    const channel = await member(node);
     const reply = await channel.call(MemberService.getRole, {}, { timeout_ms: TIMEOUT_MS });
     live.set(key, entryOf(reply));
-    const fresh = reply.changes.filter(({ atMs }) => atMs > (seen_ms.get(machine) ?? since_ms));
-    for (const { role, term, atMs: at } of fresh) live.report({ type: "role-changed", at, member: key, role, term });
-    if (fresh.length > 0) seen_ms.set(machine, fresh.at(-1)!.atMs);
+    const newChanges = reply.changes.filter(({ atMs }) => atMs > (seen_ms.get(node) ?? since_ms));
+    for (const { role, term, atMs: at } of newChanges) live.report({ type: "role-changed", at, member: key, role, term });
+    if (newChanges.length > 0) seen_ms.set(node, newChanges.at(-1)!.atMs);
   };
 
-  const pollMember = async (machine: string, isUpstream: boolean) => {
-    const key: Key<"member"> = `member/${machine}`;
+  const pollMember = async (node: string, isUpstream: boolean) => {
+    const key: Key<"member"> = `member/${node}`;
     try {
-      await (isUpstream || !faults.etcdPeer ? pollUpstream(machine) : pollFlotillaMember(machine, faults as Required<MemberAccess>));
-      timeouts.delete(machine);
+      await (isUpstream || !faults.etcdPeer ? pollUpstream(node) : pollFlotillaMember(node, faults as Required<MemberAccess>));
+      timeouts.delete(node);
     } catch (error) {
-      timeouts.set(machine, (timeouts.get(machine) ?? 0) + 1);
-      if (error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED && timeouts.get(machine)! <= TIMEOUTS_MAX) return;
+      timeouts.set(node, (timeouts.get(node) ?? 0) + 1);
+      if (error instanceof RpcError && error.code === Code.DEADLINE_EXCEEDED && timeouts.get(node)! <= TIMEOUTS_MAX) return;
       const before = live.get(key);
       if (before) live.set(key, { ...before, role: "unreachable" });
     }
@@ -71,9 +71,9 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
     watched_ms: 150,
     idle_ms: 5000,
     poll({ spec }) {
-      const machines = controlPlanesOf(spec).map(({ name }) => name);
-      for (const machine of machines) runner.run(machine, () => pollMember(machine, spec.etcd !== undefined));
-      for (const [key] of [...entriesOf(live.table, "member")]) if (!machines.includes(key.slice("member/".length))) live.delete(key);
+      const nodes = controlPlanesOf(spec).map(({ name }) => name);
+      for (const node of nodes) runner.run(node, () => pollMember(node, spec.etcd !== undefined));
+      for (const [key] of [...entriesOf(live.table, "member")]) if (!nodes.includes(key.slice("member/".length))) live.delete(key);
     },
   };
 }

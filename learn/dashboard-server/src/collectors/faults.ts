@@ -5,10 +5,10 @@ import { type ActiveFault, CloudFault_Kind, type Fault, type NetworkFault, type 
 import type { FaultSet } from "@flotilla/rpc/control/faults";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
-export type Listed = Pick<FaultLeases, "list">;
+export type FaultLister = Pick<FaultLeases, "list">;
 
 /** Collects all active faults, whoever injected them. */
-export function faultList({ clock, live, faults }: Sources & { faults: { leases: Listed } }): Collector<AnyCluster> {
+export function faultList({ clock, live, faults }: Sources & { faults: { leases: FaultLister } }): Collector<AnyCluster> {
   return {
     name: "faults",
     watched_ms: 250,
@@ -53,11 +53,11 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
       return { action: networkAction(kind.value), ...networkTargets(kind.value) };
     case "http":
     case "dns":
-      return { action: kind.$case, targets: podAt(kind.value.pod) };
+      return { action: kind.$case, targets: podTargets(kind.value.pod) };
     case "stress":
     case "clock": {
       const { target, pod } = kind.value;
-      return { action: kind.$case === "stress" ? "stress" : "wrong clock", targets: target ? targetsOf(target, live) : podAt(pod) };
+      return { action: kind.$case === "stress" ? "stress" : "wrong clock", targets: target ? targetsOf(target, live) : podTargets(pod) };
     }
     case "certificate":
       return { action: "expired certificate", targets: [`process/${kind.value.machine}/${kind.value.component}`] };
@@ -71,29 +71,29 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
 }
 
 function networkAction({ lossPermille, rateBytes, delayMs, packets }: NetworkFault): string {
-  const parts = [
+  const details = [
     lossPermille >= 1000 ? "cut" : lossPermille > 0 && `loss ${lossPermille / 10}%`,
     delayMs > 0 && `delay ${delayMs}ms`,
     rateBytes > 0 && `rate ${rateBytes} B/s`,
     packets?.duplicatePermille && "duplicate",
     packets?.corruptPermille && "corrupt",
   ];
-  return parts.filter(Boolean).join(", ");
+  return details.filter(Boolean).join(", ");
 }
 
 function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "targets" | "flows"> {
   const names = new Set(flows.flatMap(({ from, to }) => [from, to]).filter((name) => name !== ""));
-  const machines = [...names].map((name): Key => `machine/${name}`);
-  const pods = new Set(podFlows.flatMap(({ pod }) => podAt(pod)));
-  return { targets: [...machines, ...pods], flows: flows.map(({ from, to }) => ({ from, to })) };
+  const nodes = [...names].map((name): Key => `machine/${name}`);
+  const pods = new Set(podFlows.flatMap(({ pod }) => podTargets(pod)));
+  return { targets: [...nodes, ...pods], flows: flows.map(({ from, to }) => ({ from, to })) };
 }
 
 /** Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the target. */
-const podAt = (pod: PodRef | undefined): Key[] => (pod ? [`machine/${pod.machine}`] : []);
+const podTargets = (pod: PodRef | undefined): Key[] => (pod ? [`machine/${pod.machine}`] : []);
 
 function etcdAction(faults: FaultSet | undefined): string {
   const { disk, network, clock } = faults ?? {};
-  const parts = [
+  const details = [
     disk?.full && "disk full",
     disk?.syncDelayMs && `disk delay ${disk.syncDelayMs}ms`,
     disk?.syncFailurePermille && `disk errors ${disk.syncFailurePermille / 10}%`,
@@ -101,18 +101,18 @@ function etcdAction(faults: FaultSet | undefined): string {
     clock?.offsetMs && `clock ${clock.offsetMs}ms`,
     clock?.driftPpm && `clock drift ${clock.driftPpm}ppm`,
   ];
-  return parts.filter(Boolean).join(", ");
+  return details.filter(Boolean).join(", ");
 }
 
 function targetsOf(text: string, live: LiveTable): Key[] {
-  const machines = [...entriesOf(live.table, "machine")].map(([key]) => key.slice("machine/".length));
+  const nodes = [...entriesOf(live.table, "machine")].map(([key]) => key.slice("machine/".length));
   const components = [...entriesOf(live.table, "process")].map(([key]): Component => {
     const [, machine, component] = key.split("/") as [string, string, string];
     return { machine, component, name: `${component}-${machine}` };
   });
   const leading = [...entriesOf(live.table, "leader")].map(([key, { machine }]) => [key.slice("leader/".length), machine]);
   const etcd = [...entriesOf(live.table, "member")].find(([, { role }]) => role === "leader")?.[0].slice("member/".length);
-  const target = resolveTarget(text, machines, components, { ...Object.fromEntries(leading), ...(etcd ? { etcd } : {}) });
+  const target = resolveTarget(text, nodes, components, { ...Object.fromEntries(leading), ...(etcd ? { etcd } : {}) });
   if (target.kind === "machine") return [`machine/${target.name}`];
   return target.kind === "components" ? target.components.map(({ machine, component }): Key => `process/${machine}/${component}`) : [];
 }

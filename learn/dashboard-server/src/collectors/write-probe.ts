@@ -22,7 +22,7 @@ const PENDING_MAX = 20;
 export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Collector<AnyCluster> {
   /** Set while the probe is active. */
   let client: ApiClient | undefined;
-  let begun_ms = Number.NEGATIVE_INFINITY;
+  let started_ms = Number.NEGATIVE_INFINITY;
   /** All Leases written so far, and whether a write to them is in flight. */
   const leases = new Map<string, boolean>();
   const writes = new OutageDetector((ok, at) => live.report({ type: "probe", at, probe: "writes", ok }));
@@ -60,8 +60,8 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
       client = cluster.apiClient();
       writes.check(clock.now());
       const lease = freeLease();
-      if (!lease || clock.monotonic() - begun_ms < interval_ms()) return;
-      begun_ms = clock.monotonic();
+      if (!lease || clock.monotonic() - started_ms < interval_ms()) return;
+      started_ms = clock.monotonic();
       leases.set(lease, true);
       const attempt = writes.begin(clock.now());
       const api = client;

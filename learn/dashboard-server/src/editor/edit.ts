@@ -40,10 +40,10 @@ export async function edit(api: ApiServer, before: KubeObject, after: KubeObject
   const command = `kubectl edit ${resourceOf(type)} ${name}${namespace ? ` -n ${namespace}` : ""}`;
   const subject = `${resourceOf({ ...type, resource: type.kind.toLowerCase() })}/${name}`;
   if (jsonEqual(before, after)) return { command, message: `${subject}: nothing was changed` };
-  let wanted = after;
+  let desired = after;
   for (let attempt = 1; ; attempt++) {
     try {
-      await api.replace(type, wanted);
+      await api.replace(type, desired);
       return { command, message: `${subject} edited` };
     } catch (error) {
       if (!isApiError(error, "Conflict")) throw error;
@@ -52,7 +52,7 @@ export async function edit(api: ApiServer, before: KubeObject, after: KubeObject
       const others = changesOf(before, current);
       if (others.length > 0 || attempt === ATTEMPTS)
         throw new EditConflictError((error as ApiError).message, others, current, merged, { cause: error });
-      wanted = merged;
+      desired = merged;
     }
   }
 }

@@ -24,7 +24,7 @@ export function listedKinds(served: readonly ServedKind[]): ObjectKind[] {
  */
 export function typeNamed(text: string): ResourceType<unknown> {
   const [resource, version, group = "", ...rest] = text.split("/").reverse();
-  const isName = (part: string) => /^[a-z0-9.-]+$/.test(part);
+  const isName = (segment: string) => /^[a-z0-9.-]+$/.test(segment);
   if (!resource || !version || rest.length > 0 || ![resource, version, group || "core"].every(isName))
     throw new UsageError(`type=${text}: write it as apps/v1/deployments`);
   return { group, version, resource, kind: "", namespaced: true };

@@ -42,10 +42,10 @@ export class Authenticator {
   /** Returns the response headers that log a browser in, if the request has a valid token. */
   login(request: IncomingMessage): Record<string, string> | undefined {
     const { path, query } = splitTarget(request);
-    const given = query.get("token") ?? "";
-    const ticket = this.tickets.find((one) => constantTimeEqual(given, one));
-    if (path !== "/" || !(ticket || constantTimeEqual(given, this.token))) return undefined;
-    this.tickets = this.tickets.filter((one) => one !== ticket);
+    const presented = query.get("token") ?? "";
+    const ticket = this.tickets.find((each) => constantTimeEqual(presented, each));
+    if (path !== "/" || !(ticket || constantTimeEqual(presented, this.token))) return undefined;
+    this.tickets = this.tickets.filter((each) => each !== ticket);
     return {
       location: this.path,
       // If the link was on another site, browsers wouldn't send the SameSite cookie after an HTTP redirect.
@@ -58,9 +58,9 @@ export class Authenticator {
   checkRequest(request: IncomingMessage): Rejection | undefined {
     const crossSite = this.checkOrigin(request);
     if (crossSite) return crossSite;
-    const given = new RegExp(`(?:^|; )${COOKIE}=([^;]*)`).exec(request.headers.cookie ?? "")?.[1] ?? "";
+    const presented = new RegExp(`(?:^|; )${COOKIE}=([^;]*)`).exec(request.headers.cookie ?? "")?.[1] ?? "";
     const isInside = request.url?.startsWith(this.path) ?? false;
-    return isInside && constantTimeEqual(given, this.session)
+    return isInside && constantTimeEqual(presented, this.session)
       ? undefined
       : { code: 401, message: `You need the link with the token: ${HINT}` };
   }

@@ -59,9 +59,9 @@ export class HttpServer {
     this.server.on("upgrade", (request, socket, head) => this.upgrade(request, socket, head));
   }
 
-  /** Listens on the first free port starting at `wanted`, and returns it. */
-  listen(wanted: number): Promise<number> {
-    return listenOnFreePort(this.server, this.host, wanted);
+  /** Listens on the first free port starting at `preferredPort`, and returns it. */
+  listen(preferredPort: number): Promise<number> {
+    return listenOnFreePort(this.server, this.host, preferredPort);
   }
 
   close(): void {

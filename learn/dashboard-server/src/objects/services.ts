@@ -17,21 +17,21 @@ interface Known {
 export function services({ live }: Sources): [ObjectView<Service>, ObjectView<EndpointSlice>] {
   const known = new Map<Key<"service">, Known>();
   const owners = new Map<string, Key<"service">>();
-  const of = (key: Key<"service">): Known => {
+  const entryFor = (key: Key<"service">): Known => {
     const found = known.get(key) ?? { slices: new Map(), endpoints: [] };
     known.set(key, found);
     return found;
   };
   const changed = (key: Key<"service">, at: number, isInitial: boolean) => {
-    const one = of(key);
-    const before = one.endpoints;
-    one.endpoints = [...new Set([...one.slices.values()].flat())].sort();
-    const added = one.endpoints.filter((pod) => !before.includes(pod));
-    const removed = before.filter((pod) => !one.endpoints.includes(pod));
+    const entry = entryFor(key);
+    const before = entry.endpoints;
+    entry.endpoints = [...new Set([...entry.slices.values()].flat())].sort();
+    const added = entry.endpoints.filter((pod) => !before.includes(pod));
+    const removed = before.filter((pod) => !entry.endpoints.includes(pod));
     if (!isInitial && added.length + removed.length > 0) live.report({ type: "endpoints-changed", at, service: key, added, removed });
-    if (one.service) live.set(key, { ...one.service, endpoints: one.endpoints });
+    if (entry.service) live.set(key, { ...entry.service, endpoints: entry.endpoints });
     else live.delete(key);
-    if (!one.service && one.slices.size === 0) known.delete(key);
+    if (!entry.service && entry.slices.size === 0) known.delete(key);
   };
   return [
     {
@@ -41,12 +41,12 @@ export function services({ live }: Sources): [ObjectView<Service>, ObjectView<En
         const { metadata, spec } = service;
         const key: Key<"service"> = `service/${metadata.namespace}/${metadata.name}`;
         const address = spec?.externalName ?? spec?.clusterIP ?? "";
-        of(key).service = { type: spec?.type ?? "ClusterIP", address, hosts: serviceHosts(service) };
+        entryFor(key).service = { type: spec?.type ?? "ClusterIP", address, hosts: serviceHosts(service) };
         changed(key, at, isInitial);
       },
       delete(namespace, name, at) {
         const key: Key<"service"> = `service/${namespace}/${name}`;
-        delete of(key).service;
+        delete entryFor(key).service;
         changed(key, at, false);
       },
     },
@@ -60,14 +60,14 @@ export function services({ live }: Sources): [ObjectView<Service>, ObjectView<En
           targetRef?.kind === "Pod" && conditions?.ready !== false ? [`pod/${targetRef.namespace}/${targetRef.name}`] : [],
         );
         owners.set(`${namespace}/${name}`, key);
-        of(key).slices.set(name!, pods);
+        entryFor(key).slices.set(name!, pods);
         changed(key, at, isInitial);
       },
       delete(namespace, name, at) {
         const key = owners.get(`${namespace}/${name}`);
         owners.delete(`${namespace}/${name}`);
         if (!key) return;
-        of(key).slices.delete(name);
+        entryFor(key).slices.delete(name);
         changed(key, at, false);
       },
     },

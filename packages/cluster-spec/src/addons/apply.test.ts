@@ -5,11 +5,11 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import { parse } from "yaml";
 import { DEFAULT_NETWORK } from "../network.ts";
-import { type ClusterSpec, plainMachines } from "../spec.ts";
+import { type ClusterSpec, defaultNodes } from "../spec.ts";
 import { applyAddons } from "./apply.ts";
 
 const apply = (api: FakeApiClient, clock: FakeClock) => {
-  const spec = { name: "c", loadBalancer: "172.30.0.1", machines: plainMachines(1, 1), network: DEFAULT_NETWORK, flags: {} } as ClusterSpec;
+  const spec = { name: "c", loadBalancer: "172.30.0.1", machines: defaultNodes(1, 1), network: DEFAULT_NETWORK, flags: {} } as ClusterSpec;
   const image = (name: string) => `i/${name}`;
   const config = { spec, machines: "/m", image, dnsReplicas: 1, installDirs: ["/i"], upstreamDns: "172.30.0.1:53" };
   return applyAddons(api, clock, config, { kubeconfig: "k", config: "c" });

@@ -5,7 +5,7 @@ import { rangesText } from "../network.ts";
 import { type ClusterSpec, DNS_DOMAIN } from "../spec.ts";
 import { configMap } from "./objects.ts";
 
-/** A key in kubeadm-config that tells joining hosts whether pod traffic between hosts is encrypted. */
+/** A key in kubeadm-config that indicates to joining hosts whether pod traffic between hosts is encrypted. */
 export const POD_NETWORK = { key: "PodNetwork", encrypted: "encrypted" };
 
 /** kubeadm's cluster configuration. Installers of network plugins and other addons read the pod and Service CIDRs from it. */

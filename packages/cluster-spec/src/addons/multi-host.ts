@@ -26,7 +26,7 @@ export const HOST_ACCOUNTS = ["kube-proxy", "pod-network", "kube-dns"].map((name
 export const componentRuntime = ({ onHosts }: ClusterSpec): { runtimeClassName?: string } =>
   onHosts ? {} : { runtimeClassName: "process" };
 
-/** Upstream's role for kube-proxy, for the account that kubeadm gives it. */
+/** Binds upstream's kube-proxy role to the same service account as kubeadm does. */
 export const proxierBinding = {
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "ClusterRoleBinding",

@@ -31,6 +31,6 @@ const CASES: [string, KubeObject | undefined, KubeObject | undefined, KubeObject
   ["a field that goes", ours, served(["a"], { replicas: 2 }), daemonSet(["a"]), { kind: "patch", body: { spec: { replicas: null } } }],
   ["present but not in the record", undefined, served(["b"]), ours, { kind: "patch", body: ours }],
 ];
-for (const [what, last, live, wanted, plan] of CASES) {
-  test(`an addon that is ${what}`, () => assert.deepEqual(planAddon(last, live, wanted), plan));
+for (const [what, last, live, desired, plan] of CASES) {
+  test(`an addon that is ${what}`, () => assert.deepEqual(planAddon(last, live, desired), plan));
 }

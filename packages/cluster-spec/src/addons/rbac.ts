@@ -57,7 +57,7 @@ const POD_NETWORK: Grant = {
 /** For the components of a cluster with a cloud provider. */
 const CLOUD: Grant[] = [
   {
-    // The rules of upstream's role for the same user.
+    // The same rules as upstream's role for this user.
     name: "system:cloud-controller-manager",
     subject: user("system:cloud-controller-manager"),
     rules: [

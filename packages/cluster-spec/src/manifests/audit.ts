@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { stringify } from "yaml";
 import type { FlagValues } from "../flags.ts";
-import type { MachineLayout } from "../layout.ts";
+import type { NodeLayout } from "../layout.ts";
 
 const LOG_MEGABYTES = 4;
 
@@ -28,11 +28,11 @@ export const AUDIT_POLICY = stringify({
   ],
 });
 
-export const auditPolicyFile = (layout: MachineLayout): string => join(layout.kubernetes, "audit-policy.yaml");
+export const auditPolicyFile = (layout: NodeLayout): string => join(layout.kubernetes, "audit-policy.yaml");
 
 /** Flags of the API server for its audit log. Users who set up their own audit log replace all of them. */
-export function auditFlags(given: FlagValues | undefined, layout: MachineLayout): string[] {
-  if (hasOwnAudit(given)) return [];
+export function auditFlags(userFlags: FlagValues | undefined, layout: NodeLayout): string[] {
+  if (hasCustomAudit(userFlags)) return [];
   return [
     `--audit-log-maxbackup=1`,
     `--audit-log-maxsize=${LOG_MEGABYTES}`,
@@ -42,9 +42,10 @@ export function auditFlags(given: FlagValues | undefined, layout: MachineLayout)
 }
 
 /** Returns the path of an API server's audit log, including a user-configured one, or undefined if there is none. */
-export function auditLogOf(given: FlagValues | undefined, layout: MachineLayout): string | undefined {
-  const path = hasOwnAudit(given) ? given?.["audit-log-path"] : join(layout.logs, "audit.log");
+export function auditLogOf(userFlags: FlagValues | undefined, layout: NodeLayout): string | undefined {
+  const path = hasCustomAudit(userFlags) ? userFlags?.["audit-log-path"] : join(layout.logs, "audit.log");
   return path === "-" ? undefined : path;
 }
 
-const hasOwnAudit = (given: FlagValues | undefined): boolean => Object.keys(given ?? {}).some((name) => name.startsWith("audit-"));
+const hasCustomAudit = (userFlags: FlagValues | undefined): boolean =>
+  Object.keys(userFlags ?? {}).some((name) => name.startsWith("audit-"));

@@ -9,7 +9,7 @@ import type { ClusterSpec } from "../spec.ts";
 export const componentImage = (component: string, { etcd }: Pick<ClusterSpec, "etcd">): string =>
   component === "etcd" && etcd ? `flotilla/upstream-etcd:${etcd.version}` : `flotilla/${component}:${VERSION_TAG}`;
 
-/** The components that run as pods of any cluster, also on the nodes that the real kubeadm has joined. */
+/** The components that run as pods in every cluster, including on nodes joined with upstream kubeadm. */
 export const ADDON_COMPONENTS = ["kube-proxy", "kube-dns", "ingress", "overlay"];
 const CONTROL_PLANE = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"];
 const CLOUD = ["cloud-controller-manager", "cloud-disk", "cluster-autoscaler"];

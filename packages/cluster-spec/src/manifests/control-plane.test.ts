@@ -3,13 +3,13 @@ import { test } from "node:test";
 import { parse } from "yaml";
 import { clusterLayout } from "../layout.ts";
 import { DEFAULT_NETWORK } from "../network.ts";
-import { type ClusterSpec, machinesOf, plainMachines } from "../spec.ts";
+import { type ClusterSpec, defaultNodes, nodesOf } from "../spec.ts";
 import { controlPlanePods } from "./control-plane.ts";
 import { staticPodManifest } from "./static-pod.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
-  machines: plainMachines(3, 0),
+  machines: defaultNodes(3, 0),
   network: DEFAULT_NETWORK,
   flags: {},
   runtime: "process",
@@ -19,9 +19,9 @@ const SPEC: ClusterSpec = {
   dockerEndpoint: "",
 };
 
-function argsOf(component: string, spec = SPEC, machine = "cp2"): string[] {
-  const found = machinesOf(spec).find((m) => m.name === machine)!;
-  return controlPlanePods(spec, found, clusterLayout("/s").machine(machine)).find((pod) => pod.component === component)!.args;
+function argsOf(component: string, spec = SPEC, node = "cp2"): string[] {
+  const found = nodesOf(spec).find((m) => m.name === node)!;
+  return controlPlanePods(spec, found, clusterLayout("/s").machine(node)).find((pod) => pod.component === component)!.args;
 }
 
 test("every etcd member's --initial-cluster lists all members", () => {
@@ -31,8 +31,8 @@ test("every etcd member's --initial-cluster lists all members", () => {
 
 test("upstream's etcd gets only flags that it knows", () => {
   const etcd = { program: "/usr/bin/etcd", version: "3.5.0" };
-  const own = argsOf("etcd").filter((arg) => !argsOf("etcd", { ...SPEC, etcd }).includes(arg));
-  assert.deepEqual(own, ["--experimental-fault-injection=true"]);
+  const builtin = argsOf("etcd").filter((arg) => !argsOf("etcd", { ...SPEC, etcd }).includes(arg));
+  assert.deepEqual(builtin, ["--experimental-fault-injection=true"]);
 });
 
 test("an API server lists its local etcd member first", () => {
@@ -75,8 +75,8 @@ test("the user's flags replace the cluster's", () => {
 });
 
 test("a node's mounts are volumes of the components that read files", () => {
-  const machine = machinesOf(SPEC)[0]!;
-  for (const pod of controlPlanePods(SPEC, machine, clusterLayout("/s").machine("cp1"))) {
+  const node = nodesOf(SPEC)[0]!;
+  for (const pod of controlPlanePods(SPEC, node, clusterLayout("/s").machine("cp1"))) {
     const { spec } = parse(staticPodManifest(pod, "image:1", ["/etc/secrets"]));
     if (pod.component === "etcd") assert.equal(spec.volumes, undefined);
     else {
@@ -87,8 +87,8 @@ test("a node's mounts are volumes of the components that read files", () => {
 });
 
 test("a manifest is a pod that needs no API server to run", () => {
-  const machine = machinesOf(SPEC)[0]!;
-  for (const pod of controlPlanePods(SPEC, machine, clusterLayout("/s").machine("cp1"))) {
+  const node = nodesOf(SPEC)[0]!;
+  for (const pod of controlPlanePods(SPEC, node, clusterLayout("/s").machine("cp1"))) {
     const manifest = parse(staticPodManifest(pod, "image:1"));
     assert.equal(manifest.metadata.namespace, "kube-system");
     assert.equal(manifest.metadata.labels.tier, "control-plane");
@@ -99,6 +99,6 @@ test("a manifest is a pod that needs no API server to run", () => {
 });
 
 test("a $ in the state directory is escaped from variable expansion", () => {
-  const [etcd] = controlPlanePods(SPEC, machinesOf(SPEC)[0]!, clusterLayout("/$$(x)").machine("cp1"));
+  const [etcd] = controlPlanePods(SPEC, nodesOf(SPEC)[0]!, clusterLayout("/$$(x)").machine("cp1"));
   assert.ok(etcd && staticPodManifest(etcd, "image:1").includes("--data-dir=/$$$$(x)/machines/"));
 });

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type ComponentName, withFlags } from "../flags.ts";
-import type { MachineLayout } from "../layout.ts";
+import type { NodeLayout } from "../layout.ts";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
 import { isIPv6Only, rangesText } from "../network.ts";
 import { type ClusterSpec, controlPlanesOf, type MachineSpec, nodeAddress } from "../spec.ts";
@@ -19,10 +19,10 @@ const CONTROLLER_READINESS = { periodSeconds: 10, timeoutSeconds: 15, failureThr
 const podBuilders = ({ cloud, federation: isFederation }: ClusterSpec) =>
   isFederation ? [etcd, apiserver, manager, federation] : [etcd, apiserver, scheduler, manager, ...(cloud ? [cloudManager] : [])];
 
-/** Describes the static pods of a control plane. Flags set by the user take precedence over the cluster's own. */
-export function controlPlanePods(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): StaticPod[] {
+/** Returns the static pods of a control plane node. User flags take precedence over the defaults. */
+export function controlPlanePods(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): StaticPod[] {
   return podBuilders(spec).map((make) => {
-    const pod = make(spec, machine, layout);
+    const pod = make(spec, node, layout);
     return { ...pod, args: withFlags(pod.args, spec.flags[pod.component as ComponentName]) };
   });
 }
@@ -44,19 +44,19 @@ export const COMPONENT_ORDER: readonly string[] = [...CONTROL_PLANE_COMPONENTS, 
  */
 const HEARTBEATS = "--heartbeat-interval=200";
 
-function etcd(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): StaticPod {
+function etcd(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, "etcd", name);
   const initial = controlPlanesOf(spec).map((m) => `${m.name}=https://${m.address}:2380`);
   return {
     component: "etcd",
     readsFiles: false,
     args: [
-      `--name=${machine.name}`,
+      `--name=${node.name}`,
       `--data-dir=${layout.etcdData}`,
-      `--advertise-client-urls=https://${machine.address}:2379`,
-      `--listen-client-urls=https://127.0.0.1:2379,https://${machine.address}:2379`,
-      `--listen-peer-urls=https://${machine.address}:2380`,
-      `--initial-advertise-peer-urls=https://${machine.address}:2380`,
+      `--advertise-client-urls=https://${node.address}:2379`,
+      `--listen-client-urls=https://127.0.0.1:2379,https://${node.address}:2379`,
+      `--listen-peer-urls=https://${node.address}:2380`,
+      `--initial-advertise-peer-urls=https://${node.address}:2380`,
       `--initial-cluster=${initial.join(",")}`,
       "--initial-cluster-state=new",
       HEARTBEATS,
@@ -79,11 +79,11 @@ function etcd(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): S
   };
 }
 
-function apiserver(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayout): StaticPod {
+function apiserver(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, name);
   // The API server uses the first etcd member that responds, so the local member comes first.
-  const etcdServers = [machine, ...controlPlanesOf(spec).filter((m) => m.name !== machine.name)].map((m) => `https://${m.address}:2379`);
-  const address = nodeAddress(spec, machine);
+  const etcdServers = [node, ...controlPlanesOf(spec).filter((m) => m.name !== node.name)].map((m) => `https://${m.address}:2379`);
+  const address = nodeAddress(spec, node);
   const probe = (path: string) => ({ host: address, port: 6443, path, scheme: "HTTPS" as const });
   return {
     component: "kube-apiserver",
@@ -138,7 +138,7 @@ function apiserver(spec: ClusterSpec, machine: MachineSpec, layout: MachineLayou
  */
 const FAST_LEASES = ["--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s", "--leader-elect-retry-period=500ms"];
 
-function scheduler(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
+function scheduler(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): StaticPod {
   const kubeconfig = join(layout.kubernetes, "scheduler.conf");
   return {
     component: "kube-scheduler",
@@ -157,7 +157,7 @@ function scheduler(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayo
   };
 }
 
-function manager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
+function manager(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): StaticPod {
   const kubeconfig = join(layout.kubernetes, "controller-manager.conf");
   const pki = (name: string) => join(layout.pki, name);
   return {
@@ -190,9 +190,9 @@ function manager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout
 }
 
 /** The cloud controller manager's config file, with the cloud's address and token. */
-export const cloudConfigFile = (layout: MachineLayout): string => join(layout.kubernetes, "cloud.json");
+export const cloudConfigFile = (layout: NodeLayout): string => join(layout.kubernetes, "cloud.json");
 
-function cloudManager(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
+function cloudManager(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): StaticPod {
   return {
     component: "cloud-controller-manager",
     readsFiles: true,
@@ -217,7 +217,7 @@ const FEDERATION_CONTROLLERS = [
 ].join(",");
 
 /** Distributes the objects of a federation to its members. */
-function federation(spec: ClusterSpec, _machine: MachineSpec, layout: MachineLayout): StaticPod {
+function federation(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): StaticPod {
   const fastFlags = ["--cluster-status-update-frequency=1s", "--cluster-failure-threshold=3s", "--cluster-success-threshold=3s"];
   return {
     component: "federation",

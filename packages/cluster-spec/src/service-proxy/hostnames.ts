@@ -7,7 +7,7 @@ export interface ServiceRef {
   name: string;
   /** The name or number of a port, or the name of a pod: the first label of "metrics.web.default.svc.localhost". */
   portOrPod?: string;
-  /** The port number, if it was given with the name. */
+  /** The port number, if it was specified with the name. */
   port?: number;
 }
 
@@ -43,7 +43,7 @@ const SUFFIXES = [`.svc${LOCAL}`, `.svc.${DNS_DOMAIN}`, ".svc"];
 
 /** Also parses in-cluster names: "web.default.svc.cluster.local" and "web.default.svc". */
 export function clusterService(host: string): ServiceRef | undefined {
-  const suffix = SUFFIXES.find((one) => host.endsWith(one));
+  const suffix = SUFFIXES.find((each) => host.endsWith(each));
   return suffix ? serviceIn(host.slice(0, -suffix.length)) : undefined;
 }
 

@@ -20,9 +20,11 @@ const POLL_INTERVAL_MS = 50;
 const EXIT_TIMEOUT_MS = 120_000;
 
 export const entriesIn = (directory: string): string[] => inspect(() => readdirSync(directory)) ?? [];
-export const machineNames = (layout: Layout): string[] => entriesIn(join(layout.state, "machines"));
+export const nodeNames = (layout: Layout): string[] => entriesIn(join(layout.state, "machines"));
 
-/** Kills what `find` returns until it returns nothing, since a process may fork before it is killed. @throws Error if one survives */
+/**
+ * Kills the processes that `find` returns until none remain, since a process may fork before it is killed. @throws Error if one survives
+ */
 export async function killAll(clock: Clock, find: () => ProcessId[]): Promise<void> {
   const deadline_ms = clock.monotonic() + EXIT_TIMEOUT_MS;
   const findOthers = () => find().filter((id) => id.pid !== process.pid && isAlive(id));
@@ -49,16 +51,16 @@ export function findDaemon(layout: Layout, log: Logger): ProcessId[] {
 
 function isDaemon(pid: number, state: string): boolean {
   const argv = inspect(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"))?.split("\0") ?? [];
-  const script = argv.slice(1).find((word) => !word.startsWith("-"));
+  const script = argv.slice(1).find((arg) => !arg.startsWith("-"));
   if (script === undefined || basename(script) !== "flotillad.mjs" || argv.includes("--remove")) return false;
-  const path = argv.find((word) => word.startsWith("--state-dir="))?.slice("--state-dir=".length);
+  const path = argv.find((arg) => arg.startsWith("--state-dir="))?.slice("--state-dir=".length);
   return path !== undefined && seesDirectory(pid, path, state);
 }
 
 /** Finds the processes that flotillad started, by their record files or their owner labels. */
 export function findSupervised(layout: Layout, log: Logger): ProcessId[] {
   const initDirectory = join(layout.namespaces, "processes");
-  const directories = [layout.run, layout.namespaces, initDirectory, ...machineNames(layout).map((name) => layout.machine(name).run)];
+  const directories = [layout.run, layout.namespaces, initDirectory, ...nodeNames(layout).map((name) => layout.machine(name).run)];
   const files = directories.flatMap((directory) =>
     entriesIn(directory)
       .filter((name) => name.endsWith(".json"))
@@ -85,7 +87,7 @@ function recorded(files: readonly string[], log: Logger): ProcessId[] {
  * is killed, because a pod's namespace can only be identified while its pause process runs. The result finds them again later.
  */
 export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[]): () => ProcessId[] {
-  const pods = machineNames(layout).flatMap((name) => nodeProcesses(undefined, layout.machine(name).cri));
+  const pods = nodeNames(layout).flatMap((name) => nodeProcesses(undefined, layout.machine(name).cri));
   // Without root, the namespaces are only mounted in the mount namespace of the cluster's own processes.
   const roots = ["", ...supervised.filter(isAlive).map(({ pid }) => `/proc/${pid}/root`)];
   const files = entriesIn(layout.namespaces).filter((name) => name.endsWith(".net"));
@@ -96,7 +98,7 @@ export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[
   const found = [...pods, ...inNetworks()];
   return () => [
     ...found,
-    ...machineNames(layout).flatMap((name) => nodeProcesses(networkAt(join(layout.namespaces, `${name}.net`)), layout.machine(name).cri)),
+    ...nodeNames(layout).flatMap((name) => nodeProcesses(networkAt(join(layout.namespaces, `${name}.net`)), layout.machine(name).cri)),
     ...cgroupProcesses(layout.cgroup),
   ];
 }

@@ -12,12 +12,12 @@ import { readState } from "../../config/index.ts";
 import type { Uplink } from "../../egress/index.ts";
 import { clusterLabels, type Docker, removeContainerdLeftovers, removeContainers } from "../../nodes/index.ts";
 import { acquireSingletonLock, singletonLockName } from "../singleton-lock.ts";
-import { findDaemon, findInNamespaces, findSupervised, killAll, machineNames } from "./processes.ts";
+import { findDaemon, findInNamespaces, findSupervised, killAll, nodeNames } from "./processes.ts";
 
 export interface RemovalDeps {
   clock: Clock;
   log: Logger;
-  /** @param endpoint the one that the cluster was created with, if that is still known */
+  /** @param endpoint the Docker endpoint that the cluster was created with, if known */
   docker: (endpoint: string | undefined) => Docker;
   /** The cluster's link to the host. Undefined without root. */
   hostLink: Pick<Uplink, "close"> | undefined;
@@ -25,7 +25,7 @@ export interface RemovalDeps {
 
 const LOCK_ATTEMPTS = 5;
 
-/** Firewall rules are found by the name of the cluster's link. Without a spec, those of both IP families are looked for. */
+/** Firewall rules are matched by the name of the cluster's link. Without a spec, both IP families are cleaned up. */
 const ANY_NETWORK: Network = { ...DEFAULT_NETWORK, ipv6: { podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" } };
 
 /**
@@ -40,7 +40,7 @@ const ANY_NETWORK: Network = { ...DEFAULT_NETWORK, ipv6: { podSubnet: "fd00:10:2
 export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<void> {
   const { clock, log } = deps;
   if (ownershipOf(layout.state, CLUSTER_DIRECTORY) === "unused") return;
-  // This marks the directory of an earlier version, which can't be recognized any more once some of its files are gone.
+  // Mark a directory created by an earlier version, which would be unrecognizable once some of its files are deleted.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => claimDirectory(layout.state, CLUSTER_DIRECTORY));
   const spec = readSpecIfIntact(layout, log);
   const supervised = () => [...findDaemon(layout, log), ...findSupervised(layout, log)];
@@ -53,7 +53,7 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
   await killAll(clock, () => [...supervised(), ...inNamespaces()]);
   await deps.hostLink?.close(spec?.network ?? ANY_NETWORK);
   await unmountForRemoval(layout.state, log);
-  for (const name of machineNames(layout)) removeContainerdLeftovers(layout.machine(name));
+  for (const name of nodeNames(layout)) removeContainerdLeftovers(layout.machine(name));
   await removeCgroups(clock, layout.cgroup);
   await removeSharedImages(layout, log, docker);
   await removeOwnedDirectory(layout.state, CLUSTER_DIRECTORY);

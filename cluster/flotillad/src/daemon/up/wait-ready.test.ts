@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { withMachine } from "@flotilla/cluster-spec";
+import { withNode } from "@flotilla/cluster-spec";
 import { FakeClock } from "@flotilla/testing";
 import type { Cluster } from "../../cluster/index.ts";
 import { StartupAbortedError } from "./wait.ts";
@@ -9,7 +9,7 @@ import { waitForNode } from "./wait-ready.ts";
 test("waiting for a node is canceled when the cluster is stopped", async () => {
   const clock = new FakeClock();
   const cluster = {
-    spec: { machines: withMachine(withMachine([], "control-plane"), "worker") },
+    spec: { machines: withNode(withNode([], "control-plane"), "worker") },
     state: { down: [] },
     watchFailures: () => async () => {},
     apiClient: () => ({ list: async () => ({ items: [] }) }),

@@ -2,14 +2,14 @@ import { Deployments, isNotFound } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Install } from "@flotilla/cluster-spec";
-import { controlPlanesOf, DNS_DOMAIN, dnsAddress, machinesOf } from "@flotilla/cluster-spec";
+import { controlPlanesOf, DNS_DOMAIN, dnsAddress, nodesOf } from "@flotilla/cluster-spec";
 import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
 import { drain, removeNode } from "../../nodes/index.ts";
 import { nodesReady, pollUntil, queryDns, readyz, readyzOnNode, retryUnavailable, StartupAbortedError } from "./wait.ts";
 
-/** Whether the cluster's own DNS is supposed to run. Users may have deleted it or scaled it to 0, to install another one. */
+/** Whether the built-in DNS addon is expected to run. Users may have deleted it or scaled it to 0 to install another one. */
 async function hasDns(client: ApiClient): Promise<boolean> {
   const found = await client.get(Deployments, "kube-dns", { namespace: "kube-system" }).catch((error) => {
     if (!isNotFound(error)) throw error;
@@ -30,10 +30,10 @@ function abortCheck(cluster: Cluster, signal: AbortSignal): () => Promise<void> 
 export async function waitForNode(cluster: Cluster, clock: Clock, name: string, timeout_ms: number, signal: AbortSignal): Promise<void> {
   const { spec, state, layout, ca } = cluster;
   // Without a running control plane node there is no API to query.
-  if (controlPlanesOf(spec).every((machine) => state.down.includes(machine.name))) return;
+  if (controlPlanesOf(spec).every((node) => state.down.includes(node.name))) return;
   const deadline_ms = clock.monotonic() + timeout_ms;
   const checkAbort = abortCheck(cluster, signal);
-  const { role, address } = machinesOf(spec).find((machine) => machine.name === name)!;
+  const { role, address } = nodesOf(spec).find((node) => node.name === name)!;
   if (role === "control-plane") await pollUntil(clock, deadline_ms, 100, () => readyzOnNode(layout.forwardSocket, address, ca), checkAbort);
   await nodesReady(cluster.apiClient(), clock, [name], deadline_ms, () => {}, checkAbort);
 }
@@ -86,7 +86,7 @@ export async function waitUntilReady(
       await removeNode(client, name); // its kubelet may have registered it again before exiting
     });
   }
-  const names = machinesOf(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
+  const names = nodesOf(cluster.spec).flatMap(({ name }) => (isDown(name) ? [] : [name]));
   await steps.step("nodes", `Nodes Ready: 0 of ${names.length}`, (report) =>
     nodesReady(client, clock, names, deadline_ms, report, checkAbort),
   );

@@ -63,7 +63,7 @@ export async function retryUnavailable<T>(
   return result.value;
 }
 
-/** Calls an API server's /readyz, over `socket` if given. Rejects with the reason if it isn't ready. */
+/** Calls an API server's /readyz, over `socket` if provided. Rejects with the reason if it isn't ready. */
 export function readyz(host: string, port: number, ca: string, socket?: Socket): Promise<true | undefined> {
   return new Promise((resolve, reject) => {
     const through = socket && { createConnection: () => connectTls({ socket, host, ca }) };

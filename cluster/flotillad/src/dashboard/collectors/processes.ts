@@ -50,10 +50,10 @@ class ProcessTable {
     const { clock, isWatched } = this.sources;
     const missing = this.check(cluster);
     const refresh_ms = isWatched() ? REFRESH_MS.watched : REFRESH_MS.idle;
-    for (const machine of cluster.all()) {
-      const age_ms = clock.monotonic() - (this.listed_ms.get(machine.name) ?? Number.NEGATIVE_INFINITY);
-      if (age_ms > (missing.has(machine.name) && machine.state === "running" ? EXITED_REFRESH_MS : refresh_ms))
-        this.turns.run(machine.name, () => this.relist(machine));
+    for (const node of cluster.all()) {
+      const age_ms = clock.monotonic() - (this.listed_ms.get(node.name) ?? Number.NEGATIVE_INFINITY);
+      if (age_ms > (missing.has(node.name) && node.state === "running" ? EXITED_REFRESH_MS : refresh_ms))
+        this.turns.run(node.name, () => this.relist(node));
     }
   }
 
@@ -61,13 +61,13 @@ class ProcessTable {
   private check(cluster: Cluster): Set<string> {
     const missing = new Set<string>();
     for (const [key, process] of this.known) {
-      const machine = key.split("/")[1]!;
-      if (!cluster.machine(machine)) {
+      const node = key.split("/")[1]!;
+      if (!cluster.machine(node)) {
         this.forget(key);
         continue;
       }
       this.update(key, process);
-      if (process.entry.state === "exited") missing.add(machine);
+      if (process.entry.state === "exited") missing.add(node);
     }
     return missing;
   }
@@ -83,17 +83,17 @@ class ProcessTable {
     live.set(key, process.entry);
   }
 
-  private async relist(machine: Machine): Promise<void> {
-    const isFirst = !this.listed_ms.has(machine.name);
-    this.listed_ms.set(machine.name, this.sources.clock.monotonic());
+  private async relist(node: Machine): Promise<void> {
+    const isFirst = !this.listed_ms.has(node.name);
+    this.listed_ms.set(node.name, this.sources.clock.monotonic());
     // Components that run in regular pods, such as kube-proxy, are shown as pods.
-    const isProcess = ({ component }: ComponentStatus) => STATIC_PODS.has(component) || machine.find(component) !== undefined;
-    const found = (await machine.components()).filter(isProcess);
+    const isProcess = ({ component }: ComponentStatus) => STATIC_PODS.has(component) || node.find(component) !== undefined;
+    const found = (await node.components()).filter(isProcess);
     // A process may have exited during the call. Report that first, because the response overwrites its entry.
-    const earlier = [...this.known].filter(([key]) => key.startsWith(`process/${machine.name}/`));
+    const earlier = [...this.known].filter(([key]) => key.startsWith(`process/${node.name}/`));
     for (const [key, process] of earlier) this.update(key, process);
     for (const status of found) this.record(status, isFirst);
-    const present = new Set(found.map(({ component }) => `process/${machine.name}/${component}`));
+    const present = new Set(found.map(({ component }) => `process/${node.name}/${component}`));
     for (const [key] of earlier) if (!present.has(key)) this.forget(key);
   }
 

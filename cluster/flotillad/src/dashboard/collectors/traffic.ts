@@ -19,12 +19,12 @@ const METRICS_PATH = "/metrics?name[]=apiserver_request_total&name[]=apiserver_l
 export function traffic({ clock, live }: Sources): Collector<Cluster> {
   const servers = new Map<string, ApiServerReader>();
   const before = new Map<string, RequestCounts & { at_ms: number }>();
-  const turns = new PerTargetRunner();
+  const runner = new PerTargetRunner();
 
   const scrape = async (cluster: Cluster, name: string) => {
     const key: Key<"traffic"> = `traffic/${name}`;
     try {
-      const counts = requestCounts(parseCounters(await connected(cluster, name).read(METRICS_PATH)));
+      const counts = requestCounts(parseCounters(await readerFor(cluster, name).read(METRICS_PATH)));
       const at_ms = clock.monotonic();
       const last = before.get(name);
       before.set(name, { ...counts, at_ms });
@@ -38,16 +38,16 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
       live.delete(key);
     }
   };
-  const connected = (cluster: Cluster, name: string): ApiServerReader => {
+  const readerFor = (cluster: Cluster, name: string): ApiServerReader => {
     const known = servers.get(name);
     if (known) return known;
-    const machine = controlPlanesOf(cluster.spec).find((one) => one.name === name)!;
+    const node = controlPlanesOf(cluster.spec).find((each) => each.name === name)!;
     const config = loadKubeconfig(cluster.layout.adminKubeconfig, (path) => readFileSync(path, "utf8"));
-    const reader = new ApiServerReader(cluster.layout, machine, config);
+    const reader = new ApiServerReader(cluster.layout, node, config);
     servers.set(name, reader);
     return reader;
   };
-  const rest = () => {
+  const closeReaders = () => {
     for (const [name, reader] of servers) {
       reader.close();
       live.delete(`traffic/${name}`);
@@ -60,9 +60,9 @@ export function traffic({ clock, live }: Sources): Collector<Cluster> {
     watched_ms: 1000,
     idle_ms: undefined,
     poll(cluster) {
-      for (const { name } of controlPlanesOf(cluster.spec)) turns.run(name, () => scrape(cluster, name));
+      for (const { name } of controlPlanesOf(cluster.spec)) runner.run(name, () => scrape(cluster, name));
     },
-    suspend: rest,
-    close: rest,
+    suspend: closeReaders,
+    close: closeReaders,
   };
 }

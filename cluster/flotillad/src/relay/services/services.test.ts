@@ -76,7 +76,7 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
     return (await responses.next()).value as string;
   };
   const port = await freePort();
-  const talk = () =>
+  const roundTrip = () =>
     new Promise<string>((resolve) => {
       let got = "";
       const socket = connect(port, "127.0.0.1").setEncoding("utf8");
@@ -84,7 +84,7 @@ test("the relay listens for a Service when it gets the rule, and stops when the 
       socket.on("error", (error) => resolve((error as NodeJS.ErrnoException).code!));
       socket.on("end", () => resolve(got));
     });
-  const is = (expected: string) => eventually(expected, async () => ((await talk()) === expected ? true : undefined));
+  const is = (expected: string) => eventually(expected, async () => ((await roundTrip()) === expected ? true : undefined));
   assert.equal(await send(JSON.stringify([rule(port, `127.0.0.1:${(backend.address() as AddressInfo).port}`)])), "OK");
   await is("hello");
   assert.match(await send("no JSON"), /^ERROR /);

@@ -63,7 +63,10 @@ export const propagationPolicy: Record<string, Schema> = {
 };
 
 const plain = oneOf(["add", "remove", "replace"]);
-const words = list(object({ "containerName!": string, "operator!": oneOf(["add", "remove"]), value: list({ type: "string" }, 256) }), 64);
+const argOverriders = list(
+  object({ "containerName!": string, "operator!": oneOf(["add", "remove"]), value: list({ type: "string" }, 256) }),
+  64,
+);
 const pairs = list(object({ "operator!": plain, "value!": map({ type: "string" }, 256) }), 64);
 
 export const overridePolicy: Record<string, Schema> = {
@@ -83,8 +86,8 @@ export const overridePolicy: Record<string, Schema> = {
             }),
             64,
           ),
-          commandOverrider: words,
-          argsOverrider: words,
+          commandOverrider: argOverriders,
+          argsOverrider: argOverriders,
           labelsOverrider: pairs,
           annotationsOverrider: pairs,
         }),
