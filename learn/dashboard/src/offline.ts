@@ -8,13 +8,13 @@ declare const FILES: readonly string[];
 /** The subset of ServiceWorkerGlobalScope that is used here. */
 interface ServiceWorkerScope {
   addEventListener(type: "install" | "activate", listener: (event: { waitUntil(work: Promise<unknown>): void }) => void): void;
-  addEventListener(type: "fetch", listener: (event: { request: Request; respondWith(answer: Promise<Response>): void }) => void): void;
+  addEventListener(type: "fetch", listener: (event: { request: Request; respondWith(respond: Promise<Response>): void }) => void): void;
   registration: { scope: string };
 }
 // This workspace is compiled with the DOM types, which don't include it.
 const scope = globalThis as unknown as ServiceWorkerScope;
 
-/** Other sites on the same server may have caches, too. */
+/** Prefix for cache names, since other apps on the same origin share the cache storage. */
 const NAME = `flotilla ${scope.registration.scope} `;
 
 scope.addEventListener("install", (event) => {
@@ -22,18 +22,18 @@ scope.addEventListener("install", (event) => {
 });
 
 scope.addEventListener("activate", (event) => {
-  const old = async () => {
+  const deleteOldCaches = async () => {
     const names = (await caches.keys()).filter((name) => name.startsWith(NAME) && name !== NAME + VERSION);
     await Promise.all(names.map((name) => caches.delete(name)));
   };
-  event.waitUntil(old());
+  event.waitUntil(deleteOldCaches());
 });
 
 scope.addEventListener("fetch", (event) => {
   if (event.request.method !== "GET") return;
-  const answer = async () => {
+  const respond = async () => {
     const cache = await caches.open(NAME + VERSION);
     return (await cache.match(event.request, { ignoreSearch: true })) ?? fetch(event.request);
   };
-  event.respondWith(answer());
+  event.respondWith(respond());
 });

@@ -42,15 +42,15 @@ function visit(
   url = server.url,
 ): Promise<void> {
   return pages[locale].lend(async (page) => {
-    const complaints: string[] = [];
-    collectConsole(page, complaints);
-    page.on("pageerror", (error) => complaints.push(String(error)));
+    const consoleErrors: string[] = [];
+    collectConsole(page, consoleErrors);
+    page.on("pageerror", (error) => consoleErrors.push(String(error)));
     page.setDefaultTimeout(LIMIT_MS);
     await page.setViewportSize(viewport);
     await loadPage(page, url);
     await run(page);
     for (const event of ["console", "pageerror"]) page.removeAllListeners(event);
-    assert.deepEqual(complaints, []);
+    assert.deepEqual(consoleErrors, []);
   });
 }
 const isTitleVisible = () => {

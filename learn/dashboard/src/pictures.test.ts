@@ -8,7 +8,7 @@ import { builtDashboard } from "@flotilla/testing/programs.ts";
 import type { Browser, Page } from "playwright-core";
 import { serveFake } from "./testing/fake-server.ts";
 import { checkScreenshot } from "./testing/pictures/check.ts";
-import { useOwnFonts } from "./testing/pictures/fonts.ts";
+import { useBundledFonts } from "./testing/pictures/fonts.ts";
 import { SCENES, type Scene } from "./testing/pictures/scenes.ts";
 
 const DIR = builtDashboard();
@@ -31,7 +31,7 @@ before(async () => {
   const settings = { locale: "en-US", timezoneId: "UTC", reducedMotion: "reduce" } as const;
   pages = new Pages(browser, settings, async (page) => {
     page.setDefaultTimeout(LIMIT_MS);
-    await useOwnFonts(page);
+    await useBundledFonts(page);
   });
 });
 after(() => browser?.close());

@@ -8,9 +8,9 @@ import { unpacked } from "./unpacked.ts";
 // Capture the document before the dashboard renders into it.
 const html = `<!doctype html>\n${document.documentElement.outerHTML}`;
 const saved = document.querySelector("#recording")!.textContent;
-const program = URL.createObjectURL(new Blob([await unpacked("#program").arrayBuffer()], { type: "text/javascript" }));
+const workerUrl = URL.createObjectURL(new Blob([await unpacked("#program").arrayBuffer()], { type: "text/javascript" }));
 // On file: URLs, Chromium rejects module workers and doesn't let workers fetch blob: URLs.
-const worker = new Worker(program);
+const worker = new Worker(workerUrl);
 const labs = `data:application/json,${encodeURIComponent(await unpacked("#labs").text())}`;
 
 renderDashboard(document.body, {

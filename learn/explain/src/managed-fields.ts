@@ -17,7 +17,7 @@ export function writersOf({ metadata }: KubeObject): Writer[] {
   return (metadata.managedFields ?? [])
     .map(({ manager = "", operation = "", time = "", subresource, fieldsV1 }) => {
       const fields: string[] = [];
-      eachPath((fieldsV1 ?? {}) as FieldSet, (path, hasParts) => !hasParts && fields.push(pathText(path)));
+      eachPath((fieldsV1 ?? {}) as FieldSet, (path, hasChildren) => !hasChildren && fields.push(pathText(path)));
       return { name: manager, operation, at_ms: Date.parse(time), subresource, fields };
     })
     .sort((a, b) => b.at_ms - a.at_ms);

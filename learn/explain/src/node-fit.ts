@@ -44,9 +44,9 @@ export function obstacleOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obs
     return { node, reason, evidence: fieldOf(node, "spec.taints", text) };
   }
   if (!matchesNodeAffinity(pod.spec, node)) {
-    const wanted = pod.spec.nodeSelector ?? pod.spec.affinity?.nodeAffinity;
+    const requested = pod.spec.nodeSelector ?? pod.spec.affinity?.nodeAffinity;
     const reason = { en: "Missing the required labels", es: "Sin las etiquetas requeridas" };
-    return { node, reason, evidence: fieldOf(pod, pod.spec.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity", wanted) };
+    return { node, reason, evidence: fieldOf(pod, pod.spec.nodeSelector ? "spec.nodeSelector" : "spec.affinity.nodeAffinity", requested) };
   }
   return shortageOf(pod, node, snapshot);
 }
@@ -58,16 +58,16 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle |
     ?.filter((other) => other !== pod && other.spec?.nodeName === node.metadata.name && !isPodTerminal(other));
   if (!others) return undefined;
   const used = others.reduce<ResourceList>((sum, { spec }) => addResourceLists(sum, podRequests(spec)), {});
-  for (const [name, wanted] of Object.entries(podRequests(pod.spec))) {
+  for (const [name, requested] of Object.entries(podRequests(pod.spec))) {
     const all = parseQuantity(node.status?.allocatable?.[name] ?? "0");
     const free = subtractQuantity(all, used[name] ? parseQuantity(used[name]) : ZERO);
-    if (parseQuantity(wanted).nanos <= free.nanos) continue;
+    if (parseQuantity(requested).nanos <= free.nanos) continue;
     const left = formatQuantity(free.nanos < 0n ? ZERO : free);
     return {
       node,
-      reason: { en: `Insufficient ${name} (it requests ${wanted})`, es: `Sin ${name} suficiente (solicita ${wanted})` },
+      reason: { en: `Insufficient ${name} (it requests ${requested})`, es: `Sin ${name} suficiente (solicita ${requested})` },
       detail: { en: ` (${left} left)`, es: ` (quedan ${left})` },
-      evidence: fieldOf(pod, `spec.containers[*].resources.requests.${name}`, wanted),
+      evidence: fieldOf(pod, `spec.containers[*].resources.requests.${name}`, requested),
     };
   }
   return undefined;

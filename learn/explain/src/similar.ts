@@ -8,8 +8,8 @@ const errorsMax = (name: string): number => Math.min(3, Math.max(1, Math.floor(n
 
 /** Returns the closest candidate to `name`, or undefined if none is close enough. */
 export function similarName(name: string, candidates: Iterable<string>): string | undefined {
-  const wanted = name.toLowerCase();
-  const ranked = [...new Set(candidates)].map((candidate) => ({ candidate, errors: editDistance(wanted, candidate.toLowerCase()) }));
+  const lowerCaseName = name.toLowerCase();
+  const ranked = [...new Set(candidates)].map((candidate) => ({ candidate, errors: editDistance(lowerCaseName, candidate.toLowerCase()) }));
   return ranked.sort((a, b) => a.errors - b.errors).find(({ errors }) => errors <= errorsMax(name))?.candidate;
 }
 

@@ -19,7 +19,7 @@ export interface LabRunnerConfig {
   cluster: string;
   /** Kubeconfigs that may contain the cluster's context, each in KUBECONFIG format. */
   kubeconfigs: string[];
-  /** The command line of flotilla as the learner types it, such as `./flotilla`. */
+  /** The flotilla command as the learner types it, such as `./flotilla`. */
   program: string;
   /** The argv that runs the flotilla CLI from any directory. */
   flotilla: string[];

@@ -1,7 +1,7 @@
 // Loads, runs and checks labs in any lab environment, without the CLI. It also works in a browser.
 export { LabError } from "./errors.ts";
 export { type FoundLab, findLabDir, inOrder, readLabDir } from "./lab/catalog.ts";
-export { type Control, controlOver } from "./lab/control.ts";
+export { type Control, createControlClient } from "./lab/control.ts";
 export type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "./lab/environment.ts";
 export { journalAt } from "./lab/prepare.ts";
 export type { Scripts } from "./lab/scripts.ts";

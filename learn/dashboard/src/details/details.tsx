@@ -7,7 +7,7 @@ import { Objects } from "../objects/objects.tsx";
 import { OpenLinks } from "../open/open-links.tsx";
 import { LocalClusterRequired } from "../panel/local-cluster.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
-import { MakeLink } from "../share/make-link.tsx";
+import { ShareLink } from "../share/make-link.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import type { Panel, Selected } from "../state/dashboard.ts";
 import { nameOf, partsOf } from "../text/names.ts";
@@ -42,7 +42,7 @@ export function Details() {
 function Open({ panel, selected }: { panel: Panel | undefined; selected: Selected | undefined }) {
   const { deps } = useDashboard();
   if (panel === "objects") return <Objects />;
-  if (panel === "link") return <MakeLink />;
+  if (panel === "link") return <ShareLink />;
   if (deps.speedControl && panel === "experiments") return <LocalClusterRequired of={panel} />;
   if (panel === "experiments") return <Experiments />;
   if (panel === "logs") return <Logs />;

@@ -9,7 +9,7 @@ export type Fact = [label: string, value: string];
 export function factsOf(key: Key, table: Table, texts: Texts): Fact[] {
   const entry = table.get(key);
   if (!entry) return [];
-  // The key's type decides the entry's type.
+  // The key's type determines the entry's type.
   const rows = (FACTS[typeOf(key)] as (entry: Entry, texts: Texts) => [keyof Texts["facts"], unknown][])(entry, texts);
   return rows.flatMap(([label, value]): Fact[] =>
     value === undefined || value === "" ? [] : [[texts.facts[label], formatValue(value, texts)]],

@@ -12,12 +12,12 @@ export function Links({ machine }: { machine: string }) {
   const faults = linkFaults(dashboard.table.value);
   const others = [...controlPlanes, ...workers].map(({ name }) => name).filter((name) => name !== machine);
   const actionTo = (other: string) => faults.find(({ a, b }) => (a === machine && b === other) || (a === other && b === machine))?.action;
-  const shown = others.filter((other, at) => at < LIMIT || actionTo(other) !== undefined);
+  const visible = others.filter((other, at) => at < LIMIT || actionTo(other) !== undefined);
   return (
     <section>
       <h3>{details.links}</h3>
       <div class="actions">
-        {shown.map((other) => {
+        {visible.map((other) => {
           const [a, b] = [machine, other].sort() as [string, string];
           const action = actionTo(other);
           return (

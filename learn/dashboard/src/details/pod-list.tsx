@@ -1,7 +1,7 @@
 import { useDashboard, useTexts } from "../state/context.ts";
 import { partsOf } from "../text/names.ts";
 
-/** A node's pods by name. In a large cluster, this is how keyboard and screen reader users reach them. */
+/** A node's pods by name. In a large cluster, this makes them accessible to keyboard and screen reader users. */
 export function PodList({ machine }: { machine: string }) {
   const dashboard = useDashboard();
   const { details } = useTexts();

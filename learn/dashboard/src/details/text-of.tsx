@@ -12,9 +12,9 @@ interface TextProps {
 }
 
 /** A collapsible text that is loaded when expanded. */
-export const TextOf = ({ none, ...given }: TextProps) => (
+export const TextOf = ({ none, ...props }: TextProps) => (
   <Loaded
-    {...given}
+    {...props}
     show={(text) => (
       // biome-ignore lint/a11y/noNoninteractiveTabindex: long texts are scrolled by keyboard, too
       <pre tabIndex={0}>{text ?? none}</pre>

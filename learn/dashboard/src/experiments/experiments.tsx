@@ -11,7 +11,7 @@ const POLL_INTERVAL_MS = 1000;
 export function Experiments() {
   const dashboard = useDashboard();
   const texts = useTexts();
-  const { experiments: words } = texts;
+  const { experiments: strings } = texts;
   const [files, setFiles] = useState<readonly ExperimentFile[]>();
   const [reports, setReports] = useState<readonly ExperimentReport[]>();
   const [run, setRun] = useState<ExperimentRun>({ text: "" });
@@ -23,15 +23,15 @@ export function Experiments() {
     if (!isRunning) dashboard.requests.reports().then(setReports, ignore);
   }, [isRunning]);
   useEffect(() => {
-    let wanted = true;
+    let isMounted = true;
     let cancel = () => {};
     const poll = async () => {
-      await dashboard.requests.experiment().then((found) => wanted && setRun(found), ignore);
-      if (wanted) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
+      await dashboard.requests.experiment().then((found) => isMounted && setRun(found), ignore);
+      if (isMounted) cancel = dashboard.deps.after(POLL_INTERVAL_MS, poll);
     };
     void poll();
     return () => {
-      wanted = false;
+      isMounted = false;
       cancel();
     };
   }, []);
@@ -39,8 +39,8 @@ export function Experiments() {
   return (
     <>
       <PanelHeader title={texts.page.experiments} />
-      <p class="note">{isLive ? words.about : words.past}</p>
-      {files?.length === 0 && <p class="note">{words.missing}</p>}
+      <p class="note">{isLive ? strings.about : strings.past}</p>
+      {files?.length === 0 && <p class="note">{strings.missing}</p>}
       <Run run={run} />
       <Reports reports={reports} />
       {isLive && files && files.length > 0 && (
@@ -54,16 +54,16 @@ export function Experiments() {
                 <button
                   type="button"
                   disabled={isRunning}
-                  aria-label={`${words.start}: ${name}`}
+                  aria-label={`${strings.start}: ${name}`}
                   onClick={() => dashboard.startExperiment({ file })}
                 >
-                  {words.start}
+                  {strings.start}
                 </button>
               </li>
             ))}
           </ul>
           <label class="file">
-            {words.file}{" "}
+            {strings.file}{" "}
             <input
               type="file"
               accept=".yaml,.yml"
@@ -71,7 +71,7 @@ export function Experiments() {
               onChange={async ({ currentTarget: field }) => {
                 const [file] = field.files ?? [];
                 if (file) await dashboard.startExperiment({ text: await file.text() });
-                field.value = ""; // without this, choosing the same file again would be no change
+                field.value = ""; // reset, so that selecting the same file again fires a change event
               }}
             />
           </label>

@@ -5,12 +5,12 @@ import { useTexts } from "../state/context.ts";
 const LIMIT = 50;
 
 export function Reports({ reports }: { reports: readonly ExperimentReport[] | undefined }) {
-  const { experiments: words, details, locale } = useTexts();
+  const { experiments: strings, details, locale } = useTexts();
   return (
     <details>
-      <summary>{words.former}</summary>
+      <summary>{strings.former}</summary>
       {!reports && <p class="note">{details.loading}</p>}
-      {reports?.length === 0 && <p class="note">{words.none}</p>}
+      {reports?.length === 0 && <p class="note">{strings.none}</p>}
       <ul class="experiments">
         {reports?.slice(0, LIMIT).map(({ experiment, date, verdict, page }) => (
           <li key={page}>
@@ -32,10 +32,10 @@ export const ReportLink = ({ page, children }: { page: string; children: Compone
 );
 
 export function Verdict({ verdict }: { verdict: string }) {
-  const { experiments: words } = useTexts();
+  const { experiments: strings } = useTexts();
   return (
     <span class="badge" data-verdict={verdict}>
-      {words.verdicts[verdict] ?? verdict}
+      {strings.verdicts[verdict] ?? verdict}
     </span>
   );
 }

@@ -7,7 +7,7 @@ import { ReportLink, Verdict } from "./reports.tsx";
 /** The running or most recent experiment: its output so far, then its verdict. */
 export function Run({ run: { running, text } }: { run: ExperimentRun }) {
   const dashboard = useDashboard();
-  const { experiments: words, details } = useTexts();
+  const { experiments: strings, details } = useTexts();
   const section = useRef<HTMLElement>(null);
   const output = useRef<HTMLPreElement>(null);
   // The user may have scrolled this section out of view to start the experiment.
@@ -22,19 +22,19 @@ export function Run({ run: { running, text } }: { run: ExperimentRun }) {
   return (
     <section class="run" ref={section}>
       <h3>
-        {running ? running.experiment : words.last(name)} {!running && verdict && <Verdict verdict={verdict} />}
+        {running ? running.experiment : strings.last(name)} {!running && verdict && <Verdict verdict={verdict} />}
       </h3>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: long texts are scrolled by keyboard, too */}
-      <pre ref={output} role="log" aria-label={words.output} tabIndex={0}>
+      <pre ref={output} role="log" aria-label={strings.output} tabIndex={0}>
         {text || details.loading}
       </pre>
       <div class="actions">
         {running && (
           <button type="button" class="broken" onClick={() => dashboard.stopExperiment()}>
-            {words.stop}
+            {strings.stop}
           </button>
         )}
-        {!running && report && <ReportLink page={report}>{words.report}</ReportLink>}
+        {!running && report && <ReportLink page={report}>{strings.report}</ReportLink>}
       </div>
     </section>
   );

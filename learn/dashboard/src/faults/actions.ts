@@ -18,7 +18,7 @@ export function actionsFor(selected: Selected, table: Table): Action[] {
   const [type, first = "", second = ""] = selected.split("/");
   switch (type) {
     case "machine":
-      return machineActions(first, stateOf(table, `machine/${first}`));
+      return nodeActions(first, stateOf(table, `machine/${first}`));
     case "process":
       return processActions(`${second}@${first}`, stateOf(table, `process/${first}/${second}`));
     case "member":
@@ -41,7 +41,7 @@ function stateOf(table: Table, key: Key): string {
   return entry && "state" in entry ? entry.state : "";
 }
 
-function machineActions(target: string, state: string): Action[] {
+function nodeActions(target: string, state: string): Action[] {
   const act = (action: ActionRequest["action"]): Action => ({ label: action, act: { action, target } });
   if (state === "dead" || state === "stopped") return [act("start")];
   if (state === "paused") return [act("resume"), act("kill")];
@@ -56,12 +56,12 @@ function processActions(target: string, state: string): Action[] {
   return state === "running" ? [act("kill"), act("pause"), act("restart"), down] : [down];
 }
 
-function memberActions(machine: string, state: string): Action[] {
+function memberActions(nodeName: string, state: string): Action[] {
   const slow: Action = {
     label: "slowDisk",
-    inject: { action: "slow-disk", targets: [machine], delayMs: 300, durationMs: FAULT_DURATION_MS },
+    inject: { action: "slow-disk", targets: [nodeName], delayMs: 300, durationMs: FAULT_DURATION_MS },
   };
-  return [...processActions(`etcd@${machine}`, state), ...(state === "running" ? [slow] : [])];
+  return [...processActions(`etcd@${nodeName}`, state), ...(state === "running" ? [slow] : [])];
 }
 
 function linkActions(targets: string[]): Action[] {

@@ -1,34 +1,34 @@
 import { useEffect } from "preact/hooks";
 import { useDashboard, useTexts } from "../state/context.ts";
 
-const SHOWN_MS = 15_000;
+const TOAST_DURATION_MS = 15_000;
 
 /** A toast with the result of the last action: the equivalent CLI command, or the error. */
 export function ResultToast() {
   const dashboard = useDashboard();
-  const { page: words } = useTexts();
-  const answer = dashboard.answer.value;
-  const command = answer?.ok ? answer.reply.command : "";
+  const { page: strings } = useTexts();
+  const result = dashboard.answer.value;
+  const command = result?.ok ? result.reply.command : "";
   const close = () => (dashboard.answer.value = undefined);
-  useEffect(() => (answer ? dashboard.deps.after(SHOWN_MS, close) : undefined), [answer]);
+  useEffect(() => (result ? dashboard.deps.after(TOAST_DURATION_MS, close) : undefined), [result]);
   return (
-    <div class="answer" role="status" data-shown={answer !== undefined} data-ok={answer?.ok}>
-      {answer && (
+    <div class="answer" role="status" data-shown={result !== undefined} data-ok={result?.ok}>
+      {result && (
         <>
           <div>
-            <p>{answer.ok ? answer.reply.message : `${words.refused} ${answer.message}`}</p>
+            <p>{result.ok ? result.reply.message : `${strings.refused} ${result.message}`}</p>
             {command && (
               <p>
-                {words.sameAs} <code>{command}</code>
+                {strings.sameAs} <code>{command}</code>
               </p>
             )}
           </div>
           {command && (
             <button type="button" onClick={() => dashboard.deps.copy(command)}>
-              {words.copy}
+              {strings.copy}
             </button>
           )}
-          <button type="button" class="close" aria-label={words.close} onClick={close}>
+          <button type="button" class="close" aria-label={strings.close} onClick={close}>
             ✕
           </button>
         </>

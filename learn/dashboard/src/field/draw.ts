@@ -1,12 +1,12 @@
 import type { Selected } from "../state/dashboard.ts";
 import { type Machine, podState } from "../state/fleet.ts";
-import { type FieldLayout, machineAt, podAt } from "./layout.ts";
+import { type GridLayout, nodeAt, podAt } from "./layout.ts";
 
 /** Draws all nodes and pods. One call takes a few milliseconds with 10,000 pods. */
-export function drawField(
+export function drawGrid(
   canvas: HTMLCanvasElement,
-  machines: readonly Machine[],
-  layout: FieldLayout,
+  nodes: readonly Machine[],
+  layout: GridLayout,
   marked: { cursor: number; selected?: Selected },
 ): void {
   const context = canvas.getContext("2d");
@@ -30,22 +30,22 @@ export function drawField(
   context.font = `11px ${style.fontFamily}`;
   context.textBaseline = "top";
   const side = layout.pod_px - Math.max(1, Math.round(layout.pod_px / 6));
-  machines.forEach((machine, at) => {
-    const { x, y } = machineAt(layout, at);
-    const works = machine.entry.state === "running" && machine.entry.ready !== false;
+  nodes.forEach((node, at) => {
+    const { x, y } = nodeAt(layout, at);
+    const isHealthy = node.entry.state === "running" && node.entry.ready !== false;
     context.fillStyle = surface;
     context.fillRect(x, y, layout.width_px, layout.height_px);
-    const edge = at === marked.cursor || machine.key === marked.selected ? select : works ? undefined : fault;
+    const edge = at === marked.cursor || node.key === marked.selected ? select : isHealthy ? undefined : fault;
     if (edge) {
       context.strokeStyle = edge;
       context.lineWidth = 1.5;
       context.strokeRect(x + 0.75, y + 0.75, layout.width_px - 1.5, layout.height_px - 1.5);
     }
     if (layout.name_px > 0) {
-      context.fillStyle = works ? ink : fault;
-      context.fillText(machine.name, x + 4, y + 3, layout.width_px - 8);
+      context.fillStyle = isHealthy ? ink : fault;
+      context.fillText(node.name, x + 4, y + 3, layout.width_px - 8);
     }
-    machine.pods.forEach((pod, index) => {
+    node.pods.forEach((pod, index) => {
       const position = podAt(layout, index);
       context.fillStyle = pod.key === marked.selected || pod.entry.owner === marked.selected ? select : colors[podState(pod)];
       context.fillRect(x + position.x, y + position.y, side, side);

@@ -2,21 +2,21 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { useDashboard, useSettings, useTexts } from "../state/context.ts";
 import type { Machine } from "../state/fleet.ts";
 import { partsOf } from "../text/names.ts";
-import { drawField } from "./draw.ts";
-import { fieldLayout, hitAt } from "./layout.ts";
+import { drawGrid } from "./draw.ts";
+import { gridLayout, hitAt } from "./layout.ts";
 
 /** The workers of a large cluster as a grid: a cell for each node, with a dot for each pod. */
-export function Field({ machines }: { machines: readonly Machine[] }) {
+export function NodeGrid({ machines }: { machines: readonly Machine[] }) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
   const canvas = useRef<HTMLCanvasElement>(null);
   const [width_px, setWidth] = useState(800);
   const [cursor, setCursor] = useState(-1);
-  const [under, setUnder] = useState("");
+  const [tooltip, setTooltip] = useState("");
   const [isDark, setDark] = useState(() => matchMedia("(prefers-color-scheme: dark)").matches);
   const maxPods = Math.max(1, ...machines.map(({ pods }) => pods.length));
-  const layout = fieldLayout({ machines: machines.length, maxPods, width_px, height_px: Math.max(320, innerHeight - 460) });
+  const layout = gridLayout({ machines: machines.length, maxPods, width_px, height_px: Math.max(320, innerHeight - 460) });
   const selected = dashboard.selected.value;
 
   useEffect(() => {
@@ -32,7 +32,7 @@ export function Field({ machines }: { machines: readonly Machine[] }) {
     return () => system.removeEventListener("change", change);
   }, []);
   useEffect(() => {
-    if (canvas.current) drawField(canvas.current, machines, layout, { cursor, ...(selected && { selected }) });
+    if (canvas.current) drawGrid(canvas.current, machines, layout, { cursor, ...(selected && { selected }) });
   }, [machines, width_px, cursor, selected, theme, isDark]);
 
   const find = (event: MouseEvent) => {
@@ -57,10 +57,10 @@ export function Field({ machines }: { machines: readonly Machine[] }) {
         aria-valuenow={cursor + 1}
         aria-valuetext={machines[cursor] && `${machines[cursor].name}, ${texts.machines.pods(machines[cursor].pods.length)}`}
         aria-label={texts.machines.fleetHint}
-        title={under}
+        title={tooltip}
         onPointerMove={(event) => {
           const { machine, pod } = find(event);
-          setUnder(machine ? [machine.name, pod && `${partsOf(pod.key)[1]}: ${pod.entry.status}`].filter(Boolean).join(" · ") : "");
+          setTooltip(machine ? [machine.name, pod && `${partsOf(pod.key)[1]}: ${pod.entry.status}`].filter(Boolean).join(" · ") : "");
         }}
         onClick={(event) => {
           const { machine, pod } = find(event);

@@ -7,21 +7,21 @@ import { type GuideState, useGuide } from "./use-guide.ts";
 /** A guided tour that shows why etcd needs a quorum. */
 export function Guide() {
   const dashboard = useDashboard();
-  const { guide: words, page: pageWords } = useTexts();
+  const { guide: strings, page: pageWords } = useTexts();
   const guide = useGuide();
   const { at, step, roles, played } = guide;
-  const texts = words.steps[step.name];
+  const texts = strings.steps[step.name];
   const heading = useRef<HTMLHeadingElement>(null);
   // Move focus here for keyboard and screen reader users.
   useEffect(() => {
     if (at > 0) heading.current?.focus({ preventScroll: true });
   }, [at]);
   return (
-    <section class="guide" aria-label={words.title} hidden={dashboard.selectedTime.value !== undefined}>
+    <section class="guide" aria-label={strings.title} hidden={dashboard.selectedTime.value !== undefined}>
       <header>
-        <h2>{words.title}</h2>
-        <small>{words.progress(at + 1, STEPS.length)}</small>
-        <button type="button" class="close" aria-label={`${pageWords.close}: ${words.title}`} onClick={() => dashboard.closeGuide()}>
+        <h2>{strings.title}</h2>
+        <small>{strings.progress(at + 1, STEPS.length)}</small>
+        <button type="button" class="close" aria-label={`${pageWords.close}: ${strings.title}`} onClick={() => dashboard.closeGuide()}>
           ✕
         </button>
       </header>
@@ -34,7 +34,7 @@ export function Guide() {
         </p>
       )}
       <div role="status">
-        {played && !played.after && <p class="note">{words.watch}</p>}
+        {played && !played.after && <p class="note">{strings.watch}</p>}
         {played?.after && (
           <p>
             <Sentence of={texts.result(played.before, played.after, played.choice)} />
@@ -65,7 +65,7 @@ function Choices({ guide: { step, roles, played, isReady, begin } }: { guide: Gu
 /** Navigation after a step is complete. */
 function After({ guide: { at, goTo } }: { guide: GuideState }) {
   const dashboard = useDashboard();
-  const { guide: words } = useTexts();
+  const { guide: strings } = useTexts();
   const next = useRef<HTMLButtonElement>(null);
   // The focused button has been removed.
   useEffect(() => {
@@ -74,16 +74,16 @@ function After({ guide: { at, goTo } }: { guide: GuideState }) {
   if (at + 1 < STEPS.length)
     return (
       <button type="button" class="main" ref={next} onClick={() => goTo(at + 1)}>
-        {words.next}
+        {strings.next}
       </button>
     );
   return (
     <>
       <button type="button" class="main" ref={next} onClick={() => (dashboard.panel.value = "labs")}>
-        {words.goOn}
+        {strings.goOn}
       </button>
       <button type="button" onClick={() => goTo(0)}>
-        {words.again}
+        {strings.again}
       </button>
     </>
   );

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Entry, Key, Table } from "@flotilla/recording";
 import { fleetOf } from "../state/fleet.ts";
 import type { Requests } from "../state/requests.ts";
-import { play, rolesOf, STEPS } from "./scenes.ts";
+import { rolesOf, runStep, STEPS } from "./scenes.ts";
 
 /** Three control plane nodes: which are stopped, which is the leader, and which is partitioned. */
 function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut?: string }) {
@@ -20,7 +20,7 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
 /** Returns the requests that a step sends. */
 async function requestsFor(
   name: (typeof STEPS)[number]["name"],
-  ...[given, isolated]: [Parameters<typeof fleet>[0], string?]
+  ...[options, isolated]: [Parameters<typeof fleet>[0], string?]
 ): Promise<string[]> {
   const calls: string[] = [];
   const requests = {
@@ -29,12 +29,12 @@ async function requestsFor(
     act: async ({ action, target }: { action: string; target: string }) => void calls.push(`${action} ${target}`),
     inject: async ({ targets }: { targets: string[] }) => void calls.push(`cut ${targets.join(" ")}`),
   } as unknown as Requests;
-  const now = fleet(given);
-  await play(STEPS.find((step) => step.name === name)!, now, rolesOf(now, isolated), requests);
+  const now = fleet(options);
+  await runStep(STEPS.find((step) => step.name === name)!, now, rolesOf(now, isolated), requests);
   return calls;
 }
 
-test("each step reconciles the cluster to its scene, regardless of the previous state", async () => {
+test("each step reconciles the cluster to its desired state, regardless of the previous state", async () => {
   assert.deepEqual(await requestsFor("write", { leader: "cp1" }), ["apply"]);
   assert.deepEqual(await requestsFor("one", { leader: "cp2" }), ["stop cp2"]);
   assert.deepEqual(await requestsFor("two", { leader: "cp1", off: ["cp2"] }), ["stop cp3"]);
@@ -44,8 +44,8 @@ test("each step reconciles the cluster to its scene, regardless of the previous 
 });
 
 test("a step is complete when the cluster reaches the expected state", () => {
-  const isShown = (name: string, given: Parameters<typeof fleet>[0], before: Parameters<typeof fleet>[0], isolated?: string) =>
-    STEPS.find((step) => step.name === name)!.isShown(fleet(given), rolesOf(fleet(before), isolated));
+  const isShown = (name: string, options: Parameters<typeof fleet>[0], before: Parameters<typeof fleet>[0], isolated?: string) =>
+    STEPS.find((step) => step.name === name)!.isShown(fleet(options), rolesOf(fleet(before), isolated));
   assert.ok(!isShown("one", { off: ["cp1"] }, { leader: "cp1" }));
   assert.ok(isShown("one", { off: ["cp1"], leader: "cp3" }, { leader: "cp1" }));
   assert.ok(!isShown("two", { off: ["cp1", "cp2"], leader: "cp3" }, { leader: "cp3" }));

@@ -4,7 +4,7 @@ import type { Requests } from "../state/requests.ts";
 import type { Roles } from "../text/guide-en.ts";
 
 /** The desired state of the control plane nodes during a step. */
-interface Scene {
+interface DesiredState {
   off: readonly string[];
   /** The node that is partitioned from the other control plane nodes. */
   cut?: string;
@@ -12,7 +12,7 @@ interface Scene {
 
 export interface Step {
   name: "write" | "one" | "two" | "cut" | "heal";
-  scene(roles: Roles, names: readonly string[]): Scene;
+  scene(roles: Roles, names: readonly string[]): DesiredState;
   /** Whether the cluster has reached the state that the step demonstrates. */
   isShown(fleet: Fleet, before: Roles): boolean;
 }
@@ -36,12 +36,12 @@ spec:
     spec: { containers: [{ name: ${NAME}, image: nginx }] }
 `;
 
-const isOn = ({ entry }: Machine) => entry.state === "running";
+const isRunning = ({ entry }: Machine) => entry.state === "running";
 const namesOf = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => name);
 
 /** @param isolated the node that was isolated in an earlier step */
 export function rolesOf(fleet: Fleet, isolated = ""): Roles {
-  const running = fleet.controlPlanes.filter(isOn).map(({ name }) => name);
+  const running = fleet.controlPlanes.filter(isRunning).map(({ name }) => name);
   const leader = fleet.leader ?? running[0] ?? "";
   return { leader, other: running.find((name) => name !== leader && name !== isolated) ?? "", isolated };
 }
@@ -58,12 +58,12 @@ export const STEPS: readonly Step[] = [
     name: "one",
     scene: ({ leader }) => ({ off: [leader] }),
     isShown: ({ leader, controlPlanes }, before) =>
-      leader !== undefined && leader !== before.leader && controlPlanes.some((machine) => machine.name === before.leader && !isOn(machine)),
+      leader !== undefined && leader !== before.leader && controlPlanes.some((node) => node.name === before.leader && !isRunning(node)),
   },
   {
     name: "two",
     scene: ({ leader }, names) => ({ off: names.filter((name) => name !== leader) }),
-    isShown: ({ leader, controlPlanes }) => leader === undefined && controlPlanes.filter(isOn).length === 1,
+    isShown: ({ leader, controlPlanes }) => leader === undefined && controlPlanes.filter(isRunning).length === 1,
   },
   {
     name: "cut",
@@ -71,28 +71,28 @@ export const STEPS: readonly Step[] = [
     isShown: ({ leader, controlPlanes }, { isolated }) =>
       leader !== undefined &&
       leader !== isolated &&
-      controlPlanes.every(isOn) &&
+      controlPlanes.every(isRunning) &&
       controlPlanes.some(({ name, faults }) => name === isolated && faults.length > 0),
   },
   {
     name: "heal",
     scene: () => ({ off: [] }),
     isShown: ({ leader, last, controlPlanes }, { isolated }) => {
-      const machine = controlPlanes.find(({ name }) => name === isolated);
-      return leader !== undefined && machine?.faults.length === 0 && last - (machine.member?.last ?? 0) < BEHIND_MAX;
+      const node = controlPlanes.find(({ name }) => name === isolated);
+      return leader !== undefined && node?.faults.length === 0 && last - (node.member?.last ?? 0) < BEHIND_MAX;
     },
   },
 ];
 
-/** Reconciles the cluster to a step's scene, even if the user has changed it in the meantime. */
-export async function play(step: Step, fleet: Fleet, roles: Roles, requests: Requests): Promise<void> {
+/** Reconciles the cluster to a step's desired state, even if the user has changed it in the meantime. */
+export async function runStep(step: Step, fleet: Fleet, roles: Roles, requests: Requests): Promise<void> {
   const names = namesOf(fleet);
   const { off, cut } = step.scene(roles, names);
   if (step.name === "write") await requests.apply(WEB);
   if (fleet.controlPlanes.some(({ faults }) => faults.length > 0)) await requests.heal();
-  for (const machine of fleet.controlPlanes) {
-    if (isOn(machine) !== off.includes(machine.name)) continue;
-    await requests.act({ action: isOn(machine) ? "stop" : "start", target: machine.name });
+  for (const node of fleet.controlPlanes) {
+    if (isRunning(node) !== off.includes(node.name)) continue;
+    await requests.act({ action: isRunning(node) ? "stop" : "start", target: node.name });
   }
   if (!cut) return;
   for (const name of names) if (name !== cut) await requests.inject({ action: "cut", targets: [cut, name], durationMs: CUT_MS });

@@ -2,10 +2,10 @@ import { entriesOf } from "@flotilla/recording";
 import { useEffect, useState } from "preact/hooks";
 import { useDashboard } from "../state/context.ts";
 import type { Roles } from "../text/guide-en.ts";
-import { play, rolesOf, STEPS, type Step } from "./scenes.ts";
+import { rolesOf, runStep, STEPS, type Step } from "./scenes.ts";
 
 /** A step that was run, with the nodes' roles before and after. */
-interface Played {
+interface StepRun {
   before: Roles;
   after?: Roles;
   /** Which of the buttons was chosen. */
@@ -17,7 +17,7 @@ export interface GuideState {
   at: number;
   step: Step;
   roles: Roles;
-  played: Played | undefined;
+  played: StepRun | undefined;
   /** Whether all workers are ready. */
   isReady: boolean;
   /** Runs the step. */
@@ -29,19 +29,19 @@ export interface GuideState {
 export function useGuide(): GuideState {
   const dashboard = useDashboard();
   const [at, setAt] = useState(0);
-  const [isolated, setAlone] = useState("");
-  const [played, setPlayed] = useState<Played>();
+  const [isolated, setIsolated] = useState("");
+  const [played, setPlayed] = useState<StepRun>();
   const fleet = dashboard.fleet.value;
   const step = STEPS[at]!;
   const roles = played?.before ?? rolesOf(fleet, isolated);
   const [cluster] = [...entriesOf(dashboard.table.value, "cluster")].map(([, entry]) => entry);
   // After nodes are started, wait until the cluster responds again, except in the step that has no quorum.
   const isResponsive = step.name === "two" || cluster?.unknown.length === 0;
-  const isOver =
+  const isComplete =
     dashboard.selectedTime.value === undefined && played !== undefined && !played.after && isResponsive && step.isShown(fleet, roles);
   useEffect(() => {
-    if (isOver) setPlayed({ ...played, after: rolesOf(fleet, roles.isolated) });
-  }, [isOver]);
+    if (isComplete) setPlayed({ ...played, after: rolesOf(fleet, roles.isolated) });
+  }, [isComplete]);
   return {
     at,
     step,
@@ -52,13 +52,13 @@ export function useGuide(): GuideState {
       if (played) return;
       const before = step.name === "two" ? { ...roles, isolated: roles.leader } : roles;
       setPlayed({ before, choice });
-      play(step, fleet, before, dashboard.requests).catch((error: Error) => {
+      runStep(step, fleet, before, dashboard.requests).catch((error: Error) => {
         dashboard.answer.value = { ok: false, message: error.message };
         setPlayed(undefined);
       });
     },
     goTo(index) {
-      setAlone(roles.isolated);
+      setIsolated(roles.isolated);
       setPlayed(undefined);
       setAt(index);
     },

@@ -6,19 +6,19 @@ import { findKeys } from "./find-keys.ts";
 export function Find() {
   const dashboard = useDashboard();
   const texts = useTexts();
-  const [wanted, setWanted] = useState("");
-  const found = findKeys(dashboard.table.value.keys(), wanted);
+  const [query, setQuery] = useState("");
+  const found = findKeys(dashboard.table.value.keys(), query);
   return (
     <search class="find">
       <input
         type="search"
-        value={wanted}
+        value={query}
         placeholder={texts.page.find}
         aria-label={texts.page.find}
-        onInput={(event) => setWanted(event.currentTarget.value)}
-        onKeyDown={(event) => event.key === "Escape" && setWanted("")}
+        onInput={(event) => setQuery(event.currentTarget.value)}
+        onKeyDown={(event) => event.key === "Escape" && setQuery("")}
       />
-      {wanted && (
+      {query && (
         <div class="found">
           <small role="status">{texts.page.found(found.length)}</small>
           {found.slice(0, 8).map((key) => (
@@ -27,7 +27,7 @@ export function Find() {
               type="button"
               onClick={() => {
                 dashboard.selected.value = key;
-                setWanted("");
+                setQuery("");
               }}
             >
               {key}

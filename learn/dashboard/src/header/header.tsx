@@ -66,14 +66,14 @@ const SLOW = 0.8;
 
 /** Selects the simulation speed, and shows the actual speed if the browser can't keep up. */
 function SpeedSelector({ speed, reached, choose }: SpeedControl) {
-  const { page: words } = useTexts();
+  const { page: strings } = useTexts();
   const isSlow = reached.value < speed.value * SLOW;
   return (
     <>
       <SpeedList speed={speed} choose={choose} />
       {isSlow && (
-        <small class="reached" title={words.reachedHint}>
-          {words.reached(Number(reached.value.toPrecision(reached.value < 10 ? 1 : 2)))}
+        <small class="reached" title={strings.reachedHint}>
+          {strings.reached(Number(reached.value.toPrecision(reached.value < 10 ? 1 : 2)))}
         </small>
       )}
     </>
@@ -81,12 +81,12 @@ function SpeedSelector({ speed, reached, choose }: SpeedControl) {
 }
 
 function SpeedList({ speed, choose }: Pick<SpeedControl, "speed" | "choose">) {
-  const { page: words } = useTexts();
+  const { page: strings } = useTexts();
   return (
     <select
       class="tempo"
-      aria-label={words.speed}
-      title={words.speed}
+      aria-label={strings.speed}
+      title={strings.speed}
       value={String(speed.value)}
       onChange={(event) => choose(Number(event.currentTarget.value))}
     >

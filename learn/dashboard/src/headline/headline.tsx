@@ -1,7 +1,7 @@
 import { entriesOf } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { countActiveMembers, type Fleet } from "../state/fleet.ts";
-import { lastStory } from "../story/incidents.ts";
+import { latestIncidents } from "../story/incidents.ts";
 import { incidentSentences } from "../story/sentences.ts";
 import { unbroken } from "../story/unbroken.tsx";
 import { clockTime } from "../text/clock-time.ts";
@@ -17,12 +17,12 @@ export function Headline() {
   const fleet = dashboard.fleet.value;
   const [cluster] = [...entriesOf(dashboard.table.value, "cluster")].map(([, entry]) => entry);
   const selectedTime = dashboard.selectedTime.value;
-  const story = lastStory(dashboard.incidents.value, (selectedTime ?? dashboard.deps.now()) - FRESH_MS);
+  const recentIncidents = latestIncidents(dashboard.incidents.value, (selectedTime ?? dashboard.deps.now()) - FRESH_MS);
   const members = fleet.controlPlanes.filter(({ member }) => member);
   // A playground cluster starts on page load, so at first there is no last known state.
   const isNew = dashboard.deps.speedControl && ![...fleet.controlPlanes, ...fleet.workers].some(({ entry }) => entry.ready !== undefined);
   // Deduplicate sentences that two incidents share, such as "Writes are unavailable."
-  const sentences = new Set(story.flatMap((incident) => incidentSentences(incident, texts)));
+  const sentences = new Set(recentIncidents.flatMap((incident) => incidentSentences(incident, texts)));
   return (
     <section class="headline" data-leader={fleet.leader !== undefined}>
       <div>

@@ -1,6 +1,6 @@
 import type { Entry, Frame, Key } from "@flotilla/recording";
 
-const machines = (prefix: string, role: "control-plane" | "worker", octet: number): [Key, Entry][] =>
+const nodes = (prefix: string, role: "control-plane" | "worker", octet: number): [Key, Entry][] =>
   [1, 2, 3].map((at) => [`machine/${prefix}${at}`, { role, address: `172.30.0.${octet + at}`, state: "running" }]);
 
 /** The nodes of a new cluster, shown immediately while the worker's bundle is still loading. */
@@ -9,8 +9,8 @@ export const firstFrame = (at: number): Frame => ({
   full: true,
   entries: Object.fromEntries<Entry>([
     ["cluster/in-your-browser", { name: "in-your-browser", state: "starting", server: "", failover: "default", unknown: [] }],
-    ...machines("cp", "control-plane", 10),
-    ...machines("worker", "worker", 20),
+    ...nodes("cp", "control-plane", 10),
+    ...nodes("worker", "worker", 20),
   ]),
   events: [],
 });

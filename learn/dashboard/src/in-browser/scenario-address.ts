@@ -10,8 +10,8 @@ export function addressOf(location: Location, replace: (to: string) => void): Da
     scenario: packed && decodeURIComponent(packed),
     read: () => location.hash.replace(SCENARIO, "#"),
     write(hash) {
-      const shown = hash.replace("#", "");
-      const parts = [packed && `scenario=${packed}`, shown].filter(Boolean).join("&");
+      const viewState = hash.replace("#", "");
+      const parts = [packed && `scenario=${packed}`, viewState].filter(Boolean).join("&");
       replace(parts ? `#${parts}` : location.pathname + location.search);
     },
     whole: () => location.href,

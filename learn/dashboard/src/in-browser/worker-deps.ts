@@ -27,11 +27,11 @@ export interface WorkerOptions {
 const INTERPOLATION_MS_MAX = 250;
 
 /** Starts the cluster in the worker. */
-export function workerDeps(given: WorkerOptions): Pick<DashboardDeps, "now" | "socket" | "fetch" | "download"> & {
+export function workerDeps(options: WorkerOptions): Pick<DashboardDeps, "now" | "socket" | "fetch" | "download"> & {
   speedControl: SpeedControl;
   scenario: ScenarioLink;
 } {
-  const { worker, real_ms, now, begin, first, savedPage, address } = given;
+  const { worker, real_ms, now, begin, first, savedPage, address } = options;
   const waiting = new Map<number, (response: Response) => void>();
   const sockets = new Map<number, WorkerSocket>();
   const speed = signal(1);
@@ -46,8 +46,8 @@ export function workerDeps(given: WorkerOptions): Pick<DashboardDeps, "now" | "s
       speed.value = data.speed;
       reached.value = data.reached;
     } else if (data.kind === "scenario") {
-      const { kind: _, ...news } = data;
-      info.value = { ...info.peek(), ...news };
+      const { kind: _, ...update } = data;
+      info.value = { ...info.peek(), ...update };
     } else if (data.kind === "answer") {
       waiting.get(data.id)?.(new Response(data.text, { status: data.status, headers: data.headers }));
       waiting.delete(data.id);
@@ -85,7 +85,7 @@ export function workerDeps(given: WorkerOptions): Pick<DashboardDeps, "now" | "s
       // The dashboard uses no other members of WebSocket.
       return socket as unknown as WebSocket;
     },
-    speedControl: { speed, reached, choose: (wanted) => post({ kind: "speed", speed: wanted }) },
+    speedControl: { speed, reached, choose: (selected) => post({ kind: "speed", speed: selected }) },
     scenario: {
       info,
       ...(address && {

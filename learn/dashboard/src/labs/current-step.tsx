@@ -6,14 +6,14 @@ import { Sentence, Text } from "./text.tsx";
 /** The learner's current step. */
 export function CurrentStep({ step, number, count }: { step: StepView; number: number; count: number }) {
   const dashboard = useDashboard();
-  const { labs: words } = useTexts();
+  const { labs: strings } = useTexts();
   return (
     <section class="present">
-      <h4>{words.step(number, count, step.title)}</h4>
+      <h4>{strings.step(number, count, step.title)}</h4>
       <Text of={step.text} />
       {step.questions.length > 0 && <Questions questions={step.questions} />}
-      <p class="note">{words.noticed}</p>
-      <div role="log" aria-label={words.hints}>
+      <p class="note">{strings.noticed}</p>
+      <div role="log" aria-label={strings.hints}>
         {step.hints.map((hint) => (
           <div key={hint} class="lab-hint">
             <Text of={hint} />
@@ -23,7 +23,7 @@ export function CurrentStep({ step, number, count }: { step: StepView; number: n
       {step.hasMoreHints && (
         <div class="actions">
           <button type="button" onClick={() => dashboard.labs.send({ action: "hint" })}>
-            {step.hints.length === 0 ? words.hint : words.anotherHint}
+            {step.hints.length === 0 ? strings.hint : strings.anotherHint}
           </button>
         </div>
       )}
@@ -33,7 +33,7 @@ export function CurrentStep({ step, number, count }: { step: StepView; number: n
 
 function Questions({ questions }: { questions: readonly QuestionView[] }) {
   const dashboard = useDashboard();
-  const { labs: words } = useTexts();
+  const { labs: strings } = useTexts();
   const [typed, setTyped] = useState<Record<string, string>>({});
   const answer = (event: Event) => {
     event.preventDefault();
@@ -58,11 +58,11 @@ function Questions({ questions }: { questions: readonly QuestionView[] }) {
               aria-invalid={isWrong && isShown}
               onInput={({ currentTarget: field }) => setTyped({ ...typed, [name]: field.value })}
             />
-            <small role="status">{answer !== undefined && isShown && (isWrong ? words.wrong : isPrediction ? words.noted : "✓")}</small>
+            <small role="status">{answer !== undefined && isShown && (isWrong ? strings.wrong : isPrediction ? strings.noted : "✓")}</small>
           </label>
         );
       })}
-      <button type="submit">{words.answer}</button>
+      <button type="submit">{strings.answer}</button>
     </form>
   );
 }

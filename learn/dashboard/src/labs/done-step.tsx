@@ -4,7 +4,7 @@ import { Sentence, Text } from "./text.tsx";
 
 /** A completed step: each prediction next to the actual result, and the explanation. */
 export function DoneStep({ step: { title, text, result }, isOpen }: { step: StepView; isOpen: boolean }) {
-  const { labs: words } = useTexts();
+  const { labs: strings } = useTexts();
   return (
     <details class="done" open={isOpen}>
       <summary>✓ {title}</summary>
@@ -16,10 +16,10 @@ export function DoneStep({ step: { title, text, result }, isOpen }: { step: Step
                 <Sentence of={question} />
               </dt>
               <dd>
-                {words.predicted} <b>{answer}</b>
+                {strings.predicted} <b>{answer}</b>
               </dd>
               <dd>
-                {words.inYourRun} <b>{truth}</b> <span class="badge">{right ? words.right : words.different}</span>
+                {strings.inYourRun} <b>{truth}</b> <span class="badge">{right ? strings.right : strings.different}</span>
               </dd>
             </div>
           ))}
@@ -27,7 +27,7 @@ export function DoneStep({ step: { title, text, result }, isOpen }: { step: Step
       )}
       {result && <Text of={result.explanation} />}
       <details>
-        <summary>{words.task}</summary>
+        <summary>{strings.task}</summary>
         <Text of={text} />
       </details>
     </details>

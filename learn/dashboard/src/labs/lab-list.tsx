@@ -6,7 +6,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
   const dashboard = useDashboard();
   /** Whether this cluster only exists in the browser. */
   const isSimulated = dashboard.deps.speedControl !== undefined;
-  const { labs: words } = useTexts();
+  const { labs: strings } = useTexts();
   const { controlPlanes, workers } = dashboard.fleet.value;
   const start = (lab: string) => {
     dashboard.labs.send({ action: "start", lab });
@@ -15,28 +15,28 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
   };
   return (
     <>
-      <p class="note">{words.about}</p>
+      <p class="note">{strings.about}</p>
       <ul class="experiments">
         {labs.map(({ number, name, title, minutes, needs, done, steps }) => {
           const isLargeEnough = controlPlanes.length >= needs.controlPlanes && workers.length >= needs.workers;
           const fits = isLargeEnough && !(needs.realMachines && isSimulated);
-          const missing = isLargeEnough ? words.needsRealMachines : words.needs(needs.controlPlanes, needs.workers);
-          const about = [words.minutes(minutes), done > 0 && words.progress(done, steps)].filter(Boolean).join(" · ");
+          const missing = isLargeEnough ? strings.needsRealMachines : strings.needs(needs.controlPlanes, needs.workers);
+          const about = [strings.minutes(minutes), done > 0 && strings.progress(done, steps)].filter(Boolean).join(" · ");
           return (
             <li key={name}>
               <span>
                 <strong>{[number.replace(/^0+/, ""), title].filter(Boolean).join(". ")}</strong> <small>{fits ? about : missing}</small>
               </span>
-              <button type="button" disabled={!fits} aria-label={`${words.start}: ${title}`} onClick={() => start(name)}>
-                {words.start}
+              <button type="button" disabled={!fits} aria-label={`${strings.start}: ${title}`} onClick={() => start(name)}>
+                {strings.start}
               </button>
             </li>
           );
         })}
       </ul>
-      {isSimulated && labs.some(({ needs }) => needs.realMachines) && <StartLocalCluster about={words.needsLocalCluster} />}
+      {isSimulated && labs.some(({ needs }) => needs.realMachines) && <StartLocalCluster about={strings.needsLocalCluster} />}
       <label class="student">
-        {words.student}{" "}
+        {strings.student}{" "}
         <input
           value={student}
           maxLength={100}
@@ -46,14 +46,14 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
             else field.value = student;
           }}
         />
-        <small>{words.studentHint}</small>
+        <small>{strings.studentHint}</small>
       </label>
       {labs.some(({ done }) => done > 0) && (
         <p class="results">
           <button type="button" onClick={() => dashboard.labs.send({ action: "results" })}>
-            {words.results}
+            {strings.results}
           </button>{" "}
-          <small>{words.resultsHint}</small>
+          <small>{strings.resultsHint}</small>
         </p>
       )}
     </>

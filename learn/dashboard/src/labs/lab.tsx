@@ -9,7 +9,7 @@ import { Text } from "./text.tsx";
 /** The lab in progress: completed steps and the current one. */
 export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) {
   const dashboard = useDashboard();
-  const { labs: words } = useTexts();
+  const { labs: strings } = useTexts();
   const { title, intro, steps, count, minutes } = lab;
   const done = steps.filter(({ result }) => result);
   const present = steps.find(({ result }) => !result);
@@ -23,9 +23,9 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
   return (
     <article class="lab">
       <h3>{title}</h3>
-      {classroom.isIncomplete && <p class="problem">{words.incomplete}</p>}
+      {classroom.isIncomplete && <p class="problem">{strings.incomplete}</p>}
       <details open={done.length === 0}>
-        <summary>{words.intro}</summary>
+        <summary>{strings.intro}</summary>
         <Text of={intro} />
       </details>
       {done.map((step, i) => (
@@ -34,19 +34,19 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
         </div>
       ))}
       <p class="spoken" role="status">
-        {present ? words.step(done.length + 1, count, present.title) : words.finished(minutes ?? "")}
+        {present ? strings.step(done.length + 1, count, present.title) : strings.finished(minutes ?? "")}
       </p>
       {present && !classroom.isIncomplete && <CurrentStep key={done.length} step={present} number={done.length + 1} count={count} />}
-      {minutes && <p class="finished">{words.finished(minutes)}</p>}
+      {minutes && <p class="finished">{strings.finished(minutes)}</p>}
       <div class="actions">
         <button type="button" disabled={classroom.working !== undefined} onClick={() => dashboard.labs.send({ action: "stop" })}>
-          {words.stop}
+          {strings.stop}
         </button>
         <button type="button" disabled={classroom.working !== undefined} onClick={() => dashboard.labs.send({ action: "reset" })}>
-          {words.reset}
+          {strings.reset}
         </button>
       </div>
-      <p class="note">{words.stopHint}</p>
+      <p class="note">{strings.stopHint}</p>
     </article>
   );
 }

@@ -29,17 +29,17 @@ export function Labs() {
 }
 
 function Content() {
-  const { labs: words, details } = useTexts();
+  const { labs: strings, details } = useTexts();
   const classroom = useDashboard().labs.classroom.value;
   if (!classroom) return <p class="note">{details.loading}</p>;
-  if (classroom.labs.length === 0) return <p class="note">{words.none}</p>;
+  if (classroom.labs.length === 0) return <p class="note">{strings.none}</p>;
   const { lab, working, isBusy } = classroom;
   return (
     <>
       <p class={working ? "note busy" : "spoken"} role="status">
-        {working && words.working[working]}
+        {working && strings.working[working]}
       </p>
-      {lab && isBusy && <p class="note">{words.busyMachine}</p>}
+      {lab && isBusy && <p class="note">{strings.busyMachine}</p>}
       {lab && working !== "preparing" && <Lab lab={lab} classroom={classroom} />}
       {!lab && !working && <LabList classroom={classroom} />}
     </>

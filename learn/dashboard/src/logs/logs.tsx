@@ -15,7 +15,7 @@ export function Logs() {
   const fleet = dashboard.fleet.value;
   const chosen = dashboard.logs.value ?? etcdProcesses(fleet);
   const remove = (key: Key) => (dashboard.logs.value = chosen.filter((other) => other !== key));
-  const machines = [...fleet.controlPlanes, ...fleet.workers];
+  const nodes = [...fleet.controlPlanes, ...fleet.workers];
   return (
     <>
       <PanelHeader title={texts.page.logs} />
@@ -30,7 +30,7 @@ export function Logs() {
           }}
         >
           <option value="">{texts.logs.add}</option>
-          {machines.map(({ name, processes, pods }) => (
+          {nodes.map(({ name, processes, pods }) => (
             <optgroup key={name} label={name}>
               {processes.map(({ key, component }) => (
                 <option key={key} value={key} disabled={chosen.includes(key)}>

@@ -1,10 +1,10 @@
 import type { RefObject } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
-const FLIGHT_MS = 650;
+const ANIMATION_MS = 650;
 
 /** Animates pods to their new positions (FLIP). `positions` must change whenever a pod is added, removed or scheduled. */
-export function useFlight(container: RefObject<HTMLElement | null>, positions: string): void {
+export function usePodAnimation(container: RefObject<HTMLElement | null>, positions: string): void {
   const before = useRef({ positions, rects: new Map<string | undefined, DOMRect>() });
   // The DOM still has the old positions during render, and the new ones when the effect runs.
   if (before.current.positions !== positions) before.current = { positions, rects: rectsIn(container.current) };
@@ -16,7 +16,7 @@ export function useFlight(container: RefObject<HTMLElement | null>, positions: s
       const now = element.getBoundingClientRect();
       if (!old || Math.hypot(old.x - now.x, old.y - now.y) < 2) continue;
       const from = `translate(${old.x - now.x}px, ${old.y - now.y}px)`;
-      element.animate([{ transform: from }, { transform: "none" }], { duration: FLIGHT_MS, easing: "cubic-bezier(.3,.1,.2,1)" });
+      element.animate([{ transform: from }, { transform: "none" }], { duration: ANIMATION_MS, easing: "cubic-bezier(.3,.1,.2,1)" });
     }
     rects.clear();
   }, [positions]);

@@ -5,7 +5,7 @@ import { Pods } from "./pods.tsx";
 import { Process } from "./process.tsx";
 
 /** One node: its etcd member, its processes and its pods. */
-export function MachineColumn({ machine, fleet, smallPods }: { machine: Machine; fleet: Fleet; smallPods: boolean }) {
+export function NodeColumn({ machine, fleet, smallPods }: { machine: Machine; fleet: Fleet; smallPods: boolean }) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const { name, key, entry, member, traffic } = machine;

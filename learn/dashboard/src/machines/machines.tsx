@@ -1,9 +1,9 @@
 import { useRef } from "preact/hooks";
-import { Field } from "../field/field.tsx";
+import { NodeGrid } from "../field/field.tsx";
 import { Network } from "../network/network.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
-import { useFlight } from "./flight.ts";
-import { MachineColumn } from "./machine-column.tsx";
+import { usePodAnimation } from "./flight.ts";
+import { NodeColumn } from "./machine-column.tsx";
 import { Pods } from "./pods.tsx";
 
 /** With more workers or pods than this, workers are drawn as a grid instead of as columns. */
@@ -13,23 +13,23 @@ const MAX_PODS = 400;
 const MAX_NAMED_PODS = 12;
 
 /** The cluster: a column for each node, and the network links above them. */
-export function Machines() {
+export function Nodes() {
   const fleet = useDashboard().fleet.value;
   const texts = useTexts();
   const columns = useRef<HTMLElement>(null);
-  const asField = fleet.workers.length > MAX_WORKERS || fleet.pods > MAX_PODS;
-  const shown = asField ? fleet.controlPlanes : [...fleet.controlPlanes, ...fleet.workers];
-  const small = shown.some(({ pods }) => pods.length > MAX_NAMED_PODS);
-  useFlight(
+  const asGrid = fleet.workers.length > MAX_WORKERS || fleet.pods > MAX_PODS;
+  const visible = asGrid ? fleet.controlPlanes : [...fleet.controlPlanes, ...fleet.workers];
+  const small = visible.some(({ pods }) => pods.length > MAX_NAMED_PODS);
+  usePodAnimation(
     columns,
-    asField ? "" : [...fleet.waiting, ...shown.flatMap(({ pods }) => pods)].map((pod) => pod.key + pod.entry.machine).join(),
+    asGrid ? "" : [...fleet.waiting, ...visible.flatMap(({ pods }) => pods)].map((pod) => pod.key + pod.entry.machine).join(),
   );
   return (
     <section class="machines" aria-label={texts.machines.title} ref={columns}>
-      <Network columns={columns} names={shown.map(({ name }) => name).join()} />
+      <Network columns={columns} names={visible.map(({ name }) => name).join()} />
       <ul class="columns">
-        {shown.map((machine) => (
-          <MachineColumn key={machine.name} machine={machine} fleet={fleet} smallPods={small} />
+        {visible.map((node) => (
+          <NodeColumn key={node.name} machine={node} fleet={fleet} smallPods={small} />
         ))}
       </ul>
       {fleet.waiting.length > 0 && (
@@ -38,7 +38,7 @@ export function Machines() {
           <Pods pods={fleet.waiting.slice(0, MAX_PODS)} small={fleet.waiting.length > MAX_NAMED_PODS} />
         </div>
       )}
-      {asField && <Field machines={fleet.workers} />}
+      {asGrid && <NodeGrid machines={fleet.workers} />}
     </section>
   );
 }

@@ -4,18 +4,18 @@ import type { Machine } from "../state/fleet.ts";
 import { componentName } from "../text/names.ts";
 
 /** A component's process, with a button that kills it. */
-export function Process(given: {
+export function Process(props: {
   machine: string;
   process: Machine["processes"][number];
   leads: boolean;
   traffic: TrafficEntry | undefined;
 }) {
-  const { machine, process, leads } = given;
+  const { machine, process, leads } = props;
   const dashboard = useDashboard();
   const texts = useTexts();
   const { key, component, entry } = process;
   const name = componentName(component, texts);
-  const traffic = component === "kube-apiserver" && entry.state === "running" ? given.traffic : undefined;
+  const traffic = component === "kube-apiserver" && entry.state === "running" ? props.traffic : undefined;
   return (
     <div
       class="process"

@@ -82,10 +82,10 @@ function useAnchors(columns: RefObject<HTMLElement | null>, names: string): Anch
     const list = columns.current?.querySelector(".columns");
     if (!list) return;
     const measure = () => {
-      const machines = [...list.querySelectorAll<HTMLElement>("[data-machine]")];
-      const top = machines[0]?.offsetTop;
+      const nodes = [...list.querySelectorAll<HTMLElement>("[data-machine]")];
+      const top = nodes[0]?.offsetTop;
       setAnchors(
-        machines
+        nodes
           .filter(({ offsetTop }) => offsetTop === top)
           .map((element) => ({ name: element.dataset["machine"]!, x: element.offsetLeft + element.offsetWidth / 2 })),
       );

@@ -20,25 +20,25 @@ function useObjects(type: string, namespace: string): Loaded {
   const dashboard = useDashboard();
   const [loaded, setLoaded] = useState<Loaded>({ kinds: [], namespaces: [] });
   useEffect(() => {
-    let wanted = true;
+    let isMounted = true;
     let cancel = () => {};
     const load = async () => {
       try {
-        const [kinds, list, spaces] = await Promise.all([
+        const [kinds, list, namespaceList] = await Promise.all([
           dashboard.requests.kinds(),
           dashboard.requests.list(type, namespace || undefined),
           dashboard.requests.list(NAMESPACES),
         ]);
-        if (wanted) setLoaded({ kinds, namespaces: spaces.rows.map(({ name }) => name), list });
+        if (isMounted) setLoaded({ kinds, namespaces: namespaceList.rows.map(({ name }) => name), list });
       } catch (error) {
-        if (wanted) setLoaded((last) => ({ ...last, problem: (error as Error).message }));
+        if (isMounted) setLoaded((last) => ({ ...last, problem: (error as Error).message }));
       }
-      if (wanted) cancel = dashboard.deps.after(REFRESH_MS, load);
+      if (isMounted) cancel = dashboard.deps.after(REFRESH_MS, load);
     };
     setLoaded(({ kinds, namespaces }) => ({ kinds, namespaces }));
     void load();
     return () => {
-      wanted = false;
+      isMounted = false;
       cancel();
     };
   }, [type, namespace]);

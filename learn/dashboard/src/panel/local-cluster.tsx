@@ -6,11 +6,11 @@ const START = "npm start";
 
 /** Explains that a panel needs a local cluster rather than the playground, and how to start one. */
 export function LocalClusterRequired({ of }: { of: "experiments" }) {
-  const { page, [of]: words } = useTexts();
+  const { page, [of]: strings } = useTexts();
   return (
     <>
       <PanelHeader title={page[of]} />
-      <p>{words.about}</p>
+      <p>{strings.about}</p>
       <StartLocalCluster about={page.needsLocalCluster} />
     </>
   );

@@ -7,20 +7,20 @@ import { useDashboard, useTexts } from "../state/context.ts";
 const CHARACTERS_MAX = 2000;
 
 /** Creates a link to a copy of this cluster, with a question for the recipient. */
-export function MakeLink() {
+export function ShareLink() {
   const { deps } = useDashboard();
   const { site, page } = useTexts();
   const [question, setQuestion] = useState("");
-  const [made, setMade] = useState<{ link: string } | { problem: string }>();
-  const make = async () => {
+  const [result, setResult] = useState<{ link: string } | { problem: string }>();
+  const createLink = async () => {
     try {
       if (!deps.scenario?.link) throw new Error("this cluster can't be shared");
       const link = await deps.scenario.link(question.trim());
       // Some browsers deny clipboard access. The link can still be copied manually.
       await deps.copy(link).catch(() => {});
-      setMade({ link });
+      setResult({ link });
     } catch (error) {
-      setMade({ problem: (error as Error).message });
+      setResult({ problem: (error as Error).message });
     }
   };
   return (
@@ -31,23 +31,23 @@ export function MakeLink() {
         {site.question}
         <input placeholder={site.questionExample} value={question} onInput={(event) => setQuestion(event.currentTarget.value)} />
       </label>
-      <button type="button" class="main apply" onClick={make}>
+      <button type="button" class="main apply" onClick={createLink}>
         {site.make}
       </button>
-      {made && "problem" in made && <p role="alert">{made.problem}</p>}
-      {made && "link" in made && (
+      {result && "problem" in result && <p role="alert">{result.problem}</p>}
+      {result && "link" in result && (
         <>
           <p role="status">
-            {site.copied(made.link.length)} {made.link.length > CHARACTERS_MAX && <Sentence of={site.long} />}
+            {site.copied(result.link.length)} {result.link.length > CHARACTERS_MAX && <Sentence of={site.long} />}
           </p>
-          <textarea class="yaml" readOnly aria-label={site.link} value={made.link} />
+          <textarea class="yaml" readOnly aria-label={site.link} value={result.link} />
           <p>
             {site.inPage}{" "}
-            <button type="button" class="shell" onClick={() => deps.copy(elementOf(made.link))}>
+            <button type="button" class="shell" onClick={() => deps.copy(elementOf(result.link))}>
               {page.copy}
             </button>
           </p>
-          <textarea class="yaml" readOnly aria-label={site.inPage} value={elementOf(made.link)} />
+          <textarea class="yaml" readOnly aria-label={site.inPage} value={elementOf(result.link)} />
         </>
       )}
     </>

@@ -3,10 +3,10 @@ import { type Signal, signal } from "@preact/signals";
 import type { Requests } from "./requests.ts";
 
 /** The result of the last action. */
-export type Answer = { ok: true; reply: ActionReply } | { ok: false; message: string };
+export type ActionResult = { ok: true; reply: ActionReply } | { ok: false; message: string };
 /** The user's actions on the cluster. */
 export interface Actions {
-  answer: Signal<Answer | undefined>;
+  answer: Signal<ActionResult | undefined>;
   act(request: ActionRequest): Promise<void>;
   inject(request: FaultRequest): Promise<void>;
   heal(fault?: Key<"fault">): Promise<void>;
@@ -15,8 +15,8 @@ export interface Actions {
 }
 
 export function createActions(requests: Requests): Actions {
-  const answer = signal<Answer | undefined>();
-  const answered = async (reply: Promise<ActionReply>) => {
+  const answer = signal<ActionResult | undefined>();
+  const showResult = async (reply: Promise<ActionReply>) => {
     try {
       answer.value = { ok: true, reply: await reply };
     } catch (error) {
@@ -25,10 +25,10 @@ export function createActions(requests: Requests): Actions {
   };
   return {
     answer,
-    act: (request) => answered(requests.act(request)),
-    inject: (request) => answered(requests.inject(request)),
-    heal: (fault) => answered(requests.heal(fault)),
-    startExperiment: (request) => answered(requests.startExperiment(request)),
-    stopExperiment: () => answered(requests.stopExperiment()),
+    act: (request) => showResult(requests.act(request)),
+    inject: (request) => showResult(requests.inject(request)),
+    heal: (fault) => showResult(requests.heal(fault)),
+    startExperiment: (request) => showResult(requests.startExperiment(request)),
+    stopExperiment: () => showResult(requests.stopExperiment()),
   };
 }

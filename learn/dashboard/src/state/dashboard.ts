@@ -5,7 +5,7 @@
 import { applyFrame, type ClusterEvent, type Frame, type Key, type Table, type Trace, tableAt } from "@flotilla/recording";
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { findIncidents, type Incident } from "../story/incidents.ts";
-import { type Actions, type Answer, createActions } from "./actions.ts";
+import { type ActionResult, type Actions, createActions } from "./actions.ts";
 import { formatViewState, parseViewState } from "./address.ts";
 import { type Connection, followStream } from "./connection.ts";
 import type { DashboardDeps } from "./deps.ts";
@@ -78,8 +78,8 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
   const comparedTime = signal(viewState.with);
   const selected = signal<Selected | undefined>(viewState.on);
   const past = createPast({ deps, requests, events, changed: () => eventsVersion.value++ });
-  const shown = past.tableAt(selectedTime);
-  const table = computed(() => (selectedTime.value === undefined ? latest.value : (shown.value ?? latest.value)));
+  const pastTable = past.tableAt(selectedTime);
+  const table = computed(() => (selectedTime.value === undefined ? latest.value : (pastTable.value ?? latest.value)));
   const event = signal<ClusterEvent | undefined>();
   const panel = signal<Panel | undefined>();
   const actions = createActions(requests);
@@ -106,8 +106,8 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
     });
   }
 
-  const notify = (answer: Answer | undefined) => {
-    actions.answer.value = answer;
+  const notify = (result: ActionResult | undefined) => {
+    actions.answer.value = result;
   };
   return {
     ...createGuide(deps),

@@ -3,11 +3,11 @@ import type { ActionReply, ObjectRef, Problem } from "@flotilla/recording";
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { RejectedError, type Requests } from "./requests.ts";
 
-/** What is edited: an object, or a text from which new ones are made. */
+/** The edit target: an existing object, or a manifest for new ones. */
 export type Edited = ObjectRef | "new";
 
 export interface Draft {
-  /** The text as the server gave it. */
+  /** The text as returned by the server. */
   before: string;
   text: string;
   /** Whether the values of a Secret are hidden, so that it can only be read. */

@@ -10,12 +10,12 @@ export class EventLog {
     return this.events;
   }
 
-  /** Adds events that may be older or newer than those that are there, but must not repeat them. */
+  /** Adds events in any order. They must not duplicate existing ones. */
   add(events: readonly ClusterEvent[]): void {
     if (events.length === 0) return;
     let last = this.events.at(-1)?.at ?? 0;
     let isInOrder = true;
-    // There may be many frames each second, so the events that are there aren't copied.
+    // Append in place, because there may be many frames per second.
     for (const event of events) {
       isInOrder &&= event.at >= last;
       last = event.at;

@@ -36,37 +36,37 @@ const rank = (component: string) => (ORDER.indexOf(component) + 1 || ORDER.lengt
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
 export function fleetOf(table: Table): Fleet {
-  const machines = new Map<string, Machine>();
+  const nodes = new Map<string, Machine>();
   const waiting: Pod[] = [];
   let pods = 0;
   for (const [key, entry] of table) {
     if (!key.startsWith("machine/")) continue;
     const name = key.slice("machine/".length);
-    machines.set(name, { name, key: key as Key<"machine">, entry: entry as MachineEntry, processes: [], leads: [], pods: [], faults: [] });
+    nodes.set(name, { name, key: key as Key<"machine">, entry: entry as MachineEntry, processes: [], leads: [], pods: [], faults: [] });
   }
   for (const [key, entry] of table) {
-    // Most entries are pods. Only the keys of the others are taken apart.
+    // Most entries are pods, so only the keys of other entries are split.
     if (key.startsWith("pod/")) {
       pods++;
       const pod: Pod = { key: key as Key<"pod">, entry: entry as PodEntry };
-      (machines.get(pod.entry.machine)?.pods ?? waiting).push(pod);
+      (nodes.get(pod.entry.machine)?.pods ?? waiting).push(pod);
       continue;
     }
     const [type, first = "", second = ""] = key.split("/");
-    if (type === "leader") machines.get((entry as EntryTypes["leader"]).machine)?.leads.push(first);
-    else if (type === "fault") for (const name of hit(entry)) machines.get(name)?.faults.push(key as Key<"fault">);
+    if (type === "leader") nodes.get((entry as EntryTypes["leader"]).machine)?.leads.push(first);
+    else if (type === "fault") for (const name of affectedNodes(entry)) nodes.get(name)?.faults.push(key as Key<"fault">);
     else if (type === "process") {
-      machines.get(first)?.processes.push({ key: key as Key<"process">, component: second, entry: entry as ProcessEntry });
+      nodes.get(first)?.processes.push({ key: key as Key<"process">, component: second, entry: entry as ProcessEntry });
     } else {
-      const machine = machines.get(first);
-      if (machine && type === "member") machine.member = entry as MemberEntry;
-      if (machine && type === "traffic") machine.traffic = entry as TrafficEntry;
+      const node = nodes.get(first);
+      if (node && type === "member") node.member = entry as MemberEntry;
+      if (node && type === "traffic") node.traffic = entry as TrafficEntry;
     }
   }
-  const all = [...machines.values()].sort((a, b) => byName(a.name, b.name));
-  for (const machine of all) {
-    machine.processes.sort((a, b) => rank(a.component) - rank(b.component) || byName(a.component, b.component));
-    machine.pods.sort((a, b) => (a.key < b.key ? -1 : 1));
+  const all = [...nodes.values()].sort((a, b) => byName(a.name, b.name));
+  for (const node of all) {
+    node.processes.sort((a, b) => rank(a.component) - rank(b.component) || byName(a.component, b.component));
+    node.pods.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
   const members = all.flatMap(({ name, member }) => (member ? [{ ...member, name }] : []));
   const leader = leaderOf(members);
@@ -93,7 +93,7 @@ function leaderOf(members: readonly (MemberEntry & { name: string })[]): string 
 }
 
 /** The nodes that a fault affects as a whole. A process fault is shown on that process. */
-function hit(entry: Entry): Set<string> {
+function affectedNodes(entry: Entry): Set<string> {
   const { targets, flows = [] } = entry as EntryTypes["fault"];
   const names = targets.filter((key) => key.startsWith("machine/")).map((key) => key.slice("machine/".length));
   return new Set([...names, ...flows.flatMap(({ from, to }) => [from, to])]);

@@ -33,7 +33,7 @@ export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void):
   };
   return {
     classroom,
-    follow({ locale, labs: words }) {
+    follow({ locale, labs: strings }) {
       if (followed === locale) return;
       disconnect();
       followed = locale;
@@ -42,7 +42,7 @@ export function createLabs(deps: DashboardDeps, notify: (reply: Reply) => void):
         if ("classroom" in update) classroom.value = update.classroom;
         else if ("results" in update) deps.saveFile(update.results.name, update.results.text);
         else if ("problem" in update) notify({ ok: false, message: update.problem });
-        else notify({ ok: true, reply: { command: update.command, message: words.did[update.done] } });
+        else notify({ ok: true, reply: { command: update.command, message: strings.did[update.done] } });
       };
       socket = keepConnected(deps, `labs?language=${locale}`, show, () => {}, { first_ms: RETRY_MS, last_ms: RETRY_MS });
     },

@@ -12,16 +12,16 @@ export interface LinkFault {
 
 /** Returns the links affected by active network faults. */
 export function linkFaults(table: Table): LinkFault[] {
-  const machines = [...entriesOf(table, "machine")].map(([key]) => key.slice("machine/".length));
-  return [...entriesOf(table, "fault")].flatMap(([key, fault]) => faultsOf(key, fault, machines));
+  const nodeNames = [...entriesOf(table, "machine")].map(([key]) => key.slice("machine/".length));
+  return [...entriesOf(table, "fault")].flatMap(([key, fault]) => faultsOf(key, fault, nodeNames));
 }
 
-function faultsOf(fault: Key<"fault">, { action, flows = [] }: FaultEntry, machines: readonly string[]): LinkFault[] {
+function faultsOf(fault: Key<"fault">, { action, flows = [] }: FaultEntry, nodeNames: readonly string[]): LinkFault[] {
   const links = new Map<string, LinkFault>();
   for (const { from, to } of flows) {
     // An empty name stands for all other nodes.
-    for (const source of from ? [from] : machines) {
-      for (const target of to ? [to] : machines) {
+    for (const source of from ? [from] : nodeNames) {
+      for (const target of to ? [to] : nodeNames) {
         if (source === target) continue;
         const [a, b] = [source, target].sort() as [string, string];
         const known = links.get(`${a} ${b}`);

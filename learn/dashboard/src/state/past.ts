@@ -5,7 +5,7 @@ import type { DashboardDeps } from "./deps.ts";
 import type { EventLog } from "./event-log.ts";
 import type { Requests } from "./requests.ts";
 
-/** How much of the past is loaded at once. */
+/** The time range of one history request. */
 const STEP_MS = 10 * 60_000;
 const RETRY_MS = 2000;
 
@@ -19,8 +19,8 @@ export interface Past {
   tableAt(selectedTime: ReadonlySignal<number | undefined>): ReadonlySignal<Table | undefined>;
 }
 
-export function createPast(given: { deps: DashboardDeps; requests: Requests; events: EventLog; changed(): void }): Past {
-  const { deps, requests, events, changed } = given;
+export function createPast(options: { deps: DashboardDeps; requests: Requests; events: EventLog; changed(): void }): Past {
+  const { deps, requests, events, changed } = options;
   const start: Signal<number> = signal(0);
   const thinned = signal(false);
   let loadedFrom = Number.POSITIVE_INFINITY;
@@ -30,10 +30,10 @@ export function createPast(given: { deps: DashboardDeps; requests: Requests; eve
   async function load(from: number, to: number): Promise<void> {
     if (loading) return;
     loading = true;
-    const mine = connection;
+    const generation = connection;
     try {
       const history = await requests.history(from, to);
-      if (mine !== connection) return;
+      if (generation !== connection) return;
       loadedFrom = from;
       start.value = history.start;
       thinned.value ||= history.thinned;
@@ -41,7 +41,7 @@ export function createPast(given: { deps: DashboardDeps; requests: Requests; eve
       changed();
     } catch {
       // If the server is down, the stream fails too, and the next connection reloads the history.
-      deps.after(RETRY_MS, () => mine === connection && loadedFrom > to && void load(from, to));
+      deps.after(RETRY_MS, () => generation === connection && loadedFrom > to && void load(from, to));
     } finally {
       loading = false;
     }

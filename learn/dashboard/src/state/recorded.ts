@@ -6,7 +6,7 @@ const missing = (what: string) => new HttpError(404, `${what} isn't in this file
 
 export function recordedRequests(recorded: Excerpt): Requests {
   const { from: start, to: end, frames, events, thinned, objects } = recorded;
-  const fixed = async () => {
+  const rejectReadOnly = async () => {
     throw new HttpError(409, "a recording can't be changed");
   };
   const past = {
@@ -26,20 +26,20 @@ export function recordedRequests(recorded: Excerpt): Requests {
       return found;
     },
     logs: async () => undefined,
-    lines: fixed,
-    kinds: fixed,
-    list: fixed,
-    yaml: fixed,
-    why: fixed,
-    edit: fixed,
-    apply: fixed,
-    experiments: fixed,
-    experiment: fixed,
-    startExperiment: fixed,
-    stopExperiment: fixed,
-    reports: fixed,
-    act: fixed,
-    inject: fixed,
-    heal: fixed,
+    lines: rejectReadOnly,
+    kinds: rejectReadOnly,
+    list: rejectReadOnly,
+    yaml: rejectReadOnly,
+    why: rejectReadOnly,
+    edit: rejectReadOnly,
+    apply: rejectReadOnly,
+    experiments: rejectReadOnly,
+    experiment: rejectReadOnly,
+    startExperiment: rejectReadOnly,
+    stopExperiment: rejectReadOnly,
+    reports: rejectReadOnly,
+    act: rejectReadOnly,
+    inject: rejectReadOnly,
+    heal: rejectReadOnly,
   };
 }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { ClusterEvent } from "@flotilla/recording";
 import { en } from "../text/en.ts";
 import { es } from "../text/es.ts";
-import { findIncidents, lastStory } from "./incidents.ts";
+import { findIncidents, latestIncidents } from "./incidents.ts";
 import { incidentSentences } from "./sentences.ts";
 
 const failover: ClusterEvent[] = [
@@ -122,12 +122,12 @@ test("an election is attributed to a member's kill, even if the previous leader 
   assert.deepEqual(info(events), ["etcd on cp2 was killed. cp3 was elected after 4.0 s.", "The controllers on cp1 exited."]);
 });
 
-test("the last story starts with the user's action, even if a process exited seconds later", () => {
+test("the latest incidents start with the user's action, even if a process exited seconds later", () => {
   const ended: ClusterEvent[] = [
     { at: 5000, type: "process-exited", process: "process/cp1/kube-controller-manager", pid: 9 },
     { at: 9300, type: "leader-changed", component: "kube-controller-manager", machine: "cp3" },
   ];
-  const story = (events: ClusterEvent[], since: number) => lastStory(findIncidents(events), since).map(({ cause }) => cause);
+  const story = (events: ClusterEvent[], since: number) => latestIncidents(findIncidents(events), since).map(({ cause }) => cause);
   assert.deepEqual(story([...failover, ...ended], 0), ["kill", "exit"]);
   assert.deepEqual(story([...failover, ...ended], 4000), ["exit"], "what is too old isn't told");
   assert.deepEqual(

@@ -34,12 +34,12 @@ const BEFORE_MS = 1000;
 /** A process exit this soon after an action is attributed to it. */
 const SAME_CAUSE_MS = 3000;
 
-const machineOf = (key: Key) => key.split("/")[1]!;
+const nodeOf = (key: Key) => key.split("/")[1]!;
 /** Whether an action on `target` affects the process: directly, through its node, or through its etcd member. */
 const covers = (target: Key, process: Key) =>
   target === process ||
-  (target.startsWith("machine/") && machineOf(target) === machineOf(process)) ||
-  (target.startsWith("member/") && process === `process/${machineOf(target)}/etcd`);
+  (target.startsWith("machine/") && nodeOf(target) === nodeOf(process)) ||
+  (target.startsWith("member/") && process === `process/${nodeOf(target)}/etcd`);
 const hitsEtcd = ({ targets }: Incident) => targets.some((target) => target.endsWith("/etcd"));
 
 /** Returns the incidents in these events, oldest first. */
@@ -61,7 +61,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
         if (event.action !== "resume") begin(event.at, event.action, event.targets);
         break;
       case "fault-started":
-        if (!joinCut(last, event)) {
+        if (!mergePartition(last, event)) {
           begin(event.at, "fault", event.targets, event.action);
           incidents.at(-1)!.faults = [event.fault];
         }
@@ -84,14 +84,14 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
       }
       case "machine-changed":
         if (event.state !== "dead" && event.state !== "stopped") break;
-        if (!nameMachine(incidents, event)) begin(event.at, "off", [event.machine]);
+        if (!mergeNodeStop(incidents, event)) begin(event.at, "off", [event.machine]);
         break;
       case "process-started":
         if (open && open.back_ms === undefined && open.targets.includes(event.process)) open.back_ms = event.at - open.at;
         break;
       case "role-changed": {
         if (event.role !== "leader") break;
-        const machine = machineOf(event.member);
+        const machine = nodeOf(event.member);
         // Other incidents may have followed the one that hit the leader. For example, controllers exit if the election takes long.
         const recent = incidents.filter((one) => !one.election && event.at - one.at <= CONSEQUENCES_MS);
         // If the previous leader is unknown, assume it was the member that was hit last.
@@ -119,7 +119,7 @@ export function findIncidents(events: readonly ClusterEvent[]): Incident[] {
 }
 
 /** Merges the per-link faults that partition one node from several others into one incident. */
-function joinCut(last: Incident | undefined, { at, action, targets, fault }: FaultStarted): boolean {
+function mergePartition(last: Incident | undefined, { at, action, targets, fault }: FaultStarted): boolean {
   if (last?.cause !== "fault" || last.action !== "cut" || action !== "cut" || at - last.at > SAME_CAUSE_MS) return false;
   const shared = targets.filter((target) => (last.isolated ? target === last.isolated : last.targets.includes(target)));
   if (shared.length !== 1) return false;
@@ -133,11 +133,11 @@ function joinCut(last: Incident | undefined, { at, action, targets, fault }: Fau
  * Merges the process exits of a stopped node into one incident.
  * @returns whether there were any, or a user action that explains the stop
  */
-function nameMachine(incidents: Incident[], { at, machine }: MachineChanged): boolean {
+function mergeNodeStop(incidents: Incident[], { at, machine }: MachineChanged): boolean {
   const recent = incidents.filter((one) => at - one.at <= SAME_CAUSE_MS);
   if (recent.some(({ cause, targets }) => cause !== "exit" && targets.includes(machine))) return true;
   const [first, ...others] = recent.filter(
-    ({ cause, targets }) => cause === "exit" && targets.some((target) => machineOf(target) === machineOf(machine)),
+    ({ cause, targets }) => cause === "exit" && targets.some((target) => nodeOf(target) === nodeOf(machine)),
   );
   if (!first) return false;
   for (const other of others) {
@@ -155,7 +155,7 @@ function nameMachine(incidents: Incident[], { at, machine }: MachineChanged): bo
  * Returns the last incident after `since`. If that is a spontaneous process exit, it is preceded by the user's recent action or fault,
  * which may be the cause. For example, controllers exit when etcd has no leader for so long that they can't renew their lease.
  */
-export function lastStory(incidents: readonly Incident[], since: number): Incident[] {
+export function latestIncidents(incidents: readonly Incident[], since: number): Incident[] {
   const last = incidents.at(-1);
   if (last === undefined || last.at <= since) return [];
   const done = incidents.findLast(({ cause }) => cause !== "exit");

@@ -8,7 +8,7 @@ import { allowStyles } from "./style-sheets.ts";
 /** Below this width, the font shrinks so that the output of `kubectl get nodes` fits. */
 const NARROW_PX = 500;
 
-export const openScreen: OpenScreen = (element, connect, words) => {
+export const openScreen: OpenScreen = (element, connect, strings) => {
   allowStyles(document);
   const style = getComputedStyle(element);
   const terminal = new Terminal({
@@ -38,7 +38,7 @@ export const openScreen: OpenScreen = (element, connect, words) => {
     for (const text of waiting.splice(0)) terminal.paste(text);
   };
   socket.onmessage = ({ data }) => terminal.write(typeof data === "string" ? data : new Uint8Array(data), ready ? undefined : prompted);
-  socket.onclose = () => terminal.write(`\r\n${opened ? words.ended : words.failed}\r\n`);
+  socket.onclose = () => terminal.write(`\r\n${opened ? strings.ended : strings.failed}\r\n`);
   const encoder = new TextEncoder();
   const send = (data: string | Uint8Array<ArrayBuffer>) => socket.readyState === WebSocket.OPEN && socket.send(data);
   terminal.onData((text) => send(encoder.encode(text)));

@@ -12,10 +12,10 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
   const screen = useRef<Screen | undefined>(undefined);
   const [loading, setLoading] = useState(true);
   useEffect(() => {
-    let wanted = true;
+    let isMounted = true;
     void dashboard.deps.loadScreen?.().then(({ openScreen }) => {
       setLoading(false);
-      if (!wanted || !element.current) return;
+      if (!isMounted || !element.current) return;
       const path = (columns: number, rows: number) => {
         const query = new URLSearchParams({ columns: `${columns}`, rows: `${rows}` });
         if (target.machine) query.set("machine", target.machine);
@@ -26,7 +26,7 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
       if (!target.isQuiet) screen.current.show();
     });
     return () => {
-      wanted = false;
+      isMounted = false;
       screen.current?.close();
     };
   }, []);

@@ -87,12 +87,12 @@ export class FakeLabs {
     for (const [socket, language] of this.viewers) this.send(socket, { classroom: this.classroom(language) });
   }
 
-  private broadcast(news: ClassroomUpdate): void {
-    for (const socket of this.viewers.keys()) this.send(socket, news);
+  private broadcast(update: ClassroomUpdate): void {
+    for (const socket of this.viewers.keys()) this.send(socket, update);
   }
 
-  private send(socket: WebSocket, news: ClassroomUpdate): void {
-    socket.send(JSON.stringify(news));
+  private send(socket: WebSocket, update: ClassroomUpdate): void {
+    socket.send(JSON.stringify(update));
   }
 
   private classroom(language: Language): Classroom {

@@ -15,8 +15,8 @@ export class FakePods {
   constructor(world: FakeWorld, workers: readonly string[], podsPerWorker: number, etcdLeader: () => string | undefined) {
     this.world = world;
     this.etcdLeader = etcdLeader;
-    const machineOfPod = workers.flatMap((worker) => Array.from({ length: podsPerWorker }, () => worker));
-    const pods = machineOfPod.map((worker, at) => this.create(APPS[at % APPS.length]!, worker));
+    const nodeOfPod = workers.flatMap((worker) => Array.from({ length: podsPerWorker }, () => worker));
+    const pods = nodeOfPod.map((worker, at) => this.create(APPS[at % APPS.length]!, worker));
     APPS.forEach((app, at) => {
       const endpoints = pods.filter((pod) => appOf(pod) === app);
       world.set(`workload/default/Deployment/${app}`, { desired: endpoints.length, ready: endpoints.length, updated: endpoints.length });

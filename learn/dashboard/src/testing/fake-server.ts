@@ -48,7 +48,7 @@ export interface FakeServer {
   close(): void;
 }
 
-/** @param start if given, the server uses a fake clock that starts at this time and advances only with `pass` */
+/** @param start if set, the server uses a fake clock that starts at this time and advances only with `pass` */
 export async function serveFake(dir: string, size: FakeSize, port = 0, start?: number): Promise<FakeServer> {
   const world = new World(size, start);
   const { cluster, objects, labs, experiments } = world;

@@ -6,7 +6,7 @@ import { siteEn } from "./site-en.ts";
 import { storyEn } from "./story-en.ts";
 import { whyEn } from "./why-en.ts";
 
-const many = (count: number, one: string, more: string) => `${count.toLocaleString("en")} ${count === 1 ? one : more}`;
+const plural = (count: number, one: string, more: string) => `${count.toLocaleString("en")} ${count === 1 ? one : more}`;
 const and = new Intl.ListFormat("en", { type: "conjunction" });
 
 export const en = {
@@ -25,7 +25,7 @@ export const en = {
 
   page: {
     find: "Find a node, pod or component",
-    found: (count: number) => many(count, "match", "matches"),
+    found: (count: number) => plural(count, "match", "matches"),
     language: "Language",
     theme: "Theme",
     speed: "Simulation speed",
@@ -53,7 +53,7 @@ export const en = {
     store: "No etcd member is reachable. Showing the last known state of the Raft log.",
   },
   now: {
-    leads: (machine: string) => `etcd leader: ${machine}.`,
+    leads: (node: string) => `etcd leader: ${node}.`,
     noLeader: "etcd has no leader.",
     electing: "etcd has no leader. Election in progress.",
     noWrites: "Writes are unavailable until a leader is elected.",
@@ -61,7 +61,7 @@ export const en = {
     starting: "The cluster is starting.",
     stopped: "The cluster is stopped.",
     killLeader: "Kill the etcd leader",
-    killLeaderHint: (machine: string) => `Kills the etcd process on ${machine}. Its data is kept, and it restarts automatically.`,
+    killLeaderHint: (node: string) => `Kills the etcd process on ${node}. Its data is kept, and it restarts automatically.`,
     was: (time: string) => `Cluster state at ${time}.`,
   },
   story: storyEn,
@@ -75,7 +75,7 @@ export const en = {
     "kube-proxy": "proxy",
     "kube-dns": "DNS",
   } as Record<string, string>,
-  on: (part: string, machine: string) => (part === "etcd" ? `etcd on ${machine}` : `The ${part} on ${machine}`),
+  on: (component: string, node: string) => (component === "etcd" ? `etcd on ${node}` : `The ${component} on ${node}`),
   states: {
     running: "running",
     paused: "paused",
@@ -100,14 +100,14 @@ export const en = {
     term: (term: number) => `term ${term}`,
     log: (last: number, committed: number) =>
       last > committed ? `Entry ${last} written, ${committed} committed` : `${committed} entries, all committed`,
-    behind: (entries: number) => `${many(entries, "entry", "entries")} behind`,
+    behind: (entries: number) => `${plural(entries, "entry", "entries")} behind`,
     leads: (what: string) => `${what} leader`,
     requests: (reads: number, writes: number) => `${reads} reads/s, ${writes} writes/s`,
-    pods: (count: number) => many(count, "pod", "pods"),
+    pods: (count: number) => plural(count, "pod", "pods"),
     waiting: "Unscheduled pods",
     kill: (what: string) => `Kill ${what}`,
     killShort: "kill",
-    fleet: (machines: number, pods: number) => `${many(machines, "worker", "workers")}, ${many(pods, "pod", "pods")}`,
+    fleet: (nodes: number, pods: number) => `${plural(nodes, "worker", "workers")}, ${plural(pods, "pod", "pods")}`,
     fleetHint: "Each cell is a node, and each dot is a pod. Use the arrow keys to move between nodes.",
     legend: { leader: "leader", written: "Raft log entry", committed: "committed: stored on a quorum of nodes" },
     link: (a: string, b: string) => `Link between ${a} and ${b}`,
@@ -149,7 +149,7 @@ export const en = {
     healAll: "Remove all faults",
     restore: "Restore",
     since: (time: string) => `for ${time}`,
-    hits: (count: number) => (count === 0 ? "not triggered yet" : `triggered ${many(count, "time", "times")}`),
+    hits: (count: number) => (count === 0 ? "not triggered yet" : `triggered ${plural(count, "time", "times")}`),
     gone: "This resource does not exist at the selected time.",
     facts: "Status",
     breakIt: "Inject a fault",
@@ -294,19 +294,19 @@ export const en = {
     "process-started": (what: string) => `${what} started`,
     "process-exited": (what: string) => `${what} exited`,
     "machine-changed": (what: string, state: string) => `${what}: ${state}`,
-    "role-changed": (machine: string, role: string, term: number) => `${machine} is ${role} in term ${term}`,
-    "leader-changed": (machine: string, what: string) => `${machine} is the ${what} leader`,
+    "role-changed": (node: string, role: string, term: number) => `${node} is ${role} in term ${term}`,
+    "leader-changed": (node: string, what: string) => `${node} is the ${what} leader`,
     request: (client: string, verb: string, what: string, code: number) => `${client}: ${verb} ${what} → ${code}`,
     "pod-created": (what: string) => `${what} created`,
     "image-pulled": (what: string) => `${what}: image pulled`,
-    "pod-scheduled": (what: string, machine: string) => `${what} scheduled to ${machine}`,
+    "pod-scheduled": (what: string, node: string) => `${what} scheduled to ${node}`,
     "container-started": (what: string, container: string) => `${what}: container ${container} started`,
     "container-exited": (what: string, container: string, code: number) => `${what}: container ${container} exited with code ${code}`,
     "pod-ready": (what: string) => `${what} is ready`,
     "pod-not-ready": (what: string) => `${what} is not ready`,
     "pod-deleted": (what: string) => `${what} deleted`,
     "endpoints-changed": (what: string, added: number, removed: number) =>
-      `${what}: ${[added && `${many(added, "endpoint", "endpoints")} added`, removed && `${many(removed, "endpoint", "endpoints")} removed`].filter(Boolean).join(", ")}`,
+      `${what}: ${[added && `${plural(added, "endpoint", "endpoints")} added`, removed && `${plural(removed, "endpoint", "endpoints")} removed`].filter(Boolean).join(", ")}`,
     probe: (what: string, ok: boolean) => (ok ? `${what}: succeeded` : `${what}: failed`),
     reported: (what: string, reason: string, message: string) => `${what}: ${reason}: ${message}`,
   },

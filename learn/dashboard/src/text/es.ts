@@ -5,7 +5,7 @@ import { siteEs } from "./site-es.ts";
 import { storyEs } from "./story-es.ts";
 import { whyEs } from "./why-es.ts";
 
-const many = (count: number, one: string, more: string) => `${count.toLocaleString("es")} ${count === 1 ? one : more}`;
+const plural = (count: number, one: string, more: string) => `${count.toLocaleString("es")} ${count === 1 ? one : more}`;
 const and = new Intl.ListFormat("es", { type: "conjunction" });
 const decimal = (value: number) => value.toFixed(1).replace(".", ",");
 
@@ -24,7 +24,7 @@ export const es: Texts = {
 
   page: {
     find: "Nodo, pod o componente",
-    found: (count) => many(count, "resultado", "resultados"),
+    found: (count) => plural(count, "resultado", "resultados"),
     language: "Idioma",
     theme: "Tema",
     speed: "Velocidad de la simulación",
@@ -51,7 +51,7 @@ export const es: Texts = {
     store: "Ningún miembro de etcd responde. Se muestra el último estado conocido del log de Raft.",
   },
   now: {
-    leads: (machine) => `Líder de etcd: ${machine}.`,
+    leads: (node) => `Líder de etcd: ${node}.`,
     noLeader: "etcd no tiene líder.",
     electing: "etcd no tiene líder. Elección en curso.",
     noWrites: "No se admiten escrituras hasta que se elija un líder.",
@@ -59,7 +59,7 @@ export const es: Texts = {
     starting: "El clúster está arrancando.",
     stopped: "El clúster está detenido.",
     killLeader: "Matar al líder de etcd",
-    killLeaderHint: (machine) => `Mata el proceso etcd en ${machine}. Sus datos se conservan y se reinicia automáticamente.`,
+    killLeaderHint: (node) => `Mata el proceso etcd en ${node}. Sus datos se conservan y se reinicia automáticamente.`,
     was: (time) => `Estado del clúster a las ${time}.`,
   },
   story: storyEs,
@@ -73,7 +73,8 @@ export const es: Texts = {
     "kube-proxy": "proxy",
     "kube-dns": "DNS",
   },
-  on: (part, machine) => (part === "etcd" ? `etcd en ${machine}` : `${part.charAt(0).toUpperCase()}${part.slice(1)} en ${machine}`),
+  on: (component, node) =>
+    component === "etcd" ? `etcd en ${node}` : `${component.charAt(0).toUpperCase()}${component.slice(1)} en ${node}`,
   states: {
     running: "en ejecución",
     paused: "en pausa",
@@ -98,14 +99,14 @@ export const es: Texts = {
     term: (term) => `mandato ${term}`,
     log: (last, committed) =>
       last > committed ? `Entrada ${last} escrita, ${committed} confirmada` : `${committed} entradas, todas confirmadas`,
-    behind: (entries) => `${many(entries, "entrada", "entradas")} de retraso`,
+    behind: (entries) => `${plural(entries, "entrada", "entradas")} de retraso`,
     leads: (what) => `líder de ${what}`,
     requests: (reads, writes) => `${reads} lecturas/s, ${writes} escrituras/s`,
-    pods: (count) => many(count, "pod", "pods"),
+    pods: (count) => plural(count, "pod", "pods"),
     waiting: "Pods sin nodo asignado",
     kill: (what) => `Matar ${what}`,
     killShort: "matar",
-    fleet: (machines, pods) => `${many(machines, "worker", "workers")}, ${many(pods, "pod", "pods")}`,
+    fleet: (nodes, pods) => `${plural(nodes, "worker", "workers")}, ${plural(pods, "pod", "pods")}`,
     fleetHint: "Cada celda es un nodo y cada punto es un pod. Usa las flechas para cambiar de nodo.",
     legend: { leader: "líder", written: "entrada del log de Raft", committed: "confirmada: guardada en un quórum de nodos" },
     link: (a, b) => `Enlace entre ${a} y ${b}`,
@@ -147,7 +148,7 @@ export const es: Texts = {
     healAll: "Eliminar todos los fallos",
     restore: "Restaurar",
     since: (time) => `desde hace ${time}`,
-    hits: (count) => (count === 0 ? "aún no se ha activado" : `se activó ${many(count, "vez", "veces")}`),
+    hits: (count) => (count === 0 ? "aún no se ha activado" : `se activó ${plural(count, "vez", "veces")}`),
     gone: "Este recurso no existe en el momento seleccionado.",
     facts: "Estado",
     breakIt: "Inyectar un fallo",
@@ -292,19 +293,19 @@ export const es: Texts = {
     "process-started": (what) => `Arrancó: ${what}`,
     "process-exited": (what) => `Terminó: ${what}`,
     "machine-changed": (what, state) => `${what}: ${state}`,
-    "role-changed": (machine, role, term) => `${machine} es ${role} en el mandato ${term}`,
-    "leader-changed": (machine, what) => `${machine} es el líder de ${what}`,
+    "role-changed": (node, role, term) => `${node} es ${role} en el mandato ${term}`,
+    "leader-changed": (node, what) => `${node} es el líder de ${what}`,
     request: (client, verb, what, code) => `${client}: ${verb} ${what} → ${code}`,
     "pod-created": (what) => `${what}: creado`,
     "image-pulled": (what) => `${what}: imagen descargada`,
-    "pod-scheduled": (what, machine) => `${what} asignado a ${machine}`,
+    "pod-scheduled": (what, node) => `${what} asignado a ${node}`,
     "container-started": (what, container) => `${what}: arrancó el contenedor ${container}`,
     "container-exited": (what, container, code) => `${what}: el contenedor ${container} terminó con el código ${code}`,
     "pod-ready": (what) => `${what} está listo`,
     "pod-not-ready": (what) => `${what} no está listo`,
     "pod-deleted": (what) => `${what}: borrado`,
     "endpoints-changed": (what, added, removed) =>
-      `${what}: ${[added && `${many(added, "endpoint", "endpoints")} más`, removed && `${many(removed, "endpoint", "endpoints")} menos`].filter(Boolean).join(", ")}`,
+      `${what}: ${[added && `${plural(added, "endpoint", "endpoints")} más`, removed && `${plural(removed, "endpoint", "endpoints")} menos`].filter(Boolean).join(", ")}`,
     probe: (what, ok) => (ok ? `${what}: funciona` : `${what}: falla`),
     reported: (what, reason, message) => `${what}: ${reason}: ${message}`,
   },

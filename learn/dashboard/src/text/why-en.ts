@@ -1,4 +1,4 @@
-/** The texts around explanations. The explanations themselves come from the server in both languages. */
+/** The strings of the explanation panel. The explanations themselves come from the server in both languages. */
 export const whyEn = {
   title: "Why?",
   cluster: "What is wrong?",

@@ -11,7 +11,7 @@ import { timeOf, type View, zoomed } from "./scale.ts";
 
 const FIRST_SPAN_MS = 60_000;
 /** Hit radius of a mark. */
-const REACH_PX = 7;
+const HIT_RADIUS_PX = 7;
 /** Pointer movement below this is a click, not a drag. */
 const CLICK_PX = 4;
 /** Redraw interval of the live timeline, and the same with prefers-reduced-motion. */
@@ -24,7 +24,7 @@ interface Size {
 }
 
 /** The visible time range. */
-interface Tape extends Size {
+interface Timeline extends Size {
   span_ms: number;
   now(): number;
   view(): View;
@@ -33,7 +33,7 @@ interface Tape extends Size {
   goTo(at: number): void;
 }
 
-function tapeOf(dashboard: Dashboard, span_ms: number, size: Size): Tape {
+function timelineOf(dashboard: Dashboard, span_ms: number, size: Size): Timeline {
   const now = () => dashboard.deps.now();
   const view = (): View => ({ at: dashboard.selectedTime.peek() ?? now(), span_ms, width_px: size.width_px });
   return {
@@ -55,7 +55,7 @@ export function Axis() {
   const canvas = useRef<HTMLCanvasElement>(null);
   const [span_ms, setSpan] = useState(FIRST_SPAN_MS);
   const size = useSize(canvas);
-  const tape = tapeOf(dashboard, span_ms, size);
+  const tape = timelineOf(dashboard, span_ms, size);
   const { view, goTo, now } = tape;
   const zoom = (factor: number) => setSpan(zoomed(span_ms, factor));
   useDrawing(canvas, tape, size);
@@ -92,7 +92,7 @@ function useSize(canvas: RefObject<HTMLCanvasElement | null>): Size {
 }
 
 /** Redraws the timeline on every change. @param size keeps its identity until the size changes */
-function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now, marks }: Tape, size: Size): void {
+function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now, marks }: Timeline, size: Size): void {
   const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
@@ -134,7 +134,7 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
 
 interface CanvasProps {
   canvas: RefObject<HTMLCanvasElement | null>;
-  tape: Tape;
+  tape: Timeline;
   zoom(factor: number): void;
 }
 
@@ -147,7 +147,7 @@ function Canvas({ canvas, tape, zoom }: CanvasProps) {
   const drag = useRef<{ x: number; at: number; moved: boolean } | undefined>(undefined);
   const markAt = (event: MouseEvent) => {
     const row = ROWS[Math.floor((event.offsetY - RULER_PX) / row_px)];
-    return row && markNear(marks(), row, timeOf(view(), event.offsetX), (REACH_PX * span_ms) / width_px);
+    return row && markNear(marks(), row, timeOf(view(), event.offsetX), (HIT_RADIUS_PX * span_ms) / width_px);
   };
   const move = (event: MouseEvent) => {
     const from = drag.current;

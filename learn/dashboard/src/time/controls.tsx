@@ -3,8 +3,8 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { clockTime } from "../text/clock-time.ts";
 import { rowOf } from "./marks.ts";
 
-const CLOSER = 0.5;
-/** The slider reaches back at least this long. */
+const ZOOM_FACTOR = 0.5;
+/** The minimum time range of the slider. */
 const SHORTEST_MS = 1000;
 const ROWS_TO_STEP = ["faults", "processes", "elections"];
 const isStep = (event: ClusterEvent) => ROWS_TO_STEP.includes(rowOf(event));
@@ -69,10 +69,10 @@ export function Controls({ goTo, zoom, shown }: ControlsProps) {
       >
         ›
       </button>
-      <button type="button" class="zoom" title={axis.farther} aria-label={axis.farther} onClick={() => zoom(1 / CLOSER)}>
+      <button type="button" class="zoom" title={axis.farther} aria-label={axis.farther} onClick={() => zoom(1 / ZOOM_FACTOR)}>
         −
       </button>
-      <button type="button" class="zoom" title={axis.closer} aria-label={axis.closer} onClick={() => zoom(CLOSER)}>
+      <button type="button" class="zoom" title={axis.closer} aria-label={axis.closer} onClick={() => zoom(ZOOM_FACTOR)}>
         +
       </button>
       {compared === undefined ? (

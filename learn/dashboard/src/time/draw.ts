@@ -5,7 +5,7 @@ import { type Mark, ROWS, rowOfStep } from "./marks.ts";
 import { headOf, ticksOf, type View, xOf } from "./scale.ts";
 
 export const RULER_PX = 20;
-const WORD_PX = 6;
+const CHAR_WIDTH_PX = 6;
 const BAR_PX = 3;
 
 export interface AxisScene {
@@ -40,10 +40,10 @@ export function drawAxis(canvas: HTMLCanvasElement, scene: AxisScene): void {
   const colors = Object.fromEntries(names.map((name) => [name, color(name)])) as Colors;
 
   drawGrid(context, scene, colors, height);
-  const words = new Map<string, number>();
+  const labelEnds = new Map<string, number>();
   for (const tone of ["plain", "strong", "bad", "lead"] as const) {
     context.fillStyle = { plain: colors.soft, strong: colors.ink, bad: colors.fault, lead: colors.flag }[tone];
-    for (const mark of marks) if (mark.tone === tone) drawMark(context, mark, scene, colors, words);
+    for (const mark of marks) if (mark.tone === tone) drawMark(context, mark, scene, colors, labelEnds);
   }
   if (scene.trace) drawTrace(context, scene.trace, scene, colors);
   const line = (x: number, fill: string, width: number) => {
@@ -67,13 +67,13 @@ function drawGrid(context: CanvasRenderingContext2D, { view, row_px, texts }: Ax
   }
 }
 
-function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScene, colors: Colors, words: Map<string, number>): void {
+function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScene, colors: Colors, labelEnds: Map<string, number>): void {
   const { view, row_px } = scene;
   const x = xOf(view, mark.at);
   const end = mark.until === undefined ? x + 2 : Math.max(x + 2, xOf(view, Math.min(mark.until, scene.now)));
   if (end < 0 || x > view.width_px) return;
   const bottom = RULER_PX + (ROWS.indexOf(mark.row) + 1) * row_px - 1;
-  // Bars are thin, so that there is room for words above them.
+  // Bars are thin, to leave space for labels above them.
   const height = mark.until === undefined ? Math.max(2, (row_px - 3) * mark.height) : BAR_PX;
   context.fillRect(Math.max(x, -1), bottom - height, Math.min(end, view.width_px + 1) - Math.max(x, -1), height);
   if (mark.event === scene.picked) {
@@ -82,12 +82,12 @@ function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScen
     context.strokeRect(x - 3, bottom - height - 2, end - x + 6, height + 4);
   }
   const start = Math.max(x, 0) + 4;
-  if (!mark.label || row_px < 14 || start < (words.get(mark.row) ?? 0)) return;
+  if (!mark.label || row_px < 14 || start < (labelEnds.get(mark.row) ?? 0)) return;
   const fill = context.fillStyle;
   context.fillStyle = colors.ink;
   context.fillText(mark.label, start, bottom - row_px / 2);
   context.fillStyle = fill;
-  words.set(mark.row, start + mark.label.length * WORD_PX + 6);
+  labelEnds.set(mark.row, start + mark.label.length * CHAR_WIDTH_PX + 6);
 }
 
 /** Connects the steps of a trace across rows. */
@@ -111,7 +111,7 @@ function drawTrace(context: CanvasRenderingContext2D, { steps }: Trace, { view, 
     const label = previous ? `+${texts.duration(at - previous.at)}` : "";
     if (label && x > free) {
       context.fillText(label, x + 6, y);
-      free = x + label.length * WORD_PX + 10;
+      free = x + label.length * CHAR_WIDTH_PX + 10;
     }
   });
 }

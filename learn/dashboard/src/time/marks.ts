@@ -9,7 +9,7 @@ export interface Mark {
   /** Marks with an end are bars. Infinity: still ongoing. */
   until?: number;
   tone: "plain" | "strong" | "lead" | "bad";
-  /** A word next to the mark, if there is room. */
+  /** A label next to the mark, drawn if it fits. */
   label?: string;
   /** How much of the row's height it fills, 0 to 1. */
   height: number;
@@ -23,7 +23,7 @@ export function marksOf(events: readonly ClusterEvent[]): Mark[] {
   const marks: Mark[] = [];
   /** Open bars, by fault or probe. */
   const open = new Map<string, Mark>();
-  const end = (name: string, at: number) => {
+  const closeBar = (name: string, at: number) => {
     const mark = open.get(name);
     if (mark) mark.until = at;
     open.delete(name);
@@ -35,8 +35,8 @@ export function marksOf(events: readonly ClusterEvent[]): Mark[] {
     else if (event.type === "probe" && !event.ok) {
       if (open.has(event.probe)) continue;
       open.set(event.probe, Object.assign(mark, { until: Number.POSITIVE_INFINITY }));
-    } else if (event.type === "fault-ended" && end(event.fault, event.at)) continue;
-    else if (event.type === "probe" && end(event.probe, event.at)) continue;
+    } else if (event.type === "fault-ended" && closeBar(event.fault, event.at)) continue;
+    else if (event.type === "probe" && closeBar(event.probe, event.at)) continue;
     marks.push(mark);
   }
   return marks;
@@ -77,10 +77,10 @@ export const rowOfStep = ({ what }: TraceStep): EventRow =>
   what === "received" || what === "written" ? "requests" : what === "endpoint" ? "endpoints" : "pods";
 
 /** The mark nearest to a timestamp in a row, if one is near enough. Labeled and bad marks are preferred, as they are drawn over others. */
-export function markNear(marks: readonly Mark[], row: EventRow, at: number, reach_ms: number): Mark | undefined {
+export function markNear(marks: readonly Mark[], row: EventRow, at: number, tolerance_ms: number): Mark | undefined {
   const distance = (mark: Mark) => {
     const outside = Math.max(mark.at - at, at - (mark.until ?? mark.at), 0);
-    return outside > reach_ms ? Number.POSITIVE_INFINITY : outside + (mark.tone === "plain" ? reach_ms / 4 : 0);
+    return outside > tolerance_ms ? Number.POSITIVE_INFINITY : outside + (mark.tone === "plain" ? tolerance_ms / 4 : 0);
   };
   let best: Mark | undefined;
   for (const mark of marks) {

@@ -6,11 +6,11 @@ import type { Rule } from "../rule.ts";
 export const componentState: Rule<ComponentState> = {
   about: [ComponentStates],
   reads: [],
-  explain(part) {
-    const { component, machine, state } = part.status;
+  explain(object) {
+    const { component, machine, state } = object.status;
     if (state === "running") return [];
     const target = component ? `${component}@${machine}` : machine;
-    const evidence = [fieldOf(part, "state", state)];
+    const evidence = [fieldOf(object, "state", state)];
     if (!component && state !== "paused") {
       const text = {
         en: "This node is powered off, so nothing on it is running.",

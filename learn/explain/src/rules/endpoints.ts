@@ -19,9 +19,9 @@ export const endpoints: Rule<Service> = {
     }
     const pods = snapshot.all(Pods, service.metadata.namespace);
     if (!selector || Object.keys(selector).length === 0 || !pods) return address(service);
-    const chosen = pods.filter((pod) => isPodActive(pod) && matchesLabels(selector, pod.metadata.labels));
-    if (chosen.length === 0) return [noMatchingPods(service, selector, pods, snapshot), ...address(service)];
-    const ready = chosen.filter(isPodReady);
+    const selected = pods.filter((pod) => isPodActive(pod) && matchesLabels(selector, pod.metadata.labels));
+    if (selected.length === 0) return [noMatchingPods(service, selector, pods, snapshot), ...address(service)];
+    const ready = selected.filter(isPodReady);
     const readyNames = ready.flatMap(({ metadata }) => metadata.name ?? []);
     const evidence = [fieldOf(service, "spec.selector", selector)];
     const finding: Finding =
@@ -29,21 +29,21 @@ export const endpoints: Rule<Service> = {
         ? {
             weight: "problem",
             text: {
-              en: `It has no ready endpoints: none of the ${chosen.length} pods that it selects is ready.`,
-              es: `No tiene endpoints listos: ninguno de los ${chosen.length} pods que selecciona está listo.`,
+              en: `It has no ready endpoints: none of the ${selected.length} pods that it selects is ready.`,
+              es: `No tiene endpoints listos: ninguno de los ${selected.length} pods que selecciona está listo.`,
             },
             evidence,
-            because: chosen,
+            because: selected,
           }
         : {
             weight: "fact",
             text: {
-              en: `Its requests go to ${ready.length} of ${chosen.length} selected pods: ${names(readyNames)}.`,
-              es: `Sus peticiones van a ${ready.length} de ${chosen.length} pods seleccionados: ${names(readyNames)}.`,
+              en: `Its requests go to ${ready.length} of ${selected.length} selected pods: ${names(readyNames)}.`,
+              es: `Sus peticiones van a ${ready.length} de ${selected.length} pods seleccionados: ${names(readyNames)}.`,
             },
             evidence,
           };
-    return [finding, ...portFindings(service, chosen, snapshot), ...address(service)];
+    return [finding, ...portFindings(service, selected, snapshot), ...address(service)];
   },
 };
 
@@ -58,10 +58,10 @@ function noMatchingPods(service: Service, selector: Record<string, string>, pods
     return { weight: "fact", text, evidence: [...evidence, fieldOf(scaledToZero, "spec.replicas", 0)] };
   }
   // Listing the pods' values for the selector's keys makes a typo obvious.
-  const there = Object.keys(selector).flatMap((key) =>
+  const existingLabels = Object.keys(selector).flatMap((key) =>
     pods.flatMap(({ metadata }) => (metadata.labels?.[key] === undefined ? [] : [`${key}=${metadata.labels[key]}`])),
   );
-  const known = [...new Set(there)].sort();
+  const known = [...new Set(existingLabels)].sort();
   return {
     weight: "problem",
     text: {

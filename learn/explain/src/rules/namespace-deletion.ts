@@ -45,12 +45,12 @@ export const namespaceDeletion: Rule<Namespace> = {
         },
       ];
     }
-    const silent = (snapshot.all(APIServices) ?? []).filter(({ status }) => !isConditionTrue(status?.conditions, "Available"));
+    const unavailable = (snapshot.all(APIServices) ?? []).filter(({ status }) => !isConditionTrue(status?.conditions, "Available"));
     return found.map(([type, text]) => ({
       weight: type.endsWith("Remaining") ? "waiting" : "problem",
       text,
       evidence: conditionOf(namespace, type),
-      ...(type === "NamespaceDeletionDiscoveryFailure" && { because: silent as KubeObject[] }),
+      ...(type === "NamespaceDeletionDiscoveryFailure" && { because: unavailable as KubeObject[] }),
     }));
   },
 };

@@ -17,13 +17,13 @@ export const nodeHealth: Rule<Node> = {
   explain(node, snapshot) {
     const findings: Finding[] = [];
     const ready = findCondition(node.status?.conditions, "Ready");
-    const machine = snapshot.one(ComponentStates, node.metadata.name);
-    if (ready?.status === "Unknown" && machine && machine.status.state !== "running") {
+    const nodeState = snapshot.one(ComponentStates, node.metadata.name);
+    if (ready?.status === "Unknown" && nodeState && nodeState.status.state !== "running") {
       findings.push({
         weight: "problem",
         text: { en: "Its kubelet has stopped reporting.", es: "Su kubelet ha dejado de informar." },
         evidence: conditionOf(node, "Ready"),
-        because: [machine],
+        because: [nodeState],
       });
     } else if (ready?.status === "Unknown") {
       findings.push({

@@ -10,13 +10,13 @@ export const placement: Rule<Pod> = {
   explain(pod, snapshot) {
     const nodeName = pod.spec?.nodeName;
     if (!nodeName) return [];
-    const place = fieldOf(pod, "spec.nodeName", nodeName);
+    const nodeNameField = fieldOf(pod, "spec.nodeName", nodeName);
     if (isMirrorPod(pod)) {
       const text = {
         en: `It is a static pod: the kubelet of ${nodeName} runs it from a manifest file on that node, without the scheduler.`,
         es: `Es un pod estático: el kubelet de ${nodeName} lo ejecuta a partir de un manifiesto de ese nodo, sin pasar por el planificador (scheduler).`,
       };
-      return [{ weight: "fact", text, evidence: [place] }];
+      return [{ weight: "fact", text, evidence: [nodeNameField] }];
     }
     const scheduled = snapshot.events(pod).find(({ reason }) => reason === "Scheduled");
     const chosen: Finding = {
@@ -24,16 +24,16 @@ export const placement: Rule<Pod> = {
       text: scheduled
         ? { en: `The scheduler assigned it to ${nodeName}.`, es: `El planificador (scheduler) lo ha asignado a ${nodeName}.` }
         : { en: `It is on ${nodeName}.`, es: `Está en ${nodeName}.` },
-      evidence: [scheduled ? eventOf(scheduled) : place],
+      evidence: [scheduled ? eventOf(scheduled) : nodeNameField],
     };
     const others: readonly Node[] = (snapshot.all(Nodes) ?? []).filter(({ metadata }) => metadata.name !== nodeName);
     const obstacles = others.map((node) => obstacleOf(pod, node, snapshot));
-    const open = others.filter((_, i) => !obstacles[i]).flatMap(({ metadata }) => metadata.name ?? []);
+    const feasible = others.filter((_, i) => !obstacles[i]).flatMap(({ metadata }) => metadata.name ?? []);
     const rest: Finding = {
       weight: "fact",
       text: {
-        en: `Nothing seen here keeps it from ${names(open)}. Among the feasible nodes, the scheduler picks the one with the highest score. Scores are not recorded.`,
-        es: `Nada de lo que se ve aquí le impide estar en ${names(open)}. Entre los nodos viables, el planificador elige el de mayor puntuación. Las puntuaciones no se guardan.`,
+        en: `Nothing seen here keeps it from ${names(feasible)}. Among the feasible nodes, the scheduler picks the one with the highest score. Scores are not recorded.`,
+        es: `Nada de lo que se ve aquí le impide estar en ${names(feasible)}. Entre los nodos viables, el planificador elige el de mayor puntuación. Las puntuaciones no se guardan.`,
       },
       evidence: [],
     };
@@ -43,7 +43,7 @@ export const placement: Rule<Pod> = {
         obstacles.filter((obstacle) => obstacle !== undefined),
         "fact",
       ),
-      ...(scheduled && open.length > 0 ? [rest] : []),
+      ...(scheduled && feasible.length > 0 ? [rest] : []),
     ];
   },
 };

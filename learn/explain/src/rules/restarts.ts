@@ -20,17 +20,17 @@ export const restarts: Rule<Pod> = {
 
 function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot): Finding[] {
   const { name, restartCount = 0, state, lastState } = status;
-  const ended = state?.terminated ?? lastState?.terminated;
-  const waits = state?.waiting?.reason === "CrashLoopBackOff";
-  if (!ended || (restartCount === 0 && !waits)) return [];
+  const terminated = state?.terminated ?? lastState?.terminated;
+  const isInBackoff = state?.waiting?.reason === "CrashLoopBackOff";
+  if (!terminated || (restartCount === 0 && !isInBackoff)) return [];
   const path = `status.containerStatuses[${name}]`;
   const killed = snapshot
     .events(pod)
     .find(({ reason, message = "" }) => reason === "Killing" && /(liveness|startup) probe/.test(message) && message.includes(name));
-  const ago_ms = snapshot.now_ms - Date.parse(ended.finishedAt ?? "");
+  const ago_ms = snapshot.now_ms - Date.parse(terminated.finishedAt ?? "");
   const hasRecovered = restartCount <= 2 && snapshot.now_ms - Date.parse(state?.running?.startedAt ?? "") > RECOVERED_AFTER_MS;
-  const cause = causeOf(pod, name, ended, killed !== undefined);
-  const again = waits
+  const cause = causeOf(pod, name, terminated, killed !== undefined);
+  const backoffNote = isInBackoff
     ? {
         en: " The kubelet restarts it with an exponential backoff.",
         es: " El kubelet lo reinicia con una espera exponencial (backoff).",
@@ -41,18 +41,18 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
     : { en: `, last ${humanDuration(ago_ms)} ago`, es: `, la última hace ${humanDuration(ago_ms)}` };
   return [
     {
-      weight: waits || (ago_ms < RECENT_MS && !hasRecovered) ? "problem" : "fact",
+      weight: isInBackoff || (ago_ms < RECENT_MS && !hasRecovered) ? "problem" : "fact",
       text: {
-        en: `Container "${name}" was restarted ${restartCount} times${when.en}. ${cause.en}${again.en}`.replace(" 1 times", " once"),
-        es: `El contenedor "${name}" se ha reiniciado ${restartCount} veces${when.es}. ${cause.es}${again.es}`.replace(
+        en: `Container "${name}" was restarted ${restartCount} times${when.en}. ${cause.en}${backoffNote.en}`.replace(" 1 times", " once"),
+        es: `El contenedor "${name}" se ha reiniciado ${restartCount} veces${when.es}. ${cause.es}${backoffNote.es}`.replace(
           " 1 veces",
           " una vez",
         ),
       },
       evidence: [
-        fieldOf(pod, `${path}.lastState.terminated`, `${ended.reason}, exit code ${ended.exitCode}`),
+        fieldOf(pod, `${path}.lastState.terminated`, `${terminated.reason}, exit code ${terminated.exitCode}`),
         ...(killed ? [eventOf(killed)] : []),
-        ...(waits ? [fieldOf(pod, `${path}.state.waiting`, state.waiting?.message ?? "CrashLoopBackOff")] : []),
+        ...(isInBackoff ? [fieldOf(pod, `${path}.state.waiting`, state.waiting?.message ?? "CrashLoopBackOff")] : []),
       ],
       next: `kubectl logs ${pod.metadata.name} -n ${pod.metadata.namespace} -c ${name} --previous`,
     },

@@ -12,7 +12,7 @@ export const scheduling: Rule<Pod> = {
   explain(pod, snapshot) {
     if (pod.spec?.nodeName || isPodTerminal(pod) || isPodTerminating(pod)) return [];
     const condition = findCondition(pod.status?.conditions, "PodScheduled");
-    if (!condition) return unseen(pod, snapshot);
+    if (!condition) return notYetProcessed(pod, snapshot);
     if (condition.reason === "SchedulingGated") {
       const gates = pod.spec?.schedulingGates?.map(({ name }) => name).join(", ");
       return [
@@ -42,7 +42,7 @@ export const scheduling: Rule<Pod> = {
 };
 
 /** Explains a pod that has no PodScheduled condition. */
-function unseen(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
+function notYetProcessed(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
   const name = pod.spec?.schedulerName ?? "default-scheduler";
   const schedulers = (snapshot.all(ComponentStates) ?? []).filter(({ status }) => status.component === "kube-scheduler");
   const idle = schedulers.length > 0 && schedulers.every(({ status }) => status.state !== "running");

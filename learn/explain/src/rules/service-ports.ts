@@ -19,7 +19,7 @@ export function portFindings(service: Service, pods: readonly Pod[], snapshot: C
       return [{ weight: "problem", text, evidence: [fieldOf(service, `spec.ports[${port.port}].targetPort`, target)] }];
     }
     if ((port.protocol ?? "TCP") !== "TCP") return [];
-    return silence(service, port, at, listenersAt(pods, target, snapshot));
+    return notListeningFindings(service, port, at, listenersAt(pods, target, snapshot));
   });
 }
 
@@ -53,15 +53,15 @@ function listenersAt(pods: readonly Pod[], target: string | number, snapshot: Cl
     });
 }
 
-function silence(service: Service, { port }: ServicePort, at: number, known: readonly Listener[]): Finding[] {
+function notListeningFindings(service: Service, { port }: ServicePort, at: number, known: readonly Listener[]): Finding[] {
   const bad = known.filter(({ state }) => state !== "listens");
   const [first] = bad;
   if (!first) return [];
   const open = [...new Set(bad.flatMap((one) => one.open))].sort((a, b) => a - b);
   const all = bad.length === known.length;
   const pods = names(bad.map(({ pod }) => pod));
-  const inside = first.state === "only inside";
-  const where = inside ? ONLY_INSIDE : open.length > 0 ? listens(open) : SILENT;
+  const isLoopbackOnly = first.state === "only inside";
+  const where = isLoopbackOnly ? LOOPBACK_ONLY : open.length > 0 ? listens(open) : NOT_LISTENING;
   const text = {
     en: `Port ${port} targets port ${first.port} of ${all ? "its pods" : pods}, which does not accept connections. ${where.en}`,
     es: `El puerto ${port} apunta al puerto ${first.port} de ${all ? "sus pods" : pods}, que no acepta conexiones. ${where.es}`,
@@ -73,16 +73,18 @@ function silence(service: Service, { port }: ServicePort, at: number, known: rea
       weight: "problem",
       text,
       evidence: [fieldOf(service, `spec.ports[${port}].targetPort`, service.spec.ports?.[at]?.targetPort ?? port)],
-      ...(all && !inside && open.length === 1 && { next: `kubectl -n ${namespace} patch service ${name} --type=json -p '${patch}'` }),
+      ...(all &&
+        !isLoopbackOnly &&
+        open.length === 1 && { next: `kubectl -n ${namespace} patch service ${name} --type=json -p '${patch}'` }),
     },
   ];
 }
 
-const ONLY_INSIDE: Text = {
+const LOOPBACK_ONLY: Text = {
   en: "The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
   es: "El proceso solo escucha en 127.0.0.1, que no es accesible desde fuera del pod. Haz que escuche en todas las direcciones (0.0.0.0).",
 };
-const SILENT: Text = { en: "No process there listens on any port.", es: "Ningún proceso escucha allí en ningún puerto." };
+const NOT_LISTENING: Text = { en: "No process there listens on any port.", es: "Ningún proceso escucha allí en ningún puerto." };
 const listens = (ports: readonly number[]): Text => ({
   en: `The process there listens on ${names(ports.map(String))}.`,
   es: `El proceso escucha allí en ${names(ports.map(String))}.`,

@@ -33,9 +33,9 @@ export const workload: Rule<Workload> = {
   explain(object, snapshot) {
     const { spec, status } = object;
     const daemons = object.kind === "DaemonSet";
-    const wanted = daemons ? (status?.desiredNumberScheduled ?? 0) : (spec?.replicas ?? 1);
+    const desired = daemons ? (status?.desiredNumberScheduled ?? 0) : (spec?.replicas ?? 1);
     const ready = (daemons ? status?.numberReady : status?.readyReplicas) ?? 0;
-    const updated = status?.updatedReplicas ?? wanted;
+    const updated = status?.updatedReplicas ?? desired;
     const findings: Finding[] = [];
     if (spec?.paused) {
       const text = {
@@ -46,13 +46,13 @@ export const workload: Rule<Workload> = {
       findings.push({ weight: "waiting", text, evidence: [fieldOf(object, "spec.paused", true)], next });
     }
     const evidence = [fieldOf(object, daemons ? "status.numberReady" : "status.readyReplicas", ready)];
-    if (ready < wanted) {
-      const text = { en: `${ready} of ${wanted} pods are ready.`, es: `Hay ${ready} de ${wanted} pods listos.` };
+    if (ready < desired) {
+      const text = { en: `${ready} of ${desired} pods are ready.`, es: `Hay ${ready} de ${desired} pods listos.` };
       findings.push({ weight: stuck(object) ? "problem" : "waiting", text, evidence, because: causes(object, snapshot) });
-    } else if (object.kind === "Deployment" && updated < wanted) {
+    } else if (object.kind === "Deployment" && updated < desired) {
       const text = {
-        en: `Its rollout isn't finished: ${updated} of ${wanted} pods have been replaced. The old pods keep running.`,
-        es: `Su despliegue no ha terminado: se han sustituido ${updated} de ${wanted} pods. Los pods anteriores siguen funcionando.`,
+        en: `Its rollout isn't finished: ${updated} of ${desired} pods have been replaced. The old pods keep running.`,
+        es: `Su despliegue no ha terminado: se han sustituido ${updated} de ${desired} pods. Los pods anteriores siguen funcionando.`,
       };
       findings.push({
         weight: "waiting",
@@ -60,11 +60,11 @@ export const workload: Rule<Workload> = {
         evidence: [fieldOf(object, "status.updatedReplicas", updated)],
         because: causes(object, snapshot),
       });
-    } else if (wanted > 0) {
+    } else if (desired > 0) {
       const text = { en: `All of its pods are ready (${ready}).`, es: `Todos sus pods están listos (${ready}).` };
       findings.push({ weight: "fact", text, evidence });
     }
-    return [...findings, ...creationFailures(object, ready < wanted, snapshot)];
+    return [...findings, ...creationFailures(object, ready < desired, snapshot)];
   },
 };
 

@@ -22,13 +22,13 @@ export const writers: Rule<KubeObject> = {
     const last = all[0];
     if (!last) return [];
     const age = humanDuration(snapshot.now_ms - last.at_ms);
-    const part = last.subresource ? { en: `its ${last.subresource}`, es: `en su ${last.subresource}` } : { en: "it", es: "en él" };
+    const target = last.subresource ? { en: `its ${last.subresource}`, es: `en su ${last.subresource}` } : { en: "it", es: "en él" };
     return [
       {
         weight: "fact",
         text: {
-          en: `"${last.name}" last updated ${part.en} ${age} ago.`,
-          es: `"${last.name}" fue el último en escribir ${part.es}, hace ${age}.`,
+          en: `"${last.name}" last updated ${target.en} ${age} ago.`,
+          es: `"${last.name}" fue el último en escribir ${target.es}, hace ${age}.`,
         },
         evidence: all.map(({ name, fields, at_ms }) => ({
           kind: "manager",

@@ -9,9 +9,9 @@ import type { Command } from "./command.ts";
  * JSON lines. Exits at EOF.
  */
 export const follow: Command = async ({ labEnv, screen, input, signal }) => {
-  const notify = (news: ClassroomUpdate) => screen.raw(`${JSON.stringify(news)}\n`);
+  const notify = (update: ClassroomUpdate) => screen.raw(`${JSON.stringify(update)}\n`);
   const server = new LabServer(labEnv, notify);
-  const over = new AbortController();
+  const stdinClosed = new AbortController();
   const lines = createInterface({ input });
   lines.on("line", (line) => {
     try {
@@ -20,9 +20,9 @@ export const follow: Command = async ({ labEnv, screen, input, signal }) => {
       notify({ problem: LabError.messageOf(error, labEnv.language) });
     }
   });
-  lines.once("close", () => over.abort());
+  lines.once("close", () => stdinClosed.abort());
   try {
-    await server.run(AbortSignal.any([signal, over.signal]));
+    await server.run(AbortSignal.any([signal, stdinClosed.signal]));
     return 0;
   } catch (error) {
     notify({ problem: LabError.messageOf(error, labEnv.language) });

@@ -18,8 +18,8 @@ const COMMAND_LIMIT_MS = 20_000;
 
 function open(labEnv: HostLabEnvironment): { found: FoundLab; journal: Journal } {
   const { dir, journal, preparing } = currentOf(labEnv);
-  if (labEnv.isAlive(preparing)) throw new LabError((words) => words.stillPreparing);
-  if (preparing) throw new LabError((words) => words.notPrepared);
+  if (labEnv.isAlive(preparing)) throw new LabError((messages) => messages.stillPreparing);
+  if (preparing) throw new LabError((messages) => messages.notPrepared);
   return { found: labEnv.load(dir), journal: journalAt(labEnv, journal) };
 }
 
@@ -82,7 +82,12 @@ async function checkOnce(labEnv: HostLabEnvironment, { lab }: FoundLab, journal:
 }
 
 /** Observes the cluster briefly, until the correct answers to these questions are known. Resolves to the run's state. */
-async function findTruth(labEnv: HostLabEnvironment, { lab }: FoundLab, journal: Journal, questions: readonly Question[]): Promise<Run> {
+async function waitForCorrectAnswers(
+  labEnv: HostLabEnvironment,
+  { lab }: FoundLab,
+  journal: Journal,
+  questions: readonly Question[],
+): Promise<Run> {
   const isKnown = (run: Run) => questions.every((question) => truthOf(question, run) !== undefined);
   // Another watcher may have completed the step already, so the journal is always read.
   const tracker = new ProgressTracker(labEnv, lab, journal, false);
@@ -105,29 +110,29 @@ export const answer: Command = async ({ labEnv, screen }) => {
   const { found, journal } = open(labEnv);
   const run = replay(found.lab, journal.read());
   const { predict = [], ask = [] } = found.lab.spec.steps[run.step] ?? {};
-  const given: { question: Question; value: string }[] = [];
+  const submitted: { question: Question; value: string }[] = [];
   for (const argument of labEnv.config.args) {
     const [, name = argument, value = ""] = /^(\w+)=(.*)$/s.exec(argument) ?? [];
     const question = [...predict, ...ask].find((each) => each.name === name);
     if (!question || value.trim() === "")
       throw new LabError(screen.words.noQuestion(name, [...predict, ...ask].map((each) => `${each.name}=…`).join(" ")));
     journal.append([{ at_ms: labEnv.deps.clock.now(), type: "answered", question: name, value }]);
-    if (ask.includes(question)) given.push({ question, value });
+    if (ask.includes(question)) submitted.push({ question, value });
   }
-  if (given.length === 0) {
+  if (submitted.length === 0) {
     screen.printMarkdown(screen.words.predicted);
     return 0;
   }
-  const later = await findTruth(
+  const later = await waitForCorrectAnswers(
     labEnv,
     found,
     journal,
-    given.map(({ question }) => question),
+    submitted.map(({ question }) => question),
   );
-  const truths = given.map(({ question, value }) => ({ question, value, truth: truthOf(question, later) }));
+  const truths = submitted.map(({ question, value }) => ({ question, value, truth: truthOf(question, later) }));
   const wrong = truths.filter(({ question, value, truth }) => truth !== undefined && !judge(value, truth, question.within));
-  const isJudged = truths.every(({ truth }) => truth !== undefined);
-  screen.printMarkdown(wrong.length > 0 ? screen.words.wrong : isJudged ? screen.words.right : screen.words.unjudged);
+  const isGraded = truths.every(({ truth }) => truth !== undefined);
+  screen.printMarkdown(wrong.length > 0 ? screen.words.wrong : isGraded ? screen.words.right : screen.words.unjudged);
   return wrong.length > 0 ? 1 : 0;
 };
 

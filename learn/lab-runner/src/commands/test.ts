@@ -8,7 +8,7 @@ import type { Command } from "./command.ts";
 /** For authors: runs the solutions of labs and reports failures. */
 export const test: Command = async ({ labEnv, screen, signal }) => {
   const { args, labs, language, limit_ms } = labEnv.config;
-  const dirs = args.length > 0 ? args.map((word) => findLab(labs, word)) : labDirs(labs);
+  const dirs = args.length > 0 ? args.map((query) => findLab(labs, query)) : labDirs(labs);
   const { clock } = labEnv.deps;
   const archive = fileArchive(join(labEnv.dir, "tests"));
   let failed = 0;

@@ -13,7 +13,7 @@ import { Channel } from "@flotilla/rpc";
 import { parse, stringify } from "yaml";
 import type { LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
-import { type Control, controlOver } from "../lab/control.ts";
+import { type Control, createControlClient } from "../lab/control.ts";
 import type { ActiveLab, LabEnvironment, LabEnvironmentDeps } from "../lab/environment.ts";
 import type { Scripts } from "../lab/scripts.ts";
 import type { Archive } from "../record/archive.ts";
@@ -61,7 +61,7 @@ export class HostLabEnvironment implements LabEnvironment {
     return this.config.cluster;
   }
 
-  /** The learner's name: from the command line, else the last one given, else the OS user name. */
+  /** The learner's name: from the command line, else the last saved one, else the OS user name. */
   get student(): string {
     const { student } = this.config;
     const file = join(this.home, "student");
@@ -77,7 +77,7 @@ export class HostLabEnvironment implements LabEnvironment {
 
   get control(): Control {
     const { clock } = this.deps;
-    this.openControl ??= controlOver(new Channel(`unix://${join(this.config.stateDir, "run/control.sock")}`, { clock }));
+    this.openControl ??= createControlClient(new Channel(`unix://${join(this.config.stateDir, "run/control.sock")}`, { clock }));
     return this.openControl;
   }
 
@@ -125,9 +125,9 @@ export class HostLabEnvironment implements LabEnvironment {
     for (const { context } of admin.contexts) context.namespace = namespace;
     mkdirSync(this.dir, { recursive: true });
     writeFileSync(file, stringify(admin), { mode: 0o600 });
-    const own = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
+    const variables = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
     return hostScripts({
-      env: { ...env, ...own, namespace, KUBECONFIG: file, FLOTILLA_HOME: home },
+      env: { ...env, ...variables, namespace, KUBECONFIG: file, FLOTILLA_HOME: home },
       flotilla,
       cluster,
       cwd: this.dir,

@@ -7,7 +7,7 @@ export const httpGet = (url: string): Promise<string> =>
   new Promise((resolve, reject) => {
     const sent = request(url, { agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
       let text = "";
-      response.setEncoding("utf8").on("data", (part) => (text += part));
+      response.setEncoding("utf8").on("data", (chunk) => (text += chunk));
       response.on("error", reject);
       response.on("end", () => (response.statusCode === 200 ? resolve(text.trim()) : reject(new Error(`HTTP ${response.statusCode}`))));
     });

@@ -30,24 +30,24 @@ export interface ImageDeps {
 
 /** Builds the images that a lab needs, unless they exist. None is pulled from a registry. */
 export async function makeImages(names: LabSpec["images"], deps: ImageDeps): Promise<void> {
-  if (names.includes("store")) await makeEtcd(deps);
+  if (names.includes("store")) await buildEtcdImage(deps);
   if (names.every((name) => name === "store")) return;
   const { config } = await deps.control.status();
   const runtime = config?.runtime ?? "";
-  const wanted = [
+  const required = [
     ...(names.includes("web") ? VERSIONS.map((version) => `lab/web:${version}`) : []),
-    ...(names.includes("dockercoins") ? DOCKERCOINS.map((part) => `dockercoins/${part}:v0.1`) : []),
+    ...(names.includes("dockercoins") ? DOCKERCOINS.map((service) => `dockercoins/${service}:v0.1`) : []),
   ];
-  const there = runtime === "docker" ? await dockerImages(deps.env) : (await deps.control.images()).map(({ name }) => name);
-  const missing = wanted.filter((name) => !there.some((known) => known === name || known === `docker.io/${name}`));
-  if (missing.some((name) => name.startsWith("lab/"))) await makeWeb(runtime, deps);
-  if (missing.some((name) => name.startsWith("dockercoins/"))) await makeDockercoins(runtime, deps);
+  const existing = runtime === "docker" ? await dockerImages(deps.env) : (await deps.control.images()).map(({ name }) => name);
+  const missing = required.filter((name) => !existing.some((known) => known === name || known === `docker.io/${name}`));
+  if (missing.some((name) => name.startsWith("lab/"))) await buildWebImage(runtime, deps);
+  if (missing.some((name) => name.startsWith("dockercoins/"))) await buildDockercoinsImages(runtime, deps);
 }
 
 async function dockerImages(env: Record<string, string>): Promise<string[]> {
   const list = async (...filter: string[]) => {
     const stdout = await run(["docker", "images", "--format", "{{.Repository}}:{{.Tag}}", ...filter], { env }).catch((error) => {
-      throw error.code === "ENOENT" ? new LabError((words) => words.needsProgram("docker", "docker.io")) : error;
+      throw error.code === "ENOENT" ? new LabError((messages) => messages.needsProgram("docker", "docker.io")) : error;
     });
     return stdout.trim().split("\n");
   };
@@ -68,14 +68,14 @@ async function addRootfs(runtime: string, { control, dir }: ImageDeps, image: Di
 }
 
 /** Creates the labs' etcd image. Its pods always use the process runtime, so the directory itself is the image. */
-async function makeEtcd({ control, dir, dist, env }: ImageDeps): Promise<void> {
+async function buildEtcdImage({ control, dir, dist, env }: ImageDeps): Promise<void> {
   if ((await control.images()).some(({ name }) => name === ETCD_IMAGE)) return;
   const root = join(dir, "store");
   await writeEtcdFiles(root, dist, env["PATH"] ?? "");
   await control.addImage({ name: ETCD_IMAGE, cmd: ["etcd"], env: { PATH: "/bin", NODE_COMPILE_CACHE: "/tmp/compiled" } }, root);
 }
 
-async function makeWeb(runtime: string, deps: ImageDeps): Promise<void> {
+async function buildWebImage(runtime: string, deps: ImageDeps): Promise<void> {
   const { dir, scripts, env } = deps;
   const root = join(dir, "web");
   await writeWebFiles(root, env["PATH"] ?? "");
@@ -94,14 +94,14 @@ async function makeWeb(runtime: string, deps: ImageDeps): Promise<void> {
   }
 }
 
-async function makeDockercoins(runtime: string, deps: ImageDeps): Promise<void> {
+async function buildDockercoinsImages(runtime: string, deps: ImageDeps): Promise<void> {
   const { dir, root, scripts, notify } = deps;
-  const program = join(root, "examples/dockercoins/build.sh");
+  const buildScript = join(root, "examples/dockercoins/build.sh");
   // The source directory may belong to another user, or be part of a Docker image, whose files can't back another image.
   const out = join(dir, "dockercoins");
   const variables = `NODE_BINARY=${shellQuote(process.execPath)} OUT=${shellQuote(out)}`;
   notify("DockerCoins …\n");
-  await mustRun(program, `${variables} sh ${shellQuote(program)} ${runtime === "docker" ? "" : "--no-docker"}`, scripts);
+  await mustRun(buildScript, `${variables} sh ${shellQuote(buildScript)} ${runtime === "docker" ? "" : "--no-docker"}`, scripts);
   if (runtime === "docker") return;
   for (const name of DOCKERCOINS) {
     const cmd = name === "redis" ? ["/bin/redis-server", "/etc/redis.conf"] : ["/bin/node", `/app/${name}.mjs`];

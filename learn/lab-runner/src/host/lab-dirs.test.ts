@@ -22,7 +22,7 @@ for (const dir of labDirs(LABS)) {
 
 test("a lab is found by number, name and directory", () => {
   const expected = findLab(LABS, "leader-election");
-  for (const word of ["13", "13-leader-election", expected]) assert.equal(findLab(LABS, word), expected);
+  for (const query of ["13", "13-leader-election", expected]) assert.equal(findLab(LABS, query), expected);
   assert.equal(findLab(LABS, "4"), findLab(LABS, "04"));
   assert.throws(() => findLab(LABS, "99"), /lab "99" not found/);
 });

@@ -12,9 +12,9 @@ export const labDirs = (labs: string): string[] =>
   inOrder(readdirSync(labs).filter((name) => existsSync(join(labs, name, "lab.yaml")))).map((name) => join(labs, name));
 
 /** Finds a lab by number, name or directory. @throws LabError */
-export function findLab(labs: string, word: string): string {
-  const found = findLabDir(labDirs(labs), word);
+export function findLab(labs: string, query: string): string {
+  const found = findLabDir(labDirs(labs), query);
   if (found) return found;
-  if (existsSync(join(word, "lab.yaml"))) return resolve(word);
-  throw new LabError((words) => words.noLab(word));
+  if (existsSync(join(query, "lab.yaml"))) return resolve(query);
+  throw new LabError((messages) => messages.noLab(query));
 }

@@ -17,7 +17,7 @@ export async function writeRootfs(root: string, dirs: readonly string[], path: s
     .split(delimiter)
     .map((dir) => join(dir, "busybox"))
     .find(existsSync);
-  if (!busybox) throw new LabError((words) => words.needsProgram("busybox", "busybox-static"));
+  if (!busybox) throw new LabError((messages) => messages.needsProgram("busybox", "busybox-static"));
   await copyBinary(root, busybox);
   const stdout = await run([busybox, "--list"]);
   for (const applet of stdout.trim().split("\n")) {

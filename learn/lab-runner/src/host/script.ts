@@ -17,8 +17,8 @@ export const hostScripts = (options: ScriptOptions): Scripts => ({ run: (script,
 
 /** Defines a `flotilla` function that targets this cluster. `flotilla hosts` takes no cluster name. */
 const preludeOf = ({ flotilla, cluster }: ScriptOptions): string => {
-  const program = flotilla.map(shellQuote).join(" ");
-  return `flotilla() { if [ "$1" = hosts ]; then ${program} "$@"; else ${program} --name ${shellQuote(cluster)} "$@"; fi; }\n`;
+  const command = flotilla.map(shellQuote).join(" ");
+  return `flotilla() { if [ "$1" = hosts ]; then ${command} "$@"; else ${command} --name ${shellQuote(cluster)} "$@"; fi; }\n`;
 };
 
 function runScript(script: string, options: ScriptOptions, signal?: AbortSignal): Promise<ScriptResult> {

@@ -46,8 +46,8 @@ export const inOrder = (dirs: readonly string[]): string[] =>
   [...dirs].sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
 
 /** Finds a lab by number, name or directory name. */
-export const findLabDir = (dirs: readonly string[], word: string): string | undefined =>
+export const findLabDir = (dirs: readonly string[], query: string): string | undefined =>
   dirs.find((dir) => {
     const [, number = "", name = ""] = /^(?:0*(\d+)-)?(.*)$/.exec(nameOf(dir)) ?? [];
-    return word.replace(/^0+(?=\d)/, "") === number || word === name || word === nameOf(dir);
+    return query.replace(/^0+(?=\d)/, "") === number || query === name || query === nameOf(dir);
   });

@@ -30,7 +30,7 @@ const START_TIMEOUT_MS = 120_000;
 const UNCHANGED = -1;
 
 /** @param channel to flotillad, or to the playground's control server */
-export function controlOver(channel: Channel): Control {
+export function createControlClient(channel: Channel): Control {
   const options = { timeout_ms: TIMEOUT_MS };
   return {
     status: () => channel.call(ControlService.status, {}, options),

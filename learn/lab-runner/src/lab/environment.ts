@@ -65,7 +65,7 @@ export interface LabEnvironment {
   withLock<T>(work: () => Promise<T>): Promise<T>;
   /** Identifies this process. */
   readonly self: ProcessId;
-  isAlive(program: ProcessId | undefined): boolean;
+  isAlive(id: ProcessId | undefined): boolean;
   /** Tries to become the lab's only watcher. Returns whether this process is the watcher. */
   claimWatch(): boolean;
   releaseWatch(): void;

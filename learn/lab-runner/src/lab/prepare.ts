@@ -23,7 +23,7 @@ export const namespaceOf = (lab: string): string => `lab-${lab}`;
 /** @throws LabError if no lab is in progress */
 export function currentOf(labEnv: LabEnvironment): ActiveLab {
   const current = labEnv.ongoing();
-  if (!current) throw new LabError((words) => words.noneRunning);
+  if (!current) throw new LabError((messages) => messages.noneRunning);
   return current;
 }
 
@@ -44,7 +44,7 @@ async function prepare(labEnv: LabEnvironment, found: FoundLab, archive: Archive
   await tearDownCurrent(labEnv, true);
   const flagsBefore = (await control.status()).config?.flags ?? [];
   const namespace = namespaceOf(name);
-  if ((await removeNamespace(labEnv, namespace, true)) === "foreign") throw new LabError((words) => words.namespaceTaken(namespace));
+  if ((await removeNamespace(labEnv, namespace, true)) === "foreign") throw new LabError((messages) => messages.namespaceTaken(namespace));
   const values = valuesFor(name, spec, student);
   const scripts = labEnv.scripts(namespace, values);
   await labEnv.makeImages(spec.images, scripts, notify);
@@ -84,9 +84,9 @@ async function checkSize(labEnv: LabEnvironment, { lab }: FoundLab): Promise<voi
   const { machines } = await labEnv.control.status();
   const count = (role: string) => machines.filter((machine) => machine.role === role).length;
   const { controlPlanes, workers, realMachines } = lab.spec.needs;
-  if (realMachines && machines.some(({ runtime }) => runtime === SIMULATED)) throw new LabError((words) => words.needsRealMachines);
+  if (realMachines && machines.some(({ runtime }) => runtime === SIMULATED)) throw new LabError((messages) => messages.needsRealMachines);
   if (count("control-plane") >= controlPlanes && count("worker") >= workers) return;
-  throw new LabError((words) => words.needsMachines(controlPlanes, workers));
+  throw new LabError((messages) => messages.needsMachines(controlPlanes, workers));
 }
 
 /** Creates a namespace and waits for its default service account, without which pods are rejected. */
@@ -109,7 +109,7 @@ async function removeNamespace({ api, deps }: LabEnvironment, name: string, wait
   await api.delete(Namespaces, name).catch(ignoreNotFound);
   const end_ms = deps.clock.monotonic() + LIMIT_MS;
   while (wait && (await api.get(Namespaces, name).catch(ignoreNotFound))) {
-    if (deps.clock.monotonic() > end_ms) throw new LabError((words) => words.namespaceStuck(name));
+    if (deps.clock.monotonic() > end_ms) throw new LabError((messages) => messages.namespaceStuck(name));
     await sleep(deps.clock, PAUSE_MS);
   }
   return "removed";

@@ -25,8 +25,8 @@ spec:
 
 test("an unresponsive source is reported until it responds", async () => {
   const clock = new FakeClock();
-  let answer = async (): Promise<string> => Promise.reject(new Error("flotillad ended meanwhile"));
-  const control = { leader: () => answer() } as unknown as Control;
+  let respond = async (): Promise<string> => Promise.reject(new Error("flotillad ended meanwhile"));
+  const control = { leader: () => respond() } as unknown as Control;
   const deps: LabWatcherDeps = {
     clock,
     random: seededRandom(1),
@@ -45,7 +45,7 @@ test("an unresponsive source is reported until it responds", async () => {
   await clock.advanceAsync(100);
   assert.deepEqual(labWatcher.unseen, ["etcdLeader: flotillad ended meanwhile"]);
   assert.ok(labWatcher.hasBegun, "a failure also shows how the cluster is");
-  answer = async () => "cp2_5";
+  respond = async () => "cp2_5";
   await clock.advanceAsync(100);
   assert.deepEqual([labWatcher.unseen, labWatcher.observation().etcdLeader], [[], "cp2"]);
   labWatcher.close();

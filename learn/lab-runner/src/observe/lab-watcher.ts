@@ -14,7 +14,7 @@ const ETCD_POLL_MS = 25;
 const LEASES_MS = 100;
 const STATUS_MS = 250;
 const COMMAND_MS = 500;
-const NO_ANSWER = "no answer yet";
+const NO_RESPONSE = "no answer yet";
 
 export interface LabWatcherDeps {
   clock: Clock;
@@ -37,7 +37,7 @@ function typeOf(resource: string): ResourceType<KubeObject> {
   return found as ResourceType<KubeObject>;
 }
 
-/** Watches what the steps of a lab need to know about the cluster. */
+/** Watches the cluster state that a lab's steps depend on. */
 export class LabWatcher {
   private readonly deps: LabWatcherDeps;
   private readonly informers: Map<string, Informer<KubeObject>>;
@@ -78,7 +78,7 @@ export class LabWatcher {
     const uses = (variable: string) =>
       [...step.record.flatMap(({ value, when }) => [value, when]), step.done].some((e) => e?.uses(variable));
     const poll = (what: string, period_ms: number, read: () => Promise<Partial<Observation>>) => {
-      this.failures.set(what, NO_ANSWER);
+      this.failures.set(what, NO_RESPONSE);
       void repeat(
         clock,
         period_ms,
@@ -93,7 +93,7 @@ export class LabWatcher {
         signal,
       );
     };
-    const machineOf = (identity: string) => beforeFirst(identity, "_");
+    const nodeOf = (identity: string) => beforeFirst(identity, "_");
     if (uses("etcdLeader") || uses("term")) {
       poll("etcdLeader", ETCD_POLL_MS, async () => {
         const [etcdLeader = "", term] = (await control.leader("etcd")).split("_");
@@ -101,12 +101,12 @@ export class LabWatcher {
       });
     }
     if (uses("schedulerLeader"))
-      poll("schedulerLeader", LEASES_MS, async () => ({ schedulerLeader: machineOf(await control.leader("kube-scheduler")) }));
+      poll("schedulerLeader", LEASES_MS, async () => ({ schedulerLeader: nodeOf(await control.leader("kube-scheduler")) }));
     if (uses("controllerManagerLeader"))
       poll("controllerManagerLeader", LEASES_MS, async () => ({
-        controllerManagerLeader: machineOf(await control.leader("kube-controller-manager")),
+        controllerManagerLeader: nodeOf(await control.leader("kube-controller-manager")),
       }));
-    if (uses("machines") || uses("components")) poll("machines", STATUS_MS, async () => partsOf(await control.status()));
+    if (uses("machines") || uses("components")) poll("machines", STATUS_MS, async () => observeStatus(await control.status()));
     if (uses("cuts") || uses("slowDisks")) poll("faults", STATUS_MS, () => control.faults());
     if (step.command) {
       const { command } = step;
@@ -133,8 +133,8 @@ export class LabWatcher {
 
   /** Whether every source has been polled once, and every probe has succeeded or failed once. */
   get hasBegun(): boolean {
-    const hasLooked = ![...this.failures.values()].includes(NO_ANSWER);
-    return this.ready && hasLooked && [...this.probes.values()].every(({ result }) => result.ok + result.failed > 0);
+    const hasPolled = ![...this.failures.values()].includes(NO_RESPONSE);
+    return this.ready && hasPolled && [...this.probes.values()].every(({ result }) => result.ok + result.failed > 0);
   }
 
   observation(): Observation {
@@ -152,7 +152,7 @@ export class LabWatcher {
   }
 }
 
-const partsOf = ({ machines, components }: Awaited<ReturnType<Control["status"]>>): Partial<Observation> => ({
+const observeStatus = ({ machines, components }: Awaited<ReturnType<Control["status"]>>): Partial<Observation> => ({
   machines: machines.map(({ name, role, state }) => ({ name, role, state })),
   components: components.map(({ name, component, machine, state, restarts }) => ({ name, component, machine, state, restarts })),
 });

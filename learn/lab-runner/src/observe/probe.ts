@@ -9,7 +9,7 @@ const TIMEOUT_MS = 10_000;
 /** The object that probes change. */
 const COUNTER = "lab-writes";
 /** Bounds the number of distinct response bodies that are counted. */
-const ANSWERS_MAX = 100;
+const BODIES_MAX = 100;
 
 export interface ProbeDeps {
   clock: Clock;
@@ -52,7 +52,7 @@ export class ProbeRun {
     this.lastOk_ms = at_ms;
     this.first ??= { at_ms, text };
     this.last = { at_ms, text };
-    if (this.answers.size < ANSWERS_MAX || this.answers.has(text)) this.answers.set(text, (this.answers.get(text) ?? 0) + 1);
+    if (this.answers.size < BODIES_MAX || this.answers.has(text)) this.answers.set(text, (this.answers.get(text) ?? 0) + 1);
   }
 
   get result(): ProbeResult {

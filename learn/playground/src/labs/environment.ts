@@ -3,7 +3,7 @@ import type { ApiClient } from "@flotilla/client";
 import {
   type ActiveLab,
   type Control,
-  controlOver,
+  createControlClient,
   type FoundLab,
   inOrder,
   type LabEnvironment,
@@ -42,7 +42,7 @@ export class BrowserLabEnvironment implements LabEnvironment {
     this.language = language;
     this.self = { pid: 1, start_ticks: String(playground.simulator.epoch_ms) };
     this.deps = { clock: playground.clock, random: playground.simulator.random, log: silentLogger };
-    this.control = controlOver(controlOf(playground));
+    this.control = createControlClient(controlOf(playground));
     this.archive = archive;
     this.key = signerOf(Buffer.from(archive.key, "base64"));
     this.dirs = inOrder(Object.keys(files).flatMap((path) => (path.endsWith("/lab.yaml") ? [path.slice(0, path.indexOf("/"))] : [])));

@@ -12,8 +12,8 @@ const ROOT = dirname(dirname(WORKSPACE));
 /** The golden screenshots. */
 const DIR = join(WORKSPACE, "pictures");
 /** Mismatching screenshots are written here. */
-const DIFFERENT = join(ROOT, "dist/pictures");
-const RENEW = "UPDATE_TESTDATA=1 node --test learn/dashboard/src/pictures.test.ts";
+const MISMATCH_DIR = join(ROOT, "dist/pictures");
+const UPDATE_COMMAND = "UPDATE_TESTDATA=1 node --test learn/dashboard/src/pictures.test.ts";
 const WAIT_MS = 180_000;
 const PAUSE_MS = 100;
 
@@ -28,35 +28,35 @@ export async function checkScreenshot(name: string, take: () => Promise<Buffer>)
     return writeFileSync(file, writeSmall(await stableScreenshot(take)));
   }
   const expected = PNG.sync.read(readFileSync(file));
-  const seen = join(DIFFERENT, `${name}.png`);
-  const difference = join(DIFFERENT, `${name}-difference.png`);
-  const end = performance.now() + WAIT_MS;
+  const actualFile = join(MISMATCH_DIR, `${name}.png`);
+  const difference = join(MISMATCH_DIR, `${name}-difference.png`);
+  const deadline_ms = performance.now() + WAIT_MS;
   let taken: Buffer;
   let differs: number;
   do {
     taken = await take();
     differs = differenceOf(expected, PNG.sync.read(taken));
     if (differs <= LIMIT) {
-      for (const old of [seen, difference]) rmSync(old, { force: true });
+      for (const old of [actualFile, difference]) rmSync(old, { force: true });
       return;
     }
     await delay(PAUSE_MS); // leave CPU time for the page to finish
-  } while (performance.now() < end);
-  mkdirSync(DIFFERENT, { recursive: true });
-  writeFileSync(seen, taken);
+  } while (performance.now() < deadline_ms);
+  mkdirSync(MISMATCH_DIR, { recursive: true });
+  writeFileSync(actualFile, taken);
   writeFileSync(difference, differenceBetween(expected, PNG.sync.read(taken)));
-  const [was, is] = [file, seen].map((path) => relative(ROOT, path));
-  throw new Error(`the page no longer looks as in ${was} but as in ${is} (${differs}). If it should, run ${RENEW}`);
+  const [was, is] = [file, actualFile].map((path) => relative(ROOT, path));
+  throw new Error(`the page no longer looks as in ${was} but as in ${is} (${differs}). If it should, run ${UPDATE_COMMAND}`);
 }
 
 /** The timeline is redrawn once a second. */
-const REST_MS = 1200;
+const STABLE_INTERVAL_MS = 1200;
 
 /** Repeats until two consecutive screenshots are identical. */
 async function stableScreenshot(take: () => Promise<Buffer>): Promise<PNG> {
   let last = await take();
   for (;;) {
-    await delay(REST_MS);
+    await delay(STABLE_INTERVAL_MS);
     const next = await take();
     if (next.equals(last)) return PNG.sync.read(next);
     last = next;

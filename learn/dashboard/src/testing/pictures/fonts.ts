@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 const FONTS = ["dejavu-sans-latin-400", "dejavu-sans-latin-700", "dejavu-mono-latin-400"];
 
 /** Makes a page use fonts from npm instead of the host's, so that text has the same size everywhere. */
-export async function useOwnFonts(page: Page): Promise<void> {
+export async function useBundledFonts(page: Page): Promise<void> {
   for (const font of FONTS) {
     const [, family] = /^(dejavu-\w+)-/.exec(font)!;
     const path = fileURLToPath(import.meta.resolve(`@fontsource/${family}/files/${font}-normal.woff2`));
