@@ -24,7 +24,7 @@ export function logFiles(key: string, container = "*"): string {
     : `/var/log/pods/${first}_${second}_*/${container}/*.log`;
 }
 
-/** Reads logs on the hosts themselves. @param machineOf returns the host of a pod */
+/** Reads logs on the hosts themselves. @param nodeOf returns the node of a pod */
 export function hostLogs(hosts: Hosts, nodeOf: (pod: string) => string | undefined): Record<"GET logs" | "GET lines", RouteHandler> {
   const read = async (query: URLSearchParams, until: number) => {
     const key = query.get("key") ?? "";

@@ -37,11 +37,11 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
 /**
  * Returns all processes of a container: those in its main process's PID namespace. If that is the node's namespace, only the main process
  * is returned. If the pod's containers share it, they are distinguished by mount namespace.
- * @param machine the path of the node's PID namespace
+ * @param nodeNamespace the path of the node's PID namespace
  */
-export function processesOf({ main }: PodContainer, node: string | undefined): ProcessId[] {
+export function processesOf({ main }: PodContainer, nodeNamespace: string | undefined): ProcessId[] {
   const namespace = namespaceOf(main.pid, "pid");
-  const shared = [undefined, namespaceOf("self", "pid"), node && readlinkSync(node)];
+  const shared = [undefined, namespaceOf("self", "pid"), nodeNamespace && readlinkSync(nodeNamespace)];
   if (!isAlive(main) || shared.includes(namespace)) return [main];
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && namespaceOf(Number(name), "pid") === namespace);
   const mounts = namespaceOf(main.pid, "mnt");
