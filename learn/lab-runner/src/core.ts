@@ -8,4 +8,4 @@ export type { Scripts } from "./lab/scripts.ts";
 export type { Archive } from "./record/archive.ts";
 export { isSigned, type Signer } from "./record/signature.ts";
 export { LabServer } from "./run/lab-server.ts";
-export { play } from "./run/play.ts";
+export { runSolution } from "./run/play.ts";

@@ -1,6 +1,6 @@
 import type { Observation } from "./expression.ts";
 import type { Entry, Run } from "./journal.ts";
-import { judge, truthOf } from "./judge.ts";
+import { correctAnswerOf, isCorrect } from "./judge.ts";
 import type { Lab, Step } from "./lab.ts";
 
 /** Returns the journal entries that follow from an observation: newly available facts, and completion of the current step. */
@@ -13,7 +13,7 @@ export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
   for (const { name, value, when } of step.record) {
     const variables = variablesOf(next, observation);
     if (name in next.seen) continue;
-    // Facts are recorded in order, so a pod can't be back before it was gone.
+    // Facts are recorded in order, so a pod's recovery can't be recorded before its loss.
     if (when && when.evaluate(variables) !== true) break;
     const found = rounded(value.evaluate(variables));
     if (found === undefined) break;
@@ -33,20 +33,21 @@ export function missingIn({ record, predict, ask, done }: Step, run: Run, observ
   const missing: Missing[] = [];
   for (const question of [...predict, ...ask]) {
     const answer = run.answers.get(question.name)?.value;
-    const truth = ask.includes(question) ? truthOf(question, run) : answer;
+    const truth = ask.includes(question) ? correctAnswerOf(question, run) : answer;
     if (answer === undefined) missing.push({ kind: "answer", question: question.name });
-    else if (truth !== undefined && !judge(answer, truth, question.within)) missing.push({ kind: "wrong-answer", question: question.name });
+    else if (truth !== undefined && !isCorrect(answer, truth, question.within))
+      missing.push({ kind: "wrong-answer", question: question.name });
   }
   // An answer can be graded only once the correct value has been recorded.
-  const judged = ask.every((question) => truthOf(question, run) !== undefined);
-  const reached = judged && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
-  if (!reached || record.some(({ name }) => !(name in run.seen))) missing.push({ kind: "state" });
+  const isGraded = ask.every((question) => correctAnswerOf(question, run) !== undefined);
+  const isSatisfied = isGraded && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
+  if (!isSatisfied || record.some(({ name }) => !(name in run.seen))) missing.push({ kind: "state" });
   return missing;
 }
 
-const variablesOf = ({ started_ms, values: my, seen, at }: Run, { at_ms, objects, ...parts }: Observation) => ({
+const variablesOf = ({ started_ms, values: my, seen, at }: Run, { at_ms, objects, ...observed }: Observation) => ({
   ...objects,
-  ...parts,
+  ...observed,
   now: (at_ms - started_ms) / 1000,
   my,
   seen,

@@ -33,7 +33,7 @@ export interface LabRow {
 export type ClassroomUpdate =
   | { classroom: Classroom }
   | { done: "start" | "reset" | "stop"; command: string }
-  /** A file that the learner hands in. */
+  /** The results file that the learner submits. */
   | { results: { name: string; text: string } }
   | { problem: string };
 

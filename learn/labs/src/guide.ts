@@ -63,11 +63,11 @@ function readSection(source: string, language: Language): Section {
 
 /** Replaces {{name}} with the learner's values and the run's measurements. Unknown names become "?". */
 export const fill = (text: string, values: Readonly<Record<string, unknown>>, language: Language): string =>
-  text.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => shown(values[name], language));
+  text.replaceAll(/\{\{(\w+)\}\}/g, (_, name: string) => formatValue(values[name], language));
 
-export function shown(value: unknown, language: Language): string {
+export function formatValue(value: unknown, language: Language): string {
   if (value === undefined) return "?";
   if (typeof value === "number") return value.toLocaleString(language, { maximumFractionDigits: 2, useGrouping: false });
   if (typeof value === "boolean") return { en: value ? "yes" : "no", es: value ? "sí" : "no" }[language];
-  return Array.isArray(value) ? value.map((item) => shown(item, language)).join(", ") : String(value);
+  return Array.isArray(value) ? value.map((item) => formatValue(item, language)).join(", ") : String(value);
 }

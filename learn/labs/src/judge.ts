@@ -11,9 +11,9 @@ function numberIn(text: string): number | undefined {
 }
 
 /** Returns whether an answer matches the correct value. If that is a list, any item matches. */
-export function judge(answer: string, truth: unknown, within = 0): boolean {
+export function isCorrect(answer: string, truth: unknown, within = 0): boolean {
   const text = answer.trim().toLowerCase();
-  if (Array.isArray(truth)) return truth.some((each) => judge(answer, each, within));
+  if (Array.isArray(truth)) return truth.some((each) => isCorrect(answer, each, within));
   if (typeof truth === "boolean") return (truth ? YES : NO).includes(text);
   if (typeof truth === "number") {
     const number = numberIn(text);
@@ -31,7 +31,7 @@ export interface Verdict {
 }
 
 /** Returns the correct answer to a question, or undefined if it has not been recorded yet. */
-export const truthOf = (question: Question, { values: my, seen, at }: Run): unknown => question.is.evaluate({ my, seen, at });
+export const correctAnswerOf = (question: Question, { values: my, seen, at }: Run): unknown => question.is.evaluate({ my, seen, at });
 
 /** Grades all predictions whose actual value is known. */
 export const verdictsOf = (lab: Lab, run: Run): Verdict[] =>
@@ -39,8 +39,10 @@ export const verdictsOf = (lab: Lab, run: Run): Verdict[] =>
     .flatMap(({ predict }) => predict)
     .flatMap((question) => {
       const answer = run.answers.get(question.name)?.value;
-      const truth = truthOf(question, run);
-      return answer === undefined || truth === undefined ? [] : [{ question, answer, truth, right: judge(answer, truth, question.within) }];
+      const truth = correctAnswerOf(question, run);
+      return answer === undefined || truth === undefined
+        ? []
+        : [{ question, answer, truth, right: isCorrect(answer, truth, question.within) }];
     });
 
 /** Returns the predictions that this step resolved. */

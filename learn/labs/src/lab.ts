@@ -8,7 +8,9 @@ export interface Needs {
   workers: number;
   /** Whether the lab needs real nodes rather than the playground's simulated ones. */
   realMachines: boolean;
-  /** Whether the learner works on hosts that the lab makes (`flotilla hosts`). Commands in its texts are then not for the lab's cluster. */
+  /**
+   * Whether the learner works on hosts that the lab creates (`flotilla hosts`). Commands in its texts then don't target the lab's cluster.
+   */
   ownHosts: boolean;
 }
 

@@ -4,7 +4,7 @@ import { advance, missingIn } from "./advance.ts";
 import { Expression, type Observation } from "./expression.ts";
 import { fill, readGuide } from "./guide.ts";
 import { type Entry, replay } from "./journal.ts";
-import { judge, verdictsOf } from "./judge.ts";
+import { isCorrect, verdictsOf } from "./judge.ts";
 import { readLab } from "./read.ts";
 import { valuesFor } from "./values.ts";
 import { viewOf } from "./view.ts";
@@ -37,28 +37,28 @@ const pod = (name: string, ready = true) => ({
   metadata: { name },
   status: { phase: "Running", conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
 });
-const see = (at_ms: number, ...pods: ReturnType<typeof pod>[]): Observation => ({ at_ms, objects: { pods } });
+const observationAt = (at_ms: number, ...pods: ReturnType<typeof pod>[]): Observation => ({ at_ms, objects: { pods } });
 const START: Entry = { at_ms: 0, type: "started", run: "1", lab: "heal", student: "ana", values: { replicas: 2 } };
 
 test("a run: prediction, break, measurement, question", () => {
   const journal: Entry[] = [START];
-  const look = (observation: Observation) => {
+  const observe = (observation: Observation) => {
     const entries = advance(LAB, replay(LAB, journal), observation);
     journal.push(...entries);
     return entries.map((entry) => (entry.type === "recorded" ? `${entry.name}=${entry.value}` : entry.type));
   };
   const answer = (question: string, value: string) => journal.push({ at_ms: 1, type: "answered", question, value });
-  assert.deepEqual(look(see(1000, pod("a"), pod("b"))), [], "nothing is predicted yet");
+  assert.deepEqual(observe(observationAt(1000, pod("a"), pod("b"))), [], "nothing is predicted yet");
   answer("seconds", "2,5 s");
-  assert.deepEqual(look(see(2000, pod("a"))), ["done"]);
-  assert.deepEqual(look(see(3000, pod("a"), pod("b"))), [], "both pods are ready, so nothing has broken yet");
-  assert.deepEqual(look(see(4000, pod("a"), pod("b", false))), ["gone=1"]);
-  assert.deepEqual(look(see(5500, pod("a"), pod("c"))), ["back=2", "gap=1.5"]);
+  assert.deepEqual(observe(observationAt(2000, pod("a"))), ["done"]);
+  assert.deepEqual(observe(observationAt(3000, pod("a"), pod("b"))), [], "both pods are ready, so nothing has broken yet");
+  assert.deepEqual(observe(observationAt(4000, pod("a"), pod("b", false))), ["gone=1"]);
+  assert.deepEqual(observe(observationAt(5500, pod("a"), pod("c"))), ["back=2", "gap=1.5"]);
   answer("left", "2");
-  assert.deepEqual(look(see(6000, pod("a"), pod("c"))), [], "the answer is wrong");
-  assert.deepEqual(missingIn(LAB.spec.steps[1]!, replay(LAB, journal), see(6000)), [{ kind: "wrong-answer", question: "left" }]);
+  assert.deepEqual(observe(observationAt(6000, pod("a"), pod("c"))), [], "the answer is wrong");
+  assert.deepEqual(missingIn(LAB.spec.steps[1]!, replay(LAB, journal), observationAt(6000)), [{ kind: "wrong-answer", question: "left" }]);
   answer("left", "1");
-  assert.deepEqual(look(see(6500, pod("a"), pod("c"))), ["done"]);
+  assert.deepEqual(observe(observationAt(6500, pod("a"), pod("c"))), ["done"]);
   const run = replay(LAB, journal);
   assert.equal(run.step, 2);
   assert.deepEqual(run.answers.get("left"), { value: "1", tries: 2 });
@@ -148,10 +148,10 @@ test("terminating and terminal pods don't count as ready", () => {
     { at_ms: 1, type: "answered", question: "seconds", value: "1" },
     { at_ms: 2, type: "done", step: "predict" },
   ]);
-  assert.match(JSON.stringify(advance(LAB, run, see(3000, deleted, ended))), /"name":"gone","value":0/);
+  assert.match(JSON.stringify(advance(LAB, run, observationAt(3000, deleted, ended))), /"name":"gone","value":0/);
 });
 
-const JUDGED: [answer: string, truth: unknown, within: number, right: boolean][] = [
+const GRADING_CASES: [answer: string, truth: unknown, within: number, right: boolean][] = [
   ["0,4", 0.5, 0.2, true],
   ["3 s", 3, 0, true],
   ["three", 3, 1, false],
@@ -161,8 +161,9 @@ const JUDGED: [answer: string, truth: unknown, within: number, right: boolean][]
   ["seguidor", ["follower", "seguidor"], 0, true],
   ["", false, 0, false],
 ];
-for (const [answer, truth, within, right] of JUDGED) {
-  test(`"${answer}" is ${right ? "right" : "wrong"} for ${JSON.stringify(truth)}`, () => assert.equal(judge(answer, truth, within), right));
+for (const [answer, truth, within, right] of GRADING_CASES) {
+  test(`"${answer}" is ${right ? "right" : "wrong"} for ${JSON.stringify(truth)}`, () =>
+    assert.equal(isCorrect(answer, truth, within), right));
 }
 
 test("a student always gets the same values, and others get different ones", () => {

@@ -1,6 +1,6 @@
-import { fill, type Guide, type Section, shown } from "./guide.ts";
+import { fill, formatValue, type Guide, type Section } from "./guide.ts";
 import { minutesOf, type Run } from "./journal.ts";
-import { judge, truthOf, verdictsOfStep } from "./judge.ts";
+import { correctAnswerOf, isCorrect, verdictsOfStep } from "./judge.ts";
 import type { Lab, Language, Question, Step } from "./lab.ts";
 
 /** The learner's view of a lab. All texts are Markdown, with values and measurements substituted. */
@@ -20,7 +20,7 @@ export interface StepView {
   title: string;
   text: string;
   questions: QuestionView[];
-  /** The hints that the learner has asked for. */
+  /** The hints that the learner has requested. */
   hints: string[];
   hasMoreHints: boolean;
   /** Set once the step is complete. */
@@ -37,7 +37,7 @@ export interface QuestionView {
   isWrong: boolean;
 }
 
-/** What was predicted, and what the learner's own run did. */
+/** A prediction and the actual result. */
 export interface PredictionView {
   question: string;
   answer: string;
@@ -54,15 +54,15 @@ export function viewOf(lab: Lab, guide: Guide, run: Run, language: Language): La
     const question = (of: Question): QuestionView => {
       const answer = run.answers.get(of.name)?.value;
       const isPrediction = step.predict.includes(of);
-      const truth = isPrediction ? undefined : truthOf(of, run);
-      const isWrong = answer !== undefined && truth !== undefined && !judge(answer, truth, of.within);
+      const truth = isPrediction ? undefined : correctAnswerOf(of, run);
+      const isWrong = answer !== undefined && truth !== undefined && !isCorrect(answer, truth, of.within);
       return { name: of.name, text: filled(texts[of.name]!), isPrediction, ...(answer !== undefined && { answer }), isWrong };
     };
     const predictions = () =>
       verdictsOfStep(lab, run, index).map(({ question, answer, truth, right }) => ({
         question: filled(texts[question.name]!),
         answer,
-        truth: shown(truth, language),
+        truth: formatValue(truth, language),
         right,
       }));
     return {
@@ -80,6 +80,6 @@ export function viewOf(lab: Lab, guide: Guide, run: Run, language: Language): La
     intro: filled(guide.intro),
     count: steps.length,
     steps: steps.slice(0, run.step + 1).map((step, i) => viewOfStep(step, guide.sections[i]!, i)),
-    ...(run.step === steps.length && { minutes: shown(minutesOf(run), language) }),
+    ...(run.step === steps.length && { minutes: formatValue(minutesOf(run), language) }),
   };
 }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { Simulator } from "@flotilla/etcd/virtual";
 import { Pacer } from "./pacer.ts";
 
-interface Given {
+interface Options {
   /** The real time that each 100 ms of simulated time costs. */
   busy_ms?: number;
   /** Called after five seconds. */
@@ -11,7 +11,7 @@ interface Given {
 }
 
 /** Runs a cluster for ten seconds of real time. */
-async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Given = {}): Promise<{ passed_ms: number; tempo: Pacer }> {
+async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Options = {}): Promise<{ passed_ms: number; tempo: Pacer }> {
   const simulator = new Simulator(1);
   const stop = new AbortController();
   let real_ms = 0;

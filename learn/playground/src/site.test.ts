@@ -46,7 +46,7 @@ after(async () => {
 });
 
 /** Simulates a browser without service workers. Caching the playground costs a third as much CPU time as starting the cluster. */
-const KEEPS_NOTHING = 'Object.defineProperty(Navigator.prototype, "serviceWorker", { value: undefined })';
+const NO_SERVICE_WORKER = 'Object.defineProperty(Navigator.prototype, "serviceWorker", { value: undefined })';
 
 /**
  * Opens the playground in a new window. The test must account for every error that the page reports.
@@ -54,7 +54,7 @@ const KEEPS_NOTHING = 'Object.defineProperty(Navigator.prototype, "serviceWorker
  */
 async function open(path = "", options: BrowserContextOptions = {}): Promise<{ page: Page; complaints: string[] }> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce", ...options });
-  if (options.serviceWorkers !== "allow") await context.addInitScript(KEEPS_NOTHING);
+  if (options.serviceWorkers !== "allow") await context.addInitScript(NO_SERVICE_WORKER);
   const page = await context.newPage();
   page.setDefaultTimeout(LIMIT_MS);
   const complaints: string[] = [];

@@ -127,7 +127,7 @@ export interface ServiceEntry {
   address: string;
   /** The pods that currently receive its traffic. */
   endpoints: Key<"pod">[];
-  /** The hosts under which browsers find it at the cluster's `servicesPort`: "web.default.svc.localhost". */
+  /** The hostnames that route to it on the cluster's `servicesPort`: "web.default.svc.localhost". */
   hosts?: string[];
 }
 export interface IngressEntry {

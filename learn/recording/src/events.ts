@@ -4,7 +4,7 @@
 // Events contain structured data rather than sentences, so that they can be localized.
 import type { Key } from "./entries.ts";
 
-interface Happened {
+interface Timestamped {
   /**
    * Unix milliseconds, accurate to 10 ms: all sources share the host's clock. Some events are reported late, so a frame may contain events
    * older than those of the previous frame.
@@ -49,52 +49,52 @@ export const ROW_OF = {
   reported: "reports",
 } as const satisfies Record<ClusterEvent["type"], EventRow>;
 
-export interface FaultStarted extends Happened {
+export interface FaultStarted extends Timestamped {
   type: "fault-started";
   fault: Key<"fault">;
   action: string;
   targets: Key[];
 }
-export interface FaultEnded extends Happened {
+export interface FaultEnded extends Timestamped {
   type: "fault-ended";
   fault: Key<"fault">;
 }
 /** A user killed, paused, resumed or restarted a target, from the dashboard or the CLI. */
-export interface Acted extends Happened {
+export interface Acted extends Timestamped {
   type: "acted";
   action: "kill" | "pause" | "resume" | "restart";
   targets: Key[];
 }
-export interface ProcessStarted extends Happened {
+export interface ProcessStarted extends Timestamped {
   type: "process-started";
   process: Key<"process">;
   pid: number;
 }
-export interface ProcessExited extends Happened {
+export interface ProcessExited extends Timestamped {
   type: "process-exited";
   process: Key<"process">;
   pid: number;
 }
-export interface MachineChanged extends Happened {
+export interface MachineChanged extends Timestamped {
   type: "machine-changed";
   machine: Key<"machine">;
   state: "running" | "paused" | "dead" | "stopped" | "ready" | "not-ready";
 }
 /** An etcd member changed its Raft role. */
-export interface RoleChanged extends Happened {
+export interface RoleChanged extends Timestamped {
   type: "role-changed";
   member: Key<"member">;
   role: string;
   term: number;
 }
 /** Another replica of the scheduler or controller manager became the leader. */
-export interface LeaderChanged extends Happened {
+export interface LeaderChanged extends Timestamped {
   type: "leader-changed";
   component: string;
   machine: string;
 }
 /** An API server served a mutating request. `at` is when the response was complete. Requests from cluster components are omitted. */
-export interface RequestServed extends Happened {
+export interface RequestServed extends Timestamped {
   type: "request";
   /** The audit ID, which the client also finds in the header Audit-Id. */
   id: string;
@@ -110,44 +110,44 @@ export interface RequestServed extends Happened {
   code: number;
   durationMs: number;
 }
-export interface PodCreated extends Happened {
+export interface PodCreated extends Timestamped {
   type: "pod-created";
   pod: Key<"pod">;
   /** The workload to which it belongs. */
   owner?: Key<"workload">;
 }
-export interface PodScheduled extends Happened {
+export interface PodScheduled extends Timestamped {
   type: "pod-scheduled";
   pod: Key<"pod">;
   machine: string;
 }
 /** The image was pulled, or was there already. */
-export interface ImagePulled extends Happened {
+export interface ImagePulled extends Timestamped {
   type: "image-pulled";
   pod: Key<"pod">;
   message: string;
 }
-export interface ContainerStarted extends Happened {
+export interface ContainerStarted extends Timestamped {
   type: "container-started";
   pod: Key<"pod">;
   container: string;
 }
-export interface ContainerExited extends Happened {
+export interface ContainerExited extends Timestamped {
   type: "container-exited";
   pod: Key<"pod">;
   container: string;
   exitCode: number;
   reason: string;
 }
-export interface PodReadiness extends Happened {
+export interface PodReadiness extends Timestamped {
   type: "pod-ready" | "pod-not-ready";
   pod: Key<"pod">;
 }
-export interface PodDeleted extends Happened {
+export interface PodDeleted extends Timestamped {
   type: "pod-deleted";
   pod: Key<"pod">;
 }
-export interface EndpointsChanged extends Happened {
+export interface EndpointsChanged extends Timestamped {
   type: "endpoints-changed";
   service: Key<"service">;
   added: Key<"pod">[];
@@ -157,13 +157,13 @@ export interface EndpointsChanged extends Happened {
  * The result of a flotillad probe, reported only when it changes. The "api" probe reads objects, and the "writes" probe writes one. For
  * "writes", the time of `ok: false` is the start of the first failed write, and that of `ok: true` is the next success.
  */
-export interface ProbeResult extends Happened {
+export interface ProbeResult extends Timestamped {
   type: "probe";
   probe: string;
   ok: boolean;
 }
 /** A Warning event of Kubernetes, such as FailedScheduling. */
-export interface EventReported extends Happened {
+export interface EventReported extends Timestamped {
   type: "reported";
   object: Key | string;
   reason: string;

@@ -7,7 +7,7 @@ export interface Frame {
   at: number;
   /** If true, `entries` is the whole table and replaces all earlier state. Each segment and each connection starts with a full frame. */
   full?: boolean;
-  /** New and changed entries, each of them complete. Null: the entry is gone. */
+  /** New and changed entries, each of them complete. Null: the entry was deleted. */
   entries: Record<Key, Entry | null>;
   events: ClusterEvent[];
 }

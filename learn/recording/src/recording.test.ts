@@ -32,7 +32,7 @@ class MemoryFiles implements SegmentFiles {
 
 function disk() {
   const parts = { frames: new MemoryFiles(), events: new MemoryFiles(), objects: new MemoryFiles() };
-  return { parts, files: (part: keyof typeof parts) => parts[part] };
+  return { parts, files: (stream: keyof typeof parts) => parts[stream] };
 }
 const pod = (machine: string, restarts = 0): PodEntry => ({ machine, status: "Running", ready: true, restarts, createdAt: 1 });
 
@@ -63,11 +63,12 @@ for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       seen.push({ at, table: [...live.table].sort(), version });
       if (random.next() > 0.01) continue;
       // flotillad crashes mid-write. Its successor starts with an empty table and observes the same cluster.
-      for (const part of Object.values(parts)) if (part.texts.size > 0) part.append(Math.max(...part.texts.keys()), '{"at":99,"ent');
+      for (const stream of Object.values(parts))
+        if (stream.texts.size > 0) stream.append(Math.max(...stream.texts.keys()), '{"at":99,"ent');
       recording = new Recording(files, () => live.table);
       if (version) recording.addObject(at, "pod/default/web", version);
     }
-    for (let look = 0; look < 40; look++) {
+    for (let sample = 0; sample < 40; sample++) {
       const { at, table, version } = seen[randomInt(random, seen.length)]!;
       const read = await recording.table(at);
       assert.deepEqual(Object.entries(read.entries).sort(), table, `the table at ${at}`);
@@ -135,14 +136,14 @@ test("recording resumes after a full disk, and only the failed writes are missin
     recording.add(live.take(at)!);
   };
   step(1);
-  for (const [at, part] of [parts.events, parts.frames].entries()) {
-    const { append } = part;
-    part.append = (start, text) => {
+  for (const [at, stream] of [parts.events, parts.frames].entries()) {
+    const { append } = stream;
+    stream.append = (start, text) => {
       append(start, text.slice(0, 9));
       throw new Error("ENOSPC");
     };
     assert.throws(() => step(at + 2), /ENOSPC/);
-    part.append = append;
+    stream.append = append;
   }
   step(4);
   const { events } = await recording.history(0, 9);

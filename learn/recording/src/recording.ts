@@ -36,9 +36,9 @@ export class Recording implements Past {
   private newestChars = 0;
 
   /** @param table returns the table as it is after the newest frame */
-  constructor(files: (part: keyof typeof SHARES) => SegmentFiles, table: () => Table, bytesMax = RECORDING_BYTES) {
-    const limits = (part: keyof typeof SHARES) => {
-      const share = bytesMax * SHARES[part];
+  constructor(files: (stream: keyof typeof SHARES) => SegmentFiles, table: () => Table, bytesMax = RECORDING_BYTES) {
+    const limits = (stream: keyof typeof SHARES) => {
+      const share = bytesMax * SHARES[stream];
       return { bytesMax: share, segmentChars: Math.min(SEGMENT_CHARS, share / SEGMENTS_MIN) };
     };
     this.frames = new Segments(files("frames"), limits("frames"), (at) => [JSON.stringify(fullFrame(table(), at))]);

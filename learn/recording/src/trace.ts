@@ -44,14 +44,14 @@ export function traceRequest(request: RequestServed, events: readonly ClusterEve
   // The API server responds right after the write is committed.
   steps.push({ at: request.at, what: "written", subject, ...(leader ? { machine: leader.slice("member/".length) } : {}) });
 
-  const again = events.find((event) => event.type === "request" && event.at > request.at && subjectOf(event) === subject);
-  const mine = events.filter(({ at }) => at >= received && at <= (again?.at ?? received + TRACE_MS));
-  const created = mine.filter(
+  const nextWrite = events.find((event) => event.type === "request" && event.at > request.at && subjectOf(event) === subject);
+  const attributed = events.filter(({ at }) => at >= received && at <= (nextWrite?.at ?? received + TRACE_MS));
+  const created = attributed.filter(
     (event): event is PodCreated => event.type === "pod-created" && (event.pod === subject || event.owner === subject),
   );
   const pods = new Set(created.slice(0, PODS_MAX).map(({ pod }) => pod));
   // Consequences of pods that were created in time may come later than the next write.
-  for (const event of events) if (event.at >= received) steps.push(...stepsOf(event, pods, subject, mine.includes(event), table));
+  for (const event of events) if (event.at >= received) steps.push(...stepsOf(event, pods, subject, attributed.includes(event), table));
   return { request, steps: steps.sort((a, b) => a.at - b.at) };
 }
 
@@ -68,8 +68,8 @@ function stepsOf(event: ClusterEvent, pods: ReadonlySet<Key>, subject: string, i
     case "pod-ready":
       return pods.has(event.pod) ? [{ at, what: "ready", subject: event.pod }] : [];
     case "endpoints-changed": {
-      const mine = event.added.some((pod) => pods.has(pod)) || (inTime && event.service === subject);
-      return mine ? [{ at, what: "endpoint", subject: event.service }] : [];
+      const attributed = event.added.some((pod) => pods.has(pod)) || (inTime && event.service === subject);
+      return attributed ? [{ at, what: "endpoint", subject: event.service }] : [];
     }
     case "pod-deleted": {
       const entry = table.get(event.pod);

@@ -5,7 +5,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { noFirefox } from "@flotilla/testing/firefox.ts";
-import type { CommandOutput, GivenCommand } from "../../../learn/playground/src/testing/command-cluster.ts";
+import type { CommandOutput, CommandRequest } from "../../../learn/playground/src/testing/command-cluster.ts";
 import { LabCluster } from "../../../learn/playground/src/testing/lab-cluster.ts";
 import { labFiles } from "../../../learn/playground/src/testing/lab-files.ts";
 import { openWorkerTab, type WorkerTab } from "../../../learn/playground/src/testing/worker-tab.ts";
@@ -40,7 +40,7 @@ for (const browser of ["chromium", "firefox"] as const)
         tab = await openWorkerTab(browser, RUNS_COMMANDS);
       });
       after(() => tab?.close());
-      const run = async (given: GivenCommand) => JSON.parse(await tab.request(JSON.stringify(given))) as CommandOutput;
+      const run = async (given: CommandRequest) => JSON.parse(await tab.request(JSON.stringify(given))) as CommandOutput;
       for (const session of sessions) test(session, async (t) => t.diagnostic(`${await playSession(session, run)} steps print the same`));
     });
   });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import type { CommandOutput, GivenCommand } from "../../../learn/playground/src/testing/command-cluster.ts";
+import type { CommandOutput, CommandRequest } from "../../../learn/playground/src/testing/command-cluster.ts";
 import { normalize, readTranscript } from "../../support/transcript.ts";
 
 /** The recorded sessions of the real kubectl. */
@@ -21,7 +21,7 @@ const DIFFERENCES: readonly (readonly [command: RegExp, reason: string])[] = [
  * Replays a session in the playground's terminal. Supported commands must print the same as the real kubectl.
  * @returns the number of steps that were run
  */
-export async function playSession(session: string, run: (given: GivenCommand) => Promise<CommandOutput>): Promise<number> {
+export async function playSession(session: string, run: (given: CommandRequest) => Promise<CommandOutput>): Promise<number> {
   const namespace = `demo-${Number.parseInt(session, 10)}`;
   await run({ namespace, command: `kubectl create namespace ${namespace}` });
   const steps = readTranscript(join(SESSIONS, session)).filter(({ command }) => !DIFFERENCES.some(([pattern]) => pattern.test(command)));

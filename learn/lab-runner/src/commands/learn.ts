@@ -1,5 +1,5 @@
 import { sleep } from "@flotilla/base";
-import { judge, type Question, type Run, replay, truthOf } from "@flotilla/labs";
+import { correctAnswerOf, isCorrect, type Question, type Run, replay } from "@flotilla/labs";
 import { HostLoad, type LoadSummary } from "@flotilla/process";
 import { LabError } from "../errors.ts";
 import type { HostLabEnvironment } from "../host/host-environment.ts";
@@ -88,7 +88,7 @@ async function waitForCorrectAnswers(
   journal: Journal,
   questions: readonly Question[],
 ): Promise<Run> {
-  const isKnown = (run: Run) => questions.every((question) => truthOf(question, run) !== undefined);
+  const isKnown = (run: Run) => questions.every((question) => correctAnswerOf(question, run) !== undefined);
   // Another watcher may have completed the step already, so the journal is always read.
   const tracker = new ProgressTracker(labEnv, lab, journal, false);
   try {
@@ -129,8 +129,8 @@ export const answer: Command = async ({ labEnv, screen }) => {
     journal,
     submitted.map(({ question }) => question),
   );
-  const truths = submitted.map(({ question, value }) => ({ question, value, truth: truthOf(question, later) }));
-  const wrong = truths.filter(({ question, value, truth }) => truth !== undefined && !judge(value, truth, question.within));
+  const truths = submitted.map(({ question, value }) => ({ question, value, truth: correctAnswerOf(question, later) }));
+  const wrong = truths.filter(({ question, value, truth }) => truth !== undefined && !isCorrect(value, truth, question.within));
   const isGraded = truths.every(({ truth }) => truth !== undefined);
   screen.printMarkdown(wrong.length > 0 ? screen.words.wrong : isGraded ? screen.words.right : screen.words.unjudged);
   return wrong.length > 0 ? 1 : 0;

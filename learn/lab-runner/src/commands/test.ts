@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { HostLoad, loadText } from "@flotilla/process";
 import { fileArchive } from "../host/file-archive.ts";
 import { findLab, labDirs, loadLab } from "../host/lab-dirs.ts";
-import { play } from "../run/play.ts";
+import { runSolution } from "../run/play.ts";
 import type { Command } from "./command.ts";
 
 /** For authors: runs the solutions of labs and reports failures. */
@@ -16,7 +16,7 @@ export const test: Command = async ({ labEnv, screen, signal }) => {
     const found = loadLab(dir, language);
     const began_ms = clock.monotonic();
     const load = new HostLoad(clock);
-    const problem = await play(labEnv, found, { archive, limit_ms, signal }).catch((error: Error) => error.message);
+    const problem = await runSolution(labEnv, found, { archive, limit_ms, signal }).catch((error: Error) => error.message);
     load.stop();
     const busy = problem && load.summary().isBusy ? `inconclusive, since the host was busy (${loadText(load.summary())}): ` : "";
     const seconds = ((clock.monotonic() - began_ms) / 1000).toFixed(1);

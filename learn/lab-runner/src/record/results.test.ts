@@ -28,7 +28,7 @@ const dir = mkdtempSync(join(tmpdir(), "flotilla-results-"));
 after(() => rmSync(dir, { recursive: true }));
 
 let runs = 0;
-/** Writes the journal of a whole run, and returns the results that the student hands in. */
+/** Writes the journal of a complete run, and returns the results that the student submits. */
 function resultsOf(student: string, values = valuesFor(LAB.name, LAB.spec, student)): Results {
   const home = join(dir, student);
   const key = SigningKey.open(join(home, "key.pem"));
@@ -53,18 +53,18 @@ test("an unmodified run is reported with its statistics", () => {
 });
 
 test("a changed answer, a removed hint and a different key are detected", () => {
-  const honest = resultsOf("luis");
-  const lines = honest.runs[0]!;
+  const unmodified = resultsOf("luis");
+  const lines = unmodified.runs[0]!;
   const changed = lines.map((line) => line.replace('"value":"5"', '"value":"2"'));
   assert.notDeepEqual(changed, lines);
-  assert.deepEqual(problems({ ...honest, runs: [changed] }), ["changed"]);
-  assert.deepEqual(problems({ ...honest, runs: [lines.filter((line) => !line.includes("hinted"))] }), ["changed"]);
-  assert.deepEqual(problems({ ...honest, key: resultsOf("eva").key }), ["changed"]);
+  assert.deepEqual(problems({ ...unmodified, runs: [changed] }), ["changed"]);
+  assert.deepEqual(problems({ ...unmodified, runs: [lines.filter((line) => !line.includes("hinted"))] }), ["changed"]);
+  assert.deepEqual(problems({ ...unmodified, key: resultsOf("eva").key }), ["changed"]);
 });
 
 test("a copied run is detected, even if the student name was changed", () => {
-  const honest = resultsOf("marta");
-  assert.deepEqual(problems(honest, { ...honest, student: "pablo" }), ["copied", "other-values"]);
+  const unmodified = resultsOf("marta");
+  assert.deepEqual(problems(unmodified, { ...unmodified, student: "pablo" }), ["copied", "other-values"]);
 });
 
 test("another student's values are detected", () => {

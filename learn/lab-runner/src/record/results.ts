@@ -2,7 +2,7 @@ import { type Entry, type Lab, minutesOf, type Run, replay, valuesFor, verdictsO
 import type { Archive } from "./archive.ts";
 import { entryIn, isIntact } from "./chain.ts";
 
-/** What a learner hands in. */
+/** The results file that a learner submits. */
 export interface Results {
   kind: "LabResults";
   student: string;
@@ -59,32 +59,32 @@ export function verifyResults(files: readonly Results[], labs: ReadonlyMap<strin
 }
 
 function reportOf(student: string, key: string, lines: readonly string[], labs: ReadonlyMap<string, Lab>): Report {
-  const nothing = { student, lab: "?", run: "", steps: "-", predictions: "-", hints: 0, minutes: 0 };
-  if (!isIntact(lines, key)) return { ...nothing, problem: "changed" };
+  const emptyReport = { student, lab: "?", run: "", steps: "-", predictions: "-", hints: 0, minutes: 0 };
+  if (!isIntact(lines, key)) return { ...emptyReport, problem: "changed" };
   const entries = lines.map(entryIn);
   const first = entries[0];
-  if (first?.type !== "started") return { ...nothing, problem: "changed" };
+  if (first?.type !== "started") return { ...emptyReport, problem: "changed" };
   const lab = labs.get(first.lab);
-  if (!lab) return { ...nothing, lab: first.lab, run: first.run, problem: "unknown-lab" };
+  if (!lab) return { ...emptyReport, lab: first.lab, run: first.run, problem: "unknown-lab" };
   const run = replay(lab, entries);
-  const report = { ...figures(lab, run), student, lab: lab.name, run: first.run };
+  const report = { ...statistics(lab, run), student, lab: lab.name, run: first.run };
   const values = valuesFor(lab.name, lab.spec, student);
   if (first.student !== student || JSON.stringify(values) !== JSON.stringify(first.values)) return { ...report, problem: "other-values" };
   return isInOrder(entries) ? report : { ...report, problem: "impossible-times" };
 }
 
-function figures(lab: Lab, run: Run): Pick<Report, "steps" | "predictions" | "hints" | "minutes"> {
+function statistics(lab: Lab, run: Run): Pick<Report, "steps" | "predictions" | "hints" | "minutes"> {
   const verdicts = verdictsOf(lab, run);
-  const asked = lab.spec.steps.flatMap(({ predict }) => predict).length;
+  const predictionCount = lab.spec.steps.flatMap(({ predict }) => predict).length;
   return {
     steps: `${run.step}/${lab.spec.steps.length}`,
-    predictions: asked === 0 ? "-" : `${verdicts.filter(({ right }) => right).length}/${asked}`,
+    predictions: predictionCount === 0 ? "-" : `${verdicts.filter(({ right }) => right).length}/${predictionCount}`,
     hints: [...run.hints.values()].reduce((sum, count) => sum + count, 0),
     minutes: minutesOf(run),
   };
 }
 
 /** Concurrent writers may append slightly out of order. */
-const SWAP_MS = 2_000;
+const REORDER_TOLERANCE_MS = 2_000;
 const isInOrder = (entries: readonly Entry[]): boolean =>
-  entries.every(({ at_ms }, i) => at_ms >= (entries[i - 1]?.at_ms ?? at_ms) - SWAP_MS);
+  entries.every(({ at_ms }, i) => at_ms >= (entries[i - 1]?.at_ms ?? at_ms) - REORDER_TOLERANCE_MS);

@@ -34,7 +34,7 @@ interface OpenLab {
 export class LabServer {
   private readonly labEnv: LabEnvironment;
   private readonly clock: Clock;
-  private readonly notify: (news: ClassroomUpdate) => void;
+  private readonly notify: (update: ClassroomUpdate) => void;
   private lastSent = "";
   private labs: LabRow[] = [];
   private open: OpenLab | undefined;
@@ -43,7 +43,7 @@ export class LabServer {
   /** Serializes commands that change the cluster. */
   private readonly mutex = new Mutex();
 
-  constructor(labEnv: LabEnvironment, notify: (news: ClassroomUpdate) => void) {
+  constructor(labEnv: LabEnvironment, notify: (update: ClassroomUpdate) => void) {
     this.labEnv = labEnv;
     this.clock = labEnv.deps.clock;
     this.notify = notify;
@@ -75,13 +75,13 @@ export class LabServer {
   /** Tracks progress until the lab is complete or stopped. */
   private async track(open: OpenLab, signal: AbortSignal): Promise<void> {
     const tracker = new ProgressTracker(this.labEnv, open.found.lab, open.journal);
-    const isOver = (run: Run) => {
+    const shouldStop = (run: Run) => {
       const current = this.labEnv.ongoing();
       this.show(current);
       return this.working !== undefined || current?.journal !== open.journal.path || isDone(open, run);
     };
     try {
-      await tracker.until(isOver, signal);
+      await tracker.until(shouldStop, signal);
     } catch (error) {
       // `lab test` removes its journal together with the lab.
       if (this.labEnv.ongoing()?.journal === open.journal.path) throw error;
@@ -97,7 +97,7 @@ export class LabServer {
     const classroom: Classroom = {
       student,
       labs: this.labs,
-      ...(this.open && { lab: shownOf(this.open, language) }),
+      ...(this.open && { lab: cachedView(this.open, language) }),
       ...(working && { working }),
       ...(current?.preparing && !working && { isIncomplete: true }),
       ...(this.open && !working && this.load?.isBusy() && { isBusy: true }),
@@ -137,9 +137,9 @@ export class LabServer {
     this.open?.journal.append([{ at_ms: this.clock.now(), ...entry }]);
   }
 
-  private find(word: string): string {
-    const dir = findLabDir(this.labEnv.dirs, word);
-    if (!dir) throw new LabError((words) => words.noLab(word));
+  private find(query: string): string {
+    const dir = findLabDir(this.labEnv.dirs, query);
+    if (!dir) throw new LabError((messages) => messages.noLab(query));
     return dir;
   }
 
@@ -176,7 +176,7 @@ const runOf = ({ found, journal }: OpenLab): Run => replay(found.lab, journal.re
 const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab.spec.steps.length;
 
 /** Cached: this is called after every check, and the journal changes much less often. */
-function shownOf(open: OpenLab, language: Language): LabView {
+function cachedView(open: OpenLab, language: Language): LabView {
   const entries = open.journal.read();
   if (open.shown?.entries !== entries) open.shown = { entries, lab: viewOf(open.found.lab, open.found.guide, runOf(open), language) };
   return open.shown.lab;

@@ -18,21 +18,23 @@ const FIRST_POLL_TIMEOUT_MS = 15_000;
  * @param archive for the journal, which is deleted afterwards
  * @param limit_ms how long a step may take after its solution
  */
-export async function play(
+export async function runSolution(
   labEnv: LabEnvironment,
   found: FoundLab,
   { archive, limit_ms, signal }: { archive: Archive; limit_ms: number; signal: AbortSignal },
 ): Promise<string | undefined> {
   try {
     const journal = await setUpLab(labEnv, found, archive, () => {});
-    return (await playSteps(labEnv, found.lab, journal, limit_ms, signal)) ?? gapsInTexts(labEnv, found, replay(found.lab, journal.read()));
+    return (
+      (await runSteps(labEnv, found.lab, journal, limit_ms, signal)) ?? findTextErrors(labEnv, found, replay(found.lab, journal.read()))
+    );
   } finally {
     await tearDownLab(labEnv, false);
     for (const path of archive.list()) archive.remove(path);
   }
 }
 
-async function playSteps(
+async function runSteps(
   labEnv: LabEnvironment,
   lab: Lab,
   journal: Journal,
@@ -45,8 +47,8 @@ async function playSteps(
   try {
     for (const [i, { name, solution, record }] of lab.spec.steps.entries()) {
       const isDone = (run: Run) => run.step > i;
-      const over = new AbortController();
-      const watching = tracker.until(isDone, AbortSignal.any([signal, over.signal]));
+      const stepFinished = new AbortController();
+      const watching = tracker.until(isDone, AbortSignal.any([signal, stepFinished.signal]));
       await waitForFirstPoll(tracker, clock, signal);
       await Promise.race([watching, sleep(clock, IDLE_MS, signal)]);
       if (isDone(tracker.run)) return `step "${name}" was done before its solution`;
@@ -54,12 +56,12 @@ async function playSteps(
       journal.append(answersIn(output).map(([question, value]) => ({ at_ms: clock.now(), type: "answered", question, value })));
       // The step's measurements may still be running when the script exits.
       if (code === 0) await Promise.race([watching, sleep(clock, limit_ms, signal)]);
-      over.abort();
+      stepFinished.abort();
       await watching;
       if (code !== 0) return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
       if (!isDone(tracker.run)) {
-        const unseen = record.map((one) => one.name).filter((one) => !(one in tracker.run.seen));
-        const recorded = unseen.length > 0 ? `. It did not record ${unseen.join(", ")}` : "";
+        const unrecorded = record.map((one) => one.name).filter((one) => !(one in tracker.run.seen));
+        const recorded = unrecorded.length > 0 ? `. It did not record ${unrecorded.join(", ")}` : "";
         return `step "${name}" was not done after its solution: ${JSON.stringify(tracker.missing())}${recorded}`;
       }
     }
@@ -85,9 +87,9 @@ const answersIn = (output: string): [string, string][] =>
   allCaptures(/^answer (\w+)=(.*)$/gm, output, 2).map(([name, value]) => [name, value]);
 
 /** Finds predictions that can't be evaluated, and unknown placeholders in both translations. */
-function gapsInTexts(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run): string | undefined {
-  const judged = verdictsOf(lab, run).map(({ question }) => question.name);
-  const open = lab.spec.steps.flatMap(({ predict }) => predict).find(({ name }) => !judged.includes(name));
+function findTextErrors(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run): string | undefined {
+  const graded = verdictsOf(lab, run).map(({ question }) => question.name);
+  const open = lab.spec.steps.flatMap(({ predict }) => predict).find(({ name }) => !graded.includes(name));
   if (open) return `the run doesn't show the truth for the prediction "${open.name}"`;
   for (const language of ["en", "es"] as const) {
     const text = JSON.stringify(labEnv.load(dir, language).guide);

@@ -33,12 +33,12 @@ export class ProgressTracker {
     return replay(this.lab, this.journal.read());
   }
 
-  /** Checks the cluster repeatedly until `isEnough` returns true for the run. */
-  async until(isEnough: (run: Run) => boolean, signal: AbortSignal): Promise<void> {
+  /** Checks the cluster repeatedly until `isSatisfied` returns true for the run. */
+  async until(isSatisfied: (run: Run) => boolean, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.wake = new AbortController();
       const run = this.check();
-      if (isEnough(run)) return;
+      if (isSatisfied(run)) return;
       await sleep(this.labEnv.deps.clock, PAUSE_MS, this.wake.signal);
     }
   }

@@ -1,4 +1,4 @@
-import { fill, type Lab, type Language, minutesOf, type Run, type Section, shown, verdictsOfStep } from "@flotilla/labs";
+import { fill, formatValue, type Lab, type Language, minutesOf, type Run, type Section, verdictsOfStep } from "@flotilla/labs";
 import type { LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { MESSAGES } from "../words/messages.ts";
@@ -46,8 +46,8 @@ export class Screen {
     const { title, text, questions } = guide.sections[run.step]!;
     this.printMarkdown(`**${this.words.step(run.step + 1, guide.sections.length)}: ${title}**`);
     if (text) this.printLabText(lab, this.filled(text, run));
-    const asked = Object.entries(questions).map(([name, question]) => `- ${name}: ${question}`);
-    if (asked.length > 0) this.printLabText(lab, this.filled(asked.join("\n"), run));
+    const questionLines = Object.entries(questions).map(([name, question]) => `- ${name}: ${question}`);
+    if (questionLines.length > 0) this.printLabText(lab, this.filled(questionLines.join("\n"), run));
   }
 
   /** Prints a completed step's title, the predictions that it resolved, and its explanation. */
@@ -56,13 +56,13 @@ export class Screen {
     this.printMarkdown(`✓ **${title}**`);
     for (const { question, answer, truth, right } of verdictsOfStep(lab, run, step))
       this.printMarkdown(
-        `${this.questionText(guide.sections, question.name, run)} ${this.words.compared(answer, shown(truth, this.language), right)}`,
+        `${this.questionText(guide.sections, question.name, run)} ${this.words.compared(answer, formatValue(truth, this.language), right)}`,
       );
     if (explanation) this.printLabText(lab, this.filled(explanation, run));
   }
 
   finished(run: Run): void {
-    this.printMarkdown(`**${this.words.finished(shown(minutesOf(run), this.language))}**`);
+    this.printMarkdown(`**${this.words.finished(formatValue(minutesOf(run), this.language))}**`);
   }
 
   hints({ lab, guide }: FoundLab, run: Run, only: "all" | "last"): void {

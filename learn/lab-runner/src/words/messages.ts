@@ -1,4 +1,4 @@
-import { type Language, type Missing, shown } from "@flotilla/labs";
+import { formatValue, type Language, type Missing } from "@flotilla/labs";
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Report } from "../record/results.ts";
 
@@ -30,7 +30,7 @@ export interface Messages {
   reportHead: string[];
   verdict: Record<NonNullable<Report["problem"]> | "good", string>;
   limits: string;
-  noLab: (word: string) => string;
+  noLab: (query: string) => string;
   noneRunning: string;
   stillPreparing: string;
   notPrepared: string;
@@ -85,7 +85,7 @@ export const MESSAGES: Record<Language, Messages> = {
     },
     limits:
       "This check detects edits and copies. It can't prove that a run really took place, since the key that signs it is on the learner's host.",
-    noLab: (word) => `lab "${word}" not found; list labs with: flotilla lab ls`,
+    noLab: (query) => `lab "${query}" not found; list labs with: flotilla lab ls`,
     noneRunning: "no lab is running; choose one with: flotilla lab ls",
     stillPreparing: "the lab is still being prepared",
     notPrepared: "lab setup didn't complete; restart the lab with: flotilla lab reset",
@@ -122,7 +122,7 @@ export const MESSAGES: Record<Language, Messages> = {
     unseen: (what) =>
       `No se puede ver si este paso está hecho, porque el clúster no ha respondido (${what}). Inténtalo de nuevo o mira \`flotilla status\`.`,
     busy: ({ cores, perCore, mostPerCore, late_ms }) =>
-      `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${shown(perCore, "es")} procesos a la vez (como mucho ${shown(mostPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(late_ms)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
+      `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${formatValue(perCore, "es")} procesos a la vez (como mucho ${formatValue(mostPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(late_ms)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
     measured: "Este paso mide algo mientras trabajas. Deja abierto `flotilla lab check --watch` en otra terminal.",
     stopped: "La práctica ha terminado y el clúster está como antes.",
     nothingToStop: "No hay ninguna práctica en curso.",
@@ -139,7 +139,7 @@ export const MESSAGES: Record<Language, Messages> = {
     },
     limits:
       "Así se descubren cambios y copias. No demuestra que la ejecución haya ocurrido de verdad, porque la clave que la firma está en el host del estudiante.",
-    noLab: (word) => `no existe la práctica "${word}"; míralas con: flotilla lab ls`,
+    noLab: (query) => `no existe la práctica "${query}"; míralas con: flotilla lab ls`,
     noneRunning: "no hay ninguna práctica en curso; elige una con: flotilla lab ls",
     stillPreparing: "la práctica aún se está preparando",
     notPrepared: "la práctica no se preparó del todo; reiníciala con: flotilla lab reset",

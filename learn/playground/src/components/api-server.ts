@@ -31,7 +31,7 @@ export interface ApiServerOptions {
   readonly tamper: (call: Call) => void;
   /** Called when a component's request is denied by the authorizer. */
   readonly onWrong: (what: string) => void;
-  /** Finds kubelets for logs, exec and attach. Without it, the server can't reach any. */
+  /** Looks up kubelets for logs, exec and attach. If unset, these requests fail. */
   readonly kubelets?: KubeletLookup;
   /** Called when the server starts, so that the caller can also serve it over other transports than gRPC. */
   readonly started?: (server: RunningServer) => void;

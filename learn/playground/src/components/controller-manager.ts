@@ -4,7 +4,7 @@ import { connect, connectAccounts } from "./access.ts";
 import { electionOf, newCandidate } from "./election.ts";
 
 /** The controller manager with upstream's defaults and separate accounts for its controllers, as kubeadm configures it. */
-export function controllerManager(servers: readonly string[], machine: string, nameOf = newCandidate(machine)): Program {
+export function controllerManager(servers: readonly string[], nodeName: string, nameOf = newCandidate(nodeName)): Program {
   return (process) => {
     const { clock, random, log } = process;
     const client = connect(process, { user: "system:kube-controller-manager", servers });

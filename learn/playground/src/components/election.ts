@@ -2,13 +2,13 @@ import { type Random, uuid } from "@flotilla/base";
 import type { ElectionConfig } from "@flotilla/client";
 
 /** Generates the identity of a leader election candidate. */
-export type NameCandidate = (random: Random) => string;
+export type IdentityGenerator = (random: Random) => string;
 
 /** Each new process gets a new identity, as upstream. */
 export const newCandidate =
-  (machine: string): NameCandidate =>
+  (nodeName: string): IdentityGenerator =>
   (random) =>
-    `${machine}_${uuid(random)}`;
+    `${nodeName}_${uuid(random)}`;
 
 /** Upstream's default leader election timings. */
 export const electionOf = (name: string, identity: string): ElectionConfig => ({

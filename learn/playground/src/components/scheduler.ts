@@ -5,13 +5,13 @@ import { connect } from "./access.ts";
 import { electionOf, newCandidate } from "./election.ts";
 
 /** The scheduler with upstream's default profile. */
-export function scheduler(servers: readonly string[], machine: string, nameOf = newCandidate(machine)): Program {
+export function scheduler(servers: readonly string[], nodeName: string, nameOf = newCandidate(nodeName)): Program {
   return (process) => {
     const { clock, random, log } = process;
     const client = connect(process, { user: "system:kube-scheduler", servers });
     const deps = { clock, random, log, client };
     const informers = createInformerFactory(deps);
-    const recorder = (component: string) => createEventRecorder(deps, { component, instance: `${component}-${machine}` });
+    const recorder = (component: string) => createEventRecorder(deps, { component, instance: `${component}-${nodeName}` });
     const profiles = [plainProfile("default-scheduler", DEFAULT_PLUGINS)];
     const running = createScheduler({ ...deps, informers, recorder }, { profiles });
     const { signal } = new AbortController();

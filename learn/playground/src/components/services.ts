@@ -57,13 +57,13 @@ export class ServiceNetwork implements ServiceRoutes {
 
   endpointOf({ node }: PodEndpoint, address: string, port: number): string | "none" | undefined {
     // A NodePort is served by the node that owns the address.
-    const answering = this.nodes.find((each) => each.address === address)?.name ?? node;
-    const rule = this.rulesOf(answering).get(`TCP ${address}:${port}`);
+    const servingNode = this.nodes.find((each) => each.address === address)?.name ?? node;
+    const rule = this.rulesOf(servingNode).get(`TCP ${address}:${port}`);
     if (!rule) return undefined;
     const backends = rule.internal?.backends ?? rule.backends;
-    const turn = this.turns.get(rule.key) ?? 0;
-    this.turns.set(rule.key, turn + 1);
-    return backends[turn % backends.length] ?? "none";
+    const nextIndex = this.turns.get(rule.key) ?? 0;
+    this.turns.set(rule.key, nextIndex + 1);
+    return backends[nextIndex % backends.length] ?? "none";
   }
 
   /** Resolves an FQDN such as "web.default.svc.cluster.local". */
@@ -79,14 +79,14 @@ export class ServiceNetwork implements ServiceRoutes {
     const address = this.nodes.find(({ name }) => name === node)?.address;
     // Only the cluster's nodes have Service rules.
     if (address === undefined) return new Map();
-    const facts: NodeInfo = {
+    const nodeInfo: NodeInfo = {
       nodeName: node,
       nodePortAddresses: [address],
       ownAddresses: [address],
       sharesPorts: false,
       podRanges: POD_RANGES,
     };
-    const rules = planRules(...this.read(), facts);
+    const rules = planRules(...this.read(), nodeInfo);
     this.rules.set(node, rules);
     return rules;
   }

@@ -93,7 +93,7 @@ export class Container {
     return process.run(() => work(process));
   }
 
-  /** Returns why a program can't be started, or undefined if it can. */
+  /** Returns why an executable can't be started, or undefined if it can. */
   startError(name = ""): string | undefined {
     return this.program(name) ? undefined : `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;
   }
@@ -158,7 +158,7 @@ export class Container {
       if (!isNonEmpty(found)) throw new NetworkError(`bad address '${name}'`);
       return found;
     };
-    const reach = <T>(host: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> => {
+    const connect = <T>(host: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> => {
       const { network, endpoint } = this.options;
       return network.reach(endpoint, resolve(host)[0], port, use);
     };
@@ -170,16 +170,16 @@ export class Container {
         process.onExit(close);
       },
       http: async (host, port, { method = "GET", path = "/", headers = {}, body = "" }: Partial<HttpRequest>): Promise<HttpResponse> =>
-        reach(host, port, (server, client) => {
+        connect(host, port, (server, client) => {
           if (!server.http) throw new NetworkError("Connection reset by peer");
           return server.http({ method, path, headers, body }, client);
         }),
       command: async (host, port, words) =>
-        reach(host, port, (server, client) => {
+        connect(host, port, (server, client) => {
           if (!server.command) throw new NetworkError("Connection reset by peer");
           return server.command(words, client);
         }),
-      connect: async (host, port) => reach(host, port, () => {}),
+      connect: async (host, port) => connect(host, port, () => {}),
       components: this.options.network.components,
       dial: (target, _tls, events) => {
         const { hostname, port } = new URL(target);

@@ -22,11 +22,11 @@ export function runFor(client: CommandClient, container: Container, words: reado
 
 /** Attaches a client to a container's main process, as `kubectl attach` does. */
 export function attachTo(containers: NodeContainers, id: string, client: CommandClient): void {
-  const leave = containers.find(id)!.log.listen({
+  const unsubscribe = containers.find(id)!.log.listen({
     write: (stream, text) => void client[stream](Buffer.from(text)),
     ended: () => client.finish({ status: "Success" }),
   });
-  client.onClose(leave);
+  client.onClose(unsubscribe);
   typedBy(client, containers.typed(id));
 }
 

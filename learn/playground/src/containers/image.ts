@@ -20,7 +20,7 @@ export interface ContainerApi {
   command(host: string, port: number, words: readonly string[]): Promise<string>;
   /** Opens connections for gRPC calls. */
   readonly dial: Dial;
-  /** The network underneath the pod network, for programs that run real components. */
+  /** The underlay network, for containers that run real components. */
   readonly components: SimNetwork;
   /** Sets a process's memory usage. A container that exceeds its limit is OOM-killed. */
   setMemory(process: Process, memory_bytes: number): void;
@@ -28,13 +28,13 @@ export interface ContainerApi {
   setCpu(process: Process, cores: number): void;
 }
 
-/** A program that uses the network or reports its resource usage. */
+/** A simulated executable that uses the network or reports its resource usage. */
 export interface ContainerProgram {
   readonly names: readonly string[];
   run(process: Process, api: ContainerApi): ReturnType<Program["run"]>;
 }
 
-/** A simulated image: its files and programs. */
+/** A simulated image: its files and executables. */
 export interface Image {
   /** As in `docker pull`, such as "nginx" or "registry.k8s.io/pause". */
   readonly names: readonly string[];

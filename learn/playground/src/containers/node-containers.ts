@@ -32,7 +32,7 @@ function resolvConf({ dnsConfig }: PodSandboxConfig): string {
   return `search ${searches.join(" ")}\n${servers.map((server) => `nameserver ${server}\n`).join("")}options ${options.join(" ")}\n`;
 }
 
-/** Runs the containers of a node with the programs of their images. */
+/** Runs a node's containers with the simulated executables of their images. */
 export class NodeContainers implements ContainerBackend {
   readonly disk: FileTree;
   readonly images: ImageStore;

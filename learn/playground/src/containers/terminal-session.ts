@@ -7,7 +7,7 @@ const SHELLS = /^(\/bin\/)?(sh|bash|ash)$/;
 export interface TerminalSession {
   readonly words: readonly string[];
   show(text: string): void;
-  /** Calls `take` with everything that is typed. */
+  /** Calls `take` with all terminal input. */
   typed(take: (text: string) => void): void;
   started(process: Process): void;
 }

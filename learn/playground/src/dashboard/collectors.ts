@@ -36,8 +36,8 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Playgro
     idle_ms: 50,
     poll({ cluster }) {
       const now = clock.now();
-      for (const [at, part] of componentsOf(cluster).entries()) {
-        const { pid, state, restarts, machine, component } = statusOf(part, at);
+      for (const [at, nodeComponent] of componentsOf(cluster).entries()) {
+        const { pid, state, restarts, machine, component } = statusOf(nodeComponent, at);
         const key: Key<"process"> = `process/${machine}/${component}`;
         const before = known.get(key);
         const startedAt = before?.pid === pid ? before.startedAt : now;

@@ -16,7 +16,7 @@ import { whyHandler } from "./why.ts";
 export function routeHandlers(playground: Playground, speed: () => number): Record<string, RouteHandler> {
   const { clock, cluster, faults, observation, spec } = playground;
   const { live, recording } = observation;
-  const machineOf = (text: string) => {
+  const nodeOf = (text: string) => {
     const target = findTarget(cluster, live, text);
     const node = target.kind === "machine" && cluster.machine(target.name);
     if (!node) throw needsRealCluster("Stopping a single component");
@@ -32,8 +32,8 @@ export function routeHandlers(playground: Playground, speed: () => number): Reco
     ...recordingRoutes({ clock, live, recording, save: nowhere, cluster: () => spec.name }),
     ...commandRoutes(
       {
-        stop: async (target) => machineOf(target).powerOff(),
-        start: async (target) => machineOf(target).powerOn(),
+        stop: async (target) => nodeOf(target).powerOff(),
+        start: async (target) => nodeOf(target).powerOn(),
         faults,
         act: controlBackend(playground).act,
       },

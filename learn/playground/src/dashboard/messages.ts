@@ -27,7 +27,7 @@ export function serve({ handlers, sockets }: Routes, post: (message: FromWorker)
   };
   return (message) => {
     const { id } = message as { id: number };
-    if (message.kind === "request") void handleRequest(message, handlers).then((answer) => post({ kind: "answer", id, ...answer }));
+    if (message.kind === "request") void handleRequest(message, handlers).then((handler) => post({ kind: "answer", id, ...handler }));
     else if (message.kind === "typed" || message.kind === "text") emit(id, message.kind, message.text);
     else if (message.kind === "read") emit(id, "read");
     else if (message.kind === "close") {
@@ -55,9 +55,9 @@ async function handleRequest(
   const [path = "", query] = target.split("?");
   const [first, ...rest] = path.split("/");
   try {
-    const answer = handlers[`${method} ${first}`];
-    if (!answer) throw new NotFoundError(`there is no ${method} /${path}`);
-    const found = await answer(
+    const handler = handlers[`${method} ${first}`];
+    if (!handler) throw new NotFoundError(`there is no ${method} /${path}`);
+    const found = await handler(
       new URLSearchParams(query),
       body === undefined ? undefined : JSON.parse(body),
       decodeURIComponent(rest.join("/")),

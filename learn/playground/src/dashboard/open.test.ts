@@ -16,8 +16,8 @@ const open = (scenario: Scenario, saved?: SavedCluster): Opened => {
   return opened;
 };
 
-async function until(what: string, { simulator }: Opened, isSo: () => boolean): Promise<void> {
-  for (let waited_ms = 0; !isSo(); waited_ms += STEP_MS) {
+async function until(what: string, { simulator }: Opened, condition: () => boolean): Promise<void> {
+  for (let waited_ms = 0; !condition(); waited_ms += STEP_MS) {
     assert.ok(waited_ms < LIMIT_MS, `${what}: not after ${LIMIT_MS} ms`);
     await simulator.run(STEP_MS, () => {});
     // Compression runs in real time, not simulated time.

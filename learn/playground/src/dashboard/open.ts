@@ -9,9 +9,9 @@ import type { SavedCluster } from "./saved.ts";
 import { recordStates } from "./states.ts";
 
 /** Up to this speed, every poll of the cluster can make a visible difference. */
-const SEEN_SPEED = 2;
+const FULL_POLLING_SPEED_MAX = 2;
 
-export interface Wanted {
+export interface OpenOptions {
   readonly scenario: Scenario;
   readonly saved?: SavedCluster | undefined;
   /** The seed and Unix time to use if the scenario has no seed. */
@@ -35,13 +35,13 @@ export interface Opened {
  * Starts a cluster and runs a scenario in it. With a seed, the run is deterministic on any platform: the clock starts at a fixed time, and
  * all microtasks are flushed between events, which is slower.
  */
-export function openCluster({ scenario, saved, seed, now_ms, speed }: Wanted): Opened {
+export function openCluster({ scenario, saved, seed, now_ms, speed }: OpenOptions): Opened {
   const simulator =
     scenario.seed === undefined
       ? new LoggingSimulator(seed, undefined, undefined, saved?.at ?? now_ms)
       : new LoggingSimulator(scenario.seed, undefined, flushAllMicrotasks);
   // A seeded run must not depend on the speed, so its poll intervals are fixed.
-  const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / SEEN_SPEED) : 1);
+  const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / FULL_POLLING_SPEED_MAX) : 1);
   const playground = new Playground(simulator, saved, pace);
   const states = scenario.seed === undefined ? [] : recordStates(simulator, playground.cluster);
   const handlers = { ...routeHandlers(playground, speed), "GET states": async () => states };

@@ -18,7 +18,7 @@ const TERMINAL = -1;
 function setUp() {
   const simulator = new LoggingSimulator(1, undefined, flushAllMicrotasks, Date.UTC(2026, 0, 1));
   const playground = new Playground(simulator);
-  const handlers = new Map<number, (answer: Extract<FromWorker, { kind: "answer" }>) => void>();
+  const handlers = new Map<number, (response: Extract<FromWorker, { kind: "answer" }>) => void>();
   let screen = "";
   const sockets: Parameters<typeof serve>[0]["sockets"] = {
     stream: (socket) => streamTo(socket, playground.observation, async () => {}),
@@ -36,21 +36,21 @@ function setUp() {
   };
   receive({ kind: "open", id: 0, path: "stream" });
   playground.start();
-  const until = async (what: string, isSo: () => boolean, limit_ms = 30_000) => {
-    for (let waited_ms = 0; !isSo(); waited_ms += STEP_MS) {
+  const until = async (what: string, condition: () => boolean, limit_ms = 30_000) => {
+    for (let waited_ms = 0; !condition(); waited_ms += STEP_MS) {
       assert.ok(waited_ms < limit_ms, `${what}: not after ${limit_ms} ms`);
       await simulator.run(STEP_MS, () => {});
     }
   };
   const request = async (method: string, path: string, body?: unknown) => {
-    let answer: Extract<FromWorker, { kind: "answer" }> | undefined;
+    let response: Extract<FromWorker, { kind: "answer" }> | undefined;
     const request: ToWorker = { kind: "request", id: handlers.size + 1, method, path, ...(body ? { body: JSON.stringify(body) } : {}) };
-    handlers.set(request.id, (found) => (answer = found));
+    handlers.set(request.id, (found) => (response = found));
     receive(request);
-    await until(`${method} ${path} is answered`, () => answer !== undefined);
+    await until(`${method} ${path} is answered`, () => response !== undefined);
     return {
-      status: answer!.status,
-      body: answer!.headers["content-type"] === "application/json" ? JSON.parse(answer!.text) : answer!.text,
+      status: response!.status,
+      body: response!.headers["content-type"] === "application/json" ? JSON.parse(response!.text) : response!.text,
     };
   };
   const entries = <T extends Parameters<typeof entriesOf>[1]>(type: T) =>

@@ -1,5 +1,5 @@
 import { saveDirectory } from "@flotilla/shell";
-import { saveMachines } from "../nodes/save.ts";
+import { saveNodes } from "../nodes/save.ts";
 import type { Playground } from "./playground.ts";
 import type { SavedCluster } from "./saved.ts";
 
@@ -12,7 +12,7 @@ export async function savePlayground(playground: Playground, speed: number): Pro
   return {
     at,
     speed,
-    machines: saveMachines(cluster),
+    machines: saveNodes(cluster),
     home: saveDirectory(home.root),
     faults: active.flatMap(({ fault, owner, expiresMs }) => (fault ? [{ fault, owner, left_ms: expiresMs - at }] : [])),
     recording: files.save(),

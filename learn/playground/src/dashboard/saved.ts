@@ -4,7 +4,7 @@ import type { Entry as LabEntry } from "@flotilla/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";
 import type { Fault } from "@flotilla/rpc/control";
 import type { SavedDirectory } from "@flotilla/shell";
-import type { SavedMachines } from "../nodes/saved.ts";
+import type { SavedNodes } from "../nodes/saved.ts";
 import type { SavedFiles } from "./memory-files.ts";
 
 /** A lab in progress. */
@@ -19,7 +19,7 @@ export interface SavedCluster {
   /** The time in the cluster, in Unix milliseconds. */
   readonly at: number;
   readonly speed: number;
-  readonly machines: SavedMachines;
+  readonly machines: SavedNodes;
   /** The files of the simulated host. */
   readonly home: SavedDirectory;
   readonly faults: readonly { readonly fault: Fault; readonly owner: string; readonly left_ms: number }[];
@@ -30,11 +30,11 @@ export interface SavedCluster {
 }
 
 /** The keys of entries that aren't restored: faults are injected again, and request rates are stale. */
-const OVER = /^(fault|traffic)\//;
+const NOT_RESTORED = /^(fault|traffic)\//;
 
 /** Shows the saved state until the collectors have polled again. */
 export function showSaved(live: LiveTable, { entries }: SavedCluster): void {
-  for (const [key, entry] of Object.entries(entries) as [Key, Entry][]) if (!OVER.test(key)) live.set(key, entry);
+  for (const [key, entry] of Object.entries(entries) as [Key, Entry][]) if (!NOT_RESTORED.test(key)) live.set(key, entry);
 }
 
 /** Injects the saved faults again, for their remaining duration. */

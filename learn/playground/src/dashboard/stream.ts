@@ -26,10 +26,10 @@ export function streamTo(socket: DashboardSocket, observation: Pick<Observer, "s
     void send();
   };
   socket.on("read", () => markRead());
-  const leave = observation.subscribe((frame) => {
+  const unsubscribe = observation.subscribe((frame) => {
     if (pending) extendFrame(pending, frame);
     else pending = { ...frame, entries: { ...frame.entries }, events: [...frame.events] };
     void send();
   });
-  socket.on("close", leave);
+  socket.on("close", unsubscribe);
 }

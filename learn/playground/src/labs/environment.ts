@@ -15,7 +15,7 @@ import {
 import type { Language } from "@flotilla/labs";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import { controlOf } from "../dashboard/control/connect.ts";
-import { visit } from "../dashboard/control/service-url.ts";
+import { getFromOutside } from "../dashboard/control/service-url.ts";
 import { kubeconfigFor, namespaceOf } from "../terminal/kubeconfig.ts";
 import { KUBECONFIG } from "../terminal/kubectl.ts";
 import type { Classroom } from "./classroom.ts";
@@ -60,7 +60,7 @@ export class BrowserLabEnvironment implements LabEnvironment {
     return this.classroom.playground.apiClient();
   }
 
-  httpGet = (url: string): Promise<string> => visit(this.classroom.playground, url);
+  httpGet = (url: string): Promise<string> => getFromOutside(this.classroom.playground, url);
 
   scripts(namespace: string, values: Readonly<Record<string, unknown>>): Scripts {
     return labScripts(this.classroom.playground, namespace, values);
@@ -98,8 +98,8 @@ export class BrowserLabEnvironment implements LabEnvironment {
   }
 
   /** A process that was preparing a lab when the cluster was saved has exited with its tab. */
-  isAlive(program: ProcessId | undefined): boolean {
-    return program?.start_ticks === this.self.start_ticks;
+  isAlive(id: ProcessId | undefined): boolean {
+    return id?.start_ticks === this.self.start_ticks;
   }
 
   claimWatch(): boolean {

@@ -6,14 +6,14 @@ import { LabCluster } from "../testing/lab-cluster.ts";
 import { labFiles } from "../testing/lab-files.ts";
 
 /** These need little CPU time. `npm test -- --labs --in-browser` runs all labs. */
-const PLAYED = ["01", "02", "03", "06", "09", "10", "12", "13", "20", "30", "31"];
+const FAST_LABS = ["01", "02", "03", "06", "09", "10", "12", "13", "20", "30", "31"];
 
 let cluster: LabCluster;
 before(async () => {
   cluster = await LabCluster.start(1, labFiles());
 });
 
-for (const lab of PLAYED) {
+for (const lab of FAST_LABS) {
   test(`lab ${lab} works in a browser's tab`, async () => {
     const [dir] = cluster.labs([lab]);
     assert.equal(await cluster.play(dir!), undefined);

@@ -38,15 +38,15 @@ export function labsOf(
 
 /** Connects the dashboard to the lab runner, as `flotilla lab follow` does on a real host. */
 async function serveLabs(opened: Promise<Classroom>, socket: DashboardSocket, language: "en" | "es"): Promise<void> {
-  const send = (news: ClassroomUpdate) => socket.send(JSON.stringify(news));
-  const over = new AbortController();
-  socket.on("close", () => over.abort());
+  const send = (update: ClassroomUpdate) => socket.send(JSON.stringify(update));
+  const closed = new AbortController();
+  socket.on("close", () => closed.abort());
   let execute = (_command: LabCommand) => {}; // the dashboard hasn't received any labs yet
   socket.on("text", (text) => execute(JSON.parse(text) as LabCommand));
   try {
-    const follower = new LabServer(new BrowserLabEnvironment(await opened, language), send);
-    execute = (command) => follower.execute(command);
-    await follower.run(over.signal);
+    const server = new LabServer(new BrowserLabEnvironment(await opened, language), send);
+    execute = (command) => server.execute(command);
+    await server.run(closed.signal);
   } catch (error) {
     send({ problem: LabError.messageOf(error, language) });
   }

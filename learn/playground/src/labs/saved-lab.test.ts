@@ -26,21 +26,21 @@ async function until<T>({ simulator }: Opened, find: () => T | undefined): Promi
 /** Opens the labs as the dashboard does, in a browser with empty storage. */
 function openLabs({ playground }: Opened, byte: number) {
   let classroom: Classroom | undefined;
-  let hear = (_text: string) => {};
+  let receive = (_text: string) => {};
   const labs = labsOf(playground, { files: async () => labFiles(), storage: NO_STORAGE, randomKey: () => new Uint8Array(32).fill(byte) });
   const socket = {
     bufferedAmount: 0,
     send(text: string) {
-      const news = JSON.parse(text) as ClassroomUpdate;
-      if ("classroom" in news) classroom = news.classroom;
+      const update = JSON.parse(text) as ClassroomUpdate;
+      if ("classroom" in update) classroom = update.classroom;
     },
     on(event: string, listener: (text: string) => void) {
-      if (event === "text") hear = listener;
+      if (event === "text") receive = listener;
     },
   };
   labs(socket, new URLSearchParams());
   return {
-    send: (command: LabCommand) => hear(JSON.stringify(command)),
+    send: (command: LabCommand) => receive(JSON.stringify(command)),
     /** The lab in progress, once this many steps are done. */
     after: (steps: number) => () =>
       classroom?.lab && !classroom.working && classroom.lab.steps.filter(({ result }) => result).length === steps

@@ -15,8 +15,8 @@ export function saveLab(env: BrowserLabEnvironment): SavedLab | undefined {
  * because a teacher only accepts results that are signed with the learner's own key.
  */
 export function resumeLab(env: BrowserLabEnvironment, { current, entries }: SavedLab): void {
-  const { archive, deps: ports } = env;
-  const run = uuid(ports.random);
+  const { archive, deps } = env;
+  const run = uuid(deps.random);
   const { lab } = env.load(current.dir);
   const journal = journalAt(env, archive.pathFor(`${lab.name}-${run}`));
   journal.append(entries.map((entry): Entry => (entry.type === "started" ? { ...entry, run } : entry)));

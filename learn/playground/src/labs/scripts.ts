@@ -23,8 +23,14 @@ export function labScripts(playground: Playground, namespace: string, values: Re
   });
   const kubeconfig = `${KUBECONFIG}-${namespace}`;
   home.write(kubeconfig, kubeconfigFor(home, namespace));
-  const own = Object.entries(values).map(([name, value]) => [name, String(value)] as const);
-  const variables = new Map([["HOME", HOME], ["PATH", "/usr/bin:/bin"], ["KUBECONFIG", kubeconfig], ["namespace", namespace], ...own]);
+  const labVariables = Object.entries(values).map(([name, value]) => [name, String(value)] as const);
+  const variables = new Map([
+    ["HOME", HOME],
+    ["PATH", "/usr/bin:/bin"],
+    ["KUBECONFIG", kubeconfig],
+    ["namespace", namespace],
+    ...labVariables,
+  ]);
   return {
     async run(script, signal) {
       const texts = { output: "", errors: "" };

@@ -86,9 +86,9 @@ export class PodNetwork {
    * @throws NetworkError if the connection is refused or times out
    */
   async reach<T>(client: PodEndpoint, address: string, port: number, use: (server: Server, client: string) => T | Promise<T>): Promise<T> {
-    const isOwn = address.startsWith("127.") || address === "localhost";
-    const wanted = isOwn ? client.address : address;
-    const endpoint = this.services.endpointOf(client, wanted, port) ?? `${wanted}:${port}`;
+    const isLoopback = address.startsWith("127.") || address === "localhost";
+    const destination = isLoopback ? client.address : address;
+    const endpoint = this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
     const found = this.servers.get(endpoint);
     const pod = found?.pod ?? this.endpoints.get(beforeFirst(endpoint, ":"));
     if (endpoint !== "none" && (!pod || !this.services.allows(client, endpoint))) return this.silence();
@@ -111,8 +111,8 @@ export class PodNetwork {
 
   /** Opens a connection for gRPC calls, as `reach` does. */
   dial(client: PodEndpoint, address: string, port: number, events: ConnectionEvents): Connection {
-    const wanted = address.startsWith("127.") ? client.address : address;
-    const endpoint = this.services.endpointOf(client, wanted, port) ?? `${wanted}:${port}`;
+    const destination = address.startsWith("127.") ? client.address : address;
+    const endpoint = this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
     const url = this.servers.get(endpoint)?.server.grpc ?? `http://${endpoint}`;
     return this.components.dial(podsUrl(client.node), url, events, client.enter);
   }

@@ -35,7 +35,7 @@ export async function act(deps: ActionDeps, action: ActRequest_Action, text: str
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind === "machine") {
     note([`machine/${target.name}`]);
-    return { components: [], message: actOnMachine(cluster.machine(target.name)!, action), atMs };
+    return { components: [], message: actOnNode(cluster.machine(target.name)!, action), atMs };
   }
   const { components } = target;
   const processes = components.flatMap(({ machine, component }) =>
@@ -54,7 +54,7 @@ export async function act(deps: ActionDeps, action: ActRequest_Action, text: str
 }
 
 /** Returns a human-readable result. */
-function actOnMachine(machine: SimulatedNode, action: ActRequest_Action): string {
+function actOnNode(machine: SimulatedNode, action: ActRequest_Action): string {
   const { name } = machine.facts;
   if (action === ActRequest_Action.KILL) {
     machine.powerOff();

@@ -2,7 +2,7 @@ import { SimMember, SimNetwork, type Simulator } from "@flotilla/etcd/virtual";
 import { FileTree, loadDirectory } from "@flotilla/shell";
 import { apiServer, type RunningServer } from "../components/api-server.ts";
 import { controllerManager } from "../components/controller-manager.ts";
-import { type NameCandidate, newCandidate } from "../components/election.ts";
+import { type IdentityGenerator, newCandidate } from "../components/election.ts";
 import { type KubeletOptions, kubelet } from "../components/kubelet/kubelet.ts";
 import type { KubeletServer } from "../components/kubelet/kubelet-server.ts";
 import { scheduler } from "../components/scheduler.ts";
@@ -12,9 +12,9 @@ import { PodNetwork, podsUrl } from "../network/pod-network.ts";
 import { SimulatedRuntime } from "../runtime/runtime.ts";
 import { type Program, Supervisor } from "../virtual/supervisor.ts";
 import { etcdComponent, type NodeComponent, processComponent } from "./component.ts";
-import type { SavedMachines } from "./saved.ts";
+import type { SavedNodes } from "./saved.ts";
 
-export interface MachineFacts {
+export interface NodeSpec {
   readonly name: string;
   readonly role: "control-plane" | "worker";
   readonly address: string;
@@ -29,7 +29,7 @@ const WORKER = "node-role.kubernetes.io/worker";
 
 /** A simulated node and everything that runs on it. */
 export class SimulatedNode {
-  readonly facts: MachineFacts;
+  readonly facts: NodeSpec;
   readonly components: NodeComponent[] = [];
   /** The network addresses of its processes. */
   readonly urls: string[] = [];
@@ -40,7 +40,7 @@ export class SimulatedNode {
   private isOn = true;
   private isPaused = false;
 
-  constructor(facts: MachineFacts, simulator: Simulator, network: PodNetwork, subnet: string, lookUp: (name: string) => string[]) {
+  constructor(facts: NodeSpec, simulator: Simulator, network: PodNetwork, subnet: string, lookUp: (name: string) => string[]) {
     this.facts = facts;
     this.containers = new NodeContainers({ simulator, node: facts.name, address: facts.address, disk: this.disk, network, lookUp });
     this.runtime = new SimulatedRuntime(simulator, { node: facts.name, subnet, backend: this.containers });
@@ -81,7 +81,7 @@ export interface ClusterDeps {
   /** Called when an API server starts. */
   readonly serving: (machine: string, server: RunningServer) => void;
   /** A snapshot to resume from. */
-  readonly saved?: SavedMachines | undefined;
+  readonly saved?: SavedNodes | undefined;
 }
 
 /**
@@ -107,7 +107,7 @@ export class BrowserCluster {
   /** Replaces kube-proxy and DNS on all nodes. */
   private readonly services: Supervisor;
   private readonly kubelets = new Map<string, KubeletServer>();
-  private readonly saved: SavedMachines | undefined;
+  private readonly saved: SavedNodes | undefined;
 
   constructor({ simulator, serving, saved }: ClusterDeps, controlPlanes = 3, workers = 3) {
     this.simulator = simulator;
@@ -131,11 +131,11 @@ export class BrowserCluster {
 
   /** Whether a control plane node can reach a quorum of etcd members. */
   hasQuorum(name: string): boolean {
-    const own = this.members.get(name)?.url;
-    if (own === undefined) return false;
-    const isReached = ({ url, running, isPaused }: SimMember) =>
-      running && !isPaused && (url === own || !(this.network.isCut(own, url) || this.network.isCut(url, own)));
-    return [...this.members.values()].filter(isReached).length > this.members.size / 2;
+    const local = this.members.get(name)?.url;
+    if (local === undefined) return false;
+    const isReachable = ({ url, running, isPaused }: SimMember) =>
+      running && !isPaused && (url === local || !(this.network.isCut(local, url) || this.network.isCut(url, local)));
+    return [...this.members.values()].filter(isReachable).length > this.members.size / 2;
   }
 
   start(): void {
@@ -161,15 +161,15 @@ export class BrowserCluster {
 
   private pauseAgain(process: NodeComponent): void {
     process.pause();
-    const isOver = process.state === "paused" || this.machine(process.machine)?.state === "dead";
-    if (!isOver) this.simulator.after(PAUSE_AGAIN_MS, () => this.pauseAgain(process));
+    const isDone = process.state === "paused" || this.machine(process.machine)?.state === "dead";
+    if (!isDone) this.simulator.after(PAUSE_AGAIN_MS, () => this.pauseAgain(process));
   }
 
   /**
    * The first process after a restore reuses the saved identity, so it still holds the lease and no candidate has to wait for that to
    * expire.
    */
-  private candidate(component: string, machine: string): NameCandidate {
+  private candidate(component: string, machine: string): IdentityGenerator {
     const key = `${component}-${machine}`;
     let old = this.saved?.candidates[key];
     return (random) => {
@@ -204,7 +204,7 @@ export class BrowserCluster {
 
   private addControlPlane(machine: SimulatedNode, at: number, serving: ClusterDeps["serving"]): void {
     const { name, address } = machine.facts;
-    const own = rotated(this.servers, at);
+    const local = rotated(this.servers, at);
     const etcdServers = rotated([...this.members.values()], at).map(({ url }) => url);
     const nodes = this.machines.map(({ facts }) => facts.name);
     const onViolation = (what: string) => this.simulator.note(`kube-apiserver-${name}`, what);
@@ -223,8 +223,8 @@ export class BrowserCluster {
         retention: RETENTION,
       }),
     );
-    this.add(machine, "kube-controller-manager", controllerManager(own, name, this.candidate("kube-controller-manager", name)));
-    this.add(machine, "kube-scheduler", scheduler(own, name, this.candidate("kube-scheduler", name)));
+    this.add(machine, "kube-controller-manager", controllerManager(local, name, this.candidate("kube-controller-manager", name)));
+    this.add(machine, "kube-scheduler", scheduler(local, name, this.candidate("kube-scheduler", name)));
   }
 
   private addKubelet(machine: SimulatedNode, at: number): void {
@@ -251,7 +251,7 @@ export class BrowserCluster {
   }
 }
 
-const named = (prefix: string, role: MachineFacts["role"], count: number, octet: number): MachineFacts[] =>
+const named = (prefix: string, role: NodeSpec["role"], count: number, octet: number): NodeSpec[] =>
   Array.from({ length: count }, (_, at) => ({ name: `${prefix}${at + 1}`, role, address: `172.30.0.${octet + at}` }));
 
 /** Different components prefer different servers. */

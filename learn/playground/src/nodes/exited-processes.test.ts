@@ -5,7 +5,7 @@ import { runInNewContext } from "node:vm";
 import { openCluster } from "../dashboard/open.ts";
 
 /** By then, all timers and connections of an exited process are gone. */
-const OVER_MS = 20_000;
+const CLEANUP_MS = 20_000;
 
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
@@ -14,21 +14,21 @@ test("exited processes leak no memory", async () => {
   const { simulator, playground } = openCluster({ scenario: {}, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
   const { cluster } = playground;
   await simulator.run(5000, () => {});
-  const ended = new Map<string, WeakRef<object>>();
-  for (const [machine, member] of cluster.members) {
-    ended.set(`store on ${machine}`, new WeakRef(member.running!));
-    ended.set(`API server on ${machine}`, new WeakRef(playground.servers.get(machine)!.process));
+  const exited = new Map<string, WeakRef<object>>();
+  for (const [node, member] of cluster.members) {
+    exited.set(`store on ${node}`, new WeakRef(member.running!));
+    exited.set(`API server on ${node}`, new WeakRef(playground.servers.get(node)!.process));
   }
   // One at a time, so that each has been connected to processes that exited before it.
-  for (const machine of cluster.machines)
-    for (const process of machine.components) {
+  for (const node of cluster.machines)
+    for (const process of node.components) {
       process.kill();
       await simulator.run(1000, () => {});
     }
-  await simulator.run(OVER_MS, () => {});
+  await simulator.run(CLEANUP_MS, () => {});
   collectGarbage();
   assert.deepEqual(
-    [...ended].filter(([, process]) => process.deref()).map(([name]) => name),
+    [...exited].filter(([, process]) => process.deref()).map(([name]) => name),
     [],
   );
 });

@@ -38,8 +38,8 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
       },
     };
   }
-  const wanted = new Set(target.components.map(({ name }) => name));
-  const processes = componentsOf(cluster).filter(({ component, machine }) => wanted.has(`${component}-${machine}`));
+  const targetNames = new Set(target.components.map(({ name }) => name));
+  const processes = componentsOf(cluster).filter(({ component, machine }) => targetNames.has(`${component}-${machine}`));
   return {
     async apply() {
       for (const process of processes) {
@@ -56,9 +56,9 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
   };
 }
 
-const effectOf = (hits: ReadonlySet<string>, did: string): Effect => ({
+const effectOf = (hits: ReadonlySet<string>, verb: string): Effect => ({
   hits: hits.size,
-  text: hits.size > 0 ? `${did} ${[...hits].join(", ")}` : `${did} nothing yet`,
+  text: hits.size > 0 ? `${verb} ${[...hits].join(", ")}` : `${verb} nothing yet`,
 });
 
 /** Partitions the network between nodes. */

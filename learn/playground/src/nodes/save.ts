@@ -1,8 +1,8 @@
 import { saveDirectory } from "@flotilla/shell";
 import type { BrowserCluster } from "./cluster.ts";
-import type { SavedMachines } from "./saved.ts";
+import type { SavedNodes } from "./saved.ts";
 
-export function saveMachines({ machines, members, candidates }: BrowserCluster): SavedMachines {
+export function saveNodes({ machines, members, candidates }: BrowserCluster): SavedNodes {
   return {
     disks: Object.fromEntries([...members].map(([machine, { disk }]) => [machine, disk.save()])),
     candidates: Object.fromEntries(candidates),

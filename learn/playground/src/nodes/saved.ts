@@ -1,7 +1,7 @@
 import type { SavedDirectory } from "@flotilla/shell";
 
 /** A JSON snapshot of a cluster's nodes. Restoring it restarts everything, as after a power failure. */
-export interface SavedMachines {
+export interface SavedNodes {
   /** The files of each etcd member, by node name and then by path. Each character is one byte. */
   readonly disks: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** The leader election identities of the schedulers and controller managers, by `component-node`. */

@@ -66,7 +66,7 @@ export function connectRuntime(process: SimProcess, runtime: SimulatedRuntime): 
     listImages: call(() => images.listImages()),
     pullImage: call((request, signal) => images.pullImage(request, signal)),
     removeImage: call((id) => images.removeImage(id)),
-    watchContainers: (happened) => watchExits(process, runtime, (event) => deliver(() => happened(event))),
+    watchContainers: (onEvent) => watchExits(process, runtime, (event) => deliver(() => onEvent(event))),
     // There are no processes, cgroups or image files for the kubelet to inspect.
     ownProcess: async () => undefined,
     mainProcess: async () => undefined,
@@ -90,8 +90,8 @@ function watchExits(process: SimProcess, runtime: SimulatedRuntime, send: (event
 }
 
 function withLabels<T extends Sandbox | SimulatedContainer>(all: ReadonlyMap<string, T>, labels: Record<string, string> = {}): T[] {
-  const wanted = Object.entries(labels);
-  return [...all.values()].filter(({ config }) => wanted.every(([key, value]) => config.labels[key] === value));
+  const required = Object.entries(labels);
+  return [...all.values()].filter(({ config }) => required.every(([key, value]) => config.labels[key] === value));
 }
 
 /** CRI's times are nanoseconds as decimal text. */

@@ -8,9 +8,9 @@ const WORK_MS = [500, 8000] as const;
 const JOB_LABEL = "batch.kubernetes.io/job-name";
 
 /**
- * Containers without programs, as on kubemark's hollow nodes, for tests that only need their states. Every image is present. Containers
- * run until they are stopped, and take a random part of the grace period to exit. Those of Jobs exit by themselves.
- * @param failing the share of the containers of Jobs that fail
+ * Containers without processes, as on kubemark's hollow nodes, for tests that only need their states. Every image is present. Containers
+ * run until they are stopped, and exit at a random time within the grace period. Those of Jobs exit by themselves.
+ * @param failing the fraction of Job containers that fail
  */
 export const hollowContainers = (simulator: Simulator, failing = 0.15): ContainerBackend => ({
   images: {

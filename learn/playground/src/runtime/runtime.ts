@@ -57,9 +57,9 @@ const KILLED: Exit = { exitCode: 137, reason: "Error" };
 
 /**
  * The container runtime of one node, in virtual time. Kubelets call it through `connectRuntime`. As in a real runtime:
- * 1. Containers keep running while the kubelet restarts, and a call goes on although its caller is gone.
+ * 1. Containers keep running while the kubelet restarts, and an in-flight call completes even if its caller has exited.
  * 2. A container runs only while its sandbox is ready.
- * 3. A power failure stops everything, but the records of sandboxes and containers stay.
+ * 3. A power failure stops everything, but the records of sandboxes and containers are retained.
  */
 export class SimulatedRuntime {
   readonly sandboxes = new Map<string, Sandbox>();
@@ -186,7 +186,7 @@ export class SimulatedRuntime {
     for (const id of this.sandboxes.keys()) this.stopSandbox(id);
   }
 
-  /** Returns an address that no ready sandbox has. Addresses are used in turn, so one that was just released isn't reused at once. */
+  /** Returns an address that no ready sandbox has. Allocation is round-robin, so a released address isn't reused immediately. */
   private freeAddress(): string {
     const { subnet } = this.options;
     const used = new Set([...this.sandboxes.values()].filter(({ isReady }) => isReady).map(({ address }) => address));

@@ -14,14 +14,14 @@ const FIRST = /^(default|kubernetes|kube-.*)$/;
  * Secrets must not end up in a link, and users don't create the other kinds. Listing the last three calls other components, which may be
  * partitioned.
  */
-const LEFT_OUT = new Set([
+const EXCLUDED_KINDS = new Set([
   ...["Secret", "Node", "Event", "Lease", "Endpoints", "EndpointSlice", "ControllerRevision"],
   ...["ComponentStatus", "NodeMetrics", "PodMetrics"],
 ]);
 
 /** Builds a scenario from the cluster's current state: all user-created objects and all active faults. */
 export async function makeScenario(api: ApiServer, live: LiveTable, question: string | undefined): Promise<Scenario> {
-  const kinds = listedKinds(await api.kinds()).filter(({ kind }) => !LEFT_OUT.has(kind));
+  const kinds = listedKinds(await api.kinds()).filter(({ kind }) => !EXCLUDED_KINDS.has(kind));
   const found = await Promise.all(
     kinds.map(async ({ type, kind }) => {
       const { apiVersion, items } = await api.get<KubeObject & { apiVersion: string; items: KubeObject[] }>(
@@ -31,7 +31,7 @@ export async function makeScenario(api: ApiServer, live: LiveTable, question: st
       );
       return items.flatMap((item) => {
         const object = { ...item, apiVersion, kind };
-        return isUsers(object) ? minimal(object) : [];
+        return isUserCreated(object) ? minimal(object) : [];
       });
     }),
   );
@@ -40,7 +40,7 @@ export async function makeScenario(api: ApiServer, live: LiveTable, question: st
   return { ...(question && { question }), ...(objects.length > 0 && { objects }), ...(steps.length > 0 && { steps }) };
 }
 
-function isUsers({ kind, metadata }: KubeObject): boolean {
+function isUserCreated({ kind, metadata }: KubeObject): boolean {
   const { name = "", namespace, managedFields = [], ownerReferences = [], deletionTimestamp } = metadata;
   if (ownerReferences.length > 0 || deletionTimestamp) return false;
   if (managedFields.length > 0) return managedFields.some(({ manager = "", subresource }) => !subresource && !SYSTEM.test(manager));
@@ -52,12 +52,12 @@ function isUsers({ kind, metadata }: KubeObject): boolean {
 function stepsTo(table: Table): string[] {
   const faults = [...entriesOf(table, "fault")].flatMap(([, fault]) => stepOf(fault) ?? []);
   const broken = new Set([...entriesOf(table, "fault")].flatMap(([, { targets }]) => targets));
-  const machines = [...entriesOf(table, "machine")].filter(([key]) => !broken.has(key));
-  const off = machines.filter(([, { state }]) => state === "dead").map(([key]) => `stop ${nameOf(key)}`);
-  const paused = machines.filter(([, { state }]) => state === "paused");
-  const still = new Set(paused.map(([key]) => nameOf(key)));
+  const nodes = [...entriesOf(table, "machine")].filter(([key]) => !broken.has(key));
+  const off = nodes.filter(([, { state }]) => state === "dead").map(([key]) => `stop ${nameOf(key)}`);
+  const paused = nodes.filter(([, { state }]) => state === "paused");
+  const pausedNodes = new Set(paused.map(([key]) => nameOf(key)));
   const processes = [...entriesOf(table, "process")].filter(
-    ([key, { state }]) => state === "paused" && !broken.has(key) && !still.has(beforeFirst(key.slice("process/".length), "/")),
+    ([key, { state }]) => state === "paused" && !broken.has(key) && !pausedNodes.has(beforeFirst(key.slice("process/".length), "/")),
   );
   return [...faults, ...off, ...[...paused, ...processes].map(([key]) => `pause ${nameOf(key)}`)];
 }

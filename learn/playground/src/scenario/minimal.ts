@@ -19,23 +19,23 @@ const TOKEN = /^kube-api-access-/;
 export function minimal(object: KubeObject): KubeObject {
   const { apiVersion, kind, status: _, metadata, ...rest } = cloneJson(object) as KubeObject & { status?: unknown };
   const { name, namespace, labels, annotations } = metadata;
-  const notes = Object.entries(annotations ?? {}).filter(([key]) => !ANNOTATIONS.test(key));
-  const own = {
+  const userAnnotations = Object.entries(annotations ?? {}).filter(([key]) => !ANNOTATIONS.test(key));
+  const manifest = {
     apiVersion,
     kind,
     metadata: {
       name,
       ...(namespace && namespace !== "default" && { namespace }),
       ...(labels && { labels }),
-      ...(notes.length > 0 && { annotations: Object.fromEntries(notes) }),
+      ...(userAnnotations.length > 0 && { annotations: Object.fromEntries(userAnnotations) }),
     },
     ...rest,
   } as KubeObject;
-  withoutAssigned(own);
+  withoutAssigned(manifest);
   const [version, group = ""] = apiVersion!.split("/").reverse();
   const definition = definitions.findKind(group, version!, kind!);
-  if (definition) withoutDefaults(own, definition.defaults);
-  return own;
+  if (definition) withoutDefaults(manifest, definition.defaults);
+  return manifest;
 }
 
 function withoutAssigned(object: KubeObject): void {

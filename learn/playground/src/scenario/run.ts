@@ -18,14 +18,14 @@ export interface RunDeps {
 export async function runScenario({ clock, live, handlers }: RunDeps, { objects = [], steps = [] }: Scenario): Promise<void> {
   if (objects.length + steps.length === 0) return;
   const isReady = () => {
-    const machines = [...entriesOf(live.table, "machine")];
-    return machines.length > 0 && machines.every(([, { ready }]) => ready);
+    const nodes = [...entriesOf(live.table, "machine")];
+    return nodes.length > 0 && nodes.every(([, { ready }]) => ready);
   };
   while (!isReady()) await sleep(clock, POLL_INTERVAL_MS);
   const send = (request: string, body: unknown) => handlers[request]!(new URLSearchParams(), body, "");
   if (objects.length > 0) {
-    const made = (await send("POST apply", { text: objects.map((one) => stringify(one)).join("---\n") })) as Outcome<unknown>;
-    if ("problem" in made) throw new Error(made.problem.message);
+    const outcome = (await send("POST apply", { text: objects.map((one) => stringify(one)).join("---\n") })) as Outcome<unknown>;
+    if ("problem" in outcome) throw new Error(outcome.problem.message);
   }
   for (const { after_ms, path, request } of steps.map(readStep)) {
     await sleep(clock, after_ms);

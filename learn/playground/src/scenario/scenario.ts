@@ -38,9 +38,9 @@ export async function readScenario(text: string): Promise<Scenario> {
   if (typeof found !== "object" || found === null)
     throw new UsageError("a scenario must be an object with fields such as question, objects and steps");
   for (const [field, value] of Object.entries(found)) {
-    const isRight = CHECKS[field as keyof Scenario];
-    if (!isRight) throw new UsageError(`unknown scenario field "${field}"; valid fields: ${Object.keys(CHECKS).join(", ")}`);
-    if (!isRight(value)) throw new UsageError(`invalid value for scenario field "${field}": ${JSON.stringify(value)}`);
+    const isValid = CHECKS[field as keyof Scenario];
+    if (!isValid) throw new UsageError(`unknown scenario field "${field}"; valid fields: ${Object.keys(CHECKS).join(", ")}`);
+    if (!isValid(value)) throw new UsageError(`invalid value for scenario field "${field}": ${JSON.stringify(value)}`);
   }
   for (const step of found.steps ?? []) readStep(step);
   return found;

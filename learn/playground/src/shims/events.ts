@@ -1,4 +1,4 @@
-// The part of node:events that the components use in a browser.
+// The subset of node:events that the components use in a browser.
 type Listener = (...values: unknown[]) => void;
 
 export class EventEmitter {

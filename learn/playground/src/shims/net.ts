@@ -1,4 +1,4 @@
-// The part of node:net that needs no network.
+// The subset of node:net that needs no network.
 import { parseIp } from "@flotilla/base";
 
 export const isIP = (text: string): 0 | 4 | 6 => {

@@ -1,4 +1,4 @@
-// The part of node:util that the components use in a browser.
+// The subset of node:util that the components use in a browser.
 import { jsonEqual } from "@flotilla/api/json-equal.ts";
 
 /** All callers compare objects of the API, which are JSON. */

@@ -11,7 +11,7 @@ export interface HostDeps {
   readonly files: FileTree;
   readonly terminal?: KubectlDeps["terminal"];
   readonly forward?: KubectlDeps["forward"];
-  /** Programs besides kubectl and those of every shell. */
+  /** Executables besides kubectl and the standard utilities. */
   readonly programs?: readonly Program[];
 }
 
@@ -36,8 +36,8 @@ export function hostFiles(token: string): FileTree {
 
 /** The simulated host: a shell with kubectl and an in-memory file system. */
 export function hostSystem({ clock, random, connection, files, terminal, forward, programs = [] }: HostDeps): System {
-  const ownKubectl = kubectlProgram({ clock, random, connection, ...(terminal && { terminal }), ...(forward && { forward }) });
-  const all = [ownKubectl, ...programs, ...PROGRAMS];
+  const kubectlCommand = kubectlProgram({ clock, random, connection, ...(terminal && { terminal }), ...(forward && { forward }) });
+  const all = [kubectlCommand, ...programs, ...PROGRAMS];
   const program = (name: string) => all.find(({ names }) => names.includes(name.replace(/^\/(usr\/)?bin\//, "")));
   return { clock, random, hostname: "laptop", files, processes: new Processes(), program };
 }

@@ -16,7 +16,7 @@ export interface KubectlDeps {
 /** The default kubeconfig path. The KUBECONFIG variable overrides it. */
 export const KUBECONFIG = "/root/.kube/config";
 
-/** kubectl as a program of the shell. */
+/** kubectl as a shell command. */
 export function kubectlProgram({ clock, random, connection, terminal, forward }: KubectlDeps): Program {
   const cache = new Map<string, unknown>();
   return {

@@ -28,8 +28,8 @@ export function openShell({ show, programs = [], ...deps }: TerminalDeps): (text
     },
   });
   const terminal = { enterRawMode: () => interactive.enterRawMode() };
-  const own = [shows("clear", "\x1b[2J\x1b[H"), shows("help", HELP)];
-  const system = hostSystem({ ...deps, terminal, programs: [...programs, ...own] });
+  const builtins = [shows("clear", "\x1b[2J\x1b[H"), shows("help", HELP)];
+  const system = hostSystem({ ...deps, terminal, programs: [...programs, ...builtins] });
   const output = { write: print };
   const shell = shellOf(loginOn(system, { input: Input.of(""), output, errors: output }), "sh");
   // There is no parent shell to return to, so `exit` only shows a new prompt.

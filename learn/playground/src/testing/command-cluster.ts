@@ -8,7 +8,7 @@ import { StartedPlayground } from "./started-playground.ts";
 const LIMIT_MS = 5 * 60_000;
 
 /** A shell command, and the namespace that its kubectl uses. */
-export interface GivenCommand {
+export interface CommandRequest {
   readonly command: string;
   readonly namespace: string;
 }
@@ -30,7 +30,7 @@ export class CommandCluster {
     return new CommandCluster(await StartedPlayground.start(1));
   }
 
-  async run({ command, namespace }: GivenCommand): Promise<CommandOutput> {
+  async run({ command, namespace }: CommandRequest): Promise<CommandOutput> {
     const { clock, simulator, http: connection, home: files } = this.started.playground;
     files.write(KUBECONFIG, kubeconfigFor(files, namespace));
     let output = "";

@@ -1,4 +1,4 @@
-import { findLabDir, play } from "@flotilla/lab-runner/core";
+import { findLabDir, runSolution } from "@flotilla/lab-runner/core";
 import { Classroom, type LabFiles } from "../labs/classroom.ts";
 import { BrowserLabEnvironment } from "../labs/environment.ts";
 import { BrowserArchive, NO_STORAGE } from "../labs/storage.ts";
@@ -36,7 +36,7 @@ export class LabCluster {
   async play(dir: string): Promise<string | undefined> {
     const { env } = this;
     const options = { archive: env.archive, limit_ms: STEP_LIMIT_MS, signal: new AbortController().signal };
-    const played = play(env, env.load(dir), options)
+    const played = runSolution(env, env.load(dir), options)
       .catch((error: Error) => error.stack)
       .then((problem) => ({ problem }));
     const result = await this.started.until(played, LIMIT_MS);

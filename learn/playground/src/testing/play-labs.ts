@@ -10,8 +10,8 @@ const args = process.argv.slice(2);
 const browser = args.find((arg) => arg.startsWith("--"))?.slice(2) as BrowserName | undefined;
 const files = labFiles();
 const cluster = await LabCluster.start(1, files);
-const program = join(import.meta.dirname, "lab-worker.ts");
-const tab = browser && (await openWorkerTab(browser, program, { "labs.json": JSON.stringify(files) }));
+const entryPoint = join(import.meta.dirname, "lab-worker.ts");
+const tab = browser && (await openWorkerTab(browser, entryPoint, { "labs.json": JSON.stringify(files) }));
 let failed = 0;
 try {
   for (const dir of cluster.labs(args.filter((arg) => !arg.startsWith("--")))) {

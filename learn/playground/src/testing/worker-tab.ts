@@ -16,24 +16,24 @@ window.ask = (question) => new Promise((resolve) => {
 
 export interface WorkerTab {
   /** Sends a message to the worker, and resolves to its response. */
-  request(question: string): Promise<string>;
+  request(message: string): Promise<string>;
   close(): Promise<void>;
 }
 
 /**
- * Opens a real browser with a program in a Web Worker.
- * @param program the path of its source
- * @param files what the program can fetch, by name
+ * Opens a real browser that runs a script in a Web Worker.
+ * @param entryPoint the path of the script's source
+ * @param files the files that the script can fetch, by name
  */
-export async function openWorkerTab(browser: BrowserName, program: string, files: Record<string, string> = {}): Promise<WorkerTab> {
+export async function openWorkerTab(browser: BrowserName, entryPoint: string, files: Record<string, string> = {}): Promise<WorkerTab> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-worker-tab-"));
-  buildForBrowser(program, join(dir, "worker.js"));
+  buildForBrowser(entryPoint, join(dir, "worker.js"));
   for (const [name, text] of Object.entries({ ...files, "index.html": PAGE })) writeFileSync(join(dir, name), text);
   const server = await serveDirectory(dir);
   const tab = await openTab(browser);
   await tab.open(server.address);
   return {
-    request: (question) => tab.evaluate(`window.ask(${JSON.stringify(question)})`),
+    request: (message) => tab.evaluate(`window.ask(${JSON.stringify(message)})`),
     async close() {
       await tab.close();
       server.close();

@@ -10,7 +10,7 @@ import type { Program } from "../../virtual/supervisor.ts";
 import { accessOfNode, connect } from "../access.ts";
 import { simulatedHost } from "./host.ts";
 import type { KubeletServer } from "./kubelet-server.ts";
-import { NO_REACH, reachFrom } from "./probe-network.ts";
+import { createProbeClient, NO_PROBE_CLIENT } from "./probe-network.ts";
 import { kubeletServer } from "./server.ts";
 import { SimulatedMounter } from "./volumes.ts";
 
@@ -47,7 +47,7 @@ export function kubelet(options: KubeletOptions): Program {
     const client = connect(process, accessOfNode(node, servers));
     const informers = createInformerFactory({ clock, random, log, client });
     const cri = connectRuntime(process, runtime);
-    const network = programs ? reachFrom(clock, { address, node, enter }, programs.network) : NO_REACH;
+    const network = programs ? createProbeClient(clock, { address, node, enter }, programs.network) : NO_PROBE_CLIENT;
     const reach = { ...network, execSync: cri.execSync };
     const host = simulatedHost({ node, disk, mounter, reach, runtime });
     const recorder = programs ? undefined : NO_EVENTS;

@@ -2,17 +2,17 @@ import { type Clock, raceAbort, withTimeout } from "@flotilla/base";
 import type { Host } from "@flotilla/kubelet/core";
 import { NetworkError, type PodEndpoint, type PodNetwork, type Server } from "../../network/pod-network.ts";
 
-type Reach = Omit<Host["probeClient"], "execSync">;
+type ProbeClient = Omit<Host["probeClient"], "execSync">;
 
 const unsupported = async (): Promise<never> => {
   throw new Error("the simulated containers run no processes");
 };
 
-/** For containers without programs. */
-export const NO_REACH: Reach = { httpGet: unsupported, tcpConnect: unsupported, checkHealth: unsupported };
+/** For hollow containers, which can't be probed. */
+export const NO_PROBE_CLIENT: ProbeClient = { httpGet: unsupported, tcpConnect: unsupported, checkHealth: unsupported };
 
-/** How the kubelet of a node reaches its containers for probes and lifecycle hooks. */
-export function reachFrom(clock: Clock, source: PodEndpoint, network: PodNetwork): Reach {
+/** The kubelet's client for probes and lifecycle hooks. */
+export function createProbeClient(clock: Clock, source: PodEndpoint, network: PodNetwork): ProbeClient {
   const within = async <T>(what: string, limit: number | AbortSignal, work: Promise<T>): Promise<T> => {
     try {
       return await (typeof limit === "number" ? withTimeout(clock, limit, (signal) => raceAbort(signal, work)) : raceAbort(limit, work));

@@ -25,11 +25,11 @@ const COMMANDS = ["exec", "attach"].map((kind): Route => ({ methods: GET, path: 
 /** Serves the kubelet endpoints that the API server calls: logs, exec, attach and the stats summary. */
 export function kubeletServer(
   process: SimProcess,
-  { components: parts }: Kubelet,
+  { components }: Kubelet,
   runtime: SimulatedRuntime,
   containers: NodeContainers,
 ): KubeletServer {
-  const logs = containerLogsHandler(parts, parts.workerDeps.host.files.streamLog);
+  const logs = containerLogsHandler(components, components.workerDeps.host.files.streamLog);
   const routes: Route[] = [
     { methods: GET, path: "/containerLogs/:namespace/:pod/:container", handler: logs },
     { methods: GET, path: "/stats/summary", handler: async (_, response) => respondJson(response, summaryOf(runtime)) },
@@ -56,13 +56,13 @@ export function kubeletServer(
   const command = async (url: string, client: CommandClient) => {
     try {
       const { route, params, query } = read(url, COMMANDS);
-      const { id } = await findRunning(parts, params);
+      const { id } = await findRunning(components, params);
       if (route === COMMANDS[1]) return attachTo(containers, id, client);
       const container = containers.find(id)!;
-      const words = query.getAll("command");
-      const why = container.startError(words[0]);
+      const argv = query.getAll("command");
+      const why = container.startError(argv[0]);
       if (why) return client.finish(apiError("InternalError", `failed to create task for container: ${why}`).status);
-      client.finish(exitStatus(await runFor(client, container, words, query.get("tty") === "1")));
+      client.finish(exitStatus(await runFor(client, container, argv, query.get("tty") === "1")));
     } catch (error) {
       client.finish(apiError("InternalError", `unable to upgrade connection: ${errorResponse(error).text}`).status);
     }

@@ -7,7 +7,7 @@ import { REDIS } from "./redis.ts";
 import { untilStopped } from "./servers.ts";
 
 /** Simulated work, so that there is something to observe. */
-const EFFORT_MS = 100;
+const WORK_MS = 100;
 const PAUSE_MS = 50;
 const REPORT_MS = 1000;
 const RETRY_MS = 1000;
@@ -23,7 +23,7 @@ const rng: ContainerProgram = {
       async http({ path }) {
         const size = Number(/^\/(\d+)$/.exec(path)?.[1] ?? 0);
         if (size === 0) return { status: 200, body: `RNG running on ${hostname}\n` };
-        await new Promise<void>((resolve) => void clock.setTimeout(resolve, EFFORT_MS));
+        await new Promise<void>((resolve) => void clock.setTimeout(resolve, WORK_MS));
         return { status: 200, body: hex(Uint8Array.from({ length: size }, () => random.next() * 256)) };
       },
     });
@@ -39,7 +39,7 @@ const hasher: ContainerProgram = {
     api.listen(process, 80, {
       async http({ method, body }) {
         if (method !== "POST") return { status: 200, body: `HASHER running on ${hostname}\n` };
-        await new Promise<void>((resolve) => void clock.setTimeout(resolve, EFFORT_MS));
+        await new Promise<void>((resolve) => void clock.setTimeout(resolve, WORK_MS));
         return { status: 200, body: createHash("sha256").update(body).digest("hex") };
       },
     });
@@ -100,7 +100,7 @@ const webui: ContainerProgram = {
   },
 };
 
-const part = (name: string, program: ContainerProgram): Image => ({
+const serviceImage = (name: string, program: ContainerProgram): Image => ({
   names: [`dockercoins/${name}`],
   tags: /^(latest|v0\.1)$/,
   size_mb: 25,
@@ -109,6 +109,6 @@ const part = (name: string, program: ContainerProgram): Image => ({
 });
 
 export const DOCKERCOINS: readonly Image[] = [
-  ...[part("rng", rng), part("hasher", hasher), part("worker", worker), part("webui", webui)],
+  ...[serviceImage("rng", rng), serviceImage("hasher", hasher), serviceImage("worker", worker), serviceImage("webui", webui)],
   { ...REDIS, names: ["dockercoins/redis"], tags: /^(latest|v0\.1)$/ },
 ];

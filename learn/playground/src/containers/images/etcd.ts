@@ -27,9 +27,9 @@ function web(member: SimMember): (request: HttpRequest) => Promise<HttpResponse>
       if (!running) return resolve({ status: 503, body: "" });
       const handle = httpApi({ replica: running.replica, metrics: () => "", after, checked() {} });
       const response = new FakeResponse(async ({ status, body }) => {
-        const parts: Uint8Array[] = [];
-        for await (const part of body) parts.push(part);
-        resolve({ status, body: Buffer.concat(parts).toString() });
+        const chunks: Uint8Array[] = [];
+        for await (const chunk of body) chunks.push(chunk);
+        resolve({ status, body: Buffer.concat(chunks).toString() });
       });
       // The handler only uses members that these fakes implement.
       handle(new FakeRequest({ path, method, headers: {} }) as unknown as IncomingMessage, response as unknown as ServerResponse);
@@ -95,9 +95,9 @@ export function etcdctl(process: Process, dial: Dial, args = process.args): Prom
     printErr: (text) => errors.write(text),
     input: async () => Buffer.from(await input.all()),
     run: (words, more) => shellOf(process, "sh").runProgram(words, { input, output, errors }, new Map(Object.entries(more))),
-    async save(file, parts) {
+    async save(file, chunks) {
       let text = "";
-      for await (const part of parts) text += part.toString("latin1");
+      for await (const chunk of chunks) text += chunk.toString("latin1");
       system.files.write(process.path(file), text);
     },
     interruption: () => signal,
@@ -109,8 +109,8 @@ const client: ContainerProgram = {
   names: ["etcdctl"],
   run(process, { dial }) {
     const endpoints = process.variables.get("ETCDCTL_ENDPOINTS");
-    const isGiven = endpoints === undefined || process.args.some((arg) => arg.startsWith("--endpoints"));
-    return etcdctl(process, dial, isGiven ? process.args : [`--endpoints=${endpoints}`, ...process.args]);
+    const hasEndpoints = endpoints === undefined || process.args.some((arg) => arg.startsWith("--endpoints"));
+    return etcdctl(process, dial, hasEndpoints ? process.args : [`--endpoints=${endpoints}`, ...process.args]);
   },
 };
 

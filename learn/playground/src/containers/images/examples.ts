@@ -78,14 +78,14 @@ export const STRESS: Image = {
 };
 
 /** A database that only starts if it has a password, and then accepts connections. */
-const database = (names: readonly string[], program: string, port: number, variable: string, missing: string): Image => ({
+const database = (names: readonly string[], binary: string, port: number, variable: string, missing: string): Image => ({
   names,
   tags: /^(latest|\d+(\.\d+){0,2})(-(alpine|bookworm|oracle))?$/,
   size_mb: 150,
-  args: [program],
+  args: [binary],
   programs: [
     {
-      names: [program],
+      names: [binary],
       async run(process, api) {
         if (!process.variables.get(variable)) {
           process.errors.write(missing);
@@ -93,7 +93,7 @@ const database = (names: readonly string[], program: string, port: number, varia
         }
         await process.sleep(1500);
         api.listen(process, port, {});
-        process.errors.write(`${program}: ready for connections on port ${port}\n`);
+        process.errors.write(`${binary}: ready for connections on port ${port}\n`);
         return untilStopped(process);
       },
     },

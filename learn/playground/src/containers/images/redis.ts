@@ -44,8 +44,8 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   DECR: (data, key) => add(data, key, "-1"),
   INCRBY: (data, key, by = "") => add(data, key, by),
   KEYS: (data, pattern) => {
-    const wanted = globOf(pattern);
-    return [...data.keys()].filter((key) => wanted.test(key));
+    const glob = globOf(pattern);
+    return [...data.keys()].filter((key) => glob.test(key));
   },
   DBSIZE: (data) => data.size,
   FLUSHALL: (data) => {
@@ -80,7 +80,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
 };
 
 /** Formats a reply as redis-cli does in a terminal. Unless `isList` is set, a one-element array is a bulk string. */
-function shown(reply: Reply, isList: boolean): string {
+function formatReply(reply: Reply, isList: boolean): string {
   if (reply === null) return "(nil)";
   if (typeof reply === "number") return `(integer) ${reply}`;
   if (typeof reply === "string") return reply;
@@ -106,7 +106,7 @@ const server: ContainerProgram = {
       command([name = "", ...rest]) {
         const command = COMMANDS[name.toUpperCase()];
         if (!command) return `(error) ERR unknown command '${name}'`;
-        return shown(command(data, ...(rest as [string])), LISTS.includes(name.toUpperCase()));
+        return formatReply(command(data, ...(rest as [string])), LISTS.includes(name.toUpperCase()));
       },
     });
     log("Ready to accept connections tcp");
@@ -128,9 +128,9 @@ const client: ContainerProgram = {
     };
     const host = option("-h", "127.0.0.1");
     const port = Number(option("-p", String(PORT)));
-    const send = async (words: readonly string[]) => {
+    const send = async (argv: readonly string[]) => {
       try {
-        process.output.write(`${await process.unlessKilled(api.command(host, port, words))}\n`);
+        process.output.write(`${await process.unlessKilled(api.command(host, port, argv))}\n`);
         return 0;
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error;
@@ -144,9 +144,9 @@ const client: ContainerProgram = {
       line !== undefined;
       line = await process.unlessKilled(process.input.line())
     ) {
-      const words = line.trim().split(/\s+/);
-      if (words[0] === "exit" || words[0] === "quit") break;
-      if (words[0] !== "") await send(words);
+      const argv = line.trim().split(/\s+/);
+      if (argv[0] === "exit" || argv[0] === "quit") break;
+      if (argv[0] !== "") await send(argv);
     }
     return 0;
   },

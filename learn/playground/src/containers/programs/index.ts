@@ -6,12 +6,12 @@ import { curl, nc, nslookup, wget } from "./web-clients.ts";
 const httpd: ContainerProgram = {
   names: ["httpd"],
   run(process, api) {
-    const { given } = optionsOf(process, "fvp:h:c:");
+    const { given: flags } = optionsOf(process, "fvp:h:c:");
     const { files } = process.system;
-    const root = process.path(given.get("h") ?? ".");
-    const port = Number((given.get("p") ?? "80").split(":").at(-1));
+    const root = process.path(flags.get("h") ?? ".");
+    const port = Number((flags.get("p") ?? "80").split(":").at(-1));
     if (!(files.find(root) instanceof Directory))
-      throw new UsageError(`can't change directory to '${given.get("h")}': No such file or directory`);
+      throw new UsageError(`can't change directory to '${flags.get("h")}': No such file or directory`);
     api.listen(process, port, {
       http({ path }) {
         const name = `${root}${path.split("?")[0]}`;

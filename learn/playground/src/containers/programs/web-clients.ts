@@ -50,10 +50,10 @@ export const wget: ContainerProgram = {
         .replace(/^--spider$/, "-s")
         .replace(/^--post-data=/, "-p"),
     );
-    const { given, rest } = optionsOf({ args }, "qO:T:sp:S");
+    const { given: flags, rest } = optionsOf({ args }, "qO:T:sp:S");
     if (rest[0] === undefined) throw new UsageError("usage: wget [-qS] [-O FILE] [-T SECONDS] URL");
     const { host, port, path } = targetOf(rest[0]);
-    const log = (text: string) => given.has("q") || process.errors.write(text);
+    const log = (text: string) => flags.has("q") || process.errors.write(text);
     const fail = (text: string) => {
       process.errors.write(`wget: ${text}\n`);
       return 1;
@@ -68,13 +68,13 @@ export const wget: ContainerProgram = {
     log(`Connecting to ${host}${port === 80 ? "" : `:${port}`} (${address}:${port})\n`);
     let response: HttpResponse;
     try {
-      const body = given.get("p");
+      const body = flags.get("p");
       const pending = api.http(address, port, {
         path,
         headers: { host, "user-agent": "Wget" },
         ...(body ? { method: "POST", body } : {}),
       });
-      response = await within(process, given.get("T"), pending);
+      response = await within(process, flags.get("T"), pending);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       return fail(
@@ -82,8 +82,8 @@ export const wget: ContainerProgram = {
       );
     }
     if (response.status >= 400) return fail(`server returned error: HTTP/1.1 ${response.status} ${REASONS[response.status]}`);
-    const file = given.get("O") ?? (path.split("/").at(-1) || "index.html");
-    if (given.has("s")) log("remote file exists\n");
+    const file = flags.get("O") ?? (path.split("/").at(-1) || "index.html");
+    if (flags.has("s")) log("remote file exists\n");
     else if (file === "-") process.output.write(response.body);
     else {
       process.system.files.write(process.path(file), response.body);
@@ -114,11 +114,11 @@ export const curl: ContainerProgram = {
   names: ["curl"],
   async run(process, api) {
     const args = process.args.map((arg) => CURL_LONG[arg] ?? arg);
-    const { given, rest } = optionsOf({ args }, "sSfLiIkm:X:d:H:o:w:v");
+    const { given: flags, rest } = optionsOf({ args }, "sSfLiIkm:X:d:H:o:w:v");
     if (rest[0] === undefined) throw new UsageError("no URL specified");
     const { host, port, path } = targetOf(rest[0]);
     const fail = (code: number, text: string) => {
-      if (!given.has("s") || given.has("S")) process.errors.write(`curl: (${code}) ${text}\n`);
+      if (!flags.has("s") || flags.has("S")) process.errors.write(`curl: (${code}) ${text}\n`);
       return code;
     };
     try {
@@ -131,27 +131,27 @@ export const curl: ContainerProgram = {
     const took = () => `${Math.round(process.system.clock.monotonic() - began_ms)} ms`;
     let response: HttpResponse;
     try {
-      const [name, ...value] = (given.get("H") ?? "").split(":");
+      const [name, ...value] = (flags.get("H") ?? "").split(":");
       const headers = { host, "user-agent": "curl/8.17.0", ...(name ? { [name.toLowerCase()]: value.join(":").trim() } : {}) };
-      const body = given.get("d");
-      const method = given.get("X") ?? (given.has("I") ? "HEAD" : body === undefined ? "GET" : "POST");
-      response = await within(process, given.get("m"), api.http(host, port, { method, path, headers, body: body ?? "" }));
+      const body = flags.get("d");
+      const method = flags.get("X") ?? (flags.has("I") ? "HEAD" : body === undefined ? "GET" : "POST");
+      response = await within(process, flags.get("m"), api.http(host, port, { method, path, headers, body: body ?? "" }));
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       if (error instanceof RequestTimeoutError) return fail(28, `Connection timed out after ${took().replace("ms", "milliseconds")}`);
       return fail(7, `Failed to connect to ${host} port ${port} after ${took()}: Could not connect to server`);
     }
     const { status, headers = {}, body } = response;
-    if (status >= 400 && given.has("f")) return fail(22, `The requested URL returned error: ${status}`);
+    if (status >= 400 && flags.has("f")) return fail(22, `The requested URL returned error: ${status}`);
     const lines = Object.entries({ "content-length": String(Buffer.byteLength(body)), ...headers }).map(
       ([name, value]) => `${name}: ${value}`,
     );
-    const head = given.has("i") || given.has("I") ? `${[`HTTP/1.1 ${status} ${REASONS[status]}`, ...lines].join("\r\n")}\r\n\r\n` : "";
-    const text = head + (given.has("I") ? "" : body);
-    const file = given.get("o");
+    const head = flags.has("i") || flags.has("I") ? `${[`HTTP/1.1 ${status} ${REASONS[status]}`, ...lines].join("\r\n")}\r\n\r\n` : "";
+    const text = head + (flags.has("I") ? "" : body);
+    const file = flags.get("o");
     if (file === undefined) process.output.write(text);
     else process.system.files.write(process.path(file), text);
-    process.output.write((given.get("w") ?? "").replace("%{http_code}", String(status)).replaceAll("\\n", "\n"));
+    process.output.write((flags.get("w") ?? "").replace("%{http_code}", String(status)).replaceAll("\\n", "\n"));
     return 0;
   },
 };
@@ -179,16 +179,16 @@ export const nslookup: ContainerProgram = {
 export const nc: ContainerProgram = {
   names: ["nc"],
   async run(process, api: ContainerApi) {
-    const { given, rest } = optionsOf(process, "zvw:");
+    const { given: flags, rest } = optionsOf(process, "zvw:");
     const [host = "", port = ""] = rest;
-    if (!given.has("z")) throw new UsageError("only nc -z HOST PORT is possible here");
+    if (!flags.has("z")) throw new UsageError("only nc -z HOST PORT is possible here");
     try {
       await process.unlessKilled(api.connect(host, Number(port)));
-      if (given.has("v")) process.errors.write(`${host} (${api.resolve(host)[0]}:${port}) open\n`);
+      if (flags.has("v")) process.errors.write(`${host} (${api.resolve(host)[0]}:${port}) open\n`);
       return 0;
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      if (given.has("v")) process.errors.write(`nc: ${host} (${port}): ${error.message}\n`);
+      if (flags.has("v")) process.errors.write(`nc: ${host} (${port}): ${error.message}\n`);
       return 1;
     }
   },

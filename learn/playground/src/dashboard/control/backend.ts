@@ -7,7 +7,7 @@ import { componentsOf, etcdLeader, findTarget, type Status, statusOf } from "../
 import type { Playground } from "../playground.ts";
 import { urlOfService } from "./service-url.ts";
 
-const LED = ["etcd", "kube-scheduler", "kube-controller-manager"];
+const LEADER_ELECTED = ["etcd", "kube-scheduler", "kube-controller-manager"];
 
 /** The control backend of the simulated cluster. Operations that need real nodes are rejected with a hint. */
 export function controlBackend(playground: Playground): ControlBackend {
@@ -49,8 +49,8 @@ export function controlBackend(playground: Playground): ControlBackend {
         // etcd members log under the names of their nodes.
         simulator.linesOf(component === "etcd" ? machine : `${component}-${machine}`),
       );
-      const shown = tailLines < 0 ? lines : lines.slice(Math.max(0, lines.length - tailLines));
-      yield Buffer.from(shown.map((line) => `${line.text}\n`).join(""));
+      const tail = tailLines < 0 ? lines : lines.slice(Math.max(0, lines.length - tailLines));
+      yield Buffer.from(tail.map((line) => `${line.text}\n`).join(""));
     },
     serviceUrls: async ({ namespace, name }) => [await urlOfService(playground, namespace, name)],
     up: unsupported("Another configuration of the cluster"),
@@ -68,7 +68,9 @@ async function leaderOf(playground: Playground, component: string): Promise<stri
 
 async function statusOfCluster(playground: Playground): Promise<StatusReply> {
   const { cluster, spec } = playground;
-  const leaders = await Promise.all(LED.map(async (component) => `${component}-${(await leaderOf(playground, component))?.split("_")[0]}`));
+  const leaders = await Promise.all(
+    LEADER_ELECTED.map(async (component) => `${component}-${(await leaderOf(playground, component))?.split("_")[0]}`),
+  );
   const isLeader = ({ name, state }: Status) => state === "running" && leaders.includes(name);
   return {
     config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "simulated" }),
@@ -77,7 +79,7 @@ async function statusOfCluster(playground: Playground): Promise<StatusReply> {
     machines: cluster.machines.map(({ facts, state }) => ({ ...facts, state, runtime: "simulated" })),
     components: componentsOf(cluster)
       .map(statusOf)
-      .map((part) => ({ ...part, leader: isLeader(part) })),
+      .map((status) => ({ ...status, leader: isLeader(status) })),
     warnings: [],
   };
 }

@@ -29,7 +29,7 @@ const dialEtcd =
   (target, _tls, events) =>
     cluster.network.dial("http://laptop", target, events, runInline);
 
-/** The flotilla CLI as a shell program. It runs the same commands as on a real host. */
+/** The flotilla CLI as a shell command. It runs the same subcommands as on a real host. */
 export const flotillaProgram = (playground: Playground): Program => ({
   names: ["flotilla", "./flotilla"],
   async run(process) {
@@ -54,10 +54,10 @@ export const flotillaProgram = (playground: Playground): Program => ({
       whyCommand(program, context, { locale: undefined, withApi: (_, work) => work(explainDeps(playground)) });
       faultCommands(program.command("chaos").summary("Inject a fault for a limited time"), context);
       const ssh = program.command("ssh <node> [command...]").summary("Run a command on a node").passThroughOptions();
-      ssh.action(async (machine: string, words: string[]) => {
+      ssh.action(async (nodeName: string, words: string[]) => {
         if (words.length === 0) throw needsRealCluster("A terminal on a node");
         const command = words.length === 1 ? ["sh", "-c", ...words] : words;
-        code = await nodeContainer(playground, machine).start(command, { input, output, errors });
+        code = await nodeContainer(playground, nodeName).start(command, { input, output, errors });
       });
       for (const name of UNSUPPORTED_COMMANDS) {
         const command = program.command(`${name} [words...]`, { hidden: true }).allowUnknownOption();

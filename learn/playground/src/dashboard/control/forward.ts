@@ -18,9 +18,9 @@ export function forwardFrom({ cluster, simulator }: Playground): NonNullable<Env
       used();
       try {
         return await cluster.pods.reach(inside, "127.0.0.1", remote, (server) => {
-          const answer = use(server);
-          if (answer === undefined) throw new NetworkError("Connection reset by peer");
-          return answer;
+          const response = use(server);
+          if (response === undefined) throw new NetworkError("Connection reset by peer");
+          return response;
         });
       } catch (error) {
         lost();

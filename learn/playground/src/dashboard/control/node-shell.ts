@@ -9,7 +9,7 @@ import { OUTSIDE } from "./service-url.ts";
 const DATA = "/var/lib/etcd";
 
 /** Models a node or the host as a container with a shell and a network. */
-const machineAt = (
+const shellContainer = (
   { clock, simulator, cluster }: Playground,
   hostname: string,
   endpoint: PodEndpoint,
@@ -36,21 +36,21 @@ const machineAt = (
  * @throws UsageError if the node isn't running
  */
 export function nodeContainer(playground: Playground, name: string): Container {
-  const machine = playground.cluster.machine(name);
-  if (machine?.state !== "running") throw new UsageError(`there is no running node "${name}"; see them with: flotilla status`);
+  const node = playground.cluster.machine(name);
+  if (node?.state !== "running") throw new UsageError(`there is no running node "${name}"; see them with: flotilla status`);
   const data = new FileTree();
   for (const [path, text] of Object.entries(playground.cluster.members.get(name)?.disk.save() ?? {})) data.put(path, new File(text));
-  return machineAt(
+  return shellContainer(
     playground,
     name,
-    { address: machine.facts.address, node: name, enter: runInline },
+    { address: node.facts.address, node: name, enter: runInline },
     new Map([[DATA, { entry: data.root, readOnly: true }]]),
   );
 }
 
 /** The HTTP clients of the simulated host. */
 export function webPrograms(playground: Playground): Program[] {
-  const outside = machineAt(playground, "laptop", OUTSIDE);
+  const outside = shellContainer(playground, "laptop", OUTSIDE);
   return ["curl", "wget"].map((name) => ({
     names: [name],
     run: ({ args, input, output, errors }) => outside.start([name, ...args], { input, output, errors }),

@@ -19,7 +19,7 @@ export async function urlOfService(playground: Playground, namespace: string, na
 }
 
 /** Sends a GET request from outside the cluster. @throws Error unless the status is 200 */
-export const visit = ({ clock, cluster }: Playground, url: string): Promise<string> =>
+export const getFromOutside = ({ clock, cluster }: Playground, url: string): Promise<string> =>
   withTimeout(clock, TIMEOUT_MS, async (signal) => {
     const { hostname, port, pathname, search } = new URL(url);
     const late = new Promise<never>((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));

@@ -9,7 +9,7 @@ import { controlOf } from "./connect.ts";
 export const sessionOf = (playground: Playground, output: "text" | "json" = "text"): CommandSession => ({
   settings: { name: "flotilla", output, stateDir: "" },
   control: new Control(controlOf(playground)),
-  resolveNamespace: async (given) => given ?? (namespaceOf(playground.home) || "default"),
+  resolveNamespace: async (namespace) => namespace ?? (namespaceOf(playground.home) || "default"),
 });
 
 /** The dependencies of `flotilla why`. */
