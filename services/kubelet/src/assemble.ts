@@ -17,12 +17,12 @@ export type { KubeletDeps } from "./deps.ts";
 
 /** Creates a kubelet on this Linux node and starts it, together with its servers. @throws Error if one of its ports is in use */
 export async function createKubelet(
-  given: Omit<KubeletDeps, "host"> & LinuxDeps & Pick<MainDeps, "zPages">,
+  baseDeps: Omit<KubeletDeps, "host"> & LinuxDeps & Pick<MainDeps, "zPages">,
   config: KubeletConfig,
 ): Promise<Component & { kubelet: Kubelet; port: number }> {
-  const metrics = new KubeletMetrics(given.clock, config.nodeName);
-  const runtime = metrics.timed(given.runtime);
-  const deps = { ...given, metrics, runtime, host: createLinuxHost({ ...given, runtime }, config) };
+  const metrics = new KubeletMetrics(baseDeps.clock, config.nodeName);
+  const runtime = metrics.timed(baseDeps.runtime);
+  const deps = { ...baseDeps, metrics, runtime, host: createLinuxHost({ ...baseDeps, runtime }, config) };
   const kubelet = new Kubelet(deps, config);
   metrics.observe(() => running(kubelet.components.workerDeps.podCache.known()));
   const { server } = config;
@@ -32,12 +32,12 @@ export async function createKubelet(
     startNodeServer(
       { ...deps, client: deps.api?.client, metrics },
       config,
-      createRoutes(kubelet, config, statsRoutes(kubelet.components.workerDeps, config, metrics), given.zPages),
+      createRoutes(kubelet, config, statsRoutes(kubelet.components.workerDeps, config, metrics), baseDeps.zPages),
     );
   const node = server.port >= 0 ? await serve() : undefined;
   kubelet.start(node?.port ?? 0);
   const podResources = startPodResources(kubelet.components, config.rootDirectory).catch((error) => {
-    given.log.error("could not start the pod resources server", { error: messageOf(error) });
+    baseDeps.log.error("could not start the pod resources server", { error: messageOf(error) });
     return undefined;
   });
   return {

@@ -22,7 +22,7 @@ export class Checkpoint<T> {
     try {
       return readJson(text) as T;
     } catch {
-      return undefined; // no retry can bring the contents back, and the kubelet must still be able to start
+      return undefined; // a retry can't recover the contents, and the kubelet must still be able to start
     }
   }
 

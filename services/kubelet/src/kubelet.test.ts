@@ -151,7 +151,7 @@ test("a crashing container is restarted once, then waits in CrashLoopBackOff", a
   assert.equal(h.pod("crashing")!.status!.phase, "Running");
 });
 
-test("an image that cannot be pulled shows ErrImagePull, then ImagePullBackOff", async () => {
+test("an image that cannot be pulled is reported as ErrImagePull, then ImagePullBackOff", async () => {
   await start(makePod("imageless", { containers: [{ name: "app", image: "missing:v9" }] }));
   await eventually("ErrImagePull", () => waiting("imageless")?.reason === "ErrImagePull");
   const state = await eventually("ImagePullBackOff", () =>

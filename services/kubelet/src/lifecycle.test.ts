@@ -64,7 +64,7 @@ test("a container is killed if its postStart hook fails", async () => {
   assert.ok(h.runtime.calls.includes("stop hooked 5"));
 });
 
-test("a pod whose image can't be used shows the reason", async () => {
+test("a pod whose image can't be used reports the reason", async () => {
   await start("never", [container("never", { image: "absent:v1", imagePullPolicy: "Never" })]);
   await start("invalid", [container("invalid", { image: "Not A Name" })]);
   const never = await eventually("ErrImageNeverPull", () => waiting("never", "ErrImageNeverPull"));
@@ -220,7 +220,7 @@ test("a pod can be deleted while its image is being pulled, or while its postSta
   );
 });
 
-test("if a container can't be started, the status shows the runtime's error message", async () => {
+test("if a container can't be started, the status contains the runtime's error message", async () => {
   await start("typo", [container("typo", { command: ["/missing"] })]);
   const words = 'exec: "/missing": no such file or directory';
   assert.equal((await eventually("the reason", () => waiting("typo", "RunContainerError")))!.message, words);

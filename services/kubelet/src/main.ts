@@ -42,9 +42,11 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   process.on("SIGPWR", () => void kubelet.kubelet.shutdownNode().finally(() => process.kill(process.pid, "SIGTERM")));
   const stopped = new AbortController();
   if (client && flags["rotate-certificates"]) {
-    const own = { directory: flags["cert-dir"], nodeName: config.nodeName };
+    const certificateConfig = { directory: flags["cert-dir"], nodeName: config.nodeName };
     // The supervisor restarts the kubelet. Pods keep running in the meantime.
-    void renewCertificate(deps, client, own, stopped.signal).then((renewed) => renewed && process.kill(process.pid, "SIGTERM"));
+    void renewCertificate(deps, client, certificateConfig, stopped.signal).then(
+      (renewed) => renewed && process.kill(process.pid, "SIGTERM"),
+    );
   }
   return {
     async stop() {

@@ -1,7 +1,7 @@
 import { allContainers, initContainers, isSidecar, mainContainers, type Pod, usesHostNetwork } from "../pods/pod.ts";
 
 /** Whether any pod has a host port that must be forwarded to it. */
-export function wantsHostPorts(pods: readonly Pod[]): boolean {
+export function needsHostPorts(pods: readonly Pod[]): boolean {
   return pods.some((pod) => !usesHostNetwork(pod) && allContainers(pod).some((c) => c.ports?.some((p) => (p.hostPort ?? 0) > 0)));
 }
 

@@ -7,10 +7,7 @@ import { makePod, startHarness } from "../testing/harness.ts";
 import { shortagesOf } from "./admission.ts";
 import { getPodsToPreempt } from "./preemption.ts";
 
-/**
- * Creates a pod from amounts such as "1 2Gi" for cpu and memory. With "=" at the end the limits are the same, so the pod is
- * Guaranteed.
- */
+/** Creates a pod from amounts such as "1 2Gi" for cpu and memory. A trailing "=" sets equal limits, so the pod is Guaranteed. */
 function pod(name: string, amounts: string, priority = 0): Pod {
   const [cpu, memory] = amounts.replace("=", "").split(" ");
   const list = cpu ? { cpu, memory } : {};

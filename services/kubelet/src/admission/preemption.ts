@@ -25,7 +25,7 @@ export function getPodsToPreempt(by: Pod, others: readonly Pod[], shortages: rea
   const of = (qos: string) => candidates.filter((pod) => podQosClass(pod.spec) === qos);
   const bestEffort = of("BestEffort");
   const burstable = of("Burstable");
-  // Pods of a better class only have to free what all pods of the lower classes together can't.
+  // Pods of a higher QoS class only have to free what all pods of the lower classes together can't.
   const guaranteed = getPodsToPreemptByDistance(of("Guaranteed"), without(missing, [...bestEffort, ...burstable]));
   const fromBurstable = getPodsToPreemptByDistance(burstable, without(missing, [...bestEffort, ...guaranteed]));
   const fromBestEffort = getPodsToPreemptByDistance(bestEffort, without(missing, [...fromBurstable, ...guaranteed]));

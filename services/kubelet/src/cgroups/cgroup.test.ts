@@ -32,7 +32,7 @@ const V1 = {
   [`cgroup/blkio/docker/${ID}/blkio.throttle.io_service_bytes`]: "8:0 Read 512\n8:0 Write 1024\nTotal 1536\n",
 };
 
-test("in cgroups v1 each controller has its own tree", async () => {
+test("in cgroups v1 each controller has a separate hierarchy", async () => {
   const usage = await read(V1);
   assert.equal(usage?.path, `/docker/${ID}`);
   assert.deepEqual(usage.cpu, { user_ns: 1e9, system_ns: 5e8, periods: 10, throttledPeriods: 2, throttled_ns: 3e9 });
@@ -41,7 +41,7 @@ test("in cgroups v1 each controller has its own tree", async () => {
   assert.deepEqual(usage.io, [{ device: "8:0", reads: 0, writes: 0, read_bytes: 512, written_bytes: 1024 }]);
 });
 
-test("in cgroups v2 all controllers share one tree", async () => {
+test("in cgroups v2 all controllers share a unified hierarchy", async () => {
   const path = `/system.slice/docker-${ID}.scope`;
   const usage = await read({
     "proc/7/cgroup": `0::${path}\n`,

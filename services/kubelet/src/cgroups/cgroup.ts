@@ -47,9 +47,9 @@ export async function readCgroup(pid: number, containerId: string, proc = "/proc
   if (!path || !root) return undefined;
   const isV2 = existsSync(join(root, "cgroup.controllers"));
   const files: Files = (controller, file) => {
-    const own = isV2 ? paths.get("") : paths.get(controller);
-    if (!own?.includes(containerId)) return Promise.resolve("");
-    return readFile(join(root, isV2 ? "" : controller, own, file), "utf8").catch(() => "");
+    const cgroupPath = isV2 ? paths.get("") : paths.get(controller);
+    if (!cgroupPath?.includes(containerId)) return Promise.resolve("");
+    return readFile(join(root, isV2 ? "" : controller, cgroupPath, file), "utf8").catch(() => "");
   };
   return { path, ...(await (isV2 ? readV2(files) : readV1(files))) };
 }

@@ -68,7 +68,7 @@ export const ONLY: Readonly<Record<string, readonly unknown[]>> = {
   enableDebuggingHandlers: [true],
   enableSystemLogHandler: [true],
   nodeStatusReportFrequency: ["5m", "5m0s"],
-  // The runtime chooses the driver. Upstream's kubelet has followed the runtime since 1.34, too.
+  // The runtime chooses the driver. Upstream's kubelet has also taken it from the runtime since 1.34.
   cgroupDriver: ["cgroupfs", "systemd"],
   cpuManagerPolicy: ["none"],
   cpuManagerReconcilePeriod: ["10s"],

@@ -48,7 +48,7 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
 }
 
 /**
- * Replaces the flag --config by the flags that its file stands for. Flags of the command line take precedence.
+ * Replaces --config with the flags that its file specifies. Command-line flags take precedence.
  * @throws FlagError
  */
 export function withConfigFile(argv: readonly string[], readFile: (path: string) => string): string[] {
@@ -62,8 +62,8 @@ export function withConfigFile(argv: readonly string[], readFile: (path: string)
   } catch (error) {
     throw new FlagError(`failed to load kubelet config file, path: ${path}, error: ${(error as Error).message}`, { cause: error });
   }
-  const given = new Set(argv.map((arg) => /^--([^=]+)/.exec(arg)?.[1]));
-  const fromFile = [...flagsOfFile(text, path)].filter(([name]) => !given.has(name));
+  const explicit = new Set(argv.map((arg) => /^--([^=]+)/.exec(arg)?.[1]));
+  const fromFile = [...flagsOfFile(text, path)].filter(([name]) => !explicit.has(name));
   return [...fromFile.map(([name, value]) => `--${name}=${value}`), ...argv];
 }
 
@@ -80,7 +80,7 @@ function parseDocument(text: string, path: string): Record<string, unknown> {
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Whether upstream gives a field with this value its default. */
+/** Whether upstream defaults a field with this value. */
 function isEmpty(value: unknown): boolean {
   if (value === null || value === undefined || value === "" || value === 0 || value === "0s") return true;
   return typeof value === "object" && Object.values(value).every(isEmpty);

@@ -62,7 +62,7 @@ test("a pod's sandbox includes the host ports of sidecars and the privileges of 
   assert.equal(linux?.securityContext?.privileged, true);
 });
 
-test("the runtime gets the image's name beside its ID, so that the pod's status can show it", () => {
+test("the runtime gets the image name in addition to its ID, so that the pod's status can report it", () => {
   const c = { name: "c", image: "web:1" } as Container;
   const node = { memory_bytes: 4 * 2 ** 30, oomScoreAdjMin: 0 };
   const rest = {
@@ -94,7 +94,7 @@ test("cpu and memory are converted to cgroup settings", () => {
   assert.deepEqual(of({ requests: { memory: "7Mi" } }).slice(3), [999], "7 Mi are 1.7 thousandths, which upstream rounds down");
 });
 
-test("guaranteed pods are killed last if memory runs out", () => {
+test("Guaranteed pods are OOM-killed last", () => {
   const c = { name: "c", resources: { limits: { cpu: "1", memory: "1Gi" } } } as Container;
   assert.equal(oomScoreAdj(pod({ containers: [c] }), c, 2 ** 32), -997);
 });

@@ -58,8 +58,8 @@ function basePolicy(pod: Pod, cluster: { dns: string[]; domain: string }, host: 
   const wantsCluster = policy === "ClusterFirstWithHostNet" || (policy === "ClusterFirst" && !pod.spec?.hostNetwork);
   if (!wantsCluster || cluster.dns.length === 0) return host;
   const { domain } = cluster;
-  const own = domain ? [`${pod.metadata.namespace}.svc.${domain}`, `svc.${domain}`, domain] : [];
-  return { servers: cluster.dns, searches: [...own, ...host.searches], options: ["ndots:5"] };
+  const clusterSearches = domain ? [`${pod.metadata.namespace}.svc.${domain}`, `svc.${domain}`, domain] : [];
+  return { servers: cluster.dns, searches: [...clusterSearches, ...host.searches], options: ["ndots:5"] };
 }
 
 const unique = (list: string[]): string[] => [...new Set(list)];

@@ -17,7 +17,7 @@ export function parseLogLine(line: Buffer): LogLine | undefined {
   return line[0] === BRACE ? parseDocker(line) : parseCri(line);
 }
 
-/** Whether a line of the file is the end of a container's line. Long lines are split into several lines of the file. */
+/** Whether a log record completes a container's line. Long lines are split into several partial records. */
 export function endsLine(line: Buffer): boolean {
   return parseLogLine(line)?.text.at(-1) === NEWLINE[0];
 }

@@ -33,7 +33,7 @@ export interface LogFile {
   close(): Promise<void>;
 }
 
-/** Where a container's log is. */
+/** The source of a container's log. */
 export interface LogSource {
   open(): Promise<LogFile>;
   /** Resolves when the file may have grown beyond this position, or has been replaced. */
@@ -80,7 +80,7 @@ export async function streamFrom(source: LogSource, options: LogOptions, deps: L
   }
 }
 
-/** Copies the file up to `end`, or as far as it goes. Returns the position after the last copied byte. */
+/** Copies the file up to `end` or EOF. Returns the offset after the last copied byte. */
 async function copy(file: LogFile, from: number, output: Output, signal: AbortSignal, end = Number.POSITIVE_INFINITY): Promise<number> {
   let position = from;
   while (!signal.aborted && !output.full && position < end) {

@@ -20,8 +20,8 @@ const QUOTA_MIN_US = 1_000;
 type Amounts = Record<string, string>;
 
 /**
- * Returns the resource settings of a container. If it has no limit of its own, it gets the limit of the whole pod, because some
- * processes only read the limits of their own cgroup.
+ * Returns the resource settings of a container. Without a container limit, it gets the pod-level limit, because some processes only read
+ * the limits of their own cgroup.
  */
 export function linuxResources(
   pod: Pod,
@@ -54,7 +54,7 @@ export function podAmounts(spec: PodSpec): CgroupAmounts {
   return { requests: podRequests(spec), limits: Object.fromEntries(Object.entries(podLimits(spec)).filter(([name]) => isLimited(name))) };
 }
 
-/** A limit of zero is none. */
+/** A limit of zero means unlimited. */
 const hasLimit = ({ resources }: Pick<Container, "resources">, name: string): boolean => quantityValue(resources?.limits?.[name]) > 0;
 
 /** Converts requests and limits to cgroup settings (upstream's MilliCPUToShares and MilliCPUToQuota). */

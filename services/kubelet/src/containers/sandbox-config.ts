@@ -45,13 +45,13 @@ export function sandboxConfig(pod: Pod, attempt: number, setting: SandboxSetting
   });
 }
 
-/** @param targetId the container whose processes the new one sees (targetContainerName of ephemeral containers), or "" */
+/** @param targetId the container whose PID namespace the new one joins (targetContainerName of ephemeral containers), or "" */
 export function namespaceOptions(pod: Pod, users: cri.UserNamespace | undefined, targetId = ""): cri.NamespaceOption {
   const { NODE, POD, CONTAINER, TARGET } = cri.NamespaceMode;
-  const own = targetId === "" ? CONTAINER : TARGET;
+  const pidMode = targetId === "" ? CONTAINER : TARGET;
   return {
     network: usesHostNetwork(pod) ? NODE : POD,
-    pid: pod.spec?.hostPID ? NODE : pod.spec?.shareProcessNamespace ? POD : own,
+    pid: pod.spec?.hostPID ? NODE : pod.spec?.shareProcessNamespace ? POD : pidMode,
     ipc: pod.spec?.hostIPC ? NODE : POD,
     targetId,
     usernsOptions: users,
@@ -60,8 +60,8 @@ export function namespaceOptions(pod: Pod, users: cri.UserNamespace | undefined,
 
 export function supplementalGroups(pod: Pod, volumeGroups: readonly number[] = []): number[] {
   const { fsGroup, supplementalGroups: groups = [] } = pod.spec?.securityContext ?? {};
-  const own = fsGroup === undefined ? groups : [...groups, fsGroup];
-  return [...own, ...new Set(volumeGroups.filter((group) => !own.includes(group)))];
+  const pidMode = fsGroup === undefined ? groups : [...groups, fsGroup];
+  return [...pidMode, ...new Set(volumeGroups.filter((group) => !pidMode.includes(group)))];
 }
 
 function portMappings(pod: Pod): cri.PortMapping[] {

@@ -24,7 +24,7 @@ const READ_ONLY = ["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sys
 
 export interface SecuritySetting {
   image: cri.Image | undefined;
-  /** Id of the container whose processes an ephemeral container sees, or "". */
+  /** ID of the container whose PID namespace an ephemeral container joins, or "". */
   targetId: string;
   /** The directory with seccomp profiles of the type Localhost. */
   seccompRoot: string;
@@ -41,27 +41,30 @@ export function containerSecurity(
   { image, targetId, seccompRoot, users, volumeGroups }: SecuritySetting,
 ): cri.LinuxContainerSecurityContext {
   const forPod = pod.spec?.securityContext ?? {};
-  const own = container.securityContext ?? {};
-  const uid = own.runAsUser ?? forPod.runAsUser ?? image?.uid?.value;
-  const gid = own.runAsGroup ?? forPod.runAsGroup;
-  if (own.runAsNonRoot ?? forPod.runAsNonRoot) requireNonRoot(pod, container, uid, image);
+  const containerContext = container.securityContext ?? {};
+  const uid = containerContext.runAsUser ?? forPod.runAsUser ?? image?.uid?.value;
+  const gid = containerContext.runAsGroup ?? forPod.runAsGroup;
+  if (containerContext.runAsNonRoot ?? forPod.runAsNonRoot) requireNonRoot(pod, container, uid, image);
   // An image without a user runs as root. containerd needs that set explicitly before it can assign other groups.
   const needsUser = !image?.username && (gid !== undefined || forPod.supplementalGroupsPolicy === "Strict");
   const user = uid ?? (needsUser ? 0 : undefined);
-  const privileged = own.privileged === true;
-  const appArmor = own.appArmorProfile ?? forPod.appArmorProfile;
+  const privileged = containerContext.privileged === true;
+  const appArmor = containerContext.appArmorProfile ?? forPod.appArmorProfile;
   return cri.LinuxContainerSecurityContext.create({
     privileged,
-    readonlyRootfs: own.readOnlyRootFilesystem === true,
-    noNewPrivs: own.allowPrivilegeEscalation === false && !privileged,
-    capabilities: { addCapabilities: own.capabilities?.add ?? [], dropCapabilities: own.capabilities?.drop ?? [] },
+    readonlyRootfs: containerContext.readOnlyRootFilesystem === true,
+    noNewPrivs: containerContext.allowPrivilegeEscalation === false && !privileged,
+    capabilities: {
+      addCapabilities: containerContext.capabilities?.add ?? [],
+      dropCapabilities: containerContext.capabilities?.drop ?? [],
+    },
     namespaceOptions: namespaceOptions(pod, users, targetId),
     supplementalGroups: supplementalGroups(pod, volumeGroups),
     supplementalGroupsPolicy: cri.SupplementalGroupsPolicy[(forPod.supplementalGroupsPolicy ?? "Merge") as "Merge" | "Strict"],
     ...(user !== undefined ? { runAsUser: { value: user } } : { runAsUsername: image?.username ?? "" }),
     ...(gid !== undefined ? { runAsGroup: { value: gid } } : {}),
-    ...(privileged || own.procMount === "Unmasked" ? {} : { maskedPaths: MASKED, readonlyPaths: READ_ONLY }),
-    seccomp: profile(own.seccompProfile ?? forPod.seccompProfile, privileged, (name) => join(seccompRoot, name)),
+    ...(privileged || containerContext.procMount === "Unmasked" ? {} : { maskedPaths: MASKED, readonlyPaths: READ_ONLY }),
+    seccomp: profile(containerContext.seccompProfile ?? forPod.seccompProfile, privileged, (name) => join(seccompRoot, name)),
     // Without a profile the runtime chooses. containerd rejects RuntimeDefault on nodes without AppArmor.
     ...(appArmor ? { apparmor: profile(appArmor, privileged, (name) => name) } : {}),
   });
@@ -69,11 +72,11 @@ export function containerSecurity(
 
 type Profile = { type: string; localhostProfile?: string };
 
-function profile(wanted: Profile | undefined, privileged: boolean, locate: (name: string) => string): cri.SecurityProfile {
+function profile(requested: Profile | undefined, privileged: boolean, locate: (name: string) => string): cri.SecurityProfile {
   const { RuntimeDefault, Unconfined, Localhost } = cri.SecurityProfile_ProfileType;
-  if (privileged || !wanted) return { profileType: Unconfined, localhostRef: "" };
-  if (wanted.type === "RuntimeDefault") return { profileType: RuntimeDefault, localhostRef: "" };
-  if (wanted.type === "Localhost") return { profileType: Localhost, localhostRef: locate(wanted.localhostProfile ?? "") };
+  if (privileged || !requested) return { profileType: Unconfined, localhostRef: "" };
+  if (requested.type === "RuntimeDefault") return { profileType: RuntimeDefault, localhostRef: "" };
+  if (requested.type === "Localhost") return { profileType: Localhost, localhostRef: locate(requested.localhostProfile ?? "") };
   return { profileType: Unconfined, localhostRef: "" };
 }
 

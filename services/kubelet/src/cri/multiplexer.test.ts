@@ -4,7 +4,7 @@ import * as cri from "@flotilla/rpc/cri";
 import { FakeRuntime } from "../testing/fake-runtime.ts";
 import { multiplexRuntimes } from "./multiplexer.ts";
 
-/** A runtime whose IDs begin with its name, since two fake ones would use the same. */
+/** A runtime whose IDs are prefixed with its name, since those of two fakes would collide. */
 class Named extends FakeRuntime {
   private readonly prefix: string;
   constructor(prefix: string) {

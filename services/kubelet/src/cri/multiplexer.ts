@@ -55,9 +55,9 @@ const runtimeCalls = ({ main, all }: RuntimeGroup): Pick<Runtime, "version" | "s
     return { ...replies[0]!, status: { ...replies[0]!.status, conditions } };
   },
   watchContainers: (onEvent, signal) => {
-    const end = new AbortController(); // the other streams are useless once one has closed
-    const watches = all.map((runtime) => runtime.watchContainers(onEvent, AbortSignal.any([signal, end.signal])));
-    return Promise.race(watches).finally(() => end.abort());
+    const cancel = new AbortController(); // the other streams are useless once one has closed
+    const watches = all.map((runtime) => runtime.watchContainers(onEvent, AbortSignal.any([signal, cancel.signal])));
+    return Promise.race(watches).finally(() => cancel.abort());
   },
   close: () => {
     for (const runtime of all) runtime.close();

@@ -101,7 +101,7 @@ export function hasRunning(observed: ObservedPod): boolean {
   return observed.containers.some((c) => c.state === "running") || observed.sandboxes.some((s) => s.ready);
 }
 
-/** Returns a text that changes if and only if something changes that the kubelet has to react to. */
+/** Returns a fingerprint that changes if and only if the kubelet has to react. */
 export function fingerprint(pod: { sandboxes: { id: string; ready: boolean }[]; containers: { id: string; state: string }[] }): string {
   const parts = [...pod.sandboxes.map((s) => `${s.id}=${s.ready}`), ...pod.containers.map((c) => `${c.id}=${c.state}`)];
   return parts.sort().join(" ");

@@ -32,7 +32,7 @@ export class PodCache {
   private readonly pods = new Map<string, Cached>();
   private readonly details = new Map<string, { state: string; detail: ObservedContainer }>();
   private readonly addresses = new Map<string, string[]>();
-  /** The times at which pods were found to be removed, so that an older observation doesn't bring them back. */
+  /** When each pod was found to be removed, so that an older observation doesn't resurrect it. */
   private readonly emptied = new Map<string, number>();
   private relisted_ms = Number.NEGATIVE_INFINITY;
 
@@ -80,9 +80,9 @@ export class PodCache {
     const groups = group(sandboxes, containers);
     const changed: string[] = [];
     for (const [uid, found] of groups) {
-      const seen = this.pods.get(uid);
-      if (seen && fingerprint(seen.pod) === listedFingerprint(found)) {
-        if (seen.at_ms < at_ms) seen.at_ms = at_ms;
+      const cached = this.pods.get(uid);
+      if (cached && fingerprint(cached.pod) === listedFingerprint(found)) {
+        if (cached.at_ms < at_ms) cached.at_ms = at_ms;
         continue;
       }
       const pod = await this.assemble(uid, found.sandboxes, found.containers);
@@ -100,8 +100,8 @@ export class PodCache {
   }
 
   private store(uid: string, pod: ObservedPod, at_ms: number): boolean {
-    const seen = this.pods.get(uid);
-    if (seen && seen.at_ms > at_ms) return false;
+    const cached = this.pods.get(uid);
+    if (cached && cached.at_ms > at_ms) return false;
     if (pod.sandboxes.length + pod.containers.length === 0) {
       this.emptied.set(uid, at_ms);
       return this.pods.delete(uid);

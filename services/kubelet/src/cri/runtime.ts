@@ -7,7 +7,7 @@ import * as cri from "@flotilla/rpc/cri";
 export interface Runtime {
   version(): Promise<cri.VersionResponse>;
   status(): Promise<cri.StatusResponse>;
-  /** Returns the runtime's own process. Only Flotilla's runtimes report it. */
+  /** Returns the runtime daemon's process. Only Flotilla's runtimes report it. */
   ownProcess(): Promise<ProcessId | undefined>;
   /**
    * RunPodSandbox, CreateContainer and StartContainer have no timeout. The runtime would continue working on them, so they must not be

@@ -6,7 +6,7 @@ import type { ExpansionDeps } from "./expansion.ts";
 /** Conditions of a claim that are removed after its expansion. */
 const RESIZE_CONDITIONS = ["Resizing", "FileSystemResizePending", "ControllerResizeError", "NodeResizeError"];
 
-/** Writes the progress of expansions to claims. The patches name each condition, so that those which others write at the same time stay. */
+/** Writes expansion progress to PVCs. The patches merge by condition, so that concurrent writes by others are preserved. */
 export function claimStatusWriter(client: ApiClient, clock: Clock): Pick<ExpansionDeps, "expanded" | "progressed"> {
   const patch = async ({ metadata: { namespace, name } }: PersistentVolumeClaim, status: object) => {
     await client.patch(PersistentVolumeClaims, name!, { type: "strategic", body: { status } }, { namespace, subresource: "status" });

@@ -42,7 +42,7 @@ async function world(t: TestContext, attachRequired: boolean, config: Partial<Ku
   return { ...k, kubeletRoot: root, usesIt, running, gone };
 }
 
-// Each test has a kubelet of its own and mostly waits for it.
+// Each test has a separate kubelet and mostly waits for it.
 describe("storage drivers", { concurrency: true }, () => {
   test("a driver registers, and its volume is staged once for two pods and unstaged after the last one", async (t) => {
     const k = await world(t, false);
@@ -131,7 +131,7 @@ describe("storage drivers", { concurrency: true }, () => {
     await eventually("the driver unstages it", () => driver.calls.includes("unstage disk-1") && inUse().length === 0);
   });
 
-  test("a driver that sees the kubelet's directory as /var/lib/kubelet gets its paths so", async (t) => {
+  test("paths are translated for a driver that mounts the kubelet's directory at /var/lib/kubelet", async (t) => {
     const mounts: Record<string, string> = {};
     const k = await world(t, false, { hostPathMounts: mounts });
     mounts["/var/lib/kubelet"] = k.kubeletRoot;
@@ -198,7 +198,7 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.equal(k.pod("b")!.status!.phase, "Running");
   });
 
-  test("a pod fails if its node can't take another volume and the driver's limit can change", async (t) => {
+  test("a pod fails if its node has reached a mutable volume limit", async (t) => {
     const k = await world(t, true);
     await k.api.patch(CSIDrivers, NAME, { type: "merge", body: { spec: { nodeAllocatableUpdatePeriodSeconds: 600 } } });
     const driver = await startCsiDriver(k.kubeletRoot, NAME);

@@ -9,7 +9,7 @@ export interface ExpansionDeps {
   /** Writes the new size to the claim's status, and removes the condition that it waits for the node. */
   expanded(claim: PersistentVolumeClaim, storage: string): Promise<void>;
   /**
-   * Writes to the claim's status how far the expansion has come on the node (KEP-1790).
+   * Writes the progress of the node-side expansion to the claim's status (KEP-1790).
    * @param error the message of the condition NodeResizeError
    */
   progressed(claim: PersistentVolumeClaim, step: "NodeResizeInProgress" | "NodeResizeInfeasible", error?: string): Promise<void>;
@@ -19,7 +19,7 @@ export interface ExpansionDeps {
 /** What an expansion needs to know about a volume. `driver` and `handle` identify it. */
 type Use = Pick<CsiVolumeSpec, "name" | "driver" | "handle" | "size" | "readOnly">;
 
-/** Enlarges the file system of one volume. */
+/** Expands the file system of one volume. */
 export interface Expander {
   /** Whether the volume needs node-side expansion. */
   expands(): Promise<boolean>;
@@ -45,8 +45,8 @@ const NODE_RESIZE_STATUSES = [undefined, "NodeResizePending", "NodeResizeInProgr
 export class VolumeExpansion {
   private readonly deps: ExpansionDeps;
   /**
-   * The size of each volume for which no further call is needed. Either the volume has this size, or the driver can't enlarge it
-   * while it is in use.
+   * The size of each volume for which no further call is needed. Either the volume has this size, or the driver doesn't support online
+   * expansion.
    */
   private readonly handledSizes = new Map<string, string>();
   /** Volumes whose last expansion the driver has rejected. */
@@ -56,7 +56,7 @@ export class VolumeExpansion {
     this.deps = deps;
   }
 
-  /** Whether the volume is larger than its claim says. Pods that mount it read-only don't expand it. */
+  /** Whether the volume is larger than its claim's status reports. Pods that mount it read-only don't expand it. */
   isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
     const has = claim?.status?.capacity?.["storage"];
     if (has === undefined || use.readOnly || this.handledSizes.get(keyOf(use)) === use.size) return false;
@@ -93,10 +93,10 @@ export class VolumeExpansion {
   /** Records a failed expansion in the claim's status, for its controller and the user. */
   private async recordFailure(use: Use, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
     // If the user has requested another size since the last failure, hand control back to the controller.
-    const wanted = claim.spec?.resources?.requests?.["storage"] ?? use.size;
-    const isGivenUp = this.failed.has(keyOf(use)) && (isSmaller(wanted, use.size) || isSmaller(use.size, wanted));
+    const requested = claim.spec?.resources?.requests?.["storage"] ?? use.size;
+    const isInfeasible = this.failed.has(keyOf(use)) && (isSmaller(requested, use.size) || isSmaller(use.size, requested));
     this.failed.add(keyOf(use));
-    const step = isGivenUp || INFEASIBLE.includes((error as { code: unknown }).code) ? "NodeResizeInfeasible" : "NodeResizeInProgress";
+    const step = isInfeasible || INFEASIBLE.includes((error as { code: unknown }).code) ? "NodeResizeInfeasible" : "NodeResizeInProgress";
     await this.deps.progressed(claim, step, `failed to expand pvc with ${messageOf(error)}`);
   }
 

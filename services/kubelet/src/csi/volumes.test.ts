@@ -10,7 +10,7 @@ import type { Pod } from "../pods/pod.ts";
 import { csiVolumeSpec, stagingDirName } from "./requests.ts";
 import { CsiVolumes } from "./volumes.ts";
 
-/** A node with a fake driver and API server. Each pod has a volume with its own name. */
+/** A node with a fake driver and API server. Each pod has a volume named after it. */
 function world(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "kubelet-csi-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
@@ -46,7 +46,7 @@ function world(t: TestContext) {
   return { root, state, attachment, volumes, start, mount, offline };
 }
 
-test("a failed report of the last unmount is repeated, also after a restart", async (t) => {
+test("a failed report of the last unmount is retried, even after a restart", async (t) => {
   for (const restarts of [false, true]) {
     const w = world(t);
     await w.mount("a");
@@ -57,7 +57,7 @@ test("a failed report of the last unmount is repeated, also after a restart", as
   }
 });
 
-test("a failed report of a late unstaging is repeated, also after a restart", async (t) => {
+test("a failed report of a late unstage is retried, even after a restart", async (t) => {
   for (const restarts of [false, true]) {
     const w = world(t);
     Object.assign(w.state, { stages: true, stuck: "unstage" });

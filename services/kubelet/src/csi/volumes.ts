@@ -170,7 +170,7 @@ export class CsiVolumes {
     if (others.length === 0) this.expansion.forget({ driver: data.driverName, handle: data.volumeHandle });
     if (data.staged && others.length === 0) {
       this.unused(data).save(data);
-      await this.unstage(data).catch(() => {}); // unstageUnused repeats it, and reports the error
+      await this.unstage(data).catch(() => {}); // unstageUnused retries it, and reports the error
     }
     await rm(this.dir(uid, name), { recursive: true, force: true });
     this.mustReport = true; // another volume of the pod may fail to unmount, which mustn't keep this one attached
@@ -226,7 +226,7 @@ export class CsiVolumes {
       if (isApiError(error, "Forbidden")) return undefined;
       throw error;
     });
-    // A driver that is detaching the volume would take it away from under the new pod. A new attachment follows afterwards.
+    // A detach in progress would remove the volume from under the new pod. A new attachment is created afterwards.
     if (attachment?.metadata.deletionTimestamp && !this.record(pod.metadata.uid, use.name).load())
       throw new Error("volume attachment is being deleted");
     if (attachment?.status?.attached) return attachment.status.attachmentMetadata ?? {};
@@ -263,7 +263,7 @@ export class CsiVolumes {
     return held;
   }
 
-  /** Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` repeats it. */
+  /** Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` retries it. */
   resyncVolumesInUse(): Promise<void> {
     // An in-flight report may still go to the old Node object, so the cache is cleared only after it completes.
     void this.statusUpdates.runExclusive(() => {
@@ -340,7 +340,7 @@ async function tokensFor(pod: Pod, driver: CSIDriver | undefined, sources: CsiSo
   return { "csi.storage.k8s.io/serviceAccount.tokens": JSON.stringify(Object.fromEntries(tokens)) };
 }
 
-/** Returns the time at which a token expires, which it contains itself. */
+/** Returns the expiration time from a token's claims. */
 function expiryOf(token: string): string {
   const { exp } = JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString() || "{}") as { exp?: number };
   return new Date((exp ?? 0) * 1_000).toISOString();

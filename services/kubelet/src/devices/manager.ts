@@ -108,7 +108,7 @@ export class DeviceManager {
     });
   }
 
-  /** Returns the devices for the node's status. The capacity becomes "0" if the plugin doesn't come back in time. */
+  /** Returns the devices for the node's status. The capacity becomes "0" if the plugin doesn't reconnect in time. */
   report(): { capacity: ResourceList; allocatable: ResourceList } {
     const capacity: ResourceList = {};
     const allocatable: ResourceList = {};
@@ -196,11 +196,11 @@ export class DeviceManager {
    * them
    */
   async prepare(pod: Pod, container: Container): Promise<Allocation["response"][]> {
-    const wanted = this.wanted(pod, container);
-    const missing = wanted.some(([name]) => !this.allocations.of(pod.metadata.uid, container.name).some((a) => a.resource === name));
+    const requested = this.wanted(pod, container);
+    const missing = requested.some(([name]) => !this.allocations.of(pod.metadata.uid, container.name).some((a) => a.resource === name));
     if (missing) await this.allocate(pod, undefined);
-    const own = this.allocations.of(pod.metadata.uid, container.name);
-    for (const { resource, ids } of own) await this.resources.get(resource)?.plugin?.preStart(ids);
-    return own.map((a) => a.response);
+    const allocated = this.allocations.of(pod.metadata.uid, container.name);
+    for (const { resource, ids } of allocated) await this.resources.get(resource)?.plugin?.preStart(ids);
+    return allocated.map((a) => a.response);
   }
 }

@@ -42,7 +42,7 @@ test("fieldRef returns fields of a pod", () => {
   assert.equal(value("spec.unknown"), undefined);
 });
 
-test("resources are given in units of the divisor and rounded up, and the node's capacity replaces a missing limit", () => {
+test("resources are expressed in units of the divisor and rounded up, and the node's capacity replaces a missing limit", () => {
   const container = { resources: { limits: { cpu: "250m" }, requests: { memory: "100Mi" } } } as unknown as Container;
   const node = { cpu: "2", memory: "4Gi" };
   assert.equal(resourceValue(container, { resource: "limits.cpu" }, node), "1");

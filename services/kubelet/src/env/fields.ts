@@ -49,10 +49,12 @@ function keyValueLines(map: Record<string, string>): string {
     .join("\n");
 }
 
-/** Returns what a container without limits can use at most: the limits of its pod, or else what the node can give. */
+/** Returns the effective limits of a container that has none: those of its pod, or else the node's allocatable resources. */
 export function availableTo({ spec }: Pod, allocatable: Record<string, string>): Record<string, string> {
-  const own = Object.entries(spec?.resources?.limits ?? {}).filter(([name, limit]) => /^(cpu|memory)$/.test(name) && quantity(limit) > 0);
-  return { ...allocatable, ...Object.fromEntries(own) };
+  const declared = Object.entries(spec?.resources?.limits ?? {}).filter(
+    ([name, limit]) => /^(cpu|memory)$/.test(name) && quantity(limit) > 0,
+  );
+  return { ...allocatable, ...Object.fromEntries(declared) };
 }
 
 /**
@@ -68,11 +70,11 @@ export function resourceValue(
   if (!match?.[2]) return undefined;
   const resources = container.resources ?? {};
   const name = match[2];
-  const own = resources.limits?.[name];
+  const declared = resources.limits?.[name];
   // A limit of 0 means unlimited. Huge pages are different, because a container gets none unless it requests them.
-  const limit = name.startsWith("hugepages-") || (own !== undefined && quantity(own) > 0) ? own : allocatable[name];
-  const given = match[1] === "limits" ? limit : (resources.requests?.[name] ?? own);
+  const limit = name.startsWith("hugepages-") || (declared !== undefined && quantity(declared) > 0) ? declared : allocatable[name];
+  const amount = match[1] === "limits" ? limit : (resources.requests?.[name] ?? declared);
   const divisor = ref.divisor && ref.divisor !== "0" ? ref.divisor : "1";
-  if (name === "cpu") return String(Math.ceil(milliCpu(given) / milliCpu(divisor)));
-  return String(Math.ceil(bytes(given) / quantity(divisor)));
+  if (name === "cpu") return String(Math.ceil(milliCpu(amount) / milliCpu(divisor)));
+  return String(Math.ceil(bytes(amount) / quantity(divisor)));
 }

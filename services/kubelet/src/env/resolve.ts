@@ -23,8 +23,8 @@ export interface EnvInput {
 }
 
 /**
- * Returns the environment variables of a container. Those of `env` win over `envFrom`, and those over the services' variables.
- * @throws StartError (CreateContainerConfigError) if a reference that isn't optional leads to nothing
+ * Returns the environment variables of a container. `env` takes precedence over `envFrom`, and that over the Service variables.
+ * @throws StartError (CreateContainerConfigError) if a required reference can't be resolved
  */
 export async function resolveEnv(pod: Pod, container: Container, input: EnvInput): Promise<Map<string, string>> {
   const services = serviceEnv(visibleServices(input.services, pod.metadata.namespace, pod.spec?.enableServiceLinks !== false));

@@ -33,6 +33,6 @@ const envName = (name: string): string => name.replace(/-/g, "_").toUpperCase();
  */
 export function visibleServices(all: readonly Service[], namespace: string, links: boolean): Service[] {
   const master = all.filter((s) => s.metadata.namespace === "default" && s.metadata.name === "kubernetes");
-  const own = links ? all.filter((s) => s.metadata.namespace === namespace && !master.includes(s)) : [];
-  return [...master, ...own];
+  const sameNamespace = links ? all.filter((s) => s.metadata.namespace === namespace && !master.includes(s)) : [];
+  return [...master, ...sameNamespace];
 }

@@ -48,13 +48,16 @@ export function rank(threshold: Threshold, usages: readonly EvictionCandidate[])
   const excess = (u: EvictionCandidate) => excessOf(resource, u);
   const over = (u: EvictionCandidate) => (resource !== "pids" && excess(u) > 0 ? 0 : 1);
   const priority = (u: EvictionCandidate) => u.pod.spec?.priority ?? 0;
-  // On a node whose cgroups don't count processes, the memory is the best hint at them.
+  // On a node whose cgroups don't count processes, memory usage is the best proxy.
   return usages
     .filter((u) => !isCritical(u.pod))
     .sort((a, b) => over(a) - over(b) || priority(a) - priority(b) || excess(b) - excess(a) || sum(b.memory) - sum(a.memory));
 }
 
-/** Returns the grace period of a pod that is evicted because of a soft threshold. The node's setting can only shorten the pod's own. */
+/**
+ * Returns the grace period of a pod that is evicted because of a soft threshold. The node's setting can only shorten the pod's grace
+ * period.
+ */
 export const softGraceOf = (pod: Pod, most_s: number): number => Math.max(1, Math.min(most_s, gracePeriodOf(pod)));
 
 /** Returns the message in the status of an evicted pod. */

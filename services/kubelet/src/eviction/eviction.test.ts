@@ -17,7 +17,7 @@ const flags = (part: Partial<Parameters<typeof parseThresholds>[0]>) =>
   parseThresholds({ hard: [], soft: [], softGracePeriod: {}, minimumReclaim: {}, ...part });
 const memory = (available: number): Observations => new Map([["memory.available", { available, capacity: 1000 }]]);
 
-test("the flags' texts are parsed to thresholds", () => {
+test("flag values are parsed into thresholds", () => {
   assert.deepEqual(flags({ hard: ["memory.available<100Mi", "nodefs.available<10%", "imagefs.available<0%"] }), [
     { signal: "memory.available", least: { value: 100 * 2 ** 20 }, grace_ms: 0 },
     { signal: "nodefs.available", least: { share: 0.1 }, grace_ms: 0 },
@@ -44,7 +44,7 @@ test("a soft threshold has a grace period, pressure persists for the transition 
     [40_000, 250, 1, 1], // above the threshold, but not by the minimum reclaim
     [50_000, 300, 1, 0],
     [60_000, 300, 1, 0],
-    [100_000, 300, 0, 0], // one minute after the pressure was last seen
+    [100_000, 300, 0, 0], // one minute after the pressure was last observed
   ];
   let state = NO_PRESSURE;
   for (const [now_ms, available, pressures, due] of steps) {
@@ -83,7 +83,7 @@ test("pods above their requests are evicted first, then by priority, then by usa
   );
 });
 
-test("if PIDs are short, pods are evicted by priority, and then by the number of their processes", async () => {
+test("under PID pressure, pods are evicted by priority, and then by their process count", async () => {
   const [threshold] = flags({ hard: ["pid.available<100"] }) as [Threshold];
   const processes: Record<string, number[]> = { few: [40], many: [30, 30], dear: [900] };
   const pods = Object.keys(processes).map((uid) => ({
@@ -109,7 +109,7 @@ test("the message of an eviction also names sidecars, and the request of the pod
   assert.match(message, /Pod p was using 2Mi, request is 1Mi, .* Container s was using 2Mi, request is 0, /);
 });
 
-test("a soft eviction's grace period is at most the pod's own, and at least one second", () => {
+test("a soft eviction's grace period is at most that of the pod, and at least one second", () => {
   const pod = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], terminationGracePeriodSeconds: 10 } };
   assert.deepEqual([softGraceOf(pod, 60), softGraceOf(pod, 5), softGraceOf(pod, 0)], [10, 5, 1]);
 });
@@ -180,7 +180,7 @@ test("a node with too little memory reports this, evicts one pod and rejects pod
   await eventually("relief", () => h.node()?.status?.conditions?.find((c) => c.type === "MemoryPressure")?.status === "False");
 });
 
-test("if inodes are short, the pod with the most files is evicted, and not the one with the most bytes", async () => {
+test("under inode pressure, the pod with the most files is evicted, not the one with the most bytes", async () => {
   for (const [name, files, bytes] of [["heavy", 1, 2 ** 21] as const, ["scattered", 50, 0] as const]) {
     await run(name, { volumes: [{ name: "d", emptyDir: {} }] }, { volumeMounts: [{ name: "d", mountPath: "/d" }] });
     const { hostPath } = h.runtime.byName(name)!.config.mounts.find((m) => m.containerPath === "/d")!;

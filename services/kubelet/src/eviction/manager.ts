@@ -31,7 +31,7 @@ export interface EvictionDeps {
   workerDeps: Pick<WorkerDeps, "clock" | "events" | "log" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">;
   stats: HostStats;
   workers: PodWorkers;
-  /** Called when a pressure condition begins or ends, so that the node's status is updated. */
+  /** Called when a pressure condition is set or cleared, so that the node's status is updated. */
   changed(): void;
   /** Creates an event about the node. */
   event(reason: string, message: string): void;
@@ -104,12 +104,12 @@ export class EvictionManager {
     return evicted;
   }
 
-  /** Evicts a single pod. The next check shows whether this was enough. */
+  /** Evicts a single pod. The next check determines whether this was enough. */
   private async reclaim(threshold: Threshold, observations: Observations, pods: readonly Pod[]): Promise<Pod[]> {
     const { event } = this.deps;
     const { condition, resource } = SIGNALS[threshold.signal];
     event("EvictionThresholdMet", `Attempting to reclaim ${resource}`);
-    // The next check shows whether this was enough.
+    // The next check determines whether this was enough.
     if (condition === "DiskPressure" && (await this.images.removeUnused()) > 0) return [];
     const [first] = rank(threshold, await this.measure(resource, pods));
     if (!first) return [];
@@ -136,8 +136,8 @@ export class EvictionManager {
 
   private async waitForPodsCleanup(pods: readonly Pod[], signal: AbortSignal): Promise<void> {
     const { workerDeps, workers } = this.deps;
-    const end_ms = workerDeps.clock.monotonic() + CLEAN_UP_MS;
+    const deadline_ms = workerDeps.clock.monotonic() + CLEAN_UP_MS;
     const left = () => pods.some((p) => workers.get(p.metadata.uid)?.phase.kind === "terminating");
-    while (!signal.aborted && left() && workerDeps.clock.monotonic() < end_ms) await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
+    while (!signal.aborted && left() && workerDeps.clock.monotonic() < deadline_ms) await sleep(workerDeps.clock, CLEAN_UP_POLL_MS, signal);
   }
 }

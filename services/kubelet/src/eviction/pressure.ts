@@ -7,7 +7,7 @@ export interface PressureState {
   crossed: ReadonlyMap<Threshold, number>;
   /** Thresholds whose grace period is over. They count as crossed until the minimum reclaim is free as well. */
   acted: ReadonlySet<Threshold>;
-  /** When the cause of each condition was last seen. */
+  /** When the cause of each condition was last observed. */
   seen: ReadonlyMap<Pressure, number>;
 }
 

@@ -34,7 +34,7 @@ export interface EvictionFlags {
   minimumReclaim: Readonly<Record<string, string>>;
 }
 
-/** Parses the flags for eviction. @throws Error that names the invalid part */
+/** Parses the eviction flags. @throws Error that names the invalid value */
 export function parseThresholds(flags: EvictionFlags): Threshold[] {
   const graces = new Map(Object.entries(flags.softGracePeriod).map(([name, text]) => [signalOf(name), durationOf(name, text)]));
   const reclaims = new Map(Object.entries(flags.minimumReclaim).map(([name, text]) => [signalOf(name), amountOf(name, text)]));
@@ -43,7 +43,7 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
     if (amount === undefined) throw new Error(`invalid eviction threshold syntax ${text}, expected <signal><operator><value>`);
     const signal = signalOf(name);
     const least = amountOf(name, amount);
-    if (("share" in least ? least.share : least.value) === 0) return []; // "0%" turns a threshold off
+    if (("share" in least ? least.share : least.value) === 0) return []; // "0%" disables a threshold
     const reclaim = reclaims.get(signal);
     return [{ signal, least, grace_ms: grace(signal), ...(reclaim ? { reclaim } : {}) }];
   };

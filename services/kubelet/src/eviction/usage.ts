@@ -7,7 +7,7 @@ import { planVolume } from "../volumes/plan.ts";
 import type { WorkerDeps } from "../worker/deps.ts";
 import type { DiskUnit, HostStats } from "./host-stats.ts";
 
-/** The resources that a pod uses on its node, in bytes. If inodes are short, `disk` and `volumes` are numbers of inodes. */
+/** The resources that a pod uses on its node, in bytes. Under inode pressure, `disk` and `volumes` are inode counts. */
 export interface EvictionCandidate {
   pod: Pod;
   /** The working set of each container. */
@@ -54,7 +54,7 @@ export async function processUsage(
   return usages;
 }
 
-/** Measures all files of the pod. This is slow, so it is only done for pods with limits, or if disk space is short. */
+/** Measures all files of the pod. This is slow, so it is only done for pods with limits, or under disk pressure. */
 export async function diskUsage(
   deps: Pick<WorkerDeps, "logDirectory" | "podCache" | "rootDirectory" | "runtime">,
   { directorySizes }: HostStats,

@@ -7,11 +7,11 @@ import { messageOf } from "../errors.ts";
 const PERIOD_MS = 300_000;
 
 export interface ImageGCPolicy {
-  /** The disk usage in percent above which unused images are removed. 100 turns the collection off. */
+  /** The disk usage in percent above which unused images are removed. 100 disables garbage collection. */
   high_percent: number;
   /** The disk usage in percent down to which images are removed. */
   low_percent: number;
-  /** Images that were seen for a shorter time are kept, because their pod may be about to start. */
+  /** Images detected more recently than this are kept, because their pod may be about to start. */
   minAge_ms: number;
   /** Images that were unused for longer are removed in any case. 0 means that there is no limit. */
   maxAge_ms: number;
@@ -71,11 +71,11 @@ export class ImageGCManager {
     await this.remove(old, Number.POSITIVE_INFINITY);
     const used_percent = 100 - Math.floor((available_bytes * 100) / capacity_bytes);
     if (!this.enabled || used_percent < high_percent) return;
-    const wanted_bytes = (capacity_bytes * (100 - low_percent)) / 100 - available_bytes;
+    const toFree_bytes = (capacity_bytes * (100 - low_percent)) / 100 - available_bytes;
     const eligible = unused.filter((image) => !old.includes(image) && now_ms - image.seen.first_ms >= minAge_ms);
-    const freed_bytes = await this.remove(eligible, wanted_bytes);
-    if (freed_bytes >= wanted_bytes) return;
-    const why = `Attempted to free ${Math.ceil(wanted_bytes)} bytes, but only found ${freed_bytes} bytes eligible to free.`;
+    const freed_bytes = await this.remove(eligible, toFree_bytes);
+    if (freed_bytes >= toFree_bytes) return;
+    const why = `Attempted to free ${Math.ceil(toFree_bytes)} bytes, but only found ${freed_bytes} bytes eligible to free.`;
     this.deps.event("FreeDiskSpaceFailed", `Failed to garbage collect required amount of images. ${why}`);
   }
 
@@ -102,11 +102,11 @@ export class ImageGCManager {
     });
   }
 
-  /** Removes images until `wanted_bytes` are free. Returns the size of the removed images. */
-  private async remove(images: readonly { image: Image; seen: ImageRecord }[], wanted_bytes: number): Promise<number> {
+  /** Removes images until `toFree_bytes` are freed. Returns the size of the removed images. */
+  private async remove(images: readonly { image: Image; seen: ImageRecord }[], toFree_bytes: number): Promise<number> {
     let freed_bytes = 0;
     for (const { image } of images.toSorted((a, b) => a.seen.used_ms - b.seen.used_ms || a.seen.first_ms - b.seen.first_ms)) {
-      if (freed_bytes >= wanted_bytes) break;
+      if (freed_bytes >= toFree_bytes) break;
       await this.deps.runtime.removeImage(image.id);
       this.deps.log.info("removed an unused image", { image: image.repoTags[0] ?? image.id, bytes: image.size });
       freed_bytes += Number(image.size);

@@ -31,10 +31,7 @@ function repositoryOf(image: string): string {
   return registry ? `${registry}/${repository}` : repository;
 }
 
-/**
- * Makes sure that an image of a container or a volume exists, according to its pull policy. A failed pull is repeated after a
- * backoff.
- */
+/** Ensures that the image of a container or volume is present, according to its pull policy. A failed pull is retried with backoff. */
 export class ImageManager {
   private readonly deps: { clock: Clock; log: Logger; runtime: Pick<Runtime, "imageStatus" | "listImages" | "pullImage"> };
   private readonly records: PullRecords;
@@ -86,7 +83,7 @@ export class ImageManager {
 
   private async pull(image: string, request: ImageRequest): Promise<cri.Image> {
     const { clock } = this.deps;
-    const name = request.image; // events contain the pod's own spelling, without an added tag
+    const name = request.image; // events contain the image as written in the pod spec, without an added tag
     const key = `${request.pod.metadata.uid}_${image}`;
     if (this.backoff.remaining_ms(key, this.failedAt(key), clock.now()) > 0) {
       const message = `Back-off pulling image "${name}"${this.failures.has(key) ? `: ${this.failures.get(key)}` : ""}`;

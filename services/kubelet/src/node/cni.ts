@@ -21,7 +21,7 @@ export function cniConfig(podCIDRs: readonly string[], ipamDirectory: string, ho
           type: "host-local",
           ranges: podCIDRs.map((subnet) => [{ subnet }]),
           routes: podCIDRs.map((subnet) => ({ dst: familyOf(subnet) === "IPv6" ? "::/0" : "0.0.0.0/0" })),
-          // Several nodes may share a file system, so each has its own directory for the addresses in use.
+          // Several nodes may share a file system, so each has a separate IPAM directory.
           dataDir: ipamDirectory,
         },
       },

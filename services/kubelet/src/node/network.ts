@@ -4,6 +4,7 @@ import { familyOf, type IpFamily, type Logger } from "@flotilla/base";
 import type { Exec } from "../exec.ts";
 import { cniConfig, writeCniConfig } from "./cni.ts";
 import {
+  desiredRoutes,
   equalRoutes,
   type PodRoute,
   parseKernelIPv6Routes,
@@ -13,7 +14,6 @@ import {
   ROUTE_PROTOCOL,
   routeChanges,
   SET_ROUTES,
-  wantedRoutes,
 } from "./routes.ts";
 
 /** The node's CNI configuration and its routes to other nodes' pods. */
@@ -93,20 +93,20 @@ export class PodNetwork {
    * runs at first, to read the routes, and then if something has changed.
    */
   private async route(): Promise<void> {
-    const wanted = wantedRoutes(this.nodes, this.settings.nodeName);
-    const families = new Set(["IPv4" as const, ...wanted.map(({ cidr }) => familyOf(cidr))]);
-    const ours = this.routes ?? (await this.present(families));
+    const desired = desiredRoutes(this.nodes, this.settings.nodeName);
+    const families = new Set(["IPv4" as const, ...desired.map(({ cidr }) => familyOf(cidr))]);
+    const installed = this.routes ?? (await this.present(families));
     this.routes = undefined; // if one of the next steps fails, the routes have to be read again
     const kernel = [
       ...parseKernelRoutes(await readFile("/proc/self/net/route", "utf8")),
       ...(families.has("IPv6") ? parseKernelIPv6Routes(await readFile("/proc/self/net/ipv6_route", "utf8")) : []),
     ];
     const changes = routeChanges(
-      wanted,
-      ours.filter((route) => kernel.some((other) => equalRoutes(route, other))),
+      desired,
+      installed.filter((route) => kernel.some((other) => equalRoutes(route, other))),
     );
     if (changes.length > 0) await this.deps.exec("sh", ["-c", SET_ROUTES, "sh", ...changes.flat()]);
-    this.routes = wanted;
+    this.routes = desired;
   }
 
   /** Reads the routes that an earlier kubelet has set. */

@@ -4,7 +4,7 @@ import type { Node } from "@flotilla/api";
 import { allocatableOf, machineCapacity } from "./capacity.ts";
 import { cniConfig } from "./cni.ts";
 import { parseTaint } from "./registration.ts";
-import { parseKernelRoutes, parseRoutes, routeChanges, wantedRoutes } from "./routes.ts";
+import { desiredRoutes, parseKernelRoutes, parseRoutes, routeChanges } from "./routes.ts";
 import { type NodeReport, nodeStatus, statusChanged, statusPatch } from "./status.ts";
 
 const node = (name: string, podCIDR?: string, address?: string): Node =>
@@ -17,7 +17,7 @@ test("routes to the pods of other nodes change with the nodes", () => {
     node("new"),
     node("b", "10.244.2.0/24", "172.30.0.23"),
   ];
-  const wanted = wantedRoutes(nodes, "me");
+  const wanted = desiredRoutes(nodes, "me");
   const present = parseRoutes(
     "10.244.1.0/24 via 172.30.0.22 dev eth0 \n10.244.2.0/24 via 172.30.0.99 dev eth0\n10.244.7.0/24 via 172.30.0.27 dev eth0\n",
   );
@@ -28,7 +28,7 @@ test("routes to the pods of other nodes change with the nodes", () => {
   assert.deepEqual(routeChanges(wanted, wanted), []);
 });
 
-test("the kernel's routing table shows which routes exist", () => {
+test("existing routes are read from the kernel's routing table", () => {
   const table = `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT
 eth0\t00000000\t01001EAC\t0003\t0\t0\t0\t00000000\t0\t0\t0
 eth0\t0001F40A\t16001EAC\t0003\t0\t0\t0\t00FFFFFF\t0\t0\t0

@@ -11,7 +11,7 @@ export interface NodeIdentity {
 
 export type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
 
-/** The taint with which a node waits until its cloud's controllers have given it a providerID, a zone and addresses. */
+/** The taint that a node has until the cloud controller manager has set its providerID, zone and addresses. */
 export const UNINITIALIZED: Taint = { key: "node.cloudprovider.kubernetes.io/uninitialized", value: "true", effect: "NoSchedule" };
 
 /** Returns the labels that every node has. */

@@ -7,7 +7,7 @@ export interface PodRoute {
 }
 
 /** Returns the routes to the pods of all other nodes. */
-export function wantedRoutes(nodes: readonly Node[], self: string): PodRoute[] {
+export function desiredRoutes(nodes: readonly Node[], self: string): PodRoute[] {
   return nodes
     .filter((node) => node.metadata.name !== self && !node.metadata.deletionTimestamp)
     .flatMap((node) => {
@@ -62,22 +62,22 @@ export function parseKernelIPv6Routes(text: string): PodRoute[] {
 
 export const equalRoutes = (a: PodRoute, b: PodRoute): boolean => a.cidr === b.cidr && a.via === b.via;
 
-/** Returns the changes that turn the present routes into the wanted ones, as arguments for `SET_ROUTES`. */
-export function routeChanges(wanted: readonly PodRoute[], present: readonly PodRoute[]): [action: string, cidr: string, via: string][] {
-  const add = wanted.filter((w) => !present.some((p) => equalRoutes(w, p)));
-  const remove = present.filter((p) => !wanted.some((w) => w.cidr === p.cidr));
+/** Returns the diff between the current and the desired routes, as arguments for `SET_ROUTES`. */
+export function routeChanges(desired: readonly PodRoute[], present: readonly PodRoute[]): [action: string, cidr: string, via: string][] {
+  const add = desired.filter((w) => !present.some((p) => equalRoutes(w, p)));
+  const remove = present.filter((p) => !desired.some((w) => w.cidr === p.cidr));
   return [
     ...add.map((r): [string, string, string] => ["replace", r.cidr, r.via]),
     ...remove.map((r): [string, string, string] => ["del", r.cidr, r.via]),
   ];
 }
 
-/** A shell script that makes all given changes, even if one of them fails. Its exit code is 1 then. */
+/** A shell script that applies all changes in its arguments, even if one of them fails. It then exits with 1. */
 export const SET_ROUTES = `printf 'route %s %s via %s proto ${ROUTE_PROTOCOL}\\n' "$@" | ip -force -batch -`;
 
 /** Whether two versions of a node lead to the same route. Most updates are only heartbeats and change nothing here. */
 export function sameRoute(a: Node, b: Node): boolean {
-  const one = wantedRoutes([a], "");
-  const other = wantedRoutes([b], "");
+  const one = desiredRoutes([a], "");
+  const other = desiredRoutes([b], "");
   return one.length === other.length && one.every((r, i) => equalRoutes(r, other[i]!));
 }

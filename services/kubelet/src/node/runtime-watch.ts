@@ -76,7 +76,7 @@ export class RuntimeWatch {
         handlers: runtimeHandlers,
       };
     } catch {
-      // A restarting runtime is back quickly, so the node doesn't become NotReady immediately.
+      // A restarting runtime recovers quickly, so the node doesn't become NotReady immediately.
       if (this.deps.clock.monotonic() - this.responded_ms < RUNTIME_DOWN_TIMEOUT_MS) return this.state;
       return { ...this.state, problems: ["container runtime is down"] };
     }

@@ -67,8 +67,8 @@ export class NodeShutdownManager {
           disruption: MESSAGE,
         });
       }
-      const end_ms = clock.monotonic() + step.period_s * 1000;
-      while (inStep.some(({ phase }) => phase.kind === "terminating") && clock.monotonic() < end_ms) await sleep(clock, POLL_MS);
+      const deadline_ms = clock.monotonic() + step.period_s * 1000;
+      while (inStep.some(({ phase }) => phase.kind === "terminating") && clock.monotonic() < deadline_ms) await sleep(clock, POLL_MS);
     }
   }
 }

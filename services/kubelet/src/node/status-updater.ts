@@ -62,7 +62,7 @@ export class NodeStatusUpdater {
     if (!this.node) return;
     const sameCapacity = jsonEqual(this.node.status?.capacity, node.status?.capacity);
     this.node = node;
-    if (!sameCapacity) this.changed(); // a client has added or removed a resource, so the allocatable ones have to follow
+    if (!sameCapacity) this.changed(); // a client has added or removed a resource, so allocatable must be updated
   }
 
   async run(period_ms: number, signal: AbortSignal): Promise<void> {

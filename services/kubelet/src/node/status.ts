@@ -77,7 +77,7 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
       ? condition(before, "Ready", "True", "KubeletReady", "kubelet is posting ready status", report.now_ms)
       : condition(before, "Ready", "False", "KubeletNotReady", problemText(report.problems), report.now_ms),
   ];
-  const own = new Set(conditions.map((c) => c.type));
+  const kubeletTypes = new Set(conditions.map((c) => c.type));
   const { machine } = report;
   // Extended resources that other clients have added to the node stay, and pods can request them.
   const added = Object.entries(before?.capacity ?? {}).filter(([name]) => isExtendedResource(name));
@@ -86,7 +86,7 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
     addresses: [...report.nodeIPs.map((address) => ({ type: "InternalIP", address })), { type: "Hostname", address: machine.hostname }],
     capacity,
     allocatable: { ...allocatableOf(capacity, report.reserved), ...report.devices.allocatable },
-    conditions: [...(before?.conditions ?? []).filter((c) => !own.has(c.type)), ...conditions],
+    conditions: [...(before?.conditions ?? []).filter((c) => !kubeletTypes.has(c.type)), ...conditions],
     daemonEndpoints: { kubeletEndpoint: { Port: report.port } },
     images: report.images,
     features: { supplementalGroupsPolicy: report.supplementalGroupsPolicy },

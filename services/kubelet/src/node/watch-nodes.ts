@@ -12,7 +12,7 @@ export interface NodeWatcher {
   routes(nodes: Node[]): void;
 }
 
-/** Reports changes of this node's own node, and changes of other nodes that affect the routes to their pods. */
+/** Reports changes to this kubelet's Node, and changes to other nodes that affect the routes to their pods. */
 export function watchNodes(clock: Clock, nodes: Informer<Node>, self: string, watcher: NodeWatcher, signal: AbortSignal): void {
   const routes = () => watcher.routes(nodes.lister.list());
   const changed = (node: Node, old?: Node) => {

@@ -5,7 +5,7 @@ import { Channel } from "@flotilla/rpc";
 import { type PluginInfo, RegistrationService } from "@flotilla/rpc/plugin-registration";
 import { messageOf } from "../errors.ts";
 import { DirectoryWatcher } from "../files/directory-watcher.ts";
-import { onHost, onMachine } from "../volumes/host-path.ts";
+import { onHost, onNode } from "../volumes/host-path.ts";
 
 /** The poll interval while a registration is failing, or a plugin may create its socket in a subdirectory. */
 const POLL_INTERVAL_MS = 1_000;
@@ -34,7 +34,7 @@ export class PluginManager {
   /** By the name that plugins give as their type. */
   private readonly types: Readonly<Record<string, PluginHandler>>;
   private readonly mounts: Readonly<Record<string, string>>;
-  /** The plugins by their sockets. Of several instances of a plugin, the one that has joined last is used. */
+  /** The plugins by socket. Of several instances of a plugin, the one that registered last is used. */
   private readonly sockets = new Map<string, { type: string; name: string }>();
   private hasSubdirectories = false;
   private readonly failed = new Map<string, { tries: number; again_ms: number }>();
@@ -64,7 +64,7 @@ export class PluginManager {
     try {
       found = listSockets(this.dir);
     } catch (error) {
-      // The plugins stay registered, since this says nothing about them.
+      // The plugins stay registered, since this error doesn't imply that they have exited.
       return this.deps.log.warn("could not list plugin sockets", { error: messageOf(error) });
     }
     const { sockets: present, hasSubdirectories } = found;
@@ -103,7 +103,7 @@ export class PluginManager {
     // A plugin sees the node's directories through hostPath volumes. If it reports its socket by the node's path, all other paths are
     // translated too.
     const reachable = onHost(this.mounts, endpoint || socket);
-    const nameFor = (path: string) => (reachable === (endpoint || socket) ? path : onMachine(this.mounts, path));
+    const nameFor = (path: string) => (reachable === (endpoint || socket) ? path : onNode(this.mounts, path));
     await handler.onRegistered(name, reachable, supportedVersions, nameFor);
     this.sockets.set(socket, { type, name });
   }

@@ -31,7 +31,5 @@ export const milliCpu = (text: string | undefined): number => Math.ceil(Math.rou
 /** Converts an amount to bytes, rounded up. */
 export const bytes = (text: string | undefined): number => Math.ceil(quantity(text));
 
-/**
- * Whether a resource isn't one of Kubernetes' own, such as nvidia.com/gpu. Device plugins or users add such resources to a node.
- */
+/** Whether a resource is an extended resource, such as nvidia.com/gpu. Device plugins or users add these to a node. */
 export const isExtendedResource = (name: string): boolean => name.includes("/") && !name.includes("kubernetes.io/");

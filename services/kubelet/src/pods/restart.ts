@@ -5,7 +5,7 @@ import { ephemeralContainers, initContainers, mainContainers, type Pod } from ".
 export type RestartPolicy = "Always" | "OnFailure" | "Never";
 
 /**
- * Returns the restart policy of a container, which is its own or that of the pod. An init container that has succeeded is never
+ * Returns the effective restart policy of a container, which defaults to that of the pod. An init container that has succeeded is never
  * restarted.
  */
 export function restartPolicyOf(pod: Pod, container: Container): RestartPolicy {

@@ -21,16 +21,16 @@ interface Mappings {
  */
 export function userNamespaceOf({ metadata, spec }: Pod, root: string): cri.UserNamespace | undefined {
   if (spec?.hostUsers !== false) return undefined;
-  const own = join(root, metadata.uid);
-  const known = read(own);
+  const podDir = join(root, metadata.uid);
+  const known = read(podDir);
   if (known !== undefined) return mapped(known);
   const taken = new Set(readdirSync(root).map((uid) => read(join(root, uid))));
   for (let range = 1; range <= RANGES_MAX; range++) {
     const first = range * LENGTH;
     if (taken.has(first)) continue;
     const mappings = [{ hostId: first, containerId: 0, length: LENGTH }];
-    mkdirSync(own, { recursive: true });
-    replaceFile(join(own, FILE), JSON.stringify({ uidMappings: mappings, gidMappings: mappings }));
+    mkdirSync(podDir, { recursive: true });
+    replaceFile(join(podDir, FILE), JSON.stringify({ uidMappings: mappings, gidMappings: mappings }));
     return mapped(first);
   }
   throw new Error("no free user namespace ID range on this node");

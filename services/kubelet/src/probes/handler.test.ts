@@ -87,10 +87,10 @@ test("the command of a probe can use the container's variables", async () => {
 
 test("a command that can't be run is tried three times, and one that fails or takes too long only once", async () => {
   /** Returns the result and the number of attempts, given these errors or exit codes from the runtime. */
-  const run = async (...answers: (Error | number)[]) => {
+  const run = async (...responses: (Error | number)[]) => {
     let attempts = 0;
     const execSync = async () => {
-      const exitCode = answers[attempts++] ?? 0;
+      const exitCode = responses[attempts++] ?? 0;
       if (exitCode instanceof Error) throw exitCode;
       return { exitCode, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
     };

@@ -40,7 +40,7 @@ export interface ProbeResult {
   output: string;
   /** Set if the probe succeeded with a warning. */
   warning?: string;
-  /** Set if the command couldn't be run. This says nothing about the container, so the result doesn't count. */
+  /** Set if the command couldn't be run. That doesn't reflect the container's health, so the result is discarded. */
   unknown?: boolean;
 }
 
@@ -114,8 +114,8 @@ export async function runProbe(
 }
 
 /**
- * Runs a probe once. Never rejects, since every error is a probe failure. The exception is an unavailable runtime, which says nothing about
- * the container, so the result is undefined.
+ * Runs a probe once. Never rejects, since every error is a probe failure. The exception is an unavailable runtime, which doesn't reflect
+ * the container's health, so the result is undefined.
  */
 async function runOnce(
   probeClient: ProbeClient,

@@ -39,7 +39,7 @@ test("a container that failed its liveness probe isn't probed again while it ter
   assert.ok(failures.filter((kind) => kind === "Readiness").length > 3);
 });
 
-test("a command that can't be run is reported, but says nothing about the container", async () => {
+test("a command that can't be run is reported, but doesn't affect the probe result", async () => {
   const clock = new FakeClock();
   const runtime = new FakeRuntime();
   runtime.execCode = () => {

@@ -75,7 +75,7 @@ export class ProbeManager implements ProbeResults {
 
   /**
    * Starts the probes of a container.
-   * @param before what the container's status says, if the kubelet was restarted
+   * @param before the state from the container's status, if the kubelet was restarted
    */
   add(pod: Pod, container: Container, containerId: string, podIP: string, startedAt_ms: number, before: PreviousStatus = {}): void {
     if (this.closed || this.probed.has(containerId)) return;

@@ -62,7 +62,7 @@ function getOnce(target: HttpTarget, signal: AbortSignal): Promise<HttpResult> {
         chunks.push(chunk);
         size += chunk.length;
         if (size < BODY_BYTES_MAX) return;
-        // The rest isn't needed, and a stream would never end.
+        // The rest isn't needed, and a streaming response would never complete.
         result();
         response.destroy();
       });

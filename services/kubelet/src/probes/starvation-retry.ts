@@ -15,7 +15,7 @@ export interface StarvationRetryDeps {
 }
 
 /**
- * Runs a probe. A timeout on a CPU-starved node says nothing about the container, which may not have been scheduled at all, and a restart
+ * Runs a probe. A timeout on a CPU-starved node is inconclusive, since the container may not have been scheduled at all, and a restart
  * would only add load. So the probe is retried with ten times its timeout, and only that result counts: a slow container survives, and a
  * hung one is still detected.
  */

@@ -4,10 +4,7 @@ import { KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
 /** The sender of a request, as it appears in the User-Agent header. */
 type Sender = "probe" | "lifecycle";
 
-/**
- * Returns the number of a port that is given by its number or by the name of a container's port. Returns undefined if no port has
- * this name.
- */
+/** Resolves a port number or the name of a container port. Returns undefined if no port has this name. */
 export function resolvePort(port: string | number | undefined | object, container: Container): number | undefined {
   if (typeof port === "number") return port;
   if (typeof port !== "string") return undefined;
@@ -24,7 +21,7 @@ export interface HttpTarget {
   port: number;
   path: string;
   headers: Record<string, string>;
-  /** Further values of these headers. Each is sent in a line of its own. */
+  /** Additional values of these headers. Each is sent as a separate header line. */
   repeated?: readonly { name: string; value: string }[];
 }
 
@@ -50,8 +47,8 @@ export function httpTarget(action: HttpGet, container: Container, podIP: string,
 /** The action's headers replace the defaults, however they are spelled. An empty Accept or User-Agent means that none is sent. */
 function headersOf({ httpHeaders = [] }: HttpGet, sender: Sender): Pick<HttpTarget, "headers" | "repeated"> {
   const defaults = { "User-Agent": `kube-${sender}/${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`, Accept: "*/*", Connection: "close" };
-  const given = new Set(httpHeaders.map(({ name }) => name.toLowerCase()));
-  const kept = Object.entries(defaults).filter(([name]) => !given.has(name.toLowerCase()));
+  const customNames = new Set(httpHeaders.map(({ name }) => name.toLowerCase()));
+  const kept = Object.entries(defaults).filter(([name]) => !customNames.has(name.toLowerCase()));
   const custom = httpHeaders.filter(({ name, value }) => value || !/^(accept|user-agent)$/i.test(name));
   const firsts = custom.filter((header) => custom.find(({ name }) => name.toLowerCase() === header.name.toLowerCase()) === header);
   // A request can only have one Host and one User-Agent.

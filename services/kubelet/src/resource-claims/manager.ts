@@ -78,7 +78,7 @@ export class DraManager {
     );
   }
 
-  /** Removes the devices of a driver that has not come back, so that no pod waits for them here. */
+  /** Removes the devices of a driver that hasn't reconnected, so that no pod waits for them here. */
   private async wipeResourceSlices(driver: string): Promise<void> {
     this.pendingWipes.delete(driver);
     const fieldSelector = `spec.nodeName=${this.nodeName},spec.driver=${driver}`;
@@ -116,12 +116,13 @@ export class DraManager {
     return usesOf(pod, container).flatMap(({ name, gets }) => {
       const claim = this.known(pod, names.get(name));
       if (!claim) return [];
-      const own = ([driver, devices = []]: [string, Device[] | undefined]) => devices.filter(gets).map((device) => ({ ...device, driver }));
-      return { claim, devices: Object.entries(claim.devices).flatMap(own) };
+      const matching = ([driver, devices = []]: [string, Device[] | undefined]) =>
+        devices.filter(gets).map((device) => ({ ...device, driver }));
+      return { claim, devices: Object.entries(claim.devices).flatMap(matching) };
     });
   }
 
-  /** Returns the health of a container's devices for each of its claims, by the name that their CDI driver gives them. */
+  /** Returns the health of a container's devices for each of its claims, by their CDI names. */
   health(pod: Pod, container: Container): NonNullable<ContainerStatus["allocatedResourcesStatus"]> {
     const names = claimNames(pod);
     return (container.resources?.claims ?? []).flatMap(({ name, request }) => {
@@ -141,15 +142,15 @@ export class DraManager {
   /** Unprepares the claims of a pod whose containers have stopped. @throws Error if a driver can't do that yet */
   release(pod: string): Promise<void> {
     return this.mutex.runExclusive(async () => {
-      const own = [...this.claims.values()].filter(({ pods }) => pods.includes(pod));
-      for (const claim of own.filter(({ pods }) => pods.length > 1)) claim.pods = claim.pods.filter((uid) => uid !== pod);
-      const last = own.filter(({ pods }) => pods.includes(pod));
+      const matching = [...this.claims.values()].filter(({ pods }) => pods.includes(pod));
+      for (const claim of matching.filter(({ pods }) => pods.length > 1)) claim.pods = claim.pods.filter((uid) => uid !== pod);
+      const last = matching.filter(({ pods }) => pods.includes(pod));
       for (const [name, claims] of byDriver(last)) {
         const replies = await this.driver(name).unprepare(claims.map(idOf));
         for (const claim of claims) check("NodeUnprepareResources", claim, replies[claim.uid]);
       }
       for (const { uid } of last) this.claims.delete(uid);
-      if (own.length > 0) this.save();
+      if (matching.length > 0) this.save();
     });
   }
 
@@ -180,7 +181,7 @@ export class DraManager {
     if (old)
       throw new Error(`old ResourceClaim with same name ${name} and different UID ${old.uid} still exists (previous pod force-deleted?!)`);
     const prepared = this.claims.get(claim.metadata.uid) ?? newClaim(claim);
-    // A claim is only recorded once all drivers are there. Otherwise the pod couldn't be deleted without them.
+    // A claim is only recorded once all its drivers are registered. Otherwise the pod couldn't be deleted without them.
     for (const [driver, devices] of Object.entries(prepared.devices)) if (!devices) this.driver(driver);
     prepared.pods.push(uid);
     this.claims.set(prepared.uid, prepared);

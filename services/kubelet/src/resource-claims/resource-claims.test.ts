@@ -45,7 +45,7 @@ async function world(t: TestContext, fails?: (call: string) => string) {
   return { ...k, driver, pod };
 }
 
-// Each test has a kubelet of its own and mostly waits for it.
+// Each test has a separate kubelet and mostly waits for it.
 describe("DRA resource claims", { concurrency: true }, () => {
   test("the driver prepares a claim for its first pod, and unprepares it after the last one has stopped", async (t) => {
     const w = await world(t);
@@ -145,7 +145,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
     assert.deepEqual([w.driver.calls, next.calls], [["prepare gpu"], []]);
   });
 
-  test("a node offers no devices of a driver that has been gone for half a minute", async () => {
+  test("a node offers no devices of a driver that has been deregistered for 30 seconds", async () => {
     const clock = new FakeClock();
     const deleted: unknown[] = [];
     const client = { deleteCollection: async (...call: unknown[]) => void deleted.push(call) } as unknown as ApiClient;

@@ -46,7 +46,7 @@ check("a limit of bytes", DOCKER, { limitBytes: 8 }, "line 1\nl");
 check("since a time", DOCKER, { since_ms: Date.parse("2025-01-01T00:00:03Z") }, "line 3\n");
 check("a line in parts has one timestamp", CRI, { timestamps: true, tailLines: 1 }, "2025-01-01T00:00:03.000000000Z three\n");
 
-test("a followed log continues while the container runs, and ends after its last line", async () => {
+test("a followed log streams while the container runs, and closes after its last line", async () => {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-log-"));
   const path = join(dir, "0.log");
   const line = (n: number) => `2025-01-01T00:00:00Z stdout F ${n}\n`;

@@ -25,13 +25,13 @@ export function findRoute(routes: readonly Route[], method: string, path: string
 
 function match(pattern: string, path: string): Record<string, string> | undefined {
   const below = pattern.endsWith("/*");
-  const wanted = segments(below ? pattern.slice(0, -2) : pattern);
-  const given = segments(path);
-  if (below ? given.length < wanted.length : given.length !== wanted.length) return undefined;
+  const expected = segments(below ? pattern.slice(0, -2) : pattern);
+  const actual = segments(path);
+  if (below ? actual.length < expected.length : actual.length !== expected.length) return undefined;
   const params: Record<string, string> = {};
-  for (const [at, segment] of wanted.entries()) {
-    if (segment.startsWith(":")) params[segment.slice(1)] = decode(given[at]!);
-    else if (segment !== given[at]) return undefined;
+  for (const [at, segment] of expected.entries()) {
+    if (segment.startsWith(":")) params[segment.slice(1)] = decode(actual[at]!);
+    else if (segment !== actual[at]) return undefined;
   }
   return params;
 }

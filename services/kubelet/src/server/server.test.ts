@@ -118,7 +118,7 @@ test("logs can be read with all options, and errors have upstream's messages", a
   for (const [path, code, body] of table) assert.deepEqual(await get(`/containerLogs/${path}`), [code, body], path);
 });
 
-test("the other endpoints show pods, configuration and logs", async () => {
+test("the other endpoints serve pods, configuration and logs", async () => {
   const [, pods] = await get("/pods");
   const [pod] = JSON.parse(pods).items;
   assert.deepEqual([pod.metadata.name, pod.status.phase], ["web", "Running"]);

@@ -13,7 +13,7 @@ import { startHarness } from "../testing/harness.ts";
 import { ManifestDirectory } from "./manifests.ts";
 
 /** Starts a kubelet with static pods. Each pod can be recognized by the argument that it runs with. */
-async function staticMachine() {
+async function staticPodNode() {
   const h = await startHarness({ config: { nodeName: "m1" } });
   mkdirSync(join(h.root, "manifests"), { recursive: true });
   const write = (file: string, arg: string, name = "web") =>
@@ -35,7 +35,7 @@ async function staticMachine() {
 }
 
 test("a changed manifest takes effect, even if it is changed back immediately", async () => {
-  const { h, write, runs } = await staticMachine();
+  const { h, write, runs } = await staticPodNode();
   write("web.yaml", "old");
   await runs("old");
   write("web.yaml", "new");
@@ -50,7 +50,7 @@ test("a changed manifest takes effect, even if it is changed back immediately", 
 });
 
 test("a manifest that was changed while the kubelet was down takes effect without an API server", async () => {
-  const { h, write, runs } = await staticMachine();
+  const { h, write, runs } = await staticPodNode();
   write("web.yaml", "old");
   await runs("old");
   await h.stop(true);
@@ -63,7 +63,7 @@ test("a manifest that was changed while the kubelet was down takes effect withou
 });
 
 test("an invalid manifest or a second one for the same pod is reported and doesn't affect other pods", async () => {
-  const { h, write, runs } = await staticMachine();
+  const { h, write, runs } = await staticPodNode();
   write("web.yaml", "old");
   write("other.yaml", "a", "other");
   await runs("old");

@@ -100,7 +100,7 @@ export class ManifestDirectory {
       return { text, pods: parseManifest(text, file, this.nodeName, this.deps.clock.now()) };
     } catch (error) {
       const meanwhile = before?.pods.length ? "; its pod keeps running unchanged" : "";
-      // Only the first line of a YAML error is used. The others show the position in the file.
+      // Only the first line of a YAML error is used. The others are an excerpt of the file.
       const [why] = (error as Error).message.split("\n");
       problems.push(`manifest ${basename(file)} cannot be used: ${why}${meanwhile}`);
       return before ?? { text: undefined, pods: [] };

@@ -5,7 +5,7 @@ import { FakeClock } from "@flotilla/testing";
 import type { Pod } from "../pods/pod.ts";
 import { PodAdmitter, type PodAdmitterDeps } from "./pod-admitter.ts";
 
-/** Admits a pod that selects a label which the kubelet hasn't seen on its node yet. Returns what happens to the pod. */
+/** Admits a pod that selects a node label which the kubelet hasn't observed yet. Returns what happens to the pod. */
 async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
   const pod: Pod = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], nodeSelector: { disk: "ssd" } } };
   const happened: string[] = [];

@@ -1,7 +1,7 @@
 import type { Node } from "@flotilla/api";
 import { type Clock, sleep, withTimeout } from "@flotilla/base";
 import { type AdmissionContext, admit, otherActivePods, shortagesOf } from "../admission/admission.ts";
-import { wantsHostPorts } from "../admission/host-ports.ts";
+import { needsHostPorts } from "../admission/host-ports.ts";
 import { getPodsToPreempt } from "../admission/preemption.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
 import type { NodeNetwork } from "../node/network.ts";
@@ -55,7 +55,7 @@ export class PodAdmitter {
     }
     if (rejection?.reason === "NodeAffinity" && !node) return void this.admitWithFreshNode(pod);
     // The first pod with a host port has to wait until the network can forward ports.
-    const forwarding = !rejection && wantsHostPorts([pod]) ? network.update({ hostPorts: true }) : undefined;
+    const forwarding = !rejection && needsHostPorts([pod]) ? network.update({ hostPorts: true }) : undefined;
     // A pod that is running already needs its worker immediately. Otherwise the kubelet would stop it as an unknown pod.
     if (running || !(forwarding || preemption)) {
       this.waiting.delete(uid);
@@ -72,7 +72,7 @@ export class PodAdmitter {
     });
   }
 
-  /** The scheduler may have seen a new label of the node before this kubelet has. The pod must not fail because of that. */
+  /** The scheduler may have observed a new node label before this kubelet has. The pod must not fail because of that. */
   private async admitWithFreshNode(pod: Pod): Promise<void> {
     const { clock, workers } = this.deps;
     // If the API server doesn't respond, the cached node decides.
@@ -81,7 +81,7 @@ export class PodAdmitter {
     if (newest && !workers.get(pod.metadata.uid)) this.admit(newest, node ?? this.deps.host().node);
   }
 
-  /** Admits a static pod unconditionally. Other pods are preempted if resources are short. */
+  /** Admits a static pod unconditionally. Other pods are preempted if resources are insufficient. */
   admitStatic(pod: Pod): void {
     const { podCache, workers } = this.deps;
     // An older version of the same pod terminates anyway.

@@ -1,6 +1,6 @@
 import type { Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { wantsHostPorts } from "../admission/host-ports.ts";
+import { needsHostPorts } from "../admission/host-ports.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
 import type { Devices } from "../devices/manager.ts";
 import { messageOf } from "../errors.ts";
@@ -46,7 +46,7 @@ export function createPodCallbacks(deps: PodCallbacksDeps): PodCallbacks {
     removed(pod, workers) {
       status.forget(pod.metadata.uid);
       deps.forget(pod.metadata.uid);
-      if (wantsHostPorts([pod])) void network.update({ hostPorts: wantsHostPorts(workers.all().map((w) => w.pod)) });
+      if (needsHostPorts([pod])) void network.update({ hostPorts: needsHostPorts(workers.all().map((w) => w.pod)) });
       mirrors?.delete(pod);
     },
   };

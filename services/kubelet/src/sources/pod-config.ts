@@ -81,7 +81,7 @@ export class PodConfig {
   private removed(pod: Pod): void {
     const worker = this.deps.workers.get(pod.metadata.uid);
     // A forced deletion shortens the rest of the grace period.
-    if (worker) worker.pod = { ...worker.pod, metadata: { ...worker.pod.metadata, ...gracePart(pod) } };
+    if (worker) worker.pod = { ...worker.pod, metadata: { ...worker.pod.metadata, ...graceFields(pod) } };
     this.deps.workers.remove(pod.metadata.uid);
   }
 
@@ -89,9 +89,9 @@ export class PodConfig {
   async deleteOrphanedMirrorPods(): Promise<void> {
     const { podManager, client, log } = this.deps;
     if (!podManager.allSourcesReady() || !client || !podManager.staticPods || !podManager.api) return;
-    const wanted = new Set([...podManager.staticPods.values()].map(podKey));
+    const desired = new Set([...podManager.staticPods.values()].map(podKey));
     for (const pod of podManager.api.lister.list()) {
-      if (!isMirrorPod(pod) || wanted.has(podKey(pod))) continue;
+      if (!isMirrorPod(pod) || desired.has(podKey(pod))) continue;
       await removeMirror(client, pod).catch((error) =>
         log.warn("could not delete mirror pod", { pod: podKey(pod), error: messageOf(error) }),
       );
@@ -99,7 +99,7 @@ export class PodConfig {
   }
 }
 
-function gracePart(pod: Pod): { deletionGracePeriodSeconds?: Int64 } {
+function graceFields(pod: Pod): { deletionGracePeriodSeconds?: Int64 } {
   const { deletionGracePeriodSeconds } = pod.metadata;
   return deletionGracePeriodSeconds === undefined ? {} : { deletionGracePeriodSeconds };
 }

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { sharedSlots } from "./slots.ts";
 
-test("kubelets with the same directory share its slots, and without a usable directory each has its own", (t) => {
+test("kubelets with the same directory share its slots, and without a usable directory they use local slots", (t) => {
   const root = mkdtempSync(join(tmpdir(), "slots-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   const slotCount = (dir: string) => sharedSlots(silentLogger, dir, 2);

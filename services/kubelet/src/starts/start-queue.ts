@@ -32,7 +32,7 @@ const NEVER = new AbortController().signal;
 
 /** The limit on concurrent container starts on this host. */
 export interface StartSettings {
-  /** The directory with the slots shared by all kubelets on the host. "" means that this kubelet has its own. */
+  /** The directory with the slots shared by all kubelets on the host. "" means local slots. */
   dir: string;
   count: number;
   /** How long the kubelet waits until one has started (upstream's --runtime-request-timeout). */

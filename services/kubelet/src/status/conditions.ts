@@ -19,7 +19,7 @@ export const KUBELET_CONDITIONS = [
 /** A condition that other clients write too. It marks a pod that is terminated by a disruption instead of its own failure. */
 export const DISRUPTION_TARGET = "DisruptionTarget";
 
-/** The API shows conditions without a time of their last probe like this, although their type doesn't say so. */
+/** The API returns a null lastProbeTime for conditions, although their type doesn't allow it. */
 const NEVER = null as unknown as string;
 
 export interface ConditionResult {
@@ -32,8 +32,8 @@ export interface ConditionResult {
 }
 
 /**
- * Returns the pod's conditions. The kubelet's own ones are computed again, and their transition times change only if their status
- * does. Those of other clients are kept.
+ * Returns the pod's conditions. The kubelet-owned ones are recomputed, and their transition times change only if their status does. Those
+ * of other clients are preserved.
  */
 export function podConditions(
   pod: Pod,
@@ -54,8 +54,8 @@ export function podConditions(
     { type: "PodScheduled", status: true },
     ...extra,
   ];
-  const own = results.map((v) => condition({ generation: pod.metadata.generation, ...v }, previous, now_ms));
-  return [...own, ...previous.filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type))];
+  const kubeletOwned = results.map((v) => condition({ generation: pod.metadata.generation, ...v }, previous, now_ms));
+  return [...kubeletOwned, ...previous.filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !kubeletOwned.some((o) => o.type === c.type))];
 }
 
 function condition(v: ConditionResult, previous: readonly PodCondition[], now_ms: number): PodCondition {

@@ -191,7 +191,7 @@ function terminatedOf(container: Container, c: ObservedContainer, input: Contain
     exitCode: c.exitCode,
     reason: c.reason || (c.exitCode === 0 ? "Completed" : "Error"),
     ...(message ? { message } : {}),
-    // As upstream, a container that could never be started has a start in 1970.
+    // As in upstream, a container that never started has the Unix epoch as its start time.
     startedAt: rfc3339(c.startedAt_ms),
     finishedAt: rfc3339(c.finishedAt_ms),
     containerID: `${input.runtimeName}://${c.id}`,

@@ -10,7 +10,7 @@ function statusOf(pod: Pod, previous: PodStatus = {}, failure?: { reason: string
   return generatePodStatus(pod, emptyObservation("u"), input as unknown as StatusInput);
 }
 
-test("the limits of a pod are the sums of its containers, and only follow a resize if each container has one", () => {
+test("a pod's limits are the sums over its containers, and only reflect a resize if each container has one", () => {
   const limitsOf = (side: string, main: object, previous?: PodStatus) => {
     const initContainers = [{ name: "side", restartPolicy: "Always", resources: { limits: { cpu: side } } }];
     const spec = { initContainers, containers: [{ name: "c", resources: { limits: { ...main } } }] };
@@ -22,7 +22,7 @@ test("the limits of a pod are the sums of its containers, and only follow a resi
   assert.deepEqual(limitsOf("300m", { cpu: "100m" }, running), { cpu: "400m" });
 });
 
-test("a deleted pod doesn't show anymore why a container couldn't be started", () => {
+test("a deleted pod no longer reports why a container couldn't be started", () => {
   const spec = { containers: [{ name: "c" }], ephemeralContainers: [{ name: "debug" }] };
   const reasonWith = (extra: { deletionTimestamp?: string }) =>
     statusOf({ metadata: { name: "p", namespace: "default", uid: "u", ...extra }, spec }, {}, { reason: "ErrImageNeverPull", message: "" })

@@ -97,15 +97,16 @@ export function generatePodStatus(pod: Pod, observed: ObservedPod, input: Status
 function podLevelResources({ spec }: Pod, { resize, previous }: StatusInput): Pick<PodStatus, "allocatedResources" | "resources"> {
   if (spec.resources) return { allocatedResources: spec.resources.requests, resources: resize?.appliedTo?.() ?? spec.resources };
   const requests = podRequests(spec);
-  // If one container has no limit, the pod's cgroup has none. Upstream then keeps showing the sum from the pod's start, even after a resize.
+  // If one container has no limit, the pod's cgroup has none. Upstream then keeps reporting the sum from the pod's start, even after a
+  // resize.
   const containers = [...(spec.initContainers ?? []), ...spec.containers];
   const isUnenforced = (name: string) => containers.some(({ resources }) => resources?.limits?.[name] === undefined);
   const before = previous.phase === "Running" ? Object.entries(previous.resources?.limits ?? {}) : [];
   const limits = { ...podLimits(spec), ...Object.fromEntries(before.filter(([name]) => isUnenforced(name))) };
-  const given = Object.keys(requests).length > 0 ? requests : undefined;
+  const effective = Object.keys(requests).length > 0 ? requests : undefined;
   return {
-    ...(given ? { allocatedResources: given } : {}),
-    resources: { ...(Object.keys(limits).length > 0 ? { limits } : {}), ...(given ? { requests: given } : {}) },
+    ...(effective ? { allocatedResources: effective } : {}),
+    resources: { ...(Object.keys(limits).length > 0 ? { limits } : {}), ...(effective ? { requests: effective } : {}) },
   };
 }
 

@@ -59,7 +59,7 @@ export class StatusManager {
     const known = this.entries.get(pod.metadata.uid)?.status;
     const apiStatus = this.deps.apiPod(pod)?.status;
     if (known) return apiStatus ? withUnownedConditions(known, apiStatus) : known;
-    // A static pod may have the same UID as an earlier one if its manifest was changed and then reverted. The mirror pod may still show the
+    // A static pod may have the same UID as an earlier one if its manifest was changed and then reverted. The mirror pod may still have the
     // earlier pod's terminal phase, which must not terminate the new one.
     if (isStaticPod(pod) && isTerminalPhase(apiStatus?.phase)) return pod.status ?? {};
     return apiStatus ?? pod.status ?? {};
@@ -83,16 +83,16 @@ export class StatusManager {
   }
 
   /**
-   * Compares a pod from the API with the kubelet's own status, and writes the latter again if another client has changed it. For
-   * example, the pods of a node that seems to be dead are marked as unready.
+   * Compares a pod from the API with the kubelet's cached status, and rewrites the latter if another client has changed it. For example,
+   * the pods of an unreachable node are marked as unready.
    */
-  reconcile(uid: string, seen: Pod): void {
+  reconcile(uid: string, observed: Pod): void {
     const entry = this.entries.get(uid);
     // Another client may have changed the status right after the write, whose response is still in flight.
-    if (entry?.writing) entry.seen = seen;
-    if (!entry?.written || entry.writing || entry.writtenUid !== seen.metadata.uid) return;
-    if (Number(seen.metadata.resourceVersion) <= Number(entry.version)) return; // caused by the kubelet's last write, or older than that
-    if (statusFingerprint(seen.status) === statusFingerprint(entry.status)) return;
+    if (entry?.writing) entry.seen = observed;
+    if (!entry?.written || entry.writing || entry.writtenUid !== observed.metadata.uid) return;
+    if (Number(observed.metadata.resourceVersion) <= Number(entry.version)) return; // caused by the kubelet's last write, or older than that
+    if (statusFingerprint(observed.status) === statusFingerprint(entry.status)) return;
     const { clock } = this.deps;
     const wait_ms = entry.corrected_ms + CORRECTION_MS - clock.monotonic();
     if (wait_ms > 0) {
@@ -100,7 +100,7 @@ export class StatusManager {
       return;
     }
     entry.corrected_ms = clock.monotonic();
-    entry.written = seen.status ?? {};
+    entry.written = observed.status ?? {};
     this.kick(uid);
   }
 
@@ -132,9 +132,9 @@ export class StatusManager {
     else {
       entry.writing = this.write(entry).finally(() => {
         entry.writing = undefined;
-        const { seen } = entry;
+        const { seen: observed } = entry;
         entry.seen = undefined;
-        if (seen) this.reconcile(uid, seen);
+        if (observed) this.reconcile(uid, observed);
         if (!entry.again) return;
         entry.again = false;
         this.kick(uid);
@@ -173,9 +173,9 @@ export class StatusManager {
         .filter((key) => !(key in status) && !FOREIGN_FIELDS.has(key))
         .map((key) => [key, null]),
     );
-    const conditions = ownConditions(status, status).map((condition) => ({ reason: null, message: null, ...condition }));
+    const conditions = kubeletConditions(status, status).map((condition) => ({ reason: null, message: null, ...condition }));
     const lists = {
-      conditions: [...conditions, ...deleteDirectives("type", ownConditions(base, status), conditions)],
+      conditions: [...conditions, ...deleteDirectives("type", kubeletConditions(base, status), conditions)],
       ...(status.podIPs ? { podIPs: [...status.podIPs, ...deleteDirectives("ip", base.podIPs, status.podIPs)] } : {}),
       ...(status.hostIPs ? { hostIPs: [...status.hostIPs, ...deleteDirectives("ip", base.hostIPs, status.hostIPs)] } : {}),
     };
@@ -187,8 +187,8 @@ export class StatusManager {
 }
 
 /**
- * Whether the API has another pod of this name by now. The kubelet may not know it yet, if its API server is behind the others. It
- * stops writing then, because the pod whose status this is won't come back.
+ * Whether the API now has another pod of this name. The kubelet may not have observed that yet, if its API server lags behind the others.
+ * It stops writing then, because the original pod no longer exists.
  */
 const isOfAnotherPod = (error: unknown): boolean =>
   isApiError(error, "Conflict") ||
@@ -197,19 +197,22 @@ const isOfAnotherPod = (error: unknown): boolean =>
 /** Fields of a pod's status that other clients write. */
 const FOREIGN_FIELDS = new Set(["nominatedNodeName", "resize", "resourceClaimStatuses", "extendedResourceClaimStatus"]);
 
-/** Returns the kubelet-owned conditions of a status. DISRUPTION_TARGET counts only if the kubelet's `own` status has it. */
-function ownConditions({ conditions = [] }: PodStatus, own: PodStatus) {
-  const disrupted = own.conditions?.some(({ type }) => type === DISRUPTION_TARGET);
+/** Returns the kubelet-owned conditions of a status. DISRUPTION_TARGET counts only if the kubelet's `local` status has it. */
+function kubeletConditions({ conditions = [] }: PodStatus, local: PodStatus) {
+  const disrupted = local.conditions?.some(({ type }) => type === DISRUPTION_TARGET);
   return conditions.filter(({ type }) => KUBELET_CONDITIONS.includes(type) || (disrupted && type === DISRUPTION_TARGET));
 }
 
-const kubeletOwnedStatus = (status: PodStatus, own: PodStatus): PodStatus => ({ ...status, conditions: ownConditions(status, own) });
+const kubeletOwnedStatus = (status: PodStatus, local: PodStatus): PodStatus => ({
+  ...status,
+  conditions: kubeletConditions(status, local),
+});
 
 /** Adds the conditions of other clients as the API has them. */
 function withUnownedConditions(status: PodStatus, apiStatus: PodStatus): PodStatus {
-  const own = ownConditions(status, status);
-  const unowned = (apiStatus.conditions ?? []).filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !own.some((o) => o.type === c.type));
-  return { ...status, conditions: [...own, ...unowned] };
+  const local = kubeletConditions(status, status);
+  const unowned = (apiStatus.conditions ?? []).filter((c) => !KUBELET_CONDITIONS.includes(c.type) && !local.some((o) => o.type === c.type));
+  return { ...status, conditions: [...local, ...unowned] };
 }
 
 /** Returns the strategic merge patch directives that delete the removed items of a list. `key` is the merge key. */
@@ -219,10 +222,7 @@ const deleteDirectives = <K extends string>(
   now: readonly { [key in K]?: string }[],
 ) => before.filter((old) => !now.some((item) => item[key] === old[key])).map((old) => ({ [key]: old[key], $patch: "delete" }));
 
-/**
- * Returns the parts of a status that matter to other clients, as a text that can be compared. The API server may change the
- * format of other parts.
- */
+/** Returns a fingerprint of the status fields that matter to other clients. The API server may normalize other fields. */
 function statusFingerprint(status: PodStatus | undefined): string {
   const conditions = (status?.conditions ?? []).filter((c) => KUBELET_CONDITIONS.includes(c.type)).map((c) => `${c.type}=${c.status}`);
   return [status?.phase, ...conditions.sort()].join(" ");

@@ -9,22 +9,22 @@ const waiting = (name: string) => ({ name, state: { waiting: { reason: "Any" } }
 const done = (name: string) => ({ name, state: { terminated: { exitCode: 0, reason: "Completed" } } }) as ContainerStatus;
 
 /** Returns the phase, and the reason of each container's state. */
-function ending(status: PodStatus): string[] {
+function finalState(status: PodStatus): string[] {
   const { phase, initContainerStatuses = [], containerStatuses = [] } = terminalStatus(pod, status, status);
   return [phase!, ...[...initContainerStatuses, ...containerStatuses].map(({ state }) => (state!.terminated ?? state!.waiting)!.reason!)];
 }
 
 test("a pod that is deleted before its container could start has failed", () => {
-  assert.deepEqual(ending({ phase: "Pending", containerStatuses: [waiting("c")] }), ["Failed", "ContainerStatusUnknown"]);
+  assert.deepEqual(finalState({ phase: "Pending", containerStatuses: [waiting("c")] }), ["Failed", "ContainerStatusUnknown"]);
 });
 
 test("containers that were blocked by an init container stay waiting", () => {
   const status = { phase: "Pending", initContainerStatuses: [waiting("a"), waiting("b")], containerStatuses: [waiting("c")] };
-  assert.deepEqual(ending(status), ["Failed", "ContainerStatusUnknown", "Any", "Any"]);
+  assert.deepEqual(finalState(status), ["Failed", "ContainerStatusUnknown", "Any", "Any"]);
   const initialized = { ...status, initContainerStatuses: [done("a")], conditions: [{ type: "Initialized", status: "True" }] };
-  assert.deepEqual(ending(initialized), ["Failed", "Completed", "ContainerStatusUnknown"]);
+  assert.deepEqual(finalState(initialized), ["Failed", "Completed", "ContainerStatusUnknown"]);
 });
 
-test("a pod that has succeeded stays so", () => {
-  assert.deepEqual(ending({ phase: "Succeeded", containerStatuses: [done("c")] }), ["Succeeded", "Completed"]);
+test("a succeeded pod keeps its phase", () => {
+  assert.deepEqual(finalState({ phase: "Succeeded", containerStatuses: [done("c")] }), ["Succeeded", "Completed"]);
 });

@@ -16,7 +16,7 @@ export const UNKNOWN_TERMINATION = {
 export function terminalStatus(pod: Pod, status: PodStatus, previous: PodStatus): PodStatus {
   const { initContainerStatuses: init, containerStatuses: main = [] } = status;
   const hasBegun = ({ state, lastState }: ContainerStatus) => !state?.waiting || lastState?.terminated !== undefined;
-  // An init container may exit with 0 because it was stopped. So only the status from before tells whether the pod was initialized.
+  // An init container may exit with 0 because it was stopped. So only the previous status indicates whether the pod was initialized.
   const isInitialized = !init || isConditionTrue(previous.conditions, "Initialized");
   const killed = (one: ContainerStatus): ContainerStatus =>
     one.state?.terminated ? one : { ...one, state: { terminated: UNKNOWN_TERMINATION } };

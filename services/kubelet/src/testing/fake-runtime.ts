@@ -156,7 +156,7 @@ export class FakeRuntime implements Runtime {
 
   async updatePodSandboxResources(id: string, resources: cri.LinuxContainerResources): Promise<void> {
     const linux = this.sandboxes.get(id)?.config.linux;
-    // Our runtimes only make a cgroup for a pod that begins with resources.
+    // Our runtimes only create a cgroup for a pod that starts with resources.
     if (!linux?.resources) throw new RpcError(Code.UNIMPLEMENTED, "the pod has no cgroup");
     linux.resources = resources;
     this.calls.push(`update sandbox ${id} ${resources.cpuQuota} ${resources.memoryLimitInBytes}`);
@@ -220,7 +220,7 @@ export class FakeRuntime implements Runtime {
   attach = async () => this.streamUrl;
   portForward = async () => this.streamUrl;
   mainProcess = async () => undefined;
-  /** What the runtime reports as its own process. */
+  /** The daemon process that the runtime reports. */
   process: ProcessId | undefined;
   ownProcess = async () => this.process;
   /** The working set and the writable layer of each container in bytes, by container name. */

@@ -19,8 +19,8 @@ const isVersion = (name: string): boolean => /^\.\.[^/]+$/.test(name);
 export const hasFiles = async (directory: string): Promise<boolean> => (await currentIn(directory)) !== undefined;
 
 /**
- * Writes a set of files so that readers see either all old or all new ones. The files are in a directory of their own, and a single
- * rename replaces the symlink to it:
+ * Writes a set of files so that readers see either all old or all new ones. The files are in a timestamped directory, and a single rename
+ * replaces the symlink to it:
  *
  *   ..2026_01_01_12_00_00.7/config.yaml   the file
  *   ..data -> ..2026_01_01_12_00_00.7     replaced by one rename

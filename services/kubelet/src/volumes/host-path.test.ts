@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { onHost, onMachine } from "./host-path.ts";
+import { onHost, onNode } from "./host-path.ts";
 
 test("the innermost mount decides where a path is on the host", () => {
   const mounts = { "/data": "/home/me/data", "/data/big": "/mnt/disk" };
@@ -17,6 +17,6 @@ test("the innermost mount decides where a path is on the host", () => {
 
 test("a host path is translated back to the node's path", () => {
   const mounts = { "/var/lib/kubelet": "/home/me/machines/w1/kubelet" };
-  assert.equal(onMachine(mounts, "/home/me/machines/w1/kubelet/pods/1"), "/var/lib/kubelet/pods/1");
-  assert.equal(onMachine(mounts, "/home/me"), "/home/me");
+  assert.equal(onNode(mounts, "/home/me/machines/w1/kubelet/pods/1"), "/var/lib/kubelet/pods/1");
+  assert.equal(onNode(mounts, "/home/me"), "/home/me");
 });

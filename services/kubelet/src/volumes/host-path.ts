@@ -14,7 +14,7 @@ export function onHost(mounts: Readonly<Record<string, string>>, path: string): 
 }
 
 /** Translates a host path to the path on this node. The inverse of `onHost`. */
-export const onMachine = (mounts: Readonly<Record<string, string>>, path: string): string =>
+export const onNode = (mounts: Readonly<Record<string, string>>, path: string): string =>
   onHost(Object.fromEntries(Object.entries(mounts).map(([nodePath, host]) => [host, nodePath])), path);
 
 /**

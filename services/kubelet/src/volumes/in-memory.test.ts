@@ -27,8 +27,8 @@ const objects = {
 };
 const sources = { objects, addresses: { podIPs: [], hostIPs: [] }, allocatable: { memory: "1Mi" } } as unknown as VolumeSources;
 
-/** Makes a kubelet's directory whose path leads through a symlink. `kubelet` returns the volumes of a kubelet that has just started. */
-function machine(t: TestContext) {
+/** Creates a kubelet root directory whose path contains a symlink. `kubelet` returns the volumes of a newly started kubelet. */
+function setUpNode(t: TestContext) {
   const dir = mkdtempSync(join(tmpdir(), "kubelet-memory-"));
   mkdirSync(join(dir, "real"));
   symlinkSync("real", join(dir, "link"));
@@ -44,7 +44,7 @@ function machine(t: TestContext) {
 }
 
 test("all files but those of ConfigMaps get a tmpfs, and are written to the disk if it is rejected", async (t) => {
-  const { kubelet } = machine(t);
+  const { kubelet } = setUpNode(t);
   const calls: string[] = [];
   const refuse: Exec = async (_command, args) => {
     if (!args.includes("-onoswap")) calls.push(`${args[2]} ${args.at(-1)!.split("/").at(-1)}`);
@@ -57,15 +57,15 @@ test("all files but those of ConfigMaps get a tmpfs, and are written to the disk
 });
 
 test("files that an earlier kubelet has written to the disk aren't covered by a tmpfs", async (t) => {
-  const { kubelet } = machine(t);
+  const { kubelet } = setUpNode(t);
   const exec = t.mock.fn(async () => "");
   await kubelet(exec, false).mount(pod, sources);
   await kubelet(exec).mount(pod, sources);
   assert.equal(exec.mock.callCount(), 0);
 });
 
-test("a Secret never reaches the disk, comes back after a reboot, and is unmounted with its pod", async (t) => {
-  const { dir, kubelet } = machine(t);
+test("a Secret is never written to disk, is restored after a reboot, and is unmounted with its pod", async (t) => {
+  const { dir, kubelet } = setUpNode(t);
   const trial = join(dir, "trial");
   mkdirSync(trial);
   if (!(await tmpfsMounter(systemExec)(trial, 0))) return t.skip("this user can't mount");

@@ -150,7 +150,7 @@ export class LinuxMounter implements VolumeMounter {
     await this.deps.csi?.unmount(uid);
     const mounts = mountsIn(directory);
     for (const path of mountsThatPropagate(mounts)) await this.deps.exec("mount", ["--make-rslave", path]);
-    // A failure only matters if the mount is still there. It may have gone with the one above it.
+    // A failure only matters if the mount still exists. It may have been unmounted with its parent.
     const failures: string[] = [];
     for (const path of mounts.toReversed()) {
       await this.deps.exec("umount", ["-l", path]).catch((error) => failures.push(messageOf(error)));

@@ -17,7 +17,7 @@ const device = readdirSync("/dev")
   .find((path) => statSync(path, { throwIfNoEntry: false })?.isBlockDevice());
 const skip = device === undefined && "this machine shows no block device";
 
-/** A pod with a local volume of 1Gi. `sync` gives the volume a size, mounts it, and returns what was done for its expansion. */
+/** A pod with a local volume of 1Gi. `sync` sets the volume's size, mounts it, and returns what was done for its expansion. */
 function podWith(t: TestContext, path: string, { block = false, readOnly = false, refuses = false } = {}) {
   const root = mkdtempSync(join(tmpdir(), "kubelet-local-"));
   t.after(() => rmSync(root, { recursive: true }));
@@ -50,7 +50,7 @@ function podWith(t: TestContext, path: string, { block = false, readOnly = false
   };
 }
 
-test("the file system of a local disk is enlarged once after its volume has grown, and the claim shows the size", { skip }, async (t) => {
+test("the file system of a local disk is expanded once after its volume has grown, and the claim reports the size", { skip }, async (t) => {
   const sync = podWith(t, device!);
   assert.deepEqual(await sync("1Gi"), []);
   assert.deepEqual(await sync("2Gi"), ["NodeResizeInProgress", "resize2fs", "2Gi", "FileSystemResizeSuccessful"]);
@@ -62,7 +62,7 @@ test("for a local directory only the claim changes, unless the pod only reads", 
   assert.deepEqual(await podWith(t, tmpdir(), { readOnly: true })("2Gi"), []);
 });
 
-test("the content of a local device that the pod gets as such isn't touched", { skip }, async (t) => {
+test("the contents of a local raw block volume aren't touched", { skip }, async (t) => {
   assert.deepEqual(await podWith(t, device!, { block: true })("2Gi"), ["NodeResizeInProgress", "2Gi", "FileSystemResizeSuccessful"]);
 });
 

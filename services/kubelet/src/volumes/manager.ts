@@ -15,7 +15,7 @@ export interface MountedVolume {
   block?: true;
   /** The image, if the volume is one. The runtime mounts it itself. */
   image?: ImageSpec;
-  /** The group that the PersistentVolume gives to all containers of the pod. */
+  /** The supplemental group that the PersistentVolume adds to all containers of the pod. */
   group?: number;
 }
 
@@ -57,7 +57,7 @@ type Warn = (pod: Pod, reason: string, message: string) => void;
 export class VolumeManager {
   /** The mounted claims by the UID of their pod. */
   private readonly claimed = new Map<string, MountedClaim[]>();
-  /** The volumes that pods have got, by their UID. */
+  /** The mounted volumes, by pod UID. */
   private readonly mounted = new Map<string, Map<string, MountedVolume>>();
   private readonly mounter: VolumeMounter;
   private readonly warn: Warn;
@@ -77,7 +77,7 @@ export class VolumeManager {
     const paths = await Promise.all(
       resolved.map((one) => this.mounter.setUp(pod, one, sources, isMounted(one)).catch((error) => this.failed(pod, one, error))),
     );
-    // Block devices are omitted, because a device file doesn't show how full the device is.
+    // Block devices are omitted, because a device file doesn't report usage.
     const claims = resolved.flatMap(({ persistent, block }, i) => (block ? [] : [{ ...persistent?.spec?.claimRef, path: paths[i]! }]));
     this.claimed.set(
       pod.metadata.uid,

@@ -3,8 +3,8 @@ import type { Pod } from "../pods/pod.ts";
 import { bytes } from "../pods/quantity.ts";
 
 /**
- * Returns the largest size of an emptyDir in memory, in bytes. It is the smallest of the volume's own limit, the pod's limit and
- * the node's memory. 0 means that there is no limit.
+ * Returns the size limit of a memory-backed emptyDir, in bytes: the minimum of its sizeLimit, the pod's limit and the node's memory. 0
+ * means no limit.
  */
 export function memoryDir_bytes(pod: Pod, sizeLimit: string | undefined, allocatable: Record<string, string>): number {
   // If one container has no limit, the pod may use the whole memory of the node.

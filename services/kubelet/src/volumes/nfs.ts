@@ -13,7 +13,7 @@ export interface NfsShare {
 /** The messages of mount(8) and of its helper for NFS if the kernel doesn't support the file system. */
 const UNKNOWN = /unknown filesystem type|No such device/;
 
-/** Mounts an NFS share, unless this was done before. @throws Error that also says if the kernel doesn't support NFS */
+/** Mounts an NFS share, unless it is already mounted. @throws Error, with a hint if the kernel doesn't support NFS */
 export async function mountNfs(exec: Exec, share: NfsShare, target: string): Promise<void> {
   await mkdir(target, { recursive: true, mode: 0o750 });
   if (countMountsAt(target) > 0) return;

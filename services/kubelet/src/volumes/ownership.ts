@@ -20,8 +20,8 @@ export async function setOwnership(path: string, gid: number, policy: string | u
 }
 
 /**
- * Sets the group of a file, or of a directory and everything in it. The directory itself comes last, so its group shows that everything
- * else is done.
+ * Sets the group of a file, or of a directory recursively. The directory itself comes last, so its group indicates that everything else is
+ * done.
  */
 async function setOne(path: string, gid: number): Promise<void> {
   const found = await lstat(path);

@@ -89,7 +89,7 @@ test("a deleted claim that waits for its pods can still be mounted", async () =>
   assert.ok(await mounting(leaving, { hostPath: { path: dir } }).mount(usesClaim()));
 });
 
-test("a pod that only reads a local volume doesn't give it its fsGroup", async () => {
+test("fsGroup isn't applied to a read-only local volume", async () => {
   const modeAfter = async (readOnly: boolean) => {
     const pod = usesClaim(readOnly);
     pod.spec!.securityContext = { fsGroup: process.getgid!() };
@@ -113,7 +113,7 @@ test("a volume of files has directories for the volumes that are mounted in it, 
   assert.ok(statSync(join(path, "in/side")).isDirectory());
 });
 
-test("a pod keeps its volume after the ConfigMap was deleted, and an event reports so", async () => {
+test("a pod keeps its volume after the ConfigMap was deleted, and an event is recorded", async () => {
   const pod = usesClaim();
   pod.spec!.volumes = [{ name: "d", configMap: { name: "settings" } }];
   const { mount, sources, warnings } = mounting(undefined, {});
@@ -126,7 +126,7 @@ test("a pod keeps its volume after the ConfigMap was deleted, and an event repor
   assert.deepEqual(warnings, ['FailedMount MountVolume.SetUp failed for volume "d" : configmap "settings" not found']);
 });
 
-test("a group that the files can't get doesn't fail the mount", async () => {
+test("a failure to change the group of files doesn't fail the mount", async () => {
   await assert.doesNotReject(setOwnership(dir, 2 ** 32, "Always"));
 });
 
@@ -255,7 +255,7 @@ test("the files of a volume get the fsGroup, but not the targets of its symlinks
   assert.equal(mode(join(volume, "sub/file")), "600", "the volume itself is right: the walk is spared");
 });
 
-test("a subPath can't lead out of its volume, and nothing is created outside of it", async () => {
+test("a subPath can't escape its volume, and nothing is created outside of it", async () => {
   const volume = join(dir, "v");
   mkdirSync(join(dir, "outside"));
   mkdirSync(join(volume, "real"), { recursive: true });

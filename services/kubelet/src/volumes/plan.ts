@@ -34,8 +34,8 @@ export function nestedMountPaths(pod: Pod, volume: string): string[] {
   return allContainers(pod).flatMap(({ volumeMounts = [] }) => {
     const withoutSubPath = volumeMounts.filter(({ subPath, subPathExpr }) => !subPath && !subPathExpr);
     const paths = withoutSubPath.map(({ mountPath }) => resolve("/", mountPath));
-    const own = paths.filter((_, i) => withoutSubPath[i]!.name === volume);
-    return own.flatMap((outer) => paths.filter((path) => path.startsWith(`${outer}/`)).map((path) => path.slice(outer.length + 1)));
+    const volumePaths = paths.filter((_, i) => withoutSubPath[i]!.name === volume);
+    return volumePaths.flatMap((outer) => paths.filter((path) => path.startsWith(`${outer}/`)).map((path) => path.slice(outer.length + 1)));
   });
 }
 
@@ -60,7 +60,7 @@ export function planVolume(root: string, pod: Pod, volume: Volume & { local?: { 
   return plugin === undefined ? { kind: "emptyDir", path: at("empty-dir"), memory: false } : { kind: "unsupported", plugin };
 }
 
-/** Normalizes a relative path. Returns undefined if it leads out of the volume. */
+/** Normalizes a relative path. Returns undefined if it escapes the volume. */
 export function safeRelative(path: string): string | undefined {
   const clean = normalize(path);
   return clean.startsWith("/") || clean === ".." || clean.startsWith("../") ? undefined : clean;

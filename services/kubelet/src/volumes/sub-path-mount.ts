@@ -24,7 +24,7 @@ export async function mountSubPath(bind: BindMount, from: FileHandle, to: string
   await bind(from, to);
 }
 
-/** Keeps a mount point of the right type. One of the wrong type is replaced, since an update may turn a file into a directory. */
+/** Ensures a mount point of the right type. One of the wrong type is replaced, since an update may replace a file with a directory. */
 async function createMountPoint(path: string, isDirectory: boolean): Promise<void> {
   const found = await stat(path).catch(undefinedIfMissing);
   if (found?.isDirectory() === isDirectory) return;

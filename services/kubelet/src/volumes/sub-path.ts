@@ -6,7 +6,7 @@ import { undefinedIfMissing } from "@flotilla/base";
 import { StartError } from "../errors.ts";
 import type { VolumeMount } from "../files/host-files.ts";
 
-/** The error for a subPath that can't be used. It doesn't say why, since the reason could reveal files of the node. */
+/** The error for an unusable subPath. It omits the reason, which could reveal files on the node. */
 export const notPrepared = (container: Container, mount: VolumeMount, cause?: unknown): StartError =>
   configError(`failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`, cause);
 
@@ -43,8 +43,8 @@ export async function prepareSubPath(container: Container, mount: VolumeMount, v
 }
 
 /**
- * Opens what `prepareSubPath` has returned, without any right to read or write it.
- * @throws StartError if a part of the path has become a symlink in the meantime
+ * Opens the path that `prepareSubPath` returned, without read or write access.
+ * @throws StartError if a path component has become a symlink in the meantime
  */
 export async function openSubPath(container: Container, mount: VolumeMount, volume: string, path: string): Promise<FileHandle> {
   try {
@@ -76,7 +76,7 @@ async function step(base: string, path: string, name: string, mode: number): Pro
   }
 }
 
-/** Opens a directory of the volume. @throws Error if a part of its path is a symlink now */
+/** Opens a directory of the volume. @throws Error if a path component has become a symlink */
 async function openDirectory(base: string, path: string): Promise<FileHandle> {
   const flags = O_PATH | O_DIRECTORY | O_NOFOLLOW;
   let dir = await open(base, flags);

@@ -30,7 +30,7 @@ test("files appear, change and disappear together, because they are linked throu
   }
 });
 
-test("paths that lead out of the volume are rejected", () => {
+test("paths that escape the volume are rejected", () => {
   assert.equal(safeRelative("a/../b"), "b");
   for (const path of ["..", "../x", "a/../../x", "/etc"]) assert.equal(safeRelative(path), undefined, path);
 });
@@ -96,7 +96,7 @@ test("a downward API file can expose the resources of an init container", async 
   assert.equal(String(files.get("cpu")!.data), "2");
 });
 
-test("each type of volume has its own plan", () => {
+test("each volume type gets the right plan", () => {
   const plan = (volume: object) => planVolume("/root", pod, { name: "v", ...volume } as never);
   assert.deepEqual(plan({ emptyDir: {} }), {
     kind: "emptyDir",
@@ -108,7 +108,7 @@ test("each type of volume has its own plan", () => {
   assert.deepEqual(plan({ iscsi: {} }), { kind: "unsupported", plugin: "iscsi" });
 });
 
-test("the size of an emptyDir in memory is limited by its own limit, its pod and its node", () => {
+test("the size of a memory-backed emptyDir is bounded by its sizeLimit, its pod and its node", () => {
   const withLimits = (...limits: (string | undefined)[]): Pod => ({
     metadata: { name: "p", namespace: "default", uid: "u" },
     spec: { containers: limits.map((memory, i) => ({ name: `c${i}`, resources: memory ? { limits: { memory } } : {} })) },

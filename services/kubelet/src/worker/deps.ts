@@ -44,7 +44,7 @@ export interface ApiReader extends ObjectSource, ClaimSource, CsiSource {
   runtimeClass(name: string): Promise<RuntimeClass | undefined>;
   pullSecrets(pod: Pod): Promise<Secret[]>;
   token(pod: Pod, audience: string | undefined, expiration_s: number): Promise<string>;
-  /** Called when a pod is gone. Its tokens aren't needed anymore. */
+  /** Called when a pod is removed, so that its tokens can be dropped. */
   forget(uid: string): void;
 }
 

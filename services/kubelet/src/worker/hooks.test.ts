@@ -27,7 +27,7 @@ async function world(t: TestContext) {
   return { port: (server.address() as AddressInfo).port, requests, reasons, run };
 }
 
-test("an HTTPS hook is repeated with HTTP and without credentials if the server has no TLS", async (t) => {
+test("an HTTPS hook falls back to HTTP, without credentials, if the server has no TLS", async (t) => {
   const { port, requests, reasons, run } = await world(t);
   const httpHeaders = ["authorization", "Authorization", "x-other"].map((name) => ({ name, value: "1" }));
   await run({ httpGet: { scheme: "HTTPS", port, httpHeaders } });

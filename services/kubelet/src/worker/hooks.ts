@@ -33,8 +33,8 @@ export async function runHook(
     if (!target) throw failure(what, unknownPortMessage(hook.httpGet.port));
     await request(deps, pod, target, limit).catch((error) => Promise.reject(failure(what, messageOf(error))));
   } else if (hook.sleep) {
-    const wanted_ms = Number(hook.sleep.seconds) * 1000;
-    await (typeof limit === "number" ? sleep(deps.clock, Math.min(wanted_ms, limit)) : sleep(deps.clock, wanted_ms, limit));
+    const sleep_ms = Number(hook.sleep.seconds) * 1000;
+    await (typeof limit === "number" ? sleep(deps.clock, Math.min(sleep_ms, limit)) : sleep(deps.clock, sleep_ms, limit));
   } else if (hook.tcpSocket) {
     // The API only accepts this field for backward compatibility. Upstream has never implemented it.
     throw new Error("Cannot run handler: invalid handler: tcpSocket");
@@ -61,7 +61,7 @@ async function request(deps: Pick<WorkerDeps, "events" | "host">, pod: Pod, targ
     await deps.host.probeClient.httpGet(target, limit);
   } catch (error) {
     if (!messageOf(error).endsWith(NOT_HTTPS)) throw error;
-    // Credentials must not travel without encryption.
+    // Credentials must not be sent in plaintext.
     const headers = Object.fromEntries(Object.entries(target.headers).filter(([name]) => name.toLowerCase() !== "authorization"));
     await deps.host.probeClient.httpGet({ ...target, scheme: "http", headers }, limit).catch(() => Promise.reject(error));
     const message = `request to HTTPS lifecycle hook ${joinHostPort(target.host, target.port)} got HTTP response, retry with HTTP succeeded`;

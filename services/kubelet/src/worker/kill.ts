@@ -10,8 +10,8 @@ import { runHook } from "./hooks.ts";
 const GRACE_MIN_S = 2;
 
 /**
- * Stops a container. Its preStop hook runs first, then it gets SIGTERM, and SIGKILL at the end of the grace period.
- * @param barrier if given, SIGTERM waits for it, but no longer than the grace period
+ * Stops a container. Its preStop hook runs first, then it gets SIGTERM, and SIGKILL when the grace period expires.
+ * @param barrier if set, SIGTERM waits for it, but no longer than the grace period
  */
 export async function killContainer(
   deps: KillDeps,
@@ -23,10 +23,10 @@ export async function killContainer(
 ): Promise<void> {
   const container = allContainers(pod).find((c) => c.name === observed.name);
   deps.events.emit(pod, "Normal", "Killing", message ?? `Stopping container ${observed.name}`, container);
-  const end_ms = deps.clock.monotonic() + grace_s * 1000;
+  const deadline_ms = deps.clock.monotonic() + grace_s * 1000;
   if (container?.lifecycle?.preStop && grace_s > 0 && observed.state === "running") await preStop(deps, pod, container, observed, grace_s);
-  if (barrier) await raceTimeout(deps.clock, end_ms - deps.clock.monotonic(), barrier);
-  const left_s = Math.ceil((end_ms - deps.clock.monotonic()) / 1000);
+  if (barrier) await raceTimeout(deps.clock, deadline_ms - deps.clock.monotonic(), barrier);
+  const left_s = Math.ceil((deadline_ms - deps.clock.monotonic()) / 1000);
   const timeout_s = grace_s === 0 ? 0 : Math.max(left_s, Math.min(GRACE_MIN_S, grace_s));
   try {
     await deps.runtime.stopContainer(observed.id, timeout_s);

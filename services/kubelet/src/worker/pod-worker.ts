@@ -184,7 +184,7 @@ export class PodWorker {
     const after = await this.deps.podCache.observe(uid);
     if (after.containers.some((c) => c.state === "running")) return 100;
     this.deps.probes.retain(uid, new Set());
-    // This comes before the final status, after which the scheduler may give the devices to another pod.
+    // This precedes the final status, after which the scheduler may allocate the devices to another pod.
     await this.deps.claims?.release(uid);
     await publish(this.deps, this.allocated, after, this.state, { failure: phase.failure, terminal: true });
     await this.deps.volumes.remove(uid);
@@ -200,8 +200,8 @@ export class PodWorker {
   private async publishDuring(stopping: Promise<void>, failure: PodFailure | undefined): Promise<void> {
     const { clock, log, podCache, syncPeriod_ms } = this.deps;
     const stopped = new AbortController();
-    const end = stopping.finally(() => stopped.abort());
-    end.catch(() => {}); // the caller gets this error below
+    const stopDone = stopping.finally(() => stopped.abort());
+    stopDone.catch(() => {}); // the caller gets this error below
     while (!stopped.signal.aborted) {
       this.wakeUp = new AbortController();
       await sleep(clock, syncPeriod_ms, this.wakeUp.signal, stopped.signal);
@@ -215,7 +215,7 @@ export class PodWorker {
         log.warn("could not publish the status of a terminating pod", { pod: this.pod.metadata.name, error: messageOf(error) });
       }
     }
-    await end;
+    await stopDone;
   }
 
   private async finish(): Promise<number> {

@@ -16,8 +16,7 @@ export interface PodCallbacks {
 /**
  * Manages the workers of all pods on this node, by UID. Invariants:
  * 1. Each UID has at most one worker.
- * 2. If there are two static pods with the same name, the newer one starts after the older one is gone. They would need the same
- *    ports.
+ * 2. Of two static pods with the same name, the newer one starts after the older one is removed, since their ports would conflict.
  */
 export class PodWorkers {
   private readonly workers = new Map<string, PodWorker>();
@@ -61,7 +60,7 @@ export class PodWorkers {
       .map((w) => w.allocated);
   }
 
-  /** The scheduler gives a pod's resources to others as soon as its final status is written, although its volumes may still be there. */
+  /** The scheduler reassigns a pod's resources as soon as its final status is written, although its volumes may still be mounted. */
   private hasTerminalStatus({ phase, pod }: PodWorker): boolean {
     return phase.kind === "terminating" && isTerminalPhase(this.deps.status.current(pod).phase);
   }

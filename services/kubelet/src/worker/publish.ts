@@ -39,7 +39,7 @@ export const createSyncState = (): PodSyncState => ({
 });
 
 /**
- * Records why a container could not be started. After a failed postStart hook, the status keeps showing that failure during the backoff,
+ * Records why a container could not be started. After a failed postStart hook, the status keeps reporting that failure during the backoff,
  * because no event or log has the hook's output.
  */
 export function recordStartFailure({ failures }: PodSyncState, name: string, { reason, message }: StartFailure): void {
@@ -55,12 +55,12 @@ export async function publish(
   pod: Pod,
   observed: ObservedPod,
   syncState: PodSyncState,
-  end?: { failure?: PodFailure; terminal: boolean },
+  termination?: { failure?: PodFailure; terminal: boolean },
 ): Promise<PodStatus> {
   const previous = deps.status.current(pod);
   syncState.seen_ms ??= deps.clock.monotonic();
-  if (end) syncState.beforeTermination ??= previous;
-  if (!end?.terminal) attachProbes(deps, pod, observed, previous);
+  if (termination) syncState.beforeTermination ??= previous;
+  if (!termination?.terminal) attachProbes(deps, pod, observed, previous);
   await readTerminationMessages(deps, pod, observed, syncState);
   const status = generatePodStatus(pod, observed, {
     previous,
@@ -68,8 +68,8 @@ export async function publish(
     hostIPs: deps.node.hostIPs(),
     now_ms: deps.clock.now(),
     runtimeName: deps.node.runtimeName(),
-    failure: end?.failure,
-    terminal: end?.terminal,
+    failure: termination?.failure,
+    terminal: termination?.terminal,
     resize: syncState.resources,
     ...containerStatusInput(deps, pod, syncState),
   });

@@ -138,7 +138,7 @@ async function act(
     sandboxId = await createSandbox(deps, pod, state, sandbox, runtimeHandler, prepared.signal);
     const created = await deps.podCache.observe(uid);
     podIPs = created.sandboxes.find((s) => s.id === sandboxId)?.ips ?? [];
-    // The status shows the pod's address and PodReadyToStartContainers before images are pulled.
+    // The status reports the pod IP and PodReadyToStartContainers before images are pulled.
     await publish(deps, pod, created, state);
   } else {
     sandboxId = actions.sandboxId;
@@ -266,8 +266,8 @@ async function start(
 /** How long to wait before another attempt to create or start a container. */
 const START_RETRY_MS = 10_000;
 const PULL_FAILURES: ReadonlySet<string> = new Set<PullReason>(["ErrImagePull", "RegistryUnavailable", "SignatureValidationFailed"]);
-/** How long the status shows such a reason before it changes to ImagePullBackOff. */
-const PULL_SHOWN_MS = 3_000;
+/** How long the status reports such a reason before it changes to ImagePullBackOff. */
+const PULL_ERROR_REPORT_MS = 3_000;
 
 /** Returns the delay until the next sync: the earliest of a restart backoff, a pull backoff and the regular sync period. */
 function nextDelay_ms(
@@ -278,7 +278,7 @@ function nextDelay_ms(
 ): number {
   let delay_ms = Math.min(deps.syncPeriod_ms, deps.images.remaining_ms(pod.metadata.uid));
   for (const { reason } of state.failures.values()) {
-    if (PULL_FAILURES.has(reason)) delay_ms = Math.min(delay_ms, PULL_SHOWN_MS);
+    if (PULL_FAILURES.has(reason)) delay_ms = Math.min(delay_ms, PULL_ERROR_REPORT_MS);
     else if (reason !== "CrashLoopBackOff" && reason !== "ImagePullBackOff") delay_ms = Math.min(delay_ms, START_RETRY_MS);
   }
   for (const container of [...initContainers(pod), ...mainContainers(pod)]) {

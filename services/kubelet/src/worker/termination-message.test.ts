@@ -28,7 +28,7 @@ async function words(file: string, log: string, exitCode = 1, policy = "Fallback
   return terminationMessage({ clock: new FakeClock(), files: linuxFiles(dir) }, pod, container);
 }
 
-test("the message is the end of the file, even if there is a log", async () => {
+test("the message is the tail of the file, even if there is a log", async () => {
   assert.equal(await words("done", cri("noise")), "done");
   assert.equal(await words(`${"x".repeat(5000)}end`, ""), `${"x".repeat(4093)}end`);
 });

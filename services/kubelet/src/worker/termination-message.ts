@@ -8,7 +8,7 @@ import { allContainers, type Pod } from "../pods/pod.ts";
 const FILE_BYTES_MAX = 4096;
 const LOG_BYTES_MAX = 2048;
 const LOG_LINES_MAX = 80;
-/** Upstream's limit for all messages of a pod together. Each container has an equal part of it. */
+/** Upstream's limit for all messages of a pod together. Each container gets an equal share. */
 const POD_BYTES_MAX = 12 * 1024;
 
 interface Deps {
@@ -35,13 +35,13 @@ async function readMessage(deps: Deps, pod: Pod, container: ObservedContainer): 
   return logTail(deps, container.logPath).catch(() => "");
 }
 
-/** Returns the last lines as `kubectl logs` shows them, whatever the format of the log is. */
+/** Returns the last lines as `kubectl logs` prints them, regardless of the log format. */
 async function logTail({ clock, files }: Deps, path: string): Promise<string> {
-  let end: Buffer = Buffer.alloc(0);
+  let tail: Buffer = Buffer.alloc(0);
   const write = async (data: Buffer) => {
-    end = Buffer.concat([end, data]).subarray(-LOG_BYTES_MAX);
+    tail = Buffer.concat([tail, data]).subarray(-LOG_BYTES_MAX);
   };
   const deps = { clock, running: async () => false, write };
   await files.streamLog(path, { follow: false, timestamps: false, tailLines: LOG_LINES_MAX }, deps, new AbortController().signal);
-  return end.toString("utf8");
+  return tail.toString("utf8");
 }

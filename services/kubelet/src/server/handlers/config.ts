@@ -3,7 +3,7 @@ import { type Handler, respondJson } from "../http.ts";
 
 const duration = (ms: number): string => `${ms / 1000}s`;
 
-/** /configz: shows the kubelet's configuration, with the field names of KubeletConfiguration (kubelet.config.k8s.io/v1beta1). */
+/** /configz: returns the kubelet's configuration, with the field names of KubeletConfiguration (kubelet.config.k8s.io/v1beta1). */
 export const configzHandler =
   (config: KubeletConfig): Handler =>
   async (_request, response) => {

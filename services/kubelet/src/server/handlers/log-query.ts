@@ -27,8 +27,8 @@ const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/;
  * @throws HttpError 400 with upstream's messages
  */
 export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery | undefined> {
-  const given = OPTIONS.filter((name) => params.get(name));
-  if (!params.has("query") && given.length === 0) return undefined;
+  const present = OPTIONS.filter((name) => params.get(name));
+  if (!params.has("query") && present.length === 0) return undefined;
   const errors = new FieldErrors();
   const names = params.getAll("query").filter((name) => name.trim() !== "");
   const files = names.filter((name) => /[/\\]/.test(name));
@@ -41,7 +41,7 @@ export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery |
   if (services.length > SERVICES_MAX) errors.tooMany("query", services.length, SERVICES_MAX);
   if (files.length > 0 && services.length > 0) errors.invalid("query", names.join(", "), "cannot specify a file and service");
   else if (files.length > 1) errors.invalid("query", files, "cannot specify more than one file");
-  else if (files.length === 1 && given.length > 0) errors.invalid("query", files, "cannot specify file with options");
+  else if (files.length === 1 && present.length > 0) errors.invalid("query", files, "cannot specify file with options");
   const query = { services, file: files[0], ...optionsOf(params, errors), pattern: await patternOf(params, errors) };
   if (!errors.empty) {
     const texts = errors.list.map(({ field, message }) => `${field}: ${message}`);
@@ -90,8 +90,8 @@ export function findLogs(dir: string, { services, file }: LogQuery): { files: st
   // The path is first joined to "/", so that ".." can't lead out of the directory.
   const find = (names: string[]) =>
     names.map((name) => join(dir, posix.join("/", name))).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
-  const wanted = file === undefined ? services.map((name) => [name, `${name}.log`, `${name}/${name}.log`]) : [[file]];
-  const found = wanted.map((names) => ({ name: names[0]!, path: find(names) }));
+  const requested = file === undefined ? services.map((name) => [name, `${name}.log`, `${name}/${name}.log`]) : [[file]];
+  const found = requested.map((names) => ({ name: names[0]!, path: find(names) }));
   return {
     files: found.flatMap(({ path }) => path ?? []),
     missing: found.filter(({ path }) => path === undefined).map(({ name }) => name),

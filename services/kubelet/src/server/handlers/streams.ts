@@ -13,13 +13,14 @@ export const commandHandler =
     const requested = (name: string) => query.get(name) === "1";
     const tty = requested("tty");
     // A terminal combines stdout and stderr into one output.
-    const wanted = { stdin: requested("input"), stdout: requested("output"), stderr: requested("error") && !tty, tty };
-    if (!wanted.stdin && !wanted.stdout && !wanted.stderr) throw new HttpError(400, "you must specify at least 1 of stdin, stdout, stderr");
+    const streams = { stdin: requested("input"), stdout: requested("output"), stderr: requested("error") && !tty, tty };
+    if (!streams.stdin && !streams.stdout && !streams.stderr)
+      throw new HttpError(400, "you must specify at least 1 of stdin, stdout, stderr");
     const { id } = await findRunning(components, params);
     const { runtime } = components.workerDeps;
     const url = await (kind === "exec"
-      ? runtime.exec({ containerId: id, cmd: query.getAll("command"), ...wanted })
-      : runtime.attach({ containerId: id, ...wanted }));
+      ? runtime.exec({ containerId: id, cmd: query.getAll("command"), ...streams })
+      : runtime.attach({ containerId: id, ...streams }));
     await toRuntime(url, page, socket, head);
   };
 

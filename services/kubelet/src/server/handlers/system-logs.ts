@@ -16,7 +16,7 @@ async function serveLogQuery(dir: string, query: LogQuery, response: ServerRespo
   response.end(missing.map((name) => `\nlog not found for ${name}\n`).join(""));
 }
 
-/** /logs/: shows the files in the node's log directory, which also contains the logs of the pods. */
+/** /logs/: serves the files in the node's log directory, which also contains the pod logs. */
 export const systemLogsHandler =
   (podLogsDirectory: string, enableQueries: boolean): Handler =>
   async ({ path, query }, response) => {

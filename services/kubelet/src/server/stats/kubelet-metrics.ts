@@ -39,7 +39,7 @@ const OPERATIONS: Partial<Record<keyof Runtime, string>> = {
   reopenContainerLog: "reopen_container_log",
 };
 
-/** The metrics of the kubelet's own work (/metrics), and the results of its probes (/metrics/probes). */
+/** The kubelet's internal metrics (/metrics), and the results of its probes (/metrics/probes). */
 export class KubeletMetrics {
   readonly registry = new Registry();
   readonly probes = new Registry();
@@ -214,7 +214,7 @@ export class KubeletMetrics {
 
   /**
    * Counts a request.
-   * @param path only the first part of the path, such as "exec", so that the number of series stays small
+   * @param path only the first path segment, such as "exec", to keep cardinality low
    */
   requested(method: string, path: string, longRunning: boolean, took_ms: number): void {
     const labels = { long_running: String(longRunning), method, path, server_type: "readwrite" };
@@ -235,7 +235,7 @@ export class KubeletMetrics {
     });
   }
 
-  /** Removes the metrics of a pod that is gone. Otherwise they would be kept forever. */
+  /** Removes the metrics of a deleted pod. Otherwise they would leak. */
   async forget(uid: string): Promise<void> {
     const { values } = await this.probeResults.get();
     for (const { labels } of values) if (labels.pod_uid === uid) this.probeResults.remove(labels);

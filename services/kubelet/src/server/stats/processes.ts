@@ -14,7 +14,7 @@ export interface ProcessUsage {
 
 /**
  * Measures the processes of the kubelet and the container runtime, which /stats/summary calls system containers. Upstream reads their
- * cgroups, but here they have none of their own. A runtime that doesn't name its process, such as containerd, is omitted.
+ * cgroups, but here they have no dedicated ones. A runtime that doesn't report its process, such as containerd, is omitted.
  */
 export class ProcessMeter {
   private readonly clock: Clock;

@@ -146,7 +146,7 @@ export class UsageSource {
         writable: { bytes: Number(each.writableLayer?.usedBytes?.value ?? 0), inodes: Number(each.writableLayer?.inodesUsed?.value ?? 0) },
         cgroup,
       });
-      // All containers of a pod share its network. A pod in the host network has no address of its own.
+      // All containers of a pod share its network namespace. A hostNetwork pod has no pod IP.
       if (pid !== undefined && cgroup && sandbox && sandbox.ips.length > 0) pod.interfaces = await readNetwork(pid);
     };
     await Promise.all(stats.map(add));

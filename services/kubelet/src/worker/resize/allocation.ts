@@ -23,7 +23,7 @@ export const desiredResources = (pod: Pod): AllocatedResources =>
 export function initialAllocation(pod: Pod, status: PodStatus): AllocatedResources {
   if (isStaticPod(pod)) return desiredResources(pod); // a changed manifest leads to a new pod
   const before = (name: string) => (name === POD_LEVEL ? status : statusOf(status, name))?.resources;
-  return new Map([...desiredResources(pod)].map(([name, wanted]) => [name, before(name) ?? wanted]));
+  return new Map([...desiredResources(pod)].map(([name, requested]) => [name, before(name) ?? requested]));
 }
 
 /**

@@ -15,9 +15,9 @@ const QOS = ["Guaranteed", "Burstable", "BestEffort"];
 
 /** Whether the resize needs no additional resources. */
 function needsNoMoreResources({ desired, allocated }: PendingResize): boolean {
-  const wanted = podRequests(desired.spec);
+  const requested = podRequests(desired.spec);
   const has = podRequests(allocated.spec);
-  return ["cpu", "memory"].every((name) => amountOf(name, wanted) <= amountOf(name, has));
+  return ["cpu", "memory"].every((name) => amountOf(name, requested) <= amountOf(name, has));
 }
 
 /**

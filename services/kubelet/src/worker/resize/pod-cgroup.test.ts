@@ -4,7 +4,7 @@ import { Nodes, Pods } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
 import { makePod, NODE, startHarness } from "../../testing/harness.ts";
 
-test("a pod's cgroup follows a container that was resized while the kubelet was down and before it was created", async (t) => {
+test("a pod's cgroup is updated for a container that was resized while the kubelet was down and before it was created", async (t) => {
   let h = await startHarness();
   t.after(() => h.stop());
   await eventually("the node", () => h.node());

@@ -51,9 +51,9 @@ export class PodCgroup {
 }
 
 /** A resource that has had no limit gets none yet, because a container's old limit may be above the pod's first one. */
-function largerOf(has: CgroupAmounts, wanted: CgroupAmounts): CgroupAmounts {
-  const limits = Object.entries(maxResourceLists(has.limits, wanted.limits)).filter(([name]) => name in has.limits);
-  return { requests: maxResourceLists(has.requests, wanted.requests), limits: Object.fromEntries(limits) };
+function largerOf(has: CgroupAmounts, requested: CgroupAmounts): CgroupAmounts {
+  const limits = Object.entries(maxResourceLists(has.limits, requested.limits)).filter(([name]) => name in has.limits);
+  return { requests: maxResourceLists(has.requests, requested.requests), limits: Object.fromEntries(limits) };
 }
 
 async function update({ runtime, sandboxId, isNeeded }: Target, { requests, limits }: CgroupAmounts): Promise<void> {
@@ -61,7 +61,7 @@ async function update({ runtime, sandboxId, isNeeded }: Target, { requests, limi
   try {
     await runtime.updatePodSandboxResources(sandboxId, cgroupSettings(requests, limits));
   } catch (error) {
-    // Some runtimes make no cgroups for pods. The containers' own limits are all that counts then.
+    // Some runtimes create no pod-level cgroups. Only the container limits apply then.
     const hasNoCgroup = error instanceof RpcError && error.code === Code.UNIMPLEMENTED;
     if (isNeeded || !hasNoCgroup) throw error;
   }

@@ -32,7 +32,7 @@ const resizePod = (name: string, spec: object) =>
 const resize = (name: string, resources: object, extra: object = {}) =>
   resizePod(name, { containers: [container(name, resources, extra)] });
 
-test("the limits of a running container can be changed, and its status shows this", async () => {
+test("the limits of a running container can be changed, and its status reports them", async () => {
   await run("grows", both("100m"));
   assert.deepEqual(status("grows")!.containerStatuses![0]!.resources, both("100m"));
   await resize("grows", both("200m"));
@@ -51,7 +51,7 @@ test("the limits of a running container can be changed, and its status shows thi
   assert.equal(event.message, `Pod resize completed: ${JSON.stringify(summary)}`);
 });
 
-test("a container is restarted for a resize if its policy says so", async () => {
+test("a container is restarted for a resize if its resizePolicy requires it", async () => {
   const policy = { resizePolicy: [{ resourceName: "memory", restartPolicy: "RestartContainer" }] };
   await run("stubborn", both("100m"), policy);
   await resize("stubborn", both("100m", "128Mi"), policy);
@@ -81,7 +81,7 @@ test("a resize is infeasible if the node is too small, and deferred if other pod
   await eventually("no condition", () => !condition("wants", "PodResizePending"));
 });
 
-test("if the pod-level limits change, containers without their own limits inherit them", async () => {
+test("if the pod-level limits change, containers without limits inherit them", async () => {
   const podOf = (cpu: string) => ({ resources: both(cpu, "256Mi"), containers: [container("whole", {})] });
   await h.api.create(Pods, makePod("whole", podOf("100m") as never));
   await eventually("Running", () => status("whole")?.phase === "Running");
@@ -95,8 +95,8 @@ test("if the pod-level limits change, containers without their own limits inheri
   );
   const updates = h.runtime.calls.filter((call) => /^update (sandbox s\d+|whole)/.test(call)).map((call) => call.replace(/ s\d+/, ""));
   const larger = "update sandbox 20000 268435456";
-  const own = "update whole 20000 268435456";
-  assert.deepEqual([updates, status("whole")!.allocatedResources], [[larger, own, larger], both("200m", "256Mi").requests]);
+  const containerResources = "update whole 20000 268435456";
+  assert.deepEqual([updates, status("whole")!.allocatedResources], [[larger, containerResources, larger], both("200m", "256Mi").requests]);
 });
 
 test("a container that inherits its pod's limit restarts for a new one if its resizePolicy requires it", async () => {

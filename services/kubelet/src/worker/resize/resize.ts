@@ -28,7 +28,7 @@ import { PodCgroup } from "./pod-cgroup.ts";
 export class PodResources {
   /** Why the resize is pending. Undefined if none is. */
   pending: ResizeRejection | undefined;
-  /** Set while a change is being made. `error` says why it can't be finished. */
+  /** Set while a resize is in progress. `error` is the reason why it can't complete. */
   progress: { error?: string; generation: Int64 | undefined } | undefined;
   private allocated: AllocatedResources | undefined;
   private since_ms = 0;
@@ -64,8 +64,8 @@ export class PodResources {
       this.allocated = initialAllocation(desired, status);
       if (mayHideResize(desired, status)) this.cgroup.markUnknown();
     }
-    const wanted = desiredResources(desired);
-    if (jsonEqual([...wanted], [...this.allocated])) {
+    const requested = desiredResources(desired);
+    if (jsonEqual([...requested], [...this.allocated])) {
       this.pending = undefined;
       return false;
     }
@@ -78,7 +78,7 @@ export class PodResources {
     }
     this.pending = undefined;
     this.cgroup.begin(this.pod(desired));
-    this.allocated = wanted;
+    this.allocated = requested;
     this.progress = { generation: desired.metadata.generation };
     recordResizeEvent(deps, desired, "Normal", "started");
     return true;
@@ -103,14 +103,14 @@ export class PodResources {
       await this.cgroup.widen(target, pod);
       for (const current of running) {
         const container = allContainers(pod).find((c) => c.name === current.name);
-        const wanted = this.allocated?.get(current.name);
-        if (!container || !wanted) continue;
-        // After a kubelet restart the container has the resources that its status shows.
-        if (!this.applied.has(current.id) && !this.progress) this.applied.set(current.id, wanted);
-        // A container without its own limit has that of the pod, which has changed.
-        const inherits = podLevel !== undefined && !(wanted.limits?.["cpu"] && wanted.limits["memory"]);
-        if (jsonEqual(this.applied.get(current.id), wanted) && !inherits) continue;
-        await this.change(deps, pod, container, current, wanted);
+        const requested = this.allocated?.get(current.name);
+        if (!container || !requested) continue;
+        // After a kubelet restart, the container's actual resources are taken from its status.
+        if (!this.applied.has(current.id) && !this.progress) this.applied.set(current.id, requested);
+        // A container without a limit inherits that of the pod, which has changed.
+        const inherits = podLevel !== undefined && !(requested.limits?.["cpu"] && requested.limits["memory"]);
+        if (jsonEqual(this.applied.get(current.id), requested) && !inherits) continue;
+        await this.change(deps, pod, container, current, requested);
         changed = true;
       }
       await this.cgroup.finalize(target, pod);
@@ -133,38 +133,38 @@ export class PodResources {
 
   /** Returns the pod-level resources if they haven't been applied yet. */
   private unappliedPodLevelResources(sandboxId: string | undefined): Requirements | undefined {
-    const wanted = this.allocated?.get(POD_LEVEL);
-    if (!wanted) return undefined;
+    const requested = this.allocated?.get(POD_LEVEL);
+    if (!requested) return undefined;
     // A new sandbox gets the allocated resources. After a kubelet restart they come from the status.
-    if (sandboxId === undefined || (!this.applied.has(POD_LEVEL) && !this.progress)) this.applied.set(POD_LEVEL, wanted);
-    return jsonEqual(this.applied.get(POD_LEVEL), wanted) ? undefined : wanted;
+    if (sandboxId === undefined || (!this.applied.has(POD_LEVEL) && !this.progress)) this.applied.set(POD_LEVEL, requested);
+    return jsonEqual(this.applied.get(POD_LEVEL), requested) ? undefined : requested;
   }
 
-  private async change(deps: KillDeps, pod: Pod, container: Container, current: ObservedContainer, wanted: Requirements): Promise<void> {
+  private async change(deps: KillDeps, pod: Pod, container: Container, current: ObservedContainer, requested: Requirements): Promise<void> {
     const before = this.applied.get(current.id);
-    // The pod's own change is finished last, so `applied` still has its old limits.
-    if (needsRestart(container, inherited(before, this.applied.get(POD_LEVEL)), inherited(wanted, pod.spec?.resources))) {
+    // The pod-level change is applied last, so `applied` still has its old limits.
+    if (needsRestart(container, inherited(before, this.applied.get(POD_LEVEL)), inherited(requested, pod.spec?.resources))) {
       const message = `Container ${container.name} resize requires restart`;
       await killContainer(deps, pod, current, Number(pod.spec?.terminationGracePeriodSeconds ?? 30), message);
     } else {
-      await validateMemoryResize(deps, [current.id], before, wanted);
+      await validateMemoryResize(deps, [current.id], before, requested);
       await deps.runtime.updateContainerResources(current.id, linuxResources(pod, container, deps.node));
     }
-    this.applied.set(current.id, wanted);
+    this.applied.set(current.id, requested);
   }
 }
 
-/** Returns a container's resources together with the limits that it has from its pod, because it has none of its own. */
-const inherited = (own: Requirements | undefined, pod: Requirements | undefined): Requirements => ({
-  ...own,
-  limits: { ...pod?.limits, ...own?.limits },
+/** Returns a container's resources, with the pod-level limits filling in those that it doesn't set. */
+const inherited = (containerResources: Requirements | undefined, pod: Requirements | undefined): Requirements => ({
+  ...containerResources,
+  limits: { ...pod?.limits, ...containerResources?.limits },
 });
 
 /** Whether the container's resizePolicy requires a restart if one of these resources changes. */
-function needsRestart(container: Container, before: Requirements, wanted: Requirements): boolean {
+function needsRestart(container: Container, before: Requirements, requested: Requirements): boolean {
   const of = (r: Requirements, name: string) => [r.requests?.[name], r.limits?.[name]];
   return (container.resizePolicy ?? []).some(
-    (p) => p.restartPolicy === "RestartContainer" && !jsonEqual(of(before, p.resourceName), of(wanted, p.resourceName)),
+    (p) => p.restartPolicy === "RestartContainer" && !jsonEqual(of(before, p.resourceName), of(requested, p.resourceName)),
   );
 }
 
@@ -173,9 +173,9 @@ async function validateMemoryResize(
   deps: Pick<WorkerDeps, "runtime">,
   ids: readonly string[],
   before: Requirements | undefined,
-  wanted: Requirements,
+  requested: Requirements,
 ): Promise<void> {
-  const limit = quantityValue((wanted.limits as ResourceList | undefined)?.["memory"]);
+  const limit = quantityValue((requested.limits as ResourceList | undefined)?.["memory"]);
   const limitBefore = quantityValue((before?.limits as ResourceList | undefined)?.["memory"]) || Number.POSITIVE_INFINITY;
   if (limit === 0 || limit >= limitBefore) return;
   const stats = (await deps.runtime.listContainerStats()).filter((s) => ids.includes(s.attributes?.id ?? ""));
