@@ -11,7 +11,7 @@ const STEPS_MAX = 50_000;
  * Minimizes a non-linearizable history to a small counterexample. `stuck` is an operation in it that cannot be linearized.
  *
  * Dropping operations must not introduce a violation. So the history is first truncated, which is always safe. After that, an operation is
- * dropped only if no other one has observed its effect (see `relies`).
+ * dropped only if no other one has observed its effect (see `dependsOn`).
  *
  * @param operations a non-linearizable partition of a history
  */
