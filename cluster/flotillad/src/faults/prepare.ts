@@ -78,7 +78,7 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
     }
     default:
       throw new UsageError(
-        "the fault has no kind: give process, network, store, container, http, dns, stress, clock, certificate, restart, staleReads or cloud",
+        "the fault has no kind: give process, network, etcd, container, http, dns, stress, clock, certificate, restart, staleReads or cloud",
       );
   }
 }
