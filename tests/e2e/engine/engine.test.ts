@@ -55,7 +55,7 @@ describe("a cluster in a Docker engine that is isolated from the client", { conc
 
   test("labs can be solved, and an experiment has a verdict", async () => {
     const printed = await flotilla("lab", "test", "1", "13");
-    assert.match(printed, /✓ parts/);
+    assert.match(printed, /✓ components/);
     assert.match(printed, /✓ leader-election/);
     assert.match(await flotilla("chaos", "run", "etcd-leader", "--runs", "1"), /PASSED/);
   });

@@ -60,7 +60,7 @@ function chartSuite(cluster: HostCluster): void {
   test("the dashboard, a lab and an experiment work in it", async () => {
     const link = (await cluster.sh(`${IN_POD} flotilla open --print`)).trim().replace(":7069", ":17069");
     assert.match(await whileForwarded(cluster, PORTS, () => cluster.sh(`${CURL} '${link}'`)), /set-cookie: flotilla=/i);
-    assert.match(await cluster.sh(`${IN_POD} flotilla lab test 1`), /✓ parts/);
+    assert.match(await cluster.sh(`${IN_POD} flotilla lab test 1`), /✓ components/);
     assert.match(await cluster.sh(`${IN_POD} flotilla chaos run etcd-leader --runs 1`), /PASSED/);
   });
 
