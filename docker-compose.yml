@@ -8,7 +8,7 @@
 # it down, `pause` freezes it, and `up -d` switches it on again.
 
 x-switch: &switch
-  image: ${FLOTILLA_IMAGE:-flotilla/machine:dev}
+  image: ${FLOTILLA_IMAGE:-flotilla/node:dev}
   pull_policy: never
   depends_on: [flotilla]
   labels: { io.flotilla.cluster: "no" }
@@ -21,7 +21,7 @@ x-switch: &switch
 
 services:
   flotilla:
-    image: ${FLOTILLA_IMAGE:-flotilla/machine:dev}
+    image: ${FLOTILLA_IMAGE:-flotilla/node:dev}
     # In a clone, the first `up` builds the image from deploy/Dockerfile, with Docker Hub's images of Node and Debian. When that fails
     # because Docker Hub is unreachable, run `npm run build -- image`: it builds the image from this Linux host's binaries, and `up` then
     # uses that one. After a change of the sources, build again: `docker compose up -d --build`.
@@ -37,14 +37,14 @@ services:
     restart: unless-stopped
     stop_grace_period: 30s
     environment:
-      FLOTILLAD_PAGE_PORT: ${FLOTILLA_PAGE_PORT:-7069}
+      FLOTILLAD_DASHBOARD_PORT: ${FLOTILLA_DASHBOARD_PORT:-7069}
       # The prefix of the commands that Flotilla prints, and the command that deletes the cluster.
       FLOTILLA_COMMAND: docker compose exec flotilla flotilla
       FLOTILLA_REMOVAL: docker compose down -v
     # Host and container ports are the same, so that the addresses that Flotilla prints are valid in both.
     ports:
       - "127.0.0.1:${FLOTILLA_API_PORT:-6443}:${FLOTILLA_API_PORT:-6443}"
-      - "127.0.0.1:${FLOTILLA_PAGE_PORT:-7069}:${FLOTILLA_PAGE_PORT:-7069}"
+      - "127.0.0.1:${FLOTILLA_DASHBOARD_PORT:-7069}:${FLOTILLA_DASHBOARD_PORT:-7069}"
       - "127.0.0.1:${FLOTILLA_SERVICES_PORT:-7080}:${FLOTILLA_SERVICES_PORT:-7080}"
     volumes:
       - state:/var/lib/flotilla

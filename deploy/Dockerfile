@@ -1,7 +1,7 @@
 # The image of Flotilla, for amd64 and arm64. One container with it runs a whole cluster:
 #
 #   docker run -d --name flotilla --privileged -p 127.0.0.1:6443:6443 -p 127.0.0.1:7069:7069 -p 127.0.0.1:7080:7080 \
-#     flotilla/machine:dev up --workers 2
+#     flotilla/node:dev up --workers 2
 #   docker exec flotilla flotilla kubeconfig > kubeconfig.yaml    # for kubectl; works while the cluster is still starting
 #   docker exec flotilla flotilla status                          # every command of `flotilla` works like this
 #
@@ -71,7 +71,7 @@ ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/busyb
 # In the volume, so that kubectl also knows the cluster in a new container.
 ENV KUBECONFIG=/var/lib/flotilla/kubeconfig
 # flotillad's flags, whichever command starts it. Docker forwards published ports to the container's IP address.
-ENV FLOTILLAD_BIND_ADDRESS=0.0.0.0 FLOTILLAD_PAGE_PORT=7069 FLOTILLAD_SWITCHES_DIR=/run/flotilla/switches
+ENV FLOTILLAD_BIND_ADDRESS=0.0.0.0 FLOTILLAD_DASHBOARD_PORT=7069 FLOTILLAD_SWITCHES_DIR=/run/flotilla/switches
 LABEL io.flotilla.cluster=yes
 # Layers of images can't be mounted on top of the container's own layers.
 VOLUME /var/lib/flotilla

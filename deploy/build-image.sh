@@ -1,10 +1,10 @@
 #!/bin/sh
-# Builds Flotilla's image (flotilla/machine:dev) without any base image: the root file system is put together
+# Builds Flotilla's image (flotilla/node:dev) without any base image: the root file system is put together
 # from the host's binaries and their shared libraries. KUBECTL overrides the kubectl on the PATH.
 # Where Docker can pull images, `docker compose up` builds it from deploy/Dockerfile.
 set -eu
 cd "$(dirname "$0")/.."
-IMAGE="${1:-flotilla/machine:dev}"
+IMAGE="${1:-flotilla/node:dev}"
 
 node tools/run.mjs tools/start.ts --prepare
 NODE=$(echo node_modules/node-linux-*/bin/node)
@@ -72,7 +72,7 @@ tar -C examples -c --exclude=dist dockercoins | tar -C "$root/opt/flotilla/examp
 cp deploy/flotilla.sh "$root/usr/local/bin/flotilla"
 printf 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n' >"$root/etc/passwd"
 printf 'root:x:0:\nnogroup:x:65534:\n' >"$root/etc/group"
-printf 'PRETTY_NAME="Flotilla machine"\nID=flotilla\n' >"$root/etc/os-release"
+printf 'PRETTY_NAME="Flotilla node"\nID=flotilla\n' >"$root/etc/os-release"
 printf 'hosts: files dns\n' >"$root/etc/nsswitch.conf"
 [ -d /etc/ssl/certs ] && mkdir -p "$root/etc/ssl/certs" && cp -L /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/" 2>/dev/null || true
 for nss in /lib/*/libnss_files.so.2 /lib/*/libnss_dns.so.2 /lib/*/libresolv.so.2; do [ -e "$nss" ] && cp -L --parents "/usr${nss#/usr}" "$root" 2>/dev/null || true; done

@@ -54,9 +54,9 @@ spec:
     - name: api
       port: 6443
       targetPort: api
-    - name: page
+    - name: dashboard
       port: 7069
-      targetPort: page
+      targetPort: dashboard
     - name: services
       port: 7080
       targetPort: services
@@ -99,7 +99,7 @@ spec:
       terminationGracePeriodSeconds: 60
       containers:
         - name: flotilla
-          image: flotilla/machine:dev
+          image: flotilla/node:dev
           imagePullPolicy: IfNotPresent
           args: [up, --config=/etc/flotilla/cluster.yaml]
           env:
@@ -108,7 +108,7 @@ spec:
             - { name: FLOTILLA_REMOVAL, value: "kubectl delete namespace flotilla" }
           ports:
             - { name: api, containerPort: 6443 }
-            - { name: page, containerPort: 7069 }
+            - { name: dashboard, containerPort: 7069 }
             - { name: services, containerPort: 7080 }
           # There is no liveness probe: experiments make the API fail on purpose, and Flotilla starts again what has died.
           readinessProbe:

@@ -2,7 +2,7 @@
 # The entrypoint (PID 1) of Flotilla's image.
 #
 #   up [OPTIONS]   a whole cluster in this container; the options are those of `flotilla up`
-#   machine …      one node of a cluster whose nodes are pods in a host cluster (docs/guides/helm.md)
+#   pod-node …     one node of a cluster whose nodes are pods in a host cluster (docs/guides/helm.md)
 #   switch NAME    the power switch of one of the cluster's nodes (see docker-compose.yml)
 #   COMMAND        any other command in the image
 set -u
@@ -59,7 +59,7 @@ bring_up() {
 }
 
 # The cluster's desired state: the options, and the cluster file that they name.
-wanted() {
+desired() {
   echo "$*"
   for option; do case $option in --config=*) cat "${option#*=}" ;; esac; done
 }
@@ -76,7 +76,7 @@ whole_cluster() {
   # Unchanged options aren't reapplied, because a user may have added workers meanwhile.
   last=$FLOTILLA_HOME/last-options
   while :; do
-    now=$(wanted "$@")
+    now=$(desired "$@")
     if ! cluster_exists || [ "$(cat "$last" 2>/dev/null)" != "$now" ]; then bring_up "$@"; fi
     echo "$now" >"$last"
     # The cluster file may change while the container runs: in Kubernetes it comes from a ConfigMap. PID 1 also
@@ -86,14 +86,14 @@ whole_cluster() {
 }
 
 # PID 1 inherits orphaned processes, which `wait` reaps.
-one_machine() {
+single_node() {
   own_system
   node --max-old-space-size=256 /opt/flotilla/dist/bootstrap.mjs pod "$@" &
-  machine=$!
+  pid=$!
   # Everything else in the container is killed when this process exits.
-  trap 'kill $machine; wait $machine; exit 0' TERM INT
-  while kill -0 $machine 2>/dev/null; do sleep 2 & wait $!; done
-  wait $machine
+  trap 'kill $pid; wait $pid; exit 0' TERM INT
+  while kill -0 $pid 2>/dev/null; do sleep 2 & wait $!; done
+  wait $pid
 }
 
 # flotillad reads the pipe (cluster/flotillad/src/switches). The kernel closes it when this container exits for any reason.
@@ -117,11 +117,11 @@ case "${1:-up}" in
     [ $# -gt 0 ] && shift
     whole_cluster "$@" ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"}
     ;;
-  machine)
+  pod-node)
     # As above.
     if [ -e /sys/fs/cgroup/memory ] && [ -z "${FLOTILLA_OWN_VIEW:-}" ]; then FLOTILLA_OWN_VIEW=yes exec unshare --cgroup "$0" "$@"; fi
     shift
-    one_machine "$@"
+    single_node "$@"
     ;;
   switch) power_switch "$2" ;;
   *) exec "$@" ;;

@@ -1,4 +1,4 @@
-# An API server receives no watch events for ten seconds. Clients that accept stale data get it, as "oldest answer" shows. Reads that
+# An API server receives no watch events for ten seconds. Clients that accept stale data get it, as "staleness" shows. Reads that
 # require the latest state fail there instead, and watches deliver every change later. With a single API server, the longest gap is as
 # long as the fault.
 apiVersion: flotilla.dev/v1alpha1

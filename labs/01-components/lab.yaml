@@ -11,20 +11,20 @@ spec:
   steps:
     - name: look
       record:
-        - {name: machines, value: machines.size()}
+        - {name: nodes, value: nodeStatuses.size()}
         - {name: servers, value: "components.filter(c, c.component == 'kube-apiserver').size()"}
         - {name: scheduler, value: schedulerLeader, when: schedulerLeader != ''}
       ask:
-        - {name: count, is: seen.machines}
-        - {name: leader, is: seen.scheduler}
+        - {name: count, is: recorded.nodes}
+        - {name: leader, is: recorded.scheduler}
       solution: |
         answer count="$(kubectl get nodes --no-headers | wc -l)"
         answer leader="$(flotilla status | sed -n 's/^kube-scheduler@\([a-z0-9]*\) .*leader$/\1/p')"
 
     - name: predict
       predict:
-        - {name: kubectl, is: seen.apiAnswers}
-        - {name: site, is: seen.siteAnswers}
+        - {name: kubectl, is: recorded.apiAnswers}
+        - {name: site, is: recorded.siteAnswers}
       solution: answer kubectl=no site=yes
 
     - name: freeze
@@ -32,9 +32,9 @@ spec:
       record:
         # Look up the application's address while the API servers are still available.
         - {name: reached, value: "true", when: probe.site.ok > 0}
-        - {name: frozen, value: seen.servers, when: "components.filter(c, c.component == 'kube-apiserver').all(c, c.state == 'paused')"}
+        - {name: frozen, value: recorded.servers, when: "components.filter(c, c.component == 'kube-apiserver').all(c, c.state == 'paused')"}
         - {name: pages, value: probe.site.ok}
-        - {name: siteAnswers, value: probe.site.ok > seen.pages, when: now > at.frozen + 1.5}
+        - {name: siteAnswers, value: probe.site.ok > recorded.pages, when: now > at.frozen + 1.5}
         - {name: apiAnswers, value: output == 'yes'}
       command: kubectl get --raw=/readyz --request-timeout=1s >/dev/null 2>&1 && echo yes || echo no
       solution: |

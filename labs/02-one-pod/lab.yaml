@@ -32,9 +32,9 @@ spec:
 
     - name: predict
       predict:
-        - {name: volume, is: seen.volumeShared}
-        - {name: files, is: seen.filesShared}
-        - {name: network, is: seen.networkShared}
+        - {name: volume, is: recorded.volumeShared}
+        - {name: files, is: recorded.filesShared}
+        - {name: network, is: recorded.networkShared}
       solution: answer volume=yes files=no network=yes
 
     - name: share
@@ -53,5 +53,5 @@ spec:
       record:
         - {name: ip, value: "pods.named('pair').status.podIP"}
       ask:
-        - {name: address, is: seen.ip}
+        - {name: address, is: recorded.ip}
       solution: answer address="$(kubectl exec pair -c writer -- hostname -i)"

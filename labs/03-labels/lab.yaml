@@ -14,29 +14,29 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: pods, is: seen.total}
-        - {name: runs, is: seen.orphanRuns}
+        - {name: pods, is: recorded.total}
+        - {name: runs, is: recorded.orphanRuns}
       solution: answer pods=$((replicas + 1)) runs=yes
 
     - name: remove
       record:
         - {name: orphan, value: "pods.alive().filter(p, !('app' in p.metadata.labels))[0].metadata.name"}
         - {name: total, value: pods.alive().size(), when: "pods.filter(p, 'app' in p.metadata.labels).ready() == my.replicas"}
-        - {name: orphanRuns, value: pods.named(seen.orphan).is('Ready')}
+        - {name: orphanRuns, value: pods.named(recorded.orphan).is('Ready')}
       solution: kubectl label "$(kubectl get pods -o name | head -1)" app-
 
     - name: owner
       record:
-        - {name: owners, value: "pods.named(seen.orphan).metadata.?ownerReferences.orValue([]).size()"}
+        - {name: owners, value: "pods.named(recorded.orphan).metadata.?ownerReferences.orValue([]).size()"}
       ask:
-        - {name: owners, is: seen.owners}
+        - {name: owners, is: recorded.owners}
       solution: |
         name=$(kubectl get pods -l '!app' -o name)
         answer owners="$(kubectl get $name -o jsonpath='{.metadata.ownerReferences[*].name}' | wc -w)"
 
     - name: return
       predict:
-        - {name: after, is: seen.remaining}
+        - {name: after, is: recorded.remaining}
       record:
         - {name: remaining, value: pods.alive().size(), when: "pods.alive().all(p, 'app' in p.metadata.labels) && pods.ready() <= my.replicas"}
       solution: |

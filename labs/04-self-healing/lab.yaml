@@ -32,17 +32,17 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: podSeconds, is: seen.podGap, within: 2}
-        - {name: containerSeconds, is: seen.containerGap, within: 2}
-        - {name: workerSeconds, is: seen.workerGap, within: 10}
+        - {name: podSeconds, is: recorded.podGap, within: 2}
+        - {name: containerSeconds, is: recorded.containerGap, within: 2}
+        - {name: workerSeconds, is: recorded.workerGap, within: 10}
       solution: answer podSeconds=2 containerSeconds=1 workerSeconds=10
 
     - name: pod
       record:
         - {name: uids, value: "pods.alive().map(p, p.metadata.uid)", when: pods.ready() == my.replicas}
-        - {name: podGone, value: pods.ready(), when: "pods.ready() < my.replicas && seen.uids.size() > 0"}
+        - {name: podGone, value: pods.ready(), when: "pods.ready() < my.replicas && recorded.uids.size() > 0"}
         - name: podBack
-          value: "pods.alive().filter(p, !(p.metadata.uid in seen.uids))[0].metadata.name"
+          value: "pods.alive().filter(p, !(p.metadata.uid in recorded.uids))[0].metadata.name"
           when: pods.ready() == my.replicas
         - {name: podGap, value: at.podBack - at.podGone}
       solution: |
@@ -54,7 +54,7 @@ spec:
           value: "pods.alive().filter(p, p.status.containerStatuses[0].restartCount > 0 && p.is('Ready'))[0].metadata.name"
         - name: containerGap
           value: >-
-            pods.named(seen.container).status.containerStatuses.map(c,
+            pods.named(recorded.container).status.containerStatuses.map(c,
             (timestamp(c.state.running.startedAt) - timestamp(c.lastState.terminated.finishedAt)).getSeconds())[0]
       solution: |
         kubectl exec deployment/$app -- kill 1
@@ -62,20 +62,20 @@ spec:
     - name: worker
       record:
         - name: lost
-          value: machines.filter(m, m.state != 'running')[0].name
-          when: "pods.exists(p, p.spec.nodeName == machines.filter(m, m.state != 'running')[0].name)"
-        - {name: noticed, value: "!nodes.named(seen.lost).is('Ready')", when: "!nodes.named(seen.lost).is('Ready')"}
+          value: nodeStatuses.filter(n, n.state != 'running')[0].name
+          when: "pods.exists(p, p.spec.nodeName == nodeStatuses.filter(n, n.state != 'running')[0].name)"
+        - {name: noticed, value: "!nodes.named(recorded.lost).is('Ready')", when: "!nodes.named(recorded.lost).is('Ready')"}
         - {name: noticedAfter, value: at.noticed - at.lost}
-        - {name: replaced, value: "true", when: "pods.filter(p, p.spec.nodeName != seen.lost).ready() == my.replicas"}
+        - {name: replaced, value: "true", when: "pods.filter(p, p.spec.nodeName != recorded.lost).ready() == my.replicas"}
         - {name: workerGap, value: at.replaced - at.lost}
       solution: |
         flotilla kill "$(kubectl get pods -o jsonpath='{.items[0].spec.nodeName}')"
 
     - name: return
       predict:
-        - {name: back, is: seen.movedBack}
+        - {name: back, is: recorded.movedBack}
       record:
-        - {name: movedBack, value: "pods.alive().exists(p, p.spec.nodeName == seen.lost)", when: "nodes.named(seen.lost).is('Ready')"}
+        - {name: movedBack, value: "pods.alive().exists(p, p.spec.nodeName == recorded.lost)", when: "nodes.named(recorded.lost).is('Ready')"}
       solution: |
         answer back=no
         flotilla start "$(kubectl get nodes --no-headers | sed -n 's/ .*NotReady.*//p' | head -1)"

@@ -27,7 +27,7 @@ spec:
       record:
         - {name: before, value: probe.coins.rates.hashes, when: probe.coins.seconds > 3.0 && probe.coins.rates.hashes > 0.0}
       predict:
-        - {name: factor, is: seen.factor, within: 0.7}
+        - {name: factor, is: recorded.factor, within: 0.7}
       solution: answer factor=$workers
 
     - name: scale
@@ -38,7 +38,7 @@ spec:
       probes: [{name: coins, every_ms: 250, http: {service: webui, path: /json}}]
       record:
         - {name: after, value: probe.coins.rates.hashes, when: probe.coins.seconds > 4.0}
-        - {name: factor, value: double(seen.after) / double(seen.before)}
+        - {name: factor, value: double(recorded.after) / double(recorded.before)}
       ask:
         - {name: bottleneck, is: "['worker', 'workers', 'the worker', 'el worker']"}
       solution: answer bottleneck=worker

@@ -31,8 +31,8 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: lost, is: seen.lost}
-        - {name: down, is: seen.outage}
+        - {name: lost, is: recorded.lost}
+        - {name: down, is: recorded.outage}
       solution: answer lost=0 down=no
 
     - name: update

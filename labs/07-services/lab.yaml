@@ -18,14 +18,14 @@ spec:
       record:
         - {name: address, value: services.named(my.app).spec.clusterIP, when: "services.named(my.app).spec.type == 'NodePort'"}
       ask:
-        - {name: address, is: seen.address}
+        - {name: address, is: recorded.address}
       solution: |
         kubectl expose deployment $app --port=80 --type=NodePort
         answer address="$(kubectl get service $app -o jsonpath='{.spec.clusterIP}')"
 
     - name: predict
       predict:
-        - {name: share, is: seen.share, within: 10}
+        - {name: share, is: recorded.share, within: 10}
       solution: answer share=$((100 / replicas))
 
     - name: ask
@@ -43,12 +43,12 @@ spec:
       record:
         - {name: fullName, value: "my.app + '.lab-services.svc.cluster.local'", when: "output.startsWith('v1 ' + my.app)"}
       ask:
-        - {name: name, is: seen.fullName}
+        - {name: name, is: recorded.fullName}
       solution: answer name="$(kubectl exec deployment/visitor -- nslookup $app.lab-services.svc.cluster.local | sed -n 's/^Name:[[:space:]]*//p' | head -1)"
 
     - name: headless
       predict:
-        - {name: addresses, is: seen.addresses}
+        - {name: addresses, is: recorded.addresses}
       command: |
         kubectl exec deployment/visitor -- nslookup $app-pods.lab-services.svc.cluster.local | sed '1,/^$/d' | grep -c ^Address
       record:

@@ -13,7 +13,7 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: pods, is: seen.first}
+        - {name: pods, is: recorded.first}
       solution: answer pods="$(kubectl get nodes --no-headers -l '!node-role.kubernetes.io/control-plane' | wc -l)"
 
     - name: create
@@ -41,7 +41,7 @@ spec:
       record:
         - {name: taint, value: "nodes.filter(n, n.spec.?taints.orValue([]).size() > 0)[0].spec.taints[0].key"}
       ask:
-        - {name: taint, is: seen.taint}
+        - {name: taint, is: recorded.taint}
       solution: |
         answer taint="$(kubectl get nodes -o jsonpath='{.items[*].spec.taints[0].key}' | cut -d' ' -f1)"
 
@@ -58,14 +58,14 @@ spec:
 
     - name: cordon
       predict:
-        - {name: returns, is: seen.returned}
+        - {name: returns, is: recorded.returned}
       record:
         - name: cordoned
           value: nodes.filter(n, n.spec.?unschedulable.orValue(false))[0].metadata.name
         - name: uid
-          value: "pods.filter(p, p.spec.nodeName == seen.cordoned)[0].metadata.uid"
-        - {name: gone, value: "true", when: "!pods.alive().exists(p, p.metadata.uid == seen.uid)"}
-        - {name: returned, value: "pods.exists(p, p.spec.nodeName == seen.cordoned && p.metadata.uid != seen.uid)", when: now > at.gone + 1.5}
+          value: "pods.filter(p, p.spec.nodeName == recorded.cordoned)[0].metadata.uid"
+        - {name: gone, value: "true", when: "!pods.alive().exists(p, p.metadata.uid == recorded.uid)"}
+        - {name: returned, value: "pods.exists(p, p.spec.nodeName == recorded.cordoned && p.metadata.uid != recorded.uid)", when: now > at.gone + 1.5}
       solution: |
         answer returns=yes
         kubectl cordon worker1

@@ -16,7 +16,7 @@ spec:
   steps:
     - name: quota
       predict:
-        - {name: pods, is: seen.pods}
+        - {name: pods, is: recorded.pods}
       record:
         - {name: hard, value: "int(resourcequotas[0].status.hard.pods)", when: "resourcequotas[0].status.hard.pods == string(my.limit)"}
         - {name: pods, value: pods.ready(), when: "pods.ready() == my.limit && replicasets.exists(r, r.is('ReplicaFailure'))"}
@@ -27,7 +27,7 @@ spec:
 
     - name: nobody
       predict:
-        - {name: may, is: seen.may}
+        - {name: may, is: recorded.may}
       record:
         - {name: account, value: my.who, when: "serviceaccounts.exists(a, a.metadata.name == my.who)"}
         - {name: may, value: output == 'yes', when: "output in ['yes', 'no'] && now > at.account + 0.8"}
@@ -38,7 +38,7 @@ spec:
 
     - name: allow
       predict:
-        - {name: secrets, is: seen.secrets}
+        - {name: secrets, is: recorded.secrets}
       command: |
         kubectl auth can-i list pods --as=system:serviceaccount:$namespace:$who || true
         kubectl auth can-i list secrets --as=system:serviceaccount:$namespace:$who || true

@@ -40,13 +40,13 @@ spec:
 
     - name: delete
       predict:
-        - {name: name, is: seen.sameName}
-        - {name: data, is: seen.dataStayed}
-        - {name: tmp, is: seen.tmpStayed}
+        - {name: name, is: recorded.sameName}
+        - {name: data, is: recorded.dataStayed}
+        - {name: tmp, is: recorded.tmpStayed}
       command: |
         kubectl exec db-0 -- sh -c 'cat /data/note || echo lost; cat /tmp/note || echo lost' 2>/dev/null
       record:
-        - {name: newUid, value: pods.named('db-0').metadata.uid, when: "pods.named('db-0').is('Ready') && pods.named('db-0').metadata.uid != seen.uid"}
+        - {name: newUid, value: pods.named('db-0').metadata.uid, when: "pods.named('db-0').is('Ready') && pods.named('db-0').metadata.uid != recorded.uid"}
         - {name: sameName, value: pods.alive().size() == 1}
         - {name: dataStayed, value: output.startsWith(my.word), when: "now > at.newUid + 1.2 && output != ''"}
         - {name: tmpStayed, value: output.endsWith(my.word)}
@@ -56,7 +56,7 @@ spec:
 
     - name: remove
       predict:
-        - {name: claim, is: seen.claimStayed}
+        - {name: claim, is: recorded.claimStayed}
       record:
         - {name: claimStayed, value: persistentvolumeclaims.alive().size() > 0, when: statefulsets.size() == 0 && pods.alive().size() == 0}
       solution: |

@@ -26,7 +26,7 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: changes, is: seen.changed}
+        - {name: changes, is: recorded.changed}
       solution: answer changes=no
 
     - name: change
@@ -52,12 +52,12 @@ spec:
 
     - name: disk
       predict:
-        - {name: readable, is: seen.found > 0}
+        - {name: readable, is: recorded.found > 0}
       command: flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) var/lib/etcd | wc -l"
       record:
         - {name: found, value: int(output)}
       ask:
-        - {name: files, is: seen.found}
+        - {name: files, is: recorded.found}
       solution: |
         answer readable=yes
         answer files="$(flotilla ssh cp1 "grep -rla $(printf %s "$password" | base64) var/lib/etcd | wc -l")"

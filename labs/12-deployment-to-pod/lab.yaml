@@ -14,10 +14,10 @@ spec:
     done
     wait
   steps:
-    - name: store
+    - name: etcd
       predict:
-        - {name: deployments, is: seen.deployments}
-        - {name: pods, is: seen.podsAtFirst}
+        - {name: deployments, is: recorded.deployments}
+        - {name: pods, is: recorded.podsAtFirst}
       record:
         - {name: deployments, value: deployments.size(), when: deployments.size() > 0}
         - {name: podsAtFirst, value: pods.size(), when: now > at.deployments + 1.0}
@@ -27,8 +27,8 @@ spec:
 
     - name: controllers
       predict:
-        - {name: created, is: seen.created}
-        - {name: running, is: seen.running}
+        - {name: created, is: recorded.created}
+        - {name: running, is: recorded.running}
       record:
         - {name: created, value: pods.size(), when: pods.size() == my.replicas}
         - {name: sets, value: replicasets.size()}

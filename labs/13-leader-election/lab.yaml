@@ -9,23 +9,23 @@ spec:
       record:
         - {name: first, value: etcdLeader, when: etcdLeader != ''}
       ask:
-        - {name: leader, is: seen.first}
+        - {name: leader, is: recorded.first}
       solution: |
         answer leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
 
     - name: predict
       predict:
-        - {name: next, is: seen.newLeader}
-        - {name: seconds, is: seen.gap, within: 1}
+        - {name: next, is: recorded.newLeader}
+        - {name: seconds, is: recorded.gap, within: 1}
       solution: answer next=cp2 seconds=1
 
     - name: kill
       probes: [{name: writes, every_ms: 20, write: true}]
       record:
         - {name: oldLeader, value: etcdLeader, when: etcdLeader != '' && probe.writes.ok > 0}
-        - {name: oldTerm, value: term, when: etcdLeader == seen.oldLeader}
-        - {name: newLeader, value: etcdLeader, when: etcdLeader != '' && term > seen.oldTerm}
-        - {name: newTerm, value: term, when: etcdLeader == seen.newLeader}
+        - {name: oldTerm, value: term, when: etcdLeader == recorded.oldLeader}
+        - {name: newLeader, value: etcdLeader, when: etcdLeader != '' && term > recorded.oldTerm}
+        - {name: newTerm, value: term, when: etcdLeader == recorded.newLeader}
         # The outage ends when writes succeed again.
         - {name: gap, value: probe.writes.gap, when: now - at.newLeader > 1.0 && probe.writes.silence < 0.3}
       solution: flotilla kill etcd-leader
@@ -33,10 +33,10 @@ spec:
     - name: return
       record:
         - name: role
-          value: "etcdLeader == seen.oldLeader ? ['leader', 'líder'] : ['follower', 'seguidor']"
-          when: etcdLeader != '' && components.exists(c, c.component == 'etcd' && c.machine == seen.oldLeader && c.state == 'running')
+          value: "etcdLeader == recorded.oldLeader ? ['leader', 'líder'] : ['follower', 'seguidor']"
+          when: etcdLeader != '' && components.exists(c, c.component == 'etcd' && c.node == recorded.oldLeader && c.state == 'running')
       ask:
-        - {name: now, is: seen.role}
+        - {name: now, is: recorded.role}
       solution: |
         sleep 2
         answer now=follower

@@ -12,15 +12,15 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: one, is: seen.oneWrites}
-        - {name: two, is: seen.twoWrites}
-        - {name: site, is: seen.siteAnswers}
+        - {name: one, is: recorded.oneWrites}
+        - {name: two, is: recorded.twoWrites}
+        - {name: site, is: recorded.siteAnswers}
       solution: answer one=yes two=no site=yes
 
     - name: one
       probes: [{name: writes, every_ms: 50, write: true}]
       record:
-        - {name: frozen, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused')[0].machine"}
+        - {name: frozen, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused')[0].node"}
         - {name: oneWrites, value: probe.writes.silence < 1.0, when: now > at.frozen + 2.5}
       solution: flotilla pause etcd@cp1
 
@@ -33,7 +33,7 @@ spec:
         - {name: count, value: "2", when: "components.filter(c, c.component == 'etcd' && c.state == 'paused').size() == 2"}
         - {name: pages, value: probe.site.ok}
         - {name: twoWrites, value: probe.writes.silence < 1.5, when: now > at.count + 3.0}
-        - {name: siteAnswers, value: probe.site.ok > seen.pages}
+        - {name: siteAnswers, value: probe.site.ok > recorded.pages}
       solution: |
         sleep 1
         flotilla pause etcd@cp2

@@ -8,25 +8,25 @@ spec:
     - name: find
       record:
         - {name: leader, value: etcdLeader, when: etcdLeader != ''}
-        - {name: near, value: "components.filter(c, c.component == 'etcd' && c.machine != seen.leader)[0].machine"}
-        - {name: far, value: "components.filter(c, c.component == 'etcd' && c.machine != seen.leader)[1].machine"}
+        - {name: near, value: "components.filter(c, c.component == 'etcd' && c.node != recorded.leader)[0].node"}
+        - {name: far, value: "components.filter(c, c.component == 'etcd' && c.node != recorded.leader)[1].node"}
       ask:
-        - {name: leader, is: seen.leader}
+        - {name: leader, is: recorded.leader}
       solution: |
         answer leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
 
     - name: predict
       predict:
-        - {name: elections, is: seen.elections}
-        - {name: writes, is: seen.writes}
+        - {name: elections, is: recorded.elections}
+        - {name: writes, is: recorded.writes}
       solution: answer elections=0 writes=yes
 
     - name: cut
       probes: [{name: writes, every_ms: 50, write: true}]
       record:
         - {name: term, value: term, when: probe.writes.ok > 0}
-        - {name: cut, value: "true", when: "cuts.exists(c, c.from == seen.leader && c.to == seen.near)"}
-        - {name: elections, value: term - seen.term, when: now > at.cut + 10.0}
+        - {name: cut, value: "true", when: "cuts.exists(c, c.from == recorded.leader && c.to == recorded.near)"}
+        - {name: elections, value: term - recorded.term, when: now > at.cut + 10.0}
         - {name: writes, value: probe.writes.silence < 2.0}
       solution: |
         leader="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
@@ -36,10 +36,10 @@ spec:
     - name: both
       probes: [{name: writes, every_ms: 50, write: true}]
       predict:
-        - {name: next, is: seen.next}
+        - {name: next, is: recorded.next}
       record:
-        - {name: alone, value: "true", when: "cuts.exists(c, c.from == seen.leader && c.to == seen.far)"}
-        - {name: next, value: etcdLeader, when: etcdLeader != '' && etcdLeader != seen.leader}
+        - {name: alone, value: "true", when: "cuts.exists(c, c.from == recorded.leader && c.to == recorded.far)"}
+        - {name: next, value: etcdLeader, when: etcdLeader != '' && etcdLeader != recorded.leader}
         - {name: gap, value: probe.writes.gap, when: now > at.next + 1.0 && probe.writes.silence < 0.5}
       solution: |
         answer next=cp2
@@ -53,7 +53,7 @@ spec:
         - {name: whole, value: "true", when: cuts.size() == 0}
         - {name: last, value: etcdLeader, when: etcdLeader != '' && now > at.whole + 1.0}
       ask:
-        - {name: last, is: seen.last}
+        - {name: last, is: recorded.last}
       solution: |
         flotilla chaos stop --all
         sleep 2

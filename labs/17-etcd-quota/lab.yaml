@@ -3,7 +3,7 @@ kind: Lab
 metadata: {name: etcd-quota}
 spec:
   minutes: 20
-  needs: {realMachines: true}
+  needs: {realNodes: true}
   images: [web]
   values:
     app: [library, museum, theatre, cinema, harbour]
@@ -30,13 +30,13 @@ spec:
       record:
         - {name: size, value: double(output) / 1000000.0}
       ask:
-        - {name: size, is: seen.size, within: 1}
+        - {name: size, is: recorded.size, within: 1}
       solution: answer size="$(flotilla etcdctl endpoint status | head -1 | cut -d, -f4)"
 
     - name: predict
       predict:
-        - {name: writes, is: seen.writes, within: 4}
-        - {name: site, is: seen.site}
+        - {name: writes, is: recorded.writes, within: 4}
+        - {name: site, is: recorded.site}
       solution: answer writes=20 site=yes
 
     - name: fill
@@ -55,7 +55,7 @@ spec:
     - name: delete
       probes: [{name: writes, every_ms: 200, write: true}]
       predict:
-        - {name: helps, is: seen.helps}
+        - {name: helps, is: recorded.helps}
       record:
         - {name: deleted, value: "true", when: "!configmaps.exists(c, c.metadata.name == my.app)"}
         - {name: helps, value: probe.writes.ok > 0, when: now > at.deleted + 3.0}
@@ -67,7 +67,7 @@ spec:
       command: *size
       record:
         - {name: full, value: double(output) / 1000000.0}
-        - {name: compacted, value: double(output) / 1000000.0, when: double(output) / 1000000.0 < seen.full - 10.0}
+        - {name: compacted, value: double(output) / 1000000.0, when: double(output) / 1000000.0 < recorded.full - 10.0}
       ask:
         - {name: alarm, is: "'NOSPACE'"}
       solution: |

@@ -3,39 +3,39 @@ kind: Lab
 metadata: {name: inconsistency}
 spec:
   minutes: 20
-  needs: {realMachines: true}
-  images: [store]
+  needs: {realNodes: true}
+  images: [etcd]
   values:
-    liar: [store-0, store-1, store-2]
+    liar: [etcd-0, etcd-1, etcd-2]
     before: [112, 125, 131, 144, 158]
     after: [17, 23, 38, 46, 59]
   observe: [pods]
   # A separate etcd cluster. Each member is restored from a backup before it starts, and the backup of `liar` lacks one write. The
   # second template is for replacement pods.
   setUp: |
-    all=store-0=http://store-0.store:2380,store-1=http://store-1.store:2380,store-2=http://store-2.store:2380
+    all=etcd-0=http://etcd-0.etcd:2380,etcd-1=http://etcd-1.etcd:2380,etcd-2=http://etcd-2.etcd:2380
     kubectl apply -f - <<EOF
     apiVersion: v1
     kind: Service
-    metadata: {name: store}
-    spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: store}, ports: [{port: 2380}]}
+    metadata: {name: etcd}
+    spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: etcd}, ports: [{port: 2380}]}
     ---
     apiVersion: apps/v1
     kind: StatefulSet
-    metadata: {name: store}
+    metadata: {name: etcd}
     spec:
       replicas: 3
-      serviceName: store
+      serviceName: etcd
       podManagementPolicy: Parallel
       updateStrategy: {type: OnDelete}
-      selector: {matchLabels: {app: store}}
+      selector: {matchLabels: {app: etcd}}
       template:
-        metadata: {labels: {app: store}, annotations: {kubectl.kubernetes.io/default-container: etcd}}
+        metadata: {labels: {app: etcd}, annotations: {kubectl.kubernetes.io/default-container: etcd}}
         spec:
           runtimeClassName: process
           initContainers:
           - name: data
-            image: lab/store:v1
+            image: lab/etcd:v1
             command:
             - sh
             - -euc
@@ -47,54 +47,54 @@ spec:
               etcdctl snapshot save /data/backup
               kill \$first
               etcdutl snapshot restore /data/backup --data-dir=/data/etcd --name=\$HOSTNAME \
-                --initial-cluster=$all --initial-advertise-peer-urls=http://\$HOSTNAME.store:2380
+                --initial-cluster=$all --initial-advertise-peer-urls=http://\$HOSTNAME.etcd:2380
             volumeMounts: [{name: data, mountPath: /data}]
           containers:
           - name: etcd
-            image: lab/store:v1
+            image: lab/etcd:v1
             command: [etcd]
             env: [{name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
             args:
             - --name=\$(NAME)
             - --data-dir=/data/etcd
             - --listen-client-urls=http://0.0.0.0:2379
-            - --advertise-client-urls=http://\$(NAME).store:2379
+            - --advertise-client-urls=http://\$(NAME).etcd:2379
             - --listen-peer-urls=http://0.0.0.0:2380
-            - --initial-advertise-peer-urls=http://\$(NAME).store:2380
+            - --initial-advertise-peer-urls=http://\$(NAME).etcd:2380
             - --initial-cluster=$all
             - --initial-cluster-state=existing
             readinessProbe: {httpGet: {port: 2379, path: /health}, periodSeconds: 2, timeoutSeconds: 5}
             volumeMounts: [{name: data, mountPath: /data}]
           volumes: [{name: data, emptyDir: {}}]
     EOF
-    until kubectl wait pod -l app=store --for=condition=Ready --timeout=180s; do sleep 1; done
-    kubectl patch statefulset store --type=json -p '[{"op": "remove", "path": "/spec/template/spec/initContainers"}]'
+    until kubectl wait pod -l app=etcd --for=condition=Ready --timeout=180s; do sleep 1; done
+    kubectl patch statefulset etcd --type=json -p '[{"op": "remove", "path": "/spec/template/spec/initContainers"}]'
   steps:
     - name: health
       ask:
         - {name: healthy, is: "3"}
         - {name: answers, is: "2"}
       solution: |
-        kubectl exec store-0 -- etcdctl endpoint health --cluster
+        kubectl exec etcd-0 -- etcdctl endpoint health --cluster
         answer healthy=3
-        answer answers="$(for i in 0 1 2; do kubectl exec store-$i -- etcdctl get stock --print-value-only; done | sort -u | wc -l)"
+        answer answers="$(for i in 0 1 2; do kubectl exec etcd-$i -- etcdctl get stock --print-value-only; done | sort -u | wc -l)"
 
     - name: hashes
-      command: kubectl exec store-0 -- etcdctl endpoint hashkv --cluster
+      command: kubectl exec etcd-0 -- etcdctl endpoint hashkv --cluster
       record:
         - name: hashes
           value: output.replace('\n', '; ')
-          when: output.contains('store-0') && output.contains('store-1') && output.contains('store-2')
+          when: output.contains('etcd-0') && output.contains('etcd-1') && output.contains('etcd-2')
       ask:
         - {name: liar, is: my.liar}
       solution: |
-        hashes="$(kubectl exec store-0 -- etcdctl endpoint hashkv --cluster)"
+        hashes="$(kubectl exec etcd-0 -- etcdctl endpoint hashkv --cluster)"
         odd="$(echo "$hashes" | cut -d' ' -f2 | sort | uniq -u)"
-        answer liar="$(echo "$hashes" | sed -n "s/^http:..\(store-.\).* $odd$/\1/p")"
+        answer liar="$(echo "$hashes" | sed -n "s/^http:..\(etcd-.\).* $odd$/\1/p")"
 
     - name: write
       predict:
-        - {name: heals, is: seen.heals}
+        - {name: heals, is: recorded.heals}
       # The number of different hashes, after the learner's write has been replicated to all members.
       command: |
         if kubectl exec $liar -- etcdctl get sale --print-value-only | grep -q .; then
@@ -104,27 +104,27 @@ spec:
         - {name: heals, value: output == '1', when: output != ''}
       solution: |
         answer heals=no
-        kubectl exec store-0 -- etcdctl put sale today
+        kubectl exec etcd-0 -- etcdctl put sale today
 
     - name: remove
       command: |
         for i in 0 1 2; do
-          test store-$i = $liar || { kubectl exec store-$i -- etcdctl member list; break; }
+          test etcd-$i = $liar || { kubectl exec etcd-$i -- etcdctl member list; break; }
         done
       done: "output.contains('started') && !output.contains(my.liar)"
       solution: |
-        for i in 0 1 2; do test store-$i = $liar || honest=store-$i; done
+        for i in 0 1 2; do test etcd-$i = $liar || honest=etcd-$i; done
         kubectl exec $honest -- etcdctl member remove "$(kubectl exec $honest -- etcdctl member list | sed -n "s/, started, $liar.*//p")"
 
     - name: replace
       # How many members have which hash.
       command: |
         for i in 0 1 2; do
-          test store-$i = $liar || { kubectl exec store-$i -- etcdctl endpoint hashkv --cluster; break; }
+          test etcd-$i = $liar || { kubectl exec etcd-$i -- etcdctl endpoint hashkv --cluster; break; }
         done | cut -d' ' -f2 | sort | uniq -c | sed 's/^ *//'
       record:
         - {name: hash, value: "output.replace('3 ', '')", when: "output.startsWith('3 ') && pods.ready() == 3"}
       solution: |
-        for i in 0 1 2; do test store-$i = $liar || honest=store-$i; done
-        kubectl exec $honest -- etcdctl member add $liar --peer-urls=http://$liar.store:2380
+        for i in 0 1 2; do test etcd-$i = $liar || honest=etcd-$i; done
+        kubectl exec $honest -- etcdctl member add $liar --peer-urls=http://$liar.etcd:2380
         kubectl delete pod $liar

@@ -4,7 +4,7 @@ metadata: {name: fencing}
 spec:
   minutes: 15
   needs: {controlPlanes: 1, workers: 1}
-  images: [store]
+  images: [etcd]
   values:
     first: [ana, eva, iris, nora]
     second: [ben, hugo, leo, omar]
@@ -18,23 +18,23 @@ spec:
     kubectl apply -f - <<EOF
     apiVersion: v1
     kind: Pod
-    metadata: {name: store}
+    metadata: {name: etcd}
     spec:
       runtimeClassName: process
       nodeName: $plane
       containers:
       - name: etcd
-        image: lab/store:v1
+        image: lab/etcd:v1
         command: [etcd]
         args: [--data-dir=/data/etcd, --listen-client-urls=http://0.0.0.0:2379, --advertise-client-urls=http://localhost:2379]
         readinessProbe: {httpGet: {port: 2379, path: /health}, periodSeconds: 1, timeoutSeconds: 5}
         volumeMounts: [{name: data, mountPath: /data}]
       volumes: [{name: data, emptyDir: {}}]
     EOF
-    kubectl wait pod/store --for=condition=Ready --timeout=120s
-    kubectl exec store -- etcdctl put office/fence no
-    kubectl exec store -- etcdctl put office/left $seats
-    store="$(kubectl get pod store -o jsonpath='{.status.podIP}')"
+    kubectl wait pod/etcd --for=condition=Ready --timeout=120s
+    kubectl exec etcd -- etcdctl put office/fence no
+    kubectl exec etcd -- etcdctl put office/left $seats
+    etcd="$(kubectl get pod etcd -o jsonpath='{.status.podIP}')"
     seller() {
       kubectl apply -f - <<EOF
     apiVersion: v1
@@ -47,8 +47,8 @@ spec:
       tolerations: [{operator: Exists}]
       containers:
       - name: seller
-        image: lab/store:v1
-        env: [{name: ETCDCTL_ENDPOINTS, value: "http://$store:2379"}, {name: NAME, value: $1}]
+        image: lab/etcd:v1
+        env: [{name: ETCDCTL_ENDPOINTS, value: "http://$etcd:2379"}, {name: NAME, value: $1}]
         command: [etcdctl, lock, key, --, sh, -c]
         args:
         - |
@@ -67,28 +67,28 @@ spec:
     EOF
     }
     seller $first $worker
-    until kubectl exec store -- etcdctl get sale/$first/ --prefix --keys-only | grep -q sale; do sleep 0.5; done
+    until kubectl exec etcd -- etcdctl get sale/$first/ --prefix --keys-only | grep -q sale; do sleep 0.5; done
     seller $second $plane
     kubectl wait pod -l app=seller --for=condition=Ready --timeout=60s
   steps:
     - name: find
       record:
-        - {name: machine, value: pods.named(my.first).spec.nodeName}
+        - {name: node, value: pods.named(my.first).spec.nodeName}
       ask:
         - {name: holder, is: my.first}
-        - {name: machine, is: seen.machine}
+        - {name: node, is: recorded.node}
       solution: |
         for seller in $first $second; do
           if kubectl logs $seller | grep -q sold; then answer holder=$seller; fi
         done
-        answer machine="$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
+        answer node="$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
 
     - name: pause
       predict:
-        - {name: seconds, is: seen.takeover, within: 4}
-      command: kubectl exec store -- etcdctl get sale/$second/ --prefix --keys-only --limit=1
+        - {name: seconds, is: recorded.takeover, within: 4}
+      command: kubectl exec etcd -- etcdctl get sale/$second/ --prefix --keys-only --limit=1
       record:
-        - {name: paused, value: "true", when: "machines.exists(m, m.name == seen.machine && m.state == 'paused')"}
+        - {name: paused, value: "true", when: "nodeStatuses.exists(n, n.name == recorded.node && n.state == 'paused')"}
         - {name: took, value: "true", when: output != ''}
         - {name: takeover, value: at.took - at.paused}
       solution: |
@@ -97,23 +97,23 @@ spec:
 
     - name: resume
       predict:
-        - {name: both, is: seen.twice > 0}
+        - {name: both, is: recorded.twice > 0}
       # How many seats were sold by both.
-      command: kubectl exec store -- etcdctl get sale/ --prefix --keys-only | sed -n 's/^sale.*\///p' | sort | uniq -d | wc -l
+      command: kubectl exec etcd -- etcdctl get sale/ --prefix --keys-only | sed -n 's/^sale.*\///p' | sort | uniq -d | wc -l
       record:
-        - {name: resumed, value: "true", when: "machines.exists(m, m.name == seen.machine && m.state == 'running')"}
+        - {name: resumed, value: "true", when: "nodeStatuses.exists(n, n.name == recorded.node && n.state == 'running')"}
         - {name: twice, value: int(output), when: now > at.resumed + 15.0}
       solution: |
         answer both=no
         flotilla resume "$(kubectl get pod $first -o jsonpath='{.spec.nodeName}')"
 
     - name: fence
-      command: kubectl exec store -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p' | head -n 1
+      command: kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p' | head -n 1
       record:
         - {name: refused, value: output, when: output != ''}
       ask:
-        - {name: refused, is: seen.refused}
+        - {name: refused, is: recorded.refused}
       solution: |
-        kubectl exec store -- etcdctl put office/fence yes
-        until kubectl exec store -- etcdctl get refused/ --prefix --keys-only | grep -q refused; do sleep 1; done
-        answer refused="$(kubectl exec store -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p')"
+        kubectl exec etcd -- etcdctl put office/fence yes
+        until kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | grep -q refused; do sleep 1; done
+        answer refused="$(kubectl exec etcd -- etcdctl get refused/ --prefix --keys-only | sed -n 's/^refused.//p')"

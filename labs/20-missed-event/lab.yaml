@@ -3,7 +3,7 @@ kind: Lab
 metadata: {name: missed-event}
 spec:
   minutes: 15
-  images: [store]
+  images: [etcd]
   values:
     moved: [alba, brisa, cometa]
     platform: [7, 8, 9, 11, 12]
@@ -19,7 +19,7 @@ spec:
       runtimeClassName: process
       containers:
       - name: etcd
-        image: lab/store:v1
+        image: lab/etcd:v1
         command: [etcd, --data-dir=/data/etcd]
         readinessProbe: {exec: {command: [etcdctl, endpoint, health]}, periodSeconds: 2, timeoutSeconds: 10}
         volumeMounts: [{name: data, mountPath: /data}]
@@ -38,7 +38,7 @@ spec:
       record:
         - {name: revision, value: int(output)}
       ask:
-        - {name: revision, is: seen.revision}
+        - {name: revision, is: recorded.revision}
       solution: |
         kubectl exec station -- etcdctl get train/ --prefix
         answer revision="$(kubectl exec station -- etcdctl get none -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')"
@@ -68,7 +68,7 @@ spec:
           fi >/dev/null
           timeout 5 etcdctl watch train/ --prefix --rev=9 2>&1 || true"
       predict:
-        - {name: told, is: seen.told}
+        - {name: told, is: recorded.told}
       record:
         - {name: told, value: output.contains('DELETE'), when: output != ''}
       ask:

@@ -3,8 +3,8 @@ kind: Lab
 metadata: {name: snapshot-restore}
 spec:
   minutes: 20
-  needs: {realMachines: true}
-  images: [store]
+  needs: {realNodes: true}
+  images: [etcd]
   values:
     address: [10.20.30.41, 10.20.30.52, 10.20.30.63, 10.20.30.74, 10.20.30.85]
   observe: [pods]
@@ -14,27 +14,27 @@ spec:
     kubectl apply -f - <<EOF
     apiVersion: v1
     kind: Service
-    metadata: {name: store}
-    spec: {selector: {app: store}, ports: [{port: 2379}]}
+    metadata: {name: etcd}
+    spec: {selector: {app: etcd}, ports: [{port: 2379}]}
     ---
     apiVersion: v1
     kind: PersistentVolumeClaim
-    metadata: {name: store}
+    metadata: {name: etcd}
     spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Mi}}}
     ---
     apiVersion: apps/v1
     kind: Deployment
-    metadata: {name: store}
+    metadata: {name: etcd}
     spec:
       strategy: {type: Recreate}
-      selector: {matchLabels: {app: store}}
+      selector: {matchLabels: {app: etcd}}
       template:
-        metadata: {labels: {app: store}}
+        metadata: {labels: {app: etcd}}
         spec:
           runtimeClassName: process
           containers:
           - name: etcd
-            image: lab/store:v1
+            image: lab/etcd:v1
             # Restored data replaces the old data at the next start.
             command: [sh, -euc]
             args:
@@ -43,13 +43,13 @@ spec:
                 rm -rf /data/etcd
                 mv /data/restored /data/etcd
               fi
-              exec etcd --data-dir=/data/etcd --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://store:2379
+              exec etcd --data-dir=/data/etcd --listen-client-urls=http://0.0.0.0:2379 --advertise-client-urls=http://etcd:2379
             readinessProbe: {httpGet: {port: 2379, path: /health}, periodSeconds: 1, timeoutSeconds: 5}
             volumeMounts: [{name: data, mountPath: /data}]
-          volumes: [{name: data, persistentVolumeClaim: {claimName: store}}]
+          volumes: [{name: data, persistentVolumeClaim: {claimName: etcd}}]
     EOF
-    kubectl rollout status deployment store --timeout=120s
-    kubectl exec deployment/store -- etcdctl put address 10.20.30.1
+    kubectl rollout status deployment etcd --timeout=120s
+    kubectl exec deployment/etcd -- etcdctl put address 10.20.30.1
     kubectl apply -f - <<EOF
     apiVersion: v1
     kind: Pod
@@ -59,8 +59,8 @@ spec:
       terminationGracePeriodSeconds: 0
       containers:
       - name: proxy
-        image: lab/store:v1
-        env: [{name: ETCDCTL_ENDPOINTS, value: "http://store:2379"}]
+        image: lab/etcd:v1
+        env: [{name: ETCDCTL_ENDPOINTS, value: "http://etcd:2379"}]
         workingDir: /state
         command: [sh, -c]
         args:
@@ -90,10 +90,10 @@ spec:
     until kubectl exec proxy -- test -s revision; do sleep 1; done
   steps:
     - name: backup
-      command: kubectl exec deployment/store -- sh -c 'test -s /data/backup && etcdctl get none -w json' | sed 's/.*"revision":\([0-9]*\).*/\1/'
+      command: kubectl exec deployment/etcd -- sh -c 'test -s /data/backup && etcdctl get none -w json' | sed 's/.*"revision":\([0-9]*\).*/\1/'
       record:
         - {name: saved, value: int(output)}
-      solution: kubectl exec deployment/store -- etcdctl snapshot save /data/backup
+      solution: kubectl exec deployment/etcd -- etcdctl snapshot save /data/backup
 
     - name: move
       # The addresses and revisions in etcd and in the proxy.
@@ -105,30 +105,30 @@ spec:
           echo
           cat revision' | grep . | tr '\n' ' '
       record:
-        - {name: known, value: "int(output.split(' ')[3])", when: "int(output.split(' ')[3]) >= seen.saved + 5"}
+        - {name: known, value: "int(output.split(' ')[3])", when: "int(output.split(' ')[3]) >= recorded.saved + 5"}
       ask:
         - {name: site, is: "'10.20.30.6'"}
       solution: |
-        for i in 2 3 4 5 6; do kubectl exec deployment/store -- etcdctl put address 10.20.30.$i; done
+        for i in 2 3 4 5 6; do kubectl exec deployment/etcd -- etcdctl put address 10.20.30.$i; done
         sleep 2
         answer site="$(kubectl exec proxy -- cat address)"
 
     - name: restore
       command: *both
       predict:
-        - {name: notices, is: seen.notices}
+        - {name: notices, is: recorded.notices}
       record:
-        - {name: moved, value: "int(output.split(' ')[1])", when: "output.split(' ')[0] == my.address && int(output.split(' ')[1]) < seen.known"}
+        - {name: moved, value: "int(output.split(' ')[1])", when: "output.split(' ')[0] == my.address && int(output.split(' ')[1]) < recorded.known"}
         # Compare revisions, because the learner may have written the address before the restart, too.
-        - {name: notices, value: "int(output.split(' ')[3]) == seen.moved", when: now > at.moved + 8.0}
+        - {name: notices, value: "int(output.split(' ')[3]) == recorded.moved", when: now > at.moved + 8.0}
         - {name: waits, value: "int(output.split(' ')[3])"}
         - {name: believed, value: "output.split(' ')[2]"}
       solution: |
         answer notices=yes
-        kubectl exec deployment/store -- etcdutl snapshot restore /data/backup --data-dir=/data/restored
-        kubectl rollout restart deployment store
-        kubectl rollout status deployment store
-        kubectl exec deployment/store -- etcdctl put address $address
+        kubectl exec deployment/etcd -- etcdutl snapshot restore /data/backup --data-dir=/data/restored
+        kubectl rollout restart deployment etcd
+        kubectl rollout status deployment etcd
+        kubectl exec deployment/etcd -- etcdctl put address $address
 
     - name: bump
       command: *both
@@ -136,7 +136,7 @@ spec:
         - {name: raised, value: "int(output.split(' ')[1])", when: "int(output.split(' ')[1]) > 1000"}
         - {name: reads, value: "true", when: "output.split(' ')[0] == my.address && output.split(' ')[2] == my.address"}
       solution: |
-        kubectl exec deployment/store -- etcdutl snapshot restore /data/backup --data-dir=/data/restored --bump-revision=1000000 --mark-compacted
-        kubectl rollout restart deployment store
-        kubectl rollout status deployment store
-        kubectl exec deployment/store -- etcdctl put address $address
+        kubectl exec deployment/etcd -- etcdutl snapshot restore /data/backup --data-dir=/data/restored --bump-revision=1000000 --mark-compacted
+        kubectl rollout restart deployment etcd
+        kubectl rollout status deployment etcd
+        kubectl exec deployment/etcd -- etcdctl put address $address

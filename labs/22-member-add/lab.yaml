@@ -3,8 +3,8 @@ kind: Lab
 metadata: {name: member-add}
 spec:
   minutes: 20
-  needs: {realMachines: true}
-  images: [store]
+  needs: {realNodes: true}
+  images: [etcd]
   values:
     member: [lima, quito, bogota, madrid, sevilla]
     stock: [17, 23, 38, 46, 59, 64, 72, 85]
@@ -14,26 +14,26 @@ spec:
     kubectl apply -f - <<EOF
     apiVersion: v1
     kind: Service
-    metadata: {name: store}
-    spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: store}, ports: [{port: 2380}]}
+    metadata: {name: etcd}
+    spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: etcd}, ports: [{port: 2380}]}
     ---
     apiVersion: v1
     kind: Pod
-    metadata: {name: store, labels: {app: store}}
+    metadata: {name: etcd, labels: {app: etcd}}
     spec:
       runtimeClassName: process
       containers:
       - name: etcd
-        image: lab/store:v1
+        image: lab/etcd:v1
         command: [etcd]
         args:
-        - --name=store
+        - --name=etcd
         - --data-dir=/data/etcd
         - --listen-client-urls=http://0.0.0.0:2379
-        - --advertise-client-urls=http://store:2379
+        - --advertise-client-urls=http://etcd:2379
         - --listen-peer-urls=http://0.0.0.0:2380
-        - --initial-advertise-peer-urls=http://store:2380
-        - --initial-cluster=store=http://store:2380
+        - --initial-advertise-peer-urls=http://etcd:2380
+        - --initial-cluster=etcd=http://etcd:2380
         readinessProbe: {httpGet: {port: 2379, path: /health}, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 2}
         volumeMounts: [{name: data, mountPath: /data}]
       volumes: [{name: data, emptyDir: {}}]
@@ -61,7 +61,7 @@ spec:
           runtimeClassName: process
           containers:
           - name: etcd
-            image: lab/store:v1
+            image: lab/etcd:v1
             command: [etcd]
             env: [{name: PORT, value: "2380"}]
             args:
@@ -71,28 +71,28 @@ spec:
             - --advertise-client-urls=http://$member:2379
             - --listen-peer-urls=http://0.0.0.0:\$(PORT)
             - --initial-advertise-peer-urls=http://$member:\$(PORT)
-            - --initial-cluster=store=http://store:2380,$member=http://$member:\$(PORT)
+            - --initial-cluster=etcd=http://etcd:2380,$member=http://$member:\$(PORT)
             - --initial-cluster-state=existing
             volumeMounts: [{name: data, mountPath: /data}]
           volumes: [{name: data, persistentVolumeClaim: {claimName: $member}}]
     EOF
-    kubectl wait pod/store --for=condition=Ready --timeout=120s
-    kubectl exec store -- etcdctl put stock $stock
+    kubectl wait pod/etcd --for=condition=Ready --timeout=120s
+    kubectl exec etcd -- etcdctl put stock $stock
   steps:
     - name: predict
       predict:
-        - {name: works, is: seen.worked}
+        - {name: works, is: recorded.worked}
       solution: answer works=yes
 
     - name: typo
       # The port of the member that has never run.
       command: &port |
-        kubectl exec store -- wget -qO- --post-data='{}' http://127.0.0.1:2379/v3/cluster/member/list |
+        kubectl exec etcd -- wget -qO- --post-data='{}' http://127.0.0.1:2379/v3/cluster/member/list |
           tr '{' '\n' | grep -v '"name"' | sed -n 's/.*"peerURLs":\["http:[^:]*:\([0-9]*\)".*/\1/p'
       record:
         - {name: port, value: output, when: output != ''}
-        - {name: worked, value: "pods.named('store').is('Ready')", when: now > at.port + 8.0}
-      solution: kubectl exec store -- etcdctl member add $member --peer-urls=http://$member:2830
+        - {name: worked, value: "pods.named('etcd').is('Ready')", when: now > at.port + 8.0}
+      solution: kubectl exec etcd -- etcdctl member add $member --peer-urls=http://$member:2830
 
     - name: undo
       ask:
@@ -101,31 +101,31 @@ spec:
 
     - name: join
       record:
-        - {name: joined, value: "true", when: "pods.named('store').is('Ready') && pods.filter(p, p.metadata.name != 'store').ready() == 1"}
+        - {name: joined, value: "true", when: "pods.named('etcd').is('Ready') && pods.filter(p, p.metadata.name != 'etcd').ready() == 1"}
         - {name: outage, value: at.joined - at.port}
       solution: |
         kubectl set env deployment/$member PORT=2830
         kubectl scale deployment/$member --replicas=1
 
     - name: remove
-      command: kubectl exec store -- etcdctl member list
-      done: "!output.contains(my.member) && output.contains('store') && pods.named('store').is('Ready') && pods.alive().size() == 1"
+      command: kubectl exec etcd -- etcdctl member list
+      done: "!output.contains(my.member) && output.contains('etcd') && pods.named('etcd').is('Ready') && pods.alive().size() == 1"
       solution: |
-        kubectl exec store -- etcdctl member remove "$(kubectl exec store -- etcdctl member list | sed -n "s/, started, $member.*//p")"
+        kubectl exec etcd -- etcdctl member remove "$(kubectl exec etcd -- etcdctl member list | sed -n "s/, started, $member.*//p")"
         kubectl scale deployment/$member --replicas=0
 
     - name: learner
       predict:
-        - {name: again, is: seen.workedAgain}
+        - {name: again, is: recorded.workedAgain}
       command: *port
       record:
         - {name: learnerPort, value: output, when: output != ''}
-        - {name: workedAgain, value: "pods.named('store').is('Ready')", when: now > at.learnerPort + 8.0}
+        - {name: workedAgain, value: "pods.named('etcd').is('Ready')", when: now > at.learnerPort + 8.0}
       solution: |
         answer again=yes
-        kubectl exec store -- etcdctl member add $member --learner --peer-urls=http://$member:2830
+        kubectl exec etcd -- etcdctl member add $member --learner --peer-urls=http://$member:2830
 
     - name: data
       ask:
         - {name: stock, is: my.stock}
-      solution: answer stock="$(kubectl exec store -- etcdctl get stock --print-value-only)"
+      solution: answer stock="$(kubectl exec etcd -- etcdctl get stock --print-value-only)"

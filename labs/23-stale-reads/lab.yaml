@@ -3,8 +3,8 @@ kind: Lab
 metadata: {name: stale-reads}
 spec:
   minutes: 20
-  needs: {controlPlanes: 3, workers: 2, realMachines: true}
-  images: [store]
+  needs: {controlPlanes: 3, workers: 2, realNodes: true}
+  images: [etcd]
   values:
     shop: [bakery, florist, bookshop, pharmacy, butcher]
   observe: [pods]
@@ -17,23 +17,23 @@ spec:
     kubectl apply -f - <<EOF
     apiVersion: v1
     kind: Pod
-    metadata: {name: store}
+    metadata: {name: etcd}
     spec:
       runtimeClassName: process
       nodeName: $plane
       containers:
       - name: etcd
-        image: lab/store:v1
+        image: lab/etcd:v1
         command: [etcd]
         args: [--data-dir=/data/etcd, --listen-client-urls=http://0.0.0.0:2379, --advertise-client-urls=http://localhost:2379]
         readinessProbe: {httpGet: {port: 2379, path: /health}, periodSeconds: 1, timeoutSeconds: 5}
         volumeMounts: [{name: data, mountPath: /data}]
       volumes: [{name: data, emptyDir: {}}]
     EOF
-    kubectl wait pod/store --for=condition=Ready --timeout=120s
-    kubectl exec store -- etcdctl put shop/fence no
-    kubectl exec store -- etcdctl put shop/last 0
-    store="$(kubectl get pod store -o jsonpath='{.status.podIP}')"
+    kubectl wait pod/etcd --for=condition=Ready --timeout=120s
+    kubectl exec etcd -- etcdctl put shop/fence no
+    kubectl exec etcd -- etcdctl put shop/last 0
+    etcd="$(kubectl get pod etcd -o jsonpath='{.status.podIP}')"
     kubectl apply -f - <<EOF
     apiVersion: apps/v1
     kind: StatefulSet
@@ -49,10 +49,10 @@ spec:
           automountServiceAccountToken: false
           containers:
           - name: shop
-            image: lab/store:v1
+            image: lab/etcd:v1
             env:
-            - {name: ETCDCTL_ENDPOINTS, value: "http://$store:2379"}
-            - {name: MACHINE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: ETCDCTL_ENDPOINTS, value: "http://$etcd:2379"}
+            - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
             command: [sh, -c]
             # A pod becomes the owner when it starts for the first time, and never again.
@@ -67,14 +67,14 @@ spec:
                 {
                   test \$1 = no || echo "value(\"owner\") = \"\$POD\""
                   printf '\nput shop/last %s\nput invoice/%s/%s written\n\nput invoice/%s/%s refused\n\n' \
-                    \$next \$next \$MACHINE \$next \$MACHINE
+                    \$next \$next \$NODE_NAME \$next \$NODE_NAME
                 } | etcdctl txn
               done
     EOF
     kubectl rollout status statefulset/$shop --timeout=120s
     worker="$(kubectl get pod $shop-0 -o jsonpath='{.spec.nodeName}')"
     echo "$worker" >worker
-    first="$(sed -n 's/.*- \(.*\):6444$/\1/p' "../machines/$worker/etc/kubernetes/kubelet.conf" | head -n 1)"
+    first="$(sed -n 's/.*- \(.*\):6444$/\1/p' "../nodes/$worker/etc/kubernetes/kubelet.conf" | head -n 1)"
     behind="$(kubectl get nodes -o wide | awk -v address="$first" '$6 == address { print $1 }')"
     flotilla chaos inject stale-reads "$behind" --for 3h
     flotilla chaos inject pause "kube-apiserver@$behind" --for 20s
@@ -85,35 +85,35 @@ spec:
   steps:
     - name: look
       record:
-        - {name: machine, value: pods.named(my.shop + '-0').spec.nodeName}
+        - {name: node, value: pods.named(my.shop + '-0').spec.nodeName}
         - {name: uid, value: pods.named(my.shop + '-0').metadata.uid}
-        - {name: behind, value: "components.filter(c, c.component == 'kube-apiserver' && c.state == 'not ready')[0].machine"}
+        - {name: behind, value: "components.filter(c, c.component == 'kube-apiserver' && c.state == 'not ready')[0].node"}
       ask:
-        - {name: machine, is: seen.machine}
-        - {name: behind, is: seen.behind}
+        - {name: node, is: recorded.node}
+        - {name: behind, is: recorded.behind}
       solution: |
-        answer machine="$(kubectl get pod $shop-0 -o jsonpath='{.spec.nodeName}')"
+        answer node="$(kubectl get pod $shop-0 -o jsonpath='{.spec.nodeName}')"
         answer behind="$(flotilla status | sed -n 's/^kube-apiserver@\([a-z0-9]*\) .*not ready.*/\1/p')"
 
     - name: move
       # The nodes from which a pod has tried to write invoices in the last five seconds.
       command: &writers |
-        kubectl exec store -- timeout 5 etcdctl watch invoice/ --prefix | sed -n 's/^invoice.*\///p' | sort -u | tr '\n' ' '
+        kubectl exec etcd -- timeout 5 etcdctl watch invoice/ --prefix | sed -n 's/^invoice.*\///p' | sort -u | tr '\n' ' '
       record:
-        - {name: other, value: pods.named(my.shop + '-0').spec.nodeName, when: pods.named(my.shop + '-0').metadata.uid != seen.uid}
-        - {name: moved, value: "true", when: output == seen.other && seen.other != seen.machine}
+        - {name: other, value: pods.named(my.shop + '-0').spec.nodeName, when: pods.named(my.shop + '-0').metadata.uid != recorded.uid}
+        - {name: moved, value: "true", when: output == recorded.other && recorded.other != recorded.node}
       solution: |
         kubectl cordon "$(kubectl get pod $shop-0 -o jsonpath='{.spec.nodeName}')"
         kubectl delete pod $shop-0
 
     - name: restart
       predict:
-        - {name: both, is: seen.twice > 0}
+        - {name: both, is: recorded.twice > 0}
       # How many numbers were given to two invoices.
-      command: kubectl exec store -- etcdctl get invoice/ --prefix --keys-only | sed -n 's/^invoice.\([0-9]*\).*/\1/p' | sort | uniq -d | wc -l
+      command: kubectl exec etcd -- etcdctl get invoice/ --prefix --keys-only | sed -n 's/^invoice.\([0-9]*\).*/\1/p' | sort | uniq -d | wc -l
       record:
-        - {name: restarts, value: "components.filter(c, c.name == 'kubelet-' + seen.machine)[0].restarts"}
-        - {name: restarted, value: "true", when: "components.filter(c, c.name == 'kubelet-' + seen.machine)[0].restarts > seen.restarts"}
+        - {name: restarts, value: "components.filter(c, c.name == 'kubelet-' + recorded.node)[0].restarts"}
+        - {name: restarted, value: "true", when: "components.filter(c, c.name == 'kubelet-' + recorded.node)[0].restarts > recorded.restarts"}
         - {name: again, value: "true", when: int(output) > 0}
         - {name: after, value: at.again - at.restarted}
         - {name: twice, value: int(output), when: now > at.again + 10.0}
@@ -123,18 +123,18 @@ spec:
 
     - name: fence
       command: |
-        kubectl exec store -- etcdctl get invoice/ --prefix | grep -B 1 refused | sed -n 's/^invoice.*\///p' | sort -u
+        kubectl exec etcd -- etcdctl get invoice/ --prefix | grep -B 1 refused | sed -n 's/^invoice.*\///p' | sort -u
       record:
         - {name: refused, value: output, when: output != ''}
       ask:
-        - {name: refused, is: seen.refused}
+        - {name: refused, is: recorded.refused}
       solution: |
-        kubectl exec store -- etcdctl put shop/fence yes
-        until kubectl exec store -- etcdctl get invoice/ --prefix | grep -q refused; do sleep 1; done
+        kubectl exec etcd -- etcdctl put shop/fence yes
+        until kubectl exec etcd -- etcdctl get invoice/ --prefix | grep -q refused; do sleep 1; done
         answer refused="$(cat worker)"
 
     - name: newest
       command: *writers
       record:
-        - {name: alone, value: "true", when: output == seen.other}
+        - {name: alone, value: "true", when: output == recorded.other}
       solution: flotilla up --kubelet-flag feature-gates=WatchListClient=true

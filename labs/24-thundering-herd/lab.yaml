@@ -3,7 +3,7 @@ kind: Lab
 metadata: {name: thundering-herd}
 spec:
   minutes: 20
-  needs: {realMachines: true}
+  needs: {realNodes: true}
   images: [web]
   values:
     shepherds: [8, 9, 10, 11, 12]
@@ -91,12 +91,12 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: lists, is: seen.lists}
-        - {name: store, is: seen.storeLists}
+        - {name: lists, is: recorded.lists}
+        - {name: reads, is: recorded.etcdLists}
       record:
-        - {name: machine, value: "components.filter(c, c.component == 'kube-apiserver')[0].machine"}
+        - {name: node, value: "components.filter(c, c.component == 'kube-apiserver')[0].node"}
         - {name: restarts, value: "components.filter(c, c.component == 'kube-apiserver')[0].restarts"}
-      solution: answer lists=0 store=5
+      solution: answer lists=0 reads=5
 
     - name: restart
       # How often the shepherds have listed the flock since the server's start, how often it was read from etcd, and how many
@@ -104,15 +104,15 @@ spec:
       command: &count |
         kubectl exec deployment/shepherd -- kubectl get --raw /metrics | awk '
           /^apiserver_request_total.*verb="LIST".*resource="sheep".*scope="namespace"/ { lists += $2 }
-          /^apiserver_storage_list_total.*sheep/ { store += $2 }
+          /^apiserver_storage_list_total.*sheep/ { reads += $2 }
           /^apiserver_longrunning_requests.*resource="sheep".*scope="namespace"/ { watches += $2 }
-          END { print lists + 0, store + 0, watches + 0 }'
+          END { print lists + 0, reads + 0, watches + 0 }'
       record:
-        - {name: killed, value: "true", when: "components.exists(c, c.component == 'kube-apiserver' && c.machine == seen.machine && c.restarts > seen.restarts)"}
+        - {name: killed, value: "true", when: "components.exists(c, c.component == 'kube-apiserver' && c.node == recorded.node && c.restarts > recorded.restarts)"}
         - {name: back, value: "true", when: "now > at.killed + 5.0 && output.endsWith(' ' + string(my.shepherds))"}
         - {name: lists, value: "int(output.split(' ')[0])"}
-        - {name: storeLists, value: "int(output.split(' ')[1])"}
-        - {name: megabytes, value: seen.lists * 3}
+        - {name: etcdLists, value: "int(output.split(' ')[1])"}
+        - {name: megabytes, value: recorded.lists * 3}
       solution: flotilla kill "$(flotilla status | sed -n 's/^\(kube-apiserver@[a-z0-9]*\) .*/\1/p' | head -1)"
 
     - name: careful
@@ -123,15 +123,15 @@ spec:
           when: >-
             deployments.named('shepherd').spec.template.spec.containers[0].env.exists(e, e.name == 'KIND' && e.value == 'careful') &&
             pods.size() == my.shepherds && pods.ready() == my.shepherds && output.endsWith(' ' + string(my.shepherds))
-        - {name: restartsNow, value: "components.filter(c, c.component == 'kube-apiserver' && c.machine == seen.machine)[0].restarts"}
+        - {name: restartsNow, value: "components.filter(c, c.component == 'kube-apiserver' && c.node == recorded.node)[0].restarts"}
       solution: kubectl set env deployment/shepherd KIND=careful
 
     - name: again
       predict:
-        - {name: again, is: seen.listsAgain}
+        - {name: again, is: recorded.listsAgain}
       command: *count
       record:
-        - {name: killedAgain, value: "true", when: "components.exists(c, c.component == 'kube-apiserver' && c.machine == seen.machine && c.restarts > seen.restartsNow)"}
+        - {name: killedAgain, value: "true", when: "components.exists(c, c.component == 'kube-apiserver' && c.node == recorded.node && c.restarts > recorded.restartsNow)"}
         - {name: backAgain, value: "true", when: "now > at.killedAgain + 5.0 && output.endsWith(' ' + string(my.shepherds))"}
         - {name: listsAgain, value: "int(output.split(' ')[0])"}
       solution: |

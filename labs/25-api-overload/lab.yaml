@@ -3,7 +3,7 @@ kind: Lab
 metadata: {name: api-overload}
 spec:
   minutes: 20
-  needs: {realMachines: true}
+  needs: {realNodes: true}
   images: [web]
   values:
     shop: [books, flowers, bikes, shoes, toys]
@@ -118,8 +118,8 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: team, is: seen.lockedAfter, within: 10}
-        - {name: site, is: seen.darkAfter, within: 15}
+        - {name: team, is: recorded.lockedAfter, within: 10}
+        - {name: site, is: recorded.darkAfter, within: 15}
       solution: answer team=5 site=5
 
     - name: rollout
@@ -133,7 +133,7 @@ spec:
         - {name: locked, value: output, when: output == 'no'}
         - {name: lockedAfter, value: at.locked - at.agents}
         - {name: silence, value: probe.site.silence, when: probe.site.silence > 2.0}
-        - {name: darkAfter, value: at.silence - seen.silence - at.agents}
+        - {name: darkAfter, value: at.silence - recorded.silence - at.agents}
       solution: kubectl --as=ops scale deployment/telemetry --replicas=$agents
 
     - name: queue
@@ -156,5 +156,5 @@ spec:
       probes: [{name: site, every_ms: 200, http: {service: $shop}}]
       record:
         - {name: again, value: "true", when: "deployments.named('telemetry').spec.replicas == 0 && probe.site.ok > 0"}
-        - {name: outage, value: at.again - at.silence + seen.silence}
+        - {name: outage, value: at.again - at.silence + recorded.silence}
       solution: kubectl --as=ops scale deployment/telemetry --replicas=0

@@ -9,29 +9,29 @@ spec:
       record:
         - {name: boss, value: controllerManagerLeader, when: controllerManagerLeader != ''}
       ask:
-        - {name: boss, is: seen.boss}
+        - {name: boss, is: recorded.boss}
       solution: |
         answer boss="$(flotilla status | sed -n 's/^kube-controller-manager@\([a-z0-9]*\) .*leader$/\1/p')"
 
     - name: predict
       predict:
-        - {name: seconds, is: seen.takeover, within: 5}
-        - {name: goesOn, is: seen.goesOn}
+        - {name: seconds, is: recorded.takeover, within: 5}
+        - {name: goesOn, is: recorded.goesOn}
       solution: answer seconds=10 goesOn=no
 
     - name: pause
       record:
-        - {name: asleep, value: "components.filter(c, c.component == 'kube-controller-manager' && c.state == 'paused')[0].machine"}
-        - {name: second, value: controllerManagerLeader, when: "controllerManagerLeader != '' && controllerManagerLeader != seen.asleep"}
+        - {name: asleep, value: "components.filter(c, c.component == 'kube-controller-manager' && c.state == 'paused')[0].node"}
+        - {name: second, value: controllerManagerLeader, when: "controllerManagerLeader != '' && controllerManagerLeader != recorded.asleep"}
         - {name: takeover, value: at.second - at.asleep}
       solution: flotilla pause controller-manager-leader
 
     - name: wake
       record:
         - name: restarts
-          value: "components.filter(c, c.component == 'kube-controller-manager' && c.machine == seen.asleep)[0].restarts"
+          value: "components.filter(c, c.component == 'kube-controller-manager' && c.node == recorded.asleep)[0].restarts"
         - name: ended
-          value: "components.filter(c, c.component == 'kube-controller-manager' && c.machine == seen.asleep)[0].restarts - seen.restarts"
-          when: "components.filter(c, c.component == 'kube-controller-manager' && c.machine == seen.asleep)[0].restarts > seen.restarts"
-        - {name: goesOn, value: controllerManagerLeader == seen.asleep, when: controllerManagerLeader != ''}
+          value: "components.filter(c, c.component == 'kube-controller-manager' && c.node == recorded.asleep)[0].restarts - recorded.restarts"
+          when: "components.filter(c, c.component == 'kube-controller-manager' && c.node == recorded.asleep)[0].restarts > recorded.restarts"
+        - {name: goesOn, value: controllerManagerLeader == recorded.asleep, when: controllerManagerLeader != ''}
       solution: flotilla resume "$(flotilla status | sed -n 's/^\(kube-controller-manager@[a-z0-9]*\) .* paused .*/\1/p')"

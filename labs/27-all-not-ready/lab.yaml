@@ -34,7 +34,7 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: seconds, is: seen.replacedAfter, within: 10}
+        - {name: seconds, is: recorded.replacedAfter, within: 10}
       record:
         - {name: worker, value: "pods[0].spec.nodeName"}
       solution: answer seconds=30
@@ -42,20 +42,20 @@ spec:
     - name: one
       record:
         - name: silent
-          value: "components.filter(c, c.component == 'kubelet' && c.state == 'paused')[0].machine"
-          when: "pods.exists(p, p.spec.nodeName == components.filter(c, c.component == 'kubelet' && c.state == 'paused')[0].machine)"
-        - {name: before, value: "pods.filter(p, p.spec.nodeName == seen.silent).size()"}
+          value: "components.filter(c, c.component == 'kubelet' && c.state == 'paused')[0].node"
+          when: "pods.exists(p, p.spec.nodeName == components.filter(c, c.component == 'kubelet' && c.state == 'paused')[0].node)"
+        - {name: before, value: "pods.filter(p, p.spec.nodeName == recorded.silent).size()"}
         - name: removed
-          value: "pods.filter(p, p.spec.nodeName == seen.silent && has(p.metadata.deletionTimestamp)).size()"
-          when: "pods.filter(p, p.spec.nodeName == seen.silent && has(p.metadata.deletionTimestamp)).size() == seen.before"
+          value: "pods.filter(p, p.spec.nodeName == recorded.silent && has(p.metadata.deletionTimestamp)).size()"
+          when: "pods.filter(p, p.spec.nodeName == recorded.silent && has(p.metadata.deletionTimestamp)).size() == recorded.before"
         - {name: replacedAfter, value: at.removed - at.silent, when: pods.ready() == my.replicas}
       solution: |
         flotilla pause kubelet@"$(kubectl get pods -o jsonpath='{.items[0].spec.nodeName}')"
 
     - name: wake
       record:
-        - name: machines
-          value: "components.filter(c, c.component == 'kubelet').map(c, c.machine).join(' ')"
+        - name: nodes
+          value: "components.filter(c, c.component == 'kubelet').map(c, c.node).join(' ')"
           when: "components.all(c, c.component != 'kubelet' || c.state == 'running')"
       done: "pods.size() == my.replicas && pods.ready() == my.replicas && nodes.all(n, n.is('Ready'))"
       solution: flotilla resume "$(flotilla status | sed -n 's/^\(kubelet@[a-z0-9]*\) .* paused .*/\1/p')"
@@ -63,8 +63,8 @@ spec:
     - name: all
       probes: [{name: site, every_ms: 100, http: {service: $app}}]
       predict:
-        - {name: evicted, is: seen.evicted}
-        - {name: site, is: seen.siteAnswers}
+        - {name: evicted, is: recorded.evicted}
+        - {name: site, is: recorded.siteAnswers}
       record:
         - {name: answered, value: probe.site.ok, when: probe.site.ok > 0}
         - {name: allSilent, value: "true", when: "components.all(c, c.component != 'kubelet' || c.state == 'paused')"}
@@ -79,11 +79,11 @@ spec:
         - {name: address, value: "pods.filter(p, has(p.status.podIP))[0].status.podIP"}
       solution: |
         answer evicted=$replicas site=yes
-        for machine in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla pause kubelet@$machine; done
+        for node in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla pause kubelet@$node; done
 
     - name: ask
       ask:
-        - {name: pod, is: seen.pods}
+        - {name: pod, is: recorded.pods}
       solution: |
         address=$(kubectl get pods -o jsonpath='{.items[0].status.podIP}')
         answer pod="$(flotilla ssh cp1 curl -s $address | cut -d ' ' -f 2)"
@@ -92,7 +92,7 @@ spec:
       probes: [{name: site, every_ms: 100, http: {service: $app}}]
       record:
         - {name: again, value: "true", when: "probe.site.ok > 0 && nodes.all(n, n.is('Ready'))"}
-        - {name: outage, value: at.again - at.dark + seen.dark}
+        - {name: outage, value: at.again - at.dark + recorded.dark}
         - {name: survived, value: "pods.filter(p, p.is('Ready') && p.status.containerStatuses[0].restartCount == 0).size()", when: pods.ready() == my.replicas}
       solution: |
-        for machine in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla resume kubelet@$machine; done
+        for node in $(flotilla status | sed -n 's/^kubelet@\([a-z0-9]*\) .*/\1/p'); do flotilla resume kubelet@$node; done

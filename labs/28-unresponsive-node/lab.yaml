@@ -28,8 +28,8 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: killed, is: seen.killedAfter, within: 3}
-        - {name: frozen, is: seen.frozenAfter, within: 5}
+        - {name: killed, is: recorded.killedAfter, within: 3}
+        - {name: frozen, is: recorded.frozenAfter, within: 5}
       solution: answer killed=1 frozen=10
 
     - name: container
@@ -37,27 +37,27 @@ spec:
         - {name: restarted, value: "pods.filter(p, p.status.containerStatuses[0].restartCount > 0)[0].metadata.name"}
         - name: killedAfter
           value: >-
-            pods.named(seen.restarted).status.containerStatuses.map(c,
+            pods.named(recorded.restarted).status.containerStatuses.map(c,
             (timestamp(c.state.running.startedAt) - timestamp(c.lastState.terminated.finishedAt)).getSeconds())[0]
       solution: kubectl exec deployment/$app -- kill 1
 
-    - name: machine
+    - name: node
       record:
-        - {name: silent, value: "machines.filter(m, m.role == 'worker' && m.state == 'paused')[0].name"}
+        - {name: silent, value: "nodeStatuses.filter(n, n.role == 'worker' && n.state == 'paused')[0].name"}
         - {name: endpoints, value: "endpointslices[0].endpoints.filter(e, e.conditions.ready).size()"}
-        - {name: noticed, value: "true", when: "!nodes.named(seen.silent).is('Ready')"}
+        - {name: noticed, value: "true", when: "!nodes.named(recorded.silent).is('Ready')"}
         - {name: frozenAfter, value: at.noticed - at.silent}
-        - {name: left, value: "endpointslices[0].endpoints.filter(e, e.conditions.ready).size()", when: "endpointslices[0].endpoints.filter(e, e.conditions.ready).all(e, e.nodeName != seen.silent)"}
+        - {name: left, value: "endpointslices[0].endpoints.filter(e, e.conditions.ready).size()", when: "endpointslices[0].endpoints.filter(e, e.conditions.ready).all(e, e.nodeName != recorded.silent)"}
       solution: flotilla pause worker1
 
     - name: back
       predict:
-        - {name: restarts, is: seen.anyRestart}
+        - {name: restarts, is: recorded.anyRestart}
       record:
-        - {name: uptime, value: "pods.filter(p, p.spec.nodeName == seen.silent).map(p, p.status.containerStatuses[0].restartCount)"}
+        - {name: uptime, value: "pods.filter(p, p.spec.nodeName == recorded.silent).map(p, p.status.containerStatuses[0].restartCount)"}
         - name: anyRestart
-          value: "pods.filter(p, p.spec.nodeName == seen.silent).map(p, p.status.containerStatuses[0].restartCount) != seen.uptime"
-          when: "nodes.named(seen.silent).is('Ready') && pods.filter(p, p.spec.nodeName == seen.silent).ready() > 0"
+          value: "pods.filter(p, p.spec.nodeName == recorded.silent).map(p, p.status.containerStatuses[0].restartCount) != recorded.uptime"
+          when: "nodes.named(recorded.silent).is('Ready') && pods.filter(p, p.spec.nodeName == recorded.silent).ready() > 0"
       solution: |
         answer restarts=no
         flotilla resume worker1

@@ -28,16 +28,16 @@ spec:
   steps:
     - name: predict
       predict:
-        - {name: replaced, is: seen.replaced}
+        - {name: replaced, is: recorded.replaced}
       solution: answer replaced=no
 
     - name: lose
       record:
         - {name: uid, value: pods.named('db-0').metadata.uid}
-        - {name: lost, value: "machines.filter(m, m.state != 'running' && m.name == pods.named('db-0').spec.nodeName)[0].name"}
+        - {name: lost, value: "nodeStatuses.filter(n, n.state != 'running' && n.name == pods.named('db-0').spec.nodeName)[0].name"}
         - {name: stuck, value: "true", when: has(pods.named('db-0').metadata.deletionTimestamp)}
         - {name: stuckAfter, value: at.stuck - at.lost}
-        - {name: replaced, value: "pods.exists(p, p.metadata.uid != seen.uid)", when: now > at.stuck + 2.0}
+        - {name: replaced, value: "pods.exists(p, p.metadata.uid != recorded.uid)", when: now > at.stuck + 2.0}
       solution: flotilla kill "$(kubectl get pod db-0 -o jsonpath='{.spec.nodeName}')"
 
     - name: why
@@ -47,6 +47,6 @@ spec:
 
     - name: decide
       record:
-        - {name: place, value: pods.named('db-0').spec.nodeName, when: "pods.named('db-0').metadata.uid != seen.uid && pods.named('db-0').is('Ready')"}
+        - {name: place, value: pods.named('db-0').spec.nodeName, when: "pods.named('db-0').metadata.uid != recorded.uid && pods.named('db-0').is('Ready')"}
       solution: |
         kubectl taint node "$(kubectl get pod db-0 -o jsonpath='{.spec.nodeName}')" node.kubernetes.io/out-of-service=lost:NoExecute

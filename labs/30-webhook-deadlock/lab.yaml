@@ -38,7 +38,7 @@ spec:
 
     - name: restart
       predict:
-        - {name: helps, is: seen.helped}
+        - {name: helps, is: recorded.helped}
       record:
         - {name: newSet, value: replicasets.size(), when: replicasets.size() > 1}
         - {name: helped, value: pods.size() > 0, when: now > at.newSet + 1.5}

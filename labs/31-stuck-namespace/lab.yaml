@@ -31,7 +31,7 @@ spec:
   steps:
     - name: delete
       predict:
-        - {name: gone, is: seen.gone}
+        - {name: gone, is: recorded.gone}
       record:
         - {name: asked, value: "true", when: has(namespaces.named('lab-old-project').metadata.deletionTimestamp)}
         - {name: gone, value: "!namespaces.exists(n, n.metadata.name == 'lab-old-project')", when: now > at.asked + 1.5}

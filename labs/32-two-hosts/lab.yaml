@@ -3,7 +3,7 @@ kind: Lab
 metadata: {name: two-hosts}
 spec:
   minutes: 20
-  needs: {realMachines: true, ownHosts: true}
+  needs: {realNodes: true, createsHosts: true}
   values:
     worker: [madrid, paris, lisbon, rome, oslo]
   setUp: flotilla hosts up berlin $worker
@@ -11,7 +11,7 @@ spec:
   steps:
     - name: init
       predict:
-        - {name: nodes, is: seen.nodes}
+        - {name: nodes, is: recorded.nodes}
       command: flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf get nodes --no-headers 2>/dev/null | grep -c ' Ready ' || true
       record:
         - {name: nodes, value: int(output), when: "output != '' && output != '0'"}
@@ -21,7 +21,7 @@ spec:
 
     - name: join
       predict:
-        - {name: pods, is: seen.pods}
+        - {name: pods, is: recorded.pods}
       # The node's state, and the number of its running pods.
       command: |
         ask() { flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf get "$@" --no-headers 2>/dev/null || true; }
@@ -35,7 +35,7 @@ spec:
 
     - name: cut
       predict:
-        - {name: seconds, is: seen.seconds, within: 10}
+        - {name: seconds, is: recorded.seconds, within: 10}
       command: |
         flotilla hosts enter berlin flotilla chaos ls
         flotilla hosts enter berlin kubectl --kubeconfig=/etc/kubernetes/admin.conf get nodes

@@ -9,7 +9,7 @@ import { imports, type Source, sources, WORKSPACES } from "./sources.ts";
  */
 const API_SERVER: readonly string[][] = [
   ["main.ts", "index.ts", "embedded.ts"],
-  ["assemble.ts"],
+  ["app.ts"],
   ["core.ts"],
   ["controllers.ts", "definitions.ts"],
   ["config.ts"],
@@ -30,7 +30,7 @@ const API_SERVER: readonly string[][] = [
 /** The layers of flotillad. Each directory's index documents its purpose and defines its public API. */
 const FLOTILLAD: readonly string[][] = [
   ["main.ts", "index.ts", "relay", "watchdog"],
-  ["assemble.ts"],
+  ["app.ts"],
   ["switches"],
   ["control"],
   ["dashboard"],
@@ -62,9 +62,9 @@ interface Edge {
 function edgesOf({ path, workspace, text }: Source): Edge[] {
   const name = WORKSPACES.find(({ directory }) => directory === workspace)?.manifest.name;
   return imports(text).flatMap((specifier) => {
-    const own = specifier.startsWith(`${name}/`);
-    if (!own && !specifier.startsWith(".")) return [];
-    const target = own ? join(workspace, "src", specifier.slice(`${name}/`.length)) : join(dirname(path), specifier);
+    const isInternal = specifier.startsWith(`${name}/`);
+    if (!isInternal && !specifier.startsWith(".")) return [];
+    const target = isInternal ? join(workspace, "src", specifier.slice(`${name}/`.length)) : join(dirname(path), specifier);
     const a = path.split("/");
     const b = target.split("/");
     const fork = a.findIndex((part, at) => part !== b[at]);

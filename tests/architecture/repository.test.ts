@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { ROOT } from "./sources.ts";
 
-test("every service has a main and an assemble", () => {
+test("every service has a main.ts and an app.ts", () => {
   for (const name of readdirSync(join(ROOT, "services"))) {
-    for (const file of ["main.ts", "assemble.ts"]) {
+    for (const file of ["main.ts", "app.ts"]) {
       assert.ok(existsSync(join(ROOT, "services", name, "src", file)), `services/${name}/src/${file} is missing`);
     }
   }

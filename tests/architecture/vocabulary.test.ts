@@ -14,6 +14,9 @@ const QUOTED = [
   /"time-out"/, // a rejection reason of API Priority and Fairness
   /Gateway Time-out/, // nginx
   /kubectl apply will no longer prune/, // kubectl
+  /already present on machine|installed on the machine/, // the kubelet, cAdvisor
+  /E_MACHINE/, // ELF
+  /"machines"[,\]]/, // a directory that earlier versions created
 ];
 
 test("retired words are found in prose, identifiers and paths", () => {

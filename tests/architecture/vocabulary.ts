@@ -12,6 +12,11 @@ const retired = (words: string, use: string): RetiredWord => ({ pattern: new Reg
 const RETIRED: readonly RetiredWord[] = [
   retired("store leader|store's leader|store members?|(?:members?|leader) of the store", "etcd"),
   retired("live pages?", "dashboard"),
+  retired(
+    // The exceptions are general terms, Chaos Mesh's PhysicalMachineChaos, and the names of cAdvisor and the kubelet.
+    "(?<!state |virtual |physical )machines?(?! (?:readable|parseable|code|id|info|size|capacity|families|cpu|memory)\\b)",
+    "node, or host for the user's computer",
+  ),
   retired("pretended", "simulated, fake"),
   retired("network cards?", "network interface"),
   retired("cables?", "veth pair, link"),

@@ -10,13 +10,13 @@ import {
   Supervisor,
   scheduler,
 } from "@flotilla/playground/simulation";
-import type { PlantedBug } from "./plants.ts";
+import type { InjectedBug } from "./injected-bugs.ts";
 
 export interface ClusterOptions {
   readonly observer: ContainerObserver;
   /** Called when a component has done something that no fault explains. */
   readonly onWrong: (what: string) => void;
-  readonly bug: PlantedBug | undefined;
+  readonly bug: InjectedBug | undefined;
 }
 
 /** Upstream etcd takes a snapshot every 10000 writes. These limits are lower, so that runs include snapshots. */
@@ -27,7 +27,7 @@ export class Cluster {
   readonly network: SimNetwork;
   readonly members: readonly SimMember[];
   readonly apiServers: readonly Supervisor[];
-  readonly machines: readonly Supervisor[];
+  readonly supervisors: readonly Supervisor[];
   readonly runtimes = new Map<string, SimulatedRuntime>();
 
   constructor(simulator: Simulator, { observer, onWrong, bug }: ClusterOptions) {
@@ -42,7 +42,7 @@ export class Cluster {
           initialCluster,
           state: "new",
           rules: {},
-          plant() {},
+          injectBug() {},
           onViolation: onWrong,
           limits: LIMITS,
         }),
@@ -63,12 +63,12 @@ export class Cluster {
       const program = kubelet({ node: bug?.nodeName ?? node, address: `10.0.1.${at + 1}`, servers: rotated(servers, at), runtime });
       return new Supervisor(simulator, network, node, program);
     });
-    this.machines = [...this.apiServers, ...twice("cm", controllerManager), ...twice("sch", scheduler), ...workers];
+    this.supervisors = [...this.apiServers, ...twice("cm", controllerManager), ...twice("sch", scheduler), ...workers];
   }
 
   start(): void {
     for (const member of this.members) member.start();
-    for (const machine of this.machines) machine.start();
+    for (const supervisor of this.supervisors) supervisor.start();
   }
 }
 

@@ -7,7 +7,7 @@ export interface Targets {
   readonly network: SimNetwork;
   readonly members: readonly SimMember[];
   /** API servers, schedulers, controller managers and kubelets. */
-  readonly machines: readonly Supervisor[];
+  readonly supervisors: readonly Supervisor[];
   readonly runtimes: ReadonlyMap<string, SimulatedRuntime>;
 }
 
@@ -27,13 +27,13 @@ const FAULTS: readonly Fault[] = [
   {
     name: "a component is killed",
     perMinute: 4,
-    strike: ({ simulator, machines }) => simulator.pick(machines).running?.kill("killed"),
+    strike: ({ simulator, supervisors }) => simulator.pick(supervisors).running?.kill("killed"),
   },
   {
     name: "a component is paused",
     perMinute: 3,
-    strike({ simulator, machines }) {
-      const { name, running } = simulator.pick(machines);
+    strike({ simulator, supervisors }) {
+      const { name, running } = simulator.pick(supervisors);
       if (running?.kind !== "running") return;
       const pause_ms = simulator.between(...PAUSE_MS);
       simulator.note(name, `is paused for ${Math.round(pause_ms)} ms`);
@@ -44,17 +44,17 @@ const FAULTS: readonly Fault[] = [
   {
     name: "a node loses power",
     perMinute: 1,
-    strike({ simulator, machines, runtimes }) {
+    strike({ simulator, supervisors, runtimes }) {
       const [name, runtime] = simulator.pick([...runtimes]);
-      machines.find((machine) => machine.name === name)!.running?.kill("power failure", true);
+      supervisors.find((supervisor) => supervisor.name === name)!.running?.kill("power failure", true);
       runtime.powerOff();
     },
   },
   {
     name: "a clock is wrong",
     perMinute: 1,
-    strike({ simulator, machines }) {
-      const { name, running } = simulator.pick(machines);
+    strike({ simulator, supervisors }) {
+      const { name, running } = simulator.pick(supervisors);
       if (!running) return;
       const fault = { rate: simulator.between(0.95, 1.05), offset_ms: Math.round(simulator.between(-20_000, 20_000)) };
       simulator.note(name, `has a clock that is ${fault.offset_ms} ms off`);
@@ -82,17 +82,17 @@ const FAULTS: readonly Fault[] = [
     },
   },
   {
-    name: "a machine is cut off",
+    name: "a node is cut off",
     perMinute: 3,
-    strike({ simulator, network, members, machines }) {
-      const all = [...members, ...machines];
+    strike({ simulator, network, members, supervisors }) {
+      const all = [...members, ...supervisors];
       const one = simulator.pick(all);
-      const way = simulator.pick(["both ways", "to it", "from it"] as const);
+      const direction = simulator.pick(["both ways", "to it", "from it"] as const);
       const others = simulator.chance(0.5) ? all : all.filter(() => simulator.chance(0.5));
-      simulator.note(one.name, `is cut off from ${others.length === all.length ? "all" : "some"}: ${way}`);
+      simulator.note(one.name, `is cut off from ${others.length === all.length ? "all" : "some"}: ${direction}`);
       for (const { url } of others) {
-        if (way !== "from it") network.cut(url, one.url);
-        if (way !== "to it") network.cut(one.url, url);
+        if (direction !== "from it") network.cut(url, one.url);
+        if (direction !== "to it") network.cut(one.url, url);
       }
       simulator.after(simulator.between(...CUT_MS), () => network.heal());
     },
@@ -139,13 +139,13 @@ export class Nemesis {
 
   /** Stops injecting faults and repairs all present ones. */
   end(): void {
-    const { simulator, network, members, machines } = this.targets;
+    const { simulator, network, members, supervisors } = this.targets;
     this.stopped = true;
     simulator.note("-", "no faults from here on");
     network.heal();
     network.faults = QUIET;
     for (const { disk } of members) disk.slowness = 1;
-    for (const { running } of machines) {
+    for (const { running } of supervisors) {
       running?.resume();
       running?.clock.drift({ rate: 1, offset_ms: 0 });
     }

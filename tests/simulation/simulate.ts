@@ -7,15 +7,15 @@ import { checkJobs } from "./checks/jobs.ts";
 import { Running } from "./checks/running.ts";
 import { Watcher } from "./checks/watches.ts";
 import { Cluster } from "./cluster.ts";
+import { type BugName, INJECTED_BUGS } from "./injected-bugs.ts";
 import { User } from "./load/user.ts";
 import { Nemesis } from "./nemesis.ts";
-import { PLANTS, type Plant } from "./plants.ts";
 import { ObjectHistory } from "./world/object-history.ts";
 
 export interface ClusterSimOptions {
   readonly seed: number;
-  /** A bug to plant, in order to prove that the checks find it. */
-  readonly plant?: Plant;
+  /** A bug to inject, in order to prove that the checks find it. */
+  readonly bug?: BugName;
   /** Receives every line of the trace. */
   readonly print?: (line: string) => void;
 }
@@ -66,20 +66,20 @@ class ClusterSimulation {
   private readonly nemesis: Nemesis;
   private wrong: string | undefined;
 
-  constructor({ seed, plant, print }: ClusterSimOptions) {
+  constructor({ seed, bug, print }: ClusterSimOptions) {
     const simulator = new Simulator(seed, print, flushAllMicrotasks);
     this.simulator = simulator;
     this.written = new ObjectHistory(simulator);
     const onWrong = (what: string) => (this.wrong ??= what);
     this.running = new Running(onWrong);
-    this.cluster = new Cluster(simulator, { observer: this.running, onWrong, bug: plant && PLANTS[plant] });
-    const { network, members, machines, runtimes } = this.cluster;
+    this.cluster = new Cluster(simulator, { observer: this.running, onWrong, bug: bug && INJECTED_BUGS[bug] });
+    const { network, members, supervisors, runtimes } = this.cluster;
     const nodes = [...runtimes.keys()];
     this.users = Array.from({ length: USERS }, (_, at) => `u${at + 1}`).map(
       (name) => new User({ simulator, name, clients: this.clients(name), nodes }),
     );
     this.watcher = new Watcher(simulator, "w1", this.clients("w1"));
-    this.nemesis = new Nemesis({ simulator, network, members, machines, runtimes });
+    this.nemesis = new Nemesis({ simulator, network, members, supervisors, runtimes });
   }
 
   async run(): Promise<ClusterSimResult> {

@@ -55,9 +55,9 @@ export class TestCluster {
 
   /** Environment variables with which flotilla and kubectl use this cluster. */
   get environment(): Record<string, string> {
-    const own = { FLOTILLA_HOME: this.stateDir, KUBECONFIG: this.kubeconfig, HOME: this.home };
+    const clusterEnv = { FLOTILLA_HOME: this.stateDir, KUBECONFIG: this.kubeconfig, HOME: this.home };
     // Mimics `su`, which keeps root's PATH, with directories that the new user can't read.
-    return this.uid === undefined ? own : { ...own, PATH: `/root/bin:${process.env["PATH"]}` };
+    return this.uid === undefined ? clusterEnv : { ...clusterEnv, PATH: `/root/bin:${process.env["PATH"]}` };
   }
 
   /** The environment of a kubectl that a test starts. */
@@ -112,8 +112,8 @@ export class TestCluster {
    * @param field such as ".status.phase"
    */
   becomes(object: string, field: string, value?: string | number): Promise<string> {
-    const wanted = value === undefined ? "" : `=${value}`;
-    return this.quick("wait", object, `--for=jsonpath={${field}}${wanted}`, "--timeout=5m");
+    const expected = value === undefined ? "" : `=${value}`;
+    return this.quick("wait", object, `--for=jsonpath={${field}}${expected}`, "--timeout=5m");
   }
 
   async apply(manifest: string): Promise<string> {

@@ -32,7 +32,7 @@ function found(variable: string, program: string): string | undefined {
 }
 
 export interface ControllersOptions {
-  maker: Implementation;
+  implementation: Implementation;
   /** Defaults to the port of the first API server. */
   port?: number;
   managerFlags?: readonly string[];
@@ -50,12 +50,12 @@ export class Controllers {
 
   /** Starts both programs with administrator rights, since their permissions are not compared. */
   static start(server: BenchApiServer, options: ControllersOptions): Controllers {
-    const { maker, port = server.ports[0]!, nodeFlags = [] } = options;
+    const { implementation, port = server.ports[0]!, nodeFlags = [] } = options;
     const { dir, identity } = server;
     const file = (name: string) => join(dir, name);
-    const config = file(`${maker}.conf`);
+    const config = file(`${implementation}.conf`);
     const credentials = { cert: identity.cert.toString(), key: identity.key.toString() };
-    const grpcServers = maker === "ours" ? [`127.0.0.1:${server.grpcPorts[0]}`] : [];
+    const grpcServers = implementation === "ours" ? [`127.0.0.1:${server.grpcPorts[0]}`] : [];
     writeFileSync(
       config,
       kubeconfigYaml({
@@ -80,11 +80,15 @@ export class Controllers {
       ...(options.managerFlags ?? []),
     ];
     const scheduler = options.schedulerFlags ?? [];
-    const command = (component: string, theirs: string | undefined): string[] =>
-      maker === "upstream" ? [theirs!] : ownCommand(component, nodeFlags);
+    const command = (component: string, upstreamBinary: string | undefined): string[] =>
+      implementation === "upstream" ? [upstreamBinary!] : flotillaCommand(component, nodeFlags);
     return new Controllers([
-      run(file(`${maker}-controller-manager.log`), dir, [...command("kube-controller-manager", UPSTREAM.manager), ...common, ...manager]),
-      run(file(`${maker}-scheduler.log`), dir, [...command("kube-scheduler", UPSTREAM.scheduler), ...common, ...scheduler]),
+      run(file(`${implementation}-controller-manager.log`), dir, [
+        ...command("kube-controller-manager", UPSTREAM.manager),
+        ...common,
+        ...manager,
+      ]),
+      run(file(`${implementation}-scheduler.log`), dir, [...command("kube-scheduler", UPSTREAM.scheduler), ...common, ...scheduler]),
     ]);
   }
 
@@ -114,7 +118,7 @@ function run(log: string, dir: string, [program, ...args]: string[]): ChildProce
  * Returns the command for one of our components, with the same flags for Node as in a cluster. It runs the bundle if that has
  * been built, otherwise the source.
  */
-function ownCommand(component: string, more: readonly string[]): string[] {
+function flotillaCommand(component: string, more: readonly string[]): string[] {
   const [node, ...args] = nodeCommand({ node: process.execPath, dist: DIST, path: "" }, component) as [string, ...string[]];
   const bundle = args.pop()!;
   const source = join(ROOT, "services", component.replace("kube-", ""), "src/main.ts");

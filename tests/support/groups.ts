@@ -13,9 +13,9 @@ export type Suite = (cluster: TestCluster, image: string) => void;
  */
 export function inNamespace(cluster: TestCluster, namespace: string, image: string, ...suites: Suite[]): void {
   describe(namespace, { concurrency: 1 }, () => {
-    const own = cluster.within(namespace);
-    before(() => own.createNamespace());
-    after(() => own.quick("delete", "namespace", namespace, "--wait=false"));
-    for (const suite of suites) suite(own, image);
+    const scoped = cluster.within(namespace);
+    before(() => scoped.createNamespace());
+    after(() => scoped.quick("delete", "namespace", namespace, "--wait=false"));
+    for (const suite of suites) suite(scoped, image);
   });
 }

@@ -6,7 +6,7 @@ import type { Result } from "./run.ts";
 const FILE = process.env["FLOTILLA_TEST_LOGS"];
 const LINES_MAX = 5000;
 /** Prints the tail of each flotillad, node and pod log, below its path. */
-const PRINT_LOGS = `cd "$FLOTILLA_HOME" && find */logs */machines/*/var/log -type f -exec tail -v -n ${LINES_MAX} {} +`;
+const PRINT_LOGS = `cd "$FLOTILLA_HOME" && find */logs */nodes/*/var/log -type f -exec tail -v -n ${LINES_MAX} {} +`;
 
 /**
  * Appends a cluster's logs to the file. It never rejects, because the cluster must be deleted in any case.

@@ -3,7 +3,7 @@ import { kubectl } from "@flotilla/kubectl";
 import { systemClock, systemRandom } from "@flotilla/process";
 import type { Result } from "./run.ts";
 
-const LIMIT_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 
 /** The discovery cache that commands share. */
 type DiscoveryCache = Map<string, unknown>;
@@ -17,7 +17,7 @@ export async function quickKubectl(args: string[], kubeconfig: string, cache: Di
   let stdout = "";
   let stderr = "";
   const decoder = new TextDecoder();
-  const signal = AbortSignal.timeout(LIMIT_MS);
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
   const settings = { clock: systemClock, random: systemRandom, home: "/", kubeconfig, editor: "false", signal };
   const code = await kubectl(args, {
     ...nodeEnvironment(settings),

@@ -7,7 +7,7 @@ export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 export const FLOTILLA = join(ROOT, "node_modules/.bin/flotilla");
 
 /** On a busy host, a command may take many times as long as usual. */
-const LIMIT_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 
 export interface Result {
   code: number;
@@ -39,7 +39,7 @@ export function run(command: string, args: string[], options: RunOptions = {}): 
     const timer = setTimeout(() => {
       timedOut = true;
       child.kill("SIGKILL");
-    }, options.timeout_ms ?? LIMIT_MS);
+    }, options.timeout_ms ?? TIMEOUT_MS);
     child.on("error", (error) => {
       clearTimeout(timer);
       reject(error);

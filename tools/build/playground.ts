@@ -11,7 +11,7 @@ import { docsBase, docsFiles } from "./docs.ts";
 import { Bundler, formatNotices, NOTICES_FILE } from "./notices.ts";
 
 const CLUSTER = "learn/playground/src/main.ts";
-const PLAYGROUND: Page = { script: "learn/dashboard/src/site.ts", html: "learn/dashboard/src/site.html" };
+const PLAYGROUND: Page = { script: "learn/dashboard/src/playground.ts", html: "learn/dashboard/src/playground.html" };
 const SAVED: Page = { script: "learn/dashboard/src/saved.ts", html: "learn/dashboard/src/saved.html" };
 
 /** Browser implementations of what the components use from Node's built-in modules and from the library ws. */

@@ -19,7 +19,7 @@ export function installClusterTools(log: Log, extra: Commands = {}): void {
  */
 export function installCommands(log: Log, commands: Commands, install = installPackages): void {
   const entries = Object.entries(commands);
-  const isInstalled = (wanted: string) => entries.every(([command, name]) => name !== wanted || onPath(command));
+  const isInstalled = (requested: string) => entries.every(([command, name]) => name !== requested || onPath(command));
   const manualCommand = install(log, Object.fromEntries(entries.map(([, name]) => [name, () => isInstalled(name)])));
   if (!manualCommand) return;
   if (isRoot && onPath("apt-get")) throw new Error(`failed to install packages: ${manualCommand}`);

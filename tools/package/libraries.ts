@@ -48,31 +48,31 @@ const toJs = (text: string) => text.replace(/((?:from|import)\s*\(?\s*"(?:\.|@fl
 /** Links to other files of this repository would be broken, so only their text is kept. */
 export const withoutRelativeLinks = (text: string): string => text.replace(/\[([^\]]+)\]\((?![a-z]+:|#)[^)]+\)/g, "$1");
 
-function publishedManifest(own: Manifest, usesNodeTypes: boolean): object {
-  const exports = Object.entries(own.exports ?? {}).filter(([path]) => !FOR_TESTS.test(path));
+function publishedManifest(original: Manifest, usesNodeTypes: boolean): object {
+  const exports = Object.entries(original.exports ?? {}).filter(([path]) => !FOR_TESTS.test(path));
   const rangeOf = (name: string) =>
-    name.startsWith("@flotilla/") ? root.version : (root.dependencies?.[name] ?? own.dependencies?.[name]);
-  const { access, bin } = own.publishConfig ?? {};
+    name.startsWith("@flotilla/") ? root.version : (root.dependencies?.[name] ?? original.dependencies?.[name]);
+  const { access, bin } = original.publishConfig ?? {};
   const published = ([path, source]: [string, string]) => {
     const file = source.replace("./src/", "./dist/").replace(/\.ts$/, "");
     return [path.replace(/\.ts$/, ".js"), { types: `${file}.d.ts`, default: `${file}.js` }];
   };
   return {
-    name: own.name,
+    name: original.name,
     version: root.version,
-    description: own.description,
-    keywords: own.keywords,
-    license: own.license,
+    description: original.description,
+    keywords: original.keywords,
+    license: original.license,
     type: "module",
-    sideEffects: own.sideEffects,
+    sideEffects: original.sideEffects,
     engines: root.engines,
     exports: { ...Object.fromEntries(exports.map(published)), "./package.json": "./package.json" },
     ...(bin && { bin: Object.fromEntries(Object.keys(bin).map((name) => [name, `bin/${name}.js`])) }),
     dependencies: {
-      ...Object.fromEntries(Object.keys(own.dependencies ?? {}).map((name) => [name, rangeOf(name)])),
+      ...Object.fromEntries(Object.keys(original.dependencies ?? {}).map((name) => [name, rangeOf(name)])),
       ...(usesNodeTypes && { "@types/node": root.engines?.node }),
     },
-    peerDependencies: own.peerDependencies,
+    peerDependencies: original.peerDependencies,
     publishConfig: { access },
   };
 }
@@ -81,8 +81,8 @@ function publishedManifest(own: Manifest, usesNodeTypes: boolean): object {
 export function stageLibraries(staging: string): string[] {
   const libraries = workspaces().filter(({ manifest }) => manifest.publishConfig);
   compile(libraries, staging);
-  return libraries.map(({ directory, manifest: own }) => {
-    const target = join(staging, own.name);
+  return libraries.map(({ directory, manifest: original }) => {
+    const target = join(staging, original.name);
     const compiled = join(staging, "compiled", directory, "src");
     let usesNodeTypes = false;
     const write = (path: string, text: string | Buffer) => {
@@ -98,18 +98,18 @@ export function stageLibraries(staging: string): string[] {
       }
       write(`dist/${path}`, text);
     }
-    if (own.name === "@flotilla/api") {
+    if (original.name === "@flotilla/api") {
       write("dist/kubernetes.d.ts", kubernetesTypes());
       write(NOTICES_FILE, formatNotices([packageNotice(KUBERNETES_CLIENT)]));
     }
-    for (const [name, source] of Object.entries(own.publishConfig?.bin ?? {})) {
+    for (const [name, source] of Object.entries(original.publishConfig?.bin ?? {})) {
       write(`bin/${name}.js`, `#!/usr/bin/env node\nimport "${source.replace("./src/", "../dist/").replace(/\.ts$/, ".js")}";\n`);
       chmodSync(join(target, `bin/${name}.js`), 0o755);
     }
     write("README.md", withoutRelativeLinks(readText(`${directory}/README.md`)));
-    write("package.json", `${JSON.stringify(publishedManifest(own, usesNodeTypes), undefined, 2)}\n`);
+    write("package.json", `${JSON.stringify(publishedManifest(original, usesNodeTypes), undefined, 2)}\n`);
     copyFileSync(join(ROOT, "LICENSE"), join(target, "LICENSE"));
-    if (!existsSync(join(target, "dist/index.js"))) throw new Error(`${own.name} has no index.js`);
+    if (!existsSync(join(target, "dist/index.js"))) throw new Error(`${original.name} has no index.js`);
     return target;
   });
 }

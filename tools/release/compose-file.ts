@@ -7,4 +7,4 @@ const BUILD_SETTINGS = /^ +# In a clone,.*\n(?: +#.*\n)*|^ +(?:pull_policy|build
  * @param image the release's image, which Docker pulls if it is missing
  */
 export const releaseComposeFile = (text: string, image: string): string =>
-  text.replace(BUILD_SETTINGS, "").replaceAll("flotilla/machine:dev", image);
+  text.replace(BUILD_SETTINGS, "").replaceAll("flotilla/node:dev", image);

@@ -93,7 +93,7 @@ A release would
 
 function createRelease(version: string, architectures: string[]): void {
   const directory = join(ROOT, "releases", version);
-  const image = `flotilla/machine:${version}`;
+  const image = `flotilla/node:${version}`;
   setVersion(version);
   writeFileSync(join(ROOT, "CHANGELOG.md"), markReleased(readText("CHANGELOG.md"), version, new Date().toISOString().slice(0, 10)));
   // The bundles embed the commit that they were built from, so it must exist first.

@@ -20,7 +20,7 @@ const BENCHMARKS = [
   "stability",
   "workloads",
   "page",
-  "site",
+  "playground",
 ];
 
 const [name = "", ...args] = process.argv.slice(2);

@@ -8,9 +8,9 @@ const SLOW_DIRECTORY = /\/(integration|simulation|leaks)(?=\/)/;
 /** These files start browsers, many containers, many processes or many simulated clusters. */
 const SLOW_FILES = [
   "learn/playground/src/labs/labs.test.ts",
-  "learn/playground/src/site.test.ts",
+  "learn/playground/src/browser.test.ts",
   "learn/dashboard/src/page.test.ts",
-  "learn/dashboard/src/pictures.test.ts",
+  "learn/dashboard/src/screenshots.test.ts",
   "services/apiserver/src/integration/kubectl.test.ts",
   "services/apiserver/src/integration/security-hostile.test.ts",
   "services/container-runtime/src/docker/docker.test.ts",

@@ -37,7 +37,7 @@ const REQUIREMENTS: Record<string, Requirement> = {
     packages: { etcdctl: "etcd-client", etcd: "etcd-server" },
   },
   browsers: {
-    files: [CLUSTER_TESTS, /^learn\/dashboard\/src\/(page|pictures)\.test/, /^learn\/playground\/src\/site\.test/],
+    files: [CLUSTER_TESTS, /^learn\/dashboard\/src\/(page|screenshots)\.test/, /^learn\/playground\/src\/browser\.test/],
     packages: { chromium: "chromium" },
     optional: { "chromium-headless-shell": "chromium-headless-shell", "firefox-esr": "firefox-esr" },
   },

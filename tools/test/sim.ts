@@ -78,8 +78,8 @@ async function runScenario(link: string): Promise<void> {
   const { openCluster } = await import("../../learn/playground/src/dashboard/open.ts");
   const scenario = await readScenario(decodeURIComponent(link.replace(/^.*#scenario=/s, "")));
   const seed = values.seed === undefined ? (scenario.seed ?? 1) : integerFlag("seed");
-  const { simulator, states, happened } = openCluster({ scenario: { ...scenario, seed }, seed, now_ms: 0, speed: () => 1 });
-  happened.catch((error: unknown) => {
+  const { simulator, states, scenarioDone } = openCluster({ scenario: { ...scenario, seed }, seed, now_ms: 0, speed: () => 1 });
+  scenarioDone.catch((error: unknown) => {
     console.error(messageOf(error));
     process.exitCode = 1;
   });

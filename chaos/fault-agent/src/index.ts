@@ -1,1 +1,1 @@
-export { createAgent } from "./assemble.ts";
+export { createAgent } from "./app.ts";

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { runMain } from "@flotilla/process";
 import type { AgentReport, AgentTask } from "@flotilla/rpc/control/agent";
-import { createAgent } from "./assemble.ts";
+import { createAgent } from "./app.ts";
 
 await runMain(
   "flotilla-fault-agent",

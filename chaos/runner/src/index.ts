@@ -1,1 +1,1 @@
-export { type ChaosConfig, type ChaosDeps, createChaos, createChaosController } from "./assemble.ts";
+export { type ChaosConfig, type ChaosDeps, createChaos, createChaosController } from "./app.ts";

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { hasLength, rfc3339 } from "@flotilla/base";
 import { type BaseDeps, runMain } from "@flotilla/process";
-import { connectApi, createChaos, createChaosController } from "./assemble.ts";
+import { connectApi, createChaos, createChaosController } from "./app.ts";
 import { findApps } from "./create/app.ts";
 import { AnswerError, create, type FlagValues, type Prompt } from "./create/wizard.ts";
 import { compare, type Result } from "./report/compare.ts";
@@ -96,8 +96,8 @@ await runMain(
     new: { type: "bool", default: false, help: "create an experiment file instead of running one" },
     experiment: { type: "string", default: "", help: "with --list-reports and --new: the name of the experiment" },
     output: { type: "string", default: "", help: "with --new: the file to write" },
-    break: { type: "string", default: "", help: "with --new: fault target" },
-    how: { type: "string", default: "", help: "with --new: fault to inject" },
+    target: { type: "string", default: "", help: "with --new: fault target" },
+    action: { type: "string", default: "", help: "with --new: fault to inject" },
     for: { type: "string", default: "", help: "with --new: duration of the fault" },
     load: { type: "string", default: "", help: "with --new: load to generate during the experiment" },
     recovery: { type: "string", default: "", help: "with --new: maximum recovery time" },
@@ -117,8 +117,8 @@ await runMain(
     if (flags.compare.length > 0) return runAndExit(() => compareReports(flags.compare, flags["report-dir"], deps));
     if (flags["list-reports"]) return runAndExit(() => showReports(flags["report-dir"], flags.experiment, flags.open, flags.json));
     if (flags.new) {
-      const { experiment: name, break: target, how: action, for: lasting, load, recovery, namespace, app, path, gap } = flags;
-      const answers = { name, target, action, lasting, load, recovery, namespace, app, path, gap };
+      const { experiment: name, target, action, for: duration, load, recovery, namespace, app, path, gap } = flags;
+      const answers = { name, target, action, duration, load, recovery, namespace, app, path, gap };
       const provided = Object.fromEntries(Object.entries(answers).filter(([, value]) => value !== ""));
       return runAndExit(() => createExperiment(flags.output, provided, flags.kubeconfig, flags.command, deps));
     }

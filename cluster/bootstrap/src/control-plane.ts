@@ -31,15 +31,15 @@ export const specOf = (
   { podSubnet, serviceSubnet, controlPlaneEndpoint }: ClusterSettings,
 ): ClusterSpec => ({
   name: "kubernetes",
-  machines: [{ ...node, role: "control-plane" }],
+  nodes: [{ ...node, role: "control-plane" }],
   runtime: "process",
   failover: "default",
   apiPort: API_PORT,
   loadBalancer: controlPlaneEndpoint ? controlPlaneEndpoint.slice(0, controlPlaneEndpoint.lastIndexOf(":")) : node.address,
   dockerEndpoint: "",
-  network: { podSubnet, serviceSubnet, machineSubnet: "" },
+  network: { podSubnet, serviceSubnet, nodeSubnet: "" },
   flags: {},
-  onHosts: { controlPlaneEndpoint },
+  multiHost: { controlPlaneEndpoint },
 });
 
 /** Preflight checks for control plane nodes, in addition to `nodeChecks`. */
@@ -54,7 +54,7 @@ export const controlPlaneChecks = ({ host }: HostLayout): Check[] => [
  * @param certificateNames extra SANs for the API server's certificate
  */
 export function writeCredentials({ clock, random, terminal }: HostDeps, spec: ClusterSpec, certificateNames: readonly string[]): void {
-  const { name: node, address } = spec.machines[0]!;
+  const { name: node, address } = spec.nodes[0]!;
   const extra = [...new Set([apiServiceAddress(spec), spec.loadBalancer, ...certificateNames])].filter((name) => name !== address);
   const server = `https://${joinHostPort(spec.loadBalancer, API_PORT)}`;
   const env = { now_ms: clock.now(), random };
@@ -64,7 +64,7 @@ export function writeCredentials({ clock, random, terminal }: HostDeps, spec: Cl
 /** Writes the static pods of these components. */
 export function writeManifests({ terminal }: HostDeps, { host }: HostLayout, spec: ClusterSpec, components = COMPONENTS): void {
   for (const dir of [host.manifests, host.etcdData]) mkdirSync(dir, { recursive: true });
-  for (const pod of controlPlanePods(spec, spec.machines[0]!, host).filter(({ component }) => components.includes(component))) {
+  for (const pod of controlPlanePods(spec, spec.nodes[0]!, host).filter(({ component }) => components.includes(component))) {
     terminal.print(`[control-plane] Creating static Pod manifest for ${JSON.stringify(pod.component)}`);
     replaceFile(join(host.manifests, `${pod.component}.yaml`), staticPodManifest(pod, componentImage(pod.component, spec)), 0o600);
   }
@@ -74,14 +74,14 @@ export function writeManifests({ terminal }: HostDeps, { host }: HostLayout, spe
 export const clientOf = ({ connect }: HostDeps, file: string): ApiClient =>
   connect(loadKubeconfig(join(KUBERNETES, file), (path) => readFileSync(path, "utf8")));
 
-export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { machines }: ClusterSpec): Promise<void> {
+export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { nodes }: ClusterSpec): Promise<void> {
   const { clock, terminal } = deps;
   await waitForKubelet(layout, deps, terminal);
   terminal.print(
     `[control-plane-check] Waiting for healthy control plane components. This can take up to ${goDuration(STARTUP_TIMEOUT_MS)}`,
   );
   const since_ms = clock.monotonic();
-  const server = `https://${machines[0]!.address}:${API_PORT}`;
+  const server = `https://${nodes[0]!.address}:${API_PORT}`;
   const check = async (name: string, url: string) => {
     terminal.print(`[control-plane-check] Checking ${name} at ${url}`);
     await retry(clock, { timeout_ms: STARTUP_TIMEOUT_MS, interval_ms: 500 }, () => isHealthy(url));

@@ -58,7 +58,7 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
   const layout = hostLayout(options.nodeName);
   const node = { name: options.nodeName, address: options.address };
   const { encryptPodNetwork } = options;
-  const spec = { ...specOf(node, options), onHosts: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork } };
+  const spec = { ...specOf(node, options), multiHost: { controlPlaneEndpoint: options.controlPlaneEndpoint, encryptPodNetwork } };
   const token = options.token ?? createBootstrapToken(deps.random);
   const certificateKey = options.uploadCerts ? (options.certificateKey ?? createCertificateKey(deps.random)) : undefined;
   terminal.print(`[init] Using Kubernetes version: ${GIT_VERSION}`);
@@ -148,7 +148,7 @@ const DNS_REPLICAS = 2;
 async function installAddons({ clock, terminal }: HostDeps, client: ApiClient, layout: HostLayout, spec: ClusterSpec): Promise<void> {
   const params = {
     spec,
-    machines: "",
+    nodesDir: "",
     image: (component: string) => componentImage(component, spec),
     installDirs: installDirsOf(hostInstall(layout)),
     dnsReplicas: DNS_REPLICAS,

@@ -6,9 +6,9 @@ import type { HostLayout } from "./layout.ts";
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** Where Flotilla is installed. The paths are the same on all hosts, because pods mount these directories. */
-export const hostInstall = ({ program }: HostLayout): Install => ({
-  node: join(program, "bin/node"),
-  dist: join(program, "dist"),
+export const hostInstall = ({ installDir }: HostLayout): Install => ({
+  node: join(installDir, "bin/node"),
+  dist: join(installDir, "dist"),
   path: SYSTEM_PATH,
 });
 

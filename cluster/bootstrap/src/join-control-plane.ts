@@ -26,12 +26,12 @@ export function parseClusterSettings(clusterConfiguration: string): ClusterSetti
 export const isFlotillaCluster = (clusterConfiguration: string): boolean =>
   String(parse(clusterConfiguration)?.kubernetesVersion).includes("+flotilla.");
 
-const FOREIGN = `this cluster was created by kubeadm. Flotilla's etcd can't join an upstream etcd cluster.
+const KUBEADM_CLUSTER_MESSAGE = `this cluster was created by kubeadm. Flotilla's etcd can't join an upstream etcd cluster.
 This host can join as a worker: leave out --control-plane`;
 
 /** @throws Error with kubeadm's message if no control plane node can join this cluster */
 export function checkReady(clusterConfiguration: string, certificateKey: string | undefined): void {
-  if (!isFlotillaCluster(clusterConfiguration)) throw new Error(FOREIGN);
+  if (!isFlotillaCluster(clusterConfiguration)) throw new Error(KUBEADM_CLUSTER_MESSAGE);
   const { controlPlaneEndpoint } = parseClusterSettings(clusterConfiguration);
   const missing = certificateKey ? undefined : missingCertificate();
   const reason = controlPlaneEndpoint
@@ -66,7 +66,7 @@ export async function prepareControlPlane(
 /** Adds the etcd member and waits until this control plane node is healthy. */
 export async function startControlPlane(deps: HostDeps, layout: HostLayout, spec: ClusterSpec): Promise<void> {
   const { clock, terminal } = deps;
-  const node = spec.machines[0]!;
+  const node = spec.nodes[0]!;
   const client = clientOf(deps, "admin.conf");
   try {
     const { items } = await client.list(Nodes, { labelSelector: "node-role.kubernetes.io/control-plane" });

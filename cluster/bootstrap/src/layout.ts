@@ -30,7 +30,7 @@ export interface HostLayout extends Layout {
   /** The node's name and address, written by `flotilla init` or `flotilla join`. */
   nodeFile: string;
   /** Node.js and the component bundles. They are copies, so that the node doesn't depend on a user's directory. */
-  program: string;
+  installDir: string;
   bootstrapKubeconfig: string;
   kubeletConfig: string;
   kubeletFlags: string;
@@ -45,10 +45,10 @@ export const hostLayout = (node: string): HostLayout => ({
   imageStore: `${STATE}/image-store`,
   registriesFile: "/etc/flotilla/registries.yaml",
   adminKubeconfig: `${KUBERNETES}/admin.conf`,
-  machine: () => paths,
+  node: () => paths,
   host: paths,
   nodeFile: `${STATE}/node.json`,
-  program: `${STATE}/program`,
+  installDir: `${STATE}/install`,
   bootstrapKubeconfig: `${KUBERNETES}/bootstrap-kubelet.conf`,
   kubeletConfig: `${KUBELET}/config.yaml`,
   kubeletFlags: `${KUBELET}/kubeadm-flags.env`,

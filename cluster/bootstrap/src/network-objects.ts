@@ -5,7 +5,7 @@ import { FORWARDING, needsForwarding } from "@flotilla/forwarding/ip-forwarding.
 import { run } from "@flotilla/process/command.ts";
 
 const LINKS = ["cni0", "flotilla.1", "services0"];
-const TABLE = /^table \w+ (flotilla-(overlay|clients|policy|detour|fault-\S+)|kube-proxy)$/;
+const TABLE = /^table \w+ (flotilla-(overlay|clients|policy|bridge-redirects|fault-\S+)|kube-proxy)$/;
 const ALIAS_ROUTE = "local 240.0.0.0/4 dev lo";
 
 const lines = async (script: string): Promise<string[]> => (await run(["sh", "-c", script])).split("\n").filter(Boolean);

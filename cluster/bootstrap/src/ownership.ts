@@ -43,7 +43,7 @@ export function nodePaths(layout: HostLayout, isControlPlane: boolean): string[]
     host.cri,
     layout.images,
     layout.imageStore,
-    layout.program,
+    layout.installDir,
     ...["tools", "overlay", "volumes"].map((name) => join(layout.state, name)),
     layout.nodeFile,
     layout.run,

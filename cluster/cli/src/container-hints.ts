@@ -1,7 +1,7 @@
 import type { HostEnvironment } from "./settings.ts";
 
 /** Matches the suffix of a command that Docker runs in the container, such as `docker compose exec flotilla flotilla`. */
-const INSIDE = /exec (?:-it )?(\S+) flotilla$/;
+const DOCKER_EXEC = /exec (?:-it )?(\S+) flotilla$/;
 /** A command that Kubernetes runs in a pod: `kubectl exec -it -n lab flotilla-0 -- flotilla`. */
 const IN_POD = /^kubectl exec -it -n (\S+) (\S+) -- flotilla$/;
 
@@ -13,6 +13,6 @@ export function containerCommands({ command, removal }: Pick<HostEnvironment, "c
   const shell = command.replace(/flotilla$/, "bash");
   // kubectl cp requires a destination name.
   if (IN_POD.test(command)) return { shell, copy: command.replace(IN_POD, `kubectl cp $1/$2:${path} ${path.split("/").at(-1)}`) };
-  if (!removal || !INSIDE.test(command)) return undefined;
-  return { shell, copy: command.replace(INSIDE, `cp $1:${path} .`) };
+  if (!removal || !DOCKER_EXEC.test(command)) return undefined;
+  return { shell, copy: command.replace(DOCKER_EXEC, `cp $1:${path} .`) };
 }

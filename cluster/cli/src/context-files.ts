@@ -35,10 +35,10 @@ export async function addContext(settings: Settings, yaml: string, clock: Clock)
  */
 export async function removeContexts(settings: Settings, exists: boolean, clock: Clock): Promise<string[]> {
   const name = `flotilla-${settings.name}`;
-  const isOurs = (stateDir: string | undefined) => (stateDir === undefined ? exists : stateDir === settings.stateDir);
+  const belongsToCluster = (stateDir: string | undefined) => (stateDir === undefined ? exists : stateDir === settings.stateDir);
   const warnings: string[] = [];
   for (const file of new Set([...settings.kubeconfigFiles.map((path) => resolve(path)), ...contextFiles(settings)])) {
-    await removeContext([file], name, clock, isOurs).catch((error) =>
+    await removeContext([file], name, clock, belongsToCluster).catch((error) =>
       warnings.push(`could not remove the context ${name}: ${errorMessage(error)}`),
     );
   }

@@ -18,14 +18,14 @@ async function flotilla(containers: string, ...argv: string[]) {
     openBrowser: async (url) => void ran.push(`open ${url}`),
     isTerminal: false,
   });
-  return { code, told: stderr, ran: ran.filter((line) => !line.startsWith("ps ")) };
+  return { code, stderr, ran: ran.filter((line) => !line.startsWith("ps ")) };
 }
 const COMPOSE = "house-flotilla-1 running house\n";
 
 test("commands run in the container that has the cluster", async () => {
   assert.deepEqual(await flotilla(COMPOSE, "kill", "etcd-leader"), {
     code: 0,
-    told: "",
+    stderr: "",
     ran: ["exec -i house-flotilla-1 flotilla kill etcd-leader"],
   });
   assert.deepEqual((await flotilla(COMPOSE, "ssh", "worker1", "cat", "/etc/passwd")).ran, [
@@ -35,7 +35,7 @@ test("commands run in the container that has the cluster", async () => {
 
 test("commands run locally if they apply to the host or there is no such container", async () => {
   for (const argv of [["up"], ["--help"], ["status", "--name", "b"], []]) {
-    assert.deepEqual(await flotilla(COMPOSE, ...argv), { code: undefined, told: "", ran: [] });
+    assert.deepEqual(await flotilla(COMPOSE, ...argv), { code: undefined, stderr: "", ran: [] });
   }
   assert.equal((await flotilla("", "status")).code, undefined);
 });
@@ -60,7 +60,7 @@ test("a command that writes a file prints how to copy it out of the container", 
     ["timeline", "--save", "a.html"],
     ["lab", "results"],
   ]) {
-    const { code, told: stderr, ran } = await flotilla(COMPOSE, ...argv);
+    const { code, stderr, ran } = await flotilla(COMPOSE, ...argv);
     assert.deepEqual([code, ran], [2, []]);
     assert.match(stderr, /docker cp house-flotilla-1:/);
   }
@@ -69,16 +69,16 @@ test("a command that writes a file prints how to copy it out of the container", 
 
 test("the browser opens on the host, and removal is left to Docker", async () => {
   const link = "http://127.0.0.1:7069/?token=x";
-  const { ran, told: stderr } = await flotilla(COMPOSE, "open");
+  const { ran, stderr } = await flotilla(COMPOSE, "open");
   assert.deepEqual([ran.at(-1), stderr], [`open ${link}`, `${link}\n`]);
-  assert.match((await flotilla(COMPOSE, "down")).told, /docker compose down -v/);
-  assert.match((await flotilla("mine running \n", "down")).told, /docker rm -fv mine/);
+  assert.match((await flotilla(COMPOSE, "down")).stderr, /docker compose down -v/);
+  assert.match((await flotilla("mine running \n", "down")).stderr, /docker rm -fv mine/);
   await assert.rejects(flotilla("a running \nb running \n", "status"), /several containers have a cluster \(a, b\)/);
 });
 
 test("a stopped container doesn't cause a second cluster to be created", async () => {
   const stderr = async (containers: string) => {
-    const { code, told: stderr, ran } = await flotilla(containers, "status");
+    const { code, stderr, ran } = await flotilla(containers, "status");
     assert.deepEqual([code, ran], [1, []]);
     return stderr;
   };

@@ -16,8 +16,8 @@ const entry = (name: string, value = 1) => ({
 });
 
 test("our context replaces its older version, and other contexts don't change", () => {
-  const theirs = { ...mergeKubeconfig(entry("work"), entry("flotilla-a")), extensions: ["kept"] };
-  const merged = mergeKubeconfig(theirs, entry("flotilla-a", 2));
+  const existing = { ...mergeKubeconfig(entry("work"), entry("flotilla-a")), extensions: ["kept"] };
+  const merged = mergeKubeconfig(existing, entry("flotilla-a", 2));
   assert.deepEqual(
     merged.clusters?.map((c) => [c.name, (c["cluster"] as any).value]),
     [

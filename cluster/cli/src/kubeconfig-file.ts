@@ -22,29 +22,29 @@ interface Named {
 
 const LISTS = ["clusters", "users", "contexts"] as const;
 
-/** Merges `ours` into `theirs`. Entries with the same name are replaced, and our context becomes the current one. */
-export function mergeKubeconfig(theirs: KubeconfigDoc, ours: KubeconfigDoc): KubeconfigDoc {
-  const merged: KubeconfigDoc = { apiVersion: "v1", kind: "Config", preferences: {}, ...theirs };
+/** Merges `generated` into `existing`. Entries with the same name are replaced, and our context becomes the current one. */
+export function mergeKubeconfig(existing: KubeconfigDoc, generated: KubeconfigDoc): KubeconfigDoc {
+  const merged: KubeconfigDoc = { apiVersion: "v1", kind: "Config", preferences: {}, ...existing };
   for (const list of LISTS) {
-    const added = ours[list] ?? [];
+    const added = generated[list] ?? [];
     const names = new Set(added.map((entry) => entry.name));
-    merged[list] = [...(theirs[list] ?? []).filter((entry) => !names.has(entry.name)), ...added];
+    merged[list] = [...(existing[list] ?? []).filter((entry) => !names.has(entry.name)), ...added];
   }
   merged.contexts = merged.contexts?.map((entry) =>
     withUserSettings(
       entry,
-      theirs.contexts?.find(({ name }) => name === entry.name),
+      existing.contexts?.find(({ name }) => name === entry.name),
     ),
   );
-  merged["current-context"] = ours["current-context"];
+  merged["current-context"] = generated["current-context"];
   return merged;
 }
 
 /** Keeps settings that the user has made in our context, such as the namespace, when we write it again. */
-function withUserSettings(ours: Named, before: Named | undefined): Named {
-  return before === undefined || before === ours
-    ? ours
-    : { ...ours, context: { ...(before["context"] as object), ...(ours["context"] as object) } };
+function withUserSettings(generated: Named, before: Named | undefined): Named {
+  return before === undefined || before === generated
+    ? generated
+    : { ...generated, context: { ...(before["context"] as object), ...(generated["context"] as object) } };
 }
 
 /** Returns the document without the entries called `name`, or undefined if there were none. */
@@ -118,16 +118,16 @@ export async function writeContext(files: readonly string[], yaml: string, clock
   return file;
 }
 
-/** @param isOurs determines ownership from the context's state directory label, which may be undefined */
+/** @param belongsToCluster determines ownership from the context's state directory label, which may be undefined */
 export async function removeContext(
   files: readonly string[],
   name: string,
   clock: Clock,
-  isOurs: (stateDir: string | undefined) => boolean = () => true,
+  belongsToCluster: (stateDir: string | undefined) => boolean = () => true,
 ): Promise<void> {
   for (const file of files) {
     if (!statSync(file, { throwIfNoEntry: false })?.isFile()) continue;
-    await edit(file, clock, (doc) => (isOurs(stateDirOf(doc, name)) ? pruneKubeconfig(doc, name) : undefined));
+    await edit(file, clock, (doc) => (belongsToCluster(stateDirOf(doc, name)) ? pruneKubeconfig(doc, name) : undefined));
   }
 }
 

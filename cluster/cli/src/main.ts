@@ -11,8 +11,8 @@ import { clustersIn } from "./select-cluster.ts";
 
 const { env } = process;
 // The bundled CLI is in dist/ together with the other bundles. If it runs from source, they are in the repository's dist/.
-const here = dirname(fileURLToPath(import.meta.url));
-const dist = import.meta.url.endsWith(".ts") ? join(here, "../../../dist") : here;
+const moduleDir = dirname(fileURLToPath(import.meta.url));
+const dist = import.meta.url.endsWith(".ts") ? join(moduleDir, "../../../dist") : moduleDir;
 
 process.stdout.on("error", () => process.exit(1)); // happens with `flotilla logs … | head`
 

@@ -9,7 +9,7 @@ export const DEFAULT_NAME = "flotilla";
 
 /** Whether a directory holds a cluster, even a damaged one. A rejected `up` leaves a directory without one. */
 export function isCluster(directory: string): boolean {
-  if (!["cluster.json", "machines"].some((name) => existsSync(join(directory, name)))) return false;
+  if (!["cluster.json", "nodes"].some((name) => existsSync(join(directory, name)))) return false;
   return unlessErrorCode(["EACCES"], () => ownershipOf(directory, CLUSTER_DIRECTORY)) === "owned";
 }
 

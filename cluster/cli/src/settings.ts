@@ -42,7 +42,7 @@ export interface Settings {
 
 /** A Unix socket's path has at most 107 bytes (sun_path in unix(7)). LONGEST_SOCKET is the longest one in a state directory. */
 const SOCKET_PATH_MAX = 107;
-const LONGEST_SOCKET = "machines/worker999/run/cri.sock";
+const LONGEST_SOCKET = "nodes/worker999/run/cri.sock";
 
 export interface CommonOptions {
   name?: string;

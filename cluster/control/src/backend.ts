@@ -1,16 +1,16 @@
 import type { Clock } from "@flotilla/base";
 import type {
   ActiveFault,
-  ActReply,
-  ActRequest_Action,
-  BreakRequest,
   ClusterConfig,
   DashboardReply,
-  EnterReply,
   EtcdAccessReply,
   HealReply,
+  InjectSimpleRequest,
   KubeconfigReply,
+  LifecycleAction,
   LogsRequest,
+  NodeShellReply,
+  RunActionReply,
   ServiceUrlRequest,
   StatusReply,
 } from "@flotilla/rpc/control";
@@ -30,7 +30,7 @@ export interface FaultBackend {
    * Kills, pauses, resumes or restarts a target.
    * @param target as `flotilla kill` takes it: "worker1", "etcd@cp1", "etcd-leader" or "pod/default/web-1"
    */
-  act(action: ActRequest_Action, target: string): Promise<ActReply>;
+  act(action: LifecycleAction, target: string): Promise<RunActionReply>;
   /** Called before `injectSimpleFault` injects, so that the dashboard can poll faster and record the fault's first effects. */
   beforeFault?(): void;
 }
@@ -62,7 +62,7 @@ export interface ControlBackend extends FaultBackend {
   /** Returns the addresses of etcd's members, and client credentials. */
   etcdAccess?(): EtcdAccessReply | Promise<EtcdAccessReply>;
   /** Returns the command that opens a shell on a node. */
-  nodeShell?(node: string): EnterReply;
+  nodeShell?(node: string): NodeShellReply;
   /** @param once whether the URL's token is valid only once */
   dashboard?(once: boolean): DashboardReply;
   /** The request's namespace is never empty. */
@@ -72,7 +72,7 @@ export interface ControlBackend extends FaultBackend {
 }
 
 /** Injects a fault for `flotilla chaos inject`. It is healed automatically after its duration. @throws UsageError */
-export function injectSimpleFault(backend: FaultBackend, request: BreakRequest): Promise<ActiveFault> {
+export function injectSimpleFault(backend: FaultBackend, request: InjectSimpleRequest): Promise<ActiveFault> {
   backend.beforeFault?.();
   return backend.faults.leases.inject(simpleFault(request), request.owner, request.durationMs);
 }

@@ -8,10 +8,10 @@ import { SpecError } from "@flotilla/cluster-spec";
 import { systemClock } from "@flotilla/process";
 import { bind, Channel, Code, startServer } from "@flotilla/rpc";
 import {
-  BreakRequest,
   ClusterConfig,
   ControlService,
   InjectRequest,
+  InjectSimpleRequest,
   LogsRequest,
   ServiceUrlRequest,
   StatusReply,
@@ -22,7 +22,7 @@ import type { ControlBackend } from "./backend.ts";
 import { FaultLeases } from "./faults/leases.ts";
 import { controlHandlers } from "./handlers.ts";
 
-const CUT = BreakRequest.create({ action: "cut", targets: ["cp1", "cp2"], durationMs: 60_000, owner: "test" });
+const CUT = InjectSimpleRequest.create({ action: "cut", targets: ["cp1", "cp2"], durationMs: 60_000, owner: "test" });
 
 /** Serves a backend that has only the required methods and `optional`. `events` lists what happened to its faults. */
 async function serve(t: TestContext, optional: Partial<ControlBackend> = {}) {
@@ -70,7 +70,7 @@ async function collect<T>(replies: AsyncIterable<T>): Promise<T[]> {
 
 test("a fault is injected, listed and healed, and its owner can't renew it afterwards", async (t) => {
   const { channel, events } = await serve(t);
-  const { id } = await channel.call(ControlService.break, CUT);
+  const { id } = await channel.call(ControlService.injectSimple, CUT);
   const listed = await channel.call(ControlService.listFaults, {});
   assert.deepEqual(
     listed.faults.map((fault) => fault.id),
@@ -98,7 +98,7 @@ test("a component without a leader has an empty identity", async (t) => {
 
 test("RPCs that the backend lacks fail with UNIMPLEMENTED", async (t) => {
   const { channel } = await serve(t);
-  await assert.rejects(channel.call(ControlService.enter, { machine: "cp1" }), { code: Code.UNIMPLEMENTED });
+  await assert.rejects(channel.call(ControlService.nodeShell, { node: "cp1" }), { code: Code.UNIMPLEMENTED });
   await assert.rejects(collect(channel.replies(ControlService.logs, LogsRequest.create({}))), { code: Code.UNIMPLEMENTED });
 });
 

@@ -39,12 +39,12 @@ function statusHandlers(backend: ControlBackend): ControlHandlers {
 function faultHandlers(backend: ControlBackend): ControlHandlers {
   const { leases } = backend.faults;
   return {
-    act: unaryHandler(({ action, target }) => backend.act(action, target)),
+    runAction: unaryHandler(({ action, target }) => backend.act(action, target)),
     inject: unaryHandler(({ fault, owner, leaseMs }) => {
       if (!fault || leaseMs <= 0) throw new UsageError("give a fault, and lease_ms greater than 0");
       return leases.inject(fault, owner, leaseMs);
     }),
-    break: unaryHandler((request) => injectSimpleFault(backend, request)),
+    injectSimple: unaryHandler((request) => injectSimpleFault(backend, request)),
     renew: unaryHandler(async ({ ids, leaseMs }) => ({ faults: await leases.renew(ids, leaseMs) })),
     heal: unaryHandler(({ ids }) => healFaults(backend, ids)),
     listFaults: unaryHandler(async () => ({ faults: await leases.list() })),
@@ -67,8 +67,8 @@ function lifecycleHandlers(backend: ControlBackend): ControlHandlers {
         if (!config) throw new UsageError("config is missing");
         return up(config, timeoutMs, new Steps(clock, send));
       }),
-    start: start && streamHandler(({ machine, timeoutMs }, send) => start(machine, timeoutMs, new Steps(clock, send))),
-    stop: stop && streamHandler(({ machine }, send) => stop(machine, new Steps(clock, send))),
+    start: start && streamHandler(({ node, timeoutMs }, send) => start(node, timeoutMs, new Steps(clock, send))),
+    stop: stop && streamHandler(({ node }, send) => stop(node, new Steps(clock, send))),
   };
 }
 
@@ -82,11 +82,11 @@ function accessHandlers(backend: ControlBackend): ControlHandlers {
   return {
     kubeconfig: kubeconfig && unaryHandler(() => kubeconfig()),
     etcdAccess: etcdAccess && unaryHandler(() => etcdAccess()),
-    enter: nodeShell && unaryHandler(({ machine }) => nodeShell(machine)),
+    nodeShell: nodeShell && unaryHandler(({ node }) => nodeShell(node)),
     dashboard: dashboard && unaryHandler(({ once }) => dashboard(once)),
     serviceUrl:
       serviceUrls &&
       unaryHandler(async (request) => ({ urls: await serviceUrls({ ...request, namespace: request.namespace || "default" }) })),
-    reach: tunnel && unaryHandler(async ({ address }) => ({ socket: await tunnel(address) })),
+    openTunnel: tunnel && unaryHandler(async ({ address }) => ({ socket: await tunnel(address) })),
   };
 }

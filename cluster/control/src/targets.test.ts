@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { resolveTarget } from "./targets.ts";
 
-const machines = ["cp1", "cp2", "worker1"];
-const component = (component: string, machine: string) => ({
-  name: `${component}-${machine}`,
+const nodes = ["cp1", "cp2", "worker1"];
+const component = (component: string, node: string) => ({
+  name: `${component}-${node}`,
   component,
-  machine,
+  node,
   pid: 1,
   state: "running" as const,
   restarts: 0,
@@ -22,7 +22,7 @@ const components = [
 ];
 
 const CASES: [string, string][] = [
-  ["worker1", "machine worker1"],
+  ["worker1", "node worker1"],
   ["etcd@cp1", "etcd-cp1"],
   ["etcd-cp2", "etcd-cp2"],
   ["scheduler@cp1", "kube-scheduler-cp1"],
@@ -41,10 +41,10 @@ const CASES: [string, string][] = [
 
 for (const [text, want] of CASES) {
   test(`"${text}"`, () => {
-    const target = resolveTarget(text, machines, components, { etcd: "cp2", "kube-scheduler": "cp1" });
+    const target = resolveTarget(text, nodes, components, { etcd: "cp2", "kube-scheduler": "cp1" });
     const got =
-      target.kind === "machine"
-        ? `machine ${target.name}`
+      target.kind === "node"
+        ? `node ${target.name}`
         : target.kind === "unknown"
           ? `? ${target.why}`
           : target.components.map((c) => c.name).join(" ");

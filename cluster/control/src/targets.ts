@@ -3,12 +3,12 @@ export interface Component {
   /** "etcd-cp1" */
   name: string;
   component: string;
-  machine: string;
+  node: string;
 }
 
 /** The result of resolving `etcd@cp1`, `etcd-cp1`, `worker1` or `scheduler-leader`: a node, or one or more components. */
 export type Target<C extends Component = Component> =
-  | { kind: "machine"; name: string }
+  | { kind: "node"; name: string }
   | { kind: "components"; components: C[] }
   | { kind: "unknown"; why: string };
 
@@ -53,7 +53,7 @@ export function resolveTarget<C extends Component>(
   components: readonly C[],
   leaders: Leaders,
 ): Target<C> {
-  if (nodes.includes(text)) return { kind: "machine", name: text };
+  if (nodes.includes(text)) return { kind: "node", name: text };
   const elected = parseLeaderAlias(text);
   if (elected) return leaderTarget(elected, components, leaders);
   const at = text.indexOf("@");
@@ -64,9 +64,9 @@ export function resolveTarget<C extends Component>(
     const [alias, node] = split;
     const component = COMPONENT_ALIASES[alias] ?? alias;
     if (!nodes.includes(node)) return { kind: "unknown", why: `there is no node "${node}"; there are ${nodes.join(", ")}` };
-    const found = components.filter((c) => c.machine === node && c.component === component);
+    const found = components.filter((c) => c.node === node && c.component === component);
     if (found.length > 0) return { kind: "components", components: found };
-    const onNode = components.filter((c) => c.machine === node).map((c) => c.component);
+    const onNode = components.filter((c) => c.node === node).map((c) => c.component);
     return { kind: "unknown", why: `there is no "${component}" on ${node}; there are ${[...new Set(onNode)].join(", ")}` };
   }
   const name = COMPONENT_ALIASES[text] ?? text;
@@ -75,7 +75,7 @@ export function resolveTarget<C extends Component>(
   if (replicas.length > 1) {
     return {
       kind: "unknown",
-      why: `"${text}" runs on several nodes; specify one: ${replicas.map((c) => `${name}@${c.machine}`).join(", ")}`,
+      why: `"${text}" runs on several nodes; specify one: ${replicas.map((c) => `${name}@${c.node}`).join(", ")}`,
     };
   }
   return { kind: "unknown", why: `there is no node or component "${text}"; \`flotilla status\` lists them` };
@@ -83,7 +83,7 @@ export function resolveTarget<C extends Component>(
 
 function leaderTarget<C extends Component>(component: keyof Leaders, components: readonly C[], leaders: Leaders): Target<C> {
   const node = leaders[component];
-  const found = components.filter((c) => c.component === component && c.machine === node);
+  const found = components.filter((c) => c.component === component && c.node === node);
   return found.length > 0 ? { kind: "components", components: found } : { kind: "unknown", why: `${component} has no leader right now` };
 }
 

@@ -6,7 +6,7 @@ import { type FlagSpecs, runMain, setSessionPriority } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { flagsFromEnvironment } from "@flotilla/process/env-flags.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
-import { createFlotillad, deleteCluster } from "./assemble.ts";
+import { createFlotillad, deleteCluster } from "./app.ts";
 import { persistProxies } from "./config/index.ts";
 
 /** Delay before exiting, so that the response to the last RPC still reaches the CLI. */
@@ -27,13 +27,13 @@ const FLAGS = {
     default: "127.0.0.1",
     help: "where the API, the dashboard and the port for Services listen; in a container 0.0.0.0, since Docker forwards published ports to the container's own address",
   },
-  "page-port": { type: "int", default: 0, help: "the dashboard's port; 0 means the first free one from 7070 on" },
-  "page-url": {
+  "dashboard-port": { type: "int", default: 0, help: "the dashboard's port; 0 means the first free one from 7070 on" },
+  "dashboard-url": {
     type: "string",
     default: "",
     help: "the dashboard's external URL behind a proxy, such as https://cluster.example.com; default: http://127.0.0.1:PORT",
   },
-  "page-token-file": {
+  "dashboard-token-file": {
     type: "string",
     default: "",
     isFile: true,
@@ -78,9 +78,9 @@ await runMain(
         dockerConfig: flags["docker-config"] || join(process.env.HOME ?? "/root", ".docker/config.json"),
         proxies: persistProxies(join(stateDir, "proxies.json"), process.env),
         bindAddress: flags["bind-address"],
-        dashboardPort: flags["page-port"],
-        dashboardUrl: flags["page-url"],
-        dashboardToken: flags["page-token-file"] ? readFileSync(flags["page-token-file"], "utf8").trim() : "",
+        dashboardPort: flags["dashboard-port"],
+        dashboardUrl: flags["dashboard-url"],
+        dashboardToken: flags["dashboard-token-file"] ? readFileSync(flags["dashboard-token-file"], "utf8").trim() : "",
         switchesDir: flags["switches-dir"],
         isRoot,
         command: [process.execPath, ...process.execArgv, ...process.argv.slice(1, 2), ...withEnvironment(process.argv.slice(2))],

@@ -18,7 +18,7 @@ interface Session {
   key: Buffer;
   newest: number;
   /** The counters seen so far, indexed modulo WINDOW. */
-  seen: Float64Array;
+  replayWindow: Float64Array;
 }
 
 /**
@@ -58,7 +58,7 @@ export class FrameCipher {
     const known = this.sessions.get(name);
     const key = known?.key ?? this.keyOf(datagram.subarray(0, SESSION_BYTES));
     const counter = Number(datagram.readBigUInt64BE(SESSION_BYTES));
-    if (known && (counter <= known.newest - WINDOW || known.seen[counter % WINDOW] === counter)) return undefined;
+    if (known && (counter <= known.newest - WINDOW || known.replayWindow[counter % WINDOW] === counter)) return undefined;
     const end = datagram.length - TAG_BYTES;
     const cipher = createDecipheriv("aes-256-gcm", key, nonceOf(datagram)).setAuthTag(datagram.subarray(end));
     const frame = cipher.update(datagram.subarray(HEADER_BYTES, end));
@@ -68,8 +68,8 @@ export class FrameCipher {
       return undefined; // the tag is wrong, for which Node has no error code
     }
     // The window is only allocated for an authenticated sender.
-    const session = known ?? { key, newest: 0, seen: new Float64Array(WINDOW) };
-    session.seen[counter % WINDOW] = counter;
+    const session = known ?? { key, newest: 0, replayWindow: new Float64Array(WINDOW) };
+    session.replayWindow[counter % WINDOW] = counter;
     session.newest = Math.max(session.newest, counter);
     this.remember(name, session);
     return frame;

@@ -15,14 +15,14 @@ const KEEPALIVE_ETHERTYPE = "88b5";
  * @param workDir a writable directory from which binaries can be executed
  */
 export async function createEncryptedLink(
-  { name, own, port }: LinkConfig,
+  { name, local, port }: LinkConfig,
   workDir: string,
   cipher: FrameCipher,
   clock: Clock,
 ): Promise<Link> {
   mkdirSync(workDir, { recursive: true });
-  const self = macToHex(own.mac);
-  const hosts = new PeerTable(own, port);
+  const self = macToHex(local.mac);
+  const hosts = new PeerTable(local, port);
   const socket = await openSocket(port);
   const send = (datagram: Uint8Array | Uint8Array[], endpoint: Endpoint | undefined) => {
     if (endpoint) socket.send(datagram, endpoint.port, endpoint.address, () => {});

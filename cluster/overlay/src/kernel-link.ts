@@ -5,9 +5,9 @@ import type { Peer } from "./peers.ts";
 import { OVERHEAD_BYTES, VNI } from "./vxlan.ts";
 
 /** Creates a kernel VXLAN interface. @throws Error if the kernel lacks VXLAN */
-export async function createKernelLink({ name, own, port }: LinkConfig): Promise<Link> {
+export async function createKernelLink({ name, local, port }: LinkConfig): Promise<Link> {
   await run(["bridge", "-V"]); // fail early: FDB entries can't be added without this command
-  await ip("", `link add ${name} type vxlan id ${VNI} local ${own.host} dstport ${port} nolearning`);
+  await ip("", `link add ${name} type vxlan id ${VNI} local ${local.host} dstport ${port} nolearning`);
   return {
     kind: "the kernel's VXLAN",
     overhead_bytes: OVERHEAD_BYTES,

@@ -17,7 +17,7 @@ export const hasAddress = (peer: Peer): peer is Peer & { host: string } => peer.
 export interface LinkConfig {
   /** The interface name. */
   name: string;
-  own: Peer;
+  local: Peer;
   /** The UDP port of the tunnel. */
   port: number;
 }

@@ -64,8 +64,8 @@ class TestHosts {
     this.on(other, "ip link set eth0 up");
   }
 
-  async startOverlay(host: number, addresses: readonly string[], carrier: string): Promise<void> {
-    const end = [process.execPath, TEST_HOST, `${host}`, addresses.join(","), carrier, this.workDir];
+  async startOverlay(host: number, addresses: readonly string[], backend: string): Promise<void> {
+    const end = [process.execPath, TEST_HOST, `${host}`, addresses.join(","), backend, this.workDir];
     await this.start("nsenter", ...inside(this.hosts[host - 1]!), ...end);
   }
 
@@ -92,7 +92,7 @@ for (const [first, second, nat] of [
     hosts.connect(1, "eth0", 2);
     for (const host of [1, 2]) hosts.on(host, `ip address add 10.62.0.${host}/24 dev eth0`);
     if (nat) hosts.on(2, NAT);
-    for (const [i, carrier] of [first, second].entries()) await hosts.startOverlay(i + 1, ["10.62.0.1", "10.62.0.2"], carrier);
+    for (const [i, backend] of [first, second].entries()) await hosts.startOverlay(i + 1, ["10.62.0.1", "10.62.0.2"], backend);
     hosts.assertReaches(1, "10.244.2.0");
   });
 }

@@ -6,7 +6,7 @@ import { createClient, createInformerFactory, loadKubeconfig } from "@flotilla/c
 import { runNft } from "@flotilla/forwarding/kernel.ts";
 import { FlagError, type FlagSpecs, runMain } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
-import { Overlay } from "./assemble.ts";
+import { Overlay } from "./app.ts";
 import { FrameCipher } from "./cipher.ts";
 import { cniConfig, writeCniConfig } from "./cni-config.ts";
 import { createEncryptedLink } from "./encrypted-link.ts";
@@ -23,7 +23,7 @@ const FLAGS = {
   "cluster-cidr": { type: "string", default: "10.244.0.0/16", help: "the cluster's pod CIDR" },
   interface: { type: "string", default: "flotilla.1", help: "the name of the overlay interface" },
   port: { type: "int", default: DEFAULT_PORT, help: "the UDP port of the tunnel" },
-  carrier: {
+  backend: {
     type: "string",
     default: "auto",
     oneOf: ["auto", "kernel", "process"],
@@ -56,13 +56,13 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
   const informers = createInformerFactory({ ...deps, client });
   const keyFile = flags["encryption-key-file"];
   const cipher = keyFile ? new FrameCipher(readFileSync(keyFile), deps.random) : undefined;
-  if (cipher && flags.carrier === "kernel") throw new FlagError("--encryption-key-file: the kernel's VXLAN can't encrypt packets");
+  if (cipher && flags.backend === "kernel") throw new FlagError("--encryption-key-file: the kernel's VXLAN can't encrypt packets");
   const createUserspace = (config: LinkConfig) => createUserspaceLink(config, flags["work-dir"]);
   const createLink = (config: LinkConfig) => {
     if (cipher) return createEncryptedLink(config, flags["work-dir"], cipher, deps.clock);
-    if (!hasAddress(config.own)) throw new Error("this host is behind NAT, which requires encryption");
-    if (flags.carrier === "process") return createUserspace(config);
-    if (flags.carrier === "kernel") return createKernelLink(config);
+    if (!hasAddress(config.local)) throw new Error("this host is behind NAT, which requires encryption");
+    if (flags.backend === "process") return createUserspace(config);
+    if (flags.backend === "kernel") return createKernelLink(config);
     return createKernelLink(config).catch((error) => {
       deps.log.info("the kernel's VXLAN is not available, using the userspace implementation", { error: errorMessage(error) });
       return createUserspace(config);
@@ -81,7 +81,7 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
         if (!isFlotillaKubelet) writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, true));
         else if (flags["cni-config"] === "always") writeCniConfig(flags["cni-conf-dir"], cniConfig(pods, false));
       },
-      createLink: (peer) => createLink({ name: flags.interface, own: peer, port: flags.port }),
+      createLink: (peer) => createLink({ name: flags.interface, local: peer, port: flags.port }),
     },
     { device: flags.interface, nodeName: flags["hostname-override"] || os.hostname() },
   );

@@ -5,7 +5,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
-import { Overlay } from "./assemble.ts";
+import { Overlay } from "./app.ts";
 import { peerOf } from "./peers.ts";
 import { decapsulate, destinationMac, encapsulate } from "./vxlan.ts";
 

@@ -18,11 +18,11 @@ export function rulesOf(device: string, podCidr: string): string {
 }
 delete table ip ${TABLE}
 table ip ${TABLE} {
-  chain first {
+  chain host_masquerade {
     type nat hook postrouting priority 80; policy accept;
     oifname "${device}" ip saddr != { ${podCidr}, ${aliases} } masquerade
   }
-  chain outside {
+  chain egress_masquerade {
     type nat hook postrouting priority 100; policy accept;
     ip saddr ${podCidr} ip daddr != ${podCidr} oifname != "${SERVICE_LINK}" masquerade
   }

@@ -3,14 +3,14 @@ controlPlanes: 3
 workers: 3
 # true: each node runs in its own pod with its own volume. The cluster can then outgrow one node of the host cluster, and killing a pod
 # simulates a power failure. Fewer faults are supported in this mode: see docs/guides/helm.md.
-podPerMachine: false
+podPerNode: false
 # "fast" replaces the pods of a dead node after half a minute instead of five.
 failover: default
 # Additional fields of Flotilla's cluster file (docs/guides/configuration.md), such as flags, featureGates or nodes. `nodes` replaces the numbers above.
 clusterFile: {}
 
 image:
-  repository: flotilla/machine
+  repository: flotilla/node
   # By default the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
@@ -24,12 +24,12 @@ replicas: 1
 resources:
   requests: { cpu: "1", memory: 3Gi }
 
-# Resources of each pod with podPerMachine.
-machineResources:
+# Resources of each pod with podPerNode.
+nodeResources:
   requests: { cpu: 250m, memory: 1Gi }
-# With podPerMachine, the node, pod and Service CIDRs of the nested cluster. They must not overlap with those of the host cluster.
+# With podPerNode, the node, pod and Service CIDRs of the nested cluster. They must not overlap with those of the host cluster.
 ranges:
-  machines: 10.200.0.0/16
+  nodes: 10.200.0.0/16
   pods: 10.201.0.0/16
   services: 10.202.0.0/16
 
@@ -47,7 +47,7 @@ service:
   type: ClusterIP
   annotations: {}
   # Only for the type NodePort or LoadBalancer. Empty: any free port.
-  nodePorts: { api: "", page: "", services: "" }
+  nodePorts: { api: "", dashboard: "", services: "" }
   loadBalancerSourceRanges: []
 
 # Exposes the dashboard through an Ingress. Anyone who has its URL, including the token, controls the cluster in the pod.
@@ -60,7 +60,7 @@ ingress:
   tlsSecretName: ""
 
 # A Secret whose key `token` holds the dashboard's access token. If empty, Flotilla generates a token, which `flotilla open --print` shows.
-pageTokenSecret: ""
+dashboardTokenSecret: ""
 
 # Experimental.
 # Instead of a cluster, installs the controller that creates one for each student of a Classroom (docs/guides/helm.md). The values above then

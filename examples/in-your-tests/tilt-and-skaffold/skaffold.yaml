@@ -1,4 +1,4 @@
-# `flotilla up --runtime docker`, then `skaffold dev`. The pods use the images of this machine's Docker, so nothing is pushed.
+# `flotilla up --runtime docker`, then `skaffold dev`. The pods use the images of this host's Docker, so nothing is pushed.
 apiVersion: skaffold/v4beta13
 kind: Config
 build:

@@ -11,7 +11,7 @@ import {
 } from "@flotilla/api";
 import { type Clock, type Logger, parseDuration, type Random } from "@flotilla/base";
 import { type ApiClient, type EventRecorder, type InformerFactory, splitKey } from "@flotilla/client";
-import { controllerKey, ownKey, Reconciler, semanticEqual } from "@flotilla/controller";
+import { controllerKey, Reconciler, selfKey, semanticEqual } from "@flotilla/controller";
 import { type ClassroomPlan, type ClusterWrite, planClassroom } from "./plan/plan.ts";
 import { type ClusterTemplate, clusterRenderer } from "./plan/template.ts";
 import { labsDone } from "./results/progress.ts";
@@ -66,7 +66,7 @@ export function startClassroomController(context: ClassroomContext): Reconciler 
       return plan.requeueAfter_ms === undefined ? undefined : { requeueAfter_ms: plan.requeueAfter_ms };
     },
   });
-  controller.watch(classrooms, ownKey);
+  controller.watch(classrooms, selfKey);
   controller.watch(sets, controllerKey(Classrooms), { debounce_ms: DEBOUNCE_MS });
   controller.watch(results, controllerKey(Classrooms), { debounce_ms: DEBOUNCE_MS });
   return controller;

@@ -46,10 +46,10 @@ function simulate(random: Random) {
     });
     await c.run(1000);
   };
-  const calm = () => {
+  const stopFaults = () => {
     for (const stop of rejections) stop();
   };
-  return { ...c, change, use, step, calm };
+  return { ...c, change, use, step, stopFaults };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
@@ -57,7 +57,7 @@ for (let seed = 1; seed <= 12; seed++) {
     const w = simulate(seededRandom(seed));
     await w.run(1000);
     for (let i = 0; i < 40; i++) await w.step();
-    w.calm();
+    w.stopFaults();
     await w.run(31 * MINUTE_MS);
     await w.change({ students: ["ana", "ben", "mia"], workers: 4, paused: false });
     await w.run(MINUTE_MS);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { createClient, inClusterConfig, loadKubeconfig } from "@flotilla/client";
 import { eventLoopCheck, type FlagSpecs, healthPage, runMain, servePages } from "@flotilla/process";
-import { createClassroomService } from "./assemble.ts";
+import { createClassroomService } from "./app.ts";
 import { readTemplate } from "./plan/template.ts";
 
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";

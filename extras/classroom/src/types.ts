@@ -46,7 +46,7 @@ export const STUDENT = "flotilla.dev/student";
 /** StatefulSet annotation: when the student last used the cluster. */
 export const LAST_USED = "flotilla.dev/last-used";
 /** StatefulSet annotation: a hash of the cluster's rendered objects. */
-export const MADE_FROM = "flotilla.dev/made-from";
+export const SPEC_HASH = "flotilla.dev/spec-hash";
 /** Annotation of a pod template: the version of the student's link. A change restarts the pod, which reads its token only once. */
 export const LINK_VERSION = "flotilla.dev/link-version";
 

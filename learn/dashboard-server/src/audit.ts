@@ -17,7 +17,7 @@ const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection
 const COMPONENT_USER_AGENT = "flotilla";
 
 /** Converts an audit log line to an event. Returns undefined for requests that the dashboard doesn't show. */
-export function requestEvent(line: string, machine: string): ClusterEvent | undefined {
+export function requestEvent(line: string, node: string): ClusterEvent | undefined {
   const { auditID, stage, verb, user, userAgent = "", objectRef, responseStatus, ...times } = JSON.parse(line) as AuditEvent;
   const client = userAgent.split(/[/ ]/)[0]!;
   if (stage !== "ResponseComplete" || !WRITES.has(verb) || !objectRef || client === COMPONENT_USER_AGENT) return undefined;
@@ -27,7 +27,7 @@ export function requestEvent(line: string, machine: string): ClusterEvent | unde
     type: "request",
     at,
     id: auditID,
-    machine,
+    node,
     user: user.username,
     client,
     verb,

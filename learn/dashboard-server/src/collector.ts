@@ -1,7 +1,7 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
-import type { ClusterEntry, LiveTable, MachineEntry } from "@flotilla/recording";
+import type { ClusterEntry, LiveTable, NodeEntry } from "@flotilla/recording";
 
 /** The dependencies and shared state of collectors. */
 export interface Sources {
@@ -19,17 +19,17 @@ export interface Sources {
   /** Whether a browser is connected or there was recent activity. */
   isWatched(): boolean;
   /** Whether a disruptive event, such as a fault, occurred in the last few seconds. */
-  isEventful(): boolean;
+  isDisrupted(): boolean;
   /** Start time of this flotillad in Unix milliseconds. Older events from sources with a history are ignored. */
   since_ms: number;
 }
-export type NodeState = Pick<MachineEntry, "ready" | "unschedulable" | "cpuMillicores" | "memoryBytes"> & { address: string };
+export type NodeState = Pick<NodeEntry, "ready" | "unschedulable" | "cpuMillicores" | "memoryBytes"> & { address: string };
 
 /** The interface common to all kinds of cluster. Collectors that need nothing else also work in the playground. */
 export interface AnyCluster {
   apiClient(): ApiClient;
   readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover">;
-  readonly state: { readonly wanted: "running" | "stopped" };
+  readonly state: { readonly desired: "running" | "stopped" };
   /** The host port of the Service proxy. The playground has none. */
   readonly servicesPort?: { readonly port: number | undefined };
 }

@@ -1,17 +1,17 @@
 import { type FaultBackend, healFaults, injectSimpleFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ActionReply, ActionRequest, FaultRequest } from "@flotilla/recording";
-import { ActRequest_Action } from "@flotilla/rpc/control";
+import { LifecycleAction } from "@flotilla/rpc/control";
 import type { RouteHandler } from "./http/handler.ts";
 
 const OWNER = "the dashboard";
 const DEFAULT_CLUSTER = "flotilla";
 
-const ACTIONS: Record<string, ActRequest_Action> = {
-  kill: ActRequest_Action.KILL,
-  pause: ActRequest_Action.PAUSE,
-  resume: ActRequest_Action.RESUME,
-  restart: ActRequest_Action.RESTART,
+const ACTIONS: Record<string, LifecycleAction> = {
+  kill: LifecycleAction.KILL,
+  pause: LifecycleAction.PAUSE,
+  resume: LifecycleAction.RESUME,
+  restart: LifecycleAction.RESTART,
 };
 
 /** Formats a command for this cluster as the user would type it. */
@@ -47,7 +47,9 @@ export function commandRoutes(backend: CommandBackend, formatCommand: FormatComm
     const { action, targets, oneWay = false, lossPercent = 0, delayMs = 0, durationMs } = request;
     if (!Array.isArray(targets)) throw new UsageError("targets are required");
     const { effect } = await injectSimpleFault(backend, { action, targets, oneWay, lossPercent, delayMs, durationMs, owner: OWNER });
-    const amount = { loss: `--percent ${lossPercent}`, delay: `--by ${delayMs}ms`, "slow-disk": `--by ${delayMs}ms` }[action as string];
+    const amount = { loss: `--percent ${lossPercent}`, delay: `--latency ${delayMs}ms`, "slow-disk": `--latency ${delayMs}ms` }[
+      action as string
+    ];
     const options = [oneWay && "--one-way", amount].filter(Boolean).join(" ");
     return {
       command: formatCommand("chaos inject", action, ...targets, options, `--for ${Math.round(durationMs / 1000)}s`),

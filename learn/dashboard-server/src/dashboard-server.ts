@@ -53,7 +53,7 @@ export class DashboardServer {
   constructor(dir: string, deps: DashboardDeps, options: DashboardOptions = {}) {
     this.deps = deps;
     this.options = options;
-    this.file = join(dir, "page.json");
+    this.file = join(dir, "dashboard.json");
     const { port, token } = options;
     this.address = { ...readAddress(this.file, deps.random), ...(port && { port }), ...(token && { token }) };
     this.externalUrl = options.url ? new URL(options.url).origin : undefined;

@@ -12,7 +12,7 @@ import { experimentRoutes } from "./experiment-routes.ts";
 import type { HtmlPage } from "./http/handler.ts";
 
 const PROCESS_RECORDS = join(dirname(fileURLToPath(import.meta.url)), "../../../packages/process/src/process-records.ts");
-const LIMIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const dir = mkdtempSync(join(tmpdir(), "flotilla-experiments-"));
 after(() => rmSync(dir, { recursive: true }));
 const layout = clusterLayout(join(dir, "test"));
@@ -48,9 +48,9 @@ test("experiments run through the CLI, one at a time, until they are stopped", a
   assert.equal((await check()).running?.experiment, "a");
   await assert.rejects(call("POST experiment", { file: "a.yaml" }), /a is already running/);
   const command = `--name test chaos run ${join(dir, "examples/chaos/a.yaml")}`;
-  await eventually("it says something", async () => (await check()).text === command, LIMIT_MS);
+  await eventually("it says something", async () => (await check()).text === command, TIMEOUT_MS);
   await call("DELETE experiment");
-  await eventually("it has ended", async () => (await check()).running === undefined, LIMIT_MS);
+  await eventually("it has ended", async () => (await check()).running === undefined, TIMEOUT_MS);
   assert.equal((await check()).text, "ABORTED");
 });
 

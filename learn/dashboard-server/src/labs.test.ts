@@ -9,7 +9,7 @@ import { eventually } from "@flotilla/testing";
 import type { WebSocket } from "ws";
 import { connectLabs } from "./labs.ts";
 
-const LIMIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const dir = mkdtempSync(join(tmpdir(), "flotilla-labs-"));
 after(() => rmSync(dir, { recursive: true }));
 const deps = {
@@ -43,15 +43,15 @@ test("relays lines between a browser and the command until the socket closes", a
   const echo = `console.log(process.argv.slice(2).join(" ")); process.stdin.on("data", (text) => process.stdout.write(text));`;
   const socket = connect("es", echo);
   socket.emit("message", Buffer.from('{"command":\n"hint"}'));
-  await eventually("both lines are there", () => socket.sent.length === 2, LIMIT_MS);
+  await eventually("both lines are there", () => socket.sent.length === 2, TIMEOUT_MS);
   assert.deepEqual(socket.sent, ["--name test lab follow --language es", '{"command": "hint"}']);
   assert.equal(socket.closed, false);
   socket.emit("close");
-  await eventually("the command has exited", () => socket.closed, LIMIT_MS);
+  await eventually("the command has exited", () => socket.closed, TIMEOUT_MS);
 });
 
 test("reports why the command exited", async () => {
   const socket = connect("en", `console.error("flotilla: no cluster"); process.exit(1);`);
-  await eventually("the command has exited", () => socket.closed, LIMIT_MS);
+  await eventually("the command has exited", () => socket.closed, TIMEOUT_MS);
   assert.deepEqual(socket.sent, ['{"problem":"flotilla: no cluster"}']);
 });

@@ -7,12 +7,12 @@ import { Poller } from "./poller.ts";
 /** Changes are batched for this long. */
 const FRAME_MS = 50;
 /** After one of these events, collectors poll faster for a while. */
-const EVENTFUL = new Set<ClusterEvent["type"]>([
+const DISRUPTIVE_EVENTS = new Set<ClusterEvent["type"]>([
   "fault-started",
   "fault-ended",
   "acted",
   "process-exited",
-  "machine-changed",
+  "node-changed",
   "role-changed",
 ]);
 
@@ -74,10 +74,10 @@ export class Observer {
       log,
       live: this.live,
       nodes: new Map(),
-      unknown: new Set(["objects", "store"]),
+      unknown: new Set(["objects", "etcd"]),
       recordObject: (key, object) => this.record(() => this.recording.addObject(clock.now(), key, object ?? null)),
       isWatched: () => this.poller.isWatched,
-      isEventful: () => this.poller.isEventful,
+      isDisrupted: () => this.poller.isDisrupted,
       since_ms: clock.now(),
     };
     this.poller.start(make(sources), cluster);
@@ -101,7 +101,7 @@ export class Observer {
     this.record(() => this.recording.add(frame));
     const [cluster] = entriesOf(this.live.table, "cluster");
     // A cluster that is starting needs all the CPU itself.
-    if (cluster?.[1].state === "running" && frame.events.some(({ type }) => EVENTFUL.has(type))) this.poller.boost();
+    if (cluster?.[1].state === "running" && frame.events.some(({ type }) => DISRUPTIVE_EVENTS.has(type))) this.poller.boost();
   }
 
   /** Writes to the recording. If the disk is full, the recording has a gap and the dashboard keeps working. */

@@ -2,7 +2,7 @@ import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { Collector } from "./collector.ts";
 
 /** For this long after an event, the cluster is polled as if the dashboard were open. */
-const EVENTFUL_MS = 15_000;
+const DISRUPTION_WINDOW_MS = 15_000;
 /** For this long after an event, collectors that measure a fault's duration poll even faster. */
 const BURST_MS = 4000;
 /** Sleep time of collectors that only run while the dashboard is open. Opening it wakes them, so this can be long. */
@@ -30,10 +30,10 @@ export class Poller {
   }
 
   get isWatched(): boolean {
-    return this.watchers > 0 || this.clock.monotonic() - this.boosted_ms < EVENTFUL_MS;
+    return this.watchers > 0 || this.clock.monotonic() - this.boosted_ms < DISRUPTION_WINDOW_MS;
   }
 
-  get isEventful(): boolean {
+  get isDisrupted(): boolean {
     return this.clock.monotonic() - this.boosted_ms < BURST_MS;
   }
 
@@ -46,7 +46,7 @@ export class Poller {
 
   /** The current multiplier for poll intervals. It is 1 right after an event, so that its effects are measured exactly. */
   get intervalFactor(): number {
-    return this.isEventful ? 1 : this.pace();
+    return this.isDisrupted ? 1 : this.pace();
   }
 
   /** Temporarily polls faster after an event in the cluster. */

@@ -18,9 +18,9 @@ const FILE_MS_MAX = 3_600_000;
 
 /** Routes that read the current state and the recording. */
 export function recordingRoutes({ clock, live, recording, save, cluster }: RecordingRouteDeps): Record<string, RouteHandler> {
-  const time = (query: URLSearchParams, name: string, otherwise: number): number => {
+  const time = (query: URLSearchParams, name: string, fallback: number): number => {
     const text = query.get(name);
-    const value = text === null ? otherwise : Number(text);
+    const value = text === null ? fallback : Number(text);
     if (!Number.isFinite(value)) throw new UsageError(`${name}=${text}: use Unix milliseconds`);
     return value;
   };

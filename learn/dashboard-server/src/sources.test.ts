@@ -25,7 +25,7 @@ test("an audit log line becomes a request event, unless it is a read or comes fr
     type: "request",
     at: Date.parse("2026-12-20T02:00:00.127Z"),
     id: "a-1",
-    machine: "cp2",
+    node: "cp2",
     user: "kubernetes-admin",
     client: "kubectl",
     verb: "create",

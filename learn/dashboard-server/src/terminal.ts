@@ -4,7 +4,7 @@ import { userInfo } from "node:os";
 import type { Clock } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
-import type { EnterReply } from "@flotilla/rpc/control";
+import type { NodeShellReply } from "@flotilla/rpc/control";
 import type { WebSocket } from "ws";
 import { hostEnvironment } from "./cli-wrapper.ts";
 
@@ -22,7 +22,7 @@ interface Command {
 
 export interface TerminalDeps {
   clock: Clock;
-  daemon: { enter(node: string): EnterReply };
+  daemon: { enter(node: string): NodeShellReply };
   layout: Layout;
   install: Install;
 }
@@ -72,7 +72,7 @@ function parseSize(text: string): { columns: number; rows: number } | undefined 
 function commandOf({ daemon, layout, install }: TerminalDeps, query: URLSearchParams): Command {
   const { homedir, shell } = userInfo();
   const host = hostEnvironment(layout, install);
-  const [node, pod, container] = ["machine", "pod", "container"].map((name) => query.get(name));
+  const [node, pod, container] = ["node", "pod", "container"].map((name) => query.get(name));
   if (node) {
     const { argv, shell, env, workdir } = daemon.enter(node);
     return { argv: [...argv, shell], cwd: workdir, env: { ...env, HOME: homedir, PATH: install.path } };

@@ -9,7 +9,7 @@ import { type FakeServer, serveFake } from "./testing/fake-server.ts";
 
 const DIR = builtDashboard();
 /** Browser steps can be slow on a loaded host. */
-const LIMIT_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 let browser: Browser;
 let pages: Pages;
@@ -26,26 +26,26 @@ after(async () => {
 
 const visit = (run: (page: Page) => Promise<void>, viewport = { width: 1100, height: 700 }) =>
   pages.lend(async (page) => {
-    page.setDefaultTimeout(LIMIT_MS);
+    page.setDefaultTimeout(TIMEOUT_MS);
     await page.setViewportSize(viewport);
     await loadPage(page, server.url);
-    await page.locator(".machine").first().waitFor();
+    await page.locator(".node").first().waitFor();
     await run(page);
   });
 
 test("the keyboard opens a component's details, moves focus there, and returns", () =>
   visit(async (page) => {
     const focused = () => page.evaluate(() => document.activeElement?.textContent ?? "");
-    await page.locator(".machine-name", { hasText: "worker2" }).focus();
+    await page.locator(".node-name", { hasText: "worker2" }).focus();
     await page.keyboard.press("Enter");
-    await eventually("the details have the focus", async () => (await focused()).trim() === "worker2", LIMIT_MS);
+    await eventually("the details have the focus", async () => (await focused()).trim() === "worker2", TIMEOUT_MS);
     await page.keyboard.press("Tab");
     await page.keyboard.press("Tab");
     assert.equal(await focused(), "Kill");
     await page.keyboard.press("Shift+Tab");
     await page.keyboard.press("Enter");
     await page.locator(".details dl").waitFor({ state: "detached" });
-    assert.equal(await page.evaluate(() => document.activeElement?.className), "machine-name");
+    assert.equal(await page.evaluate(() => document.activeElement?.className), "node-name");
   }));
 
 test("links between nodes are selectable by keyboard, and the cluster explanation still works", () =>

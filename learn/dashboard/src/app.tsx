@@ -6,7 +6,7 @@ import { Guide } from "./guide/guide.tsx";
 import { Header } from "./header/header.tsx";
 import { PlaygroundLinks } from "./header/playground-links.tsx";
 import { Headline } from "./headline/headline.tsx";
-import { Nodes } from "./machines/machines.tsx";
+import { Nodes } from "./nodes/nodes.tsx";
 import { Question } from "./share/question.tsx";
 import { DashboardContext, useDashboard, useSettings, useTexts } from "./state/context.ts";
 import { createDashboard } from "./state/dashboard.ts";

@@ -30,7 +30,7 @@ export const browser: DashboardDeps = {
   address: {
     read: () => location.hash,
     write: (hash) => history.replaceState(null, "", hash || location.pathname),
-    whole: () => location.href,
+    href: () => location.href,
   },
   copy: (text) => navigator.clipboard.writeText(text),
   languages: navigator.languages,

@@ -16,7 +16,7 @@ import { type FakeServer, serveFake } from "./testing/fake-server.ts";
 const DIR = builtDashboard();
 const LIMIT_BYTES = 150_000;
 /** Browser steps can be slow on a loaded host. */
-const LIMIT_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 type Locale = "en-US" | "es-ES";
 
@@ -45,7 +45,7 @@ function visit(
     const consoleErrors: string[] = [];
     collectConsole(page, consoleErrors);
     page.on("pageerror", (error) => consoleErrors.push(String(error)));
-    page.setDefaultTimeout(LIMIT_MS);
+    page.setDefaultTimeout(TIMEOUT_MS);
     await page.setViewportSize(viewport);
     await loadPage(page, url);
     await run(page);
@@ -58,7 +58,7 @@ const isTitleVisible = () => {
   return top >= 0 && bottom <= document.querySelector(".axis")!.getBoundingClientRect().top;
 };
 const shows = (page: Page, what: string, text: RegExp) =>
-  eventually(`${what} shows ${text}`, async () => text.test((await page.locator(what).first().textContent()) ?? ""), LIMIT_MS);
+  eventually(`${what} shows ${text}`, async () => text.test((await page.locator(what).first().textContent()) ?? ""), TIMEOUT_MS);
 
 test("without the terminal, the bundle is smaller than 150 KB", () => {
   const files = readdirSync(join(DIR, "assets")).filter((name) => name.endsWith(".br"));
@@ -73,16 +73,16 @@ test("a click kills the etcd leader, and the dashboard shows the new leader and 
     await shows(page, "h1", /^etcd leader: cp\d/);
     const before = await page.locator("h1").textContent();
     await page.getByRole("button", { name: "Kill the etcd leader" }).click();
-    await shows(page, ".told", /etcd on cp\d was killed\. cp\d was elected after \d+ ms\. Writes were unavailable for \d+ ms\./);
+    await shows(page, ".summary", /etcd on cp\d was killed\. cp\d was elected after \d+ ms\. Writes were unavailable for \d+ ms\./);
     assert.notEqual(await page.locator("h1").textContent(), before);
-    await shows(page, ".answer", /flotilla kill etcd-leader/);
+    await shows(page, ".toast", /flotilla kill etcd-leader/);
   }));
 
 test("the details panel shows status, the object, and buttons that inject and remove faults", () =>
   visit("es-ES", async (page) => {
     await shows(page, "h1", /^Líder de etcd: cp\d/);
     await page.locator('.served a[href="http://web.default.svc.localhost:7080/"]').waitFor();
-    await page.locator(".machine-name", { hasText: "worker1" }).click();
+    await page.locator(".node-name", { hasText: "worker1" }).click();
     await shows(page, ".details h2", /worker1/);
     await page.getByText("YAML", { exact: true }).click();
     await shows(page, ".details pre", /apiVersion: v1/);
@@ -104,7 +104,7 @@ test("an object's YAML can be edited, and API server errors are shown", () =>
     await page.keyboard.press("Control+Enter");
     await shows(page, ".problem", /spec\.replicas: Invalid value: -1/);
     // Unapplied edits survive navigation.
-    await page.locator(".machine-name", { hasText: "worker1" }).click();
+    await page.locator(".node-name", { hasText: "worker1" }).click();
     await shows(page, ".details h2", /worker1/);
     await page.getByRole("button", { name: "Objects" }).click();
     assert.match(await text.inputValue(), /replicas: -1/);
@@ -115,7 +115,7 @@ test("an object's YAML can be edited, and API server errors are shown", () =>
     await page.getByRole("button", { name: "Merge with my changes" }).click();
     assert.match(await text.inputValue(), /replicas: 5\n {2}paused: true/);
     await page.getByRole("button", { name: "Apply", exact: true }).click();
-    await shows(page, ".answer", /deployment\.apps\/web edited.*kubectl edit deployments\.apps web -n default/);
+    await shows(page, ".toast", /deployment\.apps\/web edited.*kubectl edit deployments\.apps web -n default/);
     await page.locator(".problem").waitFor({ state: "detached" });
     await page.locator("input[type=range]").fill(String(Date.now() - 2000));
     await shows(page, ".details", /You are viewing a past state, which is read-only/);
@@ -131,7 +131,7 @@ test("a Secret's values are shown only on request", () =>
     assert.match(await text.inputValue(), /password: 5 bytes/);
     assert.equal(await text.isEditable(), false);
     await page.getByRole("button", { name: "Show the values and edit" }).click();
-    await eventually("the value is there", async () => /aGVsbG8=/.test(await text.inputValue()), LIMIT_MS);
+    await eventually("the value is there", async () => /aGVsbG8=/.test(await text.inputValue()), TIMEOUT_MS);
     assert.equal(await text.isEditable(), true);
   }));
 
@@ -147,7 +147,7 @@ test("objects are created from YAML, and a syntax error is located", () =>
     assert.equal(await text.evaluate((field: HTMLTextAreaElement) => field.selectionStart), 6);
     await text.fill("kind: ConfigMap\nmetadata:\n  name: a");
     await page.getByRole("button", { name: "Aplicar", exact: true }).click();
-    await shows(page, ".answer", /configmap\/a applied/);
+    await shows(page, ".toast", /configmap\/a applied/);
   }));
 
 test("an experiment can be started, and its output and verdict are shown", () =>
@@ -155,7 +155,7 @@ test("an experiment can be started, and its output and verdict are shown", () =>
     await page.getByRole("button", { name: "Experiments" }).click();
     await shows(page, ".details", /There are no reports yet/);
     await page.getByRole("button", { name: "Start: etcd-leader" }).click();
-    await shows(page, ".answer", /flotilla chaos run examples\/chaos\/etcd-leader\.yaml/);
+    await shows(page, ".toast", /flotilla chaos run examples\/chaos\/etcd-leader\.yaml/);
     await shows(page, ".run", /killed etcd-cp3.*etcd is led by cp2/s);
     assert.equal(await page.getByRole("button", { name: "Start: kubelet-killed" }).isDisabled(), true);
     server.experiments.finish();
@@ -167,7 +167,7 @@ test("an experiment can be started, and its output and verdict are shown", () =>
     await shows(page, ".run h3", /^mine/);
     await page.getByRole("button", { name: "Stop" }).click();
     await shows(page, ".run h3", /Last run: mine aborted/);
-    await eventually("both reports are listed", async () => (await page.locator(".experiments a").count()) === 2, LIMIT_MS);
+    await eventually("both reports are listed", async () => (await page.locator(".experiments a").count()) === 2, TIMEOUT_MS);
   }));
 
 test("a lab runs in the dashboard, next to the terminal", () =>
@@ -176,8 +176,8 @@ test("a lab runs in the dashboard, next to the terminal", () =>
     server.labs.see({ etcdLeader: "cp3", term: 2, probe: { writes } });
     await page.getByRole("button", { name: "Labs", exact: true }).click();
     await page.getByRole("button", { name: "Start: etcd leader election" }).click();
-    await shows(page, ".present h4", /^Step 1 of 4: Find the leader/);
-    await shows(page, ".answer", /flotilla lab start/);
+    await shows(page, ".current-step h4", /^Step 1 of 4: Find the leader/);
+    await shows(page, ".toast", /flotilla lab start/);
     await page.getByRole("button", { name: "Type it" }).click();
     await shows(page, ".xterm-rows", /flotilla status/);
 
@@ -189,14 +189,14 @@ test("a lab runs in the dashboard, next to the terminal", () =>
     await shows(page, ".lab-hint", /Look at the last column/);
     await leader.fill("cp3");
     await page.getByRole("button", { name: "Answer" }).click();
-    await shows(page, ".present h4", /^Step 2 of 4: Predict/);
+    await shows(page, ".current-step h4", /^Step 2 of 4: Predict/);
     await page.getByLabel("Which node will lead next?").fill("cp2");
     await page.getByLabel("For how many seconds").fill("1");
     await page.getByRole("button", { name: "Answer" }).click();
-    await shows(page, ".present h4", /^Step 3 of 4: Kill the leader/);
+    await shows(page, ".current-step h4", /^Step 3 of 4: Kill the leader/);
     // The rest happens in another terminal, and the dashboard picks it up.
     server.labs.see({ etcdLeader: "cp1", term: 3, probe: { writes: { ...writes, gap: 0.42 } } });
-    await shows(page, ".present h4", /^Step 4 of 4: The old leader comes back/);
+    await shows(page, ".current-step h4", /^Step 4 of 4: The old leader comes back/);
     const shown = page.locator(".done[open]").last();
     const text = (await shown.textContent())!;
     assert.match(text, /Which node will lead next\?You predicted cp2In your run it was cp1 different/);
@@ -211,9 +211,9 @@ test("a lab started from the CLI is shown in the selected language", () =>
     await page.getByRole("button", { name: "Prácticas" }).click();
     await page.getByRole("button", { name: "Empezar: Elección de líder en etcd" }).waitFor();
     server.labs.start();
-    await shows(page, ".present h4", /^Paso 1 de 4: Encuentra al líder/);
+    await shows(page, ".current-step h4", /^Paso 1 de 4: Encuentra al líder/);
     await page.getByLabel("Idioma").selectOption("en");
-    await shows(page, ".present h4", /^Step 1 of 4: Find the leader/);
+    await shows(page, ".current-step h4", /^Step 1 of 4: Find the leader/);
     server.labs.stop();
     await page.getByRole("button", { name: "Start: etcd leader election" }).waitFor();
   }));
@@ -224,17 +224,17 @@ test("dragging the timeline shows past states and their differences", () =>
     await page.getByRole("button", { name: "Compare from here" }).click();
     await page.locator(".process-name", { hasText: "scheduler" }).first().waitFor();
     server.cluster.act({ action: "stop", target: "worker3" });
-    await page.locator('.machine[data-state="stopped"]').waitFor();
+    await page.locator('.node[data-state="stopped"]').waitFor();
     await shows(page, ".compared", /worker3 State: running → stopped/);
     const axis = (await page.locator(".canvas canvas").boundingBox())!;
     await page.mouse.move(axis.x + 200, axis.y + 60);
     await page.mouse.down();
     await page.mouse.move(axis.x + 1000, axis.y + 60, { steps: 4 });
     await page.mouse.up();
-    await page.locator('.machine[data-state="stopped"]').waitFor({ state: "detached" });
+    await page.locator('.node[data-state="stopped"]').waitFor({ state: "detached" });
     assert.match(page.url(), /#at=\d{13}/);
     await page.getByRole("button", { name: "Back to live" }).click();
-    await page.locator('.machine[data-state="stopped"]').waitFor();
+    await page.locator('.node[data-state="stopped"]').waitFor();
     server.cluster.act({ action: "start", target: "worker3" });
   }));
 
@@ -243,26 +243,26 @@ test("logs are shown side by side and follow the timeline", () =>
     await shows(page, "h1", /etcd leader: cp\d/);
     await page.getByRole("button", { name: "Logs", exact: true }).click();
     const logs = page.locator(".logs section");
-    await eventually("the logs of the store are there", async () => (await logs.count()) === 3, LIMIT_MS);
+    await eventually("the logs of the store are there", async () => (await logs.count()) === 3, TIMEOUT_MS);
     await page.getByRole("combobox", { name: "Add a log" }).selectOption("process/worker1/kubelet");
     await shows(page, ".logs section:nth-child(4)", /process\/worker1\/kubelet works/);
     await page.getByRole("button", { name: /^Remove: .*cp2$/ }).click();
     assert.equal(await logs.count(), 3);
     await page.locator("input[type=range]").fill(String(Date.now() - 1000));
     const at = /#at=(\d+)/;
-    await eventually("the page shows an old moment", async () => at.test(page.url()), LIMIT_MS);
+    await eventually("the page shows an old moment", async () => at.test(page.url()), TIMEOUT_MS);
     const selectedTime = Number(at.exec(page.url())![1]);
     const last = new RegExp(`second ${Math.floor(selectedTime / 1000)}$`);
-    await eventually("no line is newer", async () => last.test((await logs.first().locator("li").last().textContent())!), LIMIT_MS);
+    await eventually("no line is newer", async () => last.test((await logs.first().locator("li").last().textContent())!), TIMEOUT_MS);
   }));
 
 test("a request shows its trace", () =>
   visit("en-US", async (page) => {
-    await eventually("a request was traced", async () => server.cluster.traces.size > 0, LIMIT_MS);
+    await eventually("a request was traced", async () => server.cluster.traces.size > 0, TIMEOUT_MS);
     await page.locator(".find input").fill("deployment/web");
     await page.getByRole("button", { name: "workload/default/Deployment/web" }).click();
-    await eventually("it has events", async () => (await page.locator(".details .happened button").count()) > 0, LIMIT_MS);
-    await page.locator(".details .happened button", { hasText: "kubectl: patch" }).first().click();
+    await eventually("it has events", async () => (await page.locator(".details .event-list button").count()) > 0, TIMEOUT_MS);
+    await page.locator(".details .event-list button", { hasText: "kubectl: patch" }).first().click();
     await shows(page, ".trace", /web received cp1\+4 msweb written to etcd/);
   }));
 
@@ -305,7 +305,7 @@ test("a saved file shows the cluster at any point in time, without a server", as
   writeFileSync(file, readFileSync(join(DIR, "recorded.html"), "utf8").replace("RECORDING", recording));
   const checkPage = async (page: Page) => {
     await shows(page, "h1", /^etcd leader: cp[13]/);
-    await shows(page, ".told", /etcd on cp2 was killed/);
+    await shows(page, ".summary", /etcd on cp2 was killed/);
     await page.getByRole("button", { name: "Previous event" }).click();
     await page.locator("input[type=range]").fill(String(start + 10_000));
     await shows(page, "h1", /^etcd leader: cp2/);
@@ -329,8 +329,8 @@ test("on a phone, nothing is wider than the screen", () =>
       await shows(page, "h1", /etcd leader: cp\d/);
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
       // The panel is below the nodes, so it is scrolled into view.
-      await page.locator(".machine-name", { hasText: "worker1" }).click();
-      await eventually("the title of the details is visible", () => page.evaluate(isTitleVisible), LIMIT_MS);
+      await page.locator(".node-name", { hasText: "worker1" }).click();
+      await eventually("the title of the details is visible", () => page.evaluate(isTitleVisible), TIMEOUT_MS);
     },
     { width: 390, height: 844 },
   ));

@@ -2,8 +2,8 @@
 import type { Excerpt } from "@flotilla/recording";
 import { renderDashboard } from "./app.tsx";
 import { browser } from "./browser.ts";
-import { unpacked } from "./unpacked.ts";
+import { gunzipElement } from "./gunzip-element.ts";
 
-const recorded = (await unpacked("#recording").json()) as Excerpt;
+const recorded = (await gunzipElement("#recording").json()) as Excerpt;
 
 renderDashboard(document.body, { ...browser, now: () => recorded.to, recorded });

@@ -1,17 +1,17 @@
 // Entry point of a saved playground cluster, which resumes from its saved state.
 import { renderDashboard } from "./app.tsx";
 import { browser } from "./browser.ts";
+import { gunzipElement } from "./gunzip-element.ts";
 import { workerDeps } from "./in-browser/worker-deps.ts";
 import { openScreen } from "./terminal/screen.ts";
-import { unpacked } from "./unpacked.ts";
 
 // Capture the document before the dashboard renders into it.
 const html = `<!doctype html>\n${document.documentElement.outerHTML}`;
 const saved = document.querySelector("#recording")!.textContent;
-const workerUrl = URL.createObjectURL(new Blob([await unpacked("#program").arrayBuffer()], { type: "text/javascript" }));
+const workerUrl = URL.createObjectURL(new Blob([await gunzipElement("#program").arrayBuffer()], { type: "text/javascript" }));
 // On file: URLs, Chromium rejects module workers and doesn't let workers fetch blob: URLs.
 const worker = new Worker(workerUrl);
-const labs = `data:application/json,${encodeURIComponent(await unpacked("#labs").text())}`;
+const labs = `data:application/json,${encodeURIComponent(await gunzipElement("#labs").text())}`;
 
 renderDashboard(document.body, {
   ...browser,

@@ -8,9 +8,9 @@ export interface ComponentState extends KubeObject {
   status: {
     /** For example "kube-scheduler". Empty for the node itself. */
     component: string;
-    machine: string;
+    node: string;
     /** "running", "paused", "exited" or "not ready". Nodes are "running", "paused", "dead" or "stopped". */
     state: string;
   };
 }
-export const ComponentStates = resourceType<ComponentState>("flotilla.dev", "v1", "parts", "Part", false);
+export const ComponentStates = resourceType<ComponentState>("flotilla.dev", "v1", "componentstates", "ComponentState", false);

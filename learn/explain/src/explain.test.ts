@@ -43,12 +43,12 @@ metadata: {name: web}
 spec: {containers: [{name: web}]}
 status: {phase: Pending}
 ---
-kind: Part
+kind: ComponentState
 metadata: {name: kube-scheduler-cp1}
-status: {component: kube-scheduler, machine: cp1, state: paused}`,
+status: {component: kube-scheduler, node: cp1, state: paused}`,
   [
     "pod/web problem: Ningún planificador (scheduler) se ha ocupado de él todavía. No funciona ninguno de los del clúster.",
-    "part/kube-scheduler-cp1 problem: Está en pausa: no hace nada ni responde.",
+    "componentstate/kube-scheduler-cp1 problem: Está en pausa: no hace nada ni responde.",
   ],
   "es",
 );
@@ -64,15 +64,15 @@ status: {phase: Pending}`,
 );
 
 check(
-  "a node that is silent because its machine is off",
+  "a node that is silent because it is powered off",
   `${SILENT_NODE}
 ---
-kind: Part
+kind: ComponentState
 metadata: {name: worker1}
-status: {component: "", machine: worker1, state: dead}`,
+status: {component: "", node: worker1, state: dead}`,
   [
     "node/worker1 problem: Its kubelet has stopped reporting.",
-    "part/worker1 problem: This node is powered off, so nothing on it is running.",
+    "componentstate/worker1 problem: This node is powered off, so nothing on it is running.",
   ],
 );
 
@@ -103,7 +103,7 @@ check(
 );
 
 check(
-  "a container that runs again since its machine has come back, and one that has just crashed",
+  "a container that runs again since its node has come back, and one that has just crashed",
   `
 kind: Pod
 metadata: {name: web}

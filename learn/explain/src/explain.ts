@@ -6,7 +6,7 @@ import type { ClusterSnapshot } from "./snapshot.ts";
 /** A finding, its object, and the number of other objects with the same owner and the same finding. */
 export interface Explanation extends Finding {
   about: KubeObject;
-  alike: number;
+  similarCount: number;
 }
 
 /** Bounds the traversal of causes: a Service may have thousands of pods. */
@@ -19,7 +19,7 @@ export function explain(object: KubeObject, snapshot: ClusterSnapshot): Explanat
   return session.found;
 }
 
-/** Lists the problems of the whole cluster. Omits findings of weight "fact". */
+/** Lists the problems of the whole cluster. Omits findings of severity "fact". */
 export function explainCluster(snapshot: ClusterSnapshot): Explanation[] {
   const session = new Session(snapshot);
   for (const type of SUBJECTS) for (const object of snapshot.all(type) ?? []) session.follow(object as KubeObject, false);
@@ -44,7 +44,7 @@ class Session {
       if (this.seen.has(object)) continue;
       this.seen.add(object);
       for (const finding of findings(object, this.snapshot)) {
-        if (finding.weight === "fact" && !(withFacts && object === first)) continue;
+        if (finding.severity === "fact" && !(withFacts && object === first)) continue;
         this.add(object, finding);
         if (queue.length < OBJECTS_MAX) queue.push(...(finding.because ?? []));
       }
@@ -58,7 +58,7 @@ class Session {
         owner !== undefined && controllerOf(other.about)?.uid === owner && other.about !== about && other.text.en === finding.text.en,
     );
     if (same) {
-      same.alike++;
+      same.similarCount++;
       return;
     }
     // A ReplicaSet only repeats its Deployment's findings.
@@ -70,7 +70,7 @@ class Session {
       this.shown.add(keyOf(evidence));
       if (evidence.kind !== "event") this.texts.set(evidence.of, `${this.texts.get(evidence.of) ?? ""}\n${evidence.text}`);
     }
-    this.found.push({ ...finding, evidence: fresh, about, alike: 0 });
+    this.found.push({ ...finding, evidence: fresh, about, similarCount: 0 });
   }
 
   /** Components often write the same message into an event and into the status of the object. */

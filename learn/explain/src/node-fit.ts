@@ -13,11 +13,11 @@ import {
   subtractQuantity,
 } from "@flotilla/api";
 import { fieldOf, names } from "./evidence.ts";
-import type { Evidence, Finding, Text, Weight } from "./rule.ts";
+import type { Evidence, Finding, Severity, Text } from "./rule.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 
 /** A reason why a pod currently doesn't fit on a node. */
-interface Obstacle {
+interface FitFailure {
   node: Node;
   /** Nodes with the same reason are listed in one sentence. */
   reason: Text;
@@ -32,7 +32,7 @@ const ZERO = parseQuantity("0");
  * Checks cordons, taints, node affinity and resources. The scheduler runs more filters than these, so a node without an obstacle isn't
  * necessarily feasible.
  */
-export function obstacleOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle | undefined {
+export function fitFailureOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
   const { tolerations } = pod.spec;
   const taint = findUntoleratedTaint(node.spec?.taints, tolerations, ["NoSchedule", "NoExecute"]);
   if (node.spec?.unschedulable && taint?.key === "node.kubernetes.io/unschedulable") {
@@ -52,7 +52,7 @@ export function obstacleOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obs
 }
 
 /** Compares the pod's requests with the node's allocatable resources minus the requests of its other pods. */
-function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle | undefined {
+function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
   const others = snapshot
     .all(Pods)
     ?.filter((other) => other !== pod && other.spec?.nodeName === node.metadata.name && !isPodTerminal(other));
@@ -74,12 +74,12 @@ function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): Obstacle |
 }
 
 /** Returns one finding per reason, listing the affected nodes. */
-export function obstacleFindings(obstacles: readonly Obstacle[], weight: Weight): Finding[] {
-  return [...Map.groupBy(obstacles, ({ reason }) => reason.en).values()].flatMap((group) => {
+export function fitFailureFindings(failures: readonly FitFailure[], severity: Severity): Finding[] {
+  return [...Map.groupBy(failures, ({ reason }) => reason.en).values()].flatMap((group) => {
     const [first] = group;
     if (!first) return [];
     const format = (language: "en" | "es") =>
       `${first.reason[language]}: ${names(group.map(({ node, detail }) => `${node.metadata.name}${detail?.[language] ?? ""}`))}.`;
-    return { weight, text: { en: format("en"), es: format("es") }, evidence: [first.evidence] };
+    return { severity, text: { en: format("en"), es: format("es") }, evidence: [first.evidence] };
   });
 }

@@ -18,10 +18,10 @@ export interface Evidence {
 }
 
 /** "problem" requires action, "waiting" may resolve by itself, and "fact" is informational. */
-export type Weight = "problem" | "waiting" | "fact";
+export type Severity = "problem" | "waiting" | "fact";
 
 export interface Finding {
-  weight: Weight;
+  severity: Severity;
   /** Complete sentences that refer to the object as "it". */
   text: Text;
   evidence: readonly Evidence[];

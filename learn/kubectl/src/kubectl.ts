@@ -109,9 +109,9 @@ function withoutSubcommand({ args }: Parsed, path: string, help: string, env: En
 }
 
 async function callOf({ values, given, args, dash }: Parsed, command: Command, path: string, env: Environment): Promise<Call> {
-  const own = Object.keys(command.flags);
+  const commandFlags = Object.keys(command.flags);
   const flags = values as Call["flags"]; // parseFlags parsed them with these definitions
-  const initial = Object.entries(GLOBAL_FLAGS).flatMap(([name, flag]) => (own.includes(name) ? [[name, flag.initial]] : []));
+  const initial = Object.entries(GLOBAL_FLAGS).flatMap(([name, flag]) => (commandFlags.includes(name) ? [[name, flag.initial]] : []));
   const global = { ...flags, ...Object.fromEntries(initial) } as Values<typeof GLOBAL_FLAGS>; // only these names are used below
   const context = resolveContext(await readKubeconfig(env, global.kubeconfig || env.kubeconfig), global);
   const server = new Server(env.connect(context), {

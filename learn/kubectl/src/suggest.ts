@@ -4,6 +4,8 @@ const ERRORS_MAX = 2;
 
 /** Returns the names that the user may have meant, as kubectl chooses them. */
 export const suggestions = (typed: string, names: readonly string[]): string[] => {
-  const wanted = typed.toLowerCase();
-  return names.filter((name) => editDistance(wanted, name.toLowerCase(), false) <= ERRORS_MAX || name.toLowerCase().startsWith(wanted));
+  const requested = typed.toLowerCase();
+  return names.filter(
+    (name) => editDistance(requested, name.toLowerCase(), false) <= ERRORS_MAX || name.toLowerCase().startsWith(requested),
+  );
 };

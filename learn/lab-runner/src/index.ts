@@ -1,2 +1,2 @@
-export { createLabRunner, type LabRunnerDeps } from "./assemble.ts";
+export { createLabRunner, type LabRunnerDeps } from "./app.ts";
 export type { LabRunnerConfig } from "./config.ts";

@@ -1,12 +1,12 @@
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runMain } from "@flotilla/process";
-import { createLabRunner } from "./assemble.ts";
+import { createLabRunner } from "./app.ts";
 
 const environment = Object.fromEntries(
   Object.entries(process.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
 );
-const here = dirname(fileURLToPath(import.meta.url));
+const moduleDir = dirname(fileURLToPath(import.meta.url));
 
 await runMain(
   "flotilla-lab-runner",
@@ -16,7 +16,7 @@ await runMain(
     args: { type: "string", default: "[]", help: "the command's arguments, as a JSON list" },
     language: { type: "string", default: "en", help: "en or es" },
     student: { type: "string", default: "", help: "the learner's name" },
-    labs: { type: "string", default: join(here, "../labs"), help: "the labs directory" },
+    labs: { type: "string", default: join(moduleDir, "../labs"), help: "the labs directory" },
     "state-dir": { type: "string", default: "", help: "the cluster's state directory" },
     "cluster-name": { type: "string", default: "flotilla", help: "the cluster's name" },
     kubeconfigs: { type: "string", default: "[]", help: "the kubeconfigs that may have the cluster's context, as a JSON list" },
@@ -40,13 +40,13 @@ await runMain(
         language: flags.language === "es" ? "es" : "en",
         student: flags.student,
         labs: flags.labs,
-        dist: here,
+        dist: moduleDir,
         home: dirname(flags["state-dir"]),
         stateDir: flags["state-dir"],
         cluster: flags["cluster-name"],
         kubeconfigs: JSON.parse(flags.kubeconfigs) as string[],
         program: flags.program,
-        flotilla: [process.execPath, join(here, "cli.mjs")],
+        flotilla: [process.execPath, join(moduleDir, "cli.mjs")],
         json: flags.json,
         watch: flags.watch,
         file: flags.file,

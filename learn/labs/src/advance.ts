@@ -1,6 +1,6 @@
 import type { Observation } from "./expression.ts";
+import { correctAnswerOf, isCorrect } from "./grading.ts";
 import type { Entry, Run } from "./journal.ts";
-import { correctAnswerOf, isCorrect } from "./judge.ts";
 import type { Lab, Step } from "./lab.ts";
 
 /** Returns the journal entries that follow from an observation: newly available facts, and completion of the current step. */
@@ -9,15 +9,15 @@ export function advance(lab: Lab, run: Run, observation: Observation): Entry[] {
   if (!step) return [];
   const { at_ms } = observation;
   const entries: Entry[] = [];
-  const next: Run = { ...run, seen: { ...run.seen }, at: { ...run.at } };
+  const next: Run = { ...run, recorded: { ...run.recorded }, at: { ...run.at } };
   for (const { name, value, when } of step.record) {
     const variables = variablesOf(next, observation);
-    if (name in next.seen) continue;
+    if (name in next.recorded) continue;
     // Facts are recorded in order, so a pod's recovery can't be recorded before its loss.
     if (when && when.evaluate(variables) !== true) break;
     const found = rounded(value.evaluate(variables));
     if (found === undefined) break;
-    next.seen[name] = found;
+    next.recorded[name] = found;
     next.at[name] = (at_ms - run.started_ms) / 1000;
     entries.push({ at_ms, type: "recorded", name, value: found });
   }
@@ -33,24 +33,24 @@ export function missingIn({ record, predict, ask, done }: Step, run: Run, observ
   const missing: Missing[] = [];
   for (const question of [...predict, ...ask]) {
     const answer = run.answers.get(question.name)?.value;
-    const truth = ask.includes(question) ? correctAnswerOf(question, run) : answer;
+    const actual = ask.includes(question) ? correctAnswerOf(question, run) : answer;
     if (answer === undefined) missing.push({ kind: "answer", question: question.name });
-    else if (truth !== undefined && !isCorrect(answer, truth, question.within))
+    else if (actual !== undefined && !isCorrect(answer, actual, question.within))
       missing.push({ kind: "wrong-answer", question: question.name });
   }
   // An answer can be graded only once the correct value has been recorded.
   const isGraded = ask.every((question) => correctAnswerOf(question, run) !== undefined);
   const isSatisfied = isGraded && (done === undefined || done.evaluate(variablesOf(run, observation)) === true);
-  if (!isSatisfied || record.some(({ name }) => !(name in run.seen))) missing.push({ kind: "state" });
+  if (!isSatisfied || record.some(({ name }) => !(name in run.recorded))) missing.push({ kind: "state" });
   return missing;
 }
 
-const variablesOf = ({ started_ms, values: my, seen, at }: Run, { at_ms, objects, ...observed }: Observation) => ({
+const variablesOf = ({ started_ms, values: my, recorded, at }: Run, { at_ms, objects, ...observed }: Observation) => ({
   ...objects,
   ...observed,
   now: (at_ms - started_ms) / 1000,
   my,
-  seen,
+  recorded,
   at,
 });
 

@@ -38,8 +38,8 @@ export interface Observation {
   at_ms: number;
   /** For each observed resource its objects, by plural name. */
   objects: Record<string, readonly KubeObject[]>;
-  machines?: readonly { name: string; role: string; state: string }[];
-  components?: readonly { name: string; component: string; machine: string; state: string; restarts: number }[];
+  nodeStatuses?: readonly { name: string; role: string; state: string }[];
+  components?: readonly { name: string; component: string; node: string; state: string; restarts: number }[];
   /** The leaders' nodes. "" if there is no leader. */
   etcdLeader?: string;
   schedulerLeader?: string;
@@ -56,7 +56,7 @@ export interface Observation {
 }
 
 /** Variables that only depend on the journal: the learner's values, what was recorded, and when, in seconds since the start. */
-const RECORDED: Record<string, CelType> = { my: DYN, seen: DYN, at: mapOf(STRING, DOUBLE) };
+const RECORDED: Record<string, CelType> = { my: DYN, recorded: DYN, at: mapOf(STRING, DOUBLE) };
 const OBSERVED: Record<string, CelType> = {
   /** Seconds since the start of the lab. */
   now: DOUBLE,
@@ -66,7 +66,7 @@ const OBSERVED: Record<string, CelType> = {
   term: DYN,
   cuts: DYN,
   slowDisks: DYN,
-  machines: DYN,
+  nodeStatuses: DYN,
   components: DYN,
   probe: DYN,
   output: DYN,

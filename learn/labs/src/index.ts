@@ -1,9 +1,9 @@
 export { advance, type Missing, missingIn } from "./advance.ts";
 export type { Classroom, ClassroomUpdate, LabCommand, LabRow } from "./classroom.ts";
 export { Expression, type Observation, type ProbeResult } from "./expression.ts";
+export { correctAnswerOf, isCorrect, type Verdict, verdictsOf, verdictsOfStep } from "./grading.ts";
 export { fill, formatValue, type Guide, readGuide, type Section } from "./guide.ts";
 export { type Entry, minutesOf, type Run, replay } from "./journal.ts";
-export { correctAnswerOf, isCorrect, type Verdict, verdictsOf, verdictsOfStep } from "./judge.ts";
 export type { Lab, LabSpec, Language, Needs, Probe, Question, Step } from "./lab.ts";
 export { readLab } from "./read.ts";
 export { valuesFor } from "./values.ts";

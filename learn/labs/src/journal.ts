@@ -18,7 +18,7 @@ export interface Run {
   /** The last answer to each question, and how many there were. */
   answers: Map<string, { value: string; tries: number }>;
   /** What was recorded, and when, in seconds since the start. */
-  seen: Record<string, unknown>;
+  recorded: Record<string, unknown>;
   at: Record<string, number>;
   /** How many hints were read for each step. */
   hints: Map<string, number>;
@@ -37,7 +37,17 @@ export function replay(lab: Lab, entries: readonly Entry[]): Run {
   const [first, ...rest] = entries;
   if (first?.type !== "started") throw new Error("the lab journal has no start entry; restart the lab with: flotilla lab reset");
   const { at_ms: started_ms, student, values } = first;
-  const run: Run = { student, started_ms, values, step: 0, answers: new Map(), seen: {}, at: {}, hints: new Map(), ended_ms: started_ms };
+  const run: Run = {
+    student,
+    started_ms,
+    values,
+    step: 0,
+    answers: new Map(),
+    recorded: {},
+    at: {},
+    hints: new Map(),
+    ended_ms: started_ms,
+  };
   for (const entry of rest) apply(lab, run, entry);
   return run;
 }
@@ -55,8 +65,8 @@ function apply(lab: Lab, run: Run, entry: Entry): void {
       if (entry.step === step.name) run.hints.set(step.name, (run.hints.get(step.name) ?? 0) + 1);
       return;
     case "recorded":
-      if (entry.name in run.seen || !step.record.some(({ name }) => name === entry.name)) return;
-      run.seen[entry.name] = entry.value;
+      if (entry.name in run.recorded || !step.record.some(({ name }) => name === entry.name)) return;
+      run.recorded[entry.name] = entry.value;
       run.at[entry.name] = (entry.at_ms - run.started_ms) / 1000;
       return;
     case "done":

@@ -7,11 +7,11 @@ export interface Needs {
   controlPlanes: number;
   workers: number;
   /** Whether the lab needs real nodes rather than the playground's simulated ones. */
-  realMachines: boolean;
+  realNodes: boolean;
   /**
    * Whether the learner works on hosts that the lab creates (`flotilla hosts`). Commands in its texts then don't target the lab's cluster.
    */
-  ownHosts: boolean;
+  createsHosts: boolean;
 }
 
 /** @typeParam E text in the file, and a compiled Expression after reading it */
@@ -21,7 +21,7 @@ export interface LabSpec<E = string> {
   /** The minimum cluster. */
   needs: Needs;
   /** Images that are built locally for the lab. */
-  images: ("web" | "dockercoins" | "store")[];
+  images: ("web" | "dockercoins" | "etcd")[];
   /** Each learner gets one value of each list. Scripts and texts use them by these names. */
   values: Record<string, (string | number)[]>;
   /** Resources that expressions may read, such as "pods". Objects with a namespace are only read in that of the lab. */

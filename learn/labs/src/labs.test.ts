@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { advance, missingIn } from "./advance.ts";
 import { Expression, type Observation } from "./expression.ts";
+import { isCorrect, verdictsOf } from "./grading.ts";
 import { fill, readGuide } from "./guide.ts";
 import { type Entry, replay } from "./journal.ts";
-import { isCorrect, verdictsOf } from "./judge.ts";
 import { readLab } from "./read.ts";
 import { valuesFor } from "./values.ts";
 import { viewOf } from "./view.ts";
@@ -20,14 +20,14 @@ spec:
   values: {replicas: [2]}
   steps:
   - name: predict
-    predict: [{name: seconds, is: seen.gap, within: 1}]
+    predict: [{name: seconds, is: recorded.gap, within: 1}]
     solution: answer seconds=1
   - name: break
     record:
     - {name: gone, value: pods.ready(), when: pods.ready() < my.replicas}
     - {name: back, value: pods.ready(), when: pods.ready() == my.replicas}
     - {name: gap, value: at.back - at.gone}
-    ask: [{name: left, is: seen.gone}]
+    ask: [{name: left, is: recorded.gone}]
     solution: kubectl delete pod a
 `,
   "lab.yaml",
@@ -63,8 +63,8 @@ test("a run: prediction, break, measurement, question", () => {
   assert.equal(run.step, 2);
   assert.deepEqual(run.answers.get("left"), { value: "1", tries: 2 });
   assert.deepEqual(
-    verdictsOf(LAB, run).map(({ answer, truth, right }) => ({ answer, truth, right })),
-    [{ answer: "2,5 s", truth: 1.5, right: true }],
+    verdictsOf(LAB, run).map(({ answer, actual, right }) => ({ answer, actual, right })),
+    [{ answer: "2,5 s", actual: 1.5, right: true }],
   );
 });
 
@@ -122,7 +122,7 @@ It took {{gap}} s.`,
   assert.equal(view().steps[1]!.result, undefined);
   journal.push({ at_ms: 6, type: "recorded", name: "gap", value: 1.5 }, { at_ms: 90_000, type: "done", step: "break" });
   assert.deepEqual(view().steps[1]!.result, {
-    predictions: [{ question: "How long?", answer: "9", truth: "1.5", right: false }],
+    predictions: [{ question: "How long?", answer: "9", actual: "1.5", right: false }],
     explanation: "It took 1.5 s.",
   });
   assert.equal(view().minutes, "1.5");
@@ -135,9 +135,9 @@ test("duplicate entries from concurrent processes count once", () => {
 });
 
 test("expressions accept a measured time that happens to be an integer", () => {
-  const variables = { seen: { silence: 2 }, at: { silence: 7.5, agents: 1 } };
-  assert.equal(Expression.compile("at.silence - seen.silence - at.agents").evaluate(variables), 4.5);
-  assert.equal(Expression.compile("seen.silence + at.silence").evaluate(variables), 9.5);
+  const variables = { recorded: { silence: 2 }, at: { silence: 7.5, agents: 1 } };
+  assert.equal(Expression.compile("at.silence - recorded.silence - at.agents").evaluate(variables), 4.5);
+  assert.equal(Expression.compile("recorded.silence + at.silence").evaluate(variables), 9.5);
 });
 
 test("terminating and terminal pods don't count as ready", () => {
@@ -151,7 +151,7 @@ test("terminating and terminal pods don't count as ready", () => {
   assert.match(JSON.stringify(advance(LAB, run, observationAt(3000, deleted, ended))), /"name":"gone","value":0/);
 });
 
-const GRADING_CASES: [answer: string, truth: unknown, within: number, right: boolean][] = [
+const GRADING_CASES: [answer: string, actual: unknown, within: number, right: boolean][] = [
   ["0,4", 0.5, 0.2, true],
   ["3 s", 3, 0, true],
   ["three", 3, 1, false],
@@ -161,9 +161,9 @@ const GRADING_CASES: [answer: string, truth: unknown, within: number, right: boo
   ["seguidor", ["follower", "seguidor"], 0, true],
   ["", false, 0, false],
 ];
-for (const [answer, truth, within, right] of GRADING_CASES) {
-  test(`"${answer}" is ${right ? "right" : "wrong"} for ${JSON.stringify(truth)}`, () =>
-    assert.equal(isCorrect(answer, truth, within), right));
+for (const [answer, actual, within, right] of GRADING_CASES) {
+  test(`"${answer}" is ${right ? "right" : "wrong"} for ${JSON.stringify(actual)}`, () =>
+    assert.equal(isCorrect(answer, actual, within), right));
 }
 
 test("a student always gets the same values, and others get different ones", () => {

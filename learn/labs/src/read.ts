@@ -48,12 +48,12 @@ const SCHEMA = object(
           ...object({
             controlPlanes: { ...count, default: 1 },
             workers: { ...count, default: 1 },
-            realMachines: { type: "boolean", default: false },
-            ownHosts: { type: "boolean", default: false },
+            realNodes: { type: "boolean", default: false },
+            createsHosts: { type: "boolean", default: false },
           }),
           default: {},
         },
-        images: list({ type: "string", enum: ["web", "dockercoins", "store"] }),
+        images: list({ type: "string", enum: ["web", "dockercoins", "etcd"] }),
         values: {
           type: "object",
           additionalProperties: { type: "array", items: { "x-kubernetes-preserve-unknown-fields": true } },

@@ -1,6 +1,6 @@
+import { correctAnswerOf, isCorrect, verdictsOfStep } from "./grading.ts";
 import { fill, formatValue, type Guide, type Section } from "./guide.ts";
 import { minutesOf, type Run } from "./journal.ts";
-import { correctAnswerOf, isCorrect, verdictsOfStep } from "./judge.ts";
 import type { Lab, Language, Question, Step } from "./lab.ts";
 
 /** The learner's view of a lab. All texts are Markdown, with values and measurements substituted. */
@@ -41,28 +41,28 @@ export interface QuestionView {
 export interface PredictionView {
   question: string;
   answer: string;
-  truth: string;
+  actual: string;
   right: boolean;
 }
 
 export function viewOf(lab: Lab, guide: Guide, run: Run, language: Language): LabView {
   const { steps } = lab.spec;
-  const filled = (text: string) => fill(text, { ...run.values, ...run.seen }, language);
+  const filled = (text: string) => fill(text, { ...run.values, ...run.recorded }, language);
   const texts = Object.assign({}, ...guide.sections.map(({ questions }) => questions)) as Record<string, string>;
   const viewOfStep = (step: Step, { title, text, hints, explanation }: Section, index: number): StepView => {
     const read = run.hints.get(step.name) ?? 0;
     const question = (of: Question): QuestionView => {
       const answer = run.answers.get(of.name)?.value;
       const isPrediction = step.predict.includes(of);
-      const truth = isPrediction ? undefined : correctAnswerOf(of, run);
-      const isWrong = answer !== undefined && truth !== undefined && !isCorrect(answer, truth, of.within);
+      const actual = isPrediction ? undefined : correctAnswerOf(of, run);
+      const isWrong = answer !== undefined && actual !== undefined && !isCorrect(answer, actual, of.within);
       return { name: of.name, text: filled(texts[of.name]!), isPrediction, ...(answer !== undefined && { answer }), isWrong };
     };
     const predictions = () =>
-      verdictsOfStep(lab, run, index).map(({ question, answer, truth, right }) => ({
+      verdictsOfStep(lab, run, index).map(({ question, answer, actual, right }) => ({
         question: filled(texts[question.name]!),
         answer,
-        truth: formatValue(truth, language),
+        actual: formatValue(actual, language),
         right,
       }));
     return {

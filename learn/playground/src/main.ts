@@ -44,7 +44,7 @@ async function begin({ scenario: text, saved: packed, labs }: Begin): Promise<(m
   const opened = openCluster({ scenario, saved, seed, now_ms: Date.now(), speed: () => pacer?.speed ?? first });
   pacer = new Pacer(opened.simulator, realTime);
   pacer.speed = first;
-  opened.happened.catch(reportError);
+  opened.scenarioDone.catch(reportError);
   return serveDashboard(opened, pacer, labs);
 }
 

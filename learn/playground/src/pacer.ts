@@ -22,7 +22,7 @@ export class Pacer {
   isStopped = false;
   private readonly simulator: Simulator;
   private readonly real: RealTime;
-  private wanted = 1;
+  private requested = 1;
   /** The recently measured speed. In a busy browser, it is lower than the requested speed. */
   reached = 1;
   /** The start of the measurement window, in real and simulated time. */
@@ -34,11 +34,11 @@ export class Pacer {
   }
 
   get speed(): number {
-    return this.wanted;
+    return this.requested;
   }
 
   set speed(speed: number) {
-    this.wanted = this.reached = speed;
+    this.requested = this.reached = speed;
     this.since = undefined;
   }
 

@@ -58,7 +58,7 @@ export interface TraceStep {
   /** The affected object or component. */
   subject: Key | string;
   /** Where it happened. */
-  machine?: string;
+  node?: string;
 }
 
 /** A line of a log. */
@@ -138,11 +138,11 @@ export interface Explanation {
   object: string;
   namespace?: string;
   /** "problem" requires action, "waiting" may resolve by itself, and "fact" is informational. */
-  weight: "problem" | "waiting" | "fact";
+  severity: "problem" | "waiting" | "fact";
   text: { en: string; es: string };
   evidence: { kind: "condition" | "event" | "field" | "manager"; name: string; text: string; at_ms?: number | null }[];
   /** The number of other objects with the same owner and the same finding. */
-  alike: number;
+  similarCount: number;
   /** A command that shows more. */
   next?: string;
 }
@@ -174,7 +174,7 @@ export interface TerminalOptions {
   columns: number;
   rows: number;
   /** Where the shell runs. Without it, on the host, with kubectl and flotilla set up for this cluster. */
-  machine?: string;
+  node?: string;
   /** "namespace/name" of a pod, and one of its containers: `kubectl exec`. */
   pod?: string;
   container?: string;

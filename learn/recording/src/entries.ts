@@ -1,4 +1,4 @@
-// The cluster state that the dashboard shows, as a flat table. Each entry has a key such as "machine/cp1" or "pod/default/web-1", whose
+// The cluster state that the dashboard shows, as a flat table. Each entry has a key such as "node/cp1" or "pod/default/web-1", whose
 // first segment is its type. A table can be streamed as deltas, recorded, and rebuilt for any past time.
 //
 // Entries contain only what the dashboard always renders. Full Kubernetes objects are fetched on demand.
@@ -7,15 +7,15 @@
 export interface EntryTypes {
   /** "cluster/<name>": exactly one. */
   cluster: ClusterEntry;
-  /** "machine/<machine>" */
-  machine: MachineEntry;
-  /** "process/<machine>/<component>", such as "process/cp1/kube-apiserver": a cluster component. */
+  /** "node/<node>" */
+  node: NodeEntry;
+  /** "process/<node>/<component>", such as "process/cp1/kube-apiserver": a cluster component. */
   process: ProcessEntry;
-  /** "member/<machine>": an etcd member. */
+  /** "member/<node>": an etcd member. */
   member: MemberEntry;
   /** "leader/<component>", for "kube-scheduler" and "kube-controller-manager". The etcd leader is in its MemberEntry. */
   leader: LeaderEntry;
-  /** "traffic/<machine>": request statistics of this node's API server. */
+  /** "traffic/<node>": request statistics of this node's API server. */
   traffic: TrafficEntry;
   /** "fault/<id>": an active fault. */
   fault: FaultEntry;
@@ -44,9 +44,9 @@ export interface ClusterEntry {
    * State that is stale because its source is unreachable. For example, while no API server responds, the dashboard shows the last known
    * pods with a warning.
    */
-  unknown: ("objects" | "store")[];
+  unknown: ("objects" | "etcd")[];
 }
-export interface MachineEntry {
+export interface NodeEntry {
   role: "control-plane" | "worker";
   address: string;
   state: "running" | "paused" | "dead" | "stopped";
@@ -81,7 +81,7 @@ export interface MemberEntry {
   dbBytes: number;
 }
 export interface LeaderEntry {
-  machine: string;
+  node: string;
   /** How often the leader has changed, from the Lease object. */
   transitions: number;
 }
@@ -108,7 +108,7 @@ export interface FaultEntry {
 }
 export interface PodEntry {
   /** "": not scheduled yet */
-  machine: string;
+  node: string;
   /** As `kubectl get pods` prints it in the column STATUS: "Running", "CrashLoopBackOff", "Terminating" … */
   status: string;
   ready: boolean;

@@ -14,7 +14,7 @@ interface Timestamped {
 /** The timeline's rows, from top to bottom, and the events in each. */
 export interface EventRows {
   faults: FaultStarted | FaultEnded | Acted;
-  processes: ProcessStarted | ProcessExited | MachineChanged;
+  processes: ProcessStarted | ProcessExited | NodeChanged;
   elections: RoleChanged | LeaderChanged;
   requests: RequestServed;
   pods: PodCreated | PodScheduled | ImagePulled | ContainerStarted | ContainerExited | PodReadiness | PodDeleted;
@@ -32,7 +32,7 @@ export const ROW_OF = {
   acted: "faults",
   "process-started": "processes",
   "process-exited": "processes",
-  "machine-changed": "processes",
+  "node-changed": "processes",
   "role-changed": "elections",
   "leader-changed": "elections",
   request: "requests",
@@ -75,9 +75,9 @@ export interface ProcessExited extends Timestamped {
   process: Key<"process">;
   pid: number;
 }
-export interface MachineChanged extends Timestamped {
-  type: "machine-changed";
-  machine: Key<"machine">;
+export interface NodeChanged extends Timestamped {
+  type: "node-changed";
+  node: Key<"node">;
   state: "running" | "paused" | "dead" | "stopped" | "ready" | "not-ready";
 }
 /** An etcd member changed its Raft role. */
@@ -91,7 +91,7 @@ export interface RoleChanged extends Timestamped {
 export interface LeaderChanged extends Timestamped {
   type: "leader-changed";
   component: string;
-  machine: string;
+  node: string;
 }
 /** An API server served a mutating request. `at` is when the response was complete. Requests from cluster components are omitted. */
 export interface RequestServed extends Timestamped {
@@ -99,7 +99,7 @@ export interface RequestServed extends Timestamped {
   /** The audit ID, which the client also finds in the header Audit-Id. */
   id: string;
   /** The API server's node. */
-  machine: string;
+  node: string;
   user: string;
   /** "kubectl", "helm" … from the header User-Agent. */
   client: string;
@@ -119,7 +119,7 @@ export interface PodCreated extends Timestamped {
 export interface PodScheduled extends Timestamped {
   type: "pod-scheduled";
   pod: Key<"pod">;
-  machine: string;
+  node: string;
 }
 /** The image was pulled, or was there already. */
 export interface ImagePulled extends Timestamped {

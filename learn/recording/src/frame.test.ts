@@ -17,7 +17,7 @@ test("a frame changes only the entries that it names", () => {
   assert.equal(before.size, 2, "the table of the frame before is still there");
 });
 test("a full frame replaces the whole table", () => {
-  const stale: Table = new Map([["machine/cp9", { role: "worker", address: "", state: "running" }]]);
+  const stale: Table = new Map([["node/cp9", { role: "worker", address: "", state: "running" }]]);
   const table = applyFrame(stale, first);
   assert.deepEqual([...table.keys()], ["member/cp1", "member/cp2"]);
 });

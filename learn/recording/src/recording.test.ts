@@ -34,7 +34,7 @@ function disk() {
   const parts = { frames: new MemoryFiles(), events: new MemoryFiles(), objects: new MemoryFiles() };
   return { parts, files: (stream: keyof typeof parts) => parts[stream] };
 }
-const pod = (machine: string, restarts = 0): PodEntry => ({ machine, status: "Running", ready: true, restarts, createdAt: 1 });
+const pod = (node: string, restarts = 0): PodEntry => ({ node, status: "Running", ready: true, restarts, createdAt: 1 });
 
 for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
   test(`what is read back equals what was live, with crashes and restarts (seed ${seed})`, async () => {

@@ -38,8 +38,8 @@ export class Recording implements Past {
   /** @param table returns the table as it is after the newest frame */
   constructor(files: (stream: keyof typeof SHARES) => SegmentFiles, table: () => Table, bytesMax = RECORDING_BYTES) {
     const limits = (stream: keyof typeof SHARES) => {
-      const share = bytesMax * SHARES[stream];
-      return { bytesMax: share, segmentChars: Math.min(SEGMENT_CHARS, share / SEGMENTS_MIN) };
+      const quota_bytes = bytesMax * SHARES[stream];
+      return { bytesMax: quota_bytes, segmentChars: Math.min(SEGMENT_CHARS, quota_bytes / SEGMENTS_MIN) };
     };
     this.frames = new Segments(files("frames"), limits("frames"), (at) => [JSON.stringify(fullFrame(table(), at))]);
     this.events = new Segments(files("events"), limits("events"), () => []);

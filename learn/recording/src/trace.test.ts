@@ -6,7 +6,7 @@ const request = (at: number, verb: string, name: string): RequestServed => ({
   type: "request",
   at,
   id: `id-${at}`,
-  machine: "cp1",
+  node: "cp1",
   user: "flotilla-flotilla",
   client: "kubectl",
   verb,
@@ -21,7 +21,7 @@ const table: Table = new Map<Key, Entry>([
   ["member/cp2", member],
   [
     "pod/default/old",
-    { machine: "worker1", status: "Running", ready: true, restarts: 0, createdAt: 1, owner: "workload/default/Deployment/web" },
+    { node: "worker1", status: "Running", ready: true, restarts: 0, createdAt: 1, owner: "workload/default/Deployment/web" },
   ],
 ]);
 const owner = "workload/default/Deployment/web";
@@ -31,7 +31,7 @@ test("a Deployment's request is followed to its pods and endpoints, and not to t
     request(1008, "create", "web"),
     { type: "pod-created", at: 1030, pod: "pod/default/web-1", owner },
     { type: "pod-created", at: 1031, pod: "pod/default/other-1", owner: "workload/default/Deployment/other" },
-    { type: "pod-scheduled", at: 1040, pod: "pod/default/web-1", machine: "worker2" },
+    { type: "pod-scheduled", at: 1040, pod: "pod/default/web-1", node: "worker2" },
     { type: "image-pulled", at: 1100, pod: "pod/default/web-1", message: "Container image is already present" },
     { type: "container-started", at: 1200, pod: "pod/default/web-1", container: "web" },
     { type: "pod-deleted", at: 1210, pod: "pod/default/old" },
@@ -42,7 +42,7 @@ test("a Deployment's request is followed to its pods and endpoints, and not to t
   ];
   const { steps } = traceRequest(events[0] as RequestServed, events, table);
   assert.deepEqual(
-    steps.map(({ at, what, subject, machine }) => [at, what, subject, machine].filter(Boolean).join(" ")),
+    steps.map(({ at, what, subject, node }) => [at, what, subject, node].filter(Boolean).join(" ")),
     [
       "1000 received process/cp1/kube-apiserver cp1",
       "1008 written workload/default/Deployment/web cp2",

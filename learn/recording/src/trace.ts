@@ -21,7 +21,7 @@ export function subjectOf({ resource, namespace, name }: RequestServed): Key | s
   const plain = beforeFirst(resource, "/");
   if (plain === "pods") return `pod/${namespace}/${name}`;
   if (plain === "services") return `service/${namespace}/${name}`;
-  if (plain === "nodes") return `machine/${name}`;
+  if (plain === "nodes") return `node/${name}`;
   const kind = WORKLOADS[plain];
   if (kind) return `workload/${namespace}/${kind}/${name}`;
   return [plain, namespace, name].filter(Boolean).join("/");
@@ -36,13 +36,11 @@ export function subjectOf({ resource, namespace, name }: RequestServed): Key | s
 export function traceRequest(request: RequestServed, events: readonly ClusterEvent[], table: Table): Trace {
   const subject = subjectOf(request);
   const received = request.at - request.durationMs;
-  const steps: TraceStep[] = [
-    { at: received, what: "received", subject: `process/${request.machine}/kube-apiserver`, machine: request.machine },
-  ];
+  const steps: TraceStep[] = [{ at: received, what: "received", subject: `process/${request.node}/kube-apiserver`, node: request.node }];
   if (request.code >= 300) return { request, steps };
   const leader = [...entriesOf(table, "member")].find(([, { role }]) => role === "leader")?.[0];
   // The API server responds right after the write is committed.
-  steps.push({ at: request.at, what: "written", subject, ...(leader ? { machine: leader.slice("member/".length) } : {}) });
+  steps.push({ at: request.at, what: "written", subject, ...(leader ? { node: leader.slice("member/".length) } : {}) });
 
   const nextWrite = events.find((event) => event.type === "request" && event.at > request.at && subjectOf(event) === subject);
   const attributed = events.filter(({ at }) => at >= received && at <= (nextWrite?.at ?? received + TRACE_MS));
@@ -61,7 +59,7 @@ function stepsOf(event: ClusterEvent, pods: ReadonlySet<Key>, subject: string, i
     case "pod-created":
       return pods.has(event.pod) && event.pod !== subject ? [{ at, what: "created", subject: event.pod }] : [];
     case "pod-scheduled":
-      return pods.has(event.pod) ? [{ at, what: "scheduled", subject: event.pod, machine: event.machine }] : [];
+      return pods.has(event.pod) ? [{ at, what: "scheduled", subject: event.pod, node: event.node }] : [];
     case "image-pulled":
     case "container-started":
       return pods.has(event.pod) ? [{ at, what: event.type, subject: event.pod }] : [];

@@ -104,9 +104,9 @@ export class FileTree {
       const next = at.entries.get(part);
       if (next instanceof File) throw new FileError(path, "Not a directory");
       if (!next && this.isReadOnly(path)) throw new FileError(path, "Read-only file system");
-      const made = next ?? new Directory();
-      at.entries.set(part, made);
-      at = made;
+      const directory = next ?? new Directory();
+      at.entries.set(part, directory);
+      at = directory;
     }
     return at;
   }
@@ -122,11 +122,11 @@ export class FileTree {
   match(pattern: string, patternOf: (text: string) => RegExp): string[] {
     let found = [""];
     for (const part of partsOf(pattern)) {
-      const wanted = patternOf(part);
+      const requested = patternOf(part);
       found = found.flatMap((path) => {
         const dir = this.find(path);
         if (!(dir instanceof Directory)) return [];
-        const names = [...dir.entries.keys()].filter((name) => wanted.test(name) && (part.startsWith(".") || !name.startsWith(".")));
+        const names = [...dir.entries.keys()].filter((name) => requested.test(name) && (part.startsWith(".") || !name.startsWith(".")));
         return names.sort().map((name) => `${path}/${name}`);
       });
     }

@@ -140,14 +140,17 @@ function cannotHandle(expected: ExpectedKind, problem: string): ApiError {
 /** Fills in a missing kind and apiVersion, and rejects mismatches. */
 function checkKind(expected: ExpectedKind, tree: Record<string, unknown>): void {
   const { kind, apiVersion } = tree;
-  const wantedVersion = groupVersion(expected.group, expected.version);
-  const wanted = apiVersion === wantedVersion || expected.inEveryGroup || expected.alsoIn?.includes(apiVersion as string);
-  if (typeof apiVersion === "string" && apiVersion !== "" && !wanted) {
-    throw apiError("BadRequest", `the API version in the data (${apiVersion}) does not match the expected API version (${wantedVersion})`);
+  const requestedVersion = groupVersion(expected.group, expected.version);
+  const requested = apiVersion === requestedVersion || expected.inEveryGroup || expected.alsoIn?.includes(apiVersion as string);
+  if (typeof apiVersion === "string" && apiVersion !== "" && !requested) {
+    throw apiError(
+      "BadRequest",
+      `the API version in the data (${apiVersion}) does not match the expected API version (${requestedVersion})`,
+    );
   }
   if (typeof kind === "string" && kind !== "" && kind !== expected.kind) throw wrongKind(expected, kind);
   if (kind === undefined || kind === "" || kind === null) tree["kind"] = expected.kind;
-  if (apiVersion === undefined || apiVersion === "" || apiVersion === null) tree["apiVersion"] = wantedVersion;
+  if (apiVersion === undefined || apiVersion === "" || apiVersion === null) tree["apiVersion"] = requestedVersion;
 }
 
 function wrongKind(expected: ExpectedKind, kind: string): ApiError {

@@ -315,9 +315,9 @@ function checkNamespacePreconditions(
     ["ResourceVersion", "resourceVersion"],
   ] as const) {
     const requested = preconditions[key];
-    const present = live.metadata[key];
-    if (requested !== undefined && requested !== present)
-      throw conflict(def, live, `Precondition failed: ${name} in precondition: ${requested}, ${name} in object meta: ${present}`);
+    const current = live.metadata[key];
+    if (requested !== undefined && requested !== current)
+      throw conflict(def, live, `Precondition failed: ${name} in precondition: ${requested}, ${name} in object meta: ${current}`);
   }
 }
 
@@ -330,13 +330,13 @@ const kindConflict = (def: ResourceDefinition, live: KubeObject, problem: string
  * deletionFinalizersForGarbageCollection).
  */
 function finalizersFor(def: ResourceDefinition, live: KubeObject, options: DeleteOptionsBody): string[] {
-  const present = live.metadata.finalizers ?? [];
-  const requested = def.strategy.ignoresPropagation ? "Background" : (propagationOf(options) ?? defaultPropagation(def, present));
-  if (requested === undefined) return [...present];
-  const others = present.filter((finalizer) => finalizer !== ORPHAN_FINALIZER && finalizer !== FOREGROUND_FINALIZER);
+  const current = live.metadata.finalizers ?? [];
+  const requested = def.strategy.ignoresPropagation ? "Background" : (propagationOf(options) ?? defaultPropagation(def, current));
+  if (requested === undefined) return [...current];
+  const others = current.filter((finalizer) => finalizer !== ORPHAN_FINALIZER && finalizer !== FOREGROUND_FINALIZER);
   if (requested !== "Orphan" && requested !== "Foreground") return others;
-  const wanted = requested === "Orphan" ? ORPHAN_FINALIZER : FOREGROUND_FINALIZER;
-  return present.includes(wanted) ? [...present] : [...others, wanted];
+  const expected = requested === "Orphan" ? ORPHAN_FINALIZER : FOREGROUND_FINALIZER;
+  return current.includes(expected) ? [...current] : [...others, expected];
 }
 
 function propagationOf({ propagationPolicy, orphanDependents }: DeleteOptionsBody): string | undefined {
@@ -344,8 +344,8 @@ function propagationOf({ propagationPolicy, orphanDependents }: DeleteOptionsBod
 }
 
 /** Returns the kind's default policy, which counts only if the object has no finalizer of the garbage collector yet. */
-function defaultPropagation(def: ResourceDefinition, present: readonly string[]): string | undefined {
-  if (present.includes(ORPHAN_FINALIZER) || present.includes(FOREGROUND_FINALIZER)) return undefined;
+function defaultPropagation(def: ResourceDefinition, current: readonly string[]): string | undefined {
+  if (current.includes(ORPHAN_FINALIZER) || current.includes(FOREGROUND_FINALIZER)) return undefined;
   return def.strategy.orphansByDefault ? "Orphan" : undefined;
 }
 

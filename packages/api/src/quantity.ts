@@ -196,8 +196,8 @@ export type ResourceList = Record<string, string>;
 export function addResourceLists(a: ResourceList, b: ResourceList): ResourceList {
   const sum = { ...a };
   for (const [name, text] of Object.entries(b)) {
-    const present = Object.hasOwn(sum, name) ? sum[name] : undefined;
-    setMember(sum, name, present === undefined ? text : formatQuantity(addQuantity(parseQuantity(present), parseQuantity(text))));
+    const current = Object.hasOwn(sum, name) ? sum[name] : undefined;
+    setMember(sum, name, current === undefined ? text : formatQuantity(addQuantity(parseQuantity(current), parseQuantity(text))));
   }
   return sum;
 }
@@ -206,8 +206,8 @@ export function addResourceLists(a: ResourceList, b: ResourceList): ResourceList
 export function maxResourceLists(a: ResourceList, b: ResourceList): ResourceList {
   const max = { ...a };
   for (const [name, text] of Object.entries(b)) {
-    const present = Object.hasOwn(max, name) ? max[name] : undefined;
-    if (present === undefined || compareQuantity(parseQuantity(text), parseQuantity(present)) > 0) setMember(max, name, text);
+    const current = Object.hasOwn(max, name) ? max[name] : undefined;
+    if (current === undefined || compareQuantity(parseQuantity(text), parseQuantity(current)) > 0) setMember(max, name, text);
   }
   return max;
 }

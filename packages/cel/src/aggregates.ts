@@ -108,10 +108,10 @@ export function compileMessage(compiler: Compiler, node: Extract<Node, { kind: "
   const fields = node.fields.map(({ name, at, value, optional }) => {
     const compiled = compiler.compile(value);
     const held = given(compiler, compiled, optional, value.at);
-    const wanted = type.field(name)?.type;
-    if (!wanted) compiler.issue(at, `undefined field '${name}'`);
-    else if (!assignable(wanted, held, new Map()))
-      compiler.issue(at, `expected type of field '${name}' is '${typeText(wanted)}' but provided type is '${typeText(held)}'`);
+    const expected = type.field(name)?.type;
+    if (!expected) compiler.issue(at, `undefined field '${name}'`);
+    else if (!assignable(expected, held, new Map()))
+      compiler.issue(at, `expected type of field '${name}' is '${typeText(expected)}' but provided type is '${typeText(held)}'`);
     return { name, optional, run: compiled.run };
   });
   return {

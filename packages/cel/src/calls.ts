@@ -33,8 +33,8 @@ function equality(compiler: Compiler, node: Call): Compiled {
   const bindings: Bindings = new Map();
   if (!assignable(variable, left.type, bindings) || !assignable(variable, right.type, bindings))
     return mismatch(compiler, node, node.name, [left, right], false);
-  const wanted = node.name === "_==_";
-  return { type: BOOL, run: (evaluation) => equal(left.run(evaluation), right.run(evaluation), evaluation) === wanted };
+  const expected = node.name === "_==_";
+  return { type: BOOL, run: (evaluation) => equal(left.run(evaluation), right.run(evaluation), evaluation) === expected };
 }
 
 function resolved(compiler: Compiler, node: Call, name: string, argNodes: readonly Node[], member: boolean): Compiled {
@@ -73,8 +73,8 @@ function resolved(compiler: Compiler, node: Call, name: string, argNodes: readon
  * Tells whether the argument's type is known for certain. The checker accepts dyn and null for many types, so in these cases the
  * overload is chosen at run time.
  */
-function isCertain(given: CelType, wanted: CelType): boolean {
-  return isDyn(wanted) || wanted.kind === "param" || (!isDyn(given) && given !== NULL && !("nullable" in given));
+function isCertain(given: CelType, expected: CelType): boolean {
+  return isDyn(expected) || expected.kind === "param" || (!isDyn(given) && given !== NULL && !("nullable" in given));
 }
 
 type Runs = readonly ((evaluation: Evaluation) => Value)[];

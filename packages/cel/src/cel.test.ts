@@ -42,7 +42,7 @@ const evaluate = (
 ): unknown => toJson(compile(expression, { variables, binds: true }).evaluate(bindings));
 
 test("expressions over objects are evaluated", () => {
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["self.replicas <= 5 && self.spec.min < self.replicas", true],
     ["self.tags.exists(t, t == 'b')", true],
     ["has(self.spec.min) && !has(self.any.missing)", true],
@@ -58,7 +58,7 @@ test("expressions over objects are evaluated", () => {
     ["self.any.n == 1.5 && self.any.list[0] == 1", true],
     ["self.replicas == 3.0 || true", undefined],
   ] as const) {
-    if (wanted !== undefined) assert.deepEqual(evaluate(expression), wanted, expression);
+    if (expected !== undefined) assert.deepEqual(evaluate(expression), expected, expression);
   }
 });
 
@@ -108,7 +108,7 @@ const messages = (name: string): ObjectType | undefined => {
 const make = (expression: string): unknown => toJson(compile(expression, { variables: { self: SELF }, messages }).evaluate({ self }));
 
 test("objects of declared types can be created", () => {
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["Thing{name: self.name, spec: Thing.spec{namespace: 'x'}}", { name: "web", spec: { namespace: "x" } }],
     ["Thing{?a: self.labels.?app, ?b: self.labels.?missing}", { a: "web" }],
     [
@@ -122,8 +122,8 @@ test("objects of declared types can be created", () => {
     ["[Thing{a: 1} == Thing{a: 1}, Thing{a: 1} == Thing{a: 2}, dyn(Thing{a: 1}) == dyn({'a': 1})]", [true, false, false]],
     ["true ? [] : [Edit{op: 'add'}]", []],
   ] as const)
-    assert.deepEqual(make(expression), wanted, expression);
-  for (const [expression, wanted] of [
+    assert.deepEqual(make(expression), expected, expression);
+  for (const [expression, expected] of [
     ["Nothing{a: 1}", "1:8: undeclared reference to 'Nothing' (in container '')"],
     ["Edit{what: 1}", "1:10: undefined field 'what'"],
     ["Edit{op: 1}", "1:8: expected type of field 'op' is 'string' but provided type is 'int'"],
@@ -131,13 +131,13 @@ test("objects of declared types can be created", () => {
   ] as const)
     assert.throws(
       () => make(expression),
-      (error: Error) => error.message.startsWith(`ERROR: <input>:${wanted}\n`),
+      (error: Error) => error.message.startsWith(`ERROR: <input>:${expected}\n`),
       expression,
     );
 });
 
 test("an invalid expression is rejected with the position of the error", () => {
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["self.foo", "1:5: undefined field 'foo'"],
     ["other > 1", "1:1: undeclared reference to 'other' (in container '')"],
     ["self.name + 1", "1:11: found no matching overload for '_+_' applied to '(string, int)'"],
@@ -160,7 +160,7 @@ test("an invalid expression is rejected with the position of the error", () => {
       () => evaluate(expression),
       (error: Error) => {
         assert.ok(error instanceof CompileError, expression);
-        assert.ok(error.message.startsWith(`ERROR: <input>:${wanted}\n | ${expression}\n | `), error.message);
+        assert.ok(error.message.startsWith(`ERROR: <input>:${expected}\n | ${expression}\n | `), error.message);
         return true;
       },
     );
@@ -178,7 +178,7 @@ test("the parser continues after unrecognized characters, and error markers unde
 });
 
 test("a failed evaluation has cel-go's error message", () => {
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["self.any.missing == 1", "no such key: missing"],
     ["self.tags[5] == ''", "index out of bounds: 5"],
     ["1 / (self.replicas - 3) > 0", "division by zero"],
@@ -202,7 +202,7 @@ test("a failed evaluation has cel-go's error message", () => {
   ] as const) {
     assert.throws(
       () => evaluate(expression),
-      (error: Error) => error instanceof EvaluationError && error.message === wanted,
+      (error: Error) => error instanceof EvaluationError && error.message === expected,
       expression,
     );
   }
@@ -215,7 +215,7 @@ test("evaluations are charged for their work", () => {
     compile(expression, { variables: { self: DYN }, binds: true }).evaluate({ self: { ...self, numbers } }, { budget, cost_max: 1e6 });
     return 1e6 - budget.left;
   };
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["self.replicas == 3", 3],
     ["self.name == 'web' && self.replicas > 1", 6],
     ["self.name != 'web' && self.replicas > 1", 3],
@@ -224,7 +224,7 @@ test("evaluations are charged for their work", () => {
     ["self.numbers.exists(n, n == 1)", 2 + 1 + 100 + 2 * 6],
     ["self.name.upperAscii() == 'WEB'", 5],
   ] as const)
-    assert.equal(charged(expression), wanted, expression);
+    assert.equal(charged(expression), expected, expression);
 });
 
 test("a malicious expression is stopped by the cost limit", () => {

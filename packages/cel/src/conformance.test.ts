@@ -123,14 +123,14 @@ function mapped(entries: { key: ProtoValue; value: ProtoValue }[]): Value {
   return compile(`{${names.map(([key, value]) => `${key}: ${value}`).join(", ")}}`, { variables, heterogeneous: true }).evaluate(bindings);
 }
 
-function same(actual: Value, wanted: Value): boolean {
-  if (typeof actual === "number" && typeof wanted === "number") return Object.is(actual, wanted) || actual === wanted;
-  if (typeof actual !== typeof wanted) return false;
-  if (actual instanceof ListValue && wanted instanceof ListValue)
-    return actual.size === wanted.size && [...actual].every((item, index) => same(item, wanted.at(index)));
-  if (actual instanceof MapValue && wanted instanceof MapValue) return equal(actual, wanted, new Evaluation([], 1e6));
-  if (actual instanceof Uint8Array && wanted instanceof Uint8Array) return compare(actual, wanted) === 0;
-  return equal(actual, wanted, new Evaluation([], 1e6));
+function same(actual: Value, expected: Value): boolean {
+  if (typeof actual === "number" && typeof expected === "number") return Object.is(actual, expected) || actual === expected;
+  if (typeof actual !== typeof expected) return false;
+  if (actual instanceof ListValue && expected instanceof ListValue)
+    return actual.size === expected.size && [...actual].every((item, index) => same(item, expected.at(index)));
+  if (actual instanceof MapValue && expected instanceof MapValue) return equal(actual, expected, new Evaluation([], 1e6));
+  if (actual instanceof Uint8Array && expected instanceof Uint8Array) return compare(actual, expected) === 0;
+  return equal(actual, expected, new Evaluation([], 1e6));
 }
 
 for (const suite of (getConformanceSuite() as Suite).suites) {
@@ -148,10 +148,10 @@ for (const suite of (getConformanceSuite() as Suite).suites) {
       let outcome: string;
       try {
         const actual = compile(expr, { variables, heterogeneous: true, binds: true }).evaluate(Object.fromEntries(values));
-        const wanted =
+        const expected =
           resultMatcher.case === "value" ? toValue(resultMatcher.value as ProtoValue) : resultMatcher.case === undefined ? true : undefined;
-        outcome = wanted !== undefined && same(actual, wanted) ? "" : `got ${String(actual)}`;
-        if (wanted === undefined && resultMatcher.case === "value") outcome = "";
+        outcome = expected !== undefined && same(actual, expected) ? "" : `got ${String(actual)}`;
+        if (expected === undefined && resultMatcher.case === "value") outcome = "";
       } catch (error) {
         if (!(error instanceof CompileError || error instanceof EvaluationError)) throw error;
         outcome = resultMatcher.case === "evalError" || resultMatcher.case === "anyEvalErrors" ? "" : `failed: ${error.message}`;

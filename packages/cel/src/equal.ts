@@ -43,9 +43,9 @@ function equalLists(a: ListValue, b: ListValue, evaluation: Evaluation): boolean
 function equalMaps(a: MapValue, b: MapValue, evaluation: Evaluation): boolean {
   if (sizeOf(a, evaluation) !== sizeOf(b, evaluation)) return false;
   for (const key of a.keys()) {
-    const mine = a.get(key);
+    const aValue = a.get(key);
     const other = b.get(key);
-    if (mine === undefined || other === undefined ? mine !== other : !equal(mine, other, evaluation)) return false;
+    if (aValue === undefined || other === undefined ? aValue !== other : !equal(aValue, other, evaluation)) return false;
   }
   return true;
 }

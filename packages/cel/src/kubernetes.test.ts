@@ -6,7 +6,7 @@ import { compile, DYN, toJson, typeText } from "./index.ts";
 const program = (expression: string) => compile(expression, { variables: { object: DYN, oldObject: DYN } });
 
 test("expressions have the results that they have in Kubernetes", () => {
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["has(oldObject.name)", false],
     ["oldObject.?spec.a.orValue(1)", 1],
     ["{true: dyn(0)}[?true].absent.hasValue()", false],
@@ -23,36 +23,36 @@ test("expressions have the results that they have in Kubernetes", () => {
     ["'%s'.format([{'b': 'x', 'a': 1}])", '{"a":1, "b":"x"}'],
     ["'%f %e %f'.format([1234567.5, 12345.678, double('inf')])", "1,234,567.500000 1.234568×10⁰⁴ ∞"],
   ] as const) {
-    assert.equal(toJson(program(expression).evaluate({ object: { name: "a" }, oldObject: null })), wanted, expression);
+    assert.equal(toJson(program(expression).evaluate({ object: { name: "a" }, oldObject: null })), expected, expression);
   }
 });
 
 test("expressions have the types that they have in Kubernetes", () => {
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["object.?a.orValue('x')", "dyn"],
     ["object.a[?'x'].orValue('')", "string"],
     ["optional.none().orValue(1)", "int"],
     ["[] + [1]", "list(int)"],
     ["[1] + [object.a]", "list(dyn)"],
   ] as const) {
-    assert.equal(typeText(program(expression).type), wanted, expression);
+    assert.equal(typeText(program(expression).type), expected, expression);
   }
 });
 
 test("a conversion of a constant that fails is found without running the expression", () => {
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["true || int('x') == 1", "type conversion error from 'string' to 'int'"],
     ["uint(int('-1'))", "unsigned integer overflow"],
     ["duration(string('x'))", "type conversion error from 'string' to 'google.protobuf.Duration'"],
     ["int('x' + 'y')", undefined],
     ["int(object.name) + int('1')", undefined],
   ] as const) {
-    assert.equal(program(expression).constantProblem, wanted, expression);
+    assert.equal(program(expression).constantProblem, expected, expression);
   }
 });
 
 test("expressions that Kubernetes rejects don't compile", () => {
-  for (const [expression, wanted] of [
+  for (const [expression, expected] of [
     ["cel.bind(x, 1, x)", "1:1: undeclared reference to 'cel'"],
     ["'abc'.reverse()", "1:14: found no matching overload for 'reverse' applied to 'string.()'"],
     ["[1, dyn('a')]", "1:8: expected type 'int' but found 'dyn'"],
@@ -64,7 +64,7 @@ test("expressions that Kubernetes rejects don't compile", () => {
   ] as const) {
     assert.throws(
       () => program(expression),
-      ({ message }: Error) => message.startsWith(`ERROR: <input>:${wanted}`),
+      ({ message }: Error) => message.startsWith(`ERROR: <input>:${expected}`),
       expression,
     );
   }

@@ -98,18 +98,18 @@ class Parser {
   /**
    * Formats the error like cel-go's parser, which tries to recover by dropping the token if the next one fits, or by assuming a missing
    * bracket or colon.
-   * @param wanted the expected tokens, by default the start of an expression
+   * @param expected the expected tokens, by default the start of an expression
    */
-  private unexpected(wanted = EXPRESSION): never {
+  private unexpected(expected = EXPRESSION): never {
     const token = this.peek;
     const next = this.tokens[this.next + 1];
-    const fits = wanted === EXPRESSION ? isBeginning(next) : wanted.includes(next?.kind === "end" ? "<EOF>" : `'${next?.text}'`);
-    if (next && fits) this.fail(token.at, `Syntax error: extraneous input '${token.text}' expecting ${wanted}`);
-    const isMissing = wanted === "':'" ? isBeginning(token) : ["')'", "']'", "'}'"].includes(wanted) && token.kind === "end";
-    if (isMissing) this.fail(token.at, `Syntax error: missing ${wanted} at '${token.text}'`);
-    const issue = (at: Token) => ({ at: at.at, message: `Syntax error: mismatched input '${at.text}' expecting ${wanted}` });
+    const fits = expected === EXPRESSION ? isBeginning(next) : expected.includes(next?.kind === "end" ? "<EOF>" : `'${next?.text}'`);
+    if (next && fits) this.fail(token.at, `Syntax error: extraneous input '${token.text}' expecting ${expected}`);
+    const isMissing = expected === "':'" ? isBeginning(token) : ["')'", "']'", "'}'"].includes(expected) && token.kind === "end";
+    if (isMissing) this.fail(token.at, `Syntax error: missing ${expected} at '${token.text}'`);
+    const issue = (at: Token) => ({ at: at.at, message: `Syntax error: mismatched input '${at.text}' expecting ${expected}` });
     // After a token that can't begin an expression, the parser still looks for one.
-    const keepsScanning = wanted === EXPRESSION && next?.kind === "end" && !")]}".includes(token.text);
+    const keepsScanning = expected === EXPRESSION && next?.kind === "end" && !")]}".includes(token.text);
     throw new CompileError(this.text, [issue(token), ...(keepsScanning ? [issue(next)] : [])]);
   }
 

@@ -112,36 +112,37 @@ export function typeText(type: CelType): string {
 export type Bindings = Map<string, CelType>;
 
 /**
- * Tells whether a value of the type `given` may be used where `wanted` is expected, and binds the type variables in `wanted`. dyn
+ * Tells whether a value of the type `given` may be used where `expected` is expected, and binds the type variables in `expected`. dyn
  * fits everywhere.
  */
-export function assignable(wanted: CelType, given: CelType, bindings: Bindings): boolean {
-  if (wanted.kind === "param") {
-    const bound = bindings.get(wanted.name) ?? OPEN;
+export function assignable(expected: CelType, given: CelType, bindings: Bindings): boolean {
+  if (expected.kind === "param") {
+    const bound = bindings.get(expected.name) ?? OPEN;
     if (!assignable(bound, given, bindings)) return false;
-    bindings.set(wanted.name, general(bound, given));
+    bindings.set(expected.name, general(bound, given));
     return true;
   }
-  if (isDyn(wanted) || isDyn(given)) return true;
-  if (isNull(given)) return isNull(wanted) || !SCALARS.has(nameOf(wanted));
-  if (isNull(wanted)) return !SCALARS.has(nameOf(given));
-  if (wanted.kind !== given.kind) {
+  if (isDyn(expected) || isDyn(given)) return true;
+  if (isNull(given)) return isNull(expected) || !SCALARS.has(nameOf(expected));
+  if (isNull(expected)) return !SCALARS.has(nameOf(given));
+  if (expected.kind !== given.kind) {
     // An object can be used as a map if the map's values may have any type.
-    return wanted.kind === "map" && given.kind === "object" && isDyn(wanted.value);
+    return expected.kind === "map" && given.kind === "object" && isDyn(expected.value);
   }
-  switch (wanted.kind) {
+  switch (expected.kind) {
     case "list":
-      return assignable(wanted.element, (given as typeof wanted).element, bindings);
+      return assignable(expected.element, (given as typeof expected).element, bindings);
     case "optional":
-      return assignable(wanted.value, (given as typeof wanted).value, bindings);
+      return assignable(expected.value, (given as typeof expected).value, bindings);
     case "map":
       return (
-        assignable(wanted.key, (given as typeof wanted).key, bindings) && assignable(wanted.value, (given as typeof wanted).value, bindings)
+        assignable(expected.key, (given as typeof expected).key, bindings) &&
+        assignable(expected.value, (given as typeof expected).value, bindings)
       );
     case "object":
-      return wanted.name === (given as ObjectType).name && wanted.origin === (given as ObjectType).origin;
+      return expected.name === (given as ObjectType).name && expected.origin === (given as ObjectType).origin;
     default:
-      return wanted.name === (given as typeof wanted).name;
+      return expected.name === (given as typeof expected).name;
   }
 }
 

@@ -38,10 +38,10 @@ export function createClient(deps: ClientDeps, config: ClientConfig): ApiClient 
  * Routes calls for kinds of extension servers to a REST client. It is created by the first such call, since few components need
  * it.
  */
-function withExtensions(own: ApiClient, connect: () => ApiClient): ApiClient {
+function withExtensions(base: ApiClient, connect: () => ApiClient): ApiClient {
   let extensions: ApiClient | undefined;
   const of = (type: ResourceType<unknown>): ApiClient => {
-    if (!type.extension) return own;
+    if (!type.extension) return base;
     extensions ??= connect();
     return extensions;
   };
@@ -57,7 +57,7 @@ function withExtensions(own: ApiClient, connect: () => ApiClient): ApiClient {
     delete: (type, name, options) => of(type).delete(type, name, options),
     deleteCollection: (type, options) => of(type).deleteCollection(type, options),
     close() {
-      own.close();
+      base.close();
       extensions?.close();
     },
   };

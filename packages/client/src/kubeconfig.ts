@@ -74,8 +74,8 @@ export function loadKubeconfig(path: string, readFile: ReadFile, contextName?: s
 
 export function parseKubeconfig(text: string, readFile: ReadFile, directory: string, contextName?: string): ClientConfig {
   const doc = (parse(text) ?? {}) as Record<string, unknown>;
-  const wanted = contextName ?? doc["current-context"];
-  const context = find(doc["contexts"], "context", wanted);
+  const requested = contextName ?? doc["current-context"];
+  const context = find(doc["contexts"], "context", requested);
   const cluster = find(doc["clusters"], "cluster", context["cluster"]);
   const user = context["user"] ? find(doc["users"], "user", context["user"]) : {};
   if (!cluster["server"]) throw new KubeconfigError(`cluster "${context["cluster"]}" has no server`);

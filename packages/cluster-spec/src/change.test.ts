@@ -7,7 +7,7 @@ import { type ClusterSpec, defaultNodes, nodesOf } from "./spec.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
-  machines: defaultNodes(3, 2),
+  nodes: defaultNodes(3, 2),
   runtime: "process",
   failover: "default",
   apiPort: 6443,
@@ -25,24 +25,24 @@ const COUNTS: [Partial<ChangeRequest>, string[], string, string][] = [
   [{ workers: 4 }, [], "worker1 worker2 worker3 worker4", ""],
   [{ workers: 1 }, [], "worker1 worker2", "worker2"],
   [
-    { controlPlanes: 1, runtime: "docker", etcdProgram: "/bin/etcd", grpcTransport: "grpc-js" },
+    { controlPlanes: 1, runtime: "docker", etcdBinary: "/bin/etcd", grpcTransport: "grpc-js" },
     [
       "--control-planes is 3 and cannot become 1",
       "--runtime is process and cannot become docker",
-      "--etcd-program is not set and cannot become /bin/etcd",
+      "--etcd-binary is not set and cannot become /bin/etcd",
       "--grpc-transport is builtin and cannot become grpc-js",
     ],
     "worker1 worker2",
     "",
   ],
 ];
-for (const [request, refused, workers, leaving] of COUNTS) {
+for (const [request, refused, workers, toRemove] of COUNTS) {
   test(`a second up with ${JSON.stringify(request)}`, () => {
     const plan = change(request);
     assert.deepEqual(plan.refused, refused);
     const names = nodesOf(plan.spec).flatMap(({ role, name }) => (role === "worker" ? [name] : []));
     assert.equal(names.join(" "), workers);
-    assert.equal(plan.leaving.join(" "), leaving);
+    assert.equal(plan.toRemove.join(" "), toRemove);
   });
 }
 
@@ -65,7 +65,7 @@ test("a file is authoritative: nodes are matched by name, and flags missing from
   );
   const plan = change({ file });
   assert.deepEqual(plan.refused, []);
-  assert.deepEqual(plan.leaving, ["worker1"]);
+  assert.deepEqual(plan.toRemove, ["worker1"]);
   assert.deepEqual(
     nodesOf(plan.spec)
       .slice(3)

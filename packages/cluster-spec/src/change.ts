@@ -3,7 +3,7 @@ import type { ClusterFile } from "./cluster-file.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
 import { familiesOf } from "./network.ts";
 import type { GrpcTransport } from "./spec.ts";
-import { type CloudSpec, type ClusterSpec, controlPlanesOf, type MachineSpec, type Runtime, withNode, workersOf } from "./spec.ts";
+import { type CloudSpec, type ClusterSpec, controlPlanesOf, type NodeSpec, type Runtime, withNode, workersOf } from "./spec.ts";
 
 /** The settings requested by `flotilla up`. A field is undefined if neither the command line nor the cluster file sets it. */
 export interface ChangeRequest {
@@ -14,7 +14,7 @@ export interface ChangeRequest {
   failover?: "default" | "fast";
   apiPort?: number;
   servicesPort?: number;
-  etcdProgram?: string;
+  etcdBinary?: string;
   grpcTransport?: GrpcTransport;
   cloud?: CloudSpec;
   federation?: true;
@@ -29,9 +29,9 @@ export interface FlagChange {
 }
 
 export interface Change {
-  /** Still contains the nodes in `leaving`, because they are drained and removed one at a time. */
+  /** Still contains the nodes in `toRemove`, because they are drained and removed one at a time. */
   spec: ClusterSpec;
-  leaving: string[];
+  toRemove: string[];
   /** Components that must be restarted because their flags changed. */
   flagged: ComponentName[];
   refused: string[];
@@ -59,7 +59,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   immutable("--control-planes", controlPlanesOf(before).length, request.controlPlanes);
   immutable("--runtime", before.runtime, request.runtime);
   immutable("runtime", before.runtime, file?.runtime);
-  immutable("--etcd-program", before.etcd?.program ?? "not set", request.etcdProgram);
+  immutable("--etcd-binary", before.etcd?.binary ?? "not set", request.etcdBinary);
   immutable("--grpc-transport", before.grpcTransport ?? "builtin", request.grpcTransport);
   if (before.federation && request.workers) refused.push("--workers: a federation runs no pods itself, so it has no workers");
   if (request.federation && !before.federation) refused.push("the cluster runs pods and cannot become a federation");
@@ -71,42 +71,38 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
     immutable(`networking.${field}`, before.network[field], file?.network[field]);
     if (before.network.ipv6) immutable(`networking.${field}`, before.network.ipv6[field], file?.network.ipv6?.[field]);
   }
-  const named = file?.machines ? matchNodes(before, file.machines, refused) : { machines: before.machines, leaving: [] };
+  const named = file?.nodes ? matchNodes(before, file.nodes, refused) : { nodes: before.nodes, toRemove: [] };
   const isResized = request.workers !== undefined && !before.federation;
-  const { machines, leaving } = isResized ? resize(before.machines, request.workers!) : named;
+  const { nodes, toRemove } = isResized ? resize(before.nodes, request.workers!) : named;
   const spec: ClusterSpec = {
     ...before,
-    machines,
+    nodes,
     failover: request.failover ?? file?.failover ?? before.failover,
     servicesPort: request.servicesPort ?? before.servicesPort,
     flags: changeFlags(file?.flags ?? before.flags, request.flags),
   };
   const flagged = COMPONENT_NAMES.filter((name) => !isDeepStrictEqual(before.flags[name] ?? {}, spec.flags[name] ?? {}));
-  return { spec, leaving, flagged, refused };
+  return { spec, toRemove, flagged, refused };
 }
 
 /** Adds workers until there are `workers`, or marks the last ones as leaving if there are more. */
-export function resize(machines: readonly MachineSpec[], workers: number): { machines: MachineSpec[]; leaving: string[] } {
-  const present = machines.filter(({ role, madeByCloud }) => role === "worker" && !madeByCloud);
-  let grown = [...machines];
-  for (let count = present.length; count < workers; count++) grown = withNode(grown, "worker");
-  return { machines: grown, leaving: present.slice(workers).map(({ name }) => name) };
+export function resize(nodes: readonly NodeSpec[], workers: number): { nodes: NodeSpec[]; toRemove: string[] } {
+  const existing = nodes.filter(({ role, cloudManaged }) => role === "worker" && !cloudManaged);
+  let grown = [...nodes];
+  for (let count = existing.length; count < workers; count++) grown = withNode(grown, "worker");
+  return { nodes: grown, toRemove: existing.slice(workers).map(({ name }) => name) };
 }
 
 /** Applies the file's node settings to existing nodes, matched by name. Their addresses don't change. */
-function matchNodes(
-  before: ClusterSpec,
-  desired: readonly MachineSpec[],
-  refused: string[],
-): { machines: MachineSpec[]; leaving: string[] } {
-  const names = (list: readonly MachineSpec[]) => list.map(({ name }) => name).join(", ");
+function matchNodes(before: ClusterSpec, desired: readonly NodeSpec[], refused: string[]): { nodes: NodeSpec[]; toRemove: string[] } {
+  const names = (list: readonly NodeSpec[]) => list.map(({ name }) => name).join(", ");
   const planes = controlPlanesOf(before);
   const desiredPlanes = desired.filter(({ role }) => role === "control-plane");
   if (names(planes) !== names(desiredPlanes)) {
     refused.push(`nodes: the control planes are ${names(planes)} and cannot become ${names(desiredPlanes)}`);
   }
   const byName = new Map(desired.map((node) => [node.name, node]));
-  let machines = before.machines.map((old): MachineSpec => {
+  let nodes = before.nodes.map((old): NodeSpec => {
     const now = byName.get(old.name);
     byName.delete(old.name);
     if (!now) return old;
@@ -119,7 +115,7 @@ function matchNodes(
     }
     return { ...now, address: old.address };
   });
-  for (const { address: _, role, ...more } of byName.values()) if (role === "worker") machines = withNode(machines, role, more);
+  for (const { address: _, role, ...more } of byName.values()) if (role === "worker") nodes = withNode(nodes, role, more);
   const kept = new Set(desired.map(({ name }) => name));
-  return { machines, leaving: workersOf(before).flatMap(({ name, madeByCloud }) => (kept.has(name) || madeByCloud ? [] : [name])) };
+  return { nodes, toRemove: workersOf(before).flatMap(({ name, cloudManaged }) => (kept.has(name) || cloudManaged ? [] : [name])) };
 }

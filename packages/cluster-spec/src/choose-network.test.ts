@@ -8,7 +8,7 @@ const check = (name: string, given: NetworkOptions, taken: string[], want: Parti
 
 check("the first cluster gets the usual ranges", {}, ["192.168.1.0/24", "172.17.0.0/16"], {});
 check("the second cluster gets the next ones", {}, allRangesOf(DEFAULT_NETWORK), {
-  machineSubnet: "172.30.1.0/24",
+  nodeSubnet: "172.30.1.0/24",
   serviceSubnet: "10.112.0.0/12",
   podSubnet: "10.245.0.0/16",
 });
@@ -25,7 +25,7 @@ check("a dual-stack cluster gets IPv6 ranges with the digits of its IPv4 ranges"
   podSubnet: "10.245.0.0/16",
   ipv6: { podSubnet: "fd00:10:245::/56", serviceSubnet: "fd00:10:96::/112" },
 });
-check("a cluster with IPv6 only gets ranges of IPv6, and IPv4 between its machines", { ipFamily: "ipv6" }, [], {
+check("a cluster with IPv6 only gets ranges of IPv6, and IPv4 between its nodes", { ipFamily: "ipv6" }, [], {
   podSubnet: "fd00:10:244::/56",
   serviceSubnet: "fd00:10:96::/112",
 });
@@ -34,5 +34,5 @@ test("the CIDRs of IPv6 and dual-stack clusters don't overlap", () => {
   const dual = chooseNetwork({ ipFamily: "dual" }, allRangesOf(ipv6));
   assert.deepEqual([dual.podSubnet, dual.ipv6!.podSubnet], ["10.245.0.0/16", "fd00:10:245::/56"]);
   const third = chooseNetwork({ ipFamily: "ipv6" }, [...allRangesOf(ipv6), ...allRangesOf(dual)]);
-  assert.deepEqual(third, { machineSubnet: "172.30.2.0/24", serviceSubnet: "fd00:10:128::/112", podSubnet: "fd00:10:246::/56" });
+  assert.deepEqual(third, { nodeSubnet: "172.30.2.0/24", serviceSubnet: "fd00:10:128::/112", podSubnet: "fd00:10:246::/56" });
 });

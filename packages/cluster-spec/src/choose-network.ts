@@ -12,11 +12,11 @@ const FALLBACK_CIDRS = [
   "198.19.0.0/16",
 ];
 
-type SubnetField = "machineSubnet" | keyof Ranges;
+type SubnetField = "nodeSubnet" | keyof Ranges;
 
 /** Candidate CIDRs in order of preference, starting with the defaults. */
 const CANDIDATES: Record<SubnetField, readonly string[]> = {
-  machineSubnet: [
+  nodeSubnet: [
     ...span(0, 255).map((n) => `172.30.${n}.0/24`),
     ...span(100, 254).map((n) => `192.168.${n}.0/24`),
     ...span(0, 255).map((n) => `198.19.${n}.0/24`),
@@ -34,7 +34,7 @@ export interface NetworkOptions extends Partial<Ranges> {
 
 /** Returns the CIDRs that a candidate implies: the candidate, the IPv6 CIDR with the same digits, or both. */
 function usedRanges(field: SubnetField, candidate: string, ipFamily: NonNullable<NetworkOptions["ipFamily"]>): string[] {
-  if (field === "machineSubnet") return ipFamily === "ipv4" ? [candidate] : [candidate, ipv6NodeSubnet(candidate)];
+  if (field === "nodeSubnet") return ipFamily === "ipv4" ? [candidate] : [candidate, ipv6NodeSubnet(candidate)];
   const ipv6 = ipv6RangesFor({ podSubnet: candidate, serviceSubnet: candidate })[field];
   return { ipv4: [candidate], ipv6: [ipv6], dual: [candidate, ipv6] }[ipFamily];
 }
@@ -48,7 +48,7 @@ export function chooseNetwork({ ipFamily = "ipv4", ipv6, ...specified }: Network
   const used: string[] = Object.values(specified);
   const areFree = (ranges: readonly string[], others: readonly string[]) =>
     ranges.every((range) => others.every((other) => !rangesOverlap(parseCidr(other)!, parseCidr(range)!)));
-  for (const field of ["machineSubnet", "serviceSubnet", "podSubnet"] as const) {
+  for (const field of ["nodeSubnet", "serviceSubnet", "podSubnet"] as const) {
     if (chosen[field]) continue;
     const candidates = CANDIDATES[field].map((candidate) => usedRanges(field, candidate, ipFamily));
     const ranges =

@@ -30,13 +30,13 @@ test("a cluster's cloud is immutable, and cloud-created nodes don't count as wor
     network: DEFAULT_NETWORK,
     flags: {},
     cloud: cloudOf({}),
-    machines: withNode(defaultNodes(1, 2), "worker", { name: "pool-x", madeByCloud: true }),
+    nodes: withNode(defaultNodes(1, 2), "worker", { name: "pool-x", cloudManaged: true }),
   };
   assert.deepEqual(planChange(spec, { flags: [], cloud: cloudOf({ zones: ["b"] }) }).refused, [
     "--cloud is eu-1a,eu-1b,eu-1c and cannot become b",
   ]);
   assert.deepEqual(planChange(spec, { flags: [], cloud: cloudOf({}) }).refused, []);
   const grown = planChange(spec, { flags: [], workers: 3 });
-  assert.deepEqual([grown.spec.machines.map(({ name }) => name), grown.leaving], [["cp1", "worker1", "worker2", "pool-x", "worker3"], []]);
-  assert.deepEqual(planChange(spec, { flags: [], workers: 1 }).leaving, ["worker2"]);
+  assert.deepEqual([grown.spec.nodes.map(({ name }) => name), grown.toRemove], [["cp1", "worker1", "worker2", "pool-x", "worker3"], []]);
+  assert.deepEqual(planChange(spec, { flags: [], workers: 1 }).toRemove, ["worker2"]);
 });

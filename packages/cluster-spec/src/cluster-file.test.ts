@@ -23,13 +23,13 @@ nodes:
     "/home/me",
     () => true,
   );
-  assert.deepEqual(file.machines, [
+  assert.deepEqual(file.nodes, [
     {
       name: "cp2",
       role: "control-plane",
       address: "172.30.0.11",
       mounts: { "/etc/secrets": "/home/me/secrets" },
-      ports: [{ hostPort: 8080, listenAddress: "127.0.0.1", machinePort: 30080 }],
+      ports: [{ hostPort: 8080, listenAddress: "127.0.0.1", targetPort: 30080 }],
     },
     { name: "cp1", role: "worker", address: "172.30.0.21" },
     { name: "worker1", role: "worker", address: "172.30.0.22", taints: ["only=gpu:NoSchedule"] },

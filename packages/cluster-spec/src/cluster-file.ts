@@ -11,7 +11,7 @@ import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } fro
 import { DEFAULT_NETWORK, ipv6NodeSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
 import { CLUSTER_SCHEMA } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
-import { type CloudSpec, type MachineSpec, type PortMapping, type Runtime, SpecError, withNode } from "./spec.ts";
+import { type CloudSpec, type NodeSpec, type PortMapping, type Runtime, SpecError, withNode } from "./spec.ts";
 
 /** A cluster file with defaults filled in. A field is undefined if the file doesn't mention it and a flag may still set it. */
 export interface ClusterFile {
@@ -21,12 +21,12 @@ export interface ClusterFile {
   apiPort?: number;
   servicesPort?: number;
   /** Path of upstream's etcd. */
-  etcdProgram?: string;
+  etcdBinary?: string;
   grpcTransport?: GrpcTransport;
   cloud?: CloudSpec;
   network: NetworkOptions;
   flags: ComponentFlags;
-  machines?: MachineSpec[];
+  nodes?: NodeSpec[];
 }
 
 interface Taint {
@@ -36,7 +36,7 @@ interface Taint {
 }
 
 interface NodeDoc {
-  role: MachineSpec["role"];
+  role: NodeSpec["role"];
   name?: string;
   labels?: Record<string, string>;
   taints?: Taint[];
@@ -49,7 +49,7 @@ interface ClusterDoc {
   name?: string;
   runtime?: ClusterFile["runtime"];
   failover?: ClusterFile["failover"];
-  etcdProgram?: string;
+  etcdBinary?: string;
   grpcTransport?: GrpcTransport;
   cloud?: CloudDoc;
   networking?: Partial<Ranges> & { ipFamily?: NetworkOptions["ipFamily"]; apiServerPort?: number; servicesPort?: number };
@@ -58,7 +58,7 @@ interface ClusterDoc {
   nodes?: NodeDoc[];
 }
 
-const WHAT = "the cluster file";
+const FILE_DESCRIPTION = "the cluster file";
 
 /**
  * Parses a cluster file. Relative host paths are resolved against `dir`.
@@ -67,8 +67,8 @@ const WHAT = "the cluster file";
 export function parseClusterFile(text: string, dir: string, exists: (path: string) => boolean = existsSync): ClusterFile {
   try {
     const errors = new FieldErrors();
-    const file = complete(readConfigFile<ClusterDoc>(text, CLUSTER_SCHEMA, WHAT), { dir, exists }, errors);
-    if (!errors.empty) throw new ConfigFileError(WHAT, errors);
+    const file = complete(readConfigFile<ClusterDoc>(text, CLUSTER_SCHEMA, FILE_DESCRIPTION), { dir, exists }, errors);
+    if (!errors.empty) throw new ConfigFileError(FILE_DESCRIPTION, errors);
     return file;
   } catch (error) {
     throw error instanceof ConfigFileError ? new SpecError(error.message) : error;
@@ -89,12 +89,12 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     failover: doc.failover,
     apiPort: apiServerPort,
     servicesPort,
-    ...(doc.etcdProgram ? { etcdProgram: resolve(host.dir, doc.etcdProgram) } : {}),
+    ...(doc.etcdBinary ? { etcdBinary: resolve(host.dir, doc.etcdBinary) } : {}),
     ...(doc.grpcTransport && { grpcTransport: doc.grpcTransport }),
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
     network: networkOf(networking, errors),
     flags: flagsOf(doc, errors),
-    machines: doc.nodes && nodesFrom(doc.nodes, host, errors),
+    nodes: doc.nodes && nodesFrom(doc.nodes, host, errors),
   };
 }
 
@@ -113,11 +113,11 @@ function networkOf({ ipFamily, ...texts }: NonNullable<ClusterDoc["networking"]>
     }
   }
   if (ipFamily === "ipv6") {
-    validateRanges("IPv6", { ...ipv6RangesFor(DEFAULT_NETWORK), ...specified }, [ipv6NodeSubnet(DEFAULT_NETWORK.machineSubnet)], errors);
+    validateRanges("IPv6", { ...ipv6RangesFor(DEFAULT_NETWORK), ...specified }, [ipv6NodeSubnet(DEFAULT_NETWORK.nodeSubnet)], errors);
     return specified;
   }
   const ipv4 = { ...DEFAULT_NETWORK, ...specified };
-  validateRanges("IPv4", ipv4, [ipv4.machineSubnet], errors);
+  validateRanges("IPv4", ipv4, [ipv4.nodeSubnet], errors);
   if (ipFamily === "dual") validateRanges("IPv6", { ...ipv6RangesFor(ipv4), ...specified.ipv6 }, [], errors);
   return specified;
 }
@@ -157,7 +157,7 @@ function flagValues(values: Record<string, unknown>, path: string, owned: Record
   );
 }
 
-function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): MachineSpec[] {
+function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): NodeSpec[] {
   const names = new Set<string>();
   const hostPorts = new Set<number>();
   const described = nodes.map((node, i) => {
@@ -173,7 +173,7 @@ function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): 
   if (!nodes.some(({ role }) => role === "control-plane")) errors.required("nodes", "one must have the role control-plane");
   // Generated names must differ from all names in the file, including those of later nodes.
   const ordered = [...described.filter(({ role }) => role === "control-plane"), ...described.filter(({ role }) => role === "worker")];
-  const specs: MachineSpec[] = [];
+  const specs: NodeSpec[] = [];
   for (const { role, more } of ordered) {
     const others = [...names].filter((name) => name !== more.name).map((name) => ({ name, role, address: "" }));
     specs.push(withNode([...others, ...specs], role, more).at(-1)!);
@@ -181,7 +181,7 @@ function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): 
   return specs;
 }
 
-function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors): Partial<MachineSpec> {
+function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors): Partial<NodeSpec> {
   const { name, labels, taints, extraMounts, extraPortMappings, kubeletFlags } = node;
   validateLabels(labels, `${path}.labels`, errors);
   for (const [i, { key, value = "" }] of (taints ?? []).entries()) {
@@ -196,7 +196,7 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
     ({ hostPath, containerPath }) => [containerPath.replace(/\/+$/, ""), resolve(host.dir, hostPath)] as const,
   );
   const ports = extraPortMappings?.map(
-    ({ hostPort, containerPort, listenAddress = "127.0.0.1" }): PortMapping => ({ hostPort, listenAddress, machinePort: containerPort }),
+    ({ hostPort, containerPort, listenAddress = "127.0.0.1" }): PortMapping => ({ hostPort, listenAddress, targetPort: containerPort }),
   );
   const flags = kubeletFlags && flagValues(kubeletFlags, `${path}.kubeletFlags`, COMPONENTS.kubelet.owned, errors);
   return {

@@ -29,7 +29,7 @@ export {
   describeSpec,
   dnsAddress,
   inSubnet,
-  type MachineSpec,
+  type NodeSpec,
   nodeAddress,
   nodesOf,
   type PortMapping,

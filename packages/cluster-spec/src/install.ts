@@ -115,5 +115,5 @@ export function componentEnv(install: Install, component = "", { grpcTransport }
 }
 
 /** Returns the start of a component's command line: our bundle, or upstream etcd if the cluster uses it. */
-export const componentCommand = (component: string, install: Install, { etcd }: { etcd?: { program: string } }): string[] =>
-  component === "etcd" && etcd ? [etcd.program] : nodeCommand(install, component);
+export const componentCommand = (component: string, install: Install, { etcd }: { etcd?: { binary: string } }): string[] =>
+  component === "etcd" && etcd ? [etcd.binary] : nodeCommand(install, component);

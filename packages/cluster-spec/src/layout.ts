@@ -34,7 +34,7 @@ export interface Layout {
   images: string;
   logs: string;
   adminKubeconfig: string;
-  machine(name: string): NodeLayout;
+  node(name: string): NodeLayout;
 }
 
 export interface NodeLayout {
@@ -85,7 +85,7 @@ export function clusterLayout(state: string): Layout {
     images: join(state, "images"),
     logs: join(state, "logs"),
     adminKubeconfig: join(state, "admin.conf"),
-    machine: (name) => nodeLayout(join(state, "machines", name)),
+    node: (name) => nodeLayout(join(state, "nodes", name)),
   };
 }
 

@@ -3,7 +3,7 @@ import { addressesOf, addressIn, type Network } from "./network.ts";
 
 /** The first and the last address that Services of type LoadBalancer get, for each IP family of the cluster. */
 function rangesOf(network: Network): [first: string, last: string][] {
-  const [first, last] = [200, 250].map((n) => addressesOf(network, addressIn(network.machineSubnet, n)));
+  const [first, last] = [200, 250].map((n) => addressesOf(network, addressIn(network.nodeSubnet, n)));
   return first!.map((address, i) => [address, last![i]!]);
 }
 

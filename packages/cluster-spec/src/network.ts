@@ -15,12 +15,12 @@ export interface Network extends Ranges {
    * and .254 is the host. IPv6 addresses have the same digits (`ipv6Of`). In IPv6-only clusters, etcd and flotillad still use IPv4 between
    * nodes.
    */
-  machineSubnet: string;
+  nodeSubnet: string;
   /** The IPv6 CIDRs of a dual-stack cluster, in which IPv6 is the secondary family. */
   ipv6?: Ranges;
 }
 
-export const DEFAULT_NETWORK: Network = { podSubnet: "10.244.0.0/16", serviceSubnet: "10.96.0.0/12", machineSubnet: "172.30.0.0/24" };
+export const DEFAULT_NETWORK: Network = { podSubnet: "10.244.0.0/16", serviceSubnet: "10.96.0.0/12", nodeSubnet: "172.30.0.0/24" };
 
 /** Returns the cluster's IP families, primary first. */
 export const familiesOf = ({ podSubnet, ipv6 }: Network): IpFamily[] => [familyOf(podSubnet), ...(ipv6 ? ["IPv6" as const] : [])];
@@ -35,8 +35,8 @@ export const rangesOf = ({ podSubnet, serviceSubnet, ipv6 }: Network, family: Ip
 /** Returns all CIDRs of a cluster, in both IP families. */
 export const allRangesOf = (network: Network): string[] => [
   ...rangesOf(network, "IPv4"),
-  network.machineSubnet,
-  ...(familiesOf(network).includes("IPv6") ? [...rangesOf(network, "IPv6"), ipv6NodeSubnet(network.machineSubnet)] : []),
+  network.nodeSubnet,
+  ...(familiesOf(network).includes("IPv6") ? [...rangesOf(network, "IPv6"), ipv6NodeSubnet(network.nodeSubnet)] : []),
 ];
 
 /** Returns the pod or Service CIDRs, comma-separated as in component flags. */
@@ -55,12 +55,11 @@ const inFamily = (address: string, family: IpFamily): string => (family === "IPv
 export const addressesOf = (network: Network, address: string): string[] => familiesOf(network).map((family) => inFamily(address, family));
 
 /** The address of the router between nodes, which is also the API servers' load balancer. */
-export const gatewayOf = (network: Network, family = familiesOf(network)[0]!): string =>
-  inFamily(addressIn(network.machineSubnet, 1), family);
+export const gatewayOf = (network: Network, family = familiesOf(network)[0]!): string => inFamily(addressIn(network.nodeSubnet, 1), family);
 
 /** The address at which nodes and pods reach the host: `host.flotilla.internal`. */
 export const hostAddressOf = (network: Network, family = familiesOf(network)[0]!): string =>
-  inFamily(addressIn(network.machineSubnet, 254), family);
+  inFamily(addressIn(network.nodeSubnet, 254), family);
 
 /** Maps an IPv4 address in the node subnet to the IPv6 address with the same digits: 172.30.0.21 is fd00:172:30::21. */
 export function ipv6Of(address: string): string {
@@ -69,7 +68,7 @@ export function ipv6Of(address: string): string {
 }
 
 /** The IPv6 counterpart of a node subnet: fd00:172:30::/64. */
-export const ipv6NodeSubnet = (machineSubnet: string): string => `${ipv6Of(addressIn(machineSubnet, 0))}/64`;
+export const ipv6NodeSubnet = (nodeSubnet: string): string => `${ipv6Of(addressIn(nodeSubnet, 0))}/64`;
 
 /**
  * Maps IPv4 CIDRs to IPv6 CIDRs with the same digits, as in kind: 10.244.0.0/16 and fd00:10:244::/56. Clusters with disjoint IPv4 CIDRs

@@ -76,7 +76,7 @@ export const CLUSTER_SCHEMA: JsonSchema = object(
       "With `fast`, the pods of a failed node are replaced after 30 seconds instead of 5 minutes.",
       choice("default", "fast"),
     ),
-    etcdProgram: described("The path of an upstream etcd binary to run instead of Flotilla's etcd, relative to the cluster file.", text),
+    etcdBinary: described("The path of an upstream etcd binary to run instead of Flotilla's etcd, relative to the cluster file.", text),
     grpcTransport: described(
       "The gRPC transport for etcd and for the components' calls to the API server. Defaults to `builtin`, and can't be changed later.",
       choice("builtin", "grpc-js"),

@@ -5,7 +5,7 @@ import { apiServiceAddress, type ClusterSpec, defaultNodes, dnsAddress, nodesOf,
 
 const SPEC: ClusterSpec = {
   name: "a",
-  machines: defaultNodes(3, 2),
+  nodes: defaultNodes(3, 2),
   runtime: "process",
   failover: "default",
   apiPort: 6443,
@@ -26,7 +26,7 @@ test("nodes get sequential names and addresses; a new one takes the first free o
       "worker2 worker 172.30.0.22",
     ],
   );
-  const without = SPEC.machines.filter(({ name }) => name !== "worker1");
+  const without = SPEC.nodes.filter(({ name }) => name !== "worker1");
   assert.deepEqual(withNode(without, "worker").at(-1), { name: "worker1", role: "worker", address: "172.30.0.21" });
 });
 
@@ -37,17 +37,17 @@ test("system Services have fixed offsets in the Service CIDR", () => {
 });
 
 test("node addresses follow the cluster's IP families", () => {
-  const [machine] = SPEC.machines;
+  const [node] = SPEC.nodes;
   const ipv6 = { podSubnet: "fd00:10:244::/56", serviceSubnet: "fd00:10:96::/112" };
-  const addresses = (network: Network) => addressesOf(network, machine!.address);
+  const addresses = (network: Network) => addressesOf(network, node!.address);
   assert.deepEqual(addresses(DEFAULT_NETWORK), ["172.30.0.11"]);
   assert.deepEqual(addresses({ ...DEFAULT_NETWORK, ipv6 }), ["172.30.0.11", "fd00:172:30::11"]);
   assert.deepEqual(addresses({ ...DEFAULT_NETWORK, ...ipv6 }), ["fd00:172:30::11"]);
 });
 
-test("reads a spec written by an older version", () => {
-  const { machines: _, network: __, flags: ___, ...old } = SPEC;
-  assert.deepEqual(readSpec({ ...old, controlPlanes: 3, workers: 2 }), SPEC);
+test("rejects a spec written by an older version", () => {
+  const { nodes: _, ...old } = SPEC;
+  assert.throws(() => readSpec(old), /older version/);
   assert.equal(readSpec(SPEC), SPEC);
 });
 

@@ -10,7 +10,7 @@ export type GrpcTransport = "builtin" | "grpc-js";
 export interface ClusterSpec {
   name: string;
   /** Control plane nodes first, then workers in the order in which they joined. */
-  machines: MachineSpec[];
+  nodes: NodeSpec[];
   /** The runtime for pods without a RuntimeClass. Control plane components always run as plain processes. */
   runtime: Runtime;
   failover: "default" | "fast";
@@ -33,7 +33,7 @@ export interface ClusterSpec {
   /** Set if the cluster runs no pods itself, and distributes its objects to the clusters that have joined it. */
   federation?: true;
   /** Set for a multi-host cluster, whose nodes were set up by `flotilla init` or `flotilla join`. */
-  onHosts?: {
+  multiHost?: {
     /** Stable address (host:port) of the control plane. If empty, no other control plane node can join. */
     controlPlaneEndpoint: string;
     /** Whether packets between the pods of different hosts are encrypted. */
@@ -44,7 +44,7 @@ export interface ClusterSpec {
 /** An upstream etcd binary that replaces Flotilla's. */
 export interface UpstreamEtcd {
   /** Path of the binary on the host. */
-  program: string;
+  binary: string;
   version: string;
 }
 
@@ -57,7 +57,7 @@ export interface CloudSpec {
 
 export type Role = "control-plane" | "worker";
 
-export interface MachineSpec {
+export interface NodeSpec {
   name: string;
   role: Role;
   /** Its IPv4 address in the node subnet. `addressesOf` returns the Node's addresses. */
@@ -70,7 +70,7 @@ export interface MachineSpec {
   mounts?: Record<string, string>;
   ports?: PortMapping[];
   /** Set if the cloud created this node. Only the cloud removes it, and `flotilla up --workers` doesn't count it. */
-  madeByCloud?: true;
+  cloudManaged?: true;
   /** Flags for this node's kubelet only. They take precedence over `ClusterSpec.flags.kubelet`. */
   kubeletFlags?: Record<string, string>;
 }
@@ -79,7 +79,7 @@ export interface MachineSpec {
 export interface PortMapping {
   hostPort: number;
   listenAddress: string;
-  machinePort: number;
+  targetPort: number;
 }
 
 export class SpecError extends Error {
@@ -116,7 +116,7 @@ export const apiServiceAddress = (spec: ClusterSpec): string => addressIn(spec.n
 export const dnsAddress = (spec: ClusterSpec): string => addressIn(spec.network.serviceSubnet, 10);
 
 /** The node's primary InternalIP. */
-export const nodeAddress = (spec: ClusterSpec, node: MachineSpec): string => addressesOf(spec.network, node.address)[0]!;
+export const nodeAddress = (spec: ClusterSpec, node: NodeSpec): string => addressesOf(spec.network, node.address)[0]!;
 
 const FIRST: Record<Role, { prefix: string; octet: number }> = {
   "control-plane": { prefix: "cp", octet: 11 },
@@ -124,9 +124,9 @@ const FIRST: Record<Role, { prefix: string; octet: number }> = {
 };
 
 /** Adds a node with the first free address in the others' subnet and, unless `more` has one, the first free name. */
-export function withNode(nodes: readonly MachineSpec[], role: Role, more: Partial<MachineSpec> = {}): MachineSpec[] {
+export function withNode(nodes: readonly NodeSpec[], role: Role, more: Partial<NodeSpec> = {}): NodeSpec[] {
   const { prefix, octet } = FIRST[role];
-  const subnet = subnetOf(nodes.find(({ address }) => address)?.address ?? DEFAULT_NETWORK.machineSubnet);
+  const subnet = subnetOf(nodes.find(({ address }) => address)?.address ?? DEFAULT_NETWORK.nodeSubnet);
   const taken = new Set(nodes.flatMap((node) => [node.name, node.address]));
   const free = (make: (n: number) => string, first: number): string => {
     let n = first;
@@ -141,23 +141,22 @@ export function withNode(nodes: readonly MachineSpec[], role: Role, more: Partia
 const subnetOf = (address: string): string => address.slice(0, address.lastIndexOf(".") + 1);
 
 /** Moves nodes to another subnet, keeping the last octet of their addresses. */
-export const inSubnet = (nodes: readonly MachineSpec[], subnet: string): MachineSpec[] =>
+export const inSubnet = (nodes: readonly NodeSpec[], subnet: string): NodeSpec[] =>
   nodes.map((node) => ({ ...node, address: subnetOf(subnet) + node.address.slice(subnetOf(node.address).length) }));
 
 /**
  * Returns nodes with default settings, named cp1, cp2 … and worker1, worker2 …
  * @throws SpecError
  */
-export function defaultNodes(controlPlanes: number, workers: number): MachineSpec[] {
+export function defaultNodes(controlPlanes: number, workers: number): NodeSpec[] {
   checkCounts(controlPlanes, workers);
   const roles: Role[] = [...Array<Role>(controlPlanes).fill("control-plane"), ...Array<Role>(workers).fill("worker")];
-  return roles.reduce<MachineSpec[]>((nodes, role) => withNode(nodes, role), []);
+  return roles.reduce<NodeSpec[]>((nodes, role) => withNode(nodes, role), []);
 }
 
-export const nodesOf = (spec: ClusterSpec): MachineSpec[] => spec.machines;
-export const controlPlanesOf = (spec: Pick<ClusterSpec, "machines">): MachineSpec[] =>
-  spec.machines.filter(({ role }) => role === "control-plane");
-export const workersOf = (spec: ClusterSpec): MachineSpec[] => spec.machines.filter(({ role }) => role === "worker");
+export const nodesOf = (spec: ClusterSpec): NodeSpec[] => spec.nodes;
+export const controlPlanesOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "control-plane");
+export const workersOf = (spec: ClusterSpec): NodeSpec[] => spec.nodes.filter(({ role }) => role === "worker");
 
 /** Summarizes the nodes: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {
@@ -167,16 +166,8 @@ export function describeSpec(spec: ClusterSpec): string {
   return `${count(planes, "control plane node")} and ${count(workers, "worker")} (${spec.runtime} runtime)`;
 }
 
-/** The legacy format of `cluster.json`, which had only node counts. */
-interface OldSpec extends Omit<ClusterSpec, "machines" | "network" | "flags"> {
-  controlPlanes: number;
-  workers: number;
-}
-
-/** Converts a stored spec from an older format if necessary. */
-export function readSpec(stored: ClusterSpec | OldSpec): ClusterSpec {
-  if ("machines" in stored)
-    return stored.network.machineSubnet ? stored : { ...stored, network: { ...DEFAULT_NETWORK, ...stored.network } };
-  const { controlPlanes, workers, ...rest } = stored;
-  return { ...rest, machines: defaultNodes(controlPlanes, workers), network: DEFAULT_NETWORK, flags: {} };
+/** Checks the format of a stored spec. @throws SpecError if an older version wrote it, whose state directory has another layout */
+export function readSpec(stored: ClusterSpec | Omit<ClusterSpec, "nodes">): ClusterSpec {
+  if (!("nodes" in stored)) throw new SpecError("it has no list of nodes; an older version of Flotilla may have written it");
+  return stored;
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Deployment, Jobs, type KubeObject, matchesLabelSelector, type Pod, type Stored } from "@flotilla/api";
 import { type EventHandler, Indexer } from "@flotilla/client";
-import { controllerKey, keyEvents, keysInNamespace, ownKey } from "./event-keys.ts";
+import { controllerKey, keyEvents, keysInNamespace, selfKey } from "./event-keys.ts";
 
 const pod = (name: string, metadata: object = {}) => ({ metadata: { name, namespace: "a", ...metadata } }) as Stored<Pod>;
 const ownedBy = (kind: string, name: string, apiVersion = "batch/v1") => ({
@@ -23,7 +23,7 @@ function setup() {
     event(handler);
     return keys.splice(0).join(" ");
   };
-  return { source, keys, said: emit };
+  return { source, keys, emit };
 }
 
 test("an event yields the object's own key, its owner's key, or the keys of all objects that select it", () => {
@@ -38,8 +38,8 @@ test("an event yields the object's own key, its owner's key, or the keys of all 
   const selecting = keysInNamespace(deployments, ({ spec }, { metadata }: Pick<KubeObject, "metadata">) =>
     matchesLabelSelector(spec?.selector, metadata.labels),
   );
-  for (const [keysOf, metadata, wanted] of [
-    [ownKey, {}, "a/x"],
+  for (const [keysOf, metadata, expected] of [
+    [selfKey, {}, "a/x"],
     [controllerKey(Jobs), ownedBy("Job", "j"), "a/j"],
     [controllerKey(Jobs), ownedBy("ReplicaSet", "r"), ""],
     [controllerKey(Jobs), ownedBy("Job", "j", "batch.volcano.sh/v1alpha1"), ""],
@@ -47,21 +47,21 @@ test("an event yields the object's own key, its owner's key, or the keys of all 
     [selecting, { labels: { app: "web" } }, "a/web"],
     [selecting, { labels: { app: "db" } }, ""],
   ] as const) {
-    const { source, keys, said: emit } = setup();
+    const { source, keys, emit } = setup();
     keyEvents(source, keysOf, (key) => keys.push(key));
     assert.equal(
       emit((to) => to.add!(pod("x", metadata))),
-      wanted,
+      expected,
     );
     assert.equal(
       emit((to) => to.delete!(pod("x", metadata))),
-      wanted,
+      expected,
     );
   }
 });
 
 test("a pod that gets another owner concerns both owners, and some kinds of events can be left out", () => {
-  const { source, keys, said: emit } = setup();
+  const { source, keys, emit } = setup();
   const stop = keyEvents(source, controllerKey(Jobs), (key) => keys.push(key), {
     on: ["update"],
     changed: (now, old) => now.metadata.resourceVersion !== old.metadata.resourceVersion,
@@ -88,8 +88,8 @@ test("a pod that gets another owner concerns both owners, and some kinds of even
 });
 
 test("an update that leaves the key as it is yields it only once", () => {
-  const { source, keys, said: emit } = setup();
-  keyEvents(source, ownKey, (key) => keys.push(key));
+  const { source, keys, emit } = setup();
+  keyEvents(source, selfKey, (key) => keys.push(key));
   assert.equal(
     emit((to) => to.update!(pod("x", { labels: { a: "b" } }), pod("x"))),
     "a/x",

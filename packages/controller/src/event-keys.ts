@@ -25,7 +25,7 @@ export interface WatchOptions<T> {
 }
 
 /** Returns the object's own key. */
-export const ownKey = ({ metadata }: Meta): string => objectKey(metadata);
+export const selfKey = ({ metadata }: Meta): string => objectKey(metadata);
 
 /** Returns the key of the object's controller (owner reference), if that is of this type. */
 export const controllerKey =

@@ -11,7 +11,7 @@ const WAIT_MS_MAX = 1_000;
  */
 export class HotLoopDetector {
   /** Immediately requeued keys that are now queued or being processed, with their number of consecutive requeues. */
-  private readonly present = new Map<string, number>();
+  private readonly requeueCounts = new Map<string, number>();
   /** Keys that have just been processed, oldest first. */
   private readonly recent = new Map<string, { times: number; at_ms: number }>();
 
@@ -20,16 +20,16 @@ export class HotLoopDetector {
     const before = this.recent.get(key);
     this.recent.delete(key);
     const again = before !== undefined && now_ms - before.at_ms <= IMMEDIATE_MS;
-    const times = again ? before.times + 1 : (this.present.get(key) ?? 0);
-    if (times > 0) this.present.set(key, times);
+    const times = again ? before.times + 1 : (this.requeueCounts.get(key) ?? 0);
+    if (times > 0) this.requeueCounts.set(key, times);
     return { times, wait_ms: Math.min(Math.max(times - UNTHROTTLED_REQUEUES, 0), WAIT_MS_MAX) };
   }
 
   /** Records that the key has been processed. */
   processed(key: string, now_ms: number): void {
     this.recent.delete(key);
-    this.recent.set(key, { times: this.present.get(key) ?? 0, at_ms: now_ms });
-    this.present.delete(key);
+    this.recent.set(key, { times: this.requeueCounts.get(key) ?? 0, at_ms: now_ms });
+    this.requeueCounts.delete(key);
     for (const [old, { at_ms }] of this.recent) {
       if (now_ms - at_ms <= IMMEDIATE_MS) break;
       this.recent.delete(old);

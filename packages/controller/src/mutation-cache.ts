@@ -39,9 +39,9 @@ export class MutationCache<T> {
 
   /** Returns the object from the cache or the one last written, whichever is newer. */
   latest(cached: Stored<T>): Stored<T> {
-    const own = this.newer.get(cached.metadata.uid);
-    if (!own) return cached;
-    if (isOlder(cached, own)) return own;
+    const mutated = this.newer.get(cached.metadata.uid);
+    if (!mutated) return cached;
+    if (isOlder(cached, mutated)) return mutated;
     this.newer.delete(cached.metadata.uid);
     return cached;
   }

@@ -48,7 +48,7 @@ export interface ReconcilerOptions {
  * Runs one controller: events become keys, each key is reconciled, and failed keys are retried later.
  *
  *   const controller = new Reconciler(ports, { name: "replicaset", reads: [sets, pods], reconcile });
- *   controller.watch(sets, ownKey);
+ *   controller.watch(sets, selfKey);
  *   controller.watch(pods, controllerKey(ReplicaSets));
  *   controller.start(signal);
  */

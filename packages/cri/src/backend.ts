@@ -29,7 +29,7 @@ export interface Backend {
   /** The handler's name, e.g. "docker" or "process". */
   readonly handler: string;
   /** Whether ownsSandbox and ownsContainer need a call to another process. If so, the multiplexer queries the other backends first. */
-  readonly costlyLookup?: boolean;
+  readonly isLookupExpensive?: boolean;
   version(): Promise<RuntimeVersion>;
   /** Returns RuntimeReady and NetworkReady, and may add others, such as one about limits that can't be enforced. */
   conditions(): Promise<RuntimeCondition[]>;

@@ -12,8 +12,8 @@ export const criErrors = {
   imageNotFound: (image: string) => new CriError(Code.NOT_FOUND, `image "${image}" not found`),
   missing: (field: string) => new CriError(Code.INVALID_ARGUMENT, `${field} is required`),
   invalid: (why: string) => new CriError(Code.INVALID_ARGUMENT, why),
-  wrongState: (id: string, state: string, wanted: string) =>
-    new CriError(Code.FAILED_PRECONDITION, `container "${id}" is ${state}, not ${wanted}`),
+  wrongState: (id: string, state: string, requested: string) =>
+    new CriError(Code.FAILED_PRECONDITION, `container "${id}" is ${state}, not ${requested}`),
   unknownHandler: (name: string, known: string[]) =>
     new CriError(Code.INVALID_ARGUMENT, `no runtime handler "${name}" is configured; known: ${known.join(", ")}`),
   timeout: (what: string, limit_s: number) => new CriError(Code.DEADLINE_EXCEEDED, `${what} timed out after ${limit_s}s`),

@@ -8,7 +8,7 @@ const RETRY_MS = 300;
 export class RuleChannel {
   private readonly deps: { clock: Clock; log: Logger };
   private readonly path: string;
-  private wanted: string | undefined;
+  private desired: string | undefined;
   private sent = "";
   private socket: Socket | undefined;
   /** The current socket, even while it is still connecting. */
@@ -24,8 +24,8 @@ export class RuleChannel {
 
   /** Replaces all rules. The first call opens the connection. */
   send(rules: readonly LoadBalancerRule[]): void {
-    const first = this.wanted === undefined;
-    this.wanted = JSON.stringify(rules);
+    const first = this.desired === undefined;
+    this.desired = JSON.stringify(rules);
     if (first) this.open();
     else this.write();
   }
@@ -37,9 +37,9 @@ export class RuleChannel {
   }
 
   private write(): void {
-    if (!this.socket || this.wanted === undefined || this.wanted === this.sent) return;
-    this.sent = this.wanted;
-    this.socket.write(`${this.wanted}\n`);
+    if (!this.socket || this.desired === undefined || this.desired === this.sent) return;
+    this.sent = this.desired;
+    this.socket.write(`${this.desired}\n`);
   }
 
   private open(): void {

@@ -5,8 +5,8 @@ import { type Compiled, compileTo } from "./policy.ts";
 
 const CLAIMS = mapOf(STRING, DYN);
 
-/** @param wanted the names of the allowed types of the result. If it is empty, all types are allowed */
-export const compileForClaims = (expression: string, wanted: readonly string[] = []): Compiled =>
-  compileTo(expression, { claims: CLAIMS }, wanted);
+/** @param expected the names of the allowed types of the result. If it is empty, all types are allowed */
+export const compileForClaims = (expression: string, expected: readonly string[] = []): Compiled =>
+  compileTo(expression, { claims: CLAIMS }, expected);
 
 export const compileForUser = (expression: string): Compiled => compileTo(expression, { user: USER }, ["bool"]);

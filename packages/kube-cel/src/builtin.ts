@@ -33,8 +33,8 @@ const typeCache = new Map<string, ObjectType>();
 
 /** Returns the type for a schema such as "core/v1.Pod", or undefined if there is no such schema. */
 export function builtinType(schema: string): ObjectType | undefined {
-  const present = typeCache.get(schema);
-  if (present) return present;
+  const cached = typeCache.get(schema);
+  if (cached) return cached;
   const struct = findStruct(schema);
   if (!struct) return undefined;
   const type: ObjectType = { kind: "object", name: struct.name, field: fieldsOf(struct) };

@@ -14,7 +14,7 @@ function make(patchType: PatchType, expression: string): unknown {
   return wrong.length > 0 ? wrong : toJson(value);
 }
 
-const CASES: [patchType: PatchType, expression: string, wanted: unknown][] = [
+const CASES: [patchType: PatchType, expression: string, expected: unknown][] = [
   ["ApplyConfiguration", "Object{spec: Object.spec{replicas: object.spec.replicas + 1}}", { spec: { replicas: 3 } }],
   [
     "JSONPatch",
@@ -31,8 +31,8 @@ const CASES: [patchType: PatchType, expression: string, wanted: unknown][] = [
     ['unexpected type name "Object.spec.pods", expected "Object.spec.containers", which matches field name path from root Object type'],
   ],
 ];
-for (const [patchType, expression, wanted] of CASES) {
-  test(`${patchType}: ${expression}`, () => assert.deepEqual(make(patchType, expression), wanted));
+for (const [patchType, expression, expected] of CASES) {
+  test(`${patchType}: ${expression}`, () => assert.deepEqual(make(patchType, expression), expected));
 }
 
 test("only mutations can create patches", () => {

@@ -47,19 +47,19 @@ export const returnTypeOf = ({ type }: Program): string => (type === NULL ? "nul
 
 /**
  * Compiles an expression and checks the type of its result.
- * @param wanted the names of the allowed types in CEL. If it is empty, all types are allowed
+ * @param expected the names of the allowed types in CEL. If it is empty, all types are allowed
  */
 export function compileTo(
   expression: string,
   variables: Record<string, CelType>,
-  wanted: readonly string[],
+  expected: readonly string[],
   options: Partial<CompileOptions> = {},
 ): Compiled {
   try {
     const program = compile(expression, { variables, libraries: [AUTHORIZER_LIBRARY], ...options });
     const found = returnTypeOf(program);
-    if (wanted.length === 0 || wanted.includes(found)) return runnable(program);
-    const types = wanted.length === 1 ? wanted[0] : `one of [${wanted.join(" ")}]`;
+    if (expected.length === 0 || expected.includes(found)) return runnable(program);
+    const types = expected.length === 1 ? expected[0] : `one of [${expected.join(" ")}]`;
     return { expression, error: `must evaluate to ${types} but got ${found}` };
   } catch (error) {
     return { expression, error: `compilation failed: ${(error as Error).message}` };
@@ -121,7 +121,7 @@ export class PolicyCompiler {
   /** A messageExpression can't use the authorizer, because any user may see the message. */
   message(expression: string): Compiled {
     const { authorizer: _, "authorizer.requestResource": __, ...names } = this.names;
-    return compileTo(expression, this.withVariables(names), this.wanted(["string"]));
+    return compileTo(expression, this.withVariables(names), this.expected(["string"]));
   }
 
   annotation(expression: string): Compiled {
@@ -131,7 +131,7 @@ export class PolicyCompiler {
   /** Compiles the expression of a mutating policy. Only these expressions can create patches, so variables can't contain them. */
   mutation(patchType: PatchType, expression: string): Compiled {
     const variables = this.withVariables(this.names);
-    return compileTo(expression, variables, this.wanted([PATCHES[patchType]]), {
+    return compileTo(expression, variables, this.expected([PATCHES[patchType]]), {
       messages: patchMessage,
       libraries: [AUTHORIZER_LIBRARY, JSON_PATCH_LIBRARY],
     });
@@ -139,14 +139,14 @@ export class PolicyCompiler {
 
   /** Compiles a matchCondition. It can't use variables, because they are computed only after the conditions have been met. */
   condition(expression: string): Compiled {
-    return compileTo(expression, this.names, this.wanted(["bool"]));
+    return compileTo(expression, this.names, this.expected(["bool"]));
   }
 
-  private compile(expression: string, wanted: readonly string[]): Compiled {
-    return compileTo(expression, this.withVariables(this.names), this.wanted(wanted));
+  private compile(expression: string, expected: readonly string[]): Compiled {
+    return compileTo(expression, this.withVariables(this.names), this.expected(expected));
   }
 
-  private wanted = (types: readonly string[]): readonly string[] => (this.strict ? types : []);
+  private expected = (types: readonly string[]): readonly string[] => (this.strict ? types : []);
 
   private withVariables(names: Record<string, CelType>): Record<string, CelType> {
     // An expression sees only the variables before it. Copying them for each expression would take quadratic time.

@@ -144,7 +144,7 @@ export class WatchHub {
         last = v.mod - 1;
         break;
       }
-      if (!inRange(w.spec, v.key) || !wanted(w, v)) continue;
+      if (!inRange(w.spec, v.key) || !requested(w, v)) continue;
       batch.push(v);
       bytes += v.size;
     }
@@ -176,9 +176,9 @@ export class WatchHub {
 }
 
 function collect(w: Watcher, v: Version, touched: Watcher[]): void {
-  if (v.mod < w.next || !wanted(w, v)) return;
+  if (v.mod < w.next || !requested(w, v)) return;
   if (w.batch.length === 0) touched.push(w);
   w.batch.push(v);
 }
 
-const wanted = ({ spec }: Watcher, v: Version) => (isTombstone(v) ? !spec.noDelete : !spec.noPut);
+const requested = ({ spec }: Watcher, v: Version) => (isTombstone(v) ? !spec.noDelete : !spec.noPut);

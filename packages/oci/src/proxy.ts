@@ -31,9 +31,9 @@ function isExempt(entry: string, name: string, port: number): boolean {
   if (entry === "*") return true;
   const range = captures(/^(.+)\/(\d+)$/, entry, 2);
   if (range) return isIP(name) !== 0 && isIP(range[0]) === isIP(name) && inRange(name, range[0], Number(range[1]));
-  const [, address = "", wantedPort] = /^(.*?)(?::(\d+))?$/.exec(entry) ?? [];
+  const [, address = "", requestedPort] = /^(.*?)(?::(\d+))?$/.exec(entry) ?? [];
   if (isIP(entry) === 6) return entry === name;
-  if (wantedPort !== undefined && Number(wantedPort) !== port) return false;
+  if (requestedPort !== undefined && Number(requestedPort) !== port) return false;
   if (isIP(address)) return address === name;
   const domain = address.replace(/^\*?\./, "");
   return name.endsWith(`.${domain}`) || (name === domain && !address.startsWith("."));

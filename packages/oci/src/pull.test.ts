@@ -51,18 +51,18 @@ const count = (pattern: RegExp) => registry.requests.filter((request) => pattern
 
 test("the image for this platform is chosen from an index, and its unpacked layers are shared with the next image", { skip }, async () => {
   const base = await layerOf(["bin/sh", "shell"]);
-  const own = imageOf([base, await layerOf(["app", "one"])], { Entrypoint: ["/app"], User: "7", StopSignal: "SIGQUIT" });
+  const native = imageOf([base, await layerOf(["app", "one"])], { Entrypoint: ["/app"], User: "7", StopSignal: "SIGQUIT" });
   const foreign = imageOf([await layerOf(["x"])], {}, { architecture: "s390x" });
-  for (const image of [own, foreign]) registry.push("web:part", image);
-  const entry = (image: typeof own, architecture: string) => ({
+  for (const image of [native, foreign]) registry.push("web:part", image);
+  const entry = (image: typeof native, architecture: string) => ({
     digest: digestOf(image.manifest),
     size: image.manifest.length,
     platform: { os: "linux", architecture },
   });
-  const index = JSON.stringify({ manifests: [entry(foreign, "s390x"), entry(own, process.arch === "x64" ? "amd64" : process.arch)] });
+  const index = JSON.stringify({ manifests: [entry(foreign, "s390x"), entry(native, process.arch === "x64" ? "amd64" : process.arch)] });
   registry.pushText("web:1", index);
   const image = await pull("web:1");
-  assert.deepEqual([image.id, image.repoDigest], [own.id, `${registry.host}/web@${digestOf(index)}`]);
+  assert.deepEqual([image.id, image.repoDigest], [native.id, `${registry.host}/web@${digestOf(index)}`]);
   assert.deepEqual([image.config.entrypoint, image.config.user, image.config.stopSignal, image.size_bytes], [["/app"], "7", "SIGQUIT", 8]);
   assert.equal(readFileSync(locate(store.layersOf(image), "/bin/sh")!, "utf8"), "shell");
   const seen = count(/blobs/);
@@ -71,7 +71,7 @@ test("the image for this platform is chosen from an index, and its unpacked laye
   registry.push("other:1", imageOf([base, await layerOf(["app", "two"])], {}, { compress: zstdCompressSync }));
   await pull("other:1");
   assert.equal(count(/blobs/), seen + 2, "its configuration and one layer");
-  assert.equal(store.find(image.repoDigest)?.id, own.id);
+  assert.equal(store.find(image.repoDigest)?.id, native.id);
 });
 
 test("concurrent pulls download each layer once", { skip }, async () => {
@@ -165,9 +165,9 @@ test("invalid registry responses cause clear errors and leave no layer behind", 
 
 test("a request is retried if the registry is busy", { skip }, async () => {
   registry.push("busy:2", imageOf([await layerOf(["a"])]));
-  let refusals = 2;
+  let rejections = 2;
   registry.misbehave = (_request, response) => {
-    if (refusals-- <= 0) return false;
+    if (rejections-- <= 0) return false;
     response.writeHead(503).end();
     return true;
   };
@@ -176,18 +176,18 @@ test("a request is retried if the registry is busy", { skip }, async () => {
 
 test("a canceled pull closes its connections and opens no new ones", { skip }, async () => {
   registry.push("slow:1", imageOf([await layerOf(["a"])]));
-  const asked = Promise.withResolvers<void>();
+  const requested = Promise.withResolvers<void>();
   const closed = Promise.withResolvers<void>();
   registry.misbehave = (request, response) => {
     if (!request.url!.includes("/blobs/")) return false;
     response.writeHead(200, { "content-length": 1000 }).write("the rest never comes");
     response.on("close", closed.resolve);
-    asked.resolve();
+    requested.resolve();
     return true;
   };
   const end = new AbortController();
   const pulled = pull("slow:1", undefined, untilAborted(dial, end.signal));
-  await asked.promise;
+  await requested.promise;
   end.abort();
   await assert.rejects(pulled, { message: /context canceled$/ });
   await closed.promise;

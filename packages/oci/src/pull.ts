@@ -125,8 +125,8 @@ async function fetchImage(
   if (diffIds.length !== manifest.layers.length) {
     throw new ImageError("invalid", `the manifest has ${manifest.layers.length} layers, the configuration ${diffIds.length}`);
   }
-  const wanted = zip(manifest.layers, diffIds).map(([layer, diffId]) => ({ layer, diffId, done_bytes: 0 }));
-  const missing = wanted.filter(({ diffId }, at) => diffIds.indexOf(diffId) === at && !store.hasLayer(diffId));
+  const requested = zip(manifest.layers, diffIds).map(([layer, diffId]) => ({ layer, diffId, done_bytes: 0 }));
+  const missing = requested.filter(({ diffId }, at) => diffIds.indexOf(diffId) === at && !store.hasLayer(diffId));
   const total_bytes = missing.reduce((sum, { layer }) => sum + layer.size, 0);
   const reportProgress = () => onProgress({ done_bytes: missing.reduce((sum, item) => sum + item.done_bytes, 0), total_bytes });
   reportProgress();

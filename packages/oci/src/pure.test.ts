@@ -66,7 +66,7 @@ test("the lowest variant for the host's platform is chosen from an index", () =>
   assert.equal(choosePlatform(manifests, platformOf("arm64")), manifests[0]);
   assert.throws(
     () => choosePlatform(manifests, platformOf("s390x")),
-    /no match for platform in manifest: not found \(wanted linux\/s390x\)/,
+    /no match for platform in manifest: not found \(expected linux\/s390x\)/,
   );
 });
 
@@ -91,8 +91,8 @@ mirrors:
 configs:
   mirror.example: { auth: { username: m, password: p } }
 `);
-  const own = { username: "me", password: "secret", identityToken: "", registryToken: "" };
-  const seen = (registry: string) => endpointsOf(registry, config, own).map(({ url, credentials }) => [url, credentials?.username]);
+  const explicit = { username: "me", password: "secret", identityToken: "", registryToken: "" };
+  const seen = (registry: string) => endpointsOf(registry, config, explicit).map(({ url, credentials }) => [url, credentials?.username]);
   assert.deepEqual(seen("docker.io"), [["https://mirror.example/hub", "m"], ["https://registry-1.docker.io", "me"]]); // biome-ignore format: a table
   assert.deepEqual(seen("reg.example:5000"), [["http://reg.example:5000", "me"]]);
   assert.deepEqual(seen("localhost:5000"), [["https://localhost:5000", "me"], ["http://localhost:5000", "me"]]); // biome-ignore format: a table

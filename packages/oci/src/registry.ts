@@ -109,7 +109,7 @@ export class Repository {
     const url = new URL(realm);
     this.rejectLocal(url);
     const { credentials, tls } = this.endpoint;
-    const wanted = scope ?? `repository:${this.name}:pull`;
+    const requested = scope ?? `repository:${this.name}:pull`;
     // A password is only sent over HTTPS, unless the registry itself uses plain HTTP. Otherwise an attacker who tampers with the challenge
     // could steal it.
     const safe = url.protocol === "https:" || this.endpoint.url.startsWith("http:");
@@ -117,12 +117,18 @@ export class Repository {
       throw new ImageError("denied", `failed to authorize: ${url.origin} wants a password without encryption`);
     let reply: HttpResponse;
     if (credentials?.identityToken) {
-      const form = { grant_type: "refresh_token", service, client_id: "flotilla", scope: wanted, refresh_token: credentials.identityToken };
+      const form = {
+        grant_type: "refresh_token",
+        service,
+        client_id: "flotilla",
+        scope: requested,
+        refresh_token: credentials.identityToken,
+      };
       const headers = { "content-type": "application/x-www-form-urlencoded" };
       reply = await send(this.dial, url, { method: "POST", headers, body: new URLSearchParams(form).toString(), tls });
     } else {
       if (service) url.searchParams.set("service", service);
-      for (const one of wanted.split(" ")) url.searchParams.append("scope", one);
+      for (const one of requested.split(" ")) url.searchParams.append("scope", one);
       const headers: Record<string, string> = credentials?.username
         ? { authorization: basic(credentials.username, credentials.password) }
         : {};

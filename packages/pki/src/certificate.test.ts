@@ -122,9 +122,9 @@ test("openssl accepts the chain", (t) => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-pki-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const now = { now_ms: Date.now(), random: seededRandom(2) };
-  const own = createCa("kubernetes", now);
-  const leaf = issue(own, { subject: { commonName: "kube-apiserver" }, altNames: ["kubernetes"], usages: ["server"] }, now);
-  writeFileSync(join(dir, "ca.crt"), own.cert);
+  const clusterCa = createCa("kubernetes", now);
+  const leaf = issue(clusterCa, { subject: { commonName: "kube-apiserver" }, altNames: ["kubernetes"], usages: ["server"] }, now);
+  writeFileSync(join(dir, "ca.crt"), clusterCa.cert);
   writeFileSync(join(dir, "leaf.crt"), leaf.cert);
   try {
     execFileSync("openssl", ["version"]);

@@ -88,15 +88,15 @@ export function createCa(commonName: string, env: IssueEnv): KeyPair {
   return { cert, key: privateKeyPem(key) };
 }
 
-/** Creates a key, and a certificate for it that is signed by `authority`. */
-export function issue(authority: KeyPair, options: IssueOptions, env: IssueEnv): KeyPair {
+/** Creates a key, and a certificate for it that is signed by `signer`. */
+export function issue(signer: KeyPair, options: IssueOptions, env: IssueEnv): KeyPair {
   const key = generateKey();
-  return { cert: certify(authority, publicKeyDer(key), options, env), key: privateKeyPem(key) };
+  return { cert: certify(signer, publicKeyDer(key), options, env), key: privateKeyPem(key) };
 }
 
 /** Creates a certificate for a given public key. @param spki the key as Subject Public Key Info in DER */
-export function certify(authority: KeyPair, spki: Uint8Array, options: IssueOptions, env: IssueEnv): string {
-  const ca = parseCa(authority);
+export function certify(signer: KeyPair, spki: Uint8Array, options: IssueOptions, env: IssueEnv): string {
+  const ca = parseCa(signer);
   const subject = encodeName(options.subject, options.requestedName);
   const altNames = encodeAltNames(options.altNames ?? [], options);
   return signCertificate({
@@ -127,17 +127,17 @@ interface ParsedCa {
 /** Parsing a CA costs as much as issuing a certificate, and a new cluster needs dozens of certificates from the same CA. */
 const parsedCas = new WeakMap<KeyPair, ParsedCa>();
 
-function parseCa(authority: KeyPair): ParsedCa {
-  const cached = parsedCas.get(authority);
+function parseCa(signer: KeyPair): ParsedCa {
+  const cached = parsedCas.get(signer);
   if (cached) return cached;
-  const { raw, publicKey, validTo } = new X509Certificate(authority.cert);
+  const { raw, publicKey, validTo } = new X509Certificate(signer.cert);
   const parsed = {
     name: fromDer(raw, Certificate).tbsCertificate.subject,
-    key: loadPrivateKey(authority.key),
+    key: loadPrivateKey(signer.key),
     keyId: keyId(publicKeyDer(publicKey)),
     notAfter_ms: new Date(validTo).getTime(),
   };
-  parsedCas.set(authority, parsed);
+  parsedCas.set(signer, parsed);
   return parsed;
 }
 

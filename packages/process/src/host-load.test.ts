@@ -18,7 +18,7 @@ test("the host is busy if the run queue is long most of the time, not just durin
   const { load, pass } = setUp();
   pass(5, 1);
   pass(4, 40); // the cluster recovers
-  assert.deepEqual(load.summary(), { cores: 2, perCore: 0.5, mostPerCore: 20, late_ms: 0, isBusy: false });
+  assert.deepEqual(load.summary(), { cores: 2, perCore: 0.5, peakPerCore: 20, late_ms: 0, isBusy: false });
   pass(10, 40);
   assert.equal(load.summary().isBusy, true);
 });
@@ -30,7 +30,7 @@ test("load caused by the measurement itself is excluded", () => {
   end();
   end();
   pass(1, 2);
-  assert.deepEqual([load.summary().isBusy, load.summary().mostPerCore], [false, 1]);
+  assert.deepEqual([load.summary().isBusy, load.summary().peakPerCore], [false, 1]);
 });
 
 test("old samples can be dropped with a sliding window", () => {

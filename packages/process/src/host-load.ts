@@ -15,7 +15,7 @@ export interface LoadSummary {
   /** The median number of runnable processes per core. */
   perCore: number;
   /** The maximum of the same. */
-  mostPerCore: number;
+  peakPerCore: number;
   /** The worst timer delay in this process. */
   late_ms: number;
   isBusy: boolean;
@@ -68,7 +68,7 @@ export class HostLoad {
     const sorted = this.samples.map(({ perCore }) => perCore).sort((a, b) => a - b);
     const perCore = sorted[sorted.length >> 1] ?? 0;
     const late_ms = Math.max(0, ...this.samples.map((sample) => sample.late_ms));
-    return { cores, perCore, mostPerCore: sorted.at(-1) ?? 0, late_ms, isBusy: perCore > BUSY_PER_CORE };
+    return { cores, perCore, peakPerCore: sorted.at(-1) ?? 0, late_ms, isBusy: perCore > BUSY_PER_CORE };
   }
 
   stop(): void {
@@ -87,7 +87,7 @@ export class HostLoad {
 }
 
 /** Formats a summary for humans. */
-export const loadText = ({ cores, perCore, mostPerCore, late_ms }: LoadSummary): string =>
-  `on each of its ${cores} cores, ${round(perCore)} processes were runnable (peak ${round(mostPerCore)}), and timers fired up to ${Math.round(late_ms)} ms late`;
+export const loadText = ({ cores, perCore, peakPerCore, late_ms }: LoadSummary): string =>
+  `on each of its ${cores} cores, ${round(perCore)} processes were runnable (peak ${round(peakPerCore)}), and timers fired up to ${Math.round(late_ms)} ms late`;
 
 const round = (value: number): string => String(Math.round(value * 10) / 10);

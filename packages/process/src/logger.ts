@@ -28,7 +28,7 @@ function serializeError(error: Error): unknown {
 
 type WriteBytes = (fd: number, data: Uint8Array) => number;
 
-const BUSY_PAUSE_MS = 10;
+const BUSY_RETRY_MS = 10;
 const BUSY_TRIES_MAX = 100;
 
 /**
@@ -62,7 +62,7 @@ class LogOutput {
       } catch (error) {
         // The reader is slow. Wait for it, but for no more than a second.
         if ((error as NodeJS.ErrnoException).code === "EAGAIN" && tries++ < BUSY_TRIES_MAX) {
-          Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BUSY_PAUSE_MS);
+          Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BUSY_RETRY_MS);
           continue;
         }
         this.torn ||= at > 0;

@@ -22,7 +22,7 @@ test("the event loop check fails after several consecutive delays, but not after
     return check.check();
   };
   assert.equal(beat(1_000), undefined);
-  assert.equal(beat(60_000), undefined, "the machine was paused");
+  assert.equal(beat(60_000), undefined, "the host was paused");
   assert.equal(beat(1_000), undefined);
   assert.equal(beat(8_000), undefined);
   assert.equal(beat(10_000), undefined);

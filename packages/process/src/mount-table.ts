@@ -82,10 +82,10 @@ const withRealParent = (path: string): string | undefined =>
  */
 export function mountsThatPropagate(points: readonly string[]): string[] {
   if (points.length === 0) return [];
-  const own = new Set(points);
+  const pointSet = new Set(points);
   const table = ownMountTable();
   const parents = new Set(table.map(({ parent }) => parent));
-  const groupsOutside = new Set(table.flatMap(({ path, peerGroup }) => (own.has(path) ? [] : (peerGroup ?? []))));
+  const groupsOutside = new Set(table.flatMap(({ path, peerGroup }) => (pointSet.has(path) ? [] : (peerGroup ?? []))));
   const propagates = ({ id, peerGroup }: MountPoint) => parents.has(id) && peerGroup !== undefined && groupsOutside.has(peerGroup);
-  return table.filter((mount) => own.has(mount.path) && propagates(mount)).map(({ path }) => path);
+  return table.filter((mount) => pointSet.has(mount.path) && propagates(mount)).map(({ path }) => path);
 }

@@ -41,8 +41,8 @@ export function serveSecure(options: ServingOptions): Promise<Listening> {
         const { code, body, headers } = healthPage(pathname, options.checks(), searchParams, health);
         return reply(code, body, headers);
       }
-      const refusal = await admit(request, pathname);
-      if (refusal) return reply(refusal.code, `${JSON.stringify(refusal.body)}\n`, { "content-type": "application/json" });
+      const denied = await admit(request, pathname);
+      if (denied) return reply(denied.code, `${JSON.stringify(denied.body)}\n`, { "content-type": "application/json" });
       if (pathname === "/metrics") return reply(200, await options.metrics());
       if (pathname === "/metrics/slis") return reply(200, await health.text());
       const page = options.zPages.page(pathname, request.headers.accept, PATHS);

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { mapArguments, rangesOf, runMapped } from "./subordinate-ids.ts";
 
-const cannot = spawnSync("unshare", ["--user", "true"]).status !== 0 && "this machine allows no user namespaces";
+const cannot = spawnSync("unshare", ["--user", "true"]).status !== 0 && "this host allows no user namespaces";
 
 test("a user's subordinate ranges are found by name and by UID, and are mapped contiguously", () => {
   const text = "anna:100000:65536\nbert:165536:65536\n1000:300000:10\nanna:bad:0\n\n";

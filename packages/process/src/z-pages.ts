@@ -86,8 +86,8 @@ function formatFor(kind: string, accept = "text/plain"): "text" | "json" | undef
   for (const range of accept.split(",")) {
     const [type = "", ...rest] = range.split(";").map((part) => part.trim());
     if (["text/plain", "text/*", "*/*"].includes(type)) return "text";
-    const wanted = ["g=config.k8s.io", "v=v1beta1", `as=${kind}`];
-    if (type === "application/json" && wanted.every((parameter) => rest.includes(parameter))) return "json";
+    const requested = ["g=config.k8s.io", "v=v1beta1", `as=${kind}`];
+    if (type === "application/json" && requested.every((parameter) => rest.includes(parameter))) return "json";
   }
   return undefined;
 }

@@ -108,8 +108,8 @@ function handleAppendReply(core: Core, role: LeaderRole, m: AppendReply, progres
 
 /** Called when more of the leader's own log is durable. It counts like a follower's acknowledgment. */
 export function acknowledgeSelf(core: Core, role: LeaderRole): void {
-  const own = role.progress.get(core.settings.id);
-  if (own?.acknowledged(Math.min(core.log.persisted, core.log.lastIndex))) maybeCommit(core, role);
+  const selfProgress = role.progress.get(core.settings.id);
+  if (selfProgress?.acknowledged(Math.min(core.log.persisted, core.log.lastIndex))) maybeCommit(core, role);
 }
 
 /**

@@ -11,7 +11,7 @@ export interface Rules {
    * Returns whether the candidate's log is at least as recent as this member's: the last term counts first, then the length (paper
    * §5.4.1).
    */
-  isUpToDate(candidate: LogEnd, own: LogEnd): boolean;
+  isUpToDate(candidate: LogEnd, local: LogEnd): boolean;
   /**
    * Returns whether a leader may commit this entry by counting replicas. This holds only for entries of its own term, and earlier
    * ones are committed with them (paper §5.4.2).
@@ -36,8 +36,8 @@ const CLOCK_DRIFT = 0.1;
 
 export const RULES: Rules = {
   mayVote: (votedFor, candidate) => votedFor === 0 || votedFor === candidate,
-  isUpToDate: (candidate, own) =>
-    candidate.lastTerm > own.lastTerm || (candidate.lastTerm === own.lastTerm && candidate.lastIndex >= own.lastIndex),
+  isUpToDate: (candidate, local) =>
+    candidate.lastTerm > local.lastTerm || (candidate.lastTerm === local.lastTerm && candidate.lastIndex >= local.lastIndex),
   mayCommit: (entryTerm, currentTerm) => entryTerm === currentTerm,
   mayServeReads: (committedTerm, currentTerm) => committedTerm === currentTerm,
   // One tick is subtracted, because both sides count whole ticks, and the first one may be shorter.

@@ -70,8 +70,8 @@ export class Deframer {
    * @throws RpcError if a message is compressed or too large
    */
   push(chunk: Buffer, onMessage: (message: Buffer) => void): void {
-    const whole = this.empty && chunk.length - FRAME_HEADER_BYTES <= this.message_bytes_max ? wholeMessage(chunk) : undefined;
-    if (whole) return onMessage(whole);
+    const complete = this.empty && chunk.length - FRAME_HEADER_BYTES <= this.message_bytes_max ? wholeMessage(chunk) : undefined;
+    if (complete) return onMessage(complete);
     this.header ??= Buffer.alloc(FRAME_HEADER_BYTES);
     for (let at = 0; at < chunk.length; ) {
       if (!this.message) {

@@ -1,4 +1,4 @@
-export { acceptCommand, type WantedStreams } from "./command/accept.ts";
+export { acceptCommand, type StreamOptions } from "./command/accept.ts";
 export * from "./command/client.ts";
 export { RELAY_PROTOCOL, relayCommand } from "./command/relay.ts";
 export { WebSocketCommand } from "./command/web-socket.ts";

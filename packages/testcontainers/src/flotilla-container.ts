@@ -1,7 +1,7 @@
 import { GenericContainer, Wait } from "testcontainers";
 import { StartedFlotillaContainer } from "./started-container.ts";
 
-const IMAGE = "flotilla/machine:dev";
+const IMAGE = "flotilla/node:dev";
 /** The container ports of the API server and the dashboard. */
 const PORTS = [6443, 7069];
 const START_MS_MAX = 180_000;

@@ -20,10 +20,11 @@ const build = (...args: string[]) =>
   execFileSync(process.execPath, [join(ROOT, "tools/build/main.ts"), ...args], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
 
 /** Builds the playground into a directory, without the documentation, which takes several times as long to build. */
-export const buildSite = (directory: string): string => build("playground", "--fast", "--no-docs", directory);
+export const buildPlayground = (directory: string): string => build("playground", "--fast", "--no-docs", directory);
 
 /** Builds the playground and the documentation. @param base the URL path under which the directory will be served */
-export const buildSiteWithDocs = (directory: string, base: string): string => build("playground", "--fast", "--base", base, directory);
+export const buildPlaygroundWithDocs = (directory: string, base: string): string =>
+  build("playground", "--fast", "--base", base, directory);
 
 /** Bundles a program for browsers, into one file. */
 export const buildForBrowser = (program: string, file: string): string => build("playground", "--entry", program, file);

@@ -141,7 +141,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     },
     async leave() {
       // From here on /readyz fails. The delay lets load balancers notice and route requests elsewhere.
-      readiness.leaving = true;
+      readiness.shuttingDown = true;
       if (config.shutdownDelay_ms > 0) await sleep(clock, config.shutdownDelay_ms);
       storage.stop();
       authentication.stop();

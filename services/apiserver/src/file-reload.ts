@@ -22,7 +22,7 @@ export class FileReload {
   private readonly read: (path: string) => Promise<string>;
   private used: readonly string[];
   /** The contents that were read last, even if `use` has rejected them. The same contents aren't tried twice. */
-  private seen: readonly string[];
+  private lastContents: readonly string[];
   private lastError: string | undefined;
   private timer: Timer | undefined;
 
@@ -33,7 +33,7 @@ export class FileReload {
     this.handler = handler;
     this.read = read;
     this.used = texts;
-    this.seen = texts;
+    this.lastContents = texts;
   }
 
   start(): void {
@@ -48,8 +48,8 @@ export class FileReload {
     try {
       const texts = await Promise.all(this.paths.map(this.read));
       this.lastError = undefined;
-      if (same(texts, this.seen)) return;
-      this.seen = texts;
+      if (same(texts, this.lastContents)) return;
+      this.lastContents = texts;
       if (!same(texts, this.used)) this.handler.use(texts);
       this.used = texts;
     } catch (error) {

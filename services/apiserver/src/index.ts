@@ -1,2 +1,2 @@
-export { type ApiServer, createApiServer } from "./assemble.ts";
+export { type ApiServer, createApiServer } from "./app.ts";
 export type { Config } from "./config.ts";

@@ -1,5 +1,5 @@
 import { runMain } from "@flotilla/process";
-import { createApiServer } from "./assemble.ts";
+import { createApiServer } from "./app.ts";
 import { readConfig } from "./config.ts";
 import { FLAGS } from "./flags.ts";
 

@@ -52,7 +52,7 @@ async function play(runtime: TestRuntime, hostile: HostilePod, name: string): Pr
   const dir = join(runtime.dir, name);
   const places = { outside: join(dir, "outside"), volume: join(dir, "volume") };
   for (const directory of [join(places.outside, "dir"), join(places.volume, "sub")]) mkdirSync(directory, { recursive: true });
-  writeFileSync(join(places.outside, "secret"), "the machine's secret", { mode: 0o600 });
+  writeFileSync(join(places.outside, "secret"), "the host's secret", { mode: 0o600 });
   writeFileSync(join(places.outside, "program"), `#!/bin/sh\necho > ${places.outside}/ran\n`, { mode: 0o755 });
   writeFileSync(join(places.volume, "file"), "from the volume");
   const busybox = join(runtime.dir, "busybox");
@@ -82,8 +82,8 @@ async function play(runtime: TestRuntime, hostile: HostilePod, name: string): Pr
     const output = (await attack()).replaceAll("\r", "").replace(/\n$/, "");
     if (hostile.prints instanceof RegExp) assert.match(output, hostile.prints);
     else assert.equal(output, hostile.prints ?? "");
-    assert.doesNotMatch(output, /the machine's secret/);
+    assert.doesNotMatch(output, /the host's secret/);
   }
-  assert.deepEqual(seen(places.outside), before, "the pod has changed the machine's files");
+  assert.deepEqual(seen(places.outside), before, "the pod has changed the host's files");
   rmSync(dir, { recursive: true });
 }

@@ -1,6 +1,6 @@
 import { proxiesOf } from "@flotilla/oci";
 import { runMain } from "@flotilla/process";
-import { createContainerRuntime } from "./assemble.ts";
+import { createContainerRuntime } from "./app.ts";
 import { FLAGS, pullSettings } from "./flags.ts";
 
 const SUMMARY = "CRI runtime whose pods are plain processes in their own namespaces, Docker containers, or both.";

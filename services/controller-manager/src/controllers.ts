@@ -201,13 +201,13 @@ export const CONTROLLERS: ControllerDefinition[] = [
  * Returns the controllers that `--controllers` selects: "*" stands for all, "foo" adds one, and "-foo" removes one.
  * @throws Error if a name is unknown
  */
-export function selectControllers(wanted: string[], all: ControllerDefinition[] = CONTROLLERS): ControllerDefinition[] {
-  for (const name of wanted) {
+export function selectControllers(desired: string[], all: ControllerDefinition[] = CONTROLLERS): ControllerDefinition[] {
+  for (const name of desired) {
     const bare = name.replace(/^-/, "");
     if (bare !== "*" && !all.some((c) => c.name === bare || c.alias === bare)) {
       throw new Error(`"${name}" is not in the list of known controllers`);
     }
   }
-  const names = (c: ControllerDefinition, prefix = "") => wanted.includes(prefix + c.name) || wanted.includes(prefix + c.alias);
-  return all.filter((c) => !names(c, "-") && (names(c) || wanted.includes("*")));
+  const names = (c: ControllerDefinition, prefix = "") => desired.includes(prefix + c.name) || desired.includes(prefix + c.alias);
+  return all.filter((c) => !names(c, "-") && (names(c) || desired.includes("*")));
 }

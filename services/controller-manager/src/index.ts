@@ -1,5 +1,5 @@
 // For running the controller manager in-process, as tests do. `main.ts` is the binary's entry point.
-export { createControllerManager } from "./assemble.ts";
+export { createControllerManager } from "./app.ts";
 export { defaultConfig } from "./config.ts";
 export { CONTROLLERS } from "./controllers.ts";
 export { TRACKING_FINALIZER } from "./job/pods.ts";

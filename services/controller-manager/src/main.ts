@@ -11,7 +11,7 @@ import {
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { type BaseDeps, eventLoopCheck, runMain, serveSecure } from "@flotilla/process";
-import { createControllerManager } from "./assemble.ts";
+import { createControllerManager } from "./app.ts";
 import { configOf, FLAGS } from "./flags.ts";
 
 const readFile = (path: string) => readFileSync(path, "utf8");

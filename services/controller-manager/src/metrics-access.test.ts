@@ -10,8 +10,8 @@ import { serveSecure, ZPages } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
 
 const env = { now_ms: Date.now(), random: seededRandom(1) };
-const authority = createCa("kubernetes", env);
-const certificate = (commonName: string, organizations: string[], by = authority) => {
+const issuer = createCa("kubernetes", env);
+const certificate = (commonName: string, organizations: string[], by = issuer) => {
   const { cert, key } = issue(by, { subject: { commonName, organizations }, usages: ["client"] }, env);
   return { cert, key };
 };
@@ -31,12 +31,12 @@ test("/metrics requires authorization by the API server, while /healthz is unaut
     return { ...body, status: { allowed: groups!.some((group) => ["system:monitoring", "system:masters"].includes(group)) } };
   });
   const admit = createAuthFilter({ clock, log: silentLogger }, { authentication: api, authorization: api });
-  const pair = issue(authority, { subject: { commonName: "localhost" }, usages: ["server"] }, env);
+  const pair = issue(issuer, { subject: { commonName: "localhost" }, usages: ["server"] }, env);
   const metrics = async () => "up 1\n";
   const server = await serveSecure({
     ...pair,
     zPages: new ZPages(clock, "kube-controller-manager", {}),
-    clientCA: authority.cert,
+    clientCA: issuer.cert,
     admit,
     address: "127.0.0.1",
     port: 0,

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ConfigMap } from "@flotilla/api";
 import type { Logger } from "@flotilla/base";
 import type { EventRecorder, Informer } from "@flotilla/client";
-import type { Dns } from "./assemble.ts";
+import type { Dns } from "./app.ts";
 import type { DnsMetrics } from "./metrics.ts";
 
 interface CorefileWatchDeps {

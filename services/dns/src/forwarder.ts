@@ -8,7 +8,7 @@ const CACHE_ENTRIES = 10_000;
 /** A query and its reply are only cached up to this size together, so the cache holds 40 MB at most. */
 const CACHE_ENTRY_BYTES_MAX = 4_096;
 /** Total timeout for a query across all upstreams, as in CoreDNS's forward plugin. */
-const QUERY_LIMIT_MS = 5_000;
+const QUERY_TIMEOUT_MS = 5_000;
 /** How long an upstream is deprioritized after a failure. */
 const SUSPECT_MS = 2_000;
 
@@ -79,7 +79,7 @@ export class Forwarder {
   }
 
   private async queryUpstreams(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
-    const deadline_ms = this.deps.clock.monotonic() + QUERY_LIMIT_MS;
+    const deadline_ms = this.deps.clock.monotonic() + QUERY_TIMEOUT_MS;
     // A random ID per query makes replies hard to spoof.
     const sent = Buffer.from(query);
     sent.writeUInt16BE(randomInt(this.deps.random, 65_536), 0);

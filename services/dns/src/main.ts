@@ -10,7 +10,7 @@ import {
   loadKubeconfig,
 } from "@flotilla/client";
 import { type FlagSpecs, type Page, runMain, servePages } from "@flotilla/process";
-import { createDns } from "./assemble.ts";
+import { createDns } from "./app.ts";
 import { watchCorefile } from "./corefile-watch.ts";
 import { clusterInformers } from "./informers.ts";
 import { createMetrics } from "./metrics.ts";
@@ -83,9 +83,9 @@ function clientConfig(kubeconfig: string, server: string): ClientConfig {
   return inClusterConfig({ readFile }, { server, caFile: `${SERVICE_ACCOUNT}/ca.crt`, tokenFile: `${SERVICE_ACCOUNT}/token` });
 }
 
-function systemServers(path: string, ownAddresses: string[]): string[] {
+function systemServers(path: string, localAddresses: string[]): string[] {
   // Without the file, every external name gets SERVFAIL.
-  return nameServersOf(unlessErrorCode(["ENOENT"], () => readFile(path)) ?? "", ownAddresses);
+  return nameServersOf(unlessErrorCode(["ENOENT"], () => readFile(path)) ?? "", localAddresses);
 }
 
 /** Serves one HTTP endpoint on its own port, unless the port is 0. Returns a function that closes it. */

@@ -35,8 +35,8 @@ export class ServerBlock {
     const answer = this.settings.hosts && answerHosts(this.settings.hosts, question);
     const inCluster = () =>
       this.zone && (answerClusterSet(question, this.cluster, this.zone) ?? answerZone(question, this.cluster, this.zone));
-    const own = answer ?? inCluster();
-    return own ?? this.settings.files.map((file) => answerZoneFile(file, question)).find(Boolean);
+    const localAnswer = answer ?? inCluster();
+    return localAnswer ?? this.settings.files.map((file) => answerZoneFile(file, question)).find(Boolean);
   }
 
   /** Returns the forwarder for a name. */

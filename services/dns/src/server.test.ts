@@ -15,7 +15,7 @@ import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { systemClock } from "@flotilla/process";
 import { FakeClock } from "@flotilla/testing";
 import packet, { type DecodedPacket } from "dns-packet";
-import { createDns } from "./assemble.ts";
+import { createDns } from "./app.ts";
 import { ReplyCache } from "./cache.ts";
 import { watchCorefile } from "./corefile-watch.ts";
 import { clusterInformers } from "./informers.ts";

@@ -158,8 +158,8 @@ function render(question: Question, found: Found, config: ZoneConfig): Answer {
   const { name, type } = question;
   const ttl = config.ttl_seconds;
   if (found.kind === "hosts" && (type === "A" || type === "AAAA")) {
-    const wanted = unique(found.hosts.map((h) => h.ip)).filter((ip) => ip.includes(":") === (type === "AAAA"));
-    answer.answers = wanted.map((data) => ({ type, name, ttl, data }));
+    const requested = unique(found.hosts.map((h) => h.ip)).filter((ip) => ip.includes(":") === (type === "AAAA"));
+    answer.answers = requested.map((data) => ({ type, name, ttl, data }));
   } else if (found.kind === "hosts" && type === "SRV") {
     srv(found.hosts, name, answer, config);
   } else if (found.kind === "alias") {

@@ -4,7 +4,7 @@ import { type Logger, silentLogger } from "@flotilla/base";
 import { type Flags, parseFlags } from "@flotilla/process/flags.ts";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { systemRandom } from "@flotilla/process/system-random.ts";
-import { createEtcd } from "./assemble.ts";
+import { createEtcd } from "./app.ts";
 import { configOf } from "./config.ts";
 import { FLAGS } from "./options.ts";
 

@@ -1,6 +1,6 @@
 import { createLogger } from "@flotilla/process/logger.ts";
 import { runMain } from "@flotilla/process/main.ts";
-import { createEtcd } from "./assemble.ts";
+import { createEtcd } from "./app.ts";
 import { commandLine } from "./command-line.ts";
 import { configOf } from "./config.ts";
 import { FLAGS } from "./options.ts";

@@ -26,7 +26,7 @@ import type { EtcdConfig } from "./options.ts";
 import { withRemotes } from "./peer/remotes.ts";
 import type { PeerTransport } from "./peer/transport.ts";
 
-/** The dependencies of a member. `assemble.ts` provides the real ones, and `virtual/` the simulated ones. */
+/** The dependencies of a member. `app.ts` provides the real ones, and `virtual/` the simulated ones. */
 export interface MemberDeps {
   readonly clock: Clock;
   readonly random: Random;
@@ -40,7 +40,7 @@ export interface MemberDeps {
   /** Passes messages from another member on to `step`. Injected faults may drop or delay them. */
   readonly receive: (from: NodeId, messages: readonly Message[], step: (messages: readonly Message[]) => void) => void;
   /** Whether calls from this member get through, given the injected faults. */
-  readonly hears: (from: NodeId) => boolean;
+  readonly acceptsFrom: (from: NodeId) => boolean;
   readonly leaderChanged: (leader: NodeId) => void;
   /** Called after committed entries have been applied. */
   readonly applied?: (took_ms: number) => void;
@@ -221,9 +221,9 @@ function servePeerApi(deps: MemberDeps, { self, clusterId, entries }: InitialSta
     replica,
     dataIdOf: (member) => replica.stateMachine.members.get(member)?.dataId ?? logged.get(member),
     clusterId,
-    heardFrom: (member, urls) => peers.heardFrom(member, urls),
+    markActive: (member, urls) => peers.markActive(member, urls),
     receive: (from, messages) => deps.receive(from, messages, step),
-    hears: deps.hears,
+    acceptsFrom: deps.acceptsFrom,
     receiveSnapshot: (call) => snapshots.receive(call),
     clock: deps.clock,
     received: deps.received,

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { createClient, inClusterConfig, loadKubeconfig } from "@flotilla/client";
 import { type FlagSpecs, runMain, servePages } from "@flotilla/process";
-import { createIngress } from "./assemble.ts";
+import { createIngress } from "./app.ts";
 import { createMetrics } from "./metrics.ts";
 
 const FLAGS = {

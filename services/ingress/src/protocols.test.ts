@@ -18,10 +18,10 @@ before(async () => {
 after(() => fixture.stop());
 
 const env = { now_ms: Date.now(), random: seededRandom(7) };
-const authority = createCa("test", env);
+const issuer = createCa("test", env);
 
 function certificate(commonName: string): { "tls.crt": string; "tls.key": string } {
-  const { cert, key } = issue(authority, { subject: { commonName }, altNames: ["tls.test"], usages: ["server"] }, env);
+  const { cert, key } = issue(issuer, { subject: { commonName }, altNames: ["tls.test"], usages: ["server"] }, env);
   return { "tls.crt": cert, "tls.key": key };
 }
 

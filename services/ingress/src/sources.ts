@@ -54,6 +54,6 @@ export function targetOf(
     return { service: key, portName: "", port: port.number, protocol: protocol ?? "http" };
   }
   if (!found) return `service "${key}" has no port ${port?.name ?? port?.number}`;
-  const wanted = protocol ?? APP_PROTOCOLS[found.appProtocol ?? ""] ?? "http";
-  return { service: key, portName: found.name ?? "", port: found.port, protocol: wanted };
+  const desired = protocol ?? APP_PROTOCOLS[found.appProtocol ?? ""] ?? "http";
+  return { service: key, portName: found.name ?? "", port: found.port, protocol: desired };
 }

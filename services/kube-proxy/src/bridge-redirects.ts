@@ -3,7 +3,7 @@ import type { Logger } from "@flotilla/base";
 import { runNft } from "@flotilla/forwarding/kernel.ts";
 import { type Bridge, podBridges, redirectRule } from "./pod-bridges.ts";
 
-const TABLE = "flotilla-detour";
+const TABLE = "flotilla-bridge-redirects";
 
 /**
  * Redirects bridged pod-to-pod traffic through the node's IP stack, as a substitute for br_netfilter. Otherwise a pod reached through a

@@ -18,9 +18,9 @@ export function setConntrackTimeouts({ established_ms, closeWait_ms }: Conntrack
     ["nf_conntrack_tcp_timeout_close_wait", closeWait_ms],
   ] as const) {
     const path = `${SYSCTL_DIR}/${name}`;
-    const wanted = String(Math.round(timeout_ms / 1000));
+    const desired = String(Math.round(timeout_ms / 1000));
     try {
-      if (timeout_ms > 0 && readFileSync(path, "utf8").trim() !== wanted) writeFileSync(path, wanted);
+      if (timeout_ms > 0 && readFileSync(path, "utf8").trim() !== desired) writeFileSync(path, desired);
     } catch (error) {
       log.debug("could not set conntrack timeout", { setting: name, error: (error as Error).message });
     }

@@ -65,7 +65,7 @@ export function chooseBackends(endpoints: readonly PortEndpoint[], local: boolea
  * one, since endpoints without a hint would otherwise get no traffic.
  */
 function filterByHints(ready: readonly PortEndpoint[], { nodeName, zone }: NodeTopology): readonly PortEndpoint[] {
-  const hintedFor = (hints: "forNodes" | "forZones", here: string | undefined) =>
-    here !== undefined && ready.every((e) => e[hints].length > 0) ? ready.filter((e) => e[hints].includes(here)) : [];
+  const hintedFor = (hints: "forNodes" | "forZones", localValue: string | undefined) =>
+    localValue !== undefined && ready.every((e) => e[hints].length > 0) ? ready.filter((e) => e[hints].includes(localValue)) : [];
   return [hintedFor("forNodes", nodeName), hintedFor("forZones", zone), ready].find(({ length }) => length > 0) ?? [];
 }

@@ -2,7 +2,7 @@ import { type EndpointSlice, needsHealthCheck, type Service } from "@flotilla/ap
 import { familyOf, joinHostPort, type Logger } from "@flotilla/base";
 import type { Page } from "@flotilla/process";
 import { endpointsOf } from "./endpoints.ts";
-import { groupByService, isOurs } from "./rules.ts";
+import { groupByService, shouldProxy } from "./rules.ts";
 
 /** Tells an external load balancer whether this node has endpoints of a service. */
 export interface HealthCheck {
@@ -22,7 +22,7 @@ export function planHealthChecks(
   slices: readonly EndpointSlice[],
   nodeName: string,
 ): Map<number, HealthCheck> {
-  const checked = services.filter((service) => isOurs(service) && service.spec?.healthCheckNodePort && needsHealthCheck(service.spec));
+  const checked = services.filter((service) => shouldProxy(service) && service.spec?.healthCheckNodePort && needsHealthCheck(service.spec));
   const slicesOf = checked.length > 0 ? groupByService(slices) : new Map<string, EndpointSlice[]>();
   return new Map(
     checked.flatMap(({ metadata: { namespace, name }, spec }): [number, HealthCheck][] => {
@@ -68,13 +68,13 @@ export class HealthCheckServers {
 
   sync(checks: ReadonlyMap<number, HealthCheck>, addresses: readonly string[]): void {
     this.checks = checks;
-    const wanted = new Map([...checks.keys()].flatMap((port) => addresses.map((ip) => [joinHostPort(ip, port), port] as const)));
+    const desired = new Map([...checks.keys()].flatMap((port) => addresses.map((ip) => [joinHostPort(ip, port), port] as const)));
     for (const [address, server] of this.servers) {
-      if (wanted.has(address)) continue;
+      if (desired.has(address)) continue;
       this.servers.delete(address);
       void server.then((open) => open?.close());
     }
-    for (const [address, port] of wanted) if (!this.servers.has(address)) this.open(address, port);
+    for (const [address, port] of desired) if (!this.servers.has(address)) this.open(address, port);
   }
 
   private open(address: string, port: number): void {

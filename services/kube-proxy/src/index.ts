@@ -1,1 +1,1 @@
-export * from "./assemble.ts";
+export * from "./app.ts";

@@ -29,10 +29,10 @@ export class LocalRanges {
       const all = ranges.lister.list().flatMap(({ spec }) => spec?.cidrs ?? []);
       // In a single-stack cluster, this node has no addresses of the other family.
       const families = new Set(this.first.map(familyOf));
-      const wanted = [...this.first, ...all.filter((cidr) => families.has(familyOf(cidr)))];
+      const desired = [...this.first, ...all.filter((cidr) => families.has(familyOf(cidr)))];
       // Only one sync may run at a time, since two could undo each other's routes.
       this.mutex
-        .runExclusive(() => this.sync(wanted))
+        .runExclusive(() => this.sync(desired))
         .catch((error: Error) => log.warn("could not route a Service CIDR", { error: error.message }));
     };
     ranges.subscribe({ add: resync, update: resync, delete: resync });
@@ -43,14 +43,14 @@ export class LocalRanges {
     return [...this.local];
   }
 
-  private async sync(wanted: readonly string[]): Promise<void> {
-    for (const range of wanted) {
+  private async sync(desired: readonly string[]): Promise<void> {
+    for (const range of desired) {
       if (this.local.has(range)) continue;
       await this.deps.add(range);
       this.local.add(range);
     }
     for (const range of this.local) {
-      if (wanted.includes(range)) continue;
+      if (desired.includes(range)) continue;
       await this.deps.remove(range);
       this.local.delete(range);
     }

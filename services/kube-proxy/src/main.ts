@@ -4,7 +4,7 @@ import { EndpointSlices, NetworkPolicies, Nodes, ServiceCIDRs, Services } from "
 import { raceTimeout } from "@flotilla/base";
 import { createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
 import { type FlagSpecs, runMain } from "@flotilla/process";
-import { createProxy } from "./assemble.ts";
+import { createProxy } from "./app.ts";
 import { setConntrackTimeouts } from "./conntrack.ts";
 import { healthResponder, isEligible, metricsResponder, serve } from "./health.ts";
 import { HealthCheckServers } from "./health-checks.ts";
@@ -12,7 +12,7 @@ import { kernelMode } from "./kernel-mode/index.ts";
 import { LocalRanges } from "./local-ranges.ts";
 import { createMetrics } from "./metrics.ts";
 import { createEnforcer } from "./network-policy/index.ts";
-import { nodeFamilies, nodePortAddresses, ownAddresses } from "./node-addresses.ts";
+import { localAddresses, nodeFamilies, nodePortAddresses } from "./node-addresses.ts";
 import { SERVICE_LINK } from "./service-network/namespace.ts";
 import { userspaceMode } from "./userspace-mode.ts";
 
@@ -94,7 +94,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
       metrics,
       healthChecks,
       onRules: (rules) => mode.applied(rules, node.lister.get(nodeName)),
-      ownAddresses: () => ownAddresses(os.networkInterfaces()),
+      localAddresses: () => localAddresses(os.networkInterfaces()),
       nodePortAddresses: () =>
         nodePortAddresses(nodeInterfaces(), {
           nodePortAddresses: flags["nodeport-addresses"],

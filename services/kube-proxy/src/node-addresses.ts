@@ -4,7 +4,7 @@ import os from "node:os";
 import { type IpFamily, split } from "@flotilla/base";
 
 /** Returns all addresses of these network interfaces, except link-local ones (fe80::1). */
-export const ownAddresses = (interfaces: Record<string, NetworkInterfaceInfo[] | undefined>): string[] => {
+export const localAddresses = (interfaces: Record<string, NetworkInterfaceInfo[] | undefined>): string[] => {
   const all = Object.values(interfaces).flatMap((list) => list ?? []);
   return [...new Set(all.map(({ address }) => address))].filter((address) => !address.startsWith("fe80:")).sort();
 };
@@ -17,7 +17,7 @@ export function nodePortAddresses(
   interfaces: Record<string, NetworkInterfaceInfo[] | undefined>,
   options: { nodePortAddresses: readonly string[]; serviceCIDRs: readonly string[]; nodeIP: string | undefined },
 ): string[] {
-  const addresses = ownAddresses(interfaces).filter((ip) => !options.serviceCIDRs.some((cidr) => inCIDR(ip, cidr)));
+  const addresses = localAddresses(interfaces).filter((ip) => !options.serviceCIDRs.some((cidr) => inCIDR(ip, cidr)));
   if (options.nodePortAddresses.includes("primary")) return options.nodeIP ? [options.nodeIP] : addresses;
   if (options.nodePortAddresses.length === 0) return addresses;
   return addresses.filter((ip) => options.nodePortAddresses.some((cidr) => inCIDR(ip, cidr)));

@@ -6,7 +6,7 @@ import { planRules } from "./rules.ts";
 const nodeInfo = {
   nodeName: "w1",
   nodePortAddresses: ["127.0.0.1", "172.30.0.21"],
-  ownAddresses: ["127.0.0.1", "172.30.0.21", "fd00::21"],
+  localAddresses: ["127.0.0.1", "172.30.0.21", "fd00::21"],
   sharesPorts: true,
   podRanges: ["10.244.0.0/16"],
 };
@@ -106,18 +106,18 @@ test("the source IP is preserved for pods, and with externalTrafficPolicy Local 
 
 test("endpoints for this node come first, then those for its zone, if every ready endpoint has such a hint", () => {
   const hinted = (hints: Record<string, { node?: string; zone?: string }>) => {
-    const made = slice("a", { port: 1 }, ...Object.keys(hints).map((ip) => `${ip}@w9 ready`), "10.1.0.9@w9 notready");
-    for (const endpoint of made.endpoints ?? []) {
+    const built = slice("a", { port: 1 }, ...Object.keys(hints).map((ip) => `${ip}@w9 ready`), "10.1.0.9@w9 notready");
+    for (const endpoint of built.endpoints ?? []) {
       const { node, zone } = hints[endpoint.addresses[0]!] ?? {};
       endpoint.hints = { ...(node ? { forNodes: [{ name: node }] } : {}), ...(zone ? { forZones: [{ name: zone }] } : {}) };
     }
-    return made;
+    return built;
   };
   const chosen = (hints: Record<string, { node?: string; zone?: string }>, zone?: string, spec: Service["spec"] = {}) => {
     const [rule] = planRules([service("a", spec)], [hinted(hints)], {
       nodeName: "w1",
       nodePortAddresses: [],
-      ownAddresses: [],
+      localAddresses: [],
       sharesPorts: false,
       podRanges: [],
       ...(zone ? { zone } : {}),
@@ -220,9 +220,9 @@ test("a load balancer without node ports is served at its own address", () => {
 test("node ports and external addresses only get rules in the families of the service", () => {
   const keys = (...clusterIPs: string[]) => {
     const ports = [{ port: 80, nodePort: 30001 }];
-    const made = service("a", { type: "LoadBalancer", clusterIP: clusterIPs[0]!, clusterIPs, ports, externalIPs: ["9.9.9.9", "fd09::9"] });
-    made.status = { loadBalancer: { ingress: [{ ip: "8.8.8.8" }, { ip: "fd08::8" }] } };
-    return [...planRules([made], [], { ...nodeInfo, nodePortAddresses: ["172.30.0.21", "fd00::21"] }).keys()].sort();
+    const built = service("a", { type: "LoadBalancer", clusterIP: clusterIPs[0]!, clusterIPs, ports, externalIPs: ["9.9.9.9", "fd09::9"] });
+    built.status = { loadBalancer: { ingress: [{ ip: "8.8.8.8" }, { ip: "fd08::8" }] } };
+    return [...planRules([built], [], { ...nodeInfo, nodePortAddresses: ["172.30.0.21", "fd00::21"] }).keys()].sort();
   };
   const ipv4 = ["TCP 10.96.0.5:80", "TCP 172.30.0.21:30001", "TCP 8.8.8.8:80", "TCP 9.9.9.9:80"];
   const ipv6 = ["TCP [fd00::21]:30001", "TCP [fd08::8]:80", "TCP [fd09::9]:80", "TCP [fd96::5]:80"];

@@ -7,7 +7,7 @@ export interface NodeInfo extends NodeTopology {
   /** The node's IPv4 and IPv6 addresses that serve NodePorts. */
   nodePortAddresses: readonly string[];
   /** All source addresses that the node's own processes may use. */
-  ownAddresses: readonly string[];
+  localAddresses: readonly string[];
   /** Whether Service IPs are in the node's root network namespace, which hostNetwork pods share. */
   sharesPorts: boolean;
   /** The cluster's pod CIDRs. */
@@ -15,9 +15,9 @@ export interface NodeInfo extends NodeTopology {
 }
 
 /** CIDRs of the in-cluster clients that this node can recognize: pods and the node itself. */
-const internalCidrs = ({ podRanges, ownAddresses }: NodeInfo): string[] => [
+const internalCidrs = ({ podRanges, localAddresses }: NodeInfo): string[] => [
   ...podRanges,
-  ...ownAddresses.map((ip) => `${ip}/${familyOf(ip) === "IPv6" ? 128 : 32}`),
+  ...localAddresses.map((ip) => `${ip}/${familyOf(ip) === "IPv6" ? 128 : 32}`),
 ];
 
 const ALL_CIDRS = ["0.0.0.0/0", "::/0"];
@@ -42,10 +42,10 @@ export function planRules(services: readonly Service[], slices: readonly Endpoin
 }
 
 /** Whether this proxy handles the Service, which is the case unless it has a service-proxy-name label. */
-export const isOurs = ({ metadata }: Service): boolean => metadata.labels?.[PROXY_NAME_LABEL] === undefined;
+export const shouldProxy = ({ metadata }: Service): boolean => metadata.labels?.[PROXY_NAME_LABEL] === undefined;
 
 function proxied(service: Service): boolean {
-  if (!isOurs(service)) return false;
+  if (!shouldProxy(service)) return false;
   const ip = service.spec?.clusterIP;
   return service.spec?.type !== "ExternalName" && ip !== undefined && ip !== "" && ip !== "None";
 }

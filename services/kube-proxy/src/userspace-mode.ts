@@ -71,11 +71,11 @@ const localRoutes = {
 
 /** Creates the namespace for service addresses. Returns undefined if this process may not do that. */
 async function serviceNamespace({ clock, log, interfaces, serviceRanges }: ModeDeps): Promise<ServiceNamespace | undefined> {
-  const ownAddresses = () => Object.values(interfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
+  const localAddresses = () => Object.values(interfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
   const isService = (address: string) => serviceRanges().some((range) => inCIDR(address, range));
   const main = mainAddresses(readFileSync("/proc/net/route", "utf8"), interfaces());
   try {
-    return await ServiceNamespace.create({ clock, log, isService, ownAddresses, mainAddresses: main });
+    return await ServiceNamespace.create({ clock, log, isService, localAddresses, mainAddresses: main });
   } catch (error) {
     const why = "no network namespace for services: pods with hostNetwork can't listen on all addresses at ports that services use";
     log.warn(why, { error: (error as Error).message });

@@ -68,7 +68,7 @@ function createPodComponents(deps: KubeletDeps, config: KubeletConfig, from: Ret
     allocatable: node.allocatable(),
     pressures: eviction.pressures,
     allowedUnsafeSysctls: config.allowedUnsafeSysctls,
-    appArmor: node.machine.appArmor,
+    appArmor: node.machineInfo.appArmor,
     shuttingDown: shutdownManager.active,
   });
   const readNode = async (signal: AbortSignal) => client?.get(Nodes, config.nodeName, { signal });

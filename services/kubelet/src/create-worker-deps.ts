@@ -60,7 +60,7 @@ export function createWorkerDeps(deps: KubeletDeps, config: KubeletConfig, parts
     images: new ImageManager({ clock, log, runtime }, new PullRecords(pulled, config.imageVerification)),
     volumes: new VolumeManager(host.createMounter(plugins), (pod, reason, message) => events.emit(pod, "Warning", reason, message)),
     devices: host.createDevices(() => emitters.node.send()),
-    node: createNodeInfo(config, { own: node, host, runtimeWatch }),
+    node: createNodeInfo(config, { localNode: node, host, runtimeWatch }),
     api: api ? createApiReader({ client: api.client, clock, informers: api.informers }) : standaloneApiReader,
     restarts: new RestartDelays(clock, host.restartFaults, config.maxContainerRestartPeriod_ms),
     starts: new StartQueue({ clock, random, slots: host.startSlots }, config.starts.limit_ms),

@@ -4,9 +4,9 @@ import { type CommandError, run } from "@flotilla/process/command.ts";
 export type Exec = (command: string, args: string[]) => Promise<string>;
 
 /** This is enough for any `ip`, `mount` or `umount`. */
-const LIMIT_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
 export const systemExec: Exec = (command, args) =>
-  run([command, ...args], { timeout_ms: LIMIT_MS, killSignal: "SIGTERM" }).catch((error: CommandError) => {
+  run([command, ...args], { timeout_ms: TIMEOUT_MS, killSignal: "SIGTERM" }).catch((error: CommandError) => {
     throw new Error(`${command} ${args.join(" ")}: ${error.printed || error.message}`, { cause: error });
   });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type ClientConfig, createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
 import { type Component, type MainDeps, runMain } from "@flotilla/process";
-import { createKubelet } from "./assemble.ts";
+import { createKubelet } from "./app.ts";
 import { bootstrap } from "./bootstrap/bootstrap.ts";
 import { renewCertificate } from "./bootstrap/renew.ts";
 import { configOf, type KubeletFlags } from "./configuration/from-flags.ts";

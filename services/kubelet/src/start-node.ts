@@ -22,23 +22,23 @@ export function startNode(
   const { clock, log, api } = deps;
   const { client, informers } = api;
   const { node, network, workers, emitters, nodeEvents } = components;
-  const seen = (object: Node) => onNodeUpdate({ own: node, ...components }, object);
+  const onNode = (object: Node) => onNodeUpdate({ localNode: node, ...components }, object);
   const report = createReport(deps, components, port);
-  const agent = new NodeStatusUpdater({ clock, log, client, report, event: nodeEvents.normal, seen }, node.identity, config.registerNode);
+  const agent = new NodeStatusUpdater({ clock, log, client, report, event: nodeEvents.normal, onNode }, node.identity, config.registerNode);
   emitters.node.subscribe(() => agent.changed());
   emitters.nodeStatus.subscribe(() => agent.changed());
 
   components.sources.subscribe();
-  const own = (object: Node) => {
+  const localNode = (object: Node) => {
     agent.observed(object);
-    seen(object);
+    onNode(object);
   };
   // Without nodes, the routes that an earlier kubelet has set are removed.
   const routes = (nodes: Node[]) => void network.update({ nodes: config.podRoutes ? nodes : [] });
   // The Node authorizer only lets a kubelet watch its own Node. The others are only needed for routes, and take an extra permission.
   const nodes = informers.informer(Nodes, config.podRoutes ? {} : { fieldSelector: `metadata.name=${config.nodeName}` });
   if (!config.podRoutes) routes([]);
-  watchNodes(clock, nodes, config.nodeName, { own, routes }, signal);
+  watchNodes(clock, nodes, config.nodeName, { localNode, routes }, signal);
   informers.start(signal);
   void components.podManager.api!.synced().then(() => {
     workers.wakeAll();
@@ -52,9 +52,9 @@ export function startNode(
 
 function createReport(deps: KubeletDeps, components: KubeletComponents, port: number) {
   const { node, network, runtimeWatch, workerDeps, eviction, shutdownManager } = components;
-  const { machine, capacity, reserved } = node;
+  const { machineInfo, capacity, reserved } = node;
   return createNodeReport({ ...deps, network, watch: runtimeWatch }, () => ({
-    machine,
+    machineInfo,
     capacity,
     reserved,
     nodeIPs: node.addresses(),

@@ -37,12 +37,12 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
   // Victims were preempted for the pod on its nominated node, so it goes there even if another node scores higher.
   const nominated = nodes.find(({ name }) => name === cycle.pod.status?.nominatedNodeName);
   if (nominated && !verdictOn(nominated)) return chosen(running, nominated, [nominated], 0);
-  const wanted = numFeasibleNodesToFind(nodes.length, framework.nodesToScore_percent);
+  const requested = numFeasibleNodesToFind(nodes.length, framework.nodesToScore_percent);
   const feasible: NodeInfo[] = [];
   const rejections = new Map<string, Rejection>();
   const plugins = new Set<string>();
   let evaluated = 0;
-  for (; evaluated < nodes.length && feasible.length < wanted; evaluated++) {
+  for (; evaluated < nodes.length && feasible.length < requested; evaluated++) {
     const node = nodes[(start + evaluated) % nodes.length]!;
     const verdict = verdictOn(node);
     if (verdict && "why" in verdict) return { kind: "failed", why: verdict.why };

@@ -14,7 +14,7 @@ export interface EventHandlerDeps {
   /** Whether this process has a profile for pods that request the scheduler `name`. */
   schedules(name: string): boolean;
   /** Called after every change. */
-  poke(): void;
+  notify(): void;
   /** Called for each pod with scheduling gates. */
   gated(pod: Pod): void;
 }
@@ -24,7 +24,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
   const { cache, queue, nominations } = deps;
   const notify = (event: ClusterEvent) => {
     queue.onClusterEvent(event);
-    deps.poke();
+    deps.notify();
   };
   sources.nodes.subscribe({
     add(node) {
@@ -57,7 +57,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     // The capacity that was reserved for the pod is free for others now.
     if (old?.status?.nominatedNodeName && old.status.nominatedNodeName !== pod.status?.nominatedNodeName)
       queue.onClusterEvent("pod-removed");
-    deps.poke();
+    deps.notify();
   };
   /** A deleted pod that waits for a finalizer loses its nomination. It stays in the queue, so that an event reports that it is skipped. */
   const onPodTerminating = (pod: Pod, old?: Pod) => {
@@ -65,7 +65,7 @@ export function watchCluster(sources: SchedulerSources, deps: EventHandlerDeps):
     nominations.remove(pod);
     queue.set(pod, false);
     if (old?.status?.nominatedNodeName) queue.onClusterEvent("pod-removed");
-    deps.poke();
+    deps.notify();
   };
   const onPodDelete = (pod: Pod) => {
     const placed = pod.spec.nodeName || pod.status?.nominatedNodeName || cache.isAssumed(pod);

@@ -15,7 +15,7 @@ import {
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { type BaseDeps, eventLoopCheck, type FlagSpecs, runMain, serveSecure } from "@flotilla/process";
-import { createScheduler } from "./assemble.ts";
+import { createScheduler } from "./app.ts";
 import { backoffOf, withElection } from "./configuration/process-settings.ts";
 import { plainProfile, readConfiguration } from "./configuration/read.ts";
 import { connectExtender } from "./extenders/http.ts";

@@ -29,8 +29,8 @@ export class PodNominator {
   /** Returns the nodes as `pod` must see them: including the nominated pods of the same or higher priority. */
   apply(nodes: readonly NodeInfo[], pod: Pod): readonly NodeInfo[] {
     if (this.byPod.size === 0) return nodes;
-    const own = podKey(pod);
-    const counted = [...this.byPod].filter(([key, n]) => key !== own && (n.pod.spec.priority ?? 0) >= (pod.spec.priority ?? 0));
+    const selfKey = podKey(pod);
+    const counted = [...this.byPod].filter(([key, n]) => key !== selfKey && (n.pod.spec.priority ?? 0) >= (pod.spec.priority ?? 0));
     if (counted.length === 0) return nodes;
     return nodes.map((node) => {
       const nominatedPods = counted.filter(([, n]) => n.nodeName === node.name);

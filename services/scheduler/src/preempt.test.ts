@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { apiError, PodDisruptionBudgets, Pods } from "@flotilla/api";
 import { requesting, setUp } from "./testing/harness.ts";
 
-const leaving = ({ api }: ReturnType<typeof setUp>) =>
+const terminating = ({ api }: ReturnType<typeof setUp>) =>
   api.all(Pods).flatMap(({ metadata }) => (metadata.deletionTimestamp ? [metadata.name] : []));
 
 test("if a victim can't be deleted, the others are spared and the preemption is retried", async (t) => {
@@ -18,10 +18,10 @@ test("if a victim can't be deleted, the others are spared and the preemption is 
   });
   await s.pod("boss", { priority: 9, ...requesting("2") });
   await s.start();
-  assert.deepEqual(leaving(s), []);
+  assert.deepEqual(terminating(s), []);
   isBroken = false;
   await s.pass(2_000);
-  assert.deepEqual(leaving(s), ["first", "second"]);
+  assert.deepEqual(terminating(s), ["first", "second"]);
 });
 
 test("in a large cluster the search continues until it finds victims that no budget protects", async (t) => {
@@ -34,5 +34,5 @@ test("in a large cluster the search continues until it finds victims that no bud
   }
   await s.pod("boss", { priority: 9, ...requesting("1") });
   await s.start();
-  assert.deepEqual(leaving(s), ["on-w205"]);
+  assert.deepEqual(terminating(s), ["on-w205"]);
 });

@@ -210,11 +210,11 @@ test("preemption avoids pods whose disruption budget is used up, if it can", asy
   await s.pass();
   await s.pod("boss", { priority: 100, ...requesting("1") });
   await s.pass();
-  const leaving = () => s.api.all(Pods).flatMap((pod) => (pod.metadata.deletionTimestamp ? [pod.metadata.name] : []));
-  assert.deepEqual(leaving(), ["free"], "although its priority is higher");
+  const terminating = () => s.api.all(Pods).flatMap((pod) => (pod.metadata.deletionTimestamp ? [pod.metadata.name] : []));
+  assert.deepEqual(terminating(), ["free"], "although its priority is higher");
   await s.pod("second", { priority: 100, ...requesting("1") });
   await s.pass();
-  assert.deepEqual(leaving(), ["guarded", "free"], "a budget cannot hold off a pod that has no other place");
+  assert.deepEqual(terminating(), ["guarded", "free"], "a budget cannot hold off a pod that has no other place");
 });
 
 test("no pods are placed between two terms of leadership", async (t) => {

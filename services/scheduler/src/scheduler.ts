@@ -68,7 +68,7 @@ export class Scheduler {
 
   start(): void {
     this.running = true;
-    this.poke();
+    this.notify();
   }
 
   stop(): void {
@@ -85,8 +85,8 @@ export class Scheduler {
   /** Health check: returns what blocks scheduling, or undefined if nothing does. */
   fault(): string | undefined {
     const now_ms = this.deps.clock.monotonic();
-    for (const [pod, begun_ms] of this.binds) {
-      if (now_ms - begun_ms > STUCK_MS) return `the bind of ${pod} has been in flight for ${Math.round((now_ms - begun_ms) / 1000)} s`;
+    for (const [pod, started_ms] of this.binds) {
+      if (now_ms - started_ms > STUCK_MS) return `the bind of ${pod} has been in flight for ${Math.round((now_ms - started_ms) / 1000)} s`;
     }
     if (this.extenderCallSince_ms !== undefined && now_ms - this.extenderCallSince_ms > STUCK_MS)
       return `an extender call has been in flight for ${Math.round((now_ms - this.extenderCallSince_ms) / 1000)} s`;
@@ -94,7 +94,7 @@ export class Scheduler {
   }
 
   /** Must be called whenever a pod may have become schedulable. Frequent calls are cheap. */
-  poke(): void {
+  notify(): void {
     if (!this.running || this.soon) return;
     this.wake?.cancel();
     this.soon = true;
@@ -113,7 +113,7 @@ export class Scheduler {
     // poke() is called when a bind or an extender call completes
     if (!this.running || this.extenderCallSince_ms !== undefined || this.binds.size >= BINDS_LIMIT) return;
     const next_ms = this.components.queue.nextWake_ms();
-    if (next_ms === 0) this.poke();
+    if (next_ms === 0) this.notify();
     else if (next_ms !== undefined && !this.wake) this.wake = this.deps.clock.setTimeout(() => this.run(), next_ms);
   }
 
@@ -126,7 +126,7 @@ export class Scheduler {
   private scheduleOne(pod: Pod, extenderPlugin?: Plugin): void {
     const { cache, extenders, listers, metrics } = this.components;
     const profile = this.profileOf(pod);
-    const begun_ms = this.deps.clock.monotonic();
+    const started_ms = this.deps.clock.monotonic();
     const nodes = this.components.nominations.apply(cache.nodes(), pod);
     const cycle: Cycle = { pod, amounts: podAmounts(pod), nodes, listers };
     const { plugins } = profile.framework;
@@ -134,7 +134,7 @@ export class Scheduler {
       ? { ...profile.framework, plugins: [...plugins, { plugin: extenderPlugin, weight: 1 }] }
       : profile.framework;
     const decision = decide(cycle, framework, this.rotation);
-    metrics.algorithm.observe((this.deps.clock.monotonic() - begun_ms) / 1000);
+    metrics.algorithm.observe((this.deps.clock.monotonic() - started_ms) / 1000);
     if (decision.kind === "failed") {
       void this.failed(pod, decision.why);
       return;
@@ -143,9 +143,9 @@ export class Scheduler {
       this.unschedulable(cycle, { ...profile, framework }, decision);
       return;
     }
-    const concerned = extenders.filter((extender) => extender.concerns(cycle.amounts.requested));
-    if (concerned.length > 0 && !extenderPlugin) {
-      void this.runExtenders(concerned, cycle, decision.feasible);
+    const interested = extenders.filter((extender) => extender.concerns(cycle.amounts.requested));
+    if (interested.length > 0 && !extenderPlugin) {
+      void this.runExtenders(interested, cycle, decision.feasible);
       return;
     }
     this.rotation = cycle.nodes.length > 0 ? (this.rotation + decision.evaluated) % cycle.nodes.length : 0;
@@ -155,8 +155,8 @@ export class Scheduler {
     // If the pod was nominated to another node, that capacity is free for others now.
     const nominated = pod.status?.nominatedNodeName;
     if (nominated && nominated !== decision.node.name) this.components.queue.onClusterEvent("pod-removed");
-    if (reservations.length === 0) void this.bind(pod, decision.node.name, begun_ms);
-    else void this.commit(pod, decision.node.name, reservations, begun_ms);
+    if (reservations.length === 0) void this.bind(pod, decision.node.name, started_ms);
+    else void this.commit(pod, decision.node.name, reservations, started_ms);
   }
 
   private profileOf(pod: Pod): RunningProfile {
@@ -178,7 +178,7 @@ export class Scheduler {
       await this.failed(pod, (error as Error).message);
     } finally {
       this.extenderCallSince_ms = undefined;
-      this.poke();
+      this.notify();
     }
   }
 
@@ -222,7 +222,7 @@ export class Scheduler {
   /** The writes of the failed attempt must complete first, or they could overwrite what the next attempt writes. */
   private async allowEarlyAfter(pod: Pod, writes: (Promise<void> | undefined)[]): Promise<void> {
     await Promise.all(writes);
-    if (this.components.queue.allowEarly(pod)) this.poke();
+    if (this.components.queue.allowEarly(pod)) this.notify();
   }
 
   /** Clears the nomination of a pod that can't use it. */
@@ -233,17 +233,17 @@ export class Scheduler {
   }
 
   private startPreemption({ pod, amounts }: Cycle, deps: OutcomeDeps, candidates: readonly Preemption[]): void {
-    const concerned = this.components.extenders.filter((extender) => extender.preempt && extender.concerns(amounts.requested));
-    if (concerned.length === 0) return this.preempt(pod, deps, cheapest(candidates));
+    const interested = this.components.extenders.filter((extender) => extender.preempt && extender.concerns(amounts.requested));
+    if (interested.length === 0) return this.preempt(pod, deps, cheapest(candidates));
     this.extenderCallSince_ms = this.deps.clock.monotonic();
-    void processPreemptionWithExtenders(concerned, pod, candidates, deps.log)
+    void processPreemptionWithExtenders(interested, pod, candidates, deps.log)
       .then((agreed) => {
         if (agreed.length > 0 && this.running && this.components.queue.wantsNode(pod)) this.preempt(pod, deps, cheapest(agreed));
       })
       .catch((error) => deps.log.warn("no preemption", { pod: podKey(pod), why: (error as Error).message }))
       .finally(() => {
         this.extenderCallSince_ms = undefined;
-        this.poke();
+        this.notify();
       });
   }
 
@@ -265,14 +265,14 @@ export class Scheduler {
     if (await evict(deps, preemptor, nodeName, victims)) return;
     // The victim stays, so there will be no event that requeues the preemptor.
     this.components.queue.activate(preemptor);
-    this.poke();
+    this.notify();
   }
 
   /**
    * Commits the reservations (PreBind). This may take minutes if a disk must be provisioned, so it doesn't count towards the limit of
    * concurrent binds. Meanwhile the nomination signals to others, such as an autoscaler, that the node is going to be used (KEP-5278).
    */
-  private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], begun_ms: number): Promise<void> {
+  private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], started_ms: number): Promise<void> {
     const pod = { ...decided, status: { ...decided.status, nominatedNodeName: nodeName } };
     const announced = decided.status?.nominatedNodeName === nodeName ? undefined : nominate(this.profileOf(pod).deps, pod, nodeName);
     try {
@@ -280,13 +280,13 @@ export class Scheduler {
     } catch (error) {
       this.forget(pod);
       await this.failed(pod, (error as Error).message);
-      this.poke();
+      this.notify();
       return;
     }
-    await this.bind(pod, nodeName, begun_ms);
+    await this.bind(pod, nodeName, started_ms);
   }
 
-  private async bind(pod: Pod, nodeName: string, begun_ms: number): Promise<void> {
+  private async bind(pod: Pod, nodeName: string, started_ms: number): Promise<void> {
     const { queue, metrics } = this.components;
     this.binds.set(podKey(pod), this.deps.clock.monotonic());
     try {
@@ -294,7 +294,7 @@ export class Scheduler {
       const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(resources));
       await bind(this.profileOf(pod).deps, pod, nodeName, binders);
       metrics.attempts.inc({ result: "scheduled" });
-      metrics.attemptDuration.observe((this.deps.clock.monotonic() - begun_ms) / 1000);
+      metrics.attemptDuration.observe((this.deps.clock.monotonic() - started_ms) / 1000);
       queue.remove(pod);
     } catch (error) {
       this.forget(pod);
@@ -302,7 +302,7 @@ export class Scheduler {
       else await this.failed(pod, (error as Error).message);
     } finally {
       this.binds.delete(podKey(pod));
-      this.poke();
+      this.notify();
     }
   }
 

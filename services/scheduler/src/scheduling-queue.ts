@@ -19,7 +19,7 @@ const MAX_IN_UNSCHEDULABLE_MS = 5 * 60_000;
  * After a pod that was popped early has failed again, no pod is popped early for this long. Most events help none of the pods that they
  * requeue, so without a pause a few unschedulable pods would keep the scheduler of a high-churn cluster busy.
  */
-const EARLY_PAUSE_MS = 100;
+const EARLY_RETRY_DELAY_MS = 100;
 
 type QueueState =
   | { at: "active" }
@@ -199,7 +199,7 @@ export class SchedulingQueue {
     const entry = this.entries.get(key);
     if (entry?.state.at !== "inFlight") return undefined; // deleted or bound meanwhile
     const now = this.clock.monotonic();
-    if (this.isBackingOff(pod)) this.earlyFrom_ms = now + EARLY_PAUSE_MS;
+    if (this.isBackingOff(pod)) this.earlyFrom_ms = now + EARLY_RETRY_DELAY_MS;
     entry.order = this.order++;
     entry.until_ms = now + this.backoff.next(key);
     entry.errored = errored;

@@ -13,7 +13,7 @@ const DIFFERENCES: readonly (readonly [command: RegExp, reason: string])[] = [
   [/app!=web|kubectl cp web:\/d|describe pod web/, "they see what `kubectl debug` has made"],
   [/csr|auth whoami|create token|--token=wrong|get secrets$|root-ca|service,configmap --all/, "the cluster has no certificates"],
   [/k8s-app=kube-dns|api-versions|api-resources --namespaced|cluster-info|get namespaces$/, "it is another cluster, without addons"],
-  [/get nodes$|drain worker1|Unschedulable|kubectl run again/, "it has more machines, and a new one first pulls the image"],
+  [/get nodes$|drain worker1|Unschedulable|kubectl run again/, "it has more nodes, and a new one first pulls the image"],
   [/--raw .*proxy|loadBalancer/, "nothing outside of the cluster can be reached, and nothing is in front of it"],
 ];
 

@@ -9,36 +9,36 @@ import { eventually } from "@flotilla/testing";
 import { accessibilityViolations } from "@flotilla/testing/accessibility.ts";
 import { launchBrowser } from "@flotilla/testing/browser.ts";
 import { noFirefox } from "@flotilla/testing/firefox.ts";
-import { buildSiteWithDocs } from "@flotilla/testing/programs.ts";
+import { buildPlaygroundWithDocs } from "@flotilla/testing/programs.ts";
 import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { openTab, type Tab } from "../../../learn/playground/src/testing/tab.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 /** On a busy host, each browser step may be slow. */
-const LIMIT_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 const dir = mkdtempSync(join(tmpdir(), "flotilla-browsers-"));
-before(() => void buildSiteWithDocs(dir, "/below/"));
+before(() => void buildPlaygroundWithDocs(dir, "/below/"));
 after(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Waits until an element's text matches. */
-const shows = (tab: Tab, part: string, text: RegExp) =>
+const shows = (tab: Tab, selector: string, text: RegExp) =>
   eventually(
-    `${part} shows ${text}`,
-    async () => text.test(await tab.evaluate(`document.querySelector("${part}")?.textContent`)),
-    LIMIT_MS,
+    `${selector} shows ${text}`,
+    async () => text.test(await tab.evaluate(`document.querySelector("${selector}")?.textContent`)),
+    TIMEOUT_MS,
   );
 
 /** Clicks on the first button whose name begins with a text, as soon as there is one. */
 const click = (tab: Tab, name: string) =>
-  eventually(`there is a button "${name}"`, async () => (await tab.evaluate(CLICK.replace("NAME", name))) === "true", LIMIT_MS);
+  eventually(`there is a button "${name}"`, async () => (await tab.evaluate(CLICK.replace("NAME", name))) === "true", TIMEOUT_MS);
 const CLICK = `(() => {
   const button = [...document.querySelectorAll("button")].find((one) => (one.ariaLabel ?? one.textContent).startsWith("NAME"));
   button?.click();
   return button !== undefined;
 })()`;
 
-const stateOf = (tab: Tab, machine: string) => tab.evaluate(`document.querySelector("[data-machine=${machine}]").dataset.state`);
+const stateOf = (tab: Tab, node: string) => tab.evaluate(`document.querySelector("[data-node=${node}]").dataset.state`);
 
 /** Exposes the page's Web Worker, so that the test can query the cluster. */
 const KEEP_WORKERS = "Worker = class extends Worker { constructor(...given) { super(...given); window.cluster = this; } };";
@@ -55,7 +55,7 @@ test("the documentation has no accessibility violations", async (t) => {
   t.after(() => browser.close());
   const page = await browser.newPage();
   for (const path of ["docs/index.html", "docs/guides/playground.html"]) {
-    await page.goto(site.address + path, { timeout: LIMIT_MS });
+    await page.goto(site.address + path, { timeout: TIMEOUT_MS });
     assert.deepEqual(await accessibilityViolations(page), [], path);
   }
 });
@@ -97,11 +97,11 @@ for (const browser of ["chromium", "firefox"] as const)
       }
       const leaders = await Promise.all([tab, second].map(leaderIn));
       await click(second, "Kill the etcd leader");
-      await eventually("another member leads", async () => !["", leaders[1]].includes(await leaderIn(second)), LIMIT_MS);
-      await second.evaluate(`document.querySelector("[data-machine=worker1] .machine-name").click()`);
+      await eventually("another member leads", async () => !["", leaders[1]].includes(await leaderIn(second)), TIMEOUT_MS);
+      await second.evaluate(`document.querySelector("[data-node=worker1] .node-name").click()`);
       await shows(second, ".details", /Stop/);
       await click(second, "Stop");
-      await eventually("worker1 is off", async () => (await stateOf(second, "worker1")) === "dead", LIMIT_MS);
+      await eventually("worker1 is off", async () => (await stateOf(second, "worker1")) === "dead", TIMEOUT_MS);
       assert.deepEqual([await stateOf(tab, "worker1"), await leaderIn(tab)], ["running", leaders[0]]);
     });
 
@@ -121,7 +121,7 @@ for (const browser of ["chromium", "firefox"] as const)
           states = JSON.parse(await tab.evaluate(STATES));
           return states.length >= 2;
         },
-        LIMIT_MS,
+        TIMEOUT_MS,
       );
       assert.deepEqual(["seed 5", ...states.slice(0, 2)], simulated.trim().split("\n"));
     });
@@ -130,7 +130,7 @@ for (const browser of ["chromium", "firefox"] as const)
       await tab.open(`${site.address}docs/getting-started.html`);
       await shows(tab, ".VPSidebar", /Chaos experiments/);
       assert.equal(await tab.evaluate(`document.querySelector("button.copy ~ pre") !== null`), "true");
-      await eventually("the search has found the field", async () => (await tab.evaluate(SEARCH)) === "true", LIMIT_MS);
+      await eventually("the search has found the field", async () => (await tab.evaluate(SEARCH)) === "true", TIMEOUT_MS);
       await shows(tab, "h1", /Cluster file/);
     });
 

@@ -30,7 +30,7 @@ describe("a cluster on grpc-js", () => {
     const addresses = members.flatMap(({ address }) => [address, address.replace(/\d+$/, "6444")]);
     assert.equal(addresses.length, 6);
     for (const address of addresses) {
-      const { socket } = await control.call(ControlService.reach, { address });
+      const { socket } = await control.call(ControlService.openTunnel, { address });
       const server = new Channel(`unix://${socket}`, { clock: systemClock, tls: { cert, key, rejectUnauthorized: false } });
       // The built-in transport words this error as Go does.
       const error = { code: Code.UNIMPLEMENTED, message: "The server does not implement the method /no.Such/Method" };

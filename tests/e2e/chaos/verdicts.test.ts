@@ -1,5 +1,5 @@
 // Verifies the verdicts of `flotilla chaos run` on a real cluster: each broken setup must fail, and its healthy counterpart must pass.
-// chaos/runner/src/run/planted-bugs.test.ts does the same for every limit, in virtual time.
+// chaos/runner/src/run/injected-bugs.test.ts does the same for every limit, in virtual time.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { extname, join } from "node:path";

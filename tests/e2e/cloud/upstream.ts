@@ -47,7 +47,7 @@ export function upstreamSuite(cluster: TestCluster): void {
   test("upstream's framework for cloud controllers works with the cloud", {
     skip: !MANAGER && "no CLOUD_CONTROLLER_MANAGER",
   }, async (t) => {
-    const kubernetes = join(dir(), "machines/cp1/etc/kubernetes");
+    const kubernetes = join(dir(), "nodes/cp1/etc/kubernetes");
     rmSync(join(kubernetes, "manifests/cloud-controller-manager.yaml"));
     await eventually("ours has ended", async () => {
       const { items } = await cluster.json("get", "pods", "-n", "kube-system", "-l", "component=cloud-controller-manager");

@@ -13,14 +13,14 @@ import { isAlive, ok } from "../../support/run.ts";
 import { batchSuite } from "./suites/batch.ts";
 import { diagnoseSuite } from "./suites/diagnose.ts";
 import { failingPodsSuite } from "./suites/failing-pods.ts";
+import { wrongInputSuite } from "./suites/invalid-input.ts";
 import { podFieldsSuite } from "./suites/pod-fields.ts";
 import { podsSuite } from "./suites/pods.ts";
 import { storageSuite } from "./suites/storage.ts";
 import { workloadsSuite } from "./suites/workloads.ts";
-import { wrongInputSuite } from "./suites/wrong-input.ts";
 
 const missing = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"].filter((name) => spawnSync("which", [name]).status !== 0);
-const skip = missing.length > 0 ? `this machine has no ${missing.join(", ")}` : process.getuid?.() !== 0 && "not root";
+const skip = missing.length > 0 ? `this host has no ${missing.join(", ")}` : process.getuid?.() !== 0 && "not root";
 const all = process.env["CONTAINERD_SUITES"] === "all";
 
 describe("a cluster with containerd", { concurrency: 1, skip }, () => {

@@ -13,6 +13,7 @@ import { dashboardBrowserSuite } from "./suites/dashboard-browser.ts";
 import { diagnoseSuite } from "./suites/diagnose.ts";
 import { dockercoinsSuite } from "./suites/dockercoins.ts";
 import { failingPodsSuite } from "./suites/failing-pods.ts";
+import { wrongInputSuite } from "./suites/invalid-input.ts";
 import { killsSuite } from "./suites/kills.ts";
 import { labSolutions, labsSuite } from "./suites/labs.ts";
 import { nodesSuite } from "./suites/nodes.ts";
@@ -20,7 +21,6 @@ import { podFieldsSuite } from "./suites/pod-fields.ts";
 import { podsSuite } from "./suites/pods.ts";
 import { storageSuite } from "./suites/storage.ts";
 import { workloadsSuite } from "./suites/workloads.ts";
-import { wrongInputSuite } from "./suites/wrong-input.ts";
 
 const cluster = new TestCluster("e2e-docker");
 /** DockerCoins runs here until the end, because it must survive the faults. */

@@ -14,7 +14,7 @@ const env = () => ({ now_ms: Date.now(), random: systemRandom });
 const _pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
 
 test("members reload rotated server and peer certificates without a restart", async () => {
-  const dir = mkdtempSync(join(tmpdir(), "store-certificates-"));
+  const dir = mkdtempSync(join(tmpdir(), "etcd-certificates-"));
   const at = (name: string) => join(dir, name);
   const old = createCa("old-ca", env());
   const next = createCa("new-ca", env());
@@ -72,10 +72,10 @@ test("members reload rotated server and peer certificates without a restart", as
 });
 
 /** Returns the issuer of the certificate that the server at this address uses. */
-function issuerOf(url: string, own: KeyPair): Promise<string> {
+function issuerOf(url: string, clientPair: KeyPair): Promise<string> {
   const { hostname: host, port } = new URL(url);
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port: Number(port), ...own, rejectUnauthorized: false, ALPNProtocols: ["h2"] }, () => {
+    const socket = connect({ host, port: Number(port), ...clientPair, rejectUnauthorized: false, ALPNProtocols: ["h2"] }, () => {
       resolve(String(socket.getPeerCertificate().issuer.CN));
       socket.destroy();
     });

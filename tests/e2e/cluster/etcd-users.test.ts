@@ -18,7 +18,7 @@ const env = () => ({ now_ms: Date.now(), random: systemRandom });
 const pem = (name: string) => ({ type: name as "pkcs8", format: "pem" as const });
 
 test("users are authenticated by certificate and by signed token on every member, also after restarts and from snapshots", async () => {
-  const dir = mkdtempSync(join(tmpdir(), "store-users-"));
+  const dir = mkdtempSync(join(tmpdir(), "etcd-users-"));
   const at = (name: string) => join(dir, name);
   const ca = createCa("ca", env());
   const certificate = (commonName: string) => {

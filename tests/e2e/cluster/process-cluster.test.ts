@@ -9,13 +9,13 @@ import { GROUP_CONCURRENCY, inNamespace, type Suite } from "../../support/groups
 import { busyboxRootfs } from "../../support/images.ts";
 import { FLOTILLA, isAlive } from "../../support/run.ts";
 import { changesSuite } from "./suites/changes.ts";
+import { connectivitySuite } from "./suites/connectivity.ts";
 import { dualStackSuite } from "./suites/dual-stack.ts";
 import { faultsSuite } from "./suites/faults.ts";
 import { fullDiskSuite } from "./suites/full-disk.ts";
 import { ingressSuite } from "./suites/ingress.ts";
 import { networkSuite } from "./suites/network.ts";
 import { processesSuite } from "./suites/processes.ts";
-import { reachSuite } from "./suites/reach.ts";
 import { sourceAddressSuite } from "./suites/source-address.ts";
 import { storageSuite } from "./suites/storage.ts";
 
@@ -79,8 +79,8 @@ function suite(uid: number | undefined): void {
     const group = (namespace: string, ...suites: Suite[]) => inNamespace(cluster, namespace, IMAGE, ...suites);
     // This one leaves a pod in the namespace "default" until the end.
     describe("processes", { concurrency: 1 }, () => processesSuite(cluster, IMAGE));
-    group("reach", (own, image) => {
-      traces = reachSuite(own, image);
+    group("reach", (scoped, image) => {
+      traces = connectivitySuite(scoped, image);
     });
     group("source-address", sourceAddressSuite);
     group("network", networkSuite);

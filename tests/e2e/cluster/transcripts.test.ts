@@ -8,9 +8,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { kubectl, kubectlVersions, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import { builtinKubectl } from "../../support/builtin-kubectl.ts";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
-import { ownKubectl } from "../../support/own-kubectl.ts";
 import { run } from "../../support/run.ts";
 import { normalize, readTranscript, type Step, writeTranscript } from "../../support/transcript.ts";
 
@@ -76,7 +76,7 @@ async function check(cluster: TestCluster, name: string, version: string): Promi
 async function playSession(cluster: TestCluster, version: string, steps: readonly Step[]): Promise<string[]> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
   // kubectl edit writes changes that could not be saved to a temporary file.
-  const programs = version === "own" ? ownKubectl(dir) : dirname(kubectl(version));
+  const programs = version === "own" ? builtinKubectl(dir) : dirname(kubectl(version));
   const env = { ...cluster.environment, ...SHORT_GO_COMMAND, PATH: `${programs}:${process.env["PATH"]}`, TMPDIR: dir };
   try {
     await cluster.createNamespace();

@@ -13,7 +13,7 @@ import type { DashboardCluster } from "../cluster/suites/dashboard-browser.ts";
 /** The name of the Compose project. Its volumes begin with it. */
 export const PROJECT = "flotilla-e2e-compose";
 /** The image of its containers. */
-export const IMAGE = process.env["FLOTILLA_IMAGE"] ?? "flotilla/machine:dev";
+export const IMAGE = process.env["FLOTILLA_IMAGE"] ?? "flotilla/node:dev";
 /** The cluster may take this long to start on a busy host. */
 export const STARTUP_TIMEOUT_MS = 600_000;
 /** For files that tests create. */

@@ -7,7 +7,7 @@ import { ok } from "../../support/run.ts";
 
 /** FLOTILLA_IMAGE names an existing image. Otherwise one is built from the host's binaries. */
 const given = process.env["FLOTILLA_IMAGE"];
-const image = given ?? "flotilla/machine:labs";
+const image = given ?? "flotilla/node:labs";
 if (!given) await ok("sh", ["deploy/build-image.sh", image], { env: { KUBECTL: clients.kubectl() } });
 
 process.env["TESTCONTAINERS_RYUK_DISABLED"] = "true"; // the container that would clean up comes from Docker Hub

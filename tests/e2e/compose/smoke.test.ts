@@ -19,9 +19,9 @@ import {
 } from "./cluster.ts";
 
 let cluster: StartedFlotillaContainer;
-const stateOf = async (machine: string) => {
-  const { machines } = JSON.parse(await cluster.flotilla("status", "-o", "json")) as { machines: { name: string; state: string }[] };
-  return machines.find(({ name }) => name === machine)?.state;
+const stateOf = async (node: string) => {
+  const { nodes } = JSON.parse(await cluster.flotilla("status", "-o", "json")) as { nodes: { name: string; state: string }[] };
+  return nodes.find(({ name }) => name === node)?.state;
 };
 
 describe("a cluster in Docker", { concurrency: 1 }, () => {

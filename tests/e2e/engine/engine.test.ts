@@ -12,7 +12,7 @@ import { ok, ROOT } from "../../support/run.ts";
 import { Engine, skipReason } from "./engine.ts";
 
 /** The name of an image that only this engine has. */
-const IMAGE = "flotilla/machine:9.9.9";
+const IMAGE = "flotilla/node:9.9.9";
 const PORTS = ["6443", "7069", "7080"];
 const MINUTE_MS = 60_000;
 

@@ -8,7 +8,7 @@ import { CLUSTER_PRIVILEGES } from "../../support/docker.ts";
 import { ok } from "../../support/run.ts";
 import { Engine, skipReason } from "./engine.ts";
 
-const IMAGE = "flotilla/machine:smoke-engine";
+const IMAGE = "flotilla/node:smoke-engine";
 
 test("kubectl reaches a cluster in a separate Docker engine through its published port", { skip: skipReason() }, async (t) => {
   const engine = new Engine();

@@ -89,18 +89,18 @@ describe("the dashboard of a multi-host cluster", { concurrency: 1, skip: proces
       return found.length > 0 && found;
     });
     assert.ok(lines.every(({ at }) => at > 0));
-    const address = new URL("terminal?machine=madrid&columns=80&rows=24", page.url().replace(/^http/, "ws")).href;
+    const address = new URL("terminal?node=madrid&columns=80&rows=24", page.url().replace(/^http/, "ws")).href;
     const name = await page.evaluate(async (address) => {
       const socket = new WebSocket(address);
       socket.binaryType = "arraybuffer";
       return new Promise<string>((resolve) => {
         let text = "";
-        let asked = false;
+        let requested = false;
         socket.onmessage = ({ data }) => {
           text += typeof data === "string" ? data : new TextDecoder().decode(data);
           // What is typed before the shell is ready gets lost.
-          if (!asked && text.includes("madrid#")) socket.send(new TextEncoder().encode("echo name=$(cat /etc/hostname)\n"));
-          asked ||= text.includes("madrid#");
+          if (!requested && text.includes("madrid#")) socket.send(new TextEncoder().encode("echo name=$(cat /etc/hostname)\n"));
+          requested ||= text.includes("madrid#");
           if (/^name=madrid/m.test(text)) resolve(text);
         };
         socket.onclose = () => resolve(`closed: ${text}`);
@@ -111,8 +111,7 @@ describe("the dashboard of a multi-host cluster", { concurrency: 1, skip: proces
 
   test("a pod on the other host can be killed, and restarts", async () => {
     const { entries } = await sendRequest<Frame>("GET", "table");
-    const isThere = (key: string) =>
-      key.startsWith("pod/kube-system/kube-proxy-") && (entries[key as Key] as PodEntry).machine === "madrid";
+    const isThere = (key: string) => key.startsWith("pod/kube-system/kube-proxy-") && (entries[key as Key] as PodEntry).node === "madrid";
     const pod = Object.keys(entries).find(isThere)!;
     const { message } = await sendRequest<ActionReply>("POST", "act", { action: "kill", target: pod });
     assert.match(message, /^killed pod\/kube-system\/kube-proxy-\S+ \(pid \d+/);

@@ -104,7 +104,7 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
     for (const name of ["apiserver", "apiserver-kubelet-client", "apiserver-etcd-client", "etcd/server", "etcd/peer"])
       await expire(paris, name);
     await paris.sh(
-      "nohup /var/lib/flotilla/program/bin/node /var/lib/flotilla/program/dist/bootstrap.mjs run >/dev/null 2>&1 </dev/null &",
+      "nohup /var/lib/flotilla/install/bin/node /var/lib/flotilla/install/dist/bootstrap.mjs run >/dev/null 2>&1 </dev/null &",
     );
     const advice = await eventually("the host says what to do", async () => {
       const { stdout, stderr } = await paris.flotilla("certs", "check-expiration");

@@ -43,9 +43,9 @@ describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getui
   });
 
   test("status and why know all hosts", async () => {
-    const { machines, components } = await status();
+    const { nodes, components } = await status();
     assert.deepEqual(
-      machines.map(({ name, role, address, state }: any) => [name, role, address, state]),
+      nodes.map(({ name, role, address, state }: any) => [name, role, address, state]),
       [
         ["berlin", "control-plane", berlin.address, "running"],
         ["madrid", "worker", madrid.address, "running"],
@@ -74,7 +74,7 @@ describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getui
 
   test("packets between hosts can be delayed", async () => {
     const roundTrip_ms = async () => Number(/= [\d.]+\/([\d.]+)/.exec(await berlin.sh(`busybox ping -c 3 ${madrid.address}`))?.[1]);
-    await flotilla("chaos", "inject", "delay", "berlin", "madrid", "--by", "100ms", "--for", "20s");
+    await flotilla("chaos", "inject", "delay", "berlin", "madrid", "--latency", "100ms", "--for", "20s");
     assert.ok((await roundTrip_ms()) >= 200, "each direction takes 100 ms longer");
     assert.match(await flotilla("chaos", "ls"), /berlin: packets: \d+ delayed; madrid: packets: \d+ delayed/);
     await flotilla("chaos", "stop", "--all");

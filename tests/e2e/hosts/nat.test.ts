@@ -90,7 +90,7 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
     const env = { now_ms: Date.now(), random: systemRandom };
     const ca = createCa("webhook", env);
     const { cert, key } = issue(ca, { subject: { commonName: "hook" }, altNames: ["hook.default.svc"], usages: ["server"] }, env);
-    const dirs = ["/lib", "/lib64", "/usr", "/var/lib/flotilla/program"];
+    const dirs = ["/lib", "/lib64", "/usr", "/var/lib/flotilla/install"];
     const webhooks = [
       {
         name: "hook.flotilla.dev",
@@ -114,7 +114,7 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
           {
             name: "hook",
             image: "busybox:1",
-            command: ["/var/lib/flotilla/program/bin/node", "-e", WEBHOOK],
+            command: ["/var/lib/flotilla/install/bin/node", "-e", WEBHOOK],
             env: Object.entries({ KEY: key, CERT: cert }).map(([name, value]) => ({ name, value })),
             volumeMounts: dirs.map((mountPath, i) => ({ name: `dir-${i}`, mountPath, readOnly: true })),
             readinessProbe: { tcpSocket: { port: 8443 }, periodSeconds: 1 },

@@ -114,8 +114,14 @@ export async function kubeadm(host: Host, ...args: string[]): Promise<Result> {
   // Pods see changes of their ConfigMaps after this time, by default a minute.
   const kubelet = { ...cgroups, failSwapOn: false, syncFrequency: "10s" };
   await host.sh(`mkdir -p ${patches} && cat > ${patches}/kubeletconfiguration+merge.json`, { stdin: JSON.stringify(kubelet) });
-  const own = [`--patches=${patches}`, `--cri-socket=unix://${SOCKET}`, "--ignore-preflight-errors=SystemVerification,Swap,NumCPU,Mem"];
-  return host.try(join(UPSTREAM, "kubeadm"), [...args, ...own], { env: { PATH: `${UPSTREAM}:${process.env["PATH"]}:/usr/sbin:/sbin` } });
+  const extraFlags = [
+    `--patches=${patches}`,
+    `--cri-socket=unix://${SOCKET}`,
+    "--ignore-preflight-errors=SystemVerification,Swap,NumCPU,Mem",
+  ];
+  return host.try(join(UPSTREAM, "kubeadm"), [...args, ...extraFlags], {
+    env: { PATH: `${UPSTREAM}:${process.env["PATH"]}:/usr/sbin:/sbin` },
+  });
 }
 
 export function success(result: Result, what = "kubeadm"): string {

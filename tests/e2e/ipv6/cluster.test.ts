@@ -6,9 +6,9 @@ import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
+import { connectivitySuite } from "../cluster/suites/connectivity.ts";
 import { ingressSuite } from "../cluster/suites/ingress.ts";
 import { networkSuite } from "../cluster/suites/network.ts";
-import { reachSuite } from "../cluster/suites/reach.ts";
 
 const FILE = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\nnetworking: {ipFamily: ipv6}\n";
 
@@ -40,7 +40,7 @@ describe("a cluster with IPv6 only", { concurrency: 1, skip: process.getuid?.() 
     for (const address of [...nodes, ...pods, ...services, ...endpoints]) assert.ok(isIPv6(address), address);
   });
 
-  const traces = reachSuite(cluster, "busybox:1");
+  const traces = connectivitySuite(cluster, "busybox:1");
   networkSuite(cluster, "busybox:1");
   ingressSuite(cluster, "busybox:1");
 

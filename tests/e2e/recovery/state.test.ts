@@ -52,7 +52,7 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
 
   test("down on a copy of the state directory leaves the original's processes alone", async () => {
     const backup = join(cluster.home, "backup");
-    const records = ["run/relay.json", "run/watchdog.json", "run/ns/processes/cp1.json", "machines/cp1/run/kubelet.json"];
+    const records = ["run/relay.json", "run/watchdog.json", "run/ns/processes/cp1.json", "nodes/cp1/run/kubelet.json"];
     for (const file of [".flotilla-cluster", "cluster.json", ...records]) cpSync(join(state, file), join(backup, cluster.name, file));
     const processes = records.map((file) => JSON.parse(readFileSync(join(state, file), "utf8")));
     await cluster.flotilla(["down", "--state-dir", backup]);
@@ -86,7 +86,7 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
     const squatter = createServer((socket) => socket.destroy()).listen(spec.apiPort, "127.0.0.1");
     t.after(() => void squatter.close());
     await once(squatter, "listening").catch(ignoreErrorCodes("EADDRINUSE"));
-    const files = ["page.json", "proxies.json", "kubeconfigs.json", "run/faults.json", "machines/cp1/etc/kubernetes/manifests.json"];
+    const files = ["dashboard.json", "proxies.json", "kubeconfigs.json", "run/faults.json", "nodes/cp1/etc/kubernetes/manifests.json"];
     for (const file of files) writeFileSync(join(state, file), "");
     await cluster.flotilla(["start"]);
     await cluster.flotilla(["up"]);

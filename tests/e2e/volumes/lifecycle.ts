@@ -20,7 +20,7 @@ type Files = Record<string, string>;
 
 const NODE = "worker1";
 const IMAGE = "flotilla-test/volumes:1";
-const KUBELET_ROOT = `machines/${NODE}/var/lib/kubelet`;
+const KUBELET_ROOT = `nodes/${NODE}/var/lib/kubelet`;
 
 const API = Object.keys(API_VOLUMES);
 const WRITABLE = Object.keys(writableVolumes(""));
@@ -118,12 +118,12 @@ class VolumePod {
   async update(value: string): Promise<void> {
     await this.apply(valueObjects(value));
     await this.cluster.quick("label", "pod", "app", `value=${value}`, "--overwrite");
-    const wanted = filesOf(API, (name) => `/whole/${name}/value`, value);
+    const expected = filesOf(API, (name) => `/whole/${name}/value`, value);
     let attempt = 0;
     await eventually("the volumes are updated", async () => {
       // A change of the pod makes the kubelet update its volumes before the next periodic sync.
       await this.cluster.quick("annotate", "pod", "app", `sync=${attempt++}`, "--overwrite");
-      return isDeepStrictEqual(await this.read(Object.keys(wanted)), wanted);
+      return isDeepStrictEqual(await this.read(Object.keys(expected)), expected);
     });
   }
 
@@ -134,8 +134,8 @@ class VolumePod {
   }
 
   async expect(files: Files): Promise<void> {
-    const wanted = { ...files, ...(this.hasImageVolumes ? { "/whole/image/data/value": "image", "/sub/image/value": "image" } : {}) };
-    assert.deepEqual(await this.read(Object.keys(wanted)), wanted);
+    const expected = { ...files, ...(this.hasImageVolumes ? { "/whole/image/data/value": "image", "/sub/image/value": "image" } : {}) };
+    assert.deepEqual(await this.read(Object.keys(expected)), expected);
   }
 
   private async read(paths: string[]): Promise<Files> {

@@ -12,9 +12,9 @@ import { ok, ROOT, run } from "../../support/run.ts";
 import { classroomSuite } from "./classroom-suite.ts";
 import { CURL, whileForwarded } from "./forward.ts";
 import { FlotillaHost, type HostCluster, UPSTREAM_PROGRAMS, UpstreamHost } from "./host-cluster.ts";
-import { machinesSuite } from "./machines-suite.ts";
+import { podPerNodeSuite } from "./pod-per-node-suite.ts";
 
-const IMAGE = "flotilla/machine:test-helm";
+const IMAGE = "flotilla/node:test-helm";
 const CHART = join(ROOT, "deploy/helm/flotilla");
 const ARCHIVE = join(tmpdir(), `flotilla-helm-${process.pid}.tar`);
 const KUBECONFIG = join(tmpdir(), `flotilla-helm-${process.pid}.yaml`);
@@ -89,7 +89,7 @@ kubectl wait -n lab pod/flotilla-0 --for=${replicas ? "condition=Ready" : "delet
     await cluster.sh("kubectl delete pvc -n lab state-flotilla-0");
   });
 
-  machinesSuite(cluster, CHART, "test-helm");
+  podPerNodeSuite(cluster, CHART, "test-helm");
   classroomSuite(cluster, CHART, "test-helm");
 }
 

@@ -8,7 +8,7 @@ import { ok, ROOT, run } from "../../support/run.ts";
 import { FlotillaHost } from "./host-cluster.ts";
 
 const TAG = "smoke-helm";
-const IMAGE = `flotilla/machine:${TAG}`;
+const IMAGE = `flotilla/node:${TAG}`;
 const VALUES = `image.tag=${TAG},controlPlanes=1,workers=1,resources.requests.cpu=100m`;
 
 test("helm install runs a cluster in a pod", { skip: process.getuid?.() !== 0 && "not root" }, async (t) => {

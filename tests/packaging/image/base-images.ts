@@ -42,8 +42,8 @@ export async function nodeImage(name: string, base: string, dir: string): Promis
   symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(programs, "npm"));
   // A corporate proxy may use a CA that only this host trusts.
   mkdirSync(join(context, "etc"));
-  copyFileSync(CERTIFICATES, join(context, "etc/authorities.pem"));
-  const lines = [`FROM ${base}`, "COPY usr /usr", "COPY etc /etc", "ENV NODE_EXTRA_CA_CERTS=/etc/authorities.pem"];
+  copyFileSync(CERTIFICATES, join(context, "etc/ca-bundle.pem"));
+  const lines = [`FROM ${base}`, "COPY usr /usr", "COPY etc /etc", "ENV NODE_EXTRA_CA_CERTS=/etc/ca-bundle.pem"];
   writeFileSync(join(context, "Dockerfile"), lines.join("\n"));
   await ok("docker", ["build", "--quiet", `--tag=${name}`, context]);
 }

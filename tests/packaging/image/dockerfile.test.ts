@@ -16,7 +16,7 @@ import { debianImage, nodeImage, skipReason } from "./base-images.ts";
 const NAME = "flotilla-image-test";
 const DEBIAN = `${NAME}/debian`;
 const NODE = `${NAME}/node`;
-const IMAGE = `${NAME}/machine`;
+const IMAGE = `${NAME}/flotilla`;
 
 describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() }, () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-image-"));

@@ -8,8 +8,8 @@ import { kubectl } from "@flotilla/testing/clients.ts";
 import { ok, ROOT, run } from "../../support/run.ts";
 import { readmeExample } from "./readme-example.ts";
 
-/** Other clusters on this host may use `flotilla/machine:dev`, so these tests build their own image. */
-const IMAGE = "flotilla/machine:test";
+/** Other clusters on this host may use `flotilla/node:dev`, so these tests build their own image. */
+const IMAGE = "flotilla/node:test";
 /** The container that Testcontainers starts for cleaning up comes from Docker Hub, which these tests don't need. */
 const TESTCONTAINERS_RYUK_DISABLED = "true";
 const withImage = (code: string): string => code.replace("new FlotillaContainer()", `new FlotillaContainer("${IMAGE}")`);

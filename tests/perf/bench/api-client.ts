@@ -32,7 +32,7 @@ export class Connection {
   private chunks: Buffer[] = [];
   private size = 0;
   /** Length of the reply in bytes, known after its head has been read. Infinity for a chunked reply. */
-  private wanted = 0;
+  private expected = 0;
   private bodyAt = 0;
   private status = 0;
 
@@ -79,19 +79,19 @@ export class Connection {
   private read(chunk: Buffer): void {
     this.chunks.push(chunk);
     this.size += chunk.length;
-    if (this.wanted === 0) this.readHead();
-    if (this.wanted === 0 || (this.size < this.wanted && !this.lastChunkCame())) return;
+    if (this.expected === 0) this.readHead();
+    if (this.expected === 0 || (this.size < this.expected && !this.hasLastChunk())) return;
     const { chunks, bodyAt, status } = this;
     const pending = this.pending;
     this.chunks = [];
     this.size = 0;
-    this.wanted = 0;
+    this.expected = 0;
     this.pending = undefined;
     pending?.resolve({ status, body: () => Buffer.concat(chunks).subarray(bodyAt).toString() });
   }
 
-  private lastChunkCame(): boolean {
-    if (this.wanted !== Number.POSITIVE_INFINITY) return false;
+  private hasLastChunk(): boolean {
+    if (this.expected !== Number.POSITIVE_INFINITY) return false;
     const last = this.chunks.at(-1)!;
     const tail = last.length >= CHUNKS_END.length || this.chunks.length === 1 ? last : Buffer.concat(this.chunks.slice(-3));
     return tail.subarray(-CHUNKS_END.length).equals(CHUNKS_END);
@@ -105,7 +105,7 @@ export class Connection {
     const length = /content-length: (\d+)/i.exec(head);
     this.status = Number(head.slice(9, 12));
     this.bodyAt = end + HEAD_END.length;
-    this.wanted = length ? this.bodyAt + Number(length[1]) : Number.POSITIVE_INFINITY;
+    this.expected = length ? this.bodyAt + Number(length[1]) : Number.POSITIVE_INFINITY;
   }
 }
 

@@ -120,7 +120,7 @@ async function startReplica(etcd: EtcdCluster, index: number, program: Program, 
   const file = (name: string) => join(etcd.dir, name);
   const log = file(`apiserver-${index}.log`);
   const output = openSync(log, "a");
-  const [command, ...args] = program === "ours" ? [...ownCommand(), `--grpc-port=${grpcPort}`] : [KUBE_APISERVER, ...UPSTREAM_FLAGS];
+  const [command, ...args] = program === "ours" ? [...flotillaCommand(), `--grpc-port=${grpcPort}`] : [KUBE_APISERVER, ...UPSTREAM_FLAGS];
   const flags = [
     `--etcd-servers=${etcd.members.map((member) => member.clientUrl).join(",")}`,
     "--bind-address=127.0.0.1",
@@ -149,7 +149,7 @@ const UPSTREAM_FLAGS = [
   "--endpoint-reconciler-type=none",
 ];
 
-function ownCommand(): string[] {
+function flotillaCommand(): string[] {
   const bundle = join(BENCH_DIST, "apiserver.mjs");
   const nodeArgs = BENCH_NODE_ARGS.split(" ").filter((arg) => arg !== "");
   return [process.execPath, ...nodeFlags(), ...nodeArgs, existsSync(bundle) ? bundle : join(ROOT, "services/apiserver/src/main.ts")];
@@ -162,17 +162,17 @@ function nodeFlags(): string[] {
 
 function writeCertificates(dir: string): void {
   const env = { now_ms: Date.now(), random: systemRandom };
-  const authorities = createClusterCas(env);
-  const { apiserver } = issueControlPlane(authorities, { node: "cp1", address: "127.0.0.1", extra: ["localhost"] }, env);
-  const admin = issueAdmin(authorities, env);
+  const cas = createClusterCas(env);
+  const { apiserver } = issueControlPlane(cas, { node: "cp1", address: "127.0.0.1", extra: ["localhost"] }, env);
+  const admin = issueAdmin(cas, env);
   const files = {
-    "ca.crt": authorities.ca.cert,
+    "ca.crt": cas.ca.cert,
     "apiserver.crt": apiserver.cert,
     "apiserver.key": apiserver.key,
     "admin.crt": admin.cert,
     "admin.key": admin.key,
-    "sa.pub": authorities.serviceAccount.publicPem,
-    "sa.key": authorities.serviceAccount.privatePem,
+    "sa.pub": cas.serviceAccount.publicPem,
+    "sa.key": cas.serviceAccount.privatePem,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
 }

@@ -53,7 +53,7 @@ const FAULTS: Record<string, { templateType: string; [field: string]: unknown }>
     physicalmachineChaos: { action: "stale-reads", mode: "one", address: ["cp1"] },
   },
 };
-const LASTING_S = 2;
+const DURATION_S = 2;
 /** After this time an experiment only observes the cluster, even on a busy host. */
 const START_S = 20;
 
@@ -108,7 +108,7 @@ interface Delay {
 }
 
 async function delaysOf(cluster: TestCluster): Promise<Record<string, Delay>> {
-  const steps = Object.values(FAULTS).map((fault) => (fault === FAULTS["kill"] ? fault : { ...fault, deadline: `${LASTING_S}s` }));
+  const steps = Object.values(FAULTS).map((fault) => (fault === FAULTS["kill"] ? fault : { ...fault, deadline: `${DURATION_S}s` }));
   const { runs, reasons } = await run(cluster, "faults", steps);
   if (runs[0]!.proofs.length < steps.length) throw new Error(reasons.join("; "));
   return Object.fromEntries(Object.keys(FAULTS).map((name, i) => [name, runs[0]!.proofs[i]!]));

@@ -24,10 +24,10 @@ const dns = createDns(
 );
 factory.start(new AbortController().signal);
 await dns.synced();
-const begun = process.cpuUsage();
+const startedAt = process.cpuUsage();
 const { port } = await listen(dns.handle, "127.0.0.1", 0, deps);
 process.stdout.write(`${port}\n`);
 process.on("SIGTERM", () => {
-  const { user, system } = process.cpuUsage(begun);
+  const { user, system } = process.cpuUsage(startedAt);
   process.stdout.write(`${(user + system) / 1000}\n`, () => process.exit());
 });

@@ -39,9 +39,9 @@ export default async function bench([target = "", rate = "10000", seconds = "10"
     }),
   );
   const total = Number(rate) * Number(seconds);
-  const begun = performance.now();
+  const startedAt = performance.now();
   for (let sent = 0; sent < total; ) {
-    const due = Math.min(total, Math.floor(((performance.now() - begun) / 1000) * Number(rate)));
+    const due = Math.min(total, Math.floor(((performance.now() - startedAt) / 1000) * Number(rate)));
     for (; sent < due; sent++) {
       const question = Buffer.from(questions[sent % questions.length]!);
       const id = Math.floor(sent / SOCKETS) % 65_536;
@@ -51,7 +51,7 @@ export default async function bench([target = "", rate = "10000", seconds = "10"
     }
     await delay(TICK_MS);
   }
-  const took_seconds = (performance.now() - begun) / 1000;
+  const took_seconds = (performance.now() - startedAt) / 1000;
   await delay(1000);
   for (const socket of sockets) socket.close();
   times_ms.sort((a, b) => a - b);

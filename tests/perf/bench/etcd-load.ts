@@ -26,7 +26,7 @@ export interface LoadFigures {
   readonly mixed: Rate;
   readonly ranges500: Rate;
   readonly kubernetesTxns: Rate;
-  readonly aloneWrite: Rate;
+  readonly sequentialWrite: Rate;
   readonly watchEvents_per_s: number;
 }
 
@@ -48,9 +48,9 @@ export async function clientLoad(leaderUrl: string, seconds: number): Promise<Lo
     const mixed = await load(WORKERS, seconds, (n) => (n % 5 === 0 ? put(n) : get(n)));
     const ranges500 = await load(8, seconds, (n) => page(of(n), key("list", (n * 13) % (READ_KEYS - PAGE)), "list/", PAGE));
     const kubernetesTxns = await load(WORKERS, seconds, createThenUpdate(of));
-    const aloneWrite = await load(1, Math.max(2, seconds / 2), (n) => clients[0]!.put(key("alone", n), VALUE));
+    const sequentialWrite = await load(1, Math.max(2, seconds / 2), (n) => clients[0]!.put(key("alone", n), VALUE));
     const watchEvents_per_s = await fanOut(leaderUrl, clients[0]!);
-    return { writes, reads, serializableReads, mixed, ranges500, kubernetesTxns, aloneWrite, watchEvents_per_s };
+    return { writes, reads, serializableReads, mixed, ranges500, kubernetesTxns, sequentialWrite, watchEvents_per_s };
   } finally {
     for (const c of clients) c.close();
   }

@@ -17,7 +17,7 @@ import { clusterUsage } from "./usage.ts";
 
 const RUNTIMES = ["process", "docker", "containerd"];
 const PODS = "/api/v1/namespaces/default/pods";
-const LIMIT_MS = 1_800_000;
+const TIMEOUT_MS = 1_800_000;
 const WARM_UP = 6;
 
 /** Each pod serves HTTP and has a liveness probe with the default times, so that a probe that is late would restart it. */
@@ -52,7 +52,12 @@ class Herd {
     return this.timed(async () => {
       for (let i = 0; i < count; i++) {
         await this.create(`one-${i}`);
-        await eventually(`one-${i} runs`, async () => (await this.running(`&fieldSelector=metadata.name%3Done-${i}`)) === 1, LIMIT_MS, 20);
+        await eventually(
+          `one-${i} runs`,
+          async () => (await this.running(`&fieldSelector=metadata.name%3Done-${i}`)) === 1,
+          TIMEOUT_MS,
+          20,
+        );
       }
     });
   }
@@ -60,7 +65,7 @@ class Herd {
   async atOnce(count: number): Promise<number> {
     return this.timed(async () => {
       for (let i = 0; i < count; i++) await this.create(`herd-${i}`);
-      await eventually("all run", () => this.allRun(), LIMIT_MS, 250);
+      await eventually("all run", () => this.allRun(), TIMEOUT_MS, 250);
     });
   }
 
@@ -69,7 +74,7 @@ class Herd {
     return this.timed(async () => {
       await this.call("DELETE", `${PODS}?labelSelector=bench%3Dherd`);
       const left = async () => (await this.call("GET", `${PODS}?labelSelector=bench%3Dherd`)).items.length;
-      await eventually("all are gone", async () => (await left()) === 0, LIMIT_MS, 250);
+      await eventually("all are gone", async () => (await left()) === 0, TIMEOUT_MS, 250);
     });
   }
 
@@ -132,7 +137,7 @@ function cpuByComponent(cluster: TestCluster): Record<string, number> {
   return sums;
 }
 
-export default async function bench([runtime = "process", count = "300", beside = "0", ...more]: string[]): Promise<
+export default async function bench([runtime = "process", count = "300", clusterCount = "0", ...more]: string[]): Promise<
   Record<string, unknown>
 > {
   if (!RUNTIMES.includes(runtime)) throw new Error(`the runtimes are ${RUNTIMES.join(", ")}`);
@@ -144,7 +149,7 @@ export default async function bench([runtime = "process", count = "300", beside 
   try {
     if (runtime !== "process") await buildBusybox();
     if (runtime === "containerd") await ok("docker", ["save", "-o", archive, BUSYBOX]);
-    for (let i = 0; i <= Number(beside); i++) {
+    for (let i = 0; i <= Number(clusterCount); i++) {
       clusters.push(new TestCluster(`bench-herd${i}`));
       await up(clusters[i]!, runtime, archive, rootfs, more);
     }
@@ -153,9 +158,9 @@ export default async function bench([runtime = "process", count = "300", beside 
     await herd!.clear();
 
     // `kubectl get` uses CPU too, so it runs in both cases.
-    const calm = await HerdWatch.start(clusters[0]!);
+    const baseline = await HerdWatch.start(clusters[0]!);
     const one_s = await herd!.oneByOne(pods);
-    await calm.end();
+    await baseline.end();
     const oneCleared_s = await herd!.clear();
 
     const watch = await HerdWatch.start(clusters[0]!);

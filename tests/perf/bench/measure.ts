@@ -14,10 +14,10 @@ export function medians<T>(runs: readonly T[]): T {
   return Object.fromEntries([...new Set(runs.flatMap((run) => Object.keys(run!)))].map((name) => [name, medians(of(name))])) as T;
 }
 
-/** Returns the value below which `share` (0 to 1) of the samples are (nearest-rank method). */
-export function percentile(values: number[], share: number): number {
+/** Returns the value below which `quantile` (0 to 1) of the samples are (nearest-rank method). */
+export function percentile(values: number[], quantile: number): number {
   const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.min(sorted.length - 1, Math.ceil(share * sorted.length) - 1)]!;
+  return sorted[Math.min(sorted.length - 1, Math.ceil(quantile * sorted.length) - 1)]!;
 }
 
 export const round = (value: number, digits = 2): number => Number(value.toFixed(digits));

@@ -27,7 +27,7 @@ export default async function bench([workers = "1000", pods = "10", seconds = "1
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
     await firstRender_ms(page, server.url);
     const measure = () => smoothness(page, Number(seconds));
-    return { first_picture_ms: round(median(firsts_ms)), live: await measure(), dragged: await whileDragging(page, measure) };
+    return { first_paint_ms: round(median(firsts_ms)), live: await measure(), dragged: await whileDragging(page, measure) };
   } finally {
     await browser.close();
     server.close();

@@ -4,7 +4,7 @@ import { median, percentile, round } from "./measure.ts";
 
 /** An init script that sets a performance mark when the nodes are first rendered. */
 const MARK_FIRST_RENDER = `
-  const look = () => requestAnimationFrame(() => (document.querySelector(".machine") ? performance.mark("drawn") : look()));
+  const look = () => requestAnimationFrame(() => (document.querySelector(".node") ? performance.mark("drawn") : look()));
   look();`;
 
 /** Returns when a mark was set, as soon as it is. A page's own policy may forbid Playwright's waitForFunction. */

@@ -37,9 +37,9 @@ export async function missingForNode(): Promise<string[]> {
 export async function bootUpstream(programs: string): Promise<number> {
   const restore = rememberKernel();
   const dir = mkdtempSync(join(tmpdir(), "flotilla-upstream-"));
-  const machine = spawn("unshare", ["--net", "--mount", "sh", "-c", NETNS_SCRIPT], { stdio: ["ignore", "pipe", "inherit"] });
+  const node = spawn("unshare", ["--net", "--mount", "sh", "-c", NETNS_SCRIPT], { stdio: ["ignore", "pipe", "inherit"] });
   const children: ChildProcess[] = [];
-  const inside = (command: string, ...args: string[]) => ["-t", String(machine.pid), "-n", "-m", "--", command, ...args];
+  const inside = (command: string, ...args: string[]) => ["-t", String(node.pid), "-n", "-m", "--", command, ...args];
   const start = (command: string, ...args: string[]) => {
     const log = openSync(join(dir, `${command.split("/").at(-1)}.log`), "a");
     const child = spawn("nsenter", inside(command, ...args), { cwd: dir, stdio: ["ignore", log, log] });
@@ -52,7 +52,7 @@ export async function bootUpstream(programs: string): Promise<number> {
     return run("nsenter", inside("curl", "-s", ...access, `https://${NODE}:6443${path}`));
   };
   try {
-    await new Promise((resolve) => machine.stdout!.once("data", resolve));
+    await new Promise((resolve) => node.stdout!.once("data", resolve));
     const from_ms = performance.now();
     const file = (name: string) => join(dir, name);
     writeConfigs(dir);
@@ -89,7 +89,7 @@ export async function bootUpstream(programs: string): Promise<number> {
     });
     return (performance.now() - from_ms) / 1000;
   } finally {
-    for (const child of [...children.reverse(), machine]) await terminate(child);
+    for (const child of [...children.reverse(), node]) await terminate(child);
     rmSync(dir, { recursive: true, force: true });
     await restore();
   }

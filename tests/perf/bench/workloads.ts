@@ -12,22 +12,22 @@ import { untilBound } from "./workloads-bound.ts";
 
 const NODES = 5;
 const PODS = 200;
-const LIMIT_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 /** No kubelets report that the nodes are healthy, so the grace periods must be long. */
 const MANAGER_FLAGS = ["--node-monitor-grace-period=10h", "--node-startup-grace-period=10h"];
 const RAISED = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
 
-interface Contestant {
-  maker: Implementation;
+interface Candidate {
+  implementation: Implementation;
   managerFlags: readonly string[];
   schedulerFlags: readonly string[];
 }
 
-const CONTESTANTS: Record<string, Contestant> = {
-  ours: { maker: "ours", managerFlags: MANAGER_FLAGS, schedulerFlags: [] },
-  upstream: { maker: "upstream", managerFlags: MANAGER_FLAGS, schedulerFlags: [] },
+const CONTESTANTS: Record<string, Candidate> = {
+  ours: { implementation: "ours", managerFlags: MANAGER_FLAGS, schedulerFlags: [] },
+  upstream: { implementation: "upstream", managerFlags: MANAGER_FLAGS, schedulerFlags: [] },
   upstreamRaised: {
-    maker: "upstream",
+    implementation: "upstream",
     managerFlags: [...MANAGER_FLAGS, ...RAISED],
     schedulerFlags: RAISED,
   },
@@ -84,7 +84,7 @@ class Testbed {
     this.controllers = controllers;
   }
 
-  static async start(contestant: Contestant): Promise<Testbed> {
+  static async start(contestant: Candidate): Promise<Testbed> {
     const server = await BenchApiServer.start();
     const pool = await Pool.open(server.ports, server.identity, 8);
     const allocatable = { cpu: "64", memory: "256Gi", pods: "1000" };
@@ -112,7 +112,7 @@ class Testbed {
   /** Returns the seconds from the request until the last of its pods has a node. */
   private async place(namespace: string, task: Task): Promise<number> {
     await this.openNamespace(namespace);
-    const { done } = await untilBound(this.server, namespace, task.pods, LIMIT_MS);
+    const { done } = await untilBound(this.server, namespace, task.pods, TIMEOUT_MS);
     const path = `/${task.path.replace("NS", namespace)}`;
     const took = await timed_s(async () => {
       await this.pool.send("POST", path, { metadata: { name: "w" }, spec: task.spec("w") });
@@ -136,7 +136,7 @@ class Testbed {
   private async openNamespace(name: string): Promise<void> {
     await this.pool.send("POST", "/api/v1/namespaces", { metadata: { name } });
     const account = `/api/v1/namespaces/${name}/serviceaccounts/default`;
-    await eventually(`service account of ${name}`, () => this.pool.send("GET", account).then(Boolean), LIMIT_MS, 20);
+    await eventually(`service account of ${name}`, () => this.pool.send("GET", account).then(Boolean), TIMEOUT_MS, 20);
   }
 
   private async removeNamespace(name: string): Promise<void> {
@@ -147,7 +147,7 @@ class Testbed {
         () => false,
         (error: Error) => error.message.includes(": 404 "),
       );
-    await eventually(`${name} is gone`, isDeleted, LIMIT_MS, 20);
+    await eventually(`${name} is gone`, isDeleted, TIMEOUT_MS, 20);
   }
 
   private note(name: string, seconds: number): void {

@@ -10,11 +10,11 @@ import { ok, ROOT } from "../../support/run.ts";
 import { randomExperiment } from "./cluster/experiment.ts";
 import { LEDGER, LedgerClient } from "./cluster/ledger.ts";
 
-const MACHINES = { controlPlanes: ["cp1", "cp2", "cp3"], workers: ["worker1", "worker2"] };
+const NODES = { controlPlanes: ["cp1", "cp2", "cp3"], workers: ["worker1", "worker2"] };
 const IMAGES = join(ROOT, "examples/dockercoins/dist/rootfs");
-const EXPERIMENT_LIMIT_MS = 15 * 60_000;
+const EXPERIMENT_TIMEOUT_MS = 15 * 60_000;
 /** The kubelet's restart backoff is up to five minutes. */
-const HEALTHY_LIMIT_MS = 6 * 60_000;
+const HEALTHY_TIMEOUT_MS = 6 * 60_000;
 const SEEDS = 1_000_000;
 
 export default async function soak(argv: string[]): Promise<number> {
@@ -61,7 +61,7 @@ export default async function soak(argv: string[]): Promise<number> {
 /** Starts the cluster with both applications. */
 async function prepare(cluster: TestCluster): Promise<LedgerClient> {
   await ok("sh", ["examples/dockercoins/build.sh", "--no-docker"], { timeout_ms: 300_000 });
-  const size = ["--control-planes", String(MACHINES.controlPlanes.length), "--workers", String(MACHINES.workers.length)];
+  const size = ["--control-planes", String(NODES.controlPlanes.length), "--workers", String(NODES.workers.length)];
   await cluster.flotilla(["up", "--runtime", "process", "--failover", "fast", ...size]);
   const add = (name: string, ...command: string[]) =>
     cluster.flotilla(["image", "add", `dockercoins/${name}:v0.1`, "--path", join(IMAGES, name), ...command.flatMap((c) => ["--cmd", c])]);
@@ -77,10 +77,10 @@ async function prepare(cluster: TestCluster): Promise<LedgerClient> {
 /** Runs the experiment of a seed. Resolves to what went wrong. */
 async function runExperiment(cluster: TestCluster, seed: number, dir: string): Promise<string[]> {
   const file = join(dir, `soak-${seed}.yaml`);
-  writeFileSync(file, JSON.stringify(randomExperiment(seed, MACHINES), null, 2));
+  writeFileSync(file, JSON.stringify(randomExperiment(seed, NODES), null, 2));
   console.log(`seed ${seed}`);
   const { code, stdout, stderr } = await cluster.tryFlotilla(["chaos", "run", file, "--report", dir], {
-    timeout_ms: EXPERIMENT_LIMIT_MS,
+    timeout_ms: EXPERIMENT_TIMEOUT_MS,
   });
   console.log(stdout + stderr);
   // Exit codes 2 and 3 mean that a fault had no target or no effect, for example because another fault had powered off its node.
@@ -91,9 +91,9 @@ async function runExperiment(cluster: TestCluster, seed: number, dir: string): P
 async function healthy(cluster: TestCluster): Promise<void> {
   const faults = await cluster.flotilla(["chaos", "ls"]);
   if (!faults.includes("No faults")) throw new Error(`faults have stayed behind:\n${faults}`);
-  await cluster.kubectl("wait", "--for=condition=Ready", "nodes", "--all", `--timeout=${HEALTHY_LIMIT_MS / 1000}s`);
+  await cluster.kubectl("wait", "--for=condition=Ready", "nodes", "--all", `--timeout=${HEALTHY_TIMEOUT_MS / 1000}s`);
   for (const workload of ["deploy/redis", "deploy/rng", "deploy/hasher", "deploy/worker", "deploy/webui", "statefulset/ledger"]) {
-    await cluster.kubectl("rollout", "status", workload, `--timeout=${HEALTHY_LIMIT_MS / 1000}s`);
+    await cluster.kubectl("rollout", "status", workload, `--timeout=${HEALTHY_TIMEOUT_MS / 1000}s`);
   }
   const url = (await cluster.flotilla(["service", "webui", "--url"])).trim();
   const before = await eventually("the page of DockerCoins answers", async () => ({ hashes: await hashes(url) }));

@@ -61,8 +61,8 @@ export default async function soak(argv: string[]): Promise<number> {
     for (let round = 0; round <= rounds; round++) {
       const began_ms = performance.now();
       // The first round only fills caches and lets V8 compile what is used often.
-      const share = round === 0 ? 0.5 : 1;
-      const many = (count: number) => Math.ceil(count * share);
+      const fraction = round === 0 ? 0.5 : 1;
+      const many = (count: number) => Math.ceil(count * fraction);
       await testbed.run(round, {
         simulated: many(simulated),
         eventsPerPod,
@@ -74,10 +74,10 @@ export default async function soak(argv: string[]): Promise<number> {
       await new Promise((done) => setTimeout(done, CLEANUP_WAIT_MS));
       const takesSnapshot = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
       const census = await takeCensus(join(cluster.stateDir, "leaks"), dirs, takesSnapshot);
-      const store = { what: "store", unit: "disk space", value: await testbed.leaders.size_bytes() } as const;
+      const etcd = { what: "etcd", unit: "disk space", value: await testbed.leaders.size_bytes() } as const;
       const pods = round * (simulated + containers);
       if (takesSnapshot) snapshots.push({ pods, heaps: census.heaps });
-      if (round > 0) points.push({ pods, readings: [...census.readings, store] });
+      if (round > 0) points.push({ pods, readings: [...census.readings, etcd] });
       console.log(
         `round ${round} of ${rounds}: ${work_s.toFixed(0)} s of work, ${((performance.now() - began_ms) / 1000).toFixed(0)} s in all`,
       );
@@ -129,10 +129,10 @@ class Testbed {
     const service = { host: hostname, port: Number(port) };
     await eventually("the Service answers", async () => (await makeConnections(service.host, service.port, 1)) === 0);
     const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeout_ms: 30_000 });
-    const machines = (await cluster.status()).machines.filter(({ role }) => role === "control-plane");
+    const nodes = (await cluster.status()).nodes.filter(({ role }) => role === "control-plane");
     const leaders = new EtcdLeaders(
       join(cluster.stateDir, "leaks"),
-      machines.map(({ address }) => String(address)),
+      nodes.map(({ address }) => String(address)),
     );
     return new Testbed(api, await SimulatedNodes.create(api), leaders, service);
   }

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { buildSite } from "@flotilla/testing/programs.ts";
+import { buildPlayground } from "@flotilla/testing/programs.ts";
 import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { busyHour } from "./tab/busy-hour.ts";
 import { growthOf, type Snapshot } from "./tab/flat.ts";
@@ -30,16 +30,16 @@ export default async function soak(argv: string[]): Promise<number> {
   const { values } = parseArgs({ args: argv, options });
   const minutes = Number(values.minutes);
   const dir = mkdtempSync(join(tmpdir(), "flotilla-soak-tab-"));
-  buildSite(dir);
+  buildPlayground(dir);
   const site = await serveDirectory(dir);
   const tab = await (values.firefox ? openFirefox : openChromium)();
   try {
-    const begun_ms = Date.now();
+    const started_ms = Date.now();
     await tab.open(`${site.address}#scenario=${encodeURIComponent(busyHour(minutes, Number(values.speed)))}`);
     const snapshots: Snapshot[] = [];
     for (let passed = 0; passed < minutes; ) {
       const next = Math.floor(passed) + 1;
-      while ((passed = (Number(await tab.evaluate(TIME)) - begun_ms) / MINUTE_MS) < next) await delay(POLL_INTERVAL_MS);
+      while ((passed = (Number(await tab.evaluate(TIME)) - started_ms) / MINUTE_MS) < next) await delay(POLL_INTERVAL_MS);
       const snapshot = { minutes: passed, memory: await tab.memory() };
       snapshots.push(snapshot);
       const sizes = Object.entries(snapshot.memory).map(([what, bytes]) => `${what} ${megabytes(bytes)}`);

@@ -73,8 +73,8 @@ const endpoints: Check = (written) => {
   return written.objects<Service>("services").map((service) => {
     const app = service.spec?.selector?.["app"];
     if (app === undefined) return undefined;
-    const mine = slices.filter(({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === nameOf(service));
-    const ready = mine.flatMap((slice) => slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready);
+    const serviceSlices = slices.filter(({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === nameOf(service));
+    const ready = serviceSlices.flatMap((slice) => slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready);
     const has = ready.flatMap(({ addresses }) => addresses ?? []).sort();
     const wants = all.filter((pod) => pod.metadata.labels?.["app"] === app && isReady(pod)).map((pod) => pod.status!.podIP!);
     if (has.join() === wants.sort().join()) return undefined;

@@ -19,10 +19,10 @@ export function checkJobs(written: ObjectHistory): string | undefined {
     else if (isSurplus(pod)) counted.delete(event.key);
   }
   for (const { metadata, status } of written.objects<Job>("jobs")) {
-    const made = pods.get(metadata.uid!)?.size ?? 0;
+    const createdCount = pods.get(metadata.uid!)?.size ?? 0;
     const { succeeded = 0, failed = 0 } = status ?? {};
-    if (succeeded + failed !== made) {
-      return `job ${metadata.name} has counted ${succeeded} pods that succeeded and ${failed} that failed, but there were ${made} pods`;
+    if (succeeded + failed !== createdCount) {
+      return `job ${metadata.name} has counted ${succeeded} pods that succeeded and ${failed} that failed, but there were ${createdCount} pods`;
     }
   }
   return undefined;

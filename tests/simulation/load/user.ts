@@ -28,8 +28,8 @@ export interface UserDeps {
 const THINK_MS = [200, 6000] as const;
 const DRAIN = 0.08;
 const DRAINED_MS = [1000, 15_000] as const;
-const TIDY_ROUNDS = 3;
-const TIDY_MS = 10_000;
+const UNCORDON_ROUNDS = 3;
+const UNCORDON_INTERVAL_MS = 10_000;
 
 const setUnschedulable = (client: ApiClient, node: string, unschedulable: boolean) =>
   client.patch(Nodes, node, { type: "merge", body: { spec: { unschedulable } } });
@@ -53,7 +53,7 @@ export class User {
       await simulator.sleep(simulator.between(...THINK_MS));
       await (simulator.chance(DRAIN) ? this.drain() : this.work());
     }
-    await this.tidy();
+    await this.uncordonAll();
   }
 
   stop(): void {
@@ -68,20 +68,20 @@ export class User {
     if (simulator.chance(0.2)) return this.remove(one);
     const workload = WORKLOADS.find(({ type }) => type === one.type);
     if (!workload?.change) return;
-    const { says, body } = workload.change(simulator);
-    await this.write(`${says} ${one.type.resource}/${one.name}`, one.type, one.name, (client) =>
+    const { verb, body } = workload.change(simulator);
+    await this.write(`${verb} ${one.type.resource}/${one.name}`, one.type, one.name, (client) =>
       client.patch(one.type, one.name, { type: "strategic", body }, { namespace: NAMESPACE }),
     );
   }
 
   private async create(): Promise<void> {
     const { simulator, name } = this.deps;
-    const { type, make, beside = [] } = simulator.pick(WORKLOADS);
+    const { type, make, dependencies = [] } = simulator.pick(WORKLOADS);
     const object = `${name}-${++this.serial}`;
     // The object may exist even if the response was lost, so it is tracked from the first attempt.
     this.owned.set(`${type.resource}/${object}`, { type, name: object });
     await this.write(`creates ${type.resource}/${object}`, type, object, (client) => client.create(type, make(simulator, object)));
-    for (const other of beside) {
+    for (const other of dependencies) {
       this.owned.set(`${other.type.resource}/${object}`, { type: other.type, name: object });
       await this.write(`creates ${other.type.resource}/${object}`, other.type, object, (c) =>
         c.create(other.type, other.make(simulator, object)),
@@ -150,12 +150,12 @@ export class User {
   }
 
   /** Uncordons all nodes. A cordon that seemed to have failed may take effect late, so this is repeated. */
-  private async tidy(): Promise<void> {
+  private async uncordonAll(): Promise<void> {
     const { simulator, clients } = this.deps;
-    for (let round = 0; round < TIDY_ROUNDS; round++) {
+    for (let round = 0; round < UNCORDON_ROUNDS; round++) {
       const nodes = await clients[0]!.list(Nodes).catch(() => ({ items: [] }));
       for (const { metadata, spec } of nodes.items) if (spec?.unschedulable) await this.uncordon(metadata.name!);
-      await simulator.sleep(TIDY_MS);
+      await simulator.sleep(UNCORDON_INTERVAL_MS);
     }
   }
 

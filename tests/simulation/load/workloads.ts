@@ -9,8 +9,8 @@ interface Kind {
 
 /** A kind of workload: how a user creates it, what else belongs to it, and how it is changed later. */
 export interface Workload extends Kind {
-  readonly beside?: readonly Kind[];
-  readonly change?: (simulator: Simulator) => { readonly says: string; readonly body: object };
+  readonly dependencies?: readonly Kind[];
+  readonly change?: (simulator: Simulator) => { readonly verb: string; readonly body: object };
 }
 
 const kind = <T extends KubeObject>(type: ResourceType<T>, make: (simulator: Simulator, name: string) => T): Kind => ({
@@ -21,18 +21,18 @@ const kind = <T extends KubeObject>(type: ResourceType<T>, make: (simulator: Sim
 const upTo = (simulator: Simulator, max: number) => Math.floor(simulator.between(0, max + 1));
 
 function scaleOrRollOut(simulator: Simulator) {
-  if (simulator.chance(0.5)) return { says: "scales", body: { spec: { replicas: upTo(simulator, 4) } } };
+  if (simulator.chance(0.5)) return { verb: "scales", body: { spec: { replicas: upTo(simulator, 4) } } };
   const containers = [{ name: "main", image: `app:v${upTo(simulator, 9)}` }];
-  return { says: "rolls out", body: { spec: { template: { spec: { containers } } } } };
+  return { verb: "rolls out", body: { spec: { template: { spec: { containers } } } } };
 }
 
 const SERVICE = kind(Services, (_world, name) => service(name));
 
 export const WORKLOADS: readonly Workload[] = [
-  { ...kind(Deployments, (simulator, name) => deployment(name, upTo(simulator, 4))), beside: [SERVICE], change: scaleOrRollOut },
+  { ...kind(Deployments, (simulator, name) => deployment(name, upTo(simulator, 4))), dependencies: [SERVICE], change: scaleOrRollOut },
   {
     ...kind(StatefulSets, (simulator, name) => statefulSet(name, upTo(simulator, 3), simulator.pick(["OrderedReady", "Parallel"]))),
-    beside: [SERVICE],
+    dependencies: [SERVICE],
     change: scaleOrRollOut,
   },
   kind(Jobs, (simulator, name) => job(name, 1 + upTo(simulator, 4), 1 + upTo(simulator, 2))),

@@ -59,7 +59,7 @@ export class ObjectHistory {
     const [, phase] = /"phase":"(\w+)"/.exec(value) ?? [];
     const terminating = value.includes('"deletionTimestamp"') ? "ending" : undefined;
     const state = [phase, terminating].filter((word) => word !== undefined).join(", ");
-    this.simulator.note("store", `${mod} ${resource}/${name.join("/")} ${done}${state && type === "put" ? ` (${state})` : ""}`);
+    this.simulator.note("etcd", `${mod} ${resource}/${name.join("/")} ${done}${state && type === "put" ? ` (${state})` : ""}`);
   }
 }
 

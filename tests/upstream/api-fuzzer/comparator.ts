@@ -1,7 +1,7 @@
 // Sends the requests of a case to upstream's kube-apiserver and to ours, and compares the responses.
 import { setTimeout as sleep } from "node:timers/promises";
 import { ALLOWED, CRASHES, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
-import { type Case, judge, stepsOf, urlsOf, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
+import { type Case, classify, stepsOf, urlsOf, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
 import { CaseRunner } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
@@ -57,8 +57,8 @@ export class Comparator {
     try {
       for (const step of stepsOf(tried, resource, name)) {
         this.requests++;
-        const [theirs, ours] = await Promise.all([upstream.send(step), flotilla.send(step)]);
-        const verdict = await this.retry(upstream, step, judge(theirs, ours, this.allowances));
+        const [expected, actual] = await Promise.all([upstream.send(step), flotilla.send(step)]);
+        const verdict = await this.retry(upstream, step, classify(expected, actual, this.allowances));
         verdicts.push(verdict);
         if (accepted(verdict.upstream) !== accepted(verdict.flotilla)) break;
         if (step.method === "POST" && !accepted(verdict.upstream)) break;
@@ -83,7 +83,7 @@ export class Comparator {
       const upstream = new CaseRunner(this.upstream);
       for (const [index, step] of steps.entries()) {
         await sleep(pause_ms);
-        const verdict = judge(await upstream.send(step), verdicts[index]!.flotilla, this.allowances);
+        const verdict = classify(await upstream.send(step), verdicts[index]!.flotilla, this.allowances);
         const isExplained = verdicts[index]!.kind !== undefined && verdict.kind === undefined && !verdict.allowed.includes(CRASHES);
         if (isExplained) verdicts[index] = { ...verdict, allowed: [...verdict.allowed, NONDETERMINISTIC] };
         // If the object can't be created again, for example because a finalizer has kept the first one, this is another case.
@@ -107,7 +107,7 @@ export class Comparator {
     if (first.kind === undefined) return first;
     if (!mayBeLate(step) && (accepted(first.upstream) || accepted(first.flotilla))) return first;
     for (let answer = 1; answer < ATTEMPTS_MAX; answer++) {
-      const verdict = judge(await upstream.send(step), first.flotilla, this.allowances);
+      const verdict = classify(await upstream.send(step), first.flotilla, this.allowances);
       if (verdict.kind === undefined) return verdict;
     }
     return first;

@@ -10,8 +10,8 @@ export const pick = <T>(random: Random, list: readonly T[]): T => list[randomInt
 export function fieldPaths(value: unknown, path: Path = []): Path[] {
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => {
-    const here = [...path, Array.isArray(value) ? Number(key) : key];
-    return [here, ...fieldPaths(inner, here)];
+    const fieldPath = [...path, Array.isArray(value) ? Number(key) : key];
+    return [fieldPath, ...fieldPaths(inner, fieldPath)];
   });
 }
 

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { type Case, type CreatedObject, KINDS, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
-import type { CaseMaker, NamedCase } from "./case-maker.ts";
+import type { CaseGenerator, NamedCase } from "./case-generator.ts";
 import type { Comparator } from "./comparator.ts";
 import { forAll } from "./concurrent.ts";
 import { shrink, signature } from "./shrink.ts";
@@ -31,8 +31,8 @@ export class FuzzRun {
   }
 
   /** @param shouldContinue whether to continue after this many requests */
-  run(maker: CaseMaker, shouldContinue: (sent: number) => boolean): Promise<void> {
-    return this.tryAll(maker.cases(() => shouldContinue(this.comparator.requests)));
+  run(generator: CaseGenerator, shouldContinue: (sent: number) => boolean): Promise<void> {
+    return this.tryAll(generator.cases(() => shouldContinue(this.comparator.requests)));
   }
 
   async tryAll(cases: Iterable<NamedCase>): Promise<void> {

@@ -163,8 +163,8 @@ export function valuesOf(field: Field): readonly unknown[] {
 function structValue(type: StructType, random: Random, depth: number): Tree {
   const tree: Tree = {};
   for (const field of type.fields.values()) {
-    const isWanted = !field.optional || (depth < DEPTH_MAX && randomInt(random, 2 + depth) === 0);
-    if (isWanted && !isStatus(field)) tree[field.json] = makeValue(field, random, depth + 1);
+    const isSelected = !field.optional || (depth < DEPTH_MAX && randomInt(random, 2 + depth) === 0);
+    if (isSelected && !isStatus(field)) tree[field.json] = makeValue(field, random, depth + 1);
   }
   return tree;
 }

@@ -80,7 +80,7 @@ function deletion(random: Random): Change {
 }
 
 /** Sometimes turns the request into a dry run or an impersonated request. */
-function inAnotherWay(change: Change, random: Random): Change {
+function withVariation(change: Change, random: Random): Change {
   const choice = randomInt(random, 20);
   if (choice === 0) return { ...change, as: pick(random, ["jane", "system:node:n"]) };
   // A DELETE with a body ignores the query, also "dryRun". Our server obeys both, so that a dry run never deletes anything.
@@ -96,9 +96,9 @@ const withName = (object: CreatedObject, name: unknown): CreatedObject => ({
 const PAGE = "?labelSelector=crowd%3D<name>&limit=2";
 
 /** Returns requests that make copies of an object, list them page by page, and delete them together. */
-export function crowd(object: CreatedObject, random: Random): Change[] {
+export function paginationRequests(object: CreatedObject, random: Random): Change[] {
   const { labels } = object.metadata as { labels?: object };
-  const body = { ...object, metadata: { ...object.metadata, labels: { ...labels, crowd: "<name>" } } };
+  const body = { ...object, metadata: { ...object.metadata, labels: { ...labels, paginationRequests: "<name>" } } };
   const accept = pick(random, [undefined, TABLE, PARTIAL]);
   const list = (path: string): Change => ({ method: "GET", collection: true, path, ...(accept === undefined ? {} : { accept }) });
   return [
@@ -114,7 +114,7 @@ export function crowd(object: CreatedObject, random: Random): Change[] {
 const SCALED = ["Deployment", "ReplicaSet", "StatefulSet", "ReplicationController", "Voyage"];
 
 /** Returns the next request for an object that was created as `object`. Two thirds of the requests contain damaged or new fields. */
-export const nextChange = (object: CreatedObject, random: Random): Change => inAnotherWay(plainChange(object, random), random);
+export const nextChange = (object: CreatedObject, random: Random): Change => withVariation(plainChange(object, random), random);
 
 function plainChange(object: CreatedObject, random: Random): Change {
   const name = object.metadata!["name"];

@@ -5,10 +5,10 @@ import { ALLOWED, DESCRIPTIONS } from "../../../services/apiserver/src/integrati
 import type { Client } from "../../../services/apiserver/src/integration/differential/client.ts";
 import { upstreamServer } from "../../../services/apiserver/src/integration/differential/reference.ts";
 import { discover } from "../../../services/apiserver/src/integration/differential/resources.ts";
-import { CaseMaker } from "./case-maker.ts";
+import { CaseGenerator } from "./case-generator.ts";
 import { Comparator } from "./comparator.ts";
 import { FuzzRun } from "./fuzz-run.ts";
-import { PLANTS, planted } from "./plants.ts";
+import { INJECTED_BUGS, withBug } from "./injected-bugs.ts";
 import { record } from "./record.ts";
 import { objectsOf, Servers } from "./servers.ts";
 import { transcribe } from "./transcript.ts";
@@ -19,7 +19,7 @@ const USAGE = `usage: npm run compare -- api [flags] [DIR …]            compar
                                                     only keep upstream's responses in this file
        npm run compare -- api --replay FILE [DIR …]     compare ours with them, without upstream's program
        npm run compare -- api --record FILE …           record upstream's responses to the cases in these files
-       npm run compare -- api --plants                  check that the fuzzer detects injected bugs
+       npm run compare -- api --inject-bugs             check that the fuzzer detects injected bugs
 
 KUBE_APISERVER names upstream's kube-apiserver, unless it is on the PATH. etcd is needed, too.
 The directories contain YAML and JSON files with Kubernetes objects. By default, these are the repository's own examples.
@@ -44,15 +44,15 @@ const OPTIONS = {
   replay: { type: "string" },
   record: { type: "boolean", default: false },
   sweep: { type: "boolean", default: false },
-  plants: { type: "boolean", default: false },
+  "inject-bugs": { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
 } as const;
 
-const NOT_WITH_SWEEP = /^--(requests|minutes|seed|transcribe|replay|record|plants)\b/;
+const NOT_WITH_SWEEP = /^--(requests|minutes|seed|transcribe|replay|record|inject-bugs)\b/;
 
 const REQUESTS = 5_000;
 /** Each injected bug must be detected within this many requests. */
-const PLANT_REQUESTS = 1_000;
+const REQUESTS_PER_BUG = 1_000;
 
 const OWN_OBJECTS = ["examples", "services/apiserver/src/integration/kinds.yaml", "tests/upstream/api-fuzzer/objects.yaml"];
 
@@ -88,19 +88,19 @@ export default async function fuzz(args: string[]): Promise<number> {
     const upstream = await servers.startUpstream(program!, objects);
     const resources = await discover(upstream);
     const chosen = objects.filter(({ kind }) => !values.kind || values.kind === kind);
-    const maker = () => new CaseMaker(resources, chosen, Number(values.seed));
+    const generator = () => new CaseGenerator(resources, chosen, Number(values.seed));
     if (values.transcribe) {
-      await transcribe(upstream, resources, maker(), shouldContinue, values.transcribe);
+      await transcribe(upstream, resources, generator(), shouldContinue, values.transcribe);
       return 0;
     }
     const flotilla = await servers.startFlotilla(objects);
     const comparator = new Comparator(upstream, flotilla, allowances);
     if (values.record) return await record(comparator, resources, positionals);
-    if (values.plants) return await findPlants(upstream, flotilla, resources, maker);
+    if (values["inject-bugs"]) return await detectInjectedBugs(upstream, flotilla, resources, generator);
     const fuzzRun = new FuzzRun(comparator, resources);
-    await (values.sweep ? fuzzRun.tryAll(maker().sweep()) : fuzzRun.run(maker(), shouldContinue));
+    await (values.sweep ? fuzzRun.tryAll(generator().sweep()) : fuzzRun.run(generator(), shouldContinue));
     const requests = values.sweep ? "every field" : `seed ${values.seed}`;
-    console.log(`upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${maker().description}`);
+    console.log(`upstream's kube-apiserver ${await versionOf(upstream)} and ours, ${requests}, ${generator().description}`);
     fuzzRun.print();
     await fuzzRun.writeCases(values.output, !values["no-shrink"]);
     return 0;
@@ -110,21 +110,21 @@ export default async function fuzz(args: string[]): Promise<number> {
 }
 
 /** Injects one bug at a time. Returns 1 if any goes undetected. */
-async function findPlants(
+async function detectInjectedBugs(
   upstream: Client,
   flotilla: Client,
   resources: Awaited<ReturnType<typeof discover>>,
-  maker: () => CaseMaker,
+  generator: () => CaseGenerator,
 ): Promise<number> {
   const foundBy = async (comparator: Comparator) => {
     const fuzzRun = new FuzzRun(comparator, resources);
-    await fuzzRun.run(maker(), (sent) => sent < PLANT_REQUESTS);
+    await fuzzRun.run(generator(), (sent) => sent < REQUESTS_PER_BUG);
     return fuzzRun.found;
   };
   const known = await foundBy(new Comparator(upstream, flotilla));
   let missed = 0;
-  for (const [name, change] of Object.entries(PLANTS)) {
-    const found = await foundBy(new Comparator(upstream, planted(flotilla, change)));
+  for (const [name, change] of Object.entries(INJECTED_BUGS)) {
+    const found = await foundBy(new Comparator(upstream, withBug(flotilla, change)));
     const [first] = [...found].filter((group) => !known.has(group));
     if (first === undefined) missed++;
     console.log(`${first === undefined ? "MISSED" : "found "}  ${name}${first === undefined ? "" : `: ${first}`}`);

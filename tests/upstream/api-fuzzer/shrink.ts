@@ -24,12 +24,12 @@ export async function shrink(
   const verdictOn = async (candidate: Case) => (await comparator.try(candidate, resource)).at(-1)!;
   let verdict = await verdictOn(found);
   if (verdict.kind === undefined) return undefined;
-  const wanted = signature(verdict);
+  const expected = signature(verdict);
   let small = found;
   const keeps = async (candidate: Case): Promise<boolean> => {
     const verdicts = await comparator.try(candidate, resource);
     const last = verdicts.at(-1)!;
-    if (verdicts.length !== candidate.changes.length + 1 || last.kind === undefined || signature(last) !== wanted) return false;
+    if (verdicts.length !== candidate.changes.length + 1 || last.kind === undefined || signature(last) !== expected) return false;
     small = candidate;
     verdict = last;
     return true;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
-import { CaseMaker } from "./case-maker.ts";
+import { CaseGenerator } from "./case-generator.ts";
 import { Comparator } from "./comparator.ts";
 import { FuzzRun } from "./fuzz-run.ts";
 import { transcribe, transcript } from "./transcript.ts";
@@ -36,8 +36,8 @@ const found = async (words: string) => {
 };
 
 test("recorded responses are compared later, and any recorded variant matches", async () => {
-  const maker = new CaseMaker(RESOURCES, OBJECTS, 1);
-  await transcribe(server(), RESOURCES, maker, (sent) => sent < 200, FILE);
+  const generator = new CaseGenerator(RESOURCES, OBJECTS, 1);
+  await transcribe(server(), RESOURCES, generator, (sent) => sent < 200, FILE);
   let varied = 0;
   for await (const { answers } of transcript(FILE)) varied += answers.filter((all) => all.length === 2).length;
   assert.ok(varied > 20);

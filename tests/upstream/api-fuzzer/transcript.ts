@@ -6,7 +6,7 @@ import type { ApiResponse } from "../../../services/apiserver/src/integration/di
 import { CaseRunner } from "../../../services/apiserver/src/integration/differential/dialogue.ts";
 import type { Resource } from "../../../services/apiserver/src/integration/differential/resources.ts";
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
-import type { CaseMaker } from "./case-maker.ts";
+import type { CaseGenerator } from "./case-generator.ts";
 import { ATTEMPTS_MAX, mayBeLate, type Server } from "./comparator.ts";
 import { forAll } from "./concurrent.ts";
 
@@ -34,7 +34,7 @@ const mayVary = ({ status, body }: ApiResponse) =>
 export async function transcribe(
   upstream: Server,
   resources: ReadonlyMap<string, Resource>,
-  maker: CaseMaker,
+  generator: CaseGenerator,
   shouldContinue: (sent: number) => boolean,
   file: string,
 ): Promise<void> {
@@ -42,7 +42,7 @@ export async function transcribe(
   const output = createWriteStream(file).setMaxListeners(0);
   let sent = 0;
   await forAll(
-    maker.cases(() => shouldContinue(sent)),
+    generator.cases(() => shouldContinue(sent)),
     async (tried, index) => {
       const name = `x${index}`;
       const entry: TranscriptEntry = { tried, name, answers: await responsesTo(upstream, tried, resources, name) };

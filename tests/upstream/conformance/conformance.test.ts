@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { countLeftOut, whyLeftOut } from "./left-out.ts";
 import { intoPage, summary } from "./report.ts";
 import { publish, ResultFile, type Results, readPublished } from "./results.ts";
+import { countSkipped, skipReason } from "./skipped.ts";
 import { outcomeOf, type Spec } from "./suite.ts";
 
 const spec = (name: string, conformance = true): Spec => ({ name, conformance, serial: false });
@@ -69,7 +69,7 @@ test("a new host resumes from published results", () => {
     assert.deepEqual(Object.keys(open("v1.36.2", "process").results.specs), [POD.name]);
     assert.deepEqual(open("v1.37.0", "docker").results.specs, {});
     assert.equal(open("v1.36.2", "docker").add(JOB.name, { state: "passed", seconds: 1 }, "2026-01-03").attempts, 3);
-    assert.equal(open("v1.36.2", "docker").results.specs[JOB.name]?.state, "passed", "newer results of this machine count");
+    assert.equal(open("v1.36.2", "docker").results.specs[JOB.name]?.state, "passed", "newer results of this host count");
   } finally {
     rmSync(dir, { recursive: true });
   }
@@ -105,10 +105,10 @@ test("what no cluster without a cloud can run is left out, with the reason, but 
   const windows = spec("[sig-windows] Services work", false);
   const alpha = spec("[sig-node] Pods [FeatureGate:New] [Alpha] [Feature:OffByDefault] run", false);
   const local = (pattern: string) => spec(`[sig-storage] Volumes [Driver: local] [Testpattern: ${pattern}] can be read`, false);
-  assert.match(whyLeftOut(windows) ?? "", /Windows/);
-  assert.equal(whyLeftOut({ ...windows, conformance: true }), undefined);
-  assert.equal(whyLeftOut(local("Pre-provisioned PV (ext4)")), undefined);
-  const counts = countLeftOut([windows, alpha, local("Dynamic PV (ext4)"), alpha, FEATURE]).map(([, count]) => count);
+  assert.match(skipReason(windows) ?? "", /Windows/);
+  assert.equal(skipReason({ ...windows, conformance: true }), undefined);
+  assert.equal(skipReason(local("Pre-provisioned PV (ext4)")), undefined);
+  const counts = countSkipped([windows, alpha, local("Dynamic PV (ext4)"), alpha, FEATURE]).map(([, count]) => count);
   assert.deepEqual(counts, [2, 1, 1]);
 });
 

@@ -136,8 +136,8 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     config: { Entrypoint: ["/agnhost"], Cmd: ["test-webserver"] },
   });
   const drivers = DRIVER_PROGRAMS.filter((name) => existsSync(join(programs, name))).map((name) => {
-    const own: Layer = { fill: (root) => program(root, name, name) };
-    return [name, { layers: [tools, own], config: { Entrypoint: [`/${name}`] } }] as const;
+    const binaryLayer: Layer = { fill: (root) => program(root, name, name) };
+    return [name, { layers: [tools, binaryLayer], config: { Entrypoint: [`/${name}`] } }] as const;
   });
   const consumer: Layer = {
     async fill(root) {

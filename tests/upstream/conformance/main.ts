@@ -6,11 +6,11 @@ import { parseArgs } from "node:util";
 import { TestCluster } from "../../support/cluster.ts";
 import { makeImages, registryList } from "./images.ts";
 import { serveLayout } from "./layout.ts";
-import { countLeftOut, countOf, whyLeftOut } from "./left-out.ts";
 import { findPrograms, imagesOf, type Programs } from "./programs.ts";
 import { intoPage, summary } from "./report.ts";
 import { publish, ResultFile, type Results, readPublished } from "./results.ts";
 import { runAll } from "./run-all.ts";
+import { countOf, countSkipped, skipReason } from "./skipped.ts";
 import { addSnapshots } from "./snapshots.ts";
 import { listSpecs, type Spec, type Suite } from "./suite.ts";
 
@@ -82,8 +82,8 @@ export default async function conformance(argv: string[]): Promise<number> {
   const focus = new RegExp(positionals.join(" "));
   const skip = values.skip === undefined ? undefined : new RegExp(values.skip);
   const named = all.filter(({ name, conformance }) => (conformance || values.all) && focus.test(name) && !skip?.test(name));
-  const chosen = named.filter((spec) => whyLeftOut(spec) === undefined);
-  for (const [reason, count] of countLeftOut(named)) console.error(`left out: ${countOf(count)}. ${reason}`);
+  const chosen = named.filter((spec) => skipReason(spec) === undefined);
+  for (const [reason, count] of countSkipped(named)) console.error(`left out: ${countOf(count)}. ${reason}`);
   if (chosen.length === 0) throw new Error(`no spec matches ${focus}`);
   const name = values.kubeconfig === undefined ? runtime : "other";
   const file = resultFile(name, values.resume ? readPublished(PUBLISHED) : []);

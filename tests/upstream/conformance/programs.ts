@@ -25,11 +25,11 @@ export async function findPrograms(dir: string): Promise<Programs> {
 If you have it in another directory, set --programs or CONFORMANCE_PROGRAMS.`,
     );
   }
-  const own = join(dir, "kubectl");
+  const bundled = join(dir, "kubectl");
   const [, version = "of an unknown version"] = /"?\b(v1\.\d+\.\d+[^\s"]*)/.exec(await ok(e2e, ["-version"])) ?? [];
   return {
     e2e,
-    kubectl: existsSync(own) ? own : kubectl(),
+    kubectl: existsSync(bundled) ? bundled : kubectl(),
     version,
     hasImages: IMAGE_PROGRAMS.every((name) => existsSync(join(dir, name))),
   };

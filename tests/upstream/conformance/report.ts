@@ -1,7 +1,7 @@
 // Shows results: as text after a run, and as a table in a Markdown page.
 import { join } from "node:path";
-import { countEach, countLeftOut, countOf, whyLeftOut } from "./left-out.ts";
 import type { Result, Results } from "./results.ts";
+import { countEach, countOf, countSkipped, skipReason } from "./skipped.ts";
 import { logName, type Spec } from "./suite.ts";
 
 /** Failures whose reason is known. The pattern is matched with the spec's name, and with the suite's message in a second line. */
@@ -96,10 +96,10 @@ function resultsAsMarkdown(specs: readonly Spec[], results: readonly Results[]):
       results,
     ),
   ];
-  const others = specs.filter((spec) => !spec.conformance && whyLeftOut(spec) === undefined);
+  const others = specs.filter((spec) => !spec.conformance && skipReason(spec) === undefined);
   if (others.some(({ name }) => results.some((each) => each.specs[name]))) {
     parts.push("### Other specs of the suite", table(others, results));
-    const leftOut = countLeftOut(specs).map(([reason, count]) => row([count, reason]));
+    const leftOut = countSkipped(specs).map(([reason, count]) => row([count, reason]));
     parts.push("### Left out", [row(["specs", "why"]), row(["---", "---"]), ...leftOut].join("\n"));
   }
   return parts.join("\n\n");

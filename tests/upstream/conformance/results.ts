@@ -74,9 +74,9 @@ export function readPublished(path: string): Results[] {
   for (const line of lines) {
     const { spec, results } = JSON.parse(line) as PublishedSpec;
     for (const [runtime, result] of Object.entries(results)) {
-      const those = found.get(runtime) ?? { version, runtime, specs: {} };
-      those.specs[spec] = result;
-      found.set(runtime, those);
+      const forRuntime = found.get(runtime) ?? { version, runtime, specs: {} };
+      forRuntime.specs[spec] = result;
+      found.set(runtime, forRuntime);
     }
   }
   return [...found.values()];

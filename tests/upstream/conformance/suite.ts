@@ -119,8 +119,8 @@ export function outcomeOf(report: SpecReport | undefined, problem: string): Outc
  * is written as ~.
  */
 function reasonOf(message: string): string {
-  const [, refusal] = /ErrStatus: [\s\S]*?Message: "((?:[^"\\]|\\.)*)"/.exec(message) ?? [];
-  const text = refusal ? `${message.trim().split("\n")[0]}: ${refusal.replace(/\\(.)/g, "$1")}` : message;
+  const [, apiMessage] = /ErrStatus: [\s\S]*?Message: "((?:[^"\\]|\\.)*)"/.exec(message) ?? [];
+  const text = apiMessage ? `${message.trim().split("\n")[0]}: ${apiMessage.replace(/\\(.)/g, "$1")}` : message;
   // The suite often prints a whole object, and then what is wrong with it.
   return withoutMiddle(text.replaceAll(`${homedir()}/`, "~/").replace(/\s+/g, " ").trim(), 600, " … ");
 }

@@ -2,26 +2,26 @@
 // created in the same order, must lead to the same state and events.
 import { NO_UPSTREAM, UPSTREAM, versionOf } from "../../support/controllers.ts";
 import { compareKubelets } from "./kubelets/main.ts";
-import { type Scenario, Stage } from "./scenario.ts";
+import { type Scenario, ScenarioContext } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios/index.ts";
 import { Side } from "./side.ts";
 import { difference, Observer } from "./state.ts";
 
 /** The state must stay equal on both sides for this long, since events may arrive late. */
 const STABLE_MS = 1_500;
-const LIMIT_MS = 20_000;
-const PAUSE_MS = 250;
+const TIMEOUT_MS = 20_000;
+const POLL_INTERVAL_MS = 250;
 /** Number of scenarios that run in parallel. Each one mostly waits. */
 const AT_ONCE = 6;
 
-const pause = () => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
 
 /** Waits until both sides agree for a while. Returns the differences that remain, except those already reported. */
 async function waitForAgreement(observers: readonly [Observer, Observer], reported: ReadonlySet<string>): Promise<string[]> {
-  const end = performance.now() + LIMIT_MS;
+  const end = performance.now() + TIMEOUT_MS;
   for (let sameSince: number | undefined; ; await pause()) {
-    const [theirs, ours] = await Promise.all([observers[0].lines(), observers[1].lines()]);
-    const found = difference(theirs, ours).filter((line) => !reported.has(line));
+    const [expected, actual] = await Promise.all([observers[0].lines(), observers[1].lines()]);
+    const found = difference(expected, actual).filter((line) => !reported.has(line));
     const now = performance.now();
     if (found.length > 0) sameSince = undefined;
     else sameSince ??= now;
@@ -33,17 +33,15 @@ async function waitForAgreement(observers: readonly [Observer, Observer], report
 /** Runs a scenario and returns the differences after each step. A difference that remains is reported once. */
 async function play(scenario: Scenario, sides: readonly [Side, Side]): Promise<string[]> {
   const namespace = scenario.name.toLowerCase().replace(/[^a-z0-9]+/g, "-");
-  const stages = sides.map((side) => new Stage(side, namespace));
-  const observers = stages.map((stage) => new Observer(stage, scenario)) as [Observer, Observer];
+  const stages = sides.map((side) => new ScenarioContext(side, namespace));
+  const observers = stages.map((ctx) => new Observer(ctx, scenario)) as [Observer, Observer];
   const report: string[] = [];
   const reported = new Set<string>();
   try {
     await Promise.all(
-      stages.map(async (stage) => {
-        await stage.api.post("api/v1/namespaces", { metadata: { name: namespace } });
-        await stage.until("the default service account", async () =>
-          Boolean(await stage.api.find(stage.path("serviceaccounts", "default"))),
-        );
+      stages.map(async (ctx) => {
+        await ctx.api.post("api/v1/namespaces", { metadata: { name: namespace } });
+        await ctx.until("the default service account", async () => Boolean(await ctx.api.find(ctx.path("serviceaccounts", "default"))));
       }),
     );
     for (const [name, step] of Object.entries(scenario.steps)) {
@@ -55,18 +53,18 @@ async function play(scenario: Scenario, sides: readonly [Side, Side]): Promise<s
   } catch (error) {
     report.push(`  ${(error as Error).message}`);
   }
-  await Promise.all(stages.map((stage) => clear(stage))).catch((error: Error) => report.push(`  ${error.message}`));
+  await Promise.all(stages.map((ctx) => clear(ctx))).catch((error: Error) => report.push(`  ${error.message}`));
   return report;
 }
 
-async function clear(stage: Stage): Promise<void> {
-  const { api, namespace } = stage;
-  for (const { metadata } of await stage.list("pods")) {
-    await stage.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } }).catch(() => undefined);
+async function clear(ctx: ScenarioContext): Promise<void> {
+  const { api, namespace } = ctx;
+  for (const { metadata } of await ctx.list("pods")) {
+    await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } }).catch(() => undefined);
   }
   if (await api.find(`api/v1/namespaces/${namespace}`)) await api.remove(`api/v1/namespaces/${namespace}`);
   const isDeleted = async () => !(await api.find(`api/v1/namespaces/${namespace}`));
-  await stage.until("the namespace is gone", isDeleted).catch((error: Error) => console.error(error.message));
+  await ctx.until("the namespace is gone", isDeleted).catch((error: Error) => console.error(error.message));
 }
 
 const USAGE = `usage: npm run compare -- controllers [WORD …]  controllers and scheduler: all scenarios, or those with one of these words

@@ -3,11 +3,11 @@ import type { Api, Json } from "./api.ts";
 import type { Side } from "./side.ts";
 
 /** Time limit for a side to reach the state that a step requires. */
-const LIMIT_MS = 60_000;
-const PAUSE_MS = 100;
+const TIMEOUT_MS = 60_000;
+const POLL_INTERVAL_MS = 100;
 
 /** Gives the steps of a scenario access to one side, within the scenario's namespace. */
-export class Stage {
+export class ScenarioContext {
   readonly api: Api;
   readonly side: Side;
   readonly namespace: string;
@@ -36,15 +36,15 @@ export class Stage {
   remove = (resource: string, name: string, options: object = {}): Promise<Json> => this.api.remove(this.path(resource, name), options);
   list = (resource: string): Promise<Json[]> => this.api.list(this.path(resource));
 
-  until(what: string, holds: () => Promise<boolean>, limit_ms = LIMIT_MS): Promise<boolean> {
-    return eventually(`${this.side.maker}: ${what}`, holds, limit_ms, PAUSE_MS);
+  until(what: string, holds: () => Promise<boolean>, limit_ms = TIMEOUT_MS): Promise<boolean> {
+    return eventually(`${this.side.implementation}: ${what}`, holds, limit_ms, POLL_INTERVAL_MS);
   }
 
   /** Waits until an object's status has these values. */
-  untilStatus(resource: string, name: string, wanted: Record<string, unknown>): Promise<boolean> {
-    return this.until(`${resource} ${name} has ${JSON.stringify(wanted)}`, async () => {
+  untilStatus(resource: string, name: string, expected: Record<string, unknown>): Promise<boolean> {
+    return this.until(`${resource} ${name} has ${JSON.stringify(expected)}`, async () => {
       const { status = {} } = await this.get(resource, name);
-      return Object.entries(wanted).every(([key, value]) => (status[key] ?? 0) === value);
+      return Object.entries(expected).every(([key, value]) => (status[key] ?? 0) === value);
     });
   }
 
@@ -60,7 +60,7 @@ export class Stage {
     return this.until(`event ${reason}`, async () => (await this.list("events")).some((event) => event.reason === reason));
   }
 
-  untilGone(resource: string, name: string): Promise<boolean> {
+  waitForDeletion(resource: string, name: string): Promise<boolean> {
     return this.until(`${resource} ${name} is gone`, async () => !(await this.api.find(this.path(resource, name))));
   }
 
@@ -76,7 +76,7 @@ export interface Scenario {
   serial?: boolean;
   /** Set if the node of each pod is deterministic and must be equal on both sides. */
   comparesNodes?: boolean;
-  steps: Record<string, (stage: Stage) => Promise<unknown>>;
+  steps: Record<string, (ctx: ScenarioContext) => Promise<unknown>>;
 }
 
 const APPS = "apis/apps/v1";

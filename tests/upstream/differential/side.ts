@@ -29,19 +29,19 @@ export const nodeObject = (name: string, more: { labels?: object; spec?: object;
 export class Side {
   readonly api: Api;
   readonly kubelet: Kubelet;
-  readonly maker: Implementation;
+  readonly implementation: Implementation;
   readonly dir: string;
   private readonly stops: (() => unknown)[];
 
-  private constructor(maker: Implementation, dir: string, api: Api, kubelet: Kubelet, stops: (() => unknown)[]) {
-    this.maker = maker;
+  private constructor(implementation: Implementation, dir: string, api: Api, kubelet: Kubelet, stops: (() => unknown)[]) {
+    this.implementation = implementation;
     this.dir = dir;
     this.api = api;
     this.kubelet = kubelet;
     this.stops = stops;
   }
 
-  static async start(maker: Implementation): Promise<Side> {
+  static async start(implementation: Implementation): Promise<Side> {
     const server = await BenchApiServer.start();
     const { identity, dir } = server;
     const port = server.ports[0]!;
@@ -49,14 +49,14 @@ export class Side {
     for (const [i, name] of NODES.entries()) {
       await api.post("api/v1/nodes", nodeObject(name, { labels: { "topology.kubernetes.io/zone": `z${i + 1}` } }));
     }
-    const flags = maker === "upstream" ? UPSTREAM_FLAGS : [];
-    const controllers = Controllers.start(server, { maker, managerFlags: [...MANAGER_FLAGS, ...flags], schedulerFlags: flags });
+    const flags = implementation === "upstream" ? UPSTREAM_FLAGS : [];
+    const controllers = Controllers.start(server, { implementation, managerFlags: [...MANAGER_FLAGS, ...flags], schedulerFlags: flags });
     // Kills all child processes even if this one crashes.
     process.once("exit", () => [...controllers.pids, ...server.pids, ...server.etcdPids].forEach(end));
     await eventually("namespace kube-node-lease", () => api.find("api/v1/namespaces/kube-node-lease") as Promise<Json>);
     const kubelet = new Kubelet(api);
     const stops = [() => kubelet.stop(), () => controllers.stop(), () => api.close(), () => server.stop()];
-    return new Side(maker, dir, api, kubelet, stops);
+    return new Side(implementation, dir, api, kubelet, stops);
   }
 
   async stop(): Promise<void> {

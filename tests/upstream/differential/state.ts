@@ -2,7 +2,7 @@
 // chooses itself (random names, hashes, addresses, times) are replaced by the same words on both.
 import type { Json } from "./api.ts";
 import { explain } from "./explained.ts";
-import { COMPARED, COMPARED_CLUSTER_WIDE, type Scenario, type Stage } from "./scenario.ts";
+import { COMPARED, COMPARED_CLUSTER_WIDE, type Scenario, type ScenarioContext } from "./scenario.ts";
 
 const UID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/g;
@@ -15,26 +15,26 @@ const MINUTES_END = /-\d{8,10}(?![0-9])/g;
 
 /** Observes one scenario on one side from the beginning to the end. */
 export class Observer {
-  private readonly stage: Stage;
+  private readonly ctx: ScenarioContext;
   private readonly scenario: Scenario;
   /** Maps the hash of each pod template to "#1", "#2" …, which tells which of its owner's templates it was. */
   private readonly hashes = new Map<string, string>();
   private readonly templates = new Map<string, number>();
 
-  constructor(stage: Stage, scenario: Scenario) {
-    this.stage = stage;
+  constructor(ctx: ScenarioContext, scenario: Scenario) {
+    this.ctx = ctx;
     this.scenario = scenario;
   }
 
   async lines(): Promise<string[]> {
-    const { stage } = this;
-    const own = await Promise.all(COMPARED.map(async (resource) => ({ resource, items: await stage.list(resource) })));
+    const { ctx } = this;
+    const listed = await Promise.all(COMPARED.map(async (resource) => ({ resource, items: await ctx.list(resource) })));
     const shared = COMPARED_CLUSTER_WIDE.map(async (resource) => ({
       resource,
-      items: await stage.api.list(`${stage.path(resource)}?labelSelector=scenario%3D${stage.namespace}`),
+      items: await ctx.api.list(`${ctx.path(resource)}?labelSelector=scenario%3D${ctx.namespace}`),
     }));
-    const namespace = await stage.api.find(`api/v1/namespaces/${stage.namespace}`);
-    const all = [...own, ...(await Promise.all(shared)), { resource: "namespaces", items: namespace ? [namespace] : [] }];
+    const namespace = await ctx.api.find(`api/v1/namespaces/${ctx.namespace}`);
+    const all = [...listed, ...(await Promise.all(shared)), { resource: "namespaces", items: namespace ? [namespace] : [] }];
     for (const { resource, items } of all) if (resource === "replicasets" || resource === "controllerrevisions") this.learn(items);
     return all
       .flatMap(({ resource, items }) => {
@@ -134,8 +134,8 @@ function eventLines(events: Json[], comparesNodes: boolean): string[] {
     if (event.reason === "Scheduled" && !comparesNodes) event.message = event.message.replace(/ to \S+$/, " to <node>");
     if (explain("events", event) === "only-there") continue;
     const { involvedObject: about, reason, type, message } = event;
-    const told = REPEATED.has(reason) ? message.replace("(combined from similar events): ", "") : message;
-    const text = `event ${about.kind} ${about.name}: ${type} ${reason}: ${told}${detailsOf(event)}`;
+    const normalized = REPEATED.has(reason) ? message.replace("(combined from similar events): ", "") : message;
+    const text = `event ${about.kind} ${about.name}: ${type} ${reason}: ${normalized}${detailsOf(event)}`;
     counts.set(text, (counts.get(text) ?? 0) + Math.max(event.count ?? 1, event.series?.count ?? 1));
   }
   return [...counts].map(([text, count]) => {
@@ -145,10 +145,10 @@ function eventLines(events: Json[], comparesNodes: boolean): string[] {
 }
 
 /** Returns the lines that only one side has, marked with "- " for upstream's side and "+ " for ours. */
-export function difference(theirs: string[], ours: string[]): string[] {
+export function difference(expected: string[], actual: string[]): string[] {
   const count = new Map<string, number>();
-  for (const line of ours) count.set(line, (count.get(line) ?? 0) + 1);
-  for (const line of theirs) count.set(line, (count.get(line) ?? 0) - 1);
+  for (const line of actual) count.set(line, (count.get(line) ?? 0) + 1);
+  for (const line of expected) count.set(line, (count.get(line) ?? 0) - 1);
   return [...count]
     .filter(([, surplus]) => surplus !== 0)
     .map(([line, surplus]) => `${surplus < 0 ? "-" : "+"} ${line}${Math.abs(surplus) > 1 ? ` (${Math.abs(surplus)} times)` : ""}`)

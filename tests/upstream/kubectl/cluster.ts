@@ -38,7 +38,7 @@ export class MemoryCluster {
       state: "new",
       rules: {},
       limits: LIMITS,
-      plant() {},
+      injectBug() {},
       onViolation() {},
     });
     const nodes = ["cp1", "worker1"];
@@ -56,14 +56,19 @@ export class MemoryCluster {
         this.http.on("upgrade", (request, socket, head) => void handler.upgrade(request, socket, head));
       },
     });
-    const machine = (name: string, program: Program) => new Supervisor(simulator, network, name, program);
-    const api = machine("api", server);
+    const supervised = (name: string, program: Program) => new Supervisor(simulator, network, name, program);
+    const api = supervised("api", server);
     const kubelets = nodes.map((node, at) => {
       const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator) });
-      return machine(node, kubelet({ node, address: `172.30.0.${at + 11}`, servers: [api.url], runtime }));
+      return supervised(node, kubelet({ node, address: `172.30.0.${at + 11}`, servers: [api.url], runtime }));
     });
     member.start();
-    for (const each of [api, machine("cm", controllerManager([api.url], "cm")), machine("sch", scheduler([api.url], "sch")), ...kubelets])
+    for (const each of [
+      api,
+      supervised("cm", controllerManager([api.url], "cm")),
+      supervised("sch", scheduler([api.url], "sch")),
+      ...kubelets,
+    ])
       each.start();
   }
 

@@ -13,7 +13,7 @@ import { DIFFERENCES } from "./differences.ts";
 import { parseCommand, runCommand } from "./shell.ts";
 
 /** How much virtual time a command may take. */
-const LIMIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const SESSIONS = join(import.meta.dirname, "../../e2e/cluster/sessions");
 
 describe("recorded sessions with our own kubectl", () => {
@@ -70,7 +70,7 @@ function terminal(cluster: MemoryCluster, address: string, namespace: string) {
     const parsed = parseCommand(command);
     if (!parsed?.programs.every(({ words: [program, name] }) => program !== "kubectl" || names.includes(name!))) return undefined;
     const stop = new AbortController();
-    const timer = cluster.clock.setTimeout(() => stop.abort(), LIMIT_MS);
+    const timer = cluster.clock.setTimeout(() => stop.abort(), TIMEOUT_MS);
     const { output, code } = await cluster.until(runCommand(parsed, { ...env, signal: stop.signal })).finally(() => timer.cancel());
     return normalize(code === 0 ? output : `${output.trimEnd()}\n(exit ${code})`);
   };

@@ -94,13 +94,13 @@ class Search<S, I, O> {
   /** Applies one operation that may come next and doesn't change the state. Returns false if there is none. */
   private takeEffectless(at: Cursor): boolean {
     if (at.unknown || at.node !== this.list.first) return false;
-    const here = this.model.key(this.state);
+    const stateKey = this.model.key(this.state);
     for (let node = at.node; this.list.isCall(node); node = this.list.after(node)) {
       const op = node >> 1;
       const { input, output } = this.operation(op, false);
       if (!this.model.isRead(input, output!)) continue;
       const states = this.model.step(this.state, input, output);
-      if (!hasLength(states, 1) || (states[0] !== this.state && this.model.key(states[0]) !== here)) continue;
+      if (!hasLength(states, 1) || (states[0] !== this.state && this.model.key(states[0]) !== stateKey)) continue;
       this.doneKnown.add(op);
       this.stack.push({ op, unknown: false, before: this.state, others: [], final: true });
       this.list.lift(op);

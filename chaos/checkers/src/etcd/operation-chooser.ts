@@ -15,7 +15,7 @@ export class OperationChooser {
   private readonly random: Random;
   private serial = 0;
   /** The last known value of each key, which compare-and-swap operations use. */
-  private readonly seen = new Map<string, { value: string | null; mod: number }>();
+  private readonly lastKnown = new Map<string, { value: string | null; mod: number }>();
 
   /** @param name of the client, different for each @param prefix of all keys */
   constructor(name: string, prefix: string, random: Random) {
@@ -44,7 +44,7 @@ export class OperationChooser {
       const pair = { kind: "put", key: keyAt(i ^ 1), value: this.value() } as const;
       return { kind: "txn", compare: [], success: [put, pair], failure: [] };
     }
-    const { value, mod } = this.seen.get(key) ?? { value: null, mod: 0 };
+    const { value, mod } = this.lastKnown.get(key) ?? { value: null, mod: 0 };
     const compare: KvCompare =
       value !== null && roll < 0.9 ? { key, target: "value", operand: value } : { key, target: "mod", operand: mod };
     return { kind: "txn", compare: [compare], success: [put], failure: [{ kind: "get", key }] };
@@ -53,14 +53,14 @@ export class OperationChooser {
   /** Records a response, so that later transactions can compare against it. */
   remember(input: KvInput, output: KvOutput): void {
     const recordRead = (key: string, o: KvOutput) => {
-      if (o.kind === "get") this.seen.set(key, { value: o.value, mod: o.mod ?? 0 });
+      if (o.kind === "get") this.lastKnown.set(key, { value: o.value, mod: o.mod ?? 0 });
     };
     if (input.kind === "get") recordRead(input.key, output);
-    if (input.kind === "put") this.seen.set(input.key, { value: input.value, mod: output.revision! });
+    if (input.kind === "put") this.lastKnown.set(input.key, { value: input.value, mod: output.revision! });
     if (input.kind !== "txn" || output.kind !== "txn") return;
     const steps = output.succeeded ? input.success : input.failure;
     for (const [i, step] of steps.entries()) {
-      if (step.kind === "put") this.seen.set(step.key, { value: step.value, mod: output.revision! });
+      if (step.kind === "put") this.lastKnown.set(step.key, { value: step.value, mod: output.revision! });
       else if (step.kind === "get") recordRead(step.key, output.responses![i]!);
     }
   }

@@ -57,7 +57,7 @@ export class EtcdWatcher {
    * Waits until the watcher has received everything up to `revision`, and stops it. After a timeout, the later check reports what is
    * missing.
    */
-  async reach(revision: number, limit_ms: number): Promise<void> {
+  async waitForRevision(revision: number, limit_ms: number): Promise<void> {
     const end_ms = this.clock.monotonic() + limit_ms;
     while (this.shown < revision && this.clock.monotonic() < end_ms) await sleep(this.clock, POLL_INTERVAL_MS);
     this.stop();

@@ -34,14 +34,14 @@ interface PatchSite {
 export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
   withPatchSite(id, (site) => {
     const { memory, patchAddress, functions } = site;
-    const present = read(memory, patchAddress, PATCH_BYTES);
+    const current = read(memory, patchAddress, PATCH_BYTES);
     if (isShifted(site)) {
-      const other = readShift(present);
+      const other = readShift(current);
       if (other.owner !== shift.owner && other.until_s > now_s) throw new Error(`another fault has changed the clock of process ${id.pid}`);
       writeSync(memory, dataOf(shift), 0, null, patchAddress);
       return;
     }
-    if (!isFree(present)) throw new Error(NO_SPACE);
+    if (!isFree(current)) throw new Error(NO_SPACE);
     const saved = functions.map(({ from }) => read(memory, from, SAVED_BYTES));
     // The jump overwrites several instructions. A thread stopped between them would resume in the middle of the jump.
     const isSafe = (address: number) => functions.every(({ from }) => address <= from || address >= from + JUMP_BYTES);
@@ -56,11 +56,11 @@ export function shiftClock(id: ProcessId, shift: Shift, now_s: number): void {
 export function restoreClock(id: ProcessId, owner: bigint): void {
   withPatchSite(id, (site) => {
     const { memory, patchAddress, functions } = site;
-    const present = read(memory, patchAddress, PATCH_BYTES);
-    if (!isShifted(site) || readShift(present).owner !== owner) return;
+    const current = read(memory, patchAddress, PATCH_BYTES);
+    if (!isShifted(site) || readShift(current).owner !== owner) return;
     const isSafe = () => true;
     whileStopped(id, isSafe, () => {
-      for (const [i, { from }] of functions.entries()) writeSync(memory, present, SAVED_OFFSET + i * SAVED_BYTES, JUMP_BYTES, from);
+      for (const [i, { from }] of functions.entries()) writeSync(memory, current, SAVED_OFFSET + i * SAVED_BYTES, JUMP_BYTES, from);
     });
   });
 }

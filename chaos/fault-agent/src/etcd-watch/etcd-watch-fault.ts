@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import type { EtcdWatchTask, KeyFiles } from "@flotilla/rpc/control/agent";
 import type { FaultDeps, RunningFault } from "../agent.ts";
-import { holdRules } from "../held-rules.ts";
+import { createOwnedTable } from "../nft-table.ts";
 import { EtcdProxy } from "./etcd-proxy.ts";
 
 /**
@@ -25,13 +25,13 @@ export async function startEtcdWatchFault({ id, workDir }: Pick<FaultDeps, "id" 
   const match = ({ address, port }: (typeof members)[number]) => `ip daddr ${address} tcp dport ${port}`;
   const redirects = proxies.map(({ member, port }) => `${match(member)} dnat ip to ${address}:${port};`).join(" ");
   const resets = members.map((member) => `${match(member)} reject with tcp reset;`).join(" ");
-  const redirectChain = `chain lead { type nat hook output priority -100; ${redirects} }`;
-  const resetChain = `chain close { type filter hook output priority 0; ${resets} }`;
+  const redirectChain = `chain redirects { type nat hook output priority -100; ${redirects} }`;
+  const resetChain = `chain resets { type filter hook output priority 0; ${resets} }`;
   const closeProxies = () => {
     for (const { proxy } of proxies) proxy.close();
   };
   const table = `{ flags owner; ${redirectChain}; ${resetChain}; }`;
-  const rules = await holdRules(`inet flotilla-fault-${id}`, table, network, workDir).catch((error) => {
+  const rules = await createOwnedTable(`inet flotilla-fault-${id}`, table, network, workDir).catch((error) => {
     closeProxies();
     throw error;
   });

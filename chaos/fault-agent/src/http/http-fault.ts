@@ -1,15 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
 import type { HttpTask } from "@flotilla/rpc/control/agent";
 import type { FaultDeps, RunningFault } from "../agent.ts";
-import { type HeldRules, holdRules } from "../held-rules.ts";
 import { connectIn, listenIn } from "../network/sockets.ts";
+import { createOwnedTable, type OwnedTable } from "../nft-table.ts";
 import { HttpProxy } from "./proxy.ts";
 
 /** A port of a pod whose connections are redirected to a proxy. */
 interface Interception {
   proxy: HttpProxy;
   tls: HttpTask["tls"];
-  rules: Promise<HeldRules>;
+  rules: Promise<OwnedTable>;
   /** Set when the last fault was healed. Resolves when the rules are removed. */
   closing?: Promise<void>;
 }
@@ -60,10 +60,10 @@ export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<R
 function intercept({ clock, id, workDir }: FaultDeps, { network, tls }: HttpTask, port: number): Interception {
   const proxy = new HttpProxy(port, clock, tls, connectIn(network, workDir));
   const rules = listenIn(network, workDir, proxy.server).then((proxyPort) => {
-    const redirectChain = `chain lead { type nat hook prerouting priority -100; tcp dport ${port} redirect to :${proxyPort}; }`;
+    const redirectChain = `chain redirects { type nat hook prerouting priority -100; tcp dport ${port} redirect to :${proxyPort}; }`;
     // Packets of redirected connections have the proxy's port here.
-    const close = `chain close { type filter hook input priority 0; iifname != lo tcp dport ${port} reject with tcp reset; }`;
-    return holdRules(`inet flotilla-fault-${id}`, `{ flags owner; ${redirectChain}; ${close}; }`, network, workDir);
+    const close = `chain resets { type filter hook input priority 0; iifname != lo tcp dport ${port} reject with tcp reset; }`;
+    return createOwnedTable(`inet flotilla-fault-${id}`, `{ flags owner; ${redirectChain}; ${close}; }`, network, workDir);
   });
   return { proxy, tls, rules };
 }

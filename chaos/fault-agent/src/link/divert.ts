@@ -1,6 +1,6 @@
 import { openTap, type Receive } from "@flotilla/linux/netns/tap.ts";
 import type { NetworkInterface } from "@flotilla/rpc/control/agent";
-import { type HeldRules, holdRules } from "../held-rules.ts";
+import { createOwnedTable, type OwnedTable } from "../nft-table.ts";
 
 /** Packet marks and chain priorities are a hash of the fault's ID with this many bits. */
 const ORDER_BITS = 24;
@@ -12,7 +12,7 @@ export interface Diversion {
 }
 
 /** Diverts packets of several network interfaces through this process. If one fails, the others are rolled back. */
-export async function divertAll(id: string, diversions: readonly Diversion[], workDir: string): Promise<HeldRules[]> {
+export async function divertAll(id: string, diversions: readonly Diversion[], workDir: string): Promise<OwnedTable[]> {
   const opened = await Promise.allSettled(diversions.map((target, index) => divert(id, index, target, workDir)));
   const diverted = opened.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = opened.find((each) => each.status === "rejected");
@@ -29,18 +29,18 @@ export async function divertAll(id: string, diversions: readonly Diversion[], wo
  * This is transparent to new and established connections. Each fault has its own number, which is the priority of its chain and part of
  * the mark on reinjected packets. A packet skips the chains up to its mark, so it passes through each fault on the interface once.
  */
-async function divert(id: string, index: number, { iface, receive }: Diversion, workDir: string): Promise<HeldRules> {
+async function divert(id: string, index: number, { iface, receive }: Diversion, workDir: string): Promise<OwnedTable> {
   const name = `flt-${id}-${index}`;
   const tap = openTap(name, iface.network, workDir, receive);
   const order = orderOf(id);
   const mark = MARK + order;
   const rules = iface.matches.map((match) => `${match} fwd to ${name};`).join(" ");
-  const back = `chain back { type filter hook ingress device ${name} priority 0; policy drop; meta mark set ${mark} fwd to ${iface.device}; }`;
-  const out = `chain out { type filter hook egress device ${iface.device} priority ${order}; meta mark >= ${mark} accept; ${rules} }`;
+  const back = `chain reinject { type filter hook ingress device ${name} priority 0; policy drop; meta mark set ${mark} fwd to ${iface.device}; }`;
+  const out = `chain divert { type filter hook egress device ${iface.device} priority ${order}; meta mark >= ${mark} accept; ${rules} }`;
   const table = `{ flags owner; ${back}; ${out}; }`;
   try {
-    const held = await holdRules(`netdev flotilla-fault-${id}-${index}`, table, iface.network, workDir);
-    return { release: () => held.release().finally(tap.close) };
+    const owned = await createOwnedTable(`netdev flotilla-fault-${id}-${index}`, table, iface.network, workDir);
+    return { release: () => owned.release().finally(tap.close) };
   } catch (error) {
     tap.close();
     throw error;

@@ -89,10 +89,10 @@ test("the wizard prompts for application settings that no flag provides", async 
 test("a script gets an error for an application that doesn't exist, and for flags that would be ignored", async () => {
   await assert.rejects(experiment({ ...web, app: "shop", action: "kill" }), /--app can't be "shop" here; use frontend, backend, db, web/);
   await assert.rejects(experiment({ target: "app", action: "kill" }), /the namespace default has no workload/);
-  await assert.rejects(experiment({ ...web, action: "kill", load: "etcd" }), /--load cannot be used with --break app/);
-  await assert.rejects(experiment({ ...web, target: "api-server" }), /--namespace cannot be used with --break api-server/);
+  await assert.rejects(experiment({ ...web, action: "kill", load: "etcd" }), /--load cannot be used with --target app/);
+  await assert.rejects(experiment({ ...web, target: "api-server" }), /--namespace cannot be used with --target api-server/);
   await assert.rejects(
-    experiment({ ...web, action: "kill", lasting: "5s" }),
-    /--for cannot be used with --how kill, which is instantaneous/,
+    experiment({ ...web, action: "kill", duration: "5s" }),
+    /--for cannot be used with --action kill, which is instantaneous/,
   );
 });

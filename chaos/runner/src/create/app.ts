@@ -35,7 +35,7 @@ export interface AppAnswers {
   /** The HTTP path to request. */
   path: string;
   action: string;
-  lasting: string;
+  duration: string;
   /** The longest acceptable outage for clients. */
   gap: string;
   recovery: string;
@@ -131,9 +131,9 @@ function requestsTo({ service, port, isDefault }: HttpPort, namespace: string, p
 }
 
 /** Generates an experiment that injects a fault into one pod of an application under load. */
-export function composeApp({ name, app, path, action, lasting, gap, recovery }: AppAnswers): string {
+export function composeApp({ name, app, path, action, duration, gap, recovery }: AppAnswers): string {
   const { namespace, labels, workloads, http } = app;
-  const { happens } = ACTIONS[action]!;
+  const { summary } = ACTIONS[action]!;
   const isReplaced = action === "kill" && workloads.some(({ kind }) => kind !== "DaemonSet");
   const ready = workloads.map((workload) => ({ name: workload.name, ready: { ...workload, namespace } }));
   const pods = {
@@ -148,10 +148,10 @@ export function composeApp({ name, app, path, action, lasting, gap, recovery }: 
   };
   const load = "whyNot" in http ? [] : [requestsTo(http, namespace, path)];
   return writeExperiment(name, {
-    description: `A pod of ${namespace}/${app.name} ${happens}${lasting ? ` for ${lasting}` : ""}.`,
+    description: `A pod of ${namespace}/${app.name} ${summary}${duration ? ` for ${duration}` : ""}.`,
     steadyState: ready.length > 0 ? ready : [pods],
     load,
-    faults: podFault(action, lasting, { namespaces: [namespace], labelSelectors: labels }),
+    faults: podFault(action, duration, { namespaces: [namespace], labelSelectors: labels }),
     expect: { ...(load.length > 0 ? { longestGap: gap } : {}), ...(isReplaced ? { rescheduling: recovery } : {}), recovery },
   });
 }

@@ -8,7 +8,7 @@ export interface Answers {
   target: string;
   action: string;
   /** The fault's duration, or "" if it is instantaneous. */
-  lasting: string;
+  duration: string;
   load: string;
   /** How long the cluster may take to recover. */
   recovery: string;
@@ -43,17 +43,17 @@ export const TARGETS: Readonly<Record<string, Target>> = {
 
 interface Action extends Choice {
   /** What happens to the target, for the description. */
-  happens: string;
+  summary: string;
   lasts: boolean;
 }
 
 export const ACTIONS: Readonly<Record<string, Action>> = {
-  kill: { text: "kill it", happens: "is killed", lasts: false },
-  pause: { text: "pause it", happens: "is paused", lasts: true },
-  "cut-off": { text: "cut it off from the network", happens: "has no network", lasts: true },
-  "slow-network": { text: "slow down its network", happens: "has a slow network", lasts: true },
-  "slow-disk": { text: "make its disk slow", happens: "has a slow disk", lasts: true },
-  "power-off": { text: "power it off", happens: "is powered off", lasts: true },
+  kill: { text: "kill it", summary: "is killed", lasts: false },
+  pause: { text: "pause it", summary: "is paused", lasts: true },
+  "cut-off": { text: "cut it off from the network", summary: "has no network", lasts: true },
+  "slow-network": { text: "slow down its network", summary: "has a slow network", lasts: true },
+  "slow-disk": { text: "make its disk slow", summary: "has a slow disk", lasts: true },
+  "power-off": { text: "power it off", summary: "is powered off", lasts: true },
 };
 
 export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: object }>> = {
@@ -67,19 +67,19 @@ export const LOADS: Readonly<Record<string, Choice & { load: object; expect?: ob
 
 /** Writes an experiment about the cluster itself. All answers must be keys of the tables above. */
 export function compose(answers: Answers): string {
-  const { target: name, action, lasting, recovery } = answers;
+  const { target: name, action, duration, recovery } = answers;
   const target = TARGETS[name];
   const chosenLoad = LOADS[answers.load];
-  const happens = ACTIONS[action]?.happens;
-  assert(target && chosenLoad && happens, "the answers were validated");
+  const summary = ACTIONS[action]?.summary;
+  assert(target && chosenLoad && summary, "the answers were validated");
   const { text, labels } = target;
   const { load, expect } = chosenLoad;
   return writeExperiment(answers.name, {
-    description: `${text.charAt(0).toUpperCase()}${text.slice(1)} ${happens}${lasting ? ` for ${lasting}` : ""}.`,
+    description: `${text.charAt(0).toUpperCase()}${text.slice(1)} ${summary}${duration ? ` for ${duration}` : ""}.`,
     load: [load],
     faults: labels
-      ? podFault(action, lasting, { namespaces: ["kube-system"], labelSelectors: labels })
-      : workflow(lasting, "PhysicalMachineChaos", "physicalmachineChaos", {
+      ? podFault(action, duration, { namespaces: ["kube-system"], labelSelectors: labels })
+      : workflow(duration, "PhysicalMachineChaos", "physicalmachineChaos", {
           action: action === "cut-off" ? "network-down" : action,
           mode: "one",
           address: [name],
@@ -91,23 +91,23 @@ export function compose(answers: Answers): string {
 export const writeExperiment = (name: string, spec: object): string =>
   stringify({ apiVersion: "flotilla.dev/v1alpha1", kind: "Experiment", metadata: { name }, spec }, KUBERNETES_YAML);
 
-/** A workflow with a single fault. @param lasting "" for an instantaneous fault */
-const workflow = (lasting: string, templateType: string, field: string, spec: object) => ({
+/** A workflow with a single fault. @param duration "" for an instantaneous fault */
+const workflow = (duration: string, templateType: string, field: string, spec: object) => ({
   entry: "break",
-  templates: [{ name: "break", templateType, ...(lasting ? { deadline: lasting } : {}), [field]: spec }],
+  templates: [{ name: "break", templateType, ...(duration ? { deadline: duration } : {}), [field]: spec }],
 });
 
 /** Injects a fault into one of the selected pods. */
-export function podFault(action: string, lasting: string, selector: object): object {
+export function podFault(action: string, duration: string, selector: object): object {
   const selected = { mode: "one", selector };
   switch (action) {
     case "cut-off":
-      return workflow(lasting, "NetworkChaos", "networkChaos", { action: "partition", direction: "both", ...selected });
+      return workflow(duration, "NetworkChaos", "networkChaos", { action: "partition", direction: "both", ...selected });
     case "slow-network":
-      return workflow(lasting, "NetworkChaos", "networkChaos", { action: "delay", delay: { latency: "300ms" }, ...selected });
+      return workflow(duration, "NetworkChaos", "networkChaos", { action: "delay", delay: { latency: "300ms" }, ...selected });
     case "slow-disk":
-      return workflow(lasting, "IOChaos", "ioChaos", { action: "latency", delay: "300ms", volumePath: "/var/lib/etcd", ...selected });
+      return workflow(duration, "IOChaos", "ioChaos", { action: "latency", delay: "300ms", volumePath: "/var/lib/etcd", ...selected });
     default:
-      return workflow(lasting, "PodChaos", "podChaos", { action: action === "kill" ? "pod-kill" : "pod-pause", ...selected });
+      return workflow(duration, "PodChaos", "podChaos", { action: action === "kill" ? "pod-kill" : "pod-pause", ...selected });
   }
 }

@@ -20,7 +20,7 @@ test("a name that YAML could parse as a boolean stays a string", async () => {
   assert.equal(readExperiment(compose(answers), "new.yaml").metadata.name, "off");
 });
 
-test("only --break and --how are required without a terminal", async () => {
+test("only --target and --action are required without a terminal", async () => {
   const answers = await complete({ target: "etcd-leader", action: "kill" }, undefined);
   assert.equal(answers.load, "writes");
 });
@@ -32,16 +32,16 @@ test("the wizard prompts for missing values, and repeats the prompt after an inv
     name: "scheduler-leader-pause",
     target: "scheduler-leader",
     action: "pause",
-    lasting: "20s",
+    duration: "20s",
     load: "writes",
     recovery: "1m",
   });
 });
 
 test("without a terminal, the error lists the valid values", async () => {
-  await assert.rejects(complete({}, undefined), /specify --break with one of etcd-leader/);
+  await assert.rejects(complete({}, undefined), /specify --target with one of etcd-leader/);
   await assert.rejects(
     complete({ target: "api-server", action: "slow-disk" }, undefined),
-    /--how can't be "slow-disk" here; use kill, pause, cut-off/,
+    /--action can't be "slow-disk" here; use kill, pause, cut-off/,
   );
 });

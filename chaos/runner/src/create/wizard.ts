@@ -14,9 +14,9 @@ const NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 /** The flags of `flotilla chaos new`, by the field that they set. */
 const FLAGS = {
   name: "--experiment",
-  target: "--break",
-  action: "--how",
-  lasting: "--for",
+  target: "--target",
+  action: "--action",
+  duration: "--for",
   load: "--load",
   recovery: "--recovery",
   namespace: "--namespace",
@@ -37,7 +37,7 @@ export async function create(provided: FlagValues, prompt: Prompt, findApps: (na
   const target = await choose("What do you want to break?", FLAGS.target, provided.target, targets, prompt);
   const unsupported = target === "app" ? (["load"] as const) : (["namespace", "app", "path", "gap"] as const);
   for (const name of unsupported)
-    if (provided[name] !== undefined) throw new AnswerError(`${FLAGS[name]} cannot be used with --break ${target}`);
+    if (provided[name] !== undefined) throw new AnswerError(`${FLAGS[name]} cannot be used with --target ${target}`);
   if (target !== "app") {
     const answers = await complete({ ...provided, target }, prompt);
     return { name: answers.name, text: compose(answers), note: "" };
@@ -58,12 +58,12 @@ async function completeApp(provided: FlagValues, prompt: Prompt, findApps: Param
     if (whyNoHttp && provided[name] !== undefined) throw new AnswerError(`${FLAGS[name]} needs HTTP requests, but ${whyNoHttp}`);
   }
   const path = whyNoHttp ? "" : await text("Which HTTP path do its clients request?", FLAGS.path, provided.path, "/", /^\/\S*$/, prompt);
-  const { action, lasting } = await completeFault(provided, APP_ACTIONS, "Which fault should be injected into one of its pods?", prompt);
+  const { action, duration } = await completeFault(provided, APP_ACTIONS, "Which fault should be injected into one of its pods?", prompt);
   const gap = whyNoHttp
     ? ""
     : await text("What is the longest acceptable outage for clients?", FLAGS.gap, provided.gap, "5s", DURATION, prompt);
   const end = await completeRecoveryAndName(provided, `${app.name.replaceAll(".", "-")}-${action}`, prompt);
-  return { app, path, action, lasting, gap, ...end };
+  return { app, path, action, duration, gap, ...end };
 }
 
 /** Completes the answers for a cluster component. @throws AnswerError */
@@ -84,9 +84,9 @@ async function completeFault(provided: FlagValues, actions: readonly string[], q
   const possible = Object.fromEntries(actions.map((name) => [name, ACTIONS[name]!]));
   const action = await choose(question, FLAGS.action, provided.action, possible, prompt);
   const { lasts } = ACTIONS[action]!;
-  if (!lasts && provided.lasting !== undefined)
-    throw new AnswerError(`${FLAGS.lasting} cannot be used with --how ${action}, which is instantaneous`);
-  return { action, lasting: lasts ? await text("For how long?", FLAGS.lasting, provided.lasting, "10s", DURATION, prompt) : "" };
+  if (!lasts && provided.duration !== undefined)
+    throw new AnswerError(`${FLAGS.duration} cannot be used with --action ${action}, which is instantaneous`);
+  return { action, duration: lasts ? await text("For how long?", FLAGS.duration, provided.duration, "10s", DURATION, prompt) : "" };
 }
 
 async function completeRecoveryAndName(provided: FlagValues, defaultName: string, prompt: Prompt) {

@@ -68,8 +68,8 @@ const WRONG: [string, string, RegExp][] = [
   ],
   [
     "a limit for answers that nobody gets",
-    experiment([kill], { expect: { oldestAnswer: "1s" } }),
-    /spec\.load: Required value: spec\.expect\.oldestAnswer needs a load that reads/,
+    experiment([kill], { expect: { staleness: "1s" } }),
+    /spec\.load: Required value: spec\.expect\.staleness needs a load that reads/,
   ],
   [
     "writes that accept old data",

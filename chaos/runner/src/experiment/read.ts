@@ -24,8 +24,8 @@ export function readExperiment(text: string, name: string): Experiment {
   load.forEach(({ api }, i) => {
     if (api?.verb === "write" && api.resourceVersion) errors.forbidden(`spec.load[${i}].api.resourceVersion`, "only applies to reads");
   });
-  if (expect.oldestAnswer && !load.some(({ api }) => api?.resourceVersion)) {
-    errors.required("spec.load", 'spec.expect.oldestAnswer needs a load that reads with resourceVersion "0"');
+  if (expect.staleness && !load.some(({ api }) => api?.resourceVersion)) {
+    errors.required("spec.load", 'spec.expect.staleness needs a load that reads with resourceVersion "0"');
   }
   (abortWhen?.probes ?? []).forEach((probe, i) => {
     if (!steadyState.some((each) => each.name === probe)) errors.notFound(`spec.abortWhen.probes[${i}]`, probe);

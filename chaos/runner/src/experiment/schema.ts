@@ -138,7 +138,7 @@ const expectations = object({
     withDefault(duration, "2m"),
   ),
   longestGap: described("The longest period in which a load had no successful request.", duration),
-  oldestAnswer: described('The maximum age of the data that a read with `resourceVersion: "0"` returned.', duration),
+  staleness: described('The maximum age of the data that a read with `resourceVersion: "0"` returned.', duration),
   failedRequests: described("The number of failed requests, over all loads.", { type: "integer", minimum: 0 }),
   linearizable: described("Requires a linearizable etcd history. Needs a load with `etcd`.", { type: "boolean", enum: [true] }),
   watches: described(
@@ -164,7 +164,7 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
       ),
     ),
     spec: described(
-      "The faults to inject, and how to judge the result.",
+      "The faults to inject, and how to evaluate the result.",
       object(
         {
           description: described("A summary, which the output and the reports show.", text),

@@ -75,7 +75,7 @@ export interface Limits {
   rescheduling?: string;
   recovery: string;
   longestGap?: string;
-  oldestAnswer?: string;
+  staleness?: string;
   failedRequests?: number;
 }
 

@@ -22,7 +22,7 @@ export class ApiWatches {
   private readonly connectApi: () => ApiClient;
   private readonly labelSelector: string;
   private readonly prefix: string;
-  private readonly truth: Recording;
+  private readonly reference: Recording;
   private readonly members: EtcdMembers;
   private etcd: EtcdWatcher | undefined;
   private readonly streams: WatchStream[][] = [];
@@ -36,7 +36,7 @@ export class ApiWatches {
     this.members = deps.members;
     this.labelSelector = `${EXPERIMENT_LABEL}=${experiment}`;
     this.prefix = `${KEYS}chaos-${experiment}-`;
-    this.truth = new Recording(deps.clock);
+    this.reference = new Recording(deps.clock);
   }
 
   /** Call before the first ConfigMap is created. */
@@ -44,7 +44,7 @@ export class ApiWatches {
     const client = this.members.connect(0);
     const { revision } = await execute(client, { kind: "get", key: this.prefix }).finally(() => client.close());
     const range = { key: this.prefix, end: `${this.prefix}\xff`, start: revision! + 1 };
-    this.etcd = new EtcdWatcher(this.clock, this.truth, {
+    this.etcd = new EtcdWatcher(this.clock, this.reference, {
       name: "etcd",
       ...range,
       connect: this.members.connect,
@@ -56,7 +56,7 @@ export class ApiWatches {
   }
 
   /** Call after all writes have stopped. */
-  async judge(): Promise<HistoryResult> {
+  async check(): Promise<HistoryResult> {
     const etcd = this.etcd;
     assert(etcd, "start() was called");
     const end_ms = this.clock.monotonic() + CATCH_UP_TIMEOUT_MS;
@@ -66,7 +66,7 @@ export class ApiWatches {
     etcd.stop();
     await Promise.all(this.running);
     const until = etcd.shown;
-    const history = this.truth.streams.flatMap(({ responses }) => responses).flatMap(({ events }) => events.map(withoutValue));
+    const history = this.reference.streams.flatMap(({ responses }) => responses).flatMap(({ events }) => events.map(withoutValue));
     const all = this.streams.flatMap((streams) => streams.map((stream, i) => (i === streams.length - 1 ? { ...stream, until } : stream)));
     const watches = [
       ...this.streams.flatMap((streams, i) => (streams.length === 0 ? [`API watch ${i + 1} could never be started`] : [])),
@@ -96,7 +96,7 @@ export class ApiWatches {
           next = revision + 1;
         }
       } catch (error) {
-        // Faults break watches. `judge` detects any missed events.
+        // Faults break watches. `check` detects any missed events.
         this.log.debug("watch failed", { name, error: errorMessage(error) });
         if (isExpired(error)) next = undefined;
       } finally {

@@ -84,11 +84,11 @@ export class EtcdHistory {
   }
 
   /** Checks the recorded history. Call after all clients have stopped. */
-  async judge(): Promise<HistoryResult> {
+  async check(): Promise<HistoryResult> {
     const { name } = this.load;
     try {
       const last = await this.lastWrite();
-      await Promise.all(this.watchers.map((watcher) => watcher.reach(last, WATCH_TIMEOUT_MS)));
+      await Promise.all(this.watchers.map((watcher) => watcher.waitForRevision(last, WATCH_TIMEOUT_MS)));
       return this.withoutPrefix({ name, ...validateHistory(this.recording.operations, this.recording.streams) });
     } catch (error) {
       const undecided = `the history is incomplete: ${(error as Error).message}`;

@@ -8,15 +8,15 @@ export interface EtcdMembers {
   connect(member: number): MemberClient;
 }
 
-/** @param reach returns a Unix socket that forwards to an address in the cluster network */
-export async function etcdMembers(access: EtcdAccessReply, reach: (address: string) => Promise<string>): Promise<EtcdMembers> {
+/** @param openTunnel returns a Unix socket that forwards to an address in the cluster network */
+export async function etcdMembers(access: EtcdAccessReply, openTunnel: (address: string) => Promise<string>): Promise<EtcdMembers> {
   const { members, ca, cert, key } = access;
-  const sockets = await Promise.all(members.map(({ address }) => reach(address)));
+  const sockets = await Promise.all(members.map(({ address }) => openTunnel(address)));
   return {
     count: members.length,
     connect(member) {
       const at = member % members.length;
-      return new MemberClient(`unix://${sockets[at]}`, { ca, cert, key, servername: members[at]!.machine });
+      return new MemberClient(`unix://${sockets[at]}`, { ca, cert, key, servername: members[at]!.node });
     },
   };
 }

@@ -19,12 +19,12 @@ test("each action has its own fields", () => {
 });
 
 test("a zone outage powers off the running nodes of the zone", () => {
-  const machine = (name: string, state = "running") => ({ name, state });
+  const status = (name: string, state = "running") => ({ name, state });
   const node = (name: string, zone: string) => ({ metadata: { name, labels: { "topology.kubernetes.io/zone": zone } } });
   const context = {
-    machines: [machine("cp1"), machine("w1"), machine("w2"), machine("w3", "stopped")],
+    nodeStatuses: [status("cp1"), status("w1"), status("w2"), status("w3", "stopped")],
     nodes: [node("cp1", "a"), node("w1", "b"), node("w2", "b"), node("w3", "b")],
-    components: [{ component: "etcd", machine: "w1", leader: true }],
+    components: [{ component: "etcd", node: "w1", leader: true }],
   } as unknown as FaultContext;
   const injections = cloudChaos.injections({ action: "zone-outage", zone: "b" }, context);
   assert.deepEqual(

@@ -1,6 +1,6 @@
 import { CloudFault_Kind, type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
-import { hitsOf, stop } from "./machine-chaos.ts";
+import { hitsOf, stop } from "./physical-machine-chaos.ts";
 import { forbids, requires } from "./rules.ts";
 import { choice, described, object, text } from "./schema.ts";
 
@@ -52,14 +52,14 @@ export const cloudChaos: FaultKind<CloudChaos> = {
       volume: spec.volume ?? "",
     };
     const fault: Fault = { kind: { $case: "cloud", value } };
-    return [{ id: "cloud", what: isThrottled ? "cloud API" : "cloud volumes", hits: NOTHING_HIT, kind: "lasting", fault }];
+    return [{ id: "cloud", what: isThrottled ? "cloud API" : "cloud volumes", hits: NOTHING_HIT, kind: "sustained", fault }];
   },
 };
 
 /** Powers off all nodes of a zone at once. */
 function zoneOutage(zone: string, context: FaultContext): Injection[] {
   const zoneOf = new Map(context.nodes.map(({ metadata }) => [metadata.name, metadata.labels?.[ZONE]]));
-  const found = context.machines.filter(({ name, state }) => zoneOf.get(name) === zone && state === "running");
+  const found = context.nodeStatuses.filter(({ name, state }) => zoneOf.get(name) === zone && state === "running");
   if (found.length === 0) {
     const zones = [...new Set(zoneOf.values())].filter((each) => each !== undefined).sort();
     throw new NoTargetError(
@@ -67,12 +67,12 @@ function zoneOutage(zone: string, context: FaultContext): Injection[] {
     );
   }
   return found.map(
-    (machine): Injection => ({
-      id: machine.name,
-      what: `${machine.name} in ${zone}`,
-      hits: hitsOf(machine, context),
-      kind: "lasting",
-      fault: stop(machine.name, ProcessFault_State.DOWN),
+    (node): Injection => ({
+      id: node.name,
+      what: `${node.name} in ${zone}`,
+      hits: hitsOf(node, context),
+      kind: "sustained",
+      fault: stop(node.name, ProcessFault_State.DOWN),
     }),
   );
 }

@@ -51,7 +51,7 @@ function chosenPods(selector: PodSelector, { pods, chosen = [], namespace }: Fau
 
 /** Identifies a pod to its container runtime, which knows a static pod by the hash of its manifest and not by its mirror pod's UID. */
 export const locatePod = (pod: Stored<Pod>): PodRef => ({
-  machine: pod.spec?.nodeName ?? "",
+  node: pod.spec?.nodeName ?? "",
   uid: (isStaticPod(pod) ? pod.metadata.annotations?.[MIRROR_ANNOTATION] : undefined) ?? pod.metadata.uid,
 });
 
@@ -91,7 +91,7 @@ const withLabel = (pod: Stored<Pod>, key: string, value: string): Stored<Pod> =>
 export const idOf = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
 
 /** How users write a component on the command line: "etcd@cp1". */
-export const targetOf = ({ component, machine }: Component): string => `${component}@${machine}`;
+export const targetOf = ({ component, node }: Component): string => `${component}@${node}`;
 
 export const describe = (component: Component): string => `${component.name}${component.leader ? ", the leader" : ""}`;
 

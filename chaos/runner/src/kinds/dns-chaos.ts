@@ -34,7 +34,7 @@ export const dnsChaos: FaultKind<DnsChaos> = {
       id,
       what: `DNS of ${id}`,
       hits: NOTHING_HIT,
-      kind: "lasting",
+      kind: "sustained",
       fault: { kind: { $case: "dns", value: { pod: podRef, random: action === "random", patterns } } },
     })),
 };

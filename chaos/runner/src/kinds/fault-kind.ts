@@ -2,7 +2,7 @@ import type { FieldErrors, Node, Pod, Stored } from "@flotilla/api";
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import type { Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { Component, Fault, Machine } from "@flotilla/rpc/control";
+import type { Component, Fault, NodeStatus } from "@flotilla/rpc/control";
 import { checkRules } from "./rules.ts";
 import type { ServiceAddresses } from "./services.ts";
 
@@ -17,7 +17,8 @@ export interface FaultContext {
   pods: readonly Stored<Pod>[];
   nodes: readonly Stored<Node>[];
   services: readonly ServiceAddresses[];
-  machines: readonly Machine[];
+  /** The nodes as flotillad reports them, which includes their power state. */
+  nodeStatuses: readonly NodeStatus[];
   components: readonly Component[];
   /** Kills a component; `target` is written as for `flotilla kill`. */
   kill(target: string): Promise<Done>;
@@ -35,12 +36,12 @@ export interface Hits {
   /** Components whose leader is hit, such as "etcd". */
   leaders: string[];
   /** Nodes that are hit as a whole. */
-  machines: string[];
+  nodes: string[];
   /** UIDs of pods that are deleted. */
   pods: string[];
 }
 
-export const NOTHING_HIT: Hits = { leaders: [], machines: [], pods: [] };
+export const NOTHING_HIT: Hits = { leaders: [], nodes: [], pods: [] };
 
 export interface Done {
   message: string;
@@ -62,7 +63,7 @@ export type Injection = {
       /** Resolves to what it did and when (Unix time), once the effect is verified. @throws Error if it had no effect */
       run: () => Promise<Done>;
     }
-  | { kind: "lasting"; fault: Fault }
+  | { kind: "sustained"; fault: Fault }
 );
 
 /** One kind of fault. `S` is its spec, as Chaos Mesh defines it. */

@@ -126,7 +126,7 @@ export const httpChaos: FaultKind<HttpChaos> = {
       id,
       what: `HTTP ${spec.target === "Request" ? "requests to" : "responses of"} ${id}`,
       hits: NOTHING_HIT,
-      kind: "lasting",
+      kind: "sustained",
       fault: { kind: { $case: "http", value: { ...faultOf(spec), pod: podRef } } },
     })),
 };

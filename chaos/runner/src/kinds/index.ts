@@ -3,8 +3,8 @@ import { dnsChaos } from "./dns-chaos.ts";
 import type { FaultKind } from "./fault-kind.ts";
 import { httpChaos } from "./http-chaos.ts";
 import { ioChaos } from "./io-chaos.ts";
-import { machineChaos } from "./machine-chaos.ts";
 import { networkChaos } from "./network-chaos.ts";
+import { physicalMachineChaos } from "./physical-machine-chaos.ts";
 import { podChaos } from "./pod-chaos.ts";
 import { stressChaos } from "./stress-chaos.ts";
 import { timeChaos } from "./time-chaos.ts";
@@ -19,7 +19,7 @@ export const FAULT_KINDS: readonly FaultKind<any>[] = [
   dnsChaos,
   ioChaos,
   timeChaos,
-  machineChaos,
+  physicalMachineChaos,
   cloudChaos,
 ];
 

@@ -88,8 +88,8 @@ export const ioChaos: FaultKind<IoChaos> = {
         throw new NoTargetError(`${idOf(pod)}: percent must be 100, because latency hits every fsync of an etcd member`);
       }
       const faults = { disk, network: undefined, clock: undefined };
-      const fault = { kind: { $case: "etcd" as const, value: { machine: component.machine, faults } } };
-      return { id: idOf(pod), what: `disk of ${describe(component)}`, hits: hitsOf(component), kind: "lasting", fault };
+      const fault = { kind: { $case: "etcd" as const, value: { node: component.node, faults } } };
+      return { id: idOf(pod), what: `disk of ${describe(component)}`, hits: hitsOf(component), kind: "sustained", fault };
     });
   },
 };

@@ -64,7 +64,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
       const names = others?.filter((other) => other.name !== source.name).map(({ name }) => name);
       const what = `network between ${component ? describe(component) : source.name} and ${names?.join(", ") ?? "everything else"}`;
       const fault = { kind: { $case: "network" as const, value: { ...packets, flows, podFlows } } };
-      return [{ id: peerId(source), what, hits: component ? hitsOf(component) : NOTHING_HIT, peers, kind: "lasting", fault }];
+      return [{ id: peerId(source), what, hits: component ? hitsOf(component) : NOTHING_HIT, peers, kind: "sustained", fault }];
     });
     if (injections.length > 0) return injections;
     throw new NoTargetError("there is no network link between the selected pods, because they are the same pod or run on the same node");

@@ -80,9 +80,13 @@ function onComponent(
     case "container-kill":
       return { ...injection, kind: "once", run: () => context.kill(target) };
     case "pod-failure":
-      return { ...injection, kind: "lasting", fault: containerFault(pod, containerNames, "keep stopped") };
+      return { ...injection, kind: "sustained", fault: containerFault(pod, containerNames, "keep stopped") };
     case "pod-pause":
-      return { ...injection, kind: "lasting", fault: { kind: { $case: "process", value: { target, state: ProcessFault_State.PAUSED } } } };
+      return {
+        ...injection,
+        kind: "sustained",
+        fault: { kind: { $case: "process", value: { target, state: ProcessFault_State.PAUSED } } },
+      };
   }
 }
 
@@ -105,17 +109,17 @@ function onPod({ action, containerNames = [], gracePeriod }: PodChaos, { pod }: 
       if (pod.spec?.restartPolicy === "Never") {
         throw new NoTargetError(`${id} has the restartPolicy Never, so it would not recover; use pod-pause or pod-kill`);
       }
-      return { ...injection, kind: "lasting", fault: containerFault(pod, containerNames, "keep stopped") };
+      return { ...injection, kind: "sustained", fault: containerFault(pod, containerNames, "keep stopped") };
     case "pod-pause":
-      return { ...injection, kind: "lasting", fault: containerFault(pod, containerNames, "pause") };
+      return { ...injection, kind: "sustained", fault: containerFault(pod, containerNames, "pause") };
   }
 }
 
 /** @param containers their names; none means all */
 function containerFault(pod: Stored<Pod>, containers: string[], effect: "kill" | "keep stopped" | "pause"): Fault {
-  const { machine, uid: podUid } = locatePod(pod);
+  const { node, uid: podUid } = locatePod(pod);
   const state = effect === "pause" ? ProcessFault_State.PAUSED : ProcessFault_State.DOWN;
-  return { kind: { $case: "container", value: { machine, podUid, containers, state, keepStopped: effect === "keep stopped" } } };
+  return { kind: { $case: "container", value: { node, podUid, containers, state, keepStopped: effect === "keep stopped" } } };
 }
 
 async function deletePod(

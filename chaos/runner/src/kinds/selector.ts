@@ -159,7 +159,7 @@ function matchesPhase(phases: readonly string[], phase: string): boolean {
 /** Samples the found targets according to `mode`. */
 export function choose<T>(found: readonly T[], { mode, value = "0" }: Choice, random: Random): T[] {
   const rest = [...found];
-  const percent = (share: number) => Math.ceil((rest.length * share) / 100);
+  const percent = (percentage: number) => Math.ceil((rest.length * percentage) / 100);
   const counts: Record<Choice["mode"], () => number> = {
     one: () => 1,
     all: () => rest.length,

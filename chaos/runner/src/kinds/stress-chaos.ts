@@ -123,7 +123,7 @@ function stress({ stressors, containerNames }: StressChaos, { pod, component }: 
   };
   const fault: Fault = { kind: { $case: "stress", value } };
   const what = `load in ${component ? describe(component) : idOf(pod)}`;
-  return { id: idOf(pod), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "lasting", fault };
+  return { id: idOf(pod), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "sustained", fault };
 }
 
 /** Parses "256MB" (decimal), "256MiB" (binary) or "50%". Returns undefined if the text is invalid or zero. */

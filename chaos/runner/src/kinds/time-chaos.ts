@@ -48,14 +48,14 @@ function shift({ timeOffset, containerNames: named }: TimeChaos, { pod, componen
   requireContainers(pod, containerNames);
   const what = `clock of ${component ? describe(component) : idOf(pod)}`;
   const fault = faultOf(pod, component, containerNames, Math.round(durationToMs(timeOffset)));
-  return { id: idOf(pod), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "lasting", fault };
+  return { id: idOf(pod), what, hits: component ? hitsOf(component) : NOTHING_HIT, kind: "sustained", fault };
 }
 
 function faultOf(pod: Stored<Pod>, component: Component | undefined, containers: string[], offsetMs: number): Fault {
   // etcd members skew their own clock, so this works on every platform.
   if (component?.component === "etcd") {
     const faults = { disk: undefined, network: undefined, clock: { offsetMs, driftPpm: 0 } };
-    return { kind: { $case: "etcd", value: { machine: component.machine, faults } } };
+    return { kind: { $case: "etcd", value: { node: component.node, faults } } };
   }
   const target = component ? targetOf(component) : "";
   const podRef = component ? undefined : locatePod(pod);

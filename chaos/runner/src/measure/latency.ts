@@ -42,6 +42,6 @@ export function latencies(runs: readonly RunSamples[]): Latency[] {
 function percentiles(values: readonly number[]): Percentiles | undefined {
   if (values.length === 0) return undefined;
   const sorted = [...values].sort((a, b) => a - b);
-  const at = (share: number) => sorted[Math.ceil(share * sorted.length) - 1]!;
+  const at = (quantile: number) => sorted[Math.ceil(quantile * sorted.length) - 1]!;
   return { count: sorted.length, p50: at(0.5), p90: at(0.9), p99: at(0.99) };
 }

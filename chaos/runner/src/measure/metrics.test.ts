@@ -70,14 +70,14 @@ test("a request that was in flight at injection may be the delayed one", () => {
 const run: RunResult = {
   seed: 1,
   metrics: measure(seen),
-  proofs: [{ what: "etcd-cp1", effect: "killed", struck: true, delay_ms: 90 }],
+  proofs: [{ what: "etcd-cp1", effect: "killed", tookEffect: true, delay_ms: 90 }],
   lostWrites: [],
   findings: [],
   waited_ms: {},
   stuck: [],
   histories: [],
   aborted: undefined,
-  load: { cores: 2, perCore: 0.5, mostPerCore: 6, late_ms: 12, isBusy: false },
+  load: { cores: 2, perCore: 0.5, peakPerCore: 6, late_ms: 12, isBusy: false },
 };
 const expect = { recovery: "1m" };
 
@@ -129,7 +129,7 @@ test("a watch that skips an event fails the run, and a complete one passes", () 
 });
 
 test("on a busy host, slowness is inconclusive, but incorrect data still fails", () => {
-  const busy = { ...run, load: { cores: 2, perCore: 12, mostPerCore: 20, late_ms: 480, isBusy: true } };
+  const busy = { ...run, load: { cores: 2, perCore: 12, peakPerCore: 20, late_ms: 480, isBusy: true } };
   const limits = { ...expect, election: "200ms" };
   assert.deepEqual(evaluateRun(busy, limits), {
     verdict: "inconclusive",
@@ -153,7 +153,7 @@ test("a limit that pods have exceeded names them", () => {
 
 test("a run is inconclusive if the fault had no effect, or a limit has no measurement", () => {
   assert.equal(
-    evaluateRun({ ...run, proofs: [{ what: "cp1", effect: "0 packets lost", struck: false, delay_ms: 90 }] }, expect).verdict,
+    evaluateRun({ ...run, proofs: [{ what: "cp1", effect: "0 packets lost", tookEffect: false, delay_ms: 90 }] }, expect).verdict,
     "inconclusive",
   );
   assert.match(evaluateRun(run, { ...expect, rescheduling: "1m" }).reasons[0]!, /"rescheduling"/);

@@ -40,7 +40,7 @@ export interface Metrics {
   /** Longest time in which a load had no success, with several loads the worst. */
   longestGap?: number;
   /** The maximum staleness of a response from an API server's cache. */
-  oldestAnswer?: number;
+  staleness?: number;
   /** Number of requests that failed, of all loads. */
   failedRequests?: number;
 }
@@ -56,7 +56,7 @@ export const METRICS: Record<MetricName, string> = {
   rescheduling: "pods replaced",
   recovery: "steady state restored",
   longestGap: "longest gap",
-  oldestAnswer: "oldest answer",
+  staleness: "staleness",
   failedRequests: "failed requests",
 };
 
@@ -78,7 +78,7 @@ export function measure(observations: Observations): Metrics {
     rescheduling: observations.rescheduled_ms && since(injected_ms, observations.rescheduled_ms),
     recovery: worst(probes.map(({ samples }) => recovery(samples, injected_ms))),
     longestGap: worst(loads.map(({ samples }) => longestGap(samples, injected_ms, end_ms))),
-    oldestAnswer: observations.oldest_ms,
+    staleness: observations.oldest_ms,
     failedRequests: loads.length > 0 ? failures.length : undefined,
   };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));

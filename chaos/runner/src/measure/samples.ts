@@ -60,7 +60,7 @@ function firstWait(samples: readonly Sample[], injected_ms: number): number | un
   if (!first) return undefined;
   // A request that was in flight at injection may have been the delayed one.
   const slowest = (from_ms: number, to_ms: number) =>
-    samples.reduce((most, { start_ms, end_ms }) => (end_ms >= from_ms && end_ms <= to_ms ? Math.max(most, end_ms - start_ms) : most), 0);
+    samples.reduce((max, { start_ms, end_ms }) => (end_ms >= from_ms && end_ms <= to_ms ? Math.max(max, end_ms - start_ms) : max), 0);
   return slowest(injected_ms, first.end_ms) > slowest(0, injected_ms) ? first.end_ms - injected_ms : 0;
 }
 

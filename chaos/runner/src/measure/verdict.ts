@@ -19,7 +19,7 @@ export interface Proof {
   what: string;
   effect: string;
   /** Whether the fault took effect. The name is part of the JSON report. */
-  struck: boolean;
+  tookEffect: boolean;
   /** How long after the start of the step the target was hit. */
   delay_ms: number;
   /** How long it took to heal the fault; undefined for a one-shot fault. */
@@ -92,7 +92,7 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
     ...(expect.watches && (run.histories.length === 0 || run.histories.some(({ events }) => events === 0))
       ? ["nothing was written that a watch could show"]
       : []),
-    ...run.proofs.filter(({ struck }) => !struck).map(({ what, effect }) => `the fault had no effect on ${what}: ${effect}`),
+    ...run.proofs.filter(({ tookEffect }) => !tookEffect).map(({ what, effect }) => `the fault had no effect on ${what}: ${effect}`),
     ...limits(expect).flatMap(([name]) => (run.metrics[name] === undefined ? [unmeasured(name)] : [])),
   ];
   return inconclusiveReasons.length > 0 ? { verdict: "inconclusive", reasons: inconclusiveReasons } : { verdict: "passed", reasons: [] };

@@ -30,7 +30,7 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
   let injected = 0;
   const rejection = { message: "" };
   const control = {
-    status: async () => ({ machines: [], components: [] }),
+    status: async () => ({ nodes: [], components: [] }),
     inject: async (fault: Fault) => {
       if (rejection.message) throw new Error(rejection.message);
       const id = String(injected++);
@@ -71,7 +71,7 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
       records: experiment.containerRecords!,
     };
   };
-  return { clock, api, active, stopped, over: abortController, refusal: rejection, pause, status, injected: () => injected };
+  return { clock, api, active, stopped, over: abortController, rejection, pause, status, injected: () => injected };
 }
 
 test("each target of a fault is hit once, and all are healed when the object is deleted", async () => {
@@ -146,7 +146,7 @@ test("a pod that was deleted is no longer reported as injected", async () => {
 });
 
 test("a rejected fault is recorded once, and retried until it succeeds", async () => {
-  const { clock, over: abortController, refusal: rejection, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
+  const { clock, over: abortController, rejection, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
   rejection.message = "it has another fault";
   await pause(null);
   const { conditions, records } = await status();

@@ -2,11 +2,11 @@ import type { Pod, ResourceType, Stored } from "@flotilla/api";
 import { FieldErrors, ignoreNotFound, isMirrorPod, Pods } from "@flotilla/api";
 import { errorMessage } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
-import { MutationCache, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
+import { MutationCache, Reconciler, type Result, selfKey, semanticEqual } from "@flotilla/controller";
 import { idOf } from "../kinds/components.ts";
 import { checkSpec, type FaultKind, type Injection, NoTargetError } from "../kinds/fault-kind.ts";
 import { listedObjects, readContext } from "../run/fault-context.ts";
-import { HeldFault } from "../run/held-fault.ts";
+import { LeasedFault } from "../run/leased-fault.ts";
 import type { ControllerDeps } from "./deps.ts";
 import { canRemoveFinalizer, type DesiredState, desiredState, FINALIZER, isPaused, newRecord, recorded, statusOf } from "./lifecycle.ts";
 import { type ChaosObject, PAUSE, type TargetRecord } from "./types.ts";
@@ -15,7 +15,7 @@ import { type ChaosObject, PAUSE, type TargetRecord } from "./types.ts";
 interface InjectionState {
   /** The UID of the object. Another one may get its name later. */
   uid: string;
-  held: Map<string, HeldFault>;
+  activeFaults: Map<string, LeasedFault>;
   /** The results of one-shot faults. They prevent a second injection if the status update fails. */
   done: Map<string, string>;
   /** The UIDs of the pods that were last found. */
@@ -27,10 +27,10 @@ interface InjectionState {
 /** The injections that are possible now, and why there are none for the other targets. */
 interface Found {
   injections: readonly Injection[];
-  whyNot: string;
+  skipReason: string;
 }
 
-const NOT_FOUND: Found = { injections: [], whyNot: "the target is gone or not running" };
+const NOT_FOUND: Found = { injections: [], skipReason: "the target is gone or not running" };
 
 /** The events with which Chaos Mesh announces a change of the desired phase. */
 const PHASE_EVENTS = {
@@ -49,14 +49,14 @@ export class FaultController {
   private readonly type: ResourceType<ChaosObject>;
   private readonly deps: ControllerDeps;
   private readonly injections = new Map<string, InjectionState>();
-  private readonly ownWrites: MutationCache<ChaosObject>;
+  private readonly mutationCache: MutationCache<ChaosObject>;
   private reconciler: Reconciler | undefined;
 
   constructor(kind: FaultKind<unknown>, type: ResourceType<ChaosObject>, deps: ControllerDeps) {
     this.kind = kind;
     this.type = type;
     this.deps = deps;
-    this.ownWrites = new MutationCache(deps.informers.informer(type));
+    this.mutationCache = new MutationCache(deps.informers.informer(type));
   }
 
   start(signal: AbortSignal): Reconciler {
@@ -68,10 +68,10 @@ export class FaultController {
       reconcile: (key) => {
         const { name, namespace } = splitKey(key);
         const object = objects.lister.get(name, namespace);
-        return object ? this.reconcile(this.ownWrites.latest(object)) : this.forget(key);
+        return object ? this.reconcile(this.mutationCache.latest(object)) : this.forget(key);
       },
     });
-    reconciler.watch(objects, ownKey);
+    reconciler.watch(objects, selfKey);
     this.deps.informers.informer(Pods).subscribe({
       delete: (pod) => this.podDeleted(pod),
       update: (pod, old) => {
@@ -107,7 +107,7 @@ export class FaultController {
       await this.patch(object, { metadata: { finalizers: [...finalizers, FINALIZER] } });
       return undefined; // the update requeues the object
     }
-    if (desired.phase === "Run" && [...state.held.values()].some(({ stopped }) => stopped.aborted)) {
+    if (desired.phase === "Run" && [...state.activeFaults.values()].some(({ stopped }) => stopped.aborted)) {
       events.event(object, "Normal", "Paused", `The fault was healed manually. To resume it, remove the annotation ${PAUSE}`);
       await this.patch(object, { metadata: { annotations: { [PAUSE]: "true" } } });
       return undefined;
@@ -126,12 +126,12 @@ export class FaultController {
       written = status;
     };
     const isPending = ({ id, selectorKey, phase }: TargetRecord) =>
-      selectorKey === "." && (isInstant ? phase !== "Injected" : !state.held.has(id) && !state.deleted.has(id));
+      selectorKey === "." && (isInstant ? phase !== "Injected" : !state.activeFaults.has(id) && !state.deleted.has(id));
     let found = NOT_FOUND;
     // If no target was found, selection isn't retried until the object is paused and resumed.
     if (!before && !deletionTimestamp && (!object.status || (isNewPhase && desired.phase === "Run"))) {
       found = await this.find(object, state, undefined);
-      if (found.injections.length === 0) events.event(object, "Warning", "Failed", `Failed to select targets: ${found.whyNot}`);
+      if (found.injections.length === 0) events.event(object, "Warning", "Failed", `Failed to select targets: ${found.skipReason}`);
       else {
         before = recordsOf(found.injections);
         // Persist the selection before injecting. Otherwise a failed write would lead to a different selection.
@@ -153,12 +153,12 @@ export class FaultController {
   /** Selects the targets on the first call, and looks up the same ones afterward. */
   private async find(
     object: Stored<ChaosObject>,
-    { pods, held }: InjectionState,
+    { pods, activeFaults }: InjectionState,
     chosen: readonly TargetRecord[] | undefined,
   ): Promise<Found> {
     const errors = new FieldErrors();
     checkSpec(this.kind, object.spec, "spec", errors);
-    if (!errors.empty) return { injections: [], whyNot: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
+    if (!errors.empty) return { injections: [], skipReason: errors.list.map(({ field, message }) => `${field}: ${message}`).join(", ") };
     const context = await readContext(this.deps, object.metadata.namespace, listedObjects(this.deps.api));
     try {
       const all = this.kind.injections(object.spec, chosen ? { ...context, chosen } : context);
@@ -169,12 +169,12 @@ export class FaultController {
       const injections = all.filter((injection) => !isReplaced(injection) && (!chosen || chosen.some(({ id }) => id === injection.id)));
       for (const { id } of injections) {
         const uid = uids.get(id);
-        if (uid !== undefined && !held.has(id)) pods.set(id, uid);
+        if (uid !== undefined && !activeFaults.has(id)) pods.set(id, uid);
       }
       return { ...NOT_FOUND, injections };
     } catch (error) {
       if (!(error instanceof NoTargetError)) throw error;
-      return { injections: [], whyNot: error.message };
+      return { injections: [], skipReason: error.message };
     }
   }
 
@@ -206,10 +206,10 @@ export class FaultController {
     found: Found,
   ): Promise<TargetRecord> {
     const { clock, control } = this.deps;
-    const { held, done, deleted } = state;
+    const { activeFaults, done, deleted } = state;
     const { id } = record;
-    const key = ownKey(object) as string;
-    const fault = held.get(id);
+    const key = selfKey(object) as string;
+    const fault = activeFaults.get(id);
     const isInjected = record.phase === "Injected";
     const applied = (message: string) => (isInjected ? record : recorded(record, "Apply", message, false, clock.now()));
     const isInstant = this.kind.isInstant(object.spec);
@@ -217,7 +217,7 @@ export class FaultController {
       try {
         // A previous controller process may have injected it. In that case its lease has expired and flotillad has healed it.
         const { effect } = fault ? await fault.release() : { effect: "it had already expired" };
-        held.delete(id);
+        activeFaults.delete(id);
         const message = `${deleted.has(id) ? "the pod was deleted" : "healed"}: ${effect}`;
         return isInjected ? recorded(record, "Recover", message, false, clock.now()) : record;
       } catch (error) {
@@ -230,16 +230,16 @@ export class FaultController {
     if (result !== undefined) return applied(result);
     try {
       const injection = found.injections.find((each) => each.id === id);
-      if (!injection) throw new NoTargetError(found.whyNot);
+      if (!injection) throw new NoTargetError(found.skipReason);
       if (injection.kind === "once") {
         const { message } = await injection.run();
         done.set(id, message);
         return applied(message);
       }
-      const begun = await HeldFault.begin(control, clock, injection.fault, this.ownerOf(key));
-      held.set(id, begun);
-      begun.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), { once: true });
-      return applied(begun.tookEffect ? begun.effect : injection.what);
+      const active = await LeasedFault.begin(control, clock, injection.fault, this.ownerOf(key));
+      activeFaults.set(id, active);
+      active.stopped.addEventListener("abort", () => this.reconciler?.queue.add(key), { once: true });
+      return applied(active.tookEffect ? active.effect : injection.what);
     } catch (error) {
       // The record may still be "Injected" for a fault that ended when the previous process exited.
       return recorded({ ...record, phase: "Not Injected" }, "Apply", errorMessage(error), true, clock.now());
@@ -252,14 +252,14 @@ export class FaultController {
   }
 
   private async injectionsOf(object: Stored<ChaosObject>): Promise<InjectionState> {
-    const key = ownKey(object) as string;
+    const key = selfKey(object) as string;
     const uid = object.metadata.uid;
     const known = this.injections.get(key);
     if (known?.uid === uid) return known;
     await this.forget(key);
     // Faults of a crashed predecessor last until their leases expire, which could outlive the object.
     await this.deps.control.healOwned(this.ownerOf(key));
-    const state: InjectionState = { uid, held: new Map(), done: new Map(), pods: new Map(), deleted: new Set() };
+    const state: InjectionState = { uid, activeFaults: new Map(), done: new Map(), pods: new Map(), deleted: new Set() };
     this.injections.set(key, state);
     return state;
   }
@@ -277,7 +277,7 @@ export class FaultController {
   }
 
   private async forget(key: string): Promise<undefined> {
-    const faults = [...(this.injections.get(key)?.held.values() ?? [])];
+    const faults = [...(this.injections.get(key)?.activeFaults.values() ?? [])];
     this.injections.delete(key);
     await Promise.all(faults.map((fault) => fault.release()));
     return undefined;
@@ -286,7 +286,7 @@ export class FaultController {
   private async patch({ metadata }: Stored<ChaosObject>, body: object): Promise<void> {
     const options = { namespace: metadata.namespace };
     const written = await this.deps.api.patch(this.type, metadata.name, { type: "merge", body }, options).catch(ignoreNotFound);
-    if (written) this.ownWrites.mutation(written);
+    if (written) this.mutationCache.mutation(written);
   }
 }
 

@@ -21,11 +21,11 @@ const outcome = {
     {
       seed: 7,
       metrics: { election: 250, recovery: Number.POSITIVE_INFINITY, failedRequests: 1 },
-      proofs: [{ what: "etcd-cp1", effect: "killed etcd-cp1 (pid 5)", struck: true, delay_ms: 90 }],
+      proofs: [{ what: "etcd-cp1", effect: "killed etcd-cp1 (pid 5)", tookEffect: true, delay_ms: 90 }],
       lostWrites: [],
       findings: [],
       stuck: [],
-      load: { cores: 2, perCore: 0.5, mostPerCore: 3, late_ms: 4, isBusy: false },
+      load: { cores: 2, perCore: 0.5, peakPerCore: 3, late_ms: 4, isBusy: false },
       histories: [{ name: "etcd", operations: 2, events: 1, violations: ["x: no order\nmore"], watches: [], shortest }],
       aborted: undefined,
       events: [{ at_ms: 150, text: "killed etcd-cp1 (pid 5)", mark: true }],

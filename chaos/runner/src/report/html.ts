@@ -79,7 +79,9 @@ function faultList(runs: readonly Run[]): string {
   const proofs = runs.flatMap((run) => run.proofs.map((proof) => ({ ...proof, run })));
   if (proofs.length === 0) return "<p>No fault was injected.</p>";
   return list(
-    proofs.map(({ what, effect, struck }) => `${struck ? "✓" : "✗ no effect:"} ${effect.includes(what) ? effect : `${what}: ${effect}`}`),
+    proofs.map(
+      ({ what, effect, tookEffect }) => `${tookEffect ? "✓" : "✗ no effect:"} ${effect.includes(what) ? effect : `${what}: ${effect}`}`,
+    ),
   );
 }
 

@@ -33,14 +33,14 @@ export function milestones(all: readonly Milestone[]): string {
   const from = isLinear ? 0 : low * 0.8;
   const position = (value: number): string => {
     const within = Math.min(Math.max(value, from), high);
-    const share = isLinear ? within / high : Math.log(within / from) / Math.log(high / from);
-    return `${(share * 100).toFixed(2)}%`;
+    const fraction = isLinear ? within / high : Math.log(within / from) / Math.log(high / from);
+    return `${(fraction * 100).toFixed(2)}%`;
   };
   const rows = times.map(({ name, values, limit, note }) => {
     const marks = values.flatMap((each, i) => {
       const style = i === 1 ? ' class="b"' : "";
-      const happened = each.filter(Number.isFinite);
-      const dots = happened.map((value) => `<i${style} style="left:${position(value)}" title="${format(name, value)}"></i>`);
+      const observed = each.filter(Number.isFinite);
+      const dots = observed.map((value) => `<i${style} style="left:${position(value)}" title="${format(name, value)}"></i>`);
       const middle = each.length > 0 ? median(each) : Number.POSITIVE_INFINITY;
       return Number.isFinite(middle) ? [...dots, `<u${style} style="left:${position(middle)}"></u>`] : dots;
     });

@@ -57,12 +57,12 @@ ${series.map((each) => lane(each, from_ms, end_ms, width_ms)).join("\n")}
 function lane({ name, kind, samples }: Series, from_ms: number, to_ms: number, width_ms: number): string {
   const shown = kind === "probe" ? extendSamples(samples, to_ms, width_ms) : samples;
   const buckets = bucketsOf(shown, from_ms, to_ms, width_ms);
-  const most = Math.max(1, ...buckets.map(({ successes, failures }) => successes + failures));
+  const max = Math.max(1, ...buckets.map(({ successes, failures }) => successes + failures));
   const bars = (count: (bucket: Bucket) => number, below: (bucket: Bucket) => number) =>
     buckets
       .map((bucket, i) => {
-        const height = (count(bucket) / most) * HEIGHT;
-        return height > 0 ? `M${i} ${(HEIGHT - (below(bucket) / most) * HEIGHT).toFixed(1)}h1v-${height.toFixed(1)}h-1z` : "";
+        const height = (count(bucket) / max) * HEIGHT;
+        return height > 0 ? `M${i} ${(HEIGHT - (below(bucket) / max) * HEIGHT).toFixed(1)}h1v-${height.toFixed(1)}h-1z` : "";
       })
       .join("");
   const good = bars(

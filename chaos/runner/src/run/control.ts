@@ -2,18 +2,18 @@ import type { Clock } from "@flotilla/base";
 import { Channel, Code, RpcError } from "@flotilla/rpc";
 import {
   type ActiveFault,
-  type ActReply,
-  ActRequest_Action,
   ControlService,
   type EtcdAccessReply,
   type Fault,
+  LifecycleAction,
+  type RunActionReply,
   type StatusReply,
 } from "@flotilla/rpc/control";
 
 /** The subset of flotillad's control API that experiments use. */
 export interface Control {
   status(): Promise<StatusReply>;
-  kill(target: string): Promise<ActReply>;
+  kill(target: string): Promise<RunActionReply>;
   /** Returns the identity of a component's leader, or "" if there is none. */
   leader(component: string): Promise<string>;
   /** Warms up fault injection, so that a fault injected within the next minute starts immediately. */
@@ -31,7 +31,7 @@ export interface Control {
   /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls(namespace: string, name: string): Promise<string[]>;
   /** Returns a Unix socket that forwards to an address in the cluster network, such as "172.30.0.11:2379". */
-  reach(address: string): Promise<string>;
+  openTunnel(address: string): Promise<string>;
   etcdAccess(): Promise<EtcdAccessReply>;
   close(): void;
 }
@@ -48,7 +48,7 @@ export function connectControl(socket: string, clock: Clock): Control {
   };
   return {
     status: () => channel.call(ControlService.status, {}, options),
-    kill: (target) => channel.call(ControlService.act, { action: ActRequest_Action.KILL, target }, options),
+    kill: (target) => channel.call(ControlService.runAction, { action: LifecycleAction.KILL, target }, options),
     leader: async (component) => (await channel.call(ControlService.leader, { component }, options)).identity,
     prepareFaults: async () => void (await channel.call(ControlService.prepareFaults, {}, options)),
     inject: (fault, owner, leaseMs) => channel.call(ControlService.inject, { fault, owner, leaseMs }, options),
@@ -72,7 +72,7 @@ export function connectControl(socket: string, clock: Clock): Control {
     },
     serviceUrls: async (namespace, name) =>
       (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls,
-    reach: async (address) => (await channel.call(ControlService.reach, { address }, options)).socket,
+    openTunnel: async (address) => (await channel.call(ControlService.openTunnel, { address }, options)).socket,
     etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
     close: () => channel.close(),
   };

@@ -40,7 +40,7 @@ export async function readContext(
   namespace: string,
   objects: Objects | Promise<Objects>,
 ): Promise<FaultContext> {
-  const [{ machines, components }, { pods, nodes, services, slices }] = await Promise.all([control.status(), objects]);
+  const [{ nodes: nodeStatuses, components }, { pods, nodes, services, slices }] = await Promise.all([control.status(), objects]);
   return {
     random,
     namespace,
@@ -48,7 +48,7 @@ export async function readContext(
     pods,
     nodes,
     services: servicesOf(services, slices),
-    machines,
+    nodeStatuses,
     components,
     kill: control.kill,
     injectOnce: control.injectOnce,

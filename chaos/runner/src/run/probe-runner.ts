@@ -36,7 +36,7 @@ export class ProbeRunner {
   private readonly clients: LoadClient[] = [];
   /** The start time of each load client's in-flight request. */
   private readonly waitingSince_ms = new Map<LoadClient, number>();
-  private readonly histories: { judge(): Promise<HistoryResult> }[] = [];
+  private readonly histories: { check(): Promise<HistoryResult> }[] = [];
 
   constructor(deps: ProbeRunnerDeps) {
     this.deps = deps;
@@ -96,11 +96,11 @@ export class ProbeRunner {
   }
 
   /** Checks the histories of the etcd clients and watches. Call after `stop`. */
-  judge(): Promise<HistoryResult[]> {
-    return Promise.all(this.histories.map((history) => history.judge()));
+  check(): Promise<HistoryResult[]> {
+    return Promise.all(this.histories.map((history) => history.check()));
   }
 
-  /** Returns the acknowledged writes that were lost, and deletes the loads' objects. Call after `judge`. */
+  /** Returns the acknowledged writes that were lost, and deletes the loads' objects. Call after `check`. */
   async lostWrites(): Promise<string[]> {
     return (await Promise.all(this.clients.map(({ finish }) => finish()))).flatMap((lost) => lost ?? []);
   }
@@ -112,7 +112,7 @@ export class ProbeRunner {
     const watchesApi = spec.expect.watches && spec.load.some(({ api }) => api?.verb === "write");
     const histories = new Map<string, EtcdHistory>();
     if (loads.length === 0 && !watchesApi) return histories;
-    const members = await etcdMembers(await control.etcdAccess(), requests.reach);
+    const members = await etcdMembers(await control.etcdAccess(), requests.openTunnel);
     for (const load of loads) {
       const history = new EtcdHistory({ clock, random, log, members }, load, metadata.name);
       await history.start();

@@ -13,7 +13,7 @@ import { ClusterView } from "../watch/cluster-view.ts";
 import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-observer.ts";
 import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
-import { HeldFault } from "./held-fault.ts";
+import { LeasedFault } from "./leased-fault.ts";
 import { ProbeRunner } from "./probe-runner.ts";
 import { runWorkflow } from "./workflow.ts";
 
@@ -65,7 +65,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const load = new HostLoad(clock, deps.cpuStats);
   const context = () => readContext(deps, "default", watchedObjects(view));
   const { series } = probeRunner;
-  const backoffOverrides: HeldFault[] = [];
+  const backoffOverrides: LeasedFault[] = [];
   const findings: Finding[] = [];
   const report = (finding: Finding) => void findings.push(finding);
   let proofs: RunResult["proofs"] = [];
@@ -118,7 +118,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     oldest_ms: probeRunner.maxStaleness(injected_ms ?? end_ms),
     ...(await observer.results()),
   };
-  const histories = await probeRunner.judge();
+  const histories = await probeRunner.check();
   findings.push(...brokenContinuous(series, observations.injected_ms));
   const lostWrites = await probeRunner.lostWrites().catch((error) => {
     // It is then unknown whether a write was lost.
@@ -146,13 +146,13 @@ async function observeInjection(injection: Injection, observer: RecoveryObserver
 
 /** Whether a fault consumes CPU itself, so that its load must not count as a busy host. */
 const consumesCpu = (injection: Injection): boolean =>
-  injection.kind === "lasting" && injection.fault.kind?.$case === "stress" && injection.fault.kind.value.cpuWorkers > 0;
+  injection.kind === "sustained" && injection.fault.kind?.$case === "stress" && injection.fault.kind.value.cpuWorkers > 0;
 
 /** Disables the restart backoff of all kubelets. */
-async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<HeldFault[]> {
-  const { machines } = await control.status();
+async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<LeasedFault[]> {
+  const { nodes } = await control.status();
   return Promise.all(
-    machines.map(({ name }) => HeldFault.begin(control, clock, { kind: { $case: "restart", value: { machine: name } } }, owner)),
+    nodes.map(({ name }) => LeasedFault.begin(control, clock, { kind: { $case: "restart", value: { node: name } } }, owner)),
   );
 }
 
@@ -163,9 +163,9 @@ async function suspendBackOff(control: Control, clock: Clock, owner: string): Pr
 async function waitForComponents(control: Control, clock: Clock, progress: (text: string) => void, signal: AbortSignal): Promise<void> {
   const end_ms = clock.monotonic() + RESTART_TIMEOUT_MS;
   for (let logged = false; !signal.aborted; await sleep(clock, RESTART_POLL_INTERVAL_MS, signal)) {
-    const { machines, components } = await control.status();
-    const up = new Set(machines.filter(({ state }) => state === "running").map(({ name }) => name));
-    const missing = components.filter(({ machine, state }) => up.has(machine) && state === "exited").map(({ name }) => name);
+    const { nodes, components } = await control.status();
+    const up = new Set(nodes.filter(({ state }) => state === "running").map(({ name }) => name));
+    const missing = components.filter(({ node, state }) => up.has(node) && state === "exited").map(({ name }) => name);
     if (missing.length === 0) return;
     if (clock.monotonic() > end_ms) throw new Error(`${missing.join(", ")} did not restart`);
     if (!logged) progress(`waiting until ${missing.join(", ")} is running again`);

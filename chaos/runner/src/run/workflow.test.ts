@@ -39,7 +39,7 @@ function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
   return { calls, control };
 }
 
-const machines = ["worker1", "worker2"].map((name) => ({ name, role: "worker", address: "", state: "running", runtime: "" }));
+const nodeStatuses = ["worker1", "worker2"].map((name) => ({ name, role: "worker", address: "", state: "running", runtime: "" }));
 
 async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
   const clock = new FakeClock();
@@ -51,7 +51,7 @@ async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
     pods: [],
     nodes: [],
     services: [],
-    machines,
+    nodeStatuses,
     components: [],
     kill: control.kill,
     injectOnce: control.injectOnce,
@@ -76,11 +76,11 @@ async function runTemplates(templates: Template[], ended?: "lost" | "healed") {
   return { ...(await outcome), calls };
 }
 
-const pause = (name: string, machine: string, deadline: string): Template => ({
+const pause = (name: string, node: string, deadline: string): Template => ({
   name,
   templateType: "PhysicalMachineChaos",
   deadline,
-  physicalmachineChaos: { action: "pause", mode: "one", address: [machine] },
+  physicalmachineChaos: { action: "pause", mode: "one", address: [node] },
 });
 
 test("children of Serial run one after another, and each fault is healed after its deadline", async () => {
@@ -93,7 +93,7 @@ test("children of Serial run one after another, and each fault is healed after i
   ]);
   assert.deepEqual(calls, ["0 s inject", "5 s heal", "8 s inject", "10 s heal"]);
   assert.deepEqual(
-    proofs.map(({ what, struck }) => [what, struck]),
+    proofs.map(({ what, tookEffect }) => [what, tookEffect]),
     [
       ["worker1", true],
       ["worker2", true],

@@ -25,7 +25,7 @@ export class SimulatedCluster {
   /** The result of a Task's pod; undefined if it never terminates. */
   task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
   etcdLeader = "cp1";
-  /** How often a lasting fault has had an effect. */
+  /** How often a sustained fault has had an effect. */
   faultEffects = 1;
   /** Whether flotillad has lost the fault, as after a restart. */
   isFaultLost = false;
@@ -103,12 +103,12 @@ export class SimulatedCluster {
   }
 
   private control(): Control {
-    const machines = ["cp1", "worker1"].map((name) => ({ name, state: "running" }));
-    const components = [{ name: "etcd-cp1", component: "etcd", machine: "cp1", state: "running", leader: true }];
+    const nodes = ["cp1", "worker1"].map((name) => ({ name, state: "running" }));
+    const components = [{ name: "etcd-cp1", component: "etcd", node: "cp1", state: "running", leader: true }];
     let sinceMs = 0;
     const fault = () => ({ id: "1", sinceMs, hits: this.faultEffects, effect: "paused" });
     const control = {
-      status: async () => ({ machines, components }),
+      status: async () => ({ nodes, components }),
       leader: async () => this.etcdLeader,
       prepareFaults: async () => {},
       inject: async () => {
@@ -142,7 +142,7 @@ export class SimulatedCluster {
         close: () => {},
       }),
       serviceUrls: unused,
-      reach: unused,
+      openTunnel: unused,
       readLog: async () => this.task!.log,
       env: {},
     };

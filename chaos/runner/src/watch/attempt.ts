@@ -13,7 +13,7 @@ export interface RequestDeps {
   /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls: (namespace: string, name: string) => Promise<string[]>;
   /** Returns a Unix socket that forwards to an address in the cluster network, such as "10.96.0.10:53". */
-  reach: (address: string) => Promise<string>;
+  openTunnel: (address: string) => Promise<string>;
   /** Reads the log of a container. */
   readLog: (namespace: string, pod: string, container: string) => Promise<string>;
   /** Environment of commands. */

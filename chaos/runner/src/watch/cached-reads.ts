@@ -52,8 +52,8 @@ export async function cachedReads(
       times.add(clock.monotonic());
       const at_ms = clock.monotonic();
       const { items } = await reader.list(ConfigMaps, { namespace, resourceVersion: "0", fieldSelector: `metadata.name=${name}`, signal });
-      const seen = Number(items[0]?.data?.["count"] ?? -1);
-      cachedReads.push({ at_ms, age_ms: times.ageOf(seen, at_ms) });
+      const observed = Number(items[0]?.data?.["count"] ?? -1);
+      cachedReads.push({ at_ms, age_ms: times.ageOf(observed, at_ms) });
     },
     async finish() {
       reader.close();

@@ -10,11 +10,11 @@ const CODE_MASK = 0xf;
 const CODES = ["no error", "malformed query", "server failure", "no such name", "not implemented", "refused"];
 
 /** Resolves a name over TCP, because the sockets into the cluster network only forward TCP. */
-export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"]>, { api, reach }: RequestDeps): Promise<Attempt> {
+export async function dnsAttempt({ name, type, server }: NonNullable<Probe["dns"]>, { api, openTunnel }: RequestDeps): Promise<Attempt> {
   const service = server ? undefined : await api.get(Services, "kube-dns", { namespace: "kube-system" });
   const host = server ?? service?.spec.clusterIP;
   if (host === undefined) throw new Error("the Service kube-dns has no cluster IP");
-  const target = server && !isIP(server) ? { host, port: PORT } : { path: await reach(`${host}:${PORT}`) };
+  const target = server && !isIP(server) ? { host, port: PORT } : { path: await openTunnel(`${host}:${PORT}`) };
   const query = streamEncode({ type: "query", id: 1, flags: RECURSION_DESIRED, questions: [{ type, name }] });
   return (signal) =>
     new Promise((resolve, reject) => {

@@ -34,7 +34,7 @@ export async function reachableUrl(text: string, deps: RequestDeps, signal?: Abo
 }
 
 /** Resolves a Service port to its node port, or else to a socket that forwards to its cluster IP. */
-async function resolveServicePort({ metadata, spec }: Service, url: URL, { serviceUrls, reach }: RequestDeps): Promise<Destination> {
+async function resolveServicePort({ metadata, spec }: Service, url: URL, { serviceUrls, openTunnel }: RequestDeps): Promise<Destination> {
   const { name = "", namespace = "" } = metadata;
   const number = Number(url.port || (url.protocol === "https:" ? 443 : 80));
   const ports = (spec?.ports ?? []).filter(({ protocol }) => (protocol ?? "TCP") === "TCP");
@@ -42,7 +42,7 @@ async function resolveServicePort({ metadata, spec }: Service, url: URL, { servi
   if (!port) throw new Error(`the service ${namespace}/${name} has no port ${number}`);
   const { clusterIP = "None" } = spec ?? {};
   if (!port.nodePort && clusterIP !== "None") {
-    return { url, socketPath: await reach(clusterIP.includes(":") ? `[${clusterIP}]:${number}` : `${clusterIP}:${number}`) };
+    return { url, socketPath: await openTunnel(clusterIP.includes(":") ? `[${clusterIP}]:${number}` : `${clusterIP}:${number}`) };
   }
   const at = (await serviceUrls(namespace, name))[ports.indexOf(port)];
   if (!at) throw new Error(`the service ${namespace}/${name} can't be reached at port ${number}`);

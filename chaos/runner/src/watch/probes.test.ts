@@ -70,11 +70,11 @@ test("a Service name resolves to its node port on the host, or else to a socket 
   const metadata = { name: "web", namespace: "shop" };
   const api = { get: async () => ({ metadata, spec: { ports, clusterIP: "10.96.0.7" } }) } as unknown as ApiClient;
   const serviceUrls = async () => ["http://127.0.0.1:1080", "http://127.0.0.1:1085", "http://127.0.0.1:1090"];
-  const requests = { api, serviceUrls, reach: async (address: string) => `socket to ${address}` } as unknown as RequestDeps;
-  const reach = (url: string) => reachableUrl(url, requests).then(({ url: { href }, socketPath }) => socketPath ?? href);
-  assert.equal(await reach("http://web.shop:8080/"), "socket to 10.96.0.7:8080");
-  assert.equal(await reach("http://web.shop.svc:9090/health?x=1"), "http://127.0.0.1:1090/health?x=1");
-  assert.equal(await reach("http://web.shop/"), "http://127.0.0.1:1080/");
-  assert.equal(await reach("http://172.30.0.21:30080/"), "http://172.30.0.21:30080/");
-  await assert.rejects(reach("http://web.shop:81/"), /shop\/web has no port 81/);
+  const requests = { api, serviceUrls, openTunnel: async (address: string) => `socket to ${address}` } as unknown as RequestDeps;
+  const openTunnel = (url: string) => reachableUrl(url, requests).then(({ url: { href }, socketPath }) => socketPath ?? href);
+  assert.equal(await openTunnel("http://web.shop:8080/"), "socket to 10.96.0.7:8080");
+  assert.equal(await openTunnel("http://web.shop.svc:9090/health?x=1"), "http://127.0.0.1:1090/health?x=1");
+  assert.equal(await openTunnel("http://web.shop/"), "http://127.0.0.1:1080/");
+  assert.equal(await openTunnel("http://172.30.0.21:30080/"), "http://172.30.0.21:30080/");
+  await assert.rejects(openTunnel("http://web.shop:81/"), /shop\/web has no port 81/);
 });

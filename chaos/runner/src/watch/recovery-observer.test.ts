@@ -28,7 +28,7 @@ test("pods of a node that recovers before they are replaced count as replaced", 
     progress: () => {},
     over: over.signal,
   });
-  const hits = { leaders: [], machines: ["worker1"], pods: [] };
+  const hits = { leaders: [], nodes: ["worker1"], pods: [] };
   const watched = await observer.expect({
     id: "worker1",
     what: "worker1",

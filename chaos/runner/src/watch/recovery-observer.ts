@@ -54,7 +54,7 @@ export class RecoveryObserver {
     // If the injection fails, `injected` is never called.
     over.addEventListener("abort", () => injected.resolve(undefined), { once: true });
     for (const { component, old } of leaders) this.elections.push(this.election(component, old, injected.promise, ended));
-    if (hits.machines.length + hits.pods.length > 0) {
+    if (hits.nodes.length + hits.pods.length > 0) {
       const pods = () => view.pods.lister.list();
       this.replacements.expect(pods(), hits);
       const areUnlisted = () => this.replacements.areUnlisted(view.slices.lister.list(), pods());
@@ -62,14 +62,14 @@ export class RecoveryObserver {
         this.unlistings.push(this.timeOf("endpoints", "the affected endpoints were removed", view.when(view.slices, areUnlisted, ended)));
       if (this.replacements.any) this.reschedulings.push(view.when(view.pods, () => this.replacements.areReady(pods()), over));
     }
-    if (hits.machines.length > 0) {
+    if (hits.nodes.length > 0) {
       const isLost = (name: string) => !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
-      const what = `${hits.machines.join(", ")} is NotReady`;
+      const what = `${hits.nodes.join(", ")} is NotReady`;
       this.detections.push(
         this.timeOf(
           "detection",
           what,
-          view.when(view.nodes, () => hits.machines.every(isLost), ended),
+          view.when(view.nodes, () => hits.nodes.every(isLost), ended),
         ),
       );
     }
@@ -82,7 +82,7 @@ export class RecoveryObserver {
       },
       healed: () => {
         healed.abort();
-        this.replacements.nodesRecovered(hits.machines);
+        this.replacements.nodesRecovered(hits.nodes);
         view.recheck(); // the pods on these nodes may be ready already
       },
     };
@@ -103,8 +103,8 @@ export class RecoveryObserver {
   }
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */
-  private async timeOf(metric: AwaitedMetric, what: string, happened: Promise<number | "never">): Promise<EventTime> {
-    const at_ms = await happened;
+  private async timeOf(metric: AwaitedMetric, what: string, occurrence: Promise<number | "never">): Promise<EventTime> {
+    const at_ms = await occurrence;
     if (at_ms === "never") return this.deps.over.aborted ? at_ms : this.gaveUp(metric, this.injected_ms);
     this.deps.progress(what, at_ms);
     return at_ms;

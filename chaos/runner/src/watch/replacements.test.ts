@@ -36,7 +36,7 @@ test("the pods that aren't ready are named, with the reason", () => {
 test("pods on a failed node count again once it recovers", () => {
   const replacements = new Replacements();
   const pods = [pod("a", "worker1"), pod("b", "worker2")];
-  replacements.expect(pods, { ...NOTHING_HIT, machines: ["worker1"] });
+  replacements.expect(pods, { ...NOTHING_HIT, nodes: ["worker1"] });
   assert.equal(replacements.areReady(pods), false);
   replacements.nodesRecovered(["worker1"]);
   assert.equal(replacements.areReady(pods), true);
@@ -44,7 +44,7 @@ test("pods on a failed node count again once it recovers", () => {
 
 test("DaemonSet pods are not expected to be replaced", () => {
   const replacements = new Replacements();
-  replacements.expect([pod("a", "worker1", true, "DaemonSet")], { ...NOTHING_HIT, machines: ["worker1"] });
+  replacements.expect([pod("a", "worker1", true, "DaemonSet")], { ...NOTHING_HIT, nodes: ["worker1"] });
   assert.equal(replacements.any, false);
 });
 
@@ -53,7 +53,7 @@ test("endpoints are up to date when no lost pod is ready in them", () => {
   const pods = [pod("a", "worker1"), pod("b", "worker2")];
   const slice = (...endpoints: [uid: string, ready: boolean][]) =>
     [{ endpoints: endpoints.map(([uid, ready]) => ({ targetRef: { uid }, conditions: { ready } })) }] as unknown as EndpointSlice[];
-  replacements.expect(pods, { ...NOTHING_HIT, machines: ["worker1"] });
+  replacements.expect(pods, { ...NOTHING_HIT, nodes: ["worker1"] });
   assert.equal(replacements.areUnlisted(slice(["a", true], ["b", true]), pods), false);
   assert.equal(replacements.areUnlisted(slice(["a", false], ["b", true]), pods), true);
   assert.equal(replacements.areUnlisted(slice(["b", true]), pods), true);

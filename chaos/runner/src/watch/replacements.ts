@@ -21,40 +21,40 @@ function readyByOwner(pods: readonly Pod[], isLost: (pod: Pod) => boolean): Map<
  */
 export class Replacements {
   private readonly lost = new Set<string>();
-  private readonly machines = new Set<string>();
+  private readonly nodes = new Set<string>();
   /** How many ready pods each owner had before. */
-  private readonly wanted = new Map<string, number>();
+  private readonly desired = new Map<string, number>();
 
   /** Adds the targets of an injection. `pods` is the state before the injection. */
   expect(pods: readonly Pod[], hits: Hits): void {
-    for (const nodeName of hits.machines) this.machines.add(nodeName);
+    for (const nodeName of hits.nodes) this.nodes.add(nodeName);
     for (const uid of hits.pods) this.lost.add(uid);
     const before = readyByOwner(pods, () => false);
     for (const pod of pods) {
       const owner = ownerOf(pod);
       if (!owner || !this.isLost(pod) || ["DaemonSet", "Node"].includes(owner.kind)) continue;
-      this.wanted.set(owner.uid, Math.max(this.wanted.get(owner.uid) ?? 0, before.get(owner.uid) ?? 0));
+      this.desired.set(owner.uid, Math.max(this.desired.get(owner.uid) ?? 0, before.get(owner.uid) ?? 0));
     }
   }
 
   /** Counts the pods on these recovered nodes again. */
-  nodesRecovered(machines: readonly string[]): void {
-    for (const nodeName of machines) this.machines.delete(nodeName);
+  nodesRecovered(nodes: readonly string[]): void {
+    for (const nodeName of nodes) this.nodes.delete(nodeName);
   }
 
   get any(): boolean {
-    return this.wanted.size > 0;
+    return this.desired.size > 0;
   }
 
   areReady(pods: readonly Pod[]): boolean {
     const ready = readyByOwner(pods, (pod) => this.isLost(pod));
-    return [...this.wanted].every(([owner, count]) => (ready.get(owner) ?? 0) >= count);
+    return [...this.desired].every(([owner, count]) => (ready.get(owner) ?? 0) >= count);
   }
 
   /** Describes what is missing: the pods that aren't ready yet, or the owner that has created none. */
   missing(pods: readonly Pod[]): string[] {
     const ready = readyByOwner(pods, (pod) => this.isLost(pod));
-    return [...this.wanted].flatMap(([uid, count]) => {
+    return [...this.desired].flatMap(([uid, count]) => {
       if ((ready.get(uid) ?? 0) >= count) return [];
       const ownedPods = pods.filter((pod) => ownerOf(pod)?.uid === uid);
       const starting = ownedPods.filter((pod) => !this.isLost(pod) && !isReady(pod));
@@ -74,6 +74,6 @@ export class Replacements {
   }
 
   private isLost({ metadata, spec }: Pod): boolean {
-    return (metadata.uid !== undefined && this.lost.has(metadata.uid)) || this.machines.has(spec?.nodeName ?? "");
+    return (metadata.uid !== undefined && this.lost.has(metadata.uid)) || this.nodes.has(spec?.nodeName ?? "");
   }
 }

@@ -1,7 +1,7 @@
 import type { ApiClient } from "@flotilla/client";
 import { ACTION_NAMES, type FaultLeases } from "@flotilla/control";
 import type { ClusterEvent, Key } from "@flotilla/recording";
-import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
+import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
 import { actOn } from "./actions.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import type { Hosts } from "./hosts.ts";
@@ -33,7 +33,7 @@ export class HostActor {
   }
 
   /** @param target as `flotilla kill` takes it, such as "etcd@berlin", or "pod/default/web-1" @throws UsageError */
-  async act(action: ActRequest_Action, target: string): Promise<ActReply> {
+  async act(action: LifecycleAction, target: string): Promise<RunActionReply> {
     this.dashboard?.boost();
     const { clock } = this.view;
     const atMs = clock.now();
@@ -43,7 +43,7 @@ export class HostActor {
       return { components: [], message, atMs };
     }
     const reply = await actOn(this.hosts, componentsIn(await this.view.find(target)), action);
-    const targets = reply.components.map(({ machine, component }): Key => `process/${machine}/${component}`);
+    const targets = reply.components.map(({ node, component }): Key => `process/${node}/${component}`);
     this.dashboard?.report({ type: "acted", at: atMs, action: ACTION_NAMES[action], targets });
     return { ...reply, atMs };
   }

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Pods } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
-import { ActRequest_Action } from "@flotilla/rpc/control";
+import { LifecycleAction } from "@flotilla/rpc/control";
 import { FakeClock, until } from "@flotilla/testing";
 import type { Hosts } from "./hosts.ts";
 import { actOnPod, signalContainers } from "./pod-actions.ts";
@@ -25,13 +25,7 @@ test("signals a pod's containers on its host, and kills those that outlast the g
     sent.push([host, ...command.slice(4)]);
     return "12\n13\n";
   };
-  const output = await actOnPod(
-    { clock, log: silentLogger },
-    api,
-    { run } as unknown as Hosts,
-    "pod/default/web",
-    ActRequest_Action.RESTART,
-  );
+  const output = await actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/web", LifecycleAction.RESTART);
   assert.equal(output, "restarted pod/default/web (pid 12, 13)");
   await clock.advanceAsync(5_000);
   assert.deepEqual(sent, [
@@ -39,7 +33,7 @@ test("signals a pod's containers on its host, and kills those that outlast the g
     ["madrid", "KILL", "-e", ID],
   ]);
   await assert.rejects(
-    actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/gone", ActRequest_Action.KILL),
+    actOnPod({ clock, log: silentLogger }, api, { run } as unknown as Hosts, "pod/default/gone", LifecycleAction.KILL),
     /no container of pod\/default\/gone is running/,
   );
 });

@@ -2,7 +2,7 @@ import { ignoreNotFound, Pods } from "@flotilla/api";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { ActRequest_Action } from "@flotilla/rpc/control";
+import { LifecycleAction } from "@flotilla/rpc/control";
 import type { Hosts } from "./hosts.ts";
 
 /** Grace period between SIGTERM and SIGKILL. */
@@ -27,10 +27,10 @@ export const signalContainers = (signal: string, containers: readonly string[]):
 ];
 
 const SIGNALS = {
-  [ActRequest_Action.KILL]: ["KILL", "killed"],
-  [ActRequest_Action.PAUSE]: ["STOP", "paused"],
-  [ActRequest_Action.RESUME]: ["CONT", "resumed"],
-  [ActRequest_Action.RESTART]: ["TERM", "restarted"],
+  [LifecycleAction.KILL]: ["KILL", "killed"],
+  [LifecycleAction.PAUSE]: ["STOP", "paused"],
+  [LifecycleAction.RESUME]: ["CONT", "resumed"],
+  [LifecycleAction.RESTART]: ["TERM", "restarted"],
 } as const;
 
 /**
@@ -42,7 +42,7 @@ export async function actOnPod(
   api: ApiClient,
   hosts: Hosts,
   key: string,
-  action: ActRequest_Action,
+  action: LifecycleAction,
 ): Promise<string> {
   const [, namespace = "", name = ""] = key.split("/");
   const pod = await api.get(Pods, name, { namespace }).catch(ignoreNotFound);
@@ -55,7 +55,7 @@ export async function actOnPod(
   const pids = (await send(signal)).trim().split("\n").filter(Boolean);
   if (pids.length === 0) throw new UsageError(`the processes of ${key} were not found on ${pod.spec.nodeName}`);
   // A restarted container has a new ID, so this only kills containers that haven't exited.
-  if (action === ActRequest_Action.RESTART) {
+  if (action === LifecycleAction.RESTART) {
     sleep(clock, GRACE_MS)
       .then(() => send("KILL"))
       .catch((error) => log.warn("could not kill the containers after their grace period", { pod: key, error }));

@@ -22,7 +22,7 @@ type Identity = Pick<Component, "component" | "podUid">;
  * - be in the cgroup of the component's pod
  * - be the kubelet that has this host's network and credentials
  */
-const EACH = `owned() {
+const SIGNAL_FUNCTIONS = `owned() {
   case "$line" in *" $5/$2.mjs "*) [ "$process/root$5" -ef "/proc/1/root$5" ] && return ;; esac
   [ -n "$4" ] && grep -q "$4" $process/cgroup && return
   case "$3 $line" in "kubelet "*" --kubeconfig=${KUBERNETES}/kubelet.conf "*) [ $process/ns/net -ef /proc/1/ns/net ] && return ;; esac
@@ -37,9 +37,9 @@ each() {
   done 2>/dev/null
 }
 `;
-const ONCE = `${EACH}each "$@"`;
+const SIGNAL_SCRIPT = `${SIGNAL_FUNCTIONS}each "$@"`;
 /** Repeats until stdin closes, since the processes may be restarted. Then resumes paused processes. */
-const REPEATED = `${EACH}exec 3<&0
+const REPEATED = `${SIGNAL_FUNCTIONS}exec 3<&0
 cat <&3 >/dev/null &
 echo started
 while kill -0 $! 2>/dev/null; do
@@ -52,8 +52,8 @@ done
  * Delays the signal until the caller has received the pids, because the kubelet relays them. The second shell runs in its own session,
  * since all other processes of this command are killed when it exits.
  */
-const DELAYED = `${EACH}each 0 "$2" "$3" "$4" "$5"
-setsid sh -c ${shellQuote(`sleep 0.5; ${ONCE}`)} sh "$@" >/dev/null 2>&1 </dev/null &`;
+const DELAYED = `${SIGNAL_FUNCTIONS}each 0 "$2" "$3" "$4" "$5"
+setsid sh -c ${shellQuote(`sleep 0.5; ${SIGNAL_SCRIPT}`)} sh "$@" >/dev/null 2>&1 </dev/null &`;
 
 function command(script: string, signal: Signal, { component, podUid }: Identity, dist = hostInstall(hostLayout("")).dist): string[] {
   // The systemd cgroup driver writes the dashes of a UID as underscores.
@@ -62,15 +62,16 @@ function command(script: string, signal: Signal, { component, podUid }: Identity
 }
 
 /** @param dist the directory of the installed bundles */
-export const signalCommand = (signal: Signal, component: Identity, dist?: string): string[] => command(ONCE, signal, component, dist);
+export const signalCommand = (signal: Signal, component: Identity, dist?: string): string[] =>
+  command(SIGNAL_SCRIPT, signal, component, dist);
 
 /** Like `signalCommand`, but delayed, for a remote component that carries the command's own connection. */
 export const delayedSignalCommand = (signal: Signal, component: Identity): string[] => command(DELAYED, signal, component);
 
 /** @throws UsageError if the component is the only connection to its host, so that it couldn't be resumed */
-export function checkNotOnlyConnection({ component, machine }: Component, self: string): void {
-  if (component !== "kubelet" || machine === self) return;
-  throw new UsageError(`the kubelet of ${machine} is the only connection to this host, so it can only be killed or restarted from here`);
+export function checkNotOnlyConnection({ component, node }: Component, self: string): void {
+  if (component !== "kubelet" || node === self) return;
+  throw new UsageError(`the kubelet of ${node} is the only connection to this host, so it can only be killed or restarted from here`);
 }
 
 /** Sends SIGTERM to a local component, which is then restarted automatically. Resolves to its pids. */
@@ -88,10 +89,10 @@ export function componentsIn(target: Target<Component>): Component[] {
 
 /** Keeps a component paused, or kills it whenever it restarts. */
 export function processFaultCommand(component: Component, { state }: ProcessFault): FaultCommand {
-  const { name, machine } = component;
+  const { name, node } = component;
   const [signal, word] = state === ProcessFault_State.PAUSED ? (["STOP", "paused"] as const) : (["KILL", "killed"] as const);
   return {
-    host: machine,
+    host: node,
     command: command(REPEATED, signal, component),
     input: "",
     isActive: (output) => output.startsWith("started"),

@@ -101,7 +101,7 @@ function controlBackend(
     tunnel: (address) => tunnels.open(address),
     async etcdAccess() {
       const controlPlanes = nodeStatusesOf(await view.hosts.nodes()).filter(({ role }) => role === "control-plane");
-      const members = controlPlanes.map(({ name, address }) => ({ machine: name, address: joinHostPort(address, 2379) }));
+      const members = controlPlanes.map(({ name, address }) => ({ node: name, address: joinHostPort(address, 2379) }));
       return { members, ...etcdCredentials() };
     },
     kubeconfig() {
@@ -112,19 +112,19 @@ function controlBackend(
 }
 
 function statusOf(snapshot: ClusterSnapshot, server: string): Omit<StatusReply, "warnings"> {
-  const machines = nodeStatusesOf(snapshot.nodes);
-  const controlPlanes = machines.filter(({ role }) => role === "control-plane").length;
+  const nodes = nodeStatusesOf(snapshot.nodes);
+  const controlPlanes = nodes.filter(({ role }) => role === "control-plane").length;
   return {
     config: ClusterConfig.create({
       name: "kubernetes",
       controlPlanes,
-      workers: machines.length - controlPlanes,
+      workers: nodes.length - controlPlanes,
       failover: "default",
       apiPort: 6443,
     }),
     state: "running",
     server,
-    machines,
+    nodes,
     components: componentsOf(snapshot),
   };
 }

@@ -14,7 +14,7 @@ export interface ClusterSnapshot {
   leaders: Leaders;
 }
 
-type NodeSummary = StatusReply["machines"][number];
+type NodeSummary = StatusReply["nodes"][number];
 type Component = StatusReply["components"][number];
 
 /** If a kubelet stops reporting, there is no way to know from here whether its host is running. */
@@ -46,28 +46,28 @@ function kubeletUidOf({ metadata }: Pod): string {
 export function componentsOf({ nodes, pods, leaders }: ClusterSnapshot): (Component & { podUid: string })[] {
   const kubelets = nodeStatusesOf(nodes).map(({ name, state }) => ({
     component: "kubelet",
-    machine: name,
+    node: name,
     state,
     restarts: 0,
     podUid: "",
   }));
   const others = pods.flatMap((pod) => {
     const component = nameOf(pod);
-    const machine = pod.spec?.nodeName;
-    if (!component || !machine) return [];
+    const node = pod.spec?.nodeName;
+    if (!component || !node) return [];
     const state = isConditionTrue(pod.status?.conditions, "Ready") ? "running" : "not ready";
     const restarts = (pod.status?.containerStatuses ?? []).reduce((sum, { restartCount = 0 }) => sum + restartCount, 0);
-    return [{ component, machine, state, restarts, podUid: kubeletUidOf(pod) }];
+    return [{ component, node, state, restarts, podUid: kubeletUidOf(pod) }];
   });
   const rank = (component: string) => (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) % (COMPONENT_ORDER.length + 1);
   return [...others, ...kubelets]
     .map((entry) => ({
       ...entry,
-      name: `${entry.component}-${entry.machine}`,
+      name: `${entry.component}-${entry.node}`,
       pid: 0,
-      leader: leaders[entry.component as keyof Leaders] === entry.machine,
+      leader: leaders[entry.component as keyof Leaders] === entry.node,
     }))
-    .sort((a, b) => rank(a.component) - rank(b.component) || (a.machine < b.machine ? -1 : 1));
+    .sort((a, b) => rank(a.component) - rank(b.component) || (a.node < b.node ? -1 : 1));
 }
 
 /** Returns a warning with advice for each unreachable host. */

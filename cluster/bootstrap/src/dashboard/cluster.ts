@@ -4,13 +4,13 @@ import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
 
 /** A multi-host cluster, as seen from one control plane node. */
 export class MultiHostCluster implements AnyCluster {
-  readonly state = { wanted: "running" } as const;
-  /** `machines` holds the result of the last poll. */
-  readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover" | "machines"> = {
+  readonly state = { desired: "running" } as const;
+  /** `nodes` holds the result of the last poll. */
+  readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover" | "nodes"> = {
     name: "kubernetes",
     apiPort: 6443,
     failover: "default",
-    machines: [],
+    nodes: [],
   };
   private readonly api: ApiClient;
 

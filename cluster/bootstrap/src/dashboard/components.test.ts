@@ -39,7 +39,7 @@ test("hosts and control plane components come from the API, with their exit and 
   api.seed(Nodes, node("madrid", "10.0.0.2") as never);
   api.seed(Pods, scheduler(0, "2026-01-01T00:00:00Z") as never);
   await poll(cluster);
-  assert.deepEqual(live.get("machine/madrid"), { role: "worker", address: "10.0.0.2", state: "running", ready: false });
+  assert.deepEqual(live.get("node/madrid"), { role: "worker", address: "10.0.0.2", state: "running", ready: false });
   assert.equal(live.get("process/berlin/kube-scheduler")?.startedAt, Date.parse("2026-01-01T00:00:00Z"));
   assert.deepEqual(events, []);
 
@@ -53,7 +53,7 @@ test("hosts and control plane components come from the API, with their exit and 
       ["process-started", "01:02"],
     ],
   );
-  assert.equal(live.get("machine/madrid"), undefined);
+  assert.equal(live.get("node/madrid"), undefined);
 });
 
 test("a kubelet that stops renewing its Lease is unreachable, regardless of its clock", async () => {

@@ -1,7 +1,7 @@
 import { isConditionTrue, Leases, Nodes, type Pod, Pods } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { MachineSpec } from "@flotilla/cluster-spec";
+import type { NodeSpec } from "@flotilla/cluster-spec";
 import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import { entriesOf, type Key, type ProcessEntry } from "@flotilla/recording";
 import { nodeStatusesOf } from "../control/index.ts";
@@ -48,20 +48,20 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
     async poll(cluster) {
       const api = cluster.apiClient();
       const [all, pods] = await Promise.all([api.list(Nodes), api.list(Pods, STATIC_PODS), kubelets.poll(api)]);
-      const present = new Set<Key>();
-      const set = <T extends "machine" | "process">(key: Key<T>, entry: Parameters<typeof live.set<T>>[1]) => {
-        present.add(key);
+      const existing = new Set<Key>();
+      const set = <T extends "node" | "process">(key: Key<T>, entry: Parameters<typeof live.set<T>>[1]) => {
+        existing.add(key);
         live.set(key, entry);
       };
-      cluster.spec.machines = nodeStatusesOf(all.items).map(({ name, role, address }) => ({
+      cluster.spec.nodes = nodeStatusesOf(all.items).map(({ name, role, address }) => ({
         name,
         address,
-        role: role as MachineSpec["role"],
+        role: role as NodeSpec["role"],
       }));
-      for (const { name, address, role } of cluster.spec.machines) {
+      for (const { name, address, role } of cluster.spec.nodes) {
         const { address: _, ...nodeState } = nodes.get(name) ?? { address };
         // An unreachable host may still be running. The dashboard shows that its node isn't ready.
-        set(`machine/${name}`, { role, address, state: "running", ...nodeState });
+        set(`node/${name}`, { role, address, state: "running", ...nodeState });
         set(`process/${name}/kubelet`, { state: kubelets.stateOf(name), pid: 0, restarts: 0 });
       }
       for (const pod of pods.items) {
@@ -74,8 +74,8 @@ export function componentCollector({ clock, live, nodes }: Sources): Collector<M
         live.report({ type: "process-exited", at: Number.isNaN(finishedAt) ? clock.now() : finishedAt, process: key, pid: 0 });
         live.report({ type: "process-started", at: entry.startedAt ?? clock.now(), process: key, pid: 0 });
       }
-      for (const type of ["machine", "process"] as const) {
-        for (const [key] of [...entriesOf(live.table, type)]) if (!present.has(key)) live.delete(key);
+      for (const type of ["node", "process"] as const) {
+        for (const [key] of [...entriesOf(live.table, type)]) if (!existing.has(key)) live.delete(key);
       }
     },
   };

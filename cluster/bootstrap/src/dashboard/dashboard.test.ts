@@ -10,7 +10,7 @@ import { clusterLayout } from "@flotilla/cluster-spec";
 import { ACTION_NAMES, FaultLeases } from "@flotilla/control";
 import { systemClock } from "@flotilla/process";
 import type { Frame } from "@flotilla/recording";
-import type { ActRequest_Action } from "@flotilla/rpc/control";
+import type { LifecycleAction } from "@flotilla/rpc/control";
 import { eventually } from "@flotilla/testing";
 import type { HostActor } from "../control/index.ts";
 import { openHostDashboard } from "./dashboard.ts";
@@ -37,7 +37,7 @@ function fakeActor(done: string[]) {
     api,
     leases,
     hosts: { self: "berlin", run: async (host: string) => `{"time":"2026-01-01T00:00:00Z","level":"info","msg":"hello from ${host}"}\n` },
-    act: async (action: ActRequest_Action, target: string) => ({
+    act: async (action: LifecycleAction, target: string) => ({
       components: [],
       message: `${ACTION_NAMES[action]} ${target}`,
       atMs: 1,
@@ -47,7 +47,7 @@ function fakeActor(done: string[]) {
 }
 
 test("the multi-host dashboard shows hosts, injects network faults and reads logs", async (t) => {
-  const state = mkdtempSync(join(tmpdir(), "flotilla-host-page-"));
+  const state = mkdtempSync(join(tmpdir(), "flotilla-host-dashboard-"));
   const done: string[] = [];
   const { actor, deps } = fakeActor(done);
   const dashboard = await openHostDashboard(deps, clusterLayout(state), { node: process.execPath, dist: state, path: "/bin" }, actor);
@@ -66,11 +66,11 @@ test("the multi-host dashboard shows hosts, injects network faults and reads log
   };
   const entries = async () => Object.entries((await request<Frame>("GET", "table")).entries);
 
-  await eventually("both hosts are there", async () => (await entries()).filter(([key]) => key.startsWith("machine/")).length === 2);
+  await eventually("both hosts are there", async () => (await entries()).filter(([key]) => key.startsWith("node/")).length === 2);
   const broken = await request<object>("POST", "faults", { action: "cut", targets: ["berlin", "madrid"], durationMs: 60_000 });
   assert.deepEqual(broken, { command: "flotilla chaos inject cut berlin madrid --for 60s", message: "3 packets lost" });
   const shown = await eventually("the fault is shown", async () => (await entries()).find(([key]) => key.startsWith("fault/")));
-  assert.deepEqual((shown[1] as { targets: string[] }).targets, ["machine/berlin", "machine/madrid"]);
+  assert.deepEqual((shown[1] as { targets: string[] }).targets, ["node/berlin", "node/madrid"]);
   assert.deepEqual(await request("POST", "act", { action: "kill", target: "kubelet@madrid" }), {
     command: "flotilla kill kubelet@madrid",
     message: "kill kubelet@madrid",

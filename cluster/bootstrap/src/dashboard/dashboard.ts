@@ -13,7 +13,7 @@ import {
 } from "@flotilla/dashboard-server";
 import { entriesOf } from "@flotilla/recording";
 import type { Channel } from "@flotilla/rpc";
-import type { EnterReply } from "@flotilla/rpc/control";
+import type { NodeShellReply } from "@flotilla/rpc/control";
 import { type DashboardHandle, type HostActor, inHostMountNamespace } from "../control/index.ts";
 import { etcdChannel } from "../etcd.ts";
 import { MultiHostCluster } from "./cluster.ts";
@@ -42,7 +42,7 @@ export async function openHostDashboard(
   const { leases } = actor;
   const channels = new Map<string, Channel>();
   const etcdClient = async (nodeName: string): Promise<Channel> => {
-    const { address = "" } = cluster.spec.machines.find(({ name }) => name === nodeName) ?? {};
+    const { address = "" } = cluster.spec.nodes.find(({ name }) => name === nodeName) ?? {};
     const channel = channels.get(address) ?? etcdChannel(deps.clock, address);
     channels.set(address, channel);
     return channel;
@@ -65,7 +65,7 @@ export async function openHostDashboard(
           beforeFault: () => observer.boost(),
         },
       }),
-      ...hostLogs(actor.hosts, (pod) => live.get(pod as `pod/${string}`)?.machine),
+      ...hostLogs(actor.hosts, (pod) => live.get(pod as `pod/${string}`)?.node),
     },
     sockets: {
       labs(socket) {
@@ -83,11 +83,11 @@ export async function openHostDashboard(
   });
 
   /** Returns the command that opens a shell on a host. Remote hosts are entered through their pod-network pod. */
-  function enter(name: string): EnterReply {
+  function enter(name: string): NodeShellReply {
     const common = { shell: "/bin/sh", env: { PS1: `${name}# `, KUBECONFIG: layout.adminKubeconfig }, workdir: "/" };
     if (name === actor.hosts.self) return { argv: ["env"], ...common };
     const [helperPod] = [...entriesOf(live.table, "pod")].find(
-      ([key, { machine: nodeName, ready }]) => nodeName === name && ready && key.startsWith("pod/kube-system/pod-network-"),
+      ([key, { node: nodeName, ready }]) => nodeName === name && ready && key.startsWith("pod/kube-system/pod-network-"),
     ) ?? [""];
     if (!helperPod) throw new UsageError(`${name} can't be reached: no pod of the DaemonSet pod-network is ready there`);
     const inside = inHostMountNamespace(["env", `PS1=${name}# `]);

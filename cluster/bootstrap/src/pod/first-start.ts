@@ -13,7 +13,7 @@ import type { NodeOrdinal } from "./ordinals.ts";
 /** Marker file: `init` or `join` has completed on this node. */
 const MEMBER_MARKER = joinPath(STATE, "member");
 /** Marker file: this node has started `init`. */
-const INIT_MARKER = joinPath(STATE, "founder");
+const INIT_MARKER = joinPath(STATE, "init-node");
 const JOIN_MS = 600_000;
 
 export interface PodNode extends JoinCredentials {

@@ -1,4 +1,4 @@
-const TABLE = "flotilla-machines";
+const TABLE = "flotilla-nodes";
 
 export interface Addresses {
   /** The node CIDR. */
@@ -33,15 +33,15 @@ table ip ${TABLE} {
     "current",
     others.map(({ stable, pod }) => [stable, pod]),
   )}
-  chain arriving {
+  chain inbound {
     type filter hook prerouting priority -450; policy accept;
     ip daddr ${self.pod} ip saddr set ip saddr map @stable ip daddr set ${self.stable}
   }
-  chain sources {
+  chain source_nat {
     type nat hook postrouting priority 70; policy accept;
     oifname != "lo" ip daddr ${range} ip saddr != ${self.stable} snat to ${self.stable}
   }
-  chain leaving {
+  chain outbound {
     type filter hook postrouting priority 450; policy accept;
     oifname "lo" accept
     ip daddr set ip daddr map @current ip saddr set ${self.pod}

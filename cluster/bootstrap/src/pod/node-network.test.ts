@@ -22,10 +22,10 @@ test("a node's address is derived from its pod's name", () => {
 });
 
 test("rejects CIDRs that the outer cluster uses", () => {
-  const ranges = { machines: RANGE, pods: "10.201.0.0/16", services: "10.202.0.0/16" };
+  const ranges = { nodes: RANGE, pods: "10.201.0.0/16", services: "10.202.0.0/16" };
   checkOuterConflicts(ranges, ["10.1.2.3", "10.96.0.10"]);
   assert.throws(() => checkOuterConflicts(ranges, ["10.202.0.10"]), /^Error: ranges\.services: 10\.202\.0\.0\/16 contains 10\.202\.0\.10/);
-  assert.throws(() => checkOuterConflicts({ ...ranges, pods: "10.200.0.0/14" }, []), /ranges\.machines and ranges\.pods overlap/);
+  assert.throws(() => checkOuterConflicts({ ...ranges, pods: "10.200.0.0/14" }, []), /ranges\.nodes and ranges\.pods overlap/);
 });
 
 test("discovers peers through DNS while their pods are created and deleted", async () => {
@@ -34,7 +34,7 @@ test("discovers peers through DNS while their pods are created and deleted", asy
   const dns = {
     resolveSrv: async (name: string) => {
       queries.push(name);
-      return names.map((pod) => ({ name: `${pod}.machines.lab.svc.example` }));
+      return names.map((pod) => ({ name: `${pod}.nodes.lab.svc.example` }));
     },
     resolve4: async (name: string) => {
       if (name.startsWith("flotilla-worker-1")) throw Object.assign(new Error("no such name"), { code: "ENOTFOUND" });
@@ -42,9 +42,9 @@ test("discovers peers through DNS while their pods are created and deleted", asy
     },
   };
   const domain = namespaceDomain("nameserver 10.96.0.10\nsearch lab.svc.example svc.example example\n");
-  const found = await findPeers(dns, `machines.${domain}`, "kubelet", RANGE, "flotilla-cp-0");
+  const found = await findPeers(dns, `nodes.${domain}`, "kubelet", RANGE, "flotilla-cp-0");
   assert.deepEqual(found, [{ stable: "10.200.1.1", pod: "10.1.9.2", role: "worker" }]);
-  assert.deepEqual(queries, ["_kubelet._tcp.machines.lab.svc.example"]);
+  assert.deepEqual(queries, ["_kubelet._tcp.nodes.lab.svc.example"]);
 });
 
 /** Two pods whose nodes have the addresses .11 and .12. The first one hosts a pod of the inner cluster. */
@@ -89,7 +89,7 @@ ip address add 10.1.0.1/24 dev eth0; ip link set eth0 up; ip address add 10.201.
   await once(listening.stdout!, "data");
   assert.equal(request(one, second.stable), `${first.stable} ${second.stable}`);
   assert.equal(request(inner, second.stable), `${first.stable} ${second.stable}`, "from a pod of the cluster in the pods");
-  assert.equal(request(two, second.stable), `${second.stable} ${second.stable}`, "from the machine itself");
+  assert.equal(request(two, second.stable), `${second.stable} ${second.stable}`, "from the node itself");
 
   inside(two, "ip address del 10.1.0.2/24 dev eth0; ip address add 10.1.0.7/24 dev eth0");
   const moved = { ...second, pod: "10.1.0.7" };

@@ -16,7 +16,7 @@ export interface Dns {
 
 /**
  * Finds the pods of all other nodes through the SRV records of their StatefulSets' headless Service.
- * @param service its FQDN, such as "flotilla-machines.lab.svc.cluster.local"
+ * @param service its FQDN, such as "flotilla-nodes.lab.svc.cluster.local"
  * @param port the name of one of its ports
  * @param self the name of this pod
  * @throws Error if the DNS query fails

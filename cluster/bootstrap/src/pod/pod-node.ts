@@ -18,9 +18,9 @@ import { renewCredentials } from "./renew-credentials.ts";
 const PORT_NAME = "kubelet";
 
 export const POD_FLAGS = {
-  "machines-service": { type: "string", default: "flotilla-machines", help: "the headless Service of all nodes' pods" },
+  "nodes-service": { type: "string", default: "flotilla-nodes", help: "the headless Service of all nodes' pods" },
   endpoint: { type: "string", default: "", help: "host:port of the Service in front of all control planes" },
-  "machine-cidr": { type: "string", default: "10.200.0.0/16", help: "the node CIDR" },
+  "node-cidr": { type: "string", default: "10.200.0.0/16", help: "the node CIDR" },
   "pod-cidr": { type: "string", default: "10.201.0.0/16", help: "the pod CIDR" },
   "service-cidr": { type: "string", default: "10.202.0.0/16", help: "the Service CIDR" },
   "join-dir": {
@@ -28,9 +28,9 @@ export const POD_FLAGS = {
     default: "/etc/flotilla-join",
     help: "a directory with the files `token` and `certificate-key`, with which nodes join",
   },
-  "page-port": { type: "int", default: 7069, help: "the port of the dashboard, which each control plane has" },
-  "page-url": { type: "string", default: "", help: "the dashboard's external URL, if it is behind a proxy" },
-  "page-token-file": {
+  "dashboard-port": { type: "int", default: 7069, help: "the port of the dashboard, which each control plane has" },
+  "dashboard-url": { type: "string", default: "", help: "the dashboard's external URL, if it is behind a proxy" },
+  "dashboard-token-file": {
     type: "string",
     default: "",
     isFile: true,
@@ -47,7 +47,7 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
   const ordinal = parseOrdinal(name);
   if (!ordinal) throw new Error(`"${name}" is not a pod name from a StatefulSet of Flotilla's Helm chart`);
   const layout = hostLayout(name);
-  const range = flags["machine-cidr"];
+  const range = flags["node-cidr"];
   const address = addressOf(range, ordinal);
   const network = await startNetwork(deps, flags, { name, range, address });
   const running: Component[] = [];
@@ -81,7 +81,7 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
 }
 
 function dashboardOptions(flags: Flags<typeof POD_FLAGS>): DashboardOptions {
-  const { "page-port": port, "page-url": url, "page-token-file": tokenFile } = flags;
+  const { "dashboard-port": port, "dashboard-url": url, "dashboard-token-file": tokenFile } = flags;
   const token = tokenFile ? readFileSync(tokenFile, "utf8").trim() : "";
   // The dashboard's Service targets the pod IP.
   return { host: "0.0.0.0", port, ...(url && { url }), ...(token && { token }) };
@@ -94,8 +94,8 @@ async function startNetwork(
 ): Promise<NodeNetwork> {
   const dns = new Resolver();
   const egress = await egressRoute(deps.path);
-  checkOuterConflicts({ machines: range, pods: flags["pod-cidr"], services: flags["service-cidr"] }, [egress.prefsrc, ...dns.getServers()]);
-  const service = `${flags["machines-service"]}.${namespaceDomain(readFileSync("/etc/resolv.conf", "utf8"))}`;
+  checkOuterConflicts({ nodes: range, pods: flags["pod-cidr"], services: flags["service-cidr"] }, [egress.prefsrc, ...dns.getServers()]);
+  const service = `${flags["nodes-service"]}.${namespaceDomain(readFileSync("/etc/resolv.conf", "utf8"))}`;
   const find = () => findPeers(dns, service, PORT_NAME, range, name);
   const network = new NodeNetwork({ ...deps, find }, { range, self: { stable: address, pod: egress.prefsrc } });
   await network.start(egress);

@@ -1,13 +1,13 @@
-import { ActRequest_Action, ControlService } from "@flotilla/rpc/control";
+import { ControlService, LifecycleAction } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import type { CommandContext } from "../command-context.ts";
 import { common } from "./common.ts";
 
-const ACTIONS: [string, ActRequest_Action, string][] = [
-  ["kill", ActRequest_Action.KILL, "Kill a component, or every process on a node (SIGKILL)"],
-  ["pause", ActRequest_Action.PAUSE, "Pause a component or node (SIGSTOP)"],
-  ["resume", ActRequest_Action.RESUME, "Resume a paused component or node"],
-  ["restart", ActRequest_Action.RESTART, "Gracefully restart a component or node"],
+const ACTIONS: [string, LifecycleAction, string][] = [
+  ["kill", LifecycleAction.KILL, "Kill a component, or every process on a node (SIGKILL)"],
+  ["pause", LifecycleAction.PAUSE, "Pause a component or node (SIGSTOP)"],
+  ["resume", LifecycleAction.RESUME, "Resume a paused component or node"],
+  ["restart", LifecycleAction.RESTART, "Gracefully restart a component or node"],
 ];
 
 const TARGETS = `
@@ -27,7 +27,7 @@ export function actCommands(program: Command, context: CommandContext): void {
         context.withCluster(options, async ({ control, settings, resolveNamespace }) => {
           const pod = /^pod\/([^/]+)$/.exec(arg)?.[1];
           const target = pod === undefined ? arg : `pod/${await resolveNamespace(options.namespace)}/${pod}`;
-          const reply = await control.call(ControlService.act, { action, target });
+          const reply = await control.call(ControlService.runAction, { action, target });
           if (settings.output === "json")
             context.print(`${JSON.stringify({ action: name, target, components: reply.components }, null, 2)}\n`);
           else context.print(context.rewriteHints(`${reply.message}\n`));

@@ -96,19 +96,19 @@ function experimentCommands(chaos: Command, context: Context): void {
   common(chaos.command("new [file]"))
     .summary("Create an experiment file")
     .description("Prompts for a target, a fault and expectations, then writes an experiment file. In scripts, pass the values as flags.")
-    .option("--break <what>", "fault target, such as etcd-leader, or app for your own application")
+    .option("--target <target>", "fault target, such as etcd-leader, or app for your own application")
     .option("--namespace <namespace>", "the namespace of your application")
     .option("--app <name>", "the name of its Service or workload")
     .option("--path <path>", "HTTP path to request, such as /")
     .option("--gap <duration>", "longest acceptable outage for its clients")
-    .option("--how <action>", "fault to inject, such as kill")
+    .option("--action <action>", "fault to inject, such as kill")
     .option("--for <duration>", "duration of the fault")
     .option("--load <load>", "load to generate during the experiment: writes or etcd")
     .option("--recovery <duration>", "maximum recovery time")
     .option("--experiment <name>", "the name of the experiment")
     .action(async (file: string | undefined, options: CommonOptions & Record<string, string>) => {
       const settings = settingsOf(options, context.hostEnv);
-      const promptFlags = ["break", "namespace", "app", "path", "how", "for", "load", "gap", "recovery", "experiment"];
+      const promptFlags = ["target", "namespace", "app", "path", "action", "for", "load", "gap", "recovery", "experiment"];
       process.exitCode = await runChaos(context.hostEnv.dist, [
         "--new",
         ...(file ? [`--output=${resolve(file)}`] : []),

@@ -34,7 +34,11 @@ const gates = (text: string): string => {
 /** Adds the options that configure a cluster's components. */
 export function componentOptions(command: Command): Command {
   for (const [option, component] of Object.entries(FLAG_OPTIONS)) {
-    command.option(`--${option} <name=value>`, `set a ${component} flag; can be repeated, and is saved with the cluster`, flag(component));
+    command.option(
+      `--${option} <name=value>`,
+      `set a flag of ${component}; can be repeated, and is saved with the cluster`,
+      flag(component),
+    );
   }
   return command
     .option("--feature-gates <gates>", "Name=true,Other=false for every component but etcd", gates)

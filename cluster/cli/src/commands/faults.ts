@@ -27,7 +27,7 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
     )
     .requiredOption("--for <duration>", "duration of the fault, such as 30s or 5m", duration)
     .option("--one-way", "only affect traffic from the first node to the second")
-    .option("--by <duration>", "latency added to packets by `delay`, or to each disk write by `slow-disk`", duration, 0)
+    .option("--latency <duration>", "latency added to packets by `delay`, or to each disk write by `slow-disk`", duration, 0)
     .option("--percent <n>", "percentage of packets that `loss` drops", count(0, 100), 0)
     .action((action: string, targets: string[], options) =>
       context.withCluster(options, async ({ control, settings }) => {
@@ -36,10 +36,10 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
           targets,
           oneWay: options.oneWay === true,
           lossPercent: options.percent,
-          delayMs: options.by,
+          delayMs: options.latency,
           durationMs: options.for,
         };
-        const fault = await control.call(ControlService.break, { ...request, owner: "flotilla chaos inject" });
+        const fault = await control.call(ControlService.injectSimple, { ...request, owner: "flotilla chaos inject" });
         if (settings.output === "json") context.print(`${JSON.stringify(fault, null, 2)}\n`);
         else context.print(context.rewriteHints(`${fault.effect}; stop it early with: flotilla chaos stop ${fault.id}\n`));
       }),

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { ControlService, type EnterReply } from "@flotilla/rpc/control";
+import { ControlService, type NodeShellReply } from "@flotilla/rpc/control";
 import { Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { common } from "./common.ts";
@@ -18,10 +18,10 @@ export function nodeExecCommands(program: Command, context: Context): void {
     .action((_, __, command: Command) => {
       const { selector, rest } = clusterOptions(command.args);
       return withControl(context, selector, async ({ control }) => {
-        const { machines } = await control.call(ControlService.status, {});
-        const node = machines.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
+        const { nodes } = await control.call(ControlService.status, {});
+        const node = nodes.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
         if (!node) throw new Error("no control plane node is running; see: flotilla status");
-        const enter = await control.call(ControlService.enter, { machine: node });
+        const enter = await control.call(ControlService.nodeShell, { node });
         const etcdctl = [process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
         process.exitCode = await runOnNode({ ...enter, workdir: process.cwd() }, [...etcdctl, ...rest], context.hostEnv.path);
       });
@@ -33,7 +33,7 @@ export function nodeExecCommands(program: Command, context: Context): void {
     .action((node: string, rest: string[], before) => {
       const { command, options } = splitOptions(ssh, rest);
       return withControl(context, { ...before, ...options }, async ({ control }) => {
-        const enter = await control.call(ControlService.enter, { machine: node });
+        const enter = await control.call(ControlService.nodeShell, { node });
         process.exitCode = await runOnNode(enter, command, context.hostEnv.path);
       });
     });
@@ -70,7 +70,7 @@ function clusterOptions(args: readonly string[]): { selector: { name?: string; s
 }
 
 /** Runs a command on a node, attached to the user's terminal. Resolves to its exit code. */
-function runOnNode(enter: EnterReply, command: string[], path: string): Promise<number> {
+function runOnNode(enter: NodeShellReply, command: string[], path: string): Promise<number> {
   const inner = command.length === 0 ? [enter.shell] : command.length === 1 ? [enter.shell, "-c", ...command] : command;
   const [program, ...args] = [...enter.argv, ...inner];
   return new Promise((resolve, reject) => {

@@ -17,7 +17,7 @@ export function powerCommands(program: Command, context: CommandContext, hooks: 
     .summary("Stop a cluster or a node, keeping its data")
     .action((node: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {
-        await control.callWithProgress(ControlService.stop, { machine: node ?? "" }, display(context));
+        await control.callWithProgress(ControlService.stop, { node: node ?? "" }, display(context));
         const startCommand = node ? `flotilla start ${node}` : "flotilla start";
         context.printErr(
           node
@@ -32,7 +32,7 @@ export function powerCommands(program: Command, context: CommandContext, hooks: 
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
     .action((node: string | undefined, options) =>
       context.withCluster(options, async ({ control }) => {
-        const request = { machine: node ?? "", timeoutMs: options.timeout * 1000 };
+        const request = { node: node ?? "", timeoutMs: options.timeout * 1000 };
         await control.callWithProgress(ControlService.start, request, display(context));
         if (node) return;
         const { yaml } = await control.call(ControlService.kubeconfig, {});

@@ -32,17 +32,17 @@ export function statusCommands(program: Command, context: CommandContext): void 
 }
 
 function toJson(status: StatusReply): object {
-  const { config, state, server, machines, components, warnings } = status;
+  const { config, state, server, nodes, components, warnings } = status;
   return {
     name: config?.name,
     state,
     server,
     services: servicesUrl(status),
-    machines: machines.map(({ name, role, address, state, runtime }) => ({ name, role, address, state, runtime })),
-    components: components.map(({ name, component, machine, pid, state, restarts, leader }) => ({
+    nodes: nodes.map(({ name, role, address, state, runtime }) => ({ name, role, address, state, runtime })),
+    components: components.map(({ name, component, node, pid, state, restarts, leader }) => ({
       name,
       component,
-      machine,
+      node,
       pid,
       state,
       restarts,
@@ -57,9 +57,9 @@ const servicesUrl = ({ config }: StatusReply): string => (config?.servicesPort ?
 
 function toText(status: StatusReply): string {
   const services = servicesUrl(status);
-  const machines = status.machines.map((m) => [m.name, m.role, m.address, m.state, m.runtime]);
+  const nodes = status.nodes.map((each) => [each.name, each.role, each.address, each.state, each.runtime]);
   const components = status.components.map((c) => [
-    `${c.component}@${c.machine}`,
+    `${c.component}@${c.node}`,
     c.pid ? String(c.pid) : "-",
     c.state,
     String(c.restarts),
@@ -67,7 +67,7 @@ function toText(status: StatusReply): string {
   ]);
   return [
     `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n\n`,
-    table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...machines]),
+    table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...nodes]),
     "\n",
     table([["COMPONENT", "PID", "STATE", "RESTARTS", ""], ...components]),
     ...(status.warnings.length > 0 ? ["\n", ...status.warnings.map((warning) => `Warning: ${warning}\n`)] : []),

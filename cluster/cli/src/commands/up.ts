@@ -38,7 +38,7 @@ export function upCommand(program: Command, context: Context): void {
         "fast",
       ]),
     )
-    .option("--etcd-program <file>", "path to an upstream etcd binary to run instead of Flotilla's etcd", (file: string) => resolve(file))
+    .option("--etcd-binary <file>", "path to an upstream etcd binary to run instead of Flotilla's etcd", (file: string) => resolve(file))
     .addOption(
       new Option("--grpc-transport <name>", "gRPC transport for etcd and the API server (default: builtin, which is faster)").choices([
         "builtin",
@@ -79,7 +79,7 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
     failover: options.failover ?? "",
     apiPort: options.apiPort ?? 0,
     servicesPort: options.servicesPort ?? 0,
-    etcdProgram: options.etcdProgram ?? "",
+    etcdBinary: options.etcdBinary ?? "",
     grpcTransport: options.grpcTransport ?? "",
     dockerEndpoint: context.hostEnv.dockerHost ?? DEFAULT_DOCKER,
     configFile: clusterFile?.text ?? "",

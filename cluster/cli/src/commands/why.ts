@@ -35,7 +35,7 @@ export function whyCommand(program: Command, context: CommandContext, { locale, 
           return;
         }
         for (const warning of warnings) context.print(`Warning: ${warning}\n`);
-        const isHealthy = warnings.length === 0 && found.every(({ weight }) => weight === "fact");
+        const isHealthy = warnings.length === 0 && found.every(({ severity }) => severity === "fact");
         const rewrite = (command: string) => context.rewriteHints(`: ${command}`).slice(2);
         const text = explanationText(found, {
           language,

@@ -1,7 +1,7 @@
 import { humanDuration } from "@flotilla/api";
-import { type Evidence, type Explanation, type Language, refOf, type Weight } from "@flotilla/explain";
+import { type Evidence, type Explanation, type Language, refOf, type Severity } from "@flotilla/explain";
 
-const MARKS: Record<Weight, string> = { problem: "✗", waiting: "…", fact: "·" };
+const MARKS: Record<Severity, string> = { problem: "✗", waiting: "…", fact: "·" };
 
 const MESSAGES = {
   en: {
@@ -11,7 +11,7 @@ const MESSAGES = {
     manager: "written by",
     ago: (age: string) => `, ${age} ago`,
     inNamespace: (name: string) => ` in namespace ${name}`,
-    alike: (count: number) => `(The same is true of ${count} more.)`,
+    similarCount: (count: number) => `(The same is true of ${count} more.)`,
     nothing: "✓ No problem shows in it, its conditions and its events.\n",
     healthy: "✓ No problem shows in the objects of this cluster and their events.\n",
   },
@@ -22,7 +22,7 @@ const MESSAGES = {
     manager: "escritos por",
     ago: (age: string) => `, hace ${age}`,
     inNamespace: (name: string) => ` en el namespace ${name}`,
-    alike: (count: number) => `(Lo mismo vale para ${count} más.)`,
+    similarCount: (count: number) => `(Lo mismo vale para ${count} más.)`,
     nothing: "✓ No se ve ningún problema en él, ni en sus condiciones, ni en sus eventos.\n",
     healthy: "✓ No se ve ningún problema en los objetos de este clúster ni en sus eventos.\n",
   },
@@ -45,16 +45,18 @@ export function explanationText(explanations: readonly Explanation[], options: P
   const messages = MESSAGES[options.language];
   const lines: string[] = [];
   let about: unknown;
-  for (const { about: object, weight, text, evidence, alike, next } of explanations) {
+  for (const { about: object, severity, text, evidence, similarCount, next } of explanations) {
     if (object !== about) {
       const { namespace } = object.metadata;
-      lines.push(`${about ? "\n" : ""}${refOf(object).replace(/^part\//, "")}${namespace ? messages.inNamespace(namespace) : ""}`);
+      lines.push(
+        `${about ? "\n" : ""}${refOf(object).replace(/^componentstate\//, "")}${namespace ? messages.inNamespace(namespace) : ""}`,
+      );
       about = object;
     }
-    lines.push(`  ${MARKS[weight]} ${text[options.language]}${alike > 0 ? ` ${messages.alike(alike)}` : ""}`);
+    lines.push(`  ${MARKS[severity]} ${text[options.language]}${similarCount > 0 ? ` ${messages.similarCount(similarCount)}` : ""}`);
     const shown = evidence.filter(({ kind }) => options.verbose || kind !== "manager");
     for (const item of shown) lines.push(`      ${evidenceText(item, options)}`);
-    if (next && weight !== "fact") lines.push(`      → ${options.rewriteHints(next)}`);
+    if (next && severity !== "fact") lines.push(`      → ${options.rewriteHints(next)}`);
   }
   return lines.map((line) => `${line}\n`).join("");
 }

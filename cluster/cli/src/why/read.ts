@@ -20,7 +20,7 @@ interface Sources {
 /** Reads all objects that the rules need. Kinds that can't be read stay unknown. */
 export async function readSnapshot(
   { api, control, clock }: Sources,
-  status: Pick<StatusReply, "machines" | "components">,
+  status: Pick<StatusReply, "nodes" | "components">,
 ): Promise<ClusterSnapshot> {
   const kinds = await readKinds(api, clock, NEEDED);
   kinds.set(ComponentStates.kind, componentStatesOf(status));
@@ -55,7 +55,7 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
   });
   const byUid = new Map<string, Pod>(chosen.map((pod) => [pod.metadata.uid!, pod]));
   if (byUid.size === 0) return [];
-  const request = { pods: [...byUid].map(([uid, { spec }]) => ({ uid, machine: spec.nodeName! })) };
+  const request = { pods: [...byUid].map(([uid, { spec }]) => ({ uid, node: spec.nodeName! })) };
   const { pods } = await control.call(ControlService.listening, request).catch((error) => {
     // The explanation works without the ports, which multi-host clusters don't report.
     if (!(error instanceof ControlError)) throw error;
@@ -68,18 +68,18 @@ async function socketsOf(snapshot: ClusterSnapshot, control: Pick<Control, "call
 }
 
 /** Components of a stopped node are omitted, since the node's state explains theirs. */
-function componentStatesOf({ machines, components }: Pick<StatusReply, "machines" | "components">): ComponentState[] {
-  const running = new Set(machines.filter(({ state }) => state === "running").map(({ name }) => name));
+function componentStatesOf({ nodes, components }: Pick<StatusReply, "nodes" | "components">): ComponentState[] {
+  const running = new Set(nodes.filter(({ state }) => state === "running").map(({ name }) => name));
   return [
-    ...machines.map(({ name, state }) => componentState(name, "", name, state)),
+    ...nodes.map(({ name, state }) => componentState(name, "", name, state)),
     ...components
-      .filter(({ machine }) => running.has(machine))
-      .map(({ name, component, machine, state }) => componentState(name, component, machine, state)),
+      .filter(({ node }) => running.has(node))
+      .map(({ name, component, node, state }) => componentState(name, component, node, state)),
   ];
 }
 
-const componentState = (name: string, component: string, machine: string, state: string): ComponentState => ({
+const componentState = (name: string, component: string, node: string, state: string): ComponentState => ({
   kind: ComponentStates.kind,
   metadata: { name },
-  status: { component, machine, state },
+  status: { component, node, state },
 });

@@ -1,12 +1,12 @@
 import { type Explanation, refOf } from "@flotilla/explain";
 
 /** The output of `flotilla why -o json`, which the dashboard also shows. */
-export const toJson = ({ about, weight, text, evidence, alike, next }: Explanation) => ({
+export const toJson = ({ about, severity, text, evidence, similarCount, next }: Explanation) => ({
   object: refOf(about),
   namespace: about.metadata.namespace,
-  weight,
+  severity,
   text,
   evidence,
-  alike,
+  similarCount,
   next,
 });

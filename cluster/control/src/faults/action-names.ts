@@ -1,10 +1,10 @@
 import type { Acted } from "@flotilla/recording";
-import { ActRequest_Action } from "@flotilla/rpc/control";
+import { LifecycleAction } from "@flotilla/rpc/control";
 
 /** The CLI command name of each action. */
 export const ACTION_NAMES = {
-  [ActRequest_Action.KILL]: "kill",
-  [ActRequest_Action.PAUSE]: "pause",
-  [ActRequest_Action.RESUME]: "resume",
-  [ActRequest_Action.RESTART]: "restart",
-} as const satisfies Record<ActRequest_Action, Acted["action"]>;
+  [LifecycleAction.KILL]: "kill",
+  [LifecycleAction.PAUSE]: "pause",
+  [LifecycleAction.RESUME]: "resume",
+  [LifecycleAction.RESTART]: "restart",
+} as const satisfies Record<LifecycleAction, Acted["action"]>;

@@ -4,7 +4,7 @@ import type { Fault } from "@flotilla/rpc/control";
 import { resolveTarget } from "../targets.ts";
 import { pinTarget } from "./pin-target.ts";
 
-const components = ["cp1", "cp2"].map((machine) => ({ name: `etcd-${machine}`, component: "etcd", machine }));
+const components = ["cp1", "cp2"].map((node) => ({ name: `etcd-${node}`, component: "etcd", node }));
 const find = (leader?: string) => async (text: string) =>
   resolveTarget(text, ["cp1", "cp2"], components, leader === undefined ? {} : { etcd: leader });
 const pause = (target: string): Fault => ({ kind: { $case: "process", value: { target, state: 0 } } });

@@ -11,7 +11,7 @@ export async function pinTarget(fault: Fault, find: (text: string) => Promise<Ta
   if (kind?.$case !== "process" || !kind.value.target.endsWith("-leader")) return fault;
   const found = await find(kind.value.target);
   if (found.kind === "unknown") throw new UsageError(found.why);
-  if (found.kind === "machine") return fault;
-  const [{ component, machine }] = found.components as [(typeof found.components)[number]];
-  return { kind: { $case: "process", value: { ...kind.value, target: `${component}@${machine}` } } };
+  if (found.kind === "node") return fault;
+  const [{ component, node }] = found.components as [(typeof found.components)[number]];
+  return { kind: { $case: "process", value: { ...kind.value, target: `${component}@${node}` } } };
 }

@@ -1,4 +1,4 @@
-import { type BreakRequest, type Fault, NetworkFault, ProcessFault_State } from "@flotilla/rpc/control";
+import { type Fault, type InjectSimpleRequest, NetworkFault, ProcessFault_State } from "@flotilla/rpc/control";
 import { FaultSet } from "@flotilla/rpc/control/faults";
 import { UsageError } from "../errors.ts";
 
@@ -7,7 +7,7 @@ const STATES: Record<string, ProcessFault_State> = { pause: ProcessFault_State.P
 const LINK_FAULTS = ["cut", "delay", "loss"];
 
 /** Translates a `flotilla chaos inject` request into a fault. @throws UsageError */
-export function simpleFault({ action, targets, oneWay, lossPercent, delayMs, durationMs }: Omit<BreakRequest, "owner">): Fault {
+export function simpleFault({ action, targets, oneWay, lossPercent, delayMs, durationMs }: Omit<InjectSimpleRequest, "owner">): Fault {
   if (durationMs <= 0) throw new UsageError("a fault requires a duration");
   const state = STATES[action];
   if (state !== undefined) {
@@ -16,16 +16,16 @@ export function simpleFault({ action, targets, oneWay, lossPercent, delayMs, dur
     return { kind: { $case: "process", value: { target, state } } };
   }
   if (action === "slow-disk") {
-    const [machine] = targets;
-    if (!machine || targets.length !== 1) throw new UsageError("slow-disk takes one control plane node");
+    const [node] = targets;
+    if (!node || targets.length !== 1) throw new UsageError("slow-disk takes one control plane node");
     if (!(delayMs > 0)) throw new UsageError("slow-disk takes a duration, such as 500 ms");
     const disk = { syncDelayMs: delayMs, syncFailurePermille: 0, full: false, fullAfterBytes: 0 };
-    return { kind: { $case: "etcd", value: { machine, faults: FaultSet.create({ disk }) } } };
+    return { kind: { $case: "etcd", value: { node, faults: FaultSet.create({ disk }) } } };
   }
   if (action === "stale-reads") {
-    const [machine] = targets;
-    if (!machine || targets.length !== 1) throw new UsageError("stale-reads takes one control plane node");
-    return { kind: { $case: "staleReads", value: { machine } } };
+    const [node] = targets;
+    if (!node || targets.length !== 1) throw new UsageError("stale-reads takes one control plane node");
+    return { kind: { $case: "staleReads", value: { node } } };
   }
   if (!LINK_FAULTS.includes(action)) {
     throw new UsageError(`there is no fault "${action}"; use ${LINK_FAULTS.join(", ")}, pause, down, slow-disk or stale-reads`);

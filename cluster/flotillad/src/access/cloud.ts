@@ -46,7 +46,7 @@ export function createCloud(
           `--autoscaler-port=${CLOUD_PORTS.autoscaler}`,
           `--data-dir=${layout.cloud}`,
           `--token-file=${join(layout.cloud, "token")}`,
-          `--machines-dir=${join(layout.state, "machines")}`,
+          `--nodes-dir=${join(layout.state, "nodes")}`,
           `--control-socket=${layout.controlSocket}`,
           `--services-socket=${layout.servicesSocket}`,
           `--region=${cloud!.region}`,

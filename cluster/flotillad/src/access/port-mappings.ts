@@ -15,18 +15,16 @@ export class PortMappings {
   /** Listens on the ports in the spec and closes all others. @throws Error that names a port that can't be bound */
   async set(spec: ClusterSpec): Promise<void> {
     const desired = new Map(
-      spec.machines.flatMap((node) =>
-        (node.ports ?? []).map((port) => [`${JSON.stringify(port)} ${node.address}`, { machine: node, port }]),
-      ),
+      spec.nodes.flatMap((node) => (node.ports ?? []).map((port) => [`${JSON.stringify(port)} ${node.address}`, { node, port }])),
     );
     for (const [key, server] of this.servers) {
       if (desired.has(key)) continue;
       server.close();
       this.servers.delete(key);
     }
-    for (const [key, { machine: node, port }] of desired) {
+    for (const [key, { node, port }] of desired) {
       if (this.servers.has(key)) continue;
-      const server = forwardServer(this.forwardSocket, () => [joinHostPort(nodeAddress(spec, node), port.machinePort)]);
+      const server = forwardServer(this.forwardSocket, () => [joinHostPort(nodeAddress(spec, node), port.targetPort)]);
       await listen(server, port).catch((error) => {
         throw new Error(`port ${port.hostPort} for ${node.name} can't be bound on ${port.listenAddress}: ${(error as Error).message}`, {
           cause: error,

@@ -9,7 +9,7 @@ import { DamagedFileError } from "../errors.ts";
 /** Reads the cluster's CAs from `<state>/pki`. The first call creates them. */
 export function loadCas(layout: Layout, env: IssueEnv): ClusterCas {
   const file = (name: string) => join(layout.pki, name);
-  const known = loadOrCreate(file("authorities.json"), env, () => createClusterCas(env));
+  const known = loadOrCreate(file("cas.json"), env, () => createClusterCas(env));
   if (known.frontProxyCa) return known;
   // Clusters created by early versions lack the front proxy CA, so it is added here.
   return { ...known, frontProxyCa: loadOrCreate(file("front-proxy-ca.json"), env, () => createCa("front-proxy-ca", env)) };

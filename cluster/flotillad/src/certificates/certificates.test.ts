@@ -17,16 +17,16 @@ test("a cluster created before API aggregation gets the missing certificates and
   const layout = { pki: join(root, "pki") } as Layout;
   const { frontProxyCa: _, ...old } = createClusterCas(env);
   mkdirSync(layout.pki);
-  writeFileSync(join(layout.pki, "authorities.json"), JSON.stringify(old));
+  writeFileSync(join(layout.pki, "cas.json"), JSON.stringify(old));
   const cas = loadCas(layout, env);
   assert.equal(cas.ca.cert, old.ca.cert);
   assert.equal(loadCas(layout, env).frontProxyCa.cert, cas.frontProxyCa.cert, "made once");
 
-  const machine = { kubernetes: join(root, "kubernetes"), pki: join(root, "kubernetes/pki") } as NodeLayout;
-  mkdirSync(machine.pki, { recursive: true });
-  writeFileSync(join(machine.kubernetes, "kubelet.conf"), "as it was");
+  const node = { kubernetes: join(root, "kubernetes"), pki: join(root, "kubernetes/pki") } as NodeLayout;
+  mkdirSync(node.pki, { recursive: true });
+  writeFileSync(join(node.kubernetes, "kubelet.conf"), "as it was");
   const spec = { name: "cp1", role: "control-plane" } as never;
-  writeNodeCredentials({ spec: {} as never, machine: spec, layout: machine, authorities: cas, env });
-  assert.ok(existsSync(join(machine.pki, "front-proxy-client.key")));
-  assert.equal(readFileSync(join(machine.kubernetes, "kubelet.conf"), "utf8"), "as it was");
+  writeNodeCredentials({ spec: {} as never, node: spec, layout: node, cas, env });
+  assert.ok(existsSync(join(node.pki, "front-proxy-client.key")));
+  assert.equal(readFileSync(join(node.kubernetes, "kubelet.conf"), "utf8"), "as it was");
 });

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import type { NodeLayout } from "@flotilla/cluster-spec";
-import { addressesOf, apiServiceAddress, type ClusterSpec, controlPlanesOf, type MachineSpec, nodeAddress } from "@flotilla/cluster-spec";
+import { addressesOf, apiServiceAddress, type ClusterSpec, controlPlanesOf, type NodeSpec, nodeAddress } from "@flotilla/cluster-spec";
 import {
   type ClusterCas,
   type ControlPlaneNames,
@@ -24,37 +24,37 @@ const FEDERATION = "system:federation";
 
 export interface NodeCredentialsInput {
   spec: ClusterSpec;
-  machine: MachineSpec;
+  node: NodeSpec;
   layout: NodeLayout;
-  authorities: ClusterCas;
+  cas: ClusterCas;
   env: IssueEnv;
 }
 
 /** Writes a node's certificates and kubeconfigs, with the same names as kubeadm. Existing files are kept. */
 export function writeNodeCredentials(input: NodeCredentialsInput): void {
-  const { machine, layout, authorities: cas, env } = input;
+  const { node, layout, cas, env } = input;
   const pki = (name: string) => join(layout.pki, name);
   if (existsSync(join(layout.kubernetes, "kubelet.conf"))) {
-    if (machine.role === "control-plane" && !existsSync(pki("front-proxy-client.crt"))) writeFrontProxy(input);
+    if (node.role === "control-plane" && !existsSync(pki("front-proxy-client.crt"))) writeFrontProxy(input);
     return;
   }
   replaceFile(pki("ca.crt"), cas.ca.cert);
-  const kubelet = issueKubelet(cas, { name: machine.name, addresses: addressesOf(input.spec.network, machine.address) }, env);
+  const kubelet = issueKubelet(cas, { name: node.name, addresses: addressesOf(input.spec.network, node.address) }, env);
   writePair(join(layout.kubelet, "pki/kubelet"), kubelet.serving);
   writePair(join(layout.kubelet, "pki/kubelet-client"), kubelet.client);
   const proxy = user(input, "system:kube-proxy");
   const dns = user(input, "system:kube-dns");
   writeConf(input, "kube-proxy.conf", "system:kube-proxy", proxy);
   writeConf(input, "dns.conf", "system:kube-dns", dns);
-  if (machine.role === "control-plane") writeControlPlane(input);
+  if (node.role === "control-plane") writeControlPlane(input);
   // This file must be written last: it marks the set as complete for the next start.
-  writeConf(input, "kubelet.conf", `system:node:${machine.name}`, kubelet.client);
+  writeConf(input, "kubelet.conf", `system:node:${node.name}`, kubelet.client);
 }
 
 function writeControlPlane(input: NodeCredentialsInput): void {
-  const { machine, layout, authorities: cas, env } = input;
+  const { node, layout, cas, env } = input;
   const pki = (name: string) => join(layout.pki, name);
-  const certs = issueControlPlane(cas, namesOf(input.spec, machine), env);
+  const certs = issueControlPlane(cas, namesOf(input.spec, node), env);
   replaceFile(pki("ca.key"), cas.ca.key, SECRET_MODE);
   replaceFile(pki("etcd/ca.crt"), cas.etcdCa.cert);
   replaceFile(pki("etcd/ca.key"), cas.etcdCa.key, SECRET_MODE);
@@ -75,18 +75,18 @@ function writeControlPlane(input: NodeCredentialsInput): void {
 }
 
 /** Returns the subject alternative names for a control plane node's serving certificates. */
-export function namesOf(spec: ClusterSpec, { name, address }: MachineSpec): ControlPlaneNames {
+export function namesOf(spec: ClusterSpec, { name, address }: NodeSpec): ControlPlaneNames {
   const others = addressesOf(spec.network, address).filter((other) => other !== address);
   return { node: name, address, extra: [...others, apiServiceAddress(spec), spec.loadBalancer] };
 }
 
-function writeFrontProxy({ layout, authorities: cas, env }: NodeCredentialsInput): void {
+function writeFrontProxy({ layout, cas, env }: NodeCredentialsInput): void {
   replaceFile(join(layout.pki, "front-proxy-ca.crt"), cas.frontProxyCa.cert);
   writePair(join(layout.pki, "front-proxy-client"), issueFrontProxy(cas, env));
 }
 
 function user(input: NodeCredentialsInput, commonName: string): KeyPair {
-  return issue(input.authorities.ca, { subject: { commonName }, usages: ["client"] }, input.env);
+  return issue(input.cas.ca, { subject: { commonName }, usages: ["client"] }, input.env);
 }
 
 function writePair(base: string, pair: KeyPair): void {
@@ -95,15 +95,15 @@ function writePair(base: string, pair: KeyPair): void {
 }
 
 function writeConf(input: NodeCredentialsInput, name: string, userName: string, pair: KeyPair): void {
-  const { spec, machine, layout, authorities: cas } = input;
-  const server = machine.role === "control-plane" ? nodeAddress(spec, machine) : spec.loadBalancer;
+  const { spec, node, layout, cas } = input;
+  const server = node.role === "control-plane" ? nodeAddress(spec, node) : spec.loadBalancer;
   const options: KubeconfigOptions = {
     clusterName: spec.name,
     server: `https://${joinHostPort(server, 6443)}`,
     caCert: cas.ca.cert,
     user: userName,
     credentials: pair,
-    grpcServers: grpcServers(spec, machine),
+    grpcServers: grpcServers(spec, node),
   };
   replaceFile(join(layout.kubernetes, name), kubeconfigYaml(options), SECRET_MODE);
 }
@@ -112,9 +112,9 @@ function writeConf(input: NodeCredentialsInput, name: string, userName: string, 
  * Orders the API servers for a node's clients. Control plane nodes prefer the local one. Workers start at different offsets to spread the
  * load.
  */
-function grpcServers(spec: ClusterSpec, machine: MachineSpec): string[] {
+function grpcServers(spec: ClusterSpec, node: NodeSpec): string[] {
   const all = controlPlanesOf(spec);
-  const localIndex = all.findIndex((m) => m.name === machine.name);
-  const first = localIndex >= 0 ? localIndex : Number(machine.address.split(".")[3]) % all.length;
+  const localIndex = all.findIndex((each) => each.name === node.name);
+  const first = localIndex >= 0 ? localIndex : Number(node.address.split(".")[3]) % all.length;
   return [...all.slice(first), ...all.slice(0, first)].map((m) => joinHostPort(nodeAddress(spec, m), 6444));
 }

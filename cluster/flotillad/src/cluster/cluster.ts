@@ -27,7 +27,7 @@ import {
   currentContainerId,
   type Driver,
   lastError,
-  type Machine,
+  type NodeHandle,
   NodeProvisioner,
   type PrepareResult,
   type ProvisionerDeps,
@@ -55,7 +55,7 @@ export class Cluster {
   readonly state: ClusterState;
   private readonly deps: ClusterDeps;
   private readonly provisioner: NodeProvisioner;
-  private readonly machines = new Map<string, Machine>();
+  private readonly nodes = new Map<string, NodeHandle>();
   private readonly relay: Supervised;
   /** The simulated cloud provider. It only runs if the spec enables it. */
   private readonly cloud: Supervised;
@@ -96,19 +96,19 @@ export class Cluster {
     const { forwardSocket } = layout;
     this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
     this.hostServices = new HostServices(layout, deps);
-    for (const { name } of nodesOf(this.spec)) this.machines.set(name, this.provisioner.create(name));
+    for (const { name } of nodesOf(this.spec)) this.nodes.set(name, this.provisioner.create(name));
   }
 
   get spec(): ClusterSpec {
     return this.state.spec;
   }
 
-  all(): Machine[] {
-    return [...this.machines.values()];
+  all(): NodeHandle[] {
+    return [...this.nodes.values()];
   }
 
-  machine(name: string): Machine | undefined {
-    return this.machines.get(name);
+  node(name: string): NodeHandle | undefined {
+    return this.nodes.get(name);
   }
 
   /** Records that the user stopped or killed a node (`down`), or started it. A node stays down until it is explicitly started. */
@@ -154,18 +154,18 @@ export class Cluster {
       await this.provisioner.prepareAll();
       await this.reserveApiPort();
       for (const { name } of nodesOf(this.spec)) for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
-      adminKubeconfig(this.layout, this.spec, this.provisioner.authorities(), { now_ms: clock.now(), random });
+      adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), { now_ms: clock.now(), random });
       if (this.clientPort !== this.spec.apiPort) this.closeClient();
     });
     await Promise.allSettled([preparing, hosts]); // don't return an error while networks are still being created
     this.isPrepared = true;
     await preparing;
-    await steps.step("machines", `Starting ${describeSpec(this.spec)}`, async () => {
+    await steps.step("nodes", `Starting ${describeSpec(this.spec)}`, async () => {
       await hosts;
       await this.updateRoutes();
       this.relay.start();
       if (this.spec.cloud) this.cloud.start();
-      await this.startMachines();
+      await this.startNodes();
       const missing = await tryOpenUplink(uplink, this.spec.network, log);
       for (const message of [...missing, ...driver.limits()]) steps.info(message);
     });
@@ -174,13 +174,13 @@ export class Cluster {
     await this.forwards.restore(this.state.forwards);
   }
 
-  private async startMachines(): Promise<void> {
+  private async startNodes(): Promise<void> {
     const predicate = this.all().filter(({ name }) => !this.state.down.includes(name));
     await Promise.all(predicate.map(({ power }) => power.start()));
   }
 
   private async connectEtcd(): Promise<void> {
-    const access = etcdCredentials(this.provisioner.authorities(), this.deps.clock, this.deps.random);
+    const access = etcdCredentials(this.provisioner.cas(), this.deps.clock, this.deps.random);
     this.etcdLeader.close();
     await this.etcdLeader.open(controlPlanesOf(this.spec), this.layout.run, this.layout.forwardSocket, access);
   }
@@ -207,20 +207,20 @@ export class Cluster {
   }
 
   /** Returns the components of all nodes, or of those that match `predicate`. */
-  async components(predicate: (machine: Machine) => boolean = () => true): Promise<ComponentStatus[]> {
-    const machines = this.all().filter(predicate);
-    return (await Promise.all(machines.map((machine) => machine.components()))).flat();
+  async components(predicate: (node: NodeHandle) => boolean = () => true): Promise<ComponentStatus[]> {
+    const nodes = this.all().filter(predicate);
+    return (await Promise.all(nodes.map((node) => node.components()))).flat();
   }
 
   /** Starts watching for crash loops. The returned function rejects once a component is in one. */
   watchFailures(): () => Promise<void> {
-    const ours = () => this.components(({ state }) => state === "running");
-    return new CrashLoopDetector(this.deps.clock, ours, (component) => this.lastErrorOf(component)).check;
+    const runningComponents = () => this.components(({ state }) => state === "running");
+    return new CrashLoopDetector(this.deps.clock, runningComponents, (component) => this.lastErrorOf(component)).check;
   }
 
   /** The last error in a component's logs, or undefined if there is none. Its newest container may not have failed yet. */
   lastErrorOf(component: ComponentStatus): string | undefined {
-    const files = this.machine(component.machine)?.logFiles(component.component) ?? [];
+    const files = this.node(component.node)?.logFiles(component.component) ?? [];
     for (const file of files) {
       const error = lastError(readFileSync(file, "utf8").replace(CRI_PREFIX, ""));
       if (error) return error;
@@ -229,7 +229,7 @@ export class Cluster {
   }
 
   get ca(): string {
-    return this.provisioner.authorities().ca.cert;
+    return this.provisioner.cas().ca.cert;
   }
 
   /** Returns the identity of a component's leader: its node, and a suffix that changes with each election, such as "cp1_7". */
@@ -241,12 +241,12 @@ export class Cluster {
   async leaders(): Promise<Leaders> {
     const names = ["etcd", "kube-scheduler", "kube-controller-manager"] as const;
     const found = await Promise.all(names.map(async (name) => [name, (await this.leader(name))?.split("_")[0]]));
-    return Object.fromEntries(found.filter(([, machine]) => machine !== undefined));
+    return Object.fromEntries(found.filter(([, node]) => node !== undefined));
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.all().map((machine) => machine.power.quiesce()));
-    await Promise.all(this.all().map((machine) => machine.power.stop()));
+    await Promise.all(this.all().map((node) => node.power.quiesce()));
+    await Promise.all(this.all().map((node) => node.power.stop()));
     await Promise.all([this.relay.stop(1000), this.cloud.stop(1000)]);
     this.release();
     await this.deps.uplink.close(this.spec.network);
@@ -264,7 +264,7 @@ export class Cluster {
 
   /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
   release(): void {
-    for (const machine of this.all()) machine.release();
+    for (const node of this.all()) node.release();
     this.hostServices.close();
     this.tunnels.close();
     this.etcdLeader.close();
@@ -279,20 +279,20 @@ export class Cluster {
   /** Replaces the spec. New nodes are started by the next `launch`. */
   change(spec: ClusterSpec): void {
     this.state.spec = spec;
-    for (const name of this.machines.keys()) if (!nodesOf(spec).some((machine) => machine.name === name)) this.machines.delete(name);
-    for (const { name } of nodesOf(spec)) if (!this.machines.has(name)) this.machines.set(name, this.provisioner.create(name));
+    for (const name of this.nodes.keys()) if (!nodesOf(spec).some((node) => node.name === name)) this.nodes.delete(name);
+    for (const { name } of nodesOf(spec)) if (!this.nodes.has(name)) this.nodes.set(name, this.provisioner.create(name));
     this.save();
   }
 
   /** Removes a node and its data. */
   async remove(name: string): Promise<void> {
-    const machine = this.machines.get(name)!;
-    await machine.power.kill();
-    await this.deps.driver.remove(machine.context.machine);
+    const node = this.nodes.get(name)!;
+    await node.power.kill();
+    await this.deps.driver.remove(node.context.node);
     await this.provisioner.erase(name);
-    this.machines.delete(name);
+    this.nodes.delete(name);
     this.state.down = this.state.down.filter((other) => other !== name);
-    this.state.spec = { ...this.spec, machines: this.spec.machines.filter((machine) => machine.name !== name) };
+    this.state.spec = { ...this.spec, nodes: this.spec.nodes.filter((node) => node.name !== name) };
     this.save();
   }
 

@@ -4,11 +4,11 @@ import { FakeClock } from "@flotilla/testing";
 import type { ComponentStatus } from "../nodes/index.ts";
 import { findTarget, type TargetSource } from "./find-target.ts";
 
-const MACHINES = ["cp1", "cp2"];
-const member = (machine: string): ComponentStatus => ({
-  name: `etcd-${machine}`,
+const NODES = ["cp1", "cp2"];
+const member = (node: string): ComponentStatus => ({
+  name: `etcd-${node}`,
   component: "etcd",
-  machine,
+  node,
   pid: 7,
   state: "running",
   restarts: 0,
@@ -18,12 +18,12 @@ const member = (machine: string): ComponentStatus => ({
 async function search(text: string, elected_ms: number): Promise<[string, number]> {
   const clock = new FakeClock();
   const cluster: TargetSource = {
-    all: () => MACHINES.map((name) => ({ name })),
-    components: async () => MACHINES.map(member),
+    all: () => NODES.map((name) => ({ name })),
+    components: async () => NODES.map(member),
     leader: async (component) => (component === "etcd" && clock.monotonic() >= elected_ms ? "cp2_7" : undefined),
   };
   const found = findTarget(cluster, clock, text).then((target): [string, number] => [
-    target.kind === "components" ? target.components[0]!.name : target.kind === "machine" ? target.name : target.why,
+    target.kind === "components" ? target.components[0]!.name : target.kind === "node" ? target.name : target.why,
     clock.monotonic(),
   ]);
   for (let step = 0; step < 200; step++) await clock.advanceAsync(100);

@@ -17,7 +17,7 @@ const LEADER_POLL_INTERVAL_MS = 100;
 export async function findTarget(cluster: TargetSource, clock: Clock, text: string): Promise<Target> {
   const names = cluster.all().map(({ name }) => name);
   const node = names.find((name) => text === name || text.endsWith(`@${name}`));
-  if (text === node) return { kind: "machine", name: text };
+  if (text === node) return { kind: "node", name: text };
   const elected = parseLeaderAlias(text);
   const deadline_ms = clock.monotonic() + LEADER_WAIT_MS;
   for (;;) {

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import type { Server } from "node:net";
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
-import type { MachineSpec } from "@flotilla/cluster-spec";
+import type { NodeSpec } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel, hotPathDial } from "@flotilla/rpc";
@@ -13,7 +13,7 @@ const TIMEOUT_MS = 800;
 
 /** An etcd member's view of the leadership. */
 export interface MemberStatus {
-  machine: string;
+  node: string;
   term: number;
   /** The member's own ID, and that of its leader. */
   id: string;
@@ -34,20 +34,20 @@ export const claimedLeader = (statuses: readonly MemberStatus[]): MemberStatus |
 
 /** Finds the etcd leader by calling Status on each member. It only waits for unresponsive members if the others have no quorum. */
 export class EtcdLeaderFinder {
-  private readonly members: { machine: MachineSpec; channel: Channel; server: Server; path: string }[] = [];
+  private readonly members: { node: NodeSpec; channel: Channel; server: Server; path: string }[] = [];
   private readonly clock: Clock;
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
-  async open(nodes: readonly MachineSpec[], dir: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
-    for (const machine of nodes) {
-      const path = join(dir, `etcd-${machine.name}.sock`);
-      const server = forwardServer(forwardSocket, () => [`${machine.address}:2379`]);
+  async open(nodes: readonly NodeSpec[], dir: string, forwardSocket: string, access: EtcdCredentials): Promise<void> {
+    for (const node of nodes) {
+      const path = join(dir, `etcd-${node.name}.sock`);
+      const server = forwardServer(forwardSocket, () => [`${node.address}:2379`]);
       await listenUnix(server, path);
-      const channel = new Channel(`unix://${path}`, { clock: this.clock, dial: hotPathDial, tls: { ...access, servername: machine.name } });
-      this.members.push({ machine, channel, server, path });
+      const channel = new Channel(`unix://${path}`, { clock: this.clock, dial: hotPathDial, tls: { ...access, servername: node.name } });
+      this.members.push({ node, channel, server, path });
     }
   }
 
@@ -55,16 +55,16 @@ export class EtcdLeaderFinder {
   async find(): Promise<string | undefined> {
     const statuses: MemberStatus[] = [];
     const confirmed = Promise.withResolvers<MemberStatus>();
-    const all = this.members.map(async ({ machine, channel }) => {
+    const all = this.members.map(async ({ node, channel }) => {
       // Members that fail are ignored. That is expected while faults are injected.
       const reply = await channel.call(MaintenanceService.status, {}, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
       if (!reply?.header) return;
-      statuses.push({ machine: machine.name, term: reply.raftTerm, id: reply.header.memberId, leader: reply.leader });
+      statuses.push({ node: node.name, term: reply.raftTerm, id: reply.header.memberId, leader: reply.leader });
       const leader = quorumLeader(statuses, this.members.length);
       if (leader) confirmed.resolve(leader);
     });
     const leader = await Promise.race([confirmed.promise, Promise.all(all).then(() => claimedLeader(statuses))]);
-    return leader && `${leader.machine}_${leader.term}`;
+    return leader && `${leader.node}_${leader.term}`;
   }
 
   close(): void {

@@ -16,7 +16,7 @@ export interface ServicePort {
 export interface ClusterState {
   spec: ClusterSpec;
   /** The desired state: whether the user last started or stopped the whole cluster. */
-  wanted: "running" | "stopped";
+  desired: "running" | "stopped";
   /** Nodes that the user has stopped or killed individually. */
   down: string[];
   /** Host ports that are forwarded to Services. */

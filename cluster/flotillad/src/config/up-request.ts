@@ -39,7 +39,7 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
     failover: (config.failover || undefined) as ChangeRequest["failover"],
     apiPort: config.apiPort || file?.apiPort,
     servicesPort: config.servicesPort || file?.servicesPort,
-    etcdProgram: config.etcdProgram || file?.etcdProgram,
+    etcdBinary: config.etcdBinary || file?.etcdBinary,
     grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
     cloud: config.cloudZones.length > 0 ? cloudOf({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
     ...(config.federation ? { federation: true } : {}),
@@ -68,18 +68,18 @@ export function initialSpec(
   taken: readonly string[] = [],
 ): ClusterSpec {
   const { file } = requested;
-  if (file?.machines && requested.controlPlanes !== undefined)
+  if (file?.nodes && requested.controlPlanes !== undefined)
     throw new SpecError("--control-planes: the number is set by the nodes in the cluster file");
-  const initial = file?.machines ?? defaultNodes(...countsOf(requested));
-  const sized = requested.workers === undefined ? { machines: initial, leaving: [] } : resize(initial, requested.workers);
-  if (requested.federation && sized.machines.some(({ role }) => role === "worker")) {
+  const initial = file?.nodes ?? defaultNodes(...countsOf(requested));
+  const sized = requested.workers === undefined ? { nodes: initial, toRemove: [] } : resize(initial, requested.workers);
+  if (requested.federation && sized.nodes.some(({ role }) => role === "worker")) {
     throw new SpecError("--federation: a federation runs no pods itself, so it has no workers");
   }
   const network = chooseNetwork(file?.network ?? {}, taken);
-  const remaining = sized.machines.filter(({ name }) => !sized.leaving.includes(name));
+  const remaining = sized.nodes.filter(({ name }) => !sized.toRemove.includes(name));
   return {
     name: config.name,
-    machines: inSubnet(remaining, network.machineSubnet),
+    nodes: inSubnet(remaining, network.nodeSubnet),
     runtime,
     failover: requested.failover ?? file?.failover ?? "default",
     apiPort: requested.apiPort ?? DEFAULT_API_PORT,

@@ -50,21 +50,21 @@ async function serviceUrls(cluster: Cluster, { namespace, name, colocated }: Ser
 async function logFile(daemon: Daemon, targetName: string, previous: boolean): Promise<string> {
   const cluster = daemon.cluster();
   const components = await cluster.components();
-  const names = cluster.all().map((machine) => machine.name);
+  const names = cluster.all().map((node) => node.name);
   const leaders = /-leader$/.test(targetName) ? await cluster.leaders() : {};
   const target = resolveTarget(targetName, names, components, leaders);
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind !== "components") throw new UsageError(`${target.name} is a node; specify a component: kubelet@${target.name}`);
-  const { component, machine: name } = target.components[0]!;
-  const machine = cluster.machine(name);
+  const { component, node: name } = target.components[0]!;
+  const node = cluster.node(name);
   if (previous) {
-    if (machine?.find(component))
+    if (node?.find(component))
       throw new UsageError(`${targetName} does not run in a container, and its log includes all previous runs; omit --previous`);
-    const earlier = previousContainerLog(cluster.layout.machine(name).podLogs, component);
+    const earlier = previousContainerLog(cluster.layout.node(name).podLogs, component);
     if (!earlier) throw new UsageError(`previous terminated container of ${targetName} not found`);
     return earlier;
   }
-  const file = machine?.logFile(component);
+  const file = node?.logFile(component);
   if (!file) throw new UsageError(`${targetName} has not written a log yet`);
   return file;
 }

@@ -13,8 +13,8 @@ export function imageHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   const { clock } = daemon.deps;
   const images = () => {
     const cluster = daemon.cluster();
-    const running = cluster.all().filter((machine) => machine.state === "running");
-    const sockets = running.map(({ name }) => containerdPaths(cluster.layout.machine(name)).socket);
+    const running = cluster.all().filter((node) => node.state === "running");
+    const sockets = running.map(({ name }) => containerdPaths(cluster.layout.node(name)).socket);
     const containerd = new ContainerdImages(sockets, { clock, path: daemon.deps.install.path });
     return new Images(cluster.layout, daemon.deps, cluster.spec.runtime === "containerd" ? containerd : undefined);
   };

@@ -10,7 +10,7 @@ export async function listeningPods(runtime: (node: string) => Pick<Channel, "ca
   const found = await Promise.all(
     pods.map(async (pod): Promise<ListeningPod[]> => {
       try {
-        return [{ uid: pod.uid, ports: listeningIn((await sandboxProcess(runtime(pod.machine), pod)).pid) }];
+        return [{ uid: pod.uid, ports: listeningIn((await sandboxProcess(runtime(pod.node), pod)).pid) }];
       } catch {
         return []; // each of those cases fails differently, and the ports are only a hint for `flotilla why`
       }

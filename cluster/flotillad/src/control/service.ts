@@ -20,7 +20,7 @@ export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handler
   }),
   listening: unaryHandler(async ({ pods }) => {
     const cluster = daemon.cluster();
-    const local = pods.filter(({ machine }) => cluster.machine(machine));
+    const local = pods.filter(({ node }) => cluster.node(node));
     return { pods: await listeningPods(daemon.faults.runtime, local) };
   }),
 });
@@ -29,13 +29,13 @@ export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handler
 function cloudHandlers(daemon: Daemon): Handlers<typeof ControlService> {
   return {
     cloudAccess: unaryHandler(() => cloudAccess(daemon.cluster())),
-    listMachines: unaryHandler(async () => ({ machines: cloudInstances(daemon.cluster()) })),
-    addMachine: unaryHandler(async ({ name, capacity }) => {
-      await daemon.addMachine(name, capacity);
+    listNodes: unaryHandler(async () => ({ nodes: cloudInstances(daemon.cluster()) })),
+    addNode: unaryHandler(async ({ name, capacity }) => {
+      await daemon.addNode(name, capacity);
       return {};
     }),
-    removeMachine: unaryHandler(async ({ name }) => {
-      await daemon.removeMachine(name);
+    removeNode: unaryHandler(async ({ name }) => {
+      await daemon.removeNode(name);
       return {};
     }),
   };

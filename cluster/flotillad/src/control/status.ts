@@ -3,7 +3,7 @@ import type { ApiClient } from "@flotilla/client";
 import { addressesOf, controlPlanesOf, nodeAddress, workersOf } from "@flotilla/cluster-spec";
 import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
-import type { CloudMachine, StatusReply } from "@flotilla/rpc/control";
+import type { CloudNode, StatusReply } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import { fullDiskWarnings } from "./full-disk.ts";
 
@@ -25,19 +25,19 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     cluster.components(),
   ]);
   const components = found
-    .map((c) => ({ ...c, leader: leaders[c.component as keyof Leaders] === c.machine && c.state === "running" }))
+    .map((c) => ({ ...c, leader: leaders[c.component as keyof Leaders] === c.node && c.state === "running" }))
     .map((c) => (c.state === "running" && unready.has(c.name) ? { ...c, state: "not ready" } : c))
     .sort((a, b) => rank(a.component) - rank(b.component));
   const { spec } = cluster;
   return {
     config: configOf(cluster),
-    state: cluster.state.wanted,
+    state: cluster.state.desired,
     server: `https://127.0.0.1:${spec.apiPort}`,
-    machines: cluster.all().map((machine) => ({
-      name: machine.name,
-      role: machine.context.machine.role,
-      address: nodeAddress(spec, machine.context.machine),
-      state: machine.state,
+    nodes: cluster.all().map((node) => ({
+      name: node.name,
+      role: node.context.node.role,
+      address: nodeAddress(spec, node.context.node),
+      state: node.state,
       runtime: spec.runtime,
     })),
     components,
@@ -46,15 +46,15 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
 }
 
 /** Describes the nodes as instances for the simulated cloud provider. */
-export const cloudInstances = (cluster: Cluster): CloudMachine[] =>
+export const cloudInstances = (cluster: Cluster): CloudNode[] =>
   cluster.all().map(({ name, state, context }) => {
-    const { role, address, labels = {} } = context.machine;
+    const { role, address, labels = {} } = context.node;
     return { name, role, addresses: addressesOf(cluster.spec.network, address), state, labels };
   });
 
 export function configOf(cluster: Cluster): StatusReply["config"] {
   const { spec } = cluster;
-  const etcdProgram = spec.etcd?.program ?? "";
+  const etcdBinary = spec.etcd?.binary ?? "";
   const { name, runtime, failover, apiPort, servicesPort = 0, dockerEndpoint, grpcTransport = "builtin" } = spec;
   const controlPlanes = controlPlanesOf(spec).length;
   const workers = workersOf(spec).length;
@@ -62,7 +62,7 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );
   const cloudZones = spec.cloud?.zones ?? [];
-  const extra = { configFile: "", configDir: "", flags, etcdProgram, cloudZones, federation: spec.federation === true };
+  const extra = { configFile: "", configDir: "", flags, etcdBinary, cloudZones, federation: spec.federation === true };
   return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, ...extra };
 }
 

@@ -5,7 +5,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ChangeRequest, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withNode } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { type ClusterConfig, type EnterReply, type KubeconfigReply, Progress_State } from "@flotilla/rpc/control";
+import { type ClusterConfig, type KubeconfigReply, type NodeShellReply, Progress_State } from "@flotilla/rpc/control";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
 import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";
@@ -48,7 +48,7 @@ export class Daemon {
     const state = readState(layout.clusterFile);
     if (state) this.current = new Cluster(layout, state, deps);
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
-    else if (existsSync(join(layout.state, "machines"))) throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
+    else if (existsSync(join(layout.state, "nodes"))) throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
     this.faults = clusterFaults(layout, () => this.cluster(), deps);
   }
 
@@ -62,7 +62,7 @@ export class Daemon {
     const launched = () =>
       this.mutex.runExclusive(async () => {
         const cluster = this.current;
-        if (cluster?.state.wanted !== "running") return true;
+        if (cluster?.state.desired !== "running") return true;
         await this.launch(cluster, silentSteps(this.deps), []);
         await this.faults.healOrphans();
         await cluster.openPorts().catch((error) => log.warn("could not open the host ports", { error }));
@@ -82,7 +82,7 @@ export class Daemon {
 
   /** Returns the cluster if its desired state is "running" and its API address is known. */
   running(): Cluster | undefined {
-    return this.current?.state.wanted === "running" && this.current.isPrepared ? this.current : undefined;
+    return this.current?.state.desired === "running" && this.current.isPrepared ? this.current : undefined;
   }
 
   async up(config: ClusterConfig, timeout_ms: number, steps: Steps): Promise<void> {
@@ -91,10 +91,10 @@ export class Daemon {
       const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
       try {
         const requested = parseUpRequest(config);
-        const leaving = this.current
+        const toRemove = this.current
           ? await this.change(this.current, requested, waitTimeout_ms, steps)
           : await this.create(config, requested, steps);
-        await this.bringUp([], leaving, waitTimeout_ms, steps, signal);
+        await this.bringUp([], toRemove, waitTimeout_ms, steps, signal);
       } finally {
         // This flotillad was started for a cluster that couldn't be created, for example because of an invalid flag.
         if (!this.current) this.deps.exit();
@@ -112,14 +112,14 @@ export class Daemon {
         const all = cluster.all().map(({ name }) => name);
         return this.bringUp(all, [], waitTimeout_ms, steps, signal);
       }
-      this.machine(node);
+      this.node(node);
       cluster.setDown(node, false);
-      cluster.state.wanted = "running";
+      cluster.state.desired = "running";
       cluster.save();
       const infoOnly = new Steps(this.deps.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
       return steps.step("start", `Starting ${node}`, async () => {
         await cluster.launch(infoOnly, [node]);
-        await this.machine(node).power.start(); // throws the reason if the node can't start
+        await this.node(node).power.start(); // throws the reason if the node can't start
         await waitForNode(cluster, this.deps.clock, node, waitTimeout_ms, signal);
       });
     });
@@ -130,22 +130,22 @@ export class Daemon {
       this.starting.abort();
       this.starting = new AbortController();
     }
-    return this.mutex.runExclusive(() => (node ? this.stopMachine(node, steps) : this.stopAll(steps)));
+    return this.mutex.runExclusive(() => (node ? this.stopNode(node, steps) : this.stopAll(steps)));
   }
 
   /**
    * Creates a worker for the simulated cloud provider. Resolves when it is powered on.
    * @param capacity the resources that the node reports instead of the host's
    */
-  addMachine(name: string, capacity: Readonly<Record<string, string>>): Promise<void> {
+  addNode(name: string, capacity: Readonly<Record<string, string>>): Promise<void> {
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
-      if (cluster.machine(name)) throw new UsageError(`there is already a node "${name}"`);
+      if (cluster.node(name)) throw new UsageError(`there is already a node "${name}"`);
       const capacityPairs = Object.entries(capacity).map((pair) => pair.join("="));
       const kubeletFlags = capacityPairs.length > 0 ? { kubeletFlags: { "node-capacity": capacityPairs.join(",") } } : {};
       const spec = {
         ...cluster.spec,
-        machines: withNode(cluster.spec.machines, "worker", { name, madeByCloud: true, ...kubeletFlags }),
+        nodes: withNode(cluster.spec.nodes, "worker", { name, cloudManaged: true, ...kubeletFlags }),
       };
       validateSpec(spec);
       cluster.change(spec);
@@ -154,9 +154,9 @@ export class Daemon {
   }
 
   /** Removes a worker with its data, as a cloud removes an instance: its pods aren't drained, and its node stays in the API. */
-  removeMachine(name: string): Promise<void> {
+  removeNode(name: string): Promise<void> {
     return this.mutex.runExclusive(async () => {
-      const { role } = this.machine(name).context.machine;
+      const { role } = this.node(name).context.node;
       if (role === "control-plane") throw new UsageError(`${name} is a control plane and can't be removed`);
       await this.cluster().remove(name);
     });
@@ -167,7 +167,7 @@ export class Daemon {
     const cluster = this.cluster();
     cluster.state.chaos = true;
     cluster.save();
-    if (cluster.state.wanted === "running") this.faults.controller.start();
+    if (cluster.state.desired === "running") this.faults.controller.start();
   }
 
   kubeconfig(): KubeconfigReply {
@@ -179,19 +179,19 @@ export class Daemon {
     };
   }
 
-  enter(name: string): EnterReply {
-    const node = this.machine(name);
+  enter(name: string): NodeShellReply {
+    const node = this.node(name);
     if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
-    const root = this.layout.machine(name).root;
+    const root = this.layout.node(name).root;
     return {
-      argv: node.enter("visitor"),
+      argv: node.enter("exec"),
       shell: "/bin/sh",
       env: {
-        MACHINE: name,
-        MACHINE_ROOT: root,
+        NODE_NAME: name,
+        NODE_ROOT: root,
         KUBECONFIG: this.layout.adminKubeconfig,
         PS1: `${name}# `,
-        ...etcdctlEnv(this.cluster().spec, name, this.layout.machine(name)),
+        ...etcdctlEnv(this.cluster().spec, name, this.layout.node(name)),
       },
       workdir: root,
     };
@@ -203,8 +203,8 @@ export class Daemon {
     this.current?.release();
   }
 
-  private machine(name: string) {
-    const found = this.cluster().machine(name);
+  private node(name: string) {
+    const found = this.cluster().node(name);
     if (found) return found;
     const names = this.cluster()
       .all()
@@ -212,8 +212,8 @@ export class Daemon {
     throw new UsageError(`there is no node "${name}"; there are ${names.join(", ")}`);
   }
 
-  private stopMachine(name: string, steps: Steps): Promise<void> {
-    const node = this.machine(name);
+  private stopNode(name: string, steps: Steps): Promise<void> {
+    const node = this.node(name);
     this.cluster().setDown(name, true);
     return steps.step("stop", `Stopping ${name}`, () => node.power.stop());
   }
@@ -222,7 +222,7 @@ export class Daemon {
     const cluster = this.cluster();
     await this.faults.controller.stop(STOP_GRACE_MS);
     await this.faults.leases.healAll();
-    cluster.state.wanted = "stopped";
+    cluster.state.desired = "stopped";
     cluster.save();
     await this.deps.watchdog?.stop(0);
     await steps.step("stop", "Stopping all nodes", () => cluster.stop());
@@ -237,17 +237,17 @@ export class Daemon {
 
   private async bringUp(
     restore: readonly string[],
-    leaving: readonly string[],
+    toRemove: readonly string[],
     waitTimeout_ms: number,
     steps: Steps,
     signal: AbortSignal,
   ): Promise<void> {
     const cluster = this.cluster();
-    cluster.state.wanted = "running";
+    cluster.state.desired = "running";
     cluster.save();
     await this.launch(cluster, steps, restore);
     await cluster.openPorts();
-    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, leaving);
+    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, toRemove);
   }
 
   private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {
@@ -259,13 +259,13 @@ export class Daemon {
     if (requestedRuntime === "docker" && noDocker) throw new UsageError(`--runtime docker: ${noDocker}. Or use --runtime process`);
     const taken = [...(await routedRanges()), ...clusterRanges(dirname(this.layout.state))];
     const first = initialSpec(config, requested, requestedRuntime ?? (noDocker ? "process" : "docker"), taken);
-    const spec = requested.etcdProgram ? { ...first, etcd: await upstreamEtcd(requested.etcdProgram) } : first;
+    const spec = requested.etcdBinary ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) } : first;
     validateSpec(spec);
     await checkFlags(spec, this.deps.install);
     claimSharedImages(this.layout);
-    if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.program})`);
+    if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
     steps.info(requestedRuntime ? `Runtime: ${requestedRuntime}` : describeRuntime(spec, noDocker));
-    this.current = new Cluster(this.layout, { spec, wanted: "running", down: [], forwards: [] }, this.deps);
+    this.current = new Cluster(this.layout, { spec, desired: "running", down: [], forwards: [] }, this.deps);
     this.current.save();
     return [];
   }
@@ -278,9 +278,9 @@ export class Daemon {
 
   /** Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove. */
   private async change(cluster: Cluster, requested: ChangeRequest, waitTimeout_ms: number, steps: Steps): Promise<string[]> {
-    const { spec, leaving, flagged, refused } = planChange(cluster.spec, requested);
+    const { spec, toRemove, flagged, refused } = planChange(cluster.spec, requested);
     const edited = controlPlanesOf(cluster.spec).flatMap(({ name }) => {
-      const paths = this.layout.machine(name);
+      const paths = this.layout.node(name);
       return flagged.flatMap((component) =>
         manifestWriter(paths).isEdited(`${component}.yaml`) ? [join(paths.manifests, `${component}.yaml`)] : [],
       );
@@ -297,10 +297,10 @@ export class Daemon {
     validateSpec(spec);
     if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
     await checkFlags(spec, this.deps.install, cluster.spec);
-    const joining = spec.machines.length - cluster.spec.machines.length;
+    const joining = spec.nodes.length - cluster.spec.nodes.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
     await rollOut(cluster, this.deps.clock, spec, steps, waitTimeout_ms);
-    return leaving;
+    return toRemove;
   }
 }
 

@@ -3,7 +3,7 @@ import type { Clock } from "@flotilla/base";
 import { ACTION_NAMES } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key, LiveTable, Recording } from "@flotilla/recording";
-import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
+import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
 import { act } from "../faults/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
 import { actOnPod } from "./pod-actions.ts";
@@ -26,7 +26,7 @@ export class Actor {
   }
 
   /** @param target as `flotilla kill` takes it, such as "etcd@cp1", or "pod/default/web-1" @throws UsageError */
-  async act(action: ActRequest_Action, target: string): Promise<ActReply> {
+  async act(action: LifecycleAction, target: string): Promise<RunActionReply> {
     const { clock, daemon, beforeAction } = this.deps;
     beforeAction();
     if (target.startsWith("pod/")) {
@@ -36,18 +36,18 @@ export class Actor {
       return { components: [], message, atMs };
     }
     const reply = await act(daemon.cluster(), clock, action, target);
-    const processKeys = reply.components.map(({ machine: node, component }): Key => `process/${node}/${component}`);
-    this.record(reply.atMs, action, processKeys.length > 0 ? processKeys : [`machine/${target}`]);
+    const processKeys = reply.components.map(({ node, component }): Key => `process/${node}/${component}`);
+    this.record(reply.atMs, action, processKeys.length > 0 ? processKeys : [`node/${target}`]);
     return reply;
   }
 
-  private record(at: number, action: ActRequest_Action, targets: Key[]): void {
+  private record(at: number, action: LifecycleAction, targets: Key[]): void {
     this.deps.live.report({ type: "acted", at, action: ACTION_NAMES[action], targets });
   }
 
-  private async actOnPod(action: ActRequest_Action, key: Key<"pod">): Promise<string> {
+  private async actOnPod(action: LifecycleAction, key: Key<"pod">): Promise<string> {
     const { clock, daemon, live, recording } = this.deps;
-    const node = daemon.cluster().machine(live.get(key)?.machine ?? "");
+    const node = daemon.cluster().node(live.get(key)?.node ?? "");
     // The recording has the pod even if all API servers are down.
     const pod = (await recording.object(key, clock.now())) as KubeObject | undefined;
     if (!node || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`);

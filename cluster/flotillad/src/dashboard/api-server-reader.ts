@@ -3,7 +3,7 @@ import https from "node:https";
 import type { Server } from "node:net";
 import { join } from "node:path";
 import type { ClientConfig } from "@flotilla/client";
-import type { Layout, MachineSpec } from "@flotilla/cluster-spec";
+import type { Layout, NodeSpec } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 
@@ -18,7 +18,7 @@ export class ApiServerReader {
   private readonly agent: https.Agent;
   private readonly listening: Promise<void>;
 
-  constructor(layout: Layout, { name, address }: MachineSpec, { tls }: ClientConfig) {
+  constructor(layout: Layout, { name, address }: NodeSpec, { tls }: ClientConfig) {
     this.socket = join(layout.run, `api-${name}.sock`);
     this.server = forwardServer(layout.forwardSocket, () => [`${address}:${API_PORT}`]);
     this.listening = listenUnix(this.server, this.socket);

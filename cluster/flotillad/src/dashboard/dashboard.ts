@@ -11,7 +11,7 @@ import {
   sharedRoutes,
 } from "@flotilla/dashboard-server";
 import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
-import type { ActReply, ActRequest_Action } from "@flotilla/rpc/control";
+import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
 import { Actor } from "./actor.ts";
 import { COLLECTORS } from "./collectors/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
@@ -68,7 +68,7 @@ export class Dashboard {
   }
 
   /** Kills, pauses, resumes or restarts a node, component or pod. */
-  act(action: ActRequest_Action, target: string): Promise<ActReply> {
+  act(action: LifecycleAction, target: string): Promise<RunActionReply> {
     return this.actor.act(action, target);
   }
 

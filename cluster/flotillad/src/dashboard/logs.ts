@@ -11,7 +11,7 @@ const LINES = 200;
 const LINES_MAX = 10_000;
 const READ_BYTES_MAX = 1024 * 1024;
 /** Kubelets rotate logs at 10 MiB. */
-const PAST_BYTES_MAX = 12 * 1024 * 1024;
+const HISTORY_BYTES_MAX = 12 * 1024 * 1024;
 
 /** Serves the last log lines of a process or pod. Logs are files on this host, so no API server is needed. */
 export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"GET logs" | "GET lines", RouteHandler> {
@@ -19,7 +19,7 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
     const key = query.get("key") ?? "";
     const [type, first = "", second = ""] = key.split("/");
     const file =
-      type === "process" ? daemon.cluster().machine(first)?.logFile(second) : podLog(daemon, live, first, second, query.get("container"));
+      type === "process" ? daemon.cluster().node(first)?.logFile(second) : podLog(daemon, live, first, second, query.get("container"));
     if (!file || !existsSync(file)) throw new NotFoundError(`${key} has not written a log yet`);
     return file;
   };
@@ -36,7 +36,7 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
     "GET lines": async (query) => {
       const until = Number(query.get("until") ?? Number.POSITIVE_INFINITY);
       if (Number.isNaN(until)) throw new UsageError("until: use a time in Unix milliseconds");
-      return linesUntil(readTail(fileOf(query), query.has("until") ? PAST_BYTES_MAX : READ_BYTES_MAX), until, LINES);
+      return linesUntil(readTail(fileOf(query), query.has("until") ? HISTORY_BYTES_MAX : READ_BYTES_MAX), until, LINES);
     },
   };
 }
@@ -44,8 +44,8 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
 /** The kubelet's log directories are named NAMESPACE_NAME_UID, with a subdirectory per container and a file per restart. */
 function podLog(daemon: DashboardDaemon, live: LiveTable, namespace: string, name: string, container: string | null): string | undefined {
   const key: Key<"pod"> = `pod/${namespace}/${name}`;
-  const node = live.get(key)?.machine;
-  const dir = node && daemon.cluster().layout.machine(node).podLogs;
+  const node = live.get(key)?.node;
+  const dir = node && daemon.cluster().layout.node(node).podLogs;
   if (!dir || !existsSync(dir)) return undefined;
   const pods = readdirSync(dir).filter((pod) => pod.startsWith(`${namespace}_${name}_`));
   const files = pods.flatMap((pod) =>

@@ -2,36 +2,36 @@ import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { signal } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
-import { ActRequest_Action } from "@flotilla/rpc/control";
+import { LifecycleAction } from "@flotilla/rpc/control";
 import { terminateProcess } from "@flotilla/supervisor";
 import { podContainers, processesOf } from "../faults/index.ts";
-import type { Machine } from "../nodes/index.ts";
+import type { NodeHandle } from "../nodes/index.ts";
 
 const GRACE_MS = 5000;
 
 /** Acts on the containers of a regular pod. The kubelet restarts them according to the pod's restartPolicy. @throws UsageError */
 export async function actOnPod(
   clock: Clock,
-  node: Machine,
+  node: NodeHandle,
   runtime: Pick<Channel, "call">,
   uid: string,
   name: string,
-  action: ActRequest_Action,
+  action: LifecycleAction,
 ): Promise<string> {
   const containers = await podContainers(runtime, uid, []);
   if (containers.length === 0) throw new UsageError(`no container of ${name} is running`);
   const processes = containers.flatMap((container) => processesOf(container, node.processNamespace));
   switch (action) {
-    case ActRequest_Action.KILL:
+    case LifecycleAction.KILL:
       for (const { main } of containers) signal(main, "SIGKILL");
       return `killed ${containers.map((container) => `${container.name} (pid ${container.main.pid})`).join(", ")} of ${name}`;
-    case ActRequest_Action.PAUSE:
+    case LifecycleAction.PAUSE:
       for (const id of processes) signal(id, "SIGSTOP");
       return `paused ${name}`;
-    case ActRequest_Action.RESUME:
+    case LifecycleAction.RESUME:
       for (const id of processes) signal(id, "SIGCONT");
       return `resumed ${name}`;
-    case ActRequest_Action.RESTART:
+    case LifecycleAction.RESTART:
       await Promise.all(containers.map(({ main }) => terminateProcess(clock, main, GRACE_MS)));
       return `stopped the containers of ${name}, which will now restart`;
   }

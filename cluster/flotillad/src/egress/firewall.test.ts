@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { describe, test } from "node:test";
 import { closeFirewall, openFirewall } from "./firewall.ts";
 
-const LINK = { name: "flt-0a1b2c3d", machineSubnet: "172.30.7.0/24" };
+const LINK = { name: "flt-0a1b2c3d", nodeSubnet: "172.30.7.0/24" };
 const TOOLS = ["sh", "grep", "sed", "cat", "iptables", "iptables-save"];
 
 /** Runs a script in a new network namespace, whose firewall is empty. */
@@ -34,7 +34,7 @@ describe("the host's firewall", { skip }, () => {
   }
 
   test("IPv6 has its own rules, which are removed too", () => {
-    const six = { ...LINK, machineSubnet: "fd00:172:30:7::/64", podSubnet: "fd00:10:244::/56" };
+    const six = { ...LINK, nodeSubnet: "fd00:172:30:7::/64", podSubnet: "fd00:10:244::/56" };
     const before = DOCKER.replaceAll("iptables", "ip6tables");
     const list = `ip6tables -S; ${LIST}`;
     const script = [
@@ -50,7 +50,7 @@ describe("the host's firewall", { skip }, () => {
       list,
     ];
     const [was, open, after] = inNamespace(script.join("\n")).split("===\n");
-    for (const source of [six.machineSubnet, six.podSubnet])
+    for (const source of [six.nodeSubnet, six.podSubnet])
       assert.ok(open!.includes(`ip6 saddr ${source} oifname != "flt-0a1b2c3d" masquerade`));
     assert.match(open!, /-A FORWARD -i flt-0a1b2c3d -j ACCEPT/);
     assert.equal(after, was);

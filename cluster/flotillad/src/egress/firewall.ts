@@ -4,16 +4,13 @@ import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 /** The input of one IP family's rules: the host side of the cluster's veth pair, and the CIDRs behind it. */
 export interface FirewallScope {
   name: string;
-  machineSubnet: string;
+  nodeSubnet: string;
   /** The pod CIDR, if pod traffic reaches the host without SNAT. */
   podSubnet?: string;
 }
 
-const isIPv6 = ({ machineSubnet }: FirewallScope): boolean => familyOf(machineSubnet) === "IPv6";
-const sourcesOf = ({ machineSubnet, podSubnet }: Omit<FirewallScope, "name">): string[] => [
-  machineSubnet,
-  ...(podSubnet ? [podSubnet] : []),
-];
+const isIPv6 = ({ nodeSubnet }: FirewallScope): boolean => familyOf(nodeSubnet) === "IPv6";
+const sourcesOf = ({ nodeSubnet, podSubnet }: Omit<FirewallScope, "name">): string[] => [nodeSubnet, ...(podSubnet ? [podSubnet] : [])];
 
 const tableOf = (link: FirewallScope): string => `${isIPv6(link) ? "ip6" : "ip"} ${link.name.replace("-", "_")}`;
 

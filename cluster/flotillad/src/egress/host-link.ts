@@ -44,7 +44,7 @@ export class HostLink implements Uplink {
     const taken = await routedRanges(this.name);
     const ranges = rangesOf(network, "IPv4");
     const blocked = ranges.filter((range) => overlapsAny(range, taken));
-    const routes = [network.machineSubnet, ...ranges.filter((range) => !blocked.includes(range))];
+    const routes = [network.nodeSubnet, ...ranges.filter((range) => !blocked.includes(range))];
     const inside = `nsenter --net=${shellQuote(this.outer)}`;
     await run(["sh", "-eu"], {
       stdin: `
@@ -66,7 +66,7 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
     const ipv6 = familiesOf(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
     const messages = blocked.map((range) => `The host has other routes to ${range}, so it can't reach these addresses of the cluster`);
     try {
-      await run(["sh", "-eu"], { stdin: openFirewall({ name: this.name, machineSubnet: network.machineSubnet }) });
+      await run(["sh", "-eu"], { stdin: openFirewall({ name: this.name, nodeSubnet: network.nodeSubnet }) });
       changes.push("firewall rules for this interface");
       if (await this.forwardPackets()) changes.push("IP forwarding, with a rule against routing between the host's other networks");
     } catch (error) {
@@ -83,7 +83,7 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
   private async openIPv6(network: Network): Promise<string | undefined> {
     const gateway = gatewayOf(network, "IPv6");
     const host = hostAddressOf(network, "IPv6");
-    const ranges = [ipv6NodeSubnet(network.machineSubnet), ...rangesOf(network, "IPv6")];
+    const ranges = [ipv6NodeSubnet(network.nodeSubnet), ...rangesOf(network, "IPv6")];
     // Routers need link-local addresses (fe80::) for neighbor discovery, and this link doesn't generate any.
     const script = `
 ip -6 -batch - <<'END'
@@ -116,11 +116,11 @@ ${ranges.map((range) => `ip -6 route replace ${range} via ${gateway} dev ${this.
   /** IPv6 pod traffic isn't masqueraded on the node. */
   private linkIPv6(network: Network): FirewallScope {
     const [podSubnet] = rangesOf(network, "IPv6");
-    return { name: this.name, machineSubnet: ipv6NodeSubnet(network.machineSubnet), podSubnet: podSubnet! };
+    return { name: this.name, nodeSubnet: ipv6NodeSubnet(network.nodeSubnet), podSubnet: podSubnet! };
   }
 
   async close(network: Network): Promise<void> {
-    const links: FirewallScope[] = [{ name: this.name, machineSubnet: network.machineSubnet }];
+    const links: FirewallScope[] = [{ name: this.name, nodeSubnet: network.nodeSubnet }];
     if (familiesOf(network).includes("IPv6")) links.push(this.linkIPv6(network));
     for (const link of links) {
       await run(["sh", "-eu"], { stdin: closeFirewall(link) }).catch((error) => this.log.warn("could not clean the firewall", { error }));

@@ -12,7 +12,7 @@ import type { Uplink } from "./uplink.ts";
  * Addresses between the outer namespace and the user-mode network stack. They are link-local, so they don't shadow addresses that pods may
  * need. The stack maps `host` to the host's 127.0.0.1.
  */
-const LINK = { range: "169.254.77.0/24", own: "169.254.77.100", host: "169.254.77.2" };
+const LINK = { range: "169.254.77.0/24", guest: "169.254.77.100", host: "169.254.77.2" };
 
 interface Namespaces {
   net: string;
@@ -27,7 +27,7 @@ const NETWORK_STACKS: Record<string, (namespaces: Namespaces) => string[]> = {
   ],
   pasta: ({ net, user }) => [
     ...["--foreground", "--quiet", "--config-net", "--ns-ifname", "uplink", "--netns", net, "--userns", user],
-    ...["--address", LINK.own, "--netmask", "24", "--gateway", LINK.host, "--ipv4-only"],
+    ...["--address", LINK.guest, "--netmask", "24", "--gateway", LINK.host, "--ipv4-only"],
     // By default pasta would open each port that the outer namespace listens on, also on the host.
     ...["--tcp-ports", "none", "--udp-ports", "none", "--tcp-ns", "none", "--udp-ns", "none"],
   ],

@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { join } from "node:path";
 import { type Clock, errorMessage } from "@flotilla/base";
-import { controlPlanesOf, type MachineSpec } from "@flotilla/cluster-spec";
+import { controlPlanesOf, type NodeSpec } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { ClockFault, DnsFault, HttpFault, NetworkFault, PodRef, StaleReadsFault, StressFault } from "@flotilla/rpc/control";
@@ -44,8 +44,8 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
   const { driver } = deps;
   const holder = memoize(
     (pod: PodRef) => {
-      if (!cluster.machine(pod.machine)) throw new UsageError(`there is no node "${pod.machine}"`);
-      return sandboxProcess(deps.runtime(pod.machine), pod);
+      if (!cluster.node(pod.node)) throw new UsageError(`there is no node "${pod.node}"`);
+      return sandboxProcess(deps.runtime(pod.node), pod);
     },
     ({ uid }) => uid,
   );
@@ -54,7 +54,7 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
       const fault = kind.value;
       const pods = await Promise.all(fault.podFlows.map(({ pod }) => holder(pod!)));
       const nodes = new Set(fault.flows.flatMap(({ from, to }) => [from, to]).filter(Boolean));
-      const networks = [...nodes].map((name) => driver.network(cluster.machine(name)!.context.machine));
+      const networks = [...nodes].map((name) => driver.network(cluster.node(name)!.context.node));
       const task = async (): Promise<Task> => {
         const podFlows = await Promise.all(
           fault.podFlows.map(async (flow) => ({
@@ -107,15 +107,15 @@ export async function planAgent(cluster: Cluster, deps: FaultDeps, kind: AgentKi
       return { identity: identify(found.map(({ main }) => main)), task: async () => ({ $case: "clock", value }) };
     }
     case "staleReads": {
-      const node = cluster.machine(kind.value.machine)!.context.machine;
+      const node = cluster.node(kind.value.node)!.context.node;
       return { identity: identify([driver.network(node)]), task: async () => etcdWatchTask(cluster, deps, node) };
     }
   }
 }
 
 /** The agent gets the certificates of both sides, so that it can intercept the connection transparently. */
-function etcdWatchTask({ spec }: Cluster, { layout, driver }: FaultDeps, node: MachineSpec): Task {
-  const file = (name: string, path: string) => join(layout.machine(name).pki, path);
+function etcdWatchTask({ spec }: Cluster, { layout, driver }: FaultDeps, node: NodeSpec): Task {
+  const file = (name: string, path: string) => join(layout.node(name).pki, path);
   const pair = (name: string, path: string) => ({ cert: file(name, `${path}.crt`), key: file(name, `${path}.key`) });
   const value = {
     network: driver.networkFile(node),
@@ -142,15 +142,15 @@ async function resolve(texts: readonly string[], hostAddress: string): Promise<s
 
 /** Finds the running containers of a regular pod, or of control plane components. */
 async function containersOf(cluster: Cluster, deps: FaultDeps, { target, pod, containers }: StressFault | ClockFault) {
-  const found = pod ? await podContainers(deps.runtime(pod.machine), pod.uid, containers) : await componentsOf(cluster, deps.clock, target);
-  if (found.length === 0) throw new UsageError(pod ? `no container of the pod runs on ${pod.machine}` : `${target} doesn't run`);
+  const found = pod ? await podContainers(deps.runtime(pod.node), pod.uid, containers) : await componentsOf(cluster, deps.clock, target);
+  if (found.length === 0) throw new UsageError(pod ? `no container of the pod runs on ${pod.node}` : `${target} doesn't run`);
   return found;
 }
 
 async function componentsOf(cluster: Cluster, clock: Clock, text: string): Promise<PodContainer[]> {
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind === "machine") throw new UsageError(`${text} is a whole node; name a component on it, such as kube-apiserver@${text}`);
+  if (target.kind === "node") throw new UsageError(`${text} is a whole node; name a component on it, such as kube-apiserver@${text}`);
   return target.components.flatMap(({ name, pid }) => {
     const main = pid > 0 ? readStat(pid) : undefined;
     return main ? [{ name, main }] : [];

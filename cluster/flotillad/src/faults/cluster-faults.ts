@@ -52,7 +52,7 @@ export function clusterFaults(
   // Faults on the same node share its channels, which stay open until flotillad exits.
   const etcdPeer = memoize(openMember("peer"));
   const etcdClient = memoize(openMember("client"));
-  const runtime = memoize((name: string) => nodeRuntime(name, new Channel(`unix://${layout.machine(name).criSocket}`, { clock })));
+  const runtime = memoize((name: string) => nodeRuntime(name, new Channel(`unix://${layout.node(name).criSocket}`, { clock })));
   const agent = new FaultAgent({
     clock,
     command: () => [...driver.enter(undefined), ...nodeCommand(deps.install, "fault-agent"), `--work-dir=${layout.run}`],

@@ -30,7 +30,7 @@ export class EtcdMemberFault implements InjectedFault {
   private readonly runs: () => Promise<boolean>;
   private polled_ms = Number.NEGATIVE_INFINITY;
   /** The member's counters at the last poll. They reset when it restarts. */
-  private seen = new Map<string, number>();
+  private lastHits = new Map<string, number>();
   private readonly hits = new Map<string, number>();
   /** Whether the fault made the member exit, and it hasn't restarted yet. */
   private isDown = false;
@@ -51,7 +51,7 @@ export class EtcdMemberFault implements InjectedFault {
       if (!first) this.countExit();
       this.isDown = false;
       const { hits } = await this.channel.call(FaultsService.setFaults, { faults: this.faults }, { timeout_ms: TIMEOUT_MS });
-      if (first) this.seen = new Map(Object.entries(hits));
+      if (first) this.lastHits = new Map(Object.entries(hits));
     }
     this.polled_ms = this.clock.monotonic();
   }
@@ -115,10 +115,10 @@ export class EtcdMemberFault implements InjectedFault {
   private count(now: Readonly<Record<string, number>>): void {
     for (const [counter, count] of Object.entries(now)) {
       if (!this.faults[DISK_COUNTERS.has(counter) ? "disk" : "network"]) continue; // counted for another fault of the same member
-      const before = this.seen.get(counter) ?? 0;
+      const before = this.lastHits.get(counter) ?? 0;
       const more = count >= before ? count - before : count;
       if (more > 0) this.hits.set(counter, (this.hits.get(counter) ?? 0) + more);
     }
-    this.seen = new Map(Object.entries(now));
+    this.lastHits = new Map(Object.entries(now));
   }
 }

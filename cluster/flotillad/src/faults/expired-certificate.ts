@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { type Clock, errorMessage, type Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, controlPlanesOf, type MachineSpec } from "@flotilla/cluster-spec";
+import { type ClusterSpec, controlPlanesOf, type NodeSpec } from "@flotilla/cluster-spec";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
@@ -32,19 +32,19 @@ const SERVERS: Record<string, { port: number; files: readonly ("apiserver" | "et
 export class ExpiredCertificate implements InjectedFault {
   private readonly layout: Layout;
   private readonly spec: ClusterSpec;
-  private readonly machine: MachineSpec;
+  private readonly node: NodeSpec;
   private readonly server: (typeof SERVERS)[string];
   private readonly deps: { clock: Clock; random: Random };
 
   /** @throws UsageError if the component has no such certificate */
-  constructor(layout: Layout, spec: ClusterSpec, { machine: node, component }: CertificateFault, deps: { clock: Clock; random: Random }) {
+  constructor(layout: Layout, spec: ClusterSpec, { node, component }: CertificateFault, deps: { clock: Clock; random: Random }) {
     const found = controlPlanesOf(spec).find(({ name }) => name === node);
     const server = SERVERS[component];
     if (!found) throw new UsageError(`"${node}" is not a control plane node`);
     if (!server) throw new UsageError(`the certificate of "${component}" can't expire; that of ${Object.keys(SERVERS).join(" and ")} can`);
     this.layout = layout;
     this.spec = spec;
-    this.machine = found;
+    this.node = found;
     this.server = server;
     this.deps = deps;
   }
@@ -53,7 +53,7 @@ export class ExpiredCertificate implements InjectedFault {
     if (this.paths().every((path) => existsSync(path + BACKUP_SUFFIX))) return;
     const { clock, random } = this.deps;
     const env = { now_ms: clock.now() - AGE_MS, random };
-    const certificates = issueControlPlane(loadCas(this.layout, env), namesOf(this.spec, this.machine), env);
+    const certificates = issueControlPlane(loadCas(this.layout, env), namesOf(this.spec, this.node), env);
     const pairs: Record<string, KeyPair> = {
       apiserver: certificates.apiserver,
       "etcd/server": certificates.etcdServer,
@@ -84,7 +84,7 @@ export class ExpiredCertificate implements InjectedFault {
   }
 
   private path(file: string): string {
-    return join(this.layout.machine(this.machine.name).pki, file);
+    return join(this.layout.node(this.node.name).pki, file);
   }
 
   private paths(): string[] {
@@ -93,7 +93,7 @@ export class ExpiredCertificate implements InjectedFault {
 
   /** Connects as a client, and returns the served certificate's expiry in Unix milliseconds. */
   private async servedUntil(): Promise<number> {
-    const socket = await connectInside(this.layout.forwardSocket, `${this.machine.address}:${this.server.port}`);
+    const socket = await connectInside(this.layout.forwardSocket, `${this.node.address}:${this.server.port}`);
     return new Promise((resolve, reject) => {
       // Skip verification: it would reject an expired certificate, and only the date is needed.
       const client = connect({ socket, rejectUnauthorized: false });

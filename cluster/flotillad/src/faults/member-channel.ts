@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
-import type { Layout, MachineSpec } from "@flotilla/cluster-spec";
+import type { Layout, NodeSpec } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { Channel, hotPathDial } from "@flotilla/rpc";
@@ -12,7 +12,7 @@ const PORTS = { peer: 2380, client: 2379 } as const;
 /** Connects to an etcd member through the relay. */
 export async function openMemberChannel(
   layout: Layout,
-  node: MachineSpec,
+  node: NodeSpec,
   port: keyof typeof PORTS,
   access: EtcdCredentials,
   clock: Clock,

@@ -8,7 +8,7 @@ const VETHS = {
     inside: { network: `ns of ${uid}`, device: "eth0" },
     outside: { network: "ns of worker1", device: `veth-${uid}` },
   }),
-  machine: async (name: string) => ({
+  node: async (name: string) => ({
     address: `mac of ${name}`,
     inside: { network: `ns of ${name}`, device: "eth0" },
     outside: { network: "outer", device: `m-${name}` },
@@ -16,7 +16,7 @@ const VETHS = {
 };
 
 test("a pod's egress is intercepted on its eth0, and its ingress on the veth peer", async () => {
-  const pod = { machine: "worker1", uid: "a" };
+  const pod = { node: "worker1", uid: "a" };
   const podFlows = [
     { pod, incoming: false, addresses: ["10.244.0.2", "fd00::2"], ports: [80] },
     { pod, incoming: false, addresses: ["10.96.0.5"], ports: [] },

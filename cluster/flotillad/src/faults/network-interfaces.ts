@@ -16,7 +16,7 @@ export type InterfaceRef = Pick<NetworkInterface, "network" | "device">;
 
 export interface VethPairs {
   pod(pod: PodRef): Promise<VethPair>;
-  machine(name: string): Promise<NodeVethPair>;
+  node(name: string): Promise<NodeVethPair>;
 }
 
 export interface NodeVethPair extends VethPair {
@@ -45,11 +45,11 @@ export async function interfacesOf({ flows, podFlows }: NetworkFault, veths: Vet
 async function nodeInterface(flow: Flow, veths: VethPairs): Promise<NetworkInterface> {
   const { from, to } = flow;
   if (from === "") {
-    const { outside } = await veths.machine(to);
+    const { outside } = await veths.node(to);
     return { ...outside, matches: withPorts("", flow) };
   }
-  const { inside } = await veths.machine(from);
-  const receiver = to === "" ? "" : `ether daddr ${(await veths.machine(to)).address}`;
+  const { inside } = await veths.node(from);
+  const receiver = to === "" ? "" : `ether daddr ${(await veths.node(to)).address}`;
   return { ...inside, matches: withPorts(receiver, flow) };
 }
 

@@ -15,7 +15,7 @@ export const hasSandbox = async (runtime: Pick<Channel, "call">, uid: string): P
   (await readySandboxes(runtime, uid)).length > 0;
 
 /** Finds the pause process that holds a pod's network namespace, even if no container is running. @throws UsageError if the pod is gone */
-export async function sandboxProcess(runtime: Pick<Channel, "call">, { uid, machine: node }: PodRef): Promise<ProcessId> {
+export async function sandboxProcess(runtime: Pick<Channel, "call">, { uid, node }: PodRef): Promise<ProcessId> {
   const items = await readySandboxes(runtime, uid);
   if (items[0]) {
     const { info } = await runtime.call(Cri.podSandboxStatus, { podSandboxId: items[0].id, verbose: true }, { timeout_ms: TIMEOUT_MS });

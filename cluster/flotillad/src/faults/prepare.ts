@@ -37,13 +37,13 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
     case "clock":
       return new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
     case "staleReads": {
-      const node = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.machine);
-      if (!node) throw new UsageError(`no API server runs on "${kind.value.machine}"; use a control plane node`);
-      const holding = new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
-      return exclusively(new StaleReads(holding, revisionsOf(node, deps)), [`the watch of kube-apiserver@${node.name}`]);
+      const node = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.node);
+      if (!node) throw new UsageError(`no API server runs on "${kind.value.node}"; use a control plane node`);
+      const watchStall = new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
+      return exclusively(new StaleReads(watchStall, revisionsOf(node, deps)), [`the watch of kube-apiserver@${node.name}`]);
     }
     case "etcd": {
-      const { machine: node, faults } = kind.value;
+      const { node, faults } = kind.value;
       const members = controlPlanesOf(cluster.spec).map(({ name }) => name);
       if (!members.includes(node)) throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
       const { etcd } = cluster.spec;
@@ -64,7 +64,7 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
       return exclusively(new EtcdMemberFault(faults, await deps.etcdPeer(node), deps.clock, runs), resources);
     }
     case "certificate": {
-      const certificate = `the certificate of ${kind.value.component}@${kind.value.machine}`;
+      const certificate = `the certificate of ${kind.value.component}@${kind.value.node}`;
       return exclusively(new ExpiredCertificate(deps.layout, cluster.spec, kind.value, deps), [certificate]);
     }
     case "cloud":
@@ -72,9 +72,9 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
     case "container":
       return containerFault(cluster, deps, id, kind.value);
     case "restart": {
-      const { machine: node } = kind.value;
-      if (!cluster.machine(node)) throw new UsageError(`there is no node "${node}"`);
-      return new RestartFault(node, cluster.layout.machine(node).kubelet, deps.clock);
+      const { node } = kind.value;
+      if (!cluster.node(node)) throw new UsageError(`there is no node "${node}"`);
+      return new RestartFault(node, cluster.layout.node(node).kubelet, deps.clock);
     }
     default:
       throw new UsageError(
@@ -88,33 +88,33 @@ const exclusively = (injected: InjectedFault, exclusive: readonly string[]): Inj
 async function processFault(cluster: Cluster, clock: Clock, { target: text, state }: ProcessFault): Promise<InjectedFault> {
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind === "machine") {
-    return exclusively(new NodePowerFault(cluster, cluster.machine(target.name)!, state), [`the node ${target.name}`]);
+  if (target.kind === "node") {
+    return exclusively(new NodePowerFault(cluster, cluster.node(target.name)!, state), [`the node ${target.name}`]);
   }
   const hit = new Set(target.components.map(({ name }) => name));
-  const nodes = new Set(target.components.map(({ machine: node }) => node));
+  const nodes = new Set(target.components.map(({ node }) => node));
   const identify = (components: readonly { name: string; pid: number }[]): NamedProcess[] =>
     components.flatMap(({ name, pid }) => {
       const id = pid > 0 ? readStat(pid) : undefined;
       return id ? [{ name, id }] : [];
     });
   let found = identify(target.components);
-  const present = async () => {
+  const findRunning = async () => {
     // Listing components is slow, and paused processes don't change.
     if (found.length < hit.size || !found.every(({ id }) => isAlive(id) && readStat(id.pid)?.state === "T")) {
       found = identify((await cluster.components(({ name }) => nodes.has(name))).filter(({ name }) => hit.has(name)));
     }
     return found;
   };
-  return exclusively(new ProcessesFault(present, state, clock), state === ProcessFault_State.PAUSED ? [...hit] : []);
+  return exclusively(new ProcessesFault(findRunning, state, clock), state === ProcessFault_State.PAUSED ? [...hit] : []);
 }
 
 /** How long the container list is cached. The kubelet may restart containers at any time. */
 const CONTAINER_CACHE_MS = 1000;
 
 async function containerFault(cluster: Cluster, deps: FaultDeps, id: string, fault: ContainerFault): Promise<InjectedFault> {
-  const { machine: node, podUid, containers, state } = fault;
-  const host = cluster.machine(node);
+  const { node, podUid, containers, state } = fault;
+  const host = cluster.node(node);
   if (!host) throw new UsageError(`there is no node "${node}"`);
   const runtime = deps.runtime(node);
   const listProcesses = async () => {
@@ -139,14 +139,14 @@ async function containerFault(cluster: Cluster, deps: FaultDeps, id: string, fau
     return exclusively(signaling, [...new Set(last.map(({ name }) => `${name} of the pod ${podUid}`))]);
   if (!fault.keepStopped) return signaling;
   if (last.length === 0 && !(await hasSandbox(runtime, podUid))) throw new UsageError(`the pod does not run on ${node}`);
-  return new StoppedContainers(id, fault, cluster.layout.machine(node).kubelet, signaling, deps.clock);
+  return new StoppedContainers(id, fault, cluster.layout.node(node).kubelet, signaling, deps.clock);
 }
 
 function checkFlows(cluster: Cluster, { flows, podFlows }: NetworkFault): void {
   if (flows.length + podFlows.length === 0) throw new UsageError("a network fault needs at least one flow");
   for (const { from, to } of flows) {
     if (from === to) throw new UsageError(`packets from "${from}" to itself don't pass the network between nodes`);
-    const unknown = [from, to].find((name) => name !== "" && !cluster.machine(name));
+    const unknown = [from, to].find((name) => name !== "" && !cluster.node(name));
     if (unknown) throw new UsageError(`there is no node "${unknown}"`);
   }
 }

@@ -3,7 +3,7 @@ import type { Effect, InjectedFault } from "@flotilla/control";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { ProcessFault_State } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
-import type { Machine } from "../nodes/index.ts";
+import type { NodeHandle } from "../nodes/index.ts";
 
 /** How long to wait for a signal to take effect. */
 const SIGNAL_MS = 500;
@@ -68,34 +68,34 @@ export class ProcessesFault implements InjectedFault {
 /** Keeps a node paused or powered off. */
 export class NodePowerFault implements InjectedFault {
   private readonly cluster: Cluster;
-  private readonly machine: Machine;
+  private readonly node: NodeHandle;
   private readonly state: ProcessFault_State;
   private hits = 0;
 
-  constructor(cluster: Cluster, node: Machine, state: ProcessFault_State) {
+  constructor(cluster: Cluster, node: NodeHandle, state: ProcessFault_State) {
     this.cluster = cluster;
-    this.machine = node;
+    this.node = node;
     this.state = state;
   }
 
   async apply(): Promise<void> {
-    if (this.machine.state !== "running") return;
-    if (this.state === ProcessFault_State.PAUSED) await this.machine.power.pause();
+    if (this.node.state !== "running") return;
+    if (this.state === ProcessFault_State.PAUSED) await this.node.power.pause();
     else {
-      this.cluster.setDown(this.machine.name, true);
-      await this.machine.power.kill();
+      this.cluster.setDown(this.node.name, true);
+      await this.node.power.kill();
     }
     this.hits += 1;
   }
 
   async effect(): Promise<Effect> {
     const done = this.state === ProcessFault_State.PAUSED ? "paused" : "powered off";
-    return { hits: this.hits, text: this.hits > 0 ? `${done} ${this.machine.name}` : `${this.machine.name} was not running` };
+    return { hits: this.hits, text: this.hits > 0 ? `${done} ${this.node.name}` : `${this.node.name} was not running` };
   }
 
   async heal(): Promise<void> {
-    if (this.state === ProcessFault_State.PAUSED) return this.machine.power.resume();
-    this.cluster.setDown(this.machine.name, false);
-    await this.machine.power.start();
+    if (this.state === ProcessFault_State.PAUSED) return this.node.power.resume();
+    this.cluster.setDown(this.node.name, false);
+    await this.node.power.start();
   }
 }

@@ -4,19 +4,19 @@ import type { Clock } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 
 /** The kubelet reads this file in its root directory (services/kubelet/src/actions/restart-delays.ts). */
-const FILE = "restart-at-once";
+const FILE = "no-backoff-until";
 /** If flotillad crashes, the kubelet resumes its normal backoff after this time. */
 const LEASE_MS = 10_000;
 
 /** Makes a node's kubelet restart containers without backoff. */
 export class RestartFault implements InjectedFault {
   private readonly file: string;
-  private readonly machine: string;
+  private readonly node: string;
   private readonly clock: Clock;
 
   /** @param kubelet the kubelet's root directory */
   constructor(node: string, kubelet: string, clock: Clock) {
-    this.machine = node;
+    this.node = node;
     this.file = join(kubelet, FILE);
     this.clock = clock;
   }
@@ -26,7 +26,7 @@ export class RestartFault implements InjectedFault {
   }
 
   async effect(): Promise<Effect> {
-    return { hits: 1, text: `containers on ${this.machine} restart without backoff` };
+    return { hits: 1, text: `containers on ${this.node} restart without backoff` };
   }
 
   async heal(): Promise<void> {

@@ -3,7 +3,7 @@ import { get } from "node:https";
 import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 import { loadKubeconfig } from "@flotilla/client";
-import type { MachineSpec } from "@flotilla/cluster-spec";
+import type { NodeSpec } from "@flotilla/cluster-spec";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { KVService, RangeRequest } from "@flotilla/rpc/etcd";
 import type { FaultDeps } from "./dependencies.ts";
@@ -15,7 +15,7 @@ const TIMEOUT_MS = 1000;
 const FROM_CACHE = "/api/v1/namespaces?resourceVersion=0&fieldSelector=metadata.name%3Ddefault";
 
 /** Reads the current revision from a node's etcd member and from its API server. */
-export function revisionsOf({ name, address }: MachineSpec, { layout, etcdClient }: Pick<FaultDeps, "layout" | "etcdClient">): Revisions {
+export function revisionsOf({ name, address }: NodeSpec, { layout, etcdClient }: Pick<FaultDeps, "layout" | "etcdClient">): Revisions {
   return {
     async stored() {
       const request = RangeRequest.create({ key: Buffer.from("/"), countOnly: true });

@@ -9,23 +9,23 @@ export interface Revisions {
   served(): Promise<number>;
 }
 
-/** Verifies that an API server serves stale data while `holding` withholds etcd's watch events from it. */
+/** Verifies that an API server serves stale data while `watchStall` withholds etcd's watch events from it. */
 export class StaleReads implements InjectedFault {
-  private readonly holding: InjectedFault;
+  private readonly watchStall: InjectedFault;
   private readonly revisions: Revisions;
   private last: Effect = { hits: 0, text: "nothing has changed in etcd yet" };
 
-  constructor(holding: InjectedFault, revisions: Revisions) {
-    this.holding = holding;
+  constructor(watchStall: InjectedFault, revisions: Revisions) {
+    this.watchStall = watchStall;
     this.revisions = revisions;
   }
 
   get since_ms(): number | undefined {
-    return this.holding.since_ms;
+    return this.watchStall.since_ms;
   }
 
   apply(): Promise<void> {
-    return this.holding.apply();
+    return this.watchStall.apply();
   }
 
   async effect(): Promise<Effect> {
@@ -42,6 +42,6 @@ export class StaleReads implements InjectedFault {
   }
 
   heal(): Promise<void> {
-    return this.holding.heal();
+    return this.watchStall.heal();
   }
 }

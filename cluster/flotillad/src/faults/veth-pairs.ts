@@ -22,17 +22,17 @@ interface IpLink {
 export function findVethPairs(cluster: Cluster, driver: Driver, holder: (pod: PodRef) => Promise<ProcessId>): VethPairs {
   const links = async (network: string, ...args: string[]): Promise<IpLink[]> =>
     JSON.parse(await run([...driver.enter(undefined), "nsenter", `--net=${network}`, "ip", "-j", "link", "show", ...args]));
-  const specOf = (name: string) => cluster.machine(name)!.context.machine;
+  const specOf = (name: string) => cluster.node(name)!.context.node;
   const veths: VethPairs = {
     async pod(pod) {
       const inside = networkOf(await holder(pod));
-      const outside = driver.networkFile(specOf(pod.machine));
+      const outside = driver.networkFile(specOf(pod.node));
       const [[link], others] = await Promise.all([links(inside, "dev", ETH0), links(outside)]);
       const other = others.find(({ ifindex }) => ifindex === link?.link_index);
-      if (!other) throw new Error(`no veth peer found for the pod's eth0 on ${pod.machine}`);
+      if (!other) throw new Error(`no veth peer found for the pod's eth0 on ${pod.node}`);
       return { inside: { network: inside, device: ETH0 }, outside: { network: outside, device: other.ifname } };
     },
-    async machine(name) {
+    async node(name) {
       const network = driver.networkFile(specOf(name));
       const [link] = await links(network, "dev", ETH0);
       return {
@@ -42,5 +42,5 @@ export function findVethPairs(cluster: Cluster, driver: Driver, holder: (pod: Po
       };
     },
   };
-  return { pod: memoize(veths.pod, ({ uid }) => uid), machine: memoize(veths.machine) };
+  return { pod: memoize(veths.pod, ({ uid }) => uid), node: memoize(veths.node) };
 }

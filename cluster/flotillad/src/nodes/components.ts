@@ -9,7 +9,7 @@ import {
   dnsAddress,
   type Install,
   isIPv6Only,
-  type MachineSpec,
+  type NodeSpec,
   nodeCommand,
   withFlags,
 } from "@flotilla/cluster-spec";
@@ -24,18 +24,18 @@ import type { NodeNamespaces, PidNamespaceMode } from "./driver.ts";
  */
 export const clusterLabels = (cluster: string, layout: Layout): string[] => [`flotilla.cluster=${cluster}`, `flotilla.id=${layout.id}`];
 /** Labels on a node's Docker containers. */
-export const nodeContainerLabels = ({ spec, machine, layout }: Pick<NodeContext, "spec" | "machine" | "layout">): string[] => [
+export const nodeContainerLabels = ({ spec, node, layout }: Pick<NodeContext, "spec" | "node" | "layout">): string[] => [
   ...clusterLabels(spec.name, layout),
-  `flotilla.machine=${machine.name}`,
+  `flotilla.node=${node.name}`,
 ];
 
 /** Name of the parent cgroup of a node's containerd containers. */
-export const containerdCgroup = (layout: Layout, machine: string): string => `${layout.cgroup}/${machine}`;
+export const containerdCgroup = (layout: Layout, node: string): string => `${layout.cgroup}/${node}`;
 
 export interface NodeContext {
   /** The current spec. A later `flotilla up` may change it, so don't keep a copy. */
   readonly spec: ClusterSpec;
-  readonly machine: MachineSpec;
+  readonly node: NodeSpec;
   layout: Layout;
   install: Install;
   cniBinDir: string;
@@ -47,7 +47,7 @@ export interface NodeContext {
  * Returns the processes that flotillad supervises on a node: the container runtimes and the kubelet. The kubelet starts everything else.
  */
 export function nodeProcessSpecs(context: NodeContext): ProcessSpec[] {
-  const paths = context.layout.machine(context.machine.name);
+  const paths = context.layout.node(context.node.name);
   return [
     ...(context.spec.runtime === "containerd" ? [containerd(context, paths)] : []),
     process(context, paths, "container-runtime", undefined, () => runtimeArgs(context, paths)),
@@ -77,7 +77,7 @@ function processSpec(
 ): ProcessSpec {
   return {
     component,
-    argv: () => [...context.hosts.enter(context.machine, view), ...command()],
+    argv: () => [...context.hosts.enter(context.node, view), ...command()],
     env: componentEnv(context.install, component, context.spec),
     logFile: join(paths.logs, `${component}.log`),
     recordFile: join(paths.run, `${component}.json`),
@@ -105,7 +105,7 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
     `--registry-dial-socket=${context.layout.registrySocket}`,
     ...IMAGE_GC_FLAGS,
   ];
-  const processes = context.hosts.processes(context.machine);
+  const processes = context.hosts.processes(context.node);
   if (processes) args.push(`--pid-namespace=${processes}`);
   if (context.spec.runtime !== "docker") return args;
   return [
@@ -132,12 +132,12 @@ const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
 const CONTROL_PLANE_RESTARTS = "--max-container-restart-period=20s";
 
 /** containerd can't run processes in the node's own filesystem, which the cluster's components require, so they use a second runtime. */
-function runtimeEndpoints({ spec, machine, layout }: NodeContext, paths: NodeLayout): string[] {
+function runtimeEndpoints({ spec, node, layout }: NodeContext, paths: NodeLayout): string[] {
   if (spec.runtime !== "containerd") return [`--container-runtime-endpoint=unix://${paths.criSocket}`];
   return [
     `--container-runtime-endpoint=unix://${containerdPaths(paths).socket}`,
     `--runtime-handler-endpoints=process=unix://${paths.criSocket}`,
-    `--cgroup-root=/${containerdCgroup(layout, machine.name)}`,
+    `--cgroup-root=/${containerdCgroup(layout, node.name)}`,
   ];
 }
 
@@ -149,20 +149,20 @@ const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);
 
 function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
-  const { machine, spec } = context;
-  const isControlPlane = machine.role === "control-plane";
+  const { node, spec } = context;
+  const isControlPlane = node.role === "control-plane";
   const role = isControlPlane ? "node-role.kubernetes.io/control-plane" : "node-role.kubernetes.io/worker";
   const pki = (name: string) => join(paths.kubelet, "pki", name);
-  const taints = machine.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
-  const labels = [`${role}=`, ...Object.entries(machine.labels ?? {}).map(([key, value]) => `${key}=${value}`)];
+  const taints = node.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
+  const labels = [`${role}=`, ...Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`)];
   // CSI drivers and device plugins mount /var/lib/kubelet. Remapping it lets them run unmodified on a node whose files are in a directory
   // of the host.
-  const allMounts = { "/var/lib/kubelet": paths.kubelet, ...machine.mounts };
+  const allMounts = { "/var/lib/kubelet": paths.kubelet, ...node.mounts };
   const mounts = Object.entries(allMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
   const args = [
     `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
-    `--hostname-override=${machine.name}`,
-    `--node-ip=${addressesOf(spec.network, machine.address).join(",")}`,
+    `--hostname-override=${node.name}`,
+    `--node-ip=${addressesOf(spec.network, node.address).join(",")}`,
     ...(isIPv6Only(spec.network) ? ["--address=::"] : []),
     `--root-dir=${paths.kubelet}`,
     ...runtimeEndpoints(context, paths),
@@ -189,5 +189,5 @@ function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
     ...(spec.cloud ? ["--cloud-provider=external", "--pod-routes=false"] : []),
     ...(spec.failover === "fast" ? ["--node-status-update-frequency=1s", "--node-lease-duration-seconds=4"] : []),
   ];
-  return withFlags(args, spec.flags.kubelet, machine.kubeletFlags);
+  return withFlags(args, spec.flags.kubelet, node.kubeletFlags);
 }

@@ -134,12 +134,12 @@ export function removeContainerdLeftovers(layout: NodeLayout): void {
   }
   for (const shared of [SHIM_SOCKETS, dirname(SHIM_SOCKETS), CNI_RESULTS, dirname(CNI_RESULTS)]) {
     // It may not exist, or may contain another containerd's files.
-    unlessErrorCode([...NOT_OURS, "ENOTEMPTY", "EEXIST", "EBUSY", "EROFS"], () => rmdirSync(shared));
+    unlessErrorCode([...FOREIGN_FILE_ERRORS, "ENOTEMPTY", "EEXIST", "EBUSY", "EROFS"], () => rmdirSync(shared));
   }
 }
 
 /** Error codes which show that a path wasn't left by our containerd. */
-const NOT_OURS = ["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM"];
+const FOREIGN_FILE_ERRORS = ["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM"];
 
-const listed = (dir: string): string[] => unlessErrorCode(NOT_OURS, () => readdirSync(dir)) ?? [];
-const read = (file: string): string => unlessErrorCode(NOT_OURS, () => readFileSync(file, "utf8")) ?? "";
+const listed = (dir: string): string[] => unlessErrorCode(FOREIGN_FILE_ERRORS, () => readdirSync(dir)) ?? [];
+const read = (file: string): string => unlessErrorCode(FOREIGN_FILE_ERRORS, () => readFileSync(file, "utf8")) ?? "";

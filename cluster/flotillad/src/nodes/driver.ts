@@ -1,19 +1,19 @@
-import type { MachineSpec, Network } from "@flotilla/cluster-spec";
+import type { Network, NodeSpec } from "@flotilla/cluster-spec";
 
 /**
- * How a process joins a node's PID namespace. A "member" runs in it. A "visitor" also gets the node's /proc, so it only sees the node's
+ * How a process joins a node's PID namespace. A "member" runs in it. An "exec" process also gets the node's /proc, so it only sees the node's
  * processes.
  */
-export type PidNamespaceMode = "member" | "visitor";
+export type PidNamespaceMode = "member" | "exec";
 
 /** The namespaces in which nodes run. */
 export interface NodeNamespaces {
   /** Returns the command prefix that runs a process on a node. Without a view, it only joins the network and UTS namespaces. */
-  enter(node: MachineSpec, view?: PidNamespaceMode): string[];
+  enter(node: NodeSpec, view?: PidNamespaceMode): string[];
   /** Identifies a node's network namespace by the link target of /proc/PID/ns/net; undefined if the node has none. */
-  network(node: MachineSpec): string | undefined;
+  network(node: NodeSpec): string | undefined;
   /** Returns the file of a node's PID namespace, creating it if needed. Undefined if the node shares this process's namespace. */
-  processes(node: MachineSpec): string | undefined;
+  processes(node: NodeSpec): string | undefined;
 }
 
 export interface BridgePort {
@@ -25,7 +25,7 @@ export interface BridgePort {
 /** Manages the namespaces of all nodes, and the network between them. */
 export interface Driver extends NodeNamespaces {
   /** Creates the namespaces of new nodes. Idempotent. */
-  ensure(nodes: readonly MachineSpec[], network: Network): Promise<void>;
+  ensure(nodes: readonly NodeSpec[], network: Network): Promise<void>;
   /** The address at which nodes and pods reach the host. */
   hostAddress(network: Network): string;
   /** Returns user-facing messages about what containers can't do on these nodes. */
@@ -34,17 +34,17 @@ export interface Driver extends NodeNamespaces {
    * Routes external traffic for Services and pods through this node: its kube-proxy serves the cluster IPs, and it has routes to all pods.
    * The host uses both, and flotillad queries the cluster DNS.
    */
-  routeThrough(node: MachineSpec, network: Network): Promise<void>;
+  routeThrough(node: NodeSpec, network: Network): Promise<void>;
   /** Without a node, the process runs in the outer namespace, which has the node bridge. */
-  enter(node: MachineSpec | undefined, view?: PidNamespaceMode): string[];
+  enter(node: NodeSpec | undefined, view?: PidNamespaceMode): string[];
   /**
    * Returns the file of a node's network namespace, as seen by processes started with `enter`. Without a node, returns the outer namespace.
    */
-  networkFile(node: MachineSpec | undefined): string;
+  networkFile(node: NodeSpec | undefined): string;
   /** Returns the bridge side of the node's veth pair. */
-  bridgePort(node: MachineSpec): BridgePort;
+  bridgePort(node: NodeSpec): BridgePort;
   /** Removes a node's namespaces. Its directory is kept. */
-  remove(node: MachineSpec): Promise<void>;
+  remove(node: NodeSpec): Promise<void>;
   /** Removes all namespaces and the node network. The nodes' directories are kept. */
   destroy(): Promise<void>;
 }

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { CrashLoopDetector, lastError } from "./failures.ts";
-import type { ComponentStatus } from "./machine.ts";
+import type { ComponentStatus } from "./node-handle.ts";
 
 const status = (restarts: number, state: ComponentStatus["state"]): ComponentStatus => ({
   name: "kube-apiserver-cp1",
   component: "kube-apiserver",
-  machine: "cp1",
+  node: "cp1",
   pid: 0,
   state,
   restarts,

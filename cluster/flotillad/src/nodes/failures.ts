@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import type { ComponentStatus } from "./machine.ts";
+import type { ComponentStatus } from "./node-handle.ts";
 
 /** A component can't run, so the cluster will never become ready and waiting should stop. */
 export class ComponentFailedError extends Error {
@@ -49,9 +49,9 @@ export class CrashLoopDetector {
       .map(({ status }) => ({ ...status, why: this.lastErrorOf(status) }))
       .find(({ why = "" }) => !LEASE_LOST.test(why));
     if (!failing || this.clock.monotonic() - this.started_ms < STARTUP_GRACE_MS) return;
-    const { component, machine, why } = failing;
+    const { component, node, why } = failing;
     throw new ComponentFailedError(
-      `${component} on ${machine} keeps crashing${why ? `: ${why}` : ""}; see \`flotilla logs ${component}@${machine}\``,
+      `${component} on ${node} keeps crashing${why ? `: ${why}` : ""}; see \`flotilla logs ${component}@${node}\``,
     );
   };
 

@@ -97,14 +97,14 @@ export class LocalPower implements Power {
   }
 
   private get paths() {
-    return this.context.layout.machine(this.context.machine.name);
+    return this.context.layout.node(this.context.node.name);
   }
 
   private allProcesses(): ProcessId[] {
     const daemons = this.supervised.flatMap((process) => process.process ?? []);
-    const { spec, machine, layout, hosts } = this.context;
-    const rest = spec.runtime === "containerd" ? cgroupProcesses(containerdCgroup(layout, machine.name)) : [];
-    const all = new Map([...daemons, ...nodeProcesses(hosts.network(machine), this.paths.cri), ...rest].map((id) => [id.pid, id]));
+    const { spec, node, layout, hosts } = this.context;
+    const rest = spec.runtime === "containerd" ? cgroupProcesses(containerdCgroup(layout, node.name)) : [];
+    const all = new Map([...daemons, ...nodeProcesses(hosts.network(node), this.paths.cri), ...rest].map((id) => [id.pid, id]));
     all.delete(process.pid);
     return [...all.values()];
   }
@@ -119,8 +119,8 @@ export class LocalPower implements Power {
 }
 
 /** Returns the graceful node shutdown period that the kubelet's flags configure. */
-function shutdownPeriod_ms({ spec, machine }: NodeContext): number {
-  const flags = { ...spec.flags.kubelet, ...machine.kubeletFlags };
+function shutdownPeriod_ms({ spec, node }: NodeContext): number {
+  const flags = { ...spec.flags.kubelet, ...node.kubeletFlags };
   const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "").split(",").map((step) => Number(step.split("=")[1] ?? 0) * 1000);
   return (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) + steps.reduce((sum, ms) => sum + ms, 0);
 }

@@ -36,12 +36,12 @@ export class ManifestWriter {
     if (!existsSync(file)) {
       if (known !== undefined && !restore) return "removed";
     } else {
-      const present = readFileSync(file, "utf8");
-      if (present === text) {
+      const current = readFileSync(file, "utf8");
+      if (current === text) {
         if (known !== hashOf(text)) this.remember(hashes, name, text);
         return "same";
       }
-      if (known !== hashOf(present)) return "edited";
+      if (known !== hashOf(current)) return "edited";
     }
     replaceFile(file, text);
     this.remember(hashes, name, text);

@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { DEFAULT_NETWORK, type MachineSpec } from "@flotilla/cluster-spec";
+import { DEFAULT_NETWORK, type NodeSpec } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
 import { NetnsDriver } from "./netns.ts";
 
 const skip = process.getuid?.() === 0 ? false : "needs root";
-const [CP1, WORKER1]: MachineSpec[] = [
+const [CP1, WORKER1]: NodeSpec[] = [
   { name: "cp1", role: "control-plane", address: "172.30.0.11" },
   { name: "worker1", role: "worker", address: "172.30.0.21" },
 ];
@@ -17,7 +17,7 @@ const [CP1, WORKER1]: MachineSpec[] = [
 test("a partially created node network is recreated, and the others are kept", { skip }, async () => {
   const dir = mkdtempSync(join(tmpdir(), `flotilla-netns-"'#$x-`));
   const driver = new NetnsDriver(dir, true, { log: silentLogger });
-  const addresses = (machine: MachineSpec) => run([...driver.enter(machine), "ip", "-4", "-brief", "address"]);
+  const addresses = (node: NodeSpec) => run([...driver.enter(node), "ip", "-4", "-brief", "address"]);
   try {
     await driver.ensure([CP1!, WORKER1!], DEFAULT_NETWORK);
     const untouched = driver.network(WORKER1!);

@@ -7,8 +7,8 @@ import {
   hostAddressOf,
   ipv6Of,
   localAddressCommands,
-  type MachineSpec,
   type Network,
+  type NodeSpec,
   rangesOf,
 } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
@@ -36,7 +36,7 @@ const MOUNT_PROC = ["unshare", "--mount", "--propagation", "unchanged", "--mount
 /**
  * Implements nodes as network namespaces. A veth pair connects each to a bridge in the cluster's outer namespace:
  *
- *   outer namespace:  [bridge machines, 172.30.0.1]
+ *   outer namespace:  [bridge nodes, 172.30.0.1]
  *                       │ m-cp1          │ m-worker1
  *                     [eth0 of cp1]    [eth0 of worker1]
  *
@@ -59,7 +59,7 @@ export class NetnsDriver implements Driver {
     this.processNamespaces = new ProcessNamespaces(join(dir, "processes"), () => this.enter(undefined));
   }
 
-  async ensure(nodes: readonly MachineSpec[], network: Network): Promise<void> {
+  async ensure(nodes: readonly NodeSpec[], network: Network): Promise<void> {
     mkdirSync(this.dir, { recursive: true });
     if (!this.isRoot) await this.ensureHolder();
     for (const name of this.interrupted()) {
@@ -73,7 +73,7 @@ export class NetnsDriver implements Driver {
     const missing = nodes.filter((node) => !pinned.has(this.file(node.name, "net")));
     const outer = pinned.has(this.file("outer", "net")) ? [] : this.outerScript(network);
     // The shell creates all nodes in parallel and then waits for each. It fails if any of them fails.
-    const each = missing.flatMap((node) => ["(", ...this.machineScript(node, network), ") &", 'jobs="$jobs $!"']);
+    const each = missing.flatMap((node) => ["(", ...this.nodeScript(node, network), ") &", 'jobs="$jobs $!"']);
     const script = [...outer, "jobs=", ...each, "for job in $jobs; do wait $job; done"];
     if (outer.length + missing.length > 0) await run([...this.privileged(), "sh", "-eu"], { stdin: script.join("\n") });
   }
@@ -92,8 +92,8 @@ export class NetnsDriver implements Driver {
     ];
   }
 
-  async routeThrough(node: MachineSpec, network: Network): Promise<void> {
-    const route = (range: string, via: string) => `route replace ${range} via ${via} onlink dev machines`;
+  async routeThrough(node: NodeSpec, network: Network): Promise<void> {
+    const route = (range: string, via: string) => `route replace ${range} via ${via} onlink dev nodes`;
     const routes = [
       ...rangesOf(network, "IPv4").map((range) => route(range, node.address)),
       ...rangesOf(network, "IPv6").map((range) => route(range, ipv6Of(node.address))),
@@ -110,19 +110,19 @@ export class NetnsDriver implements Driver {
       : { net: `/proc/${pid}/root${outer}`, user: `/proc/${pid}/ns/user` };
   }
 
-  enter(node: MachineSpec | undefined, view?: PidNamespaceMode): string[] {
+  enter(node: NodeSpec | undefined, view?: PidNamespaceMode): string[] {
     if (!node) return [...this.privileged(), "nsenter", `--net=${this.file("outer", "net")}`];
     const network = [...this.privileged(), "nsenter", `--net=${this.file(node.name, "net")}`, `--uts=${this.file(node.name, "uts")}`];
     if (!view) return network;
     const inside = [...network, `--pid=${this.processes(node)}`];
-    return view === "visitor" ? [...inside, ...MOUNT_PROC] : [...inside, "--no-fork", ...SHELL_WRAPPER];
+    return view === "exec" ? [...inside, ...MOUNT_PROC] : [...inside, "--no-fork", ...SHELL_WRAPPER];
   }
 
-  processes(node: MachineSpec): string {
+  processes(node: NodeSpec): string {
     return this.processNamespaces.open(node.name);
   }
 
-  network(node: MachineSpec): string | undefined {
+  network(node: NodeSpec): string | undefined {
     try {
       // When rootless, this mount is only visible in the cluster's mount namespace.
       const root = this.isRoot ? "" : `/proc/${readRecord(this.holderFile)?.pid}/root`;
@@ -133,15 +133,15 @@ export class NetnsDriver implements Driver {
     }
   }
 
-  networkFile(node: MachineSpec | undefined): string {
+  networkFile(node: NodeSpec | undefined): string {
     return this.file(node?.name ?? "outer", "net");
   }
 
-  bridgePort({ name }: MachineSpec): BridgePort {
+  bridgePort({ name }: NodeSpec): BridgePort {
     return { network: this.networkFile(undefined), device: `m-${name}` };
   }
 
-  async remove(node: MachineSpec): Promise<void> {
+  async remove(node: NodeSpec): Promise<void> {
     this.processNamespaces.remove(node.name);
     await this.unpin(node.name);
   }
@@ -187,18 +187,18 @@ export class NetnsDriver implements Driver {
       `unshare --net=${outer} true`,
       `${inside} ip -batch - <<'END'`,
       "link set lo up",
-      "link add machines type bridge stp_state 0 forward_delay 0",
-      `address add ${gatewayOf(network, "IPv4")}/${PREFIX_LENGTH} dev machines`,
-      ...(hasIPv6 ? [`address add ${gatewayOf(network, "IPv6")}/64 dev machines nodad`] : []),
-      "link set machines up",
-      ...localAddressCommands(network, "machines"),
+      "link add nodes type bridge stp_state 0 forward_delay 0",
+      `address add ${gatewayOf(network, "IPv4")}/${PREFIX_LENGTH} dev nodes`,
+      ...(hasIPv6 ? [`address add ${gatewayOf(network, "IPv6")}/64 dev nodes nodad`] : []),
+      "link set nodes up",
+      ...localAddressCommands(network, "nodes"),
       "END",
       ...(hasIPv6 ? [`${inside} sh -c 'echo 1 > ${FORWARD_IPV6}'`] : []),
       `rm ${marker}`,
     ];
   }
 
-  private machineScript(node: MachineSpec, network: Network): string[] {
+  private nodeScript(node: NodeSpec, network: Network): string[] {
     const net = shellQuote(this.file(node.name, "net"));
     const uts = shellQuote(this.file(node.name, "uts"));
     const marker = shellQuote(this.file(node.name, "making"));
@@ -212,7 +212,7 @@ export class NetnsDriver implements Driver {
       // ip's batch mode has no escaping, so the namespace is passed as a file descriptor.
       `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - 3< ${net} <<'END'`,
       `link add ${veth} type veth peer name eth0 netns /proc/self/fd/3`,
-      `link set ${veth} master machines up`,
+      `link set ${veth} master nodes up`,
       "END",
       `nsenter --net=${net} sh -eu <<'OUT'`,
       "ip -batch - <<'END'",

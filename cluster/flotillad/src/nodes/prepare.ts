@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterSpec, cloudAddress, type MachineSpec, type NodeLayout, nodeDirs } from "@flotilla/cluster-spec";
+import { type ClusterSpec, cloudAddress, type NodeLayout, type NodeSpec, nodeDirs } from "@flotilla/cluster-spec";
 import {
   AUDIT_POLICY,
   auditPolicyFile,
@@ -17,11 +17,11 @@ import { ManifestWriter } from "./manifest-writer.ts";
 
 export interface PrepareOptions {
   spec: ClusterSpec;
-  machine: MachineSpec;
+  node: NodeSpec;
   layout: NodeLayout;
   /** Directories with the Node.js binary and the components' bundles. Components must be able to read them. */
   installDirs: readonly string[];
-  authorities: ClusterCas;
+  cas: ClusterCas;
   env: IssueEnv;
   /** The cloud controller manager's token for the cloud API. Empty: there is no cloud provider. */
   cloudToken: string;
@@ -42,25 +42,25 @@ export interface PrepareResult {
 /** Writes a node's directories, certificates, kubeconfigs and static pod manifests, as `kubeadm init` and `kubeadm join` do. */
 export function prepareNode(options: PrepareOptions): PrepareResult {
   const prepared: PrepareResult = { kept: [], written: [] };
-  const { spec, machine, layout, authorities: cas, env, restore, installDirs } = options;
+  const { spec, node, layout, cas, env, restore, installDirs } = options;
   for (const dir of nodeDirs(layout)) mkdirSync(dir, { recursive: true });
-  writeNodeCredentials({ spec, machine, layout, authorities: cas, env });
-  if (machine.role !== "control-plane") return prepared;
+  writeNodeCredentials({ spec, node, layout, cas, env });
+  if (node.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
   if (spec.cloud)
     replaceFile(cloudConfigFile(layout), `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: options.cloudToken })}\n`, 0o600);
   const writer = manifestWriter(layout);
-  for (const pod of controlPlanePods(spec, machine, layout)) {
+  for (const pod of controlPlanePods(spec, node, layout)) {
     const name = `${pod.component}.yaml`;
-    const text = staticPodManifest(pod, componentImage(pod.component, spec), nodeVolumes(machine, layout, installDirs));
+    const text = staticPodManifest(pod, componentImage(pod.component, spec), nodeVolumes(node, layout, installDirs));
     switch (writer.put(name, text, restore)) {
       case "edited":
         prepared.kept.push(
-          `${machine.name}: ${name} was edited and is left unchanged (${join(layout.manifests, name)})${yamlError(layout, name)}`,
+          `${node.name}: ${name} was edited and is left unchanged (${join(layout.manifests, name)})${yamlError(layout, name)}`,
         );
         break;
       case "removed":
-        prepared.kept.push(`${machine.name}: ${name} was removed and is not recreated; \`flotilla start ${machine.name}\` writes it again`);
+        prepared.kept.push(`${node.name}: ${name} was removed and is not recreated; \`flotilla start ${node.name}\` writes it again`);
         break;
       case "written":
         prepared.written.push(pod.component);
@@ -79,7 +79,7 @@ function yamlError(layout: NodeLayout, name: string): string {
  * Returns the directories to mount into components that read user files (policies, keys, configuration), if the node has extra mounts. A
  * component with mounts gets its own root filesystem, so its binary and the node's directory must be mounted too.
  */
-function nodeVolumes(machine: MachineSpec, layout: NodeLayout, installDirs: readonly string[]): string[] {
-  const mounts = Object.entries(machine.mounts ?? {}).filter(([path, hostPath]) => path !== hostPath);
+function nodeVolumes(node: NodeSpec, layout: NodeLayout, installDirs: readonly string[]): string[] {
+  const mounts = Object.entries(node.mounts ?? {}).filter(([path, hostPath]) => path !== hostPath);
   return mounts.length === 0 ? [] : [...new Set([layout.root, ...installDirs]), ...mounts.map(([path]) => path)];
 }

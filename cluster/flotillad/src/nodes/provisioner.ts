@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, type Install, installDirsOf, type MachineSpec, nodesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, type Install, installDirsOf, type NodeSpec, nodesOf } from "@flotilla/cluster-spec";
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
@@ -12,11 +12,11 @@ import { containerdCgroup, type NodeContext, nodeContainerLabels } from "./compo
 import { removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
 import { removeContainers } from "./docker.ts";
 import type { NodeNamespaces } from "./driver.ts";
-import { Machine, type MachineDeps } from "./machine.ts";
+import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
 import { type PrepareResult, prepareNode } from "./prepare.ts";
 import { nodeResolvConf } from "./resolv-conf.ts";
 
-export interface ProvisionerDeps extends MachineDeps {
+export interface ProvisionerDeps extends NodeHandleDeps {
   hosts: NodeNamespaces;
   install: Install;
   cniBinDir: string;
@@ -36,7 +36,7 @@ export class NodeProvisioner {
     this.deps = deps;
   }
 
-  authorities(): ClusterCas {
+  cas(): ClusterCas {
     return loadCas(this.layout, this.env());
   }
 
@@ -56,34 +56,34 @@ export class NodeProvisioner {
   prepare(name: string, restore: boolean): PrepareResult {
     const { install, cniBinDir } = this.deps;
     const spec = this.spec();
-    const layout = this.layout.machine(name);
+    const layout = this.layout.node(name);
     if (spec.runtime === "containerd") {
       writeContainerdFiles(layout, install, cniBinDir, spec.network);
       setCgroupWeight(containerdCgroup(this.layout, name), NODE_WEIGHT);
     }
-    const cas = this.authorities();
+    const cas = this.cas();
     const env = this.env();
     const cloudToken = spec.cloud ? readFileSync(join(this.layout.cloud, "token"), "utf8") : "";
     return prepareNode({
       spec,
-      machine: this.find(name),
+      node: this.find(name),
       layout,
       installDirs: installDirsOf(install),
-      authorities: cas,
+      cas,
       env,
       restore,
       cloudToken,
     });
   }
 
-  create(name: string): Machine {
-    return new Machine(this.context(name), this.deps);
+  create(name: string): NodeHandle {
+    return new NodeHandle(this.context(name), this.deps);
   }
 
   /** Deletes a node's data. Its processes must have exited. */
   async erase(name: string): Promise<void> {
     const { clock, log } = this.deps;
-    const paths = this.layout.machine(name);
+    const paths = this.layout.node(name);
     await this.removeContainers(name);
     await unmountForRemoval(paths.root, log);
     removeContainerdLeftovers(paths);
@@ -101,7 +101,7 @@ export class NodeProvisioner {
   }
 
   /** Returns a node's spec. @throws Error that lists the nodes, if there is no such node */
-  find(name: string): MachineSpec {
+  find(name: string): NodeSpec {
     const all = nodesOf(this.spec());
     const found = all.find((node) => node.name === name);
     if (!found) throw new Error(`there is no node "${name}"; the cluster has ${all.map((node) => node.name).join(", ")}`);
@@ -120,7 +120,7 @@ export class NodeProvisioner {
       get spec() {
         return provisioner.spec();
       },
-      get machine() {
+      get node() {
         return provisioner.find(name);
       },
     };

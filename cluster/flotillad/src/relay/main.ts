@@ -1,5 +1,5 @@
 import { runMain } from "@flotilla/process";
-import { createRelay } from "./assemble.ts";
+import { createRelay } from "./app.ts";
 
 const pair = (listen: string | undefined, socket: string | undefined) => (listen && socket ? { listen, socket } : undefined);
 

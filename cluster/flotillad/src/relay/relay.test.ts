@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { freePort } from "@flotilla/testing";
-import { createRelay } from "./assemble.ts";
+import { createRelay } from "./app.ts";
 
 const deps = { clock: systemClock, random: systemRandom, log: silentLogger };
 const dir = mkdtempSync(join(tmpdir(), "flotilla-relay-"));

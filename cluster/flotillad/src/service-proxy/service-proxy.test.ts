@@ -26,10 +26,10 @@ const app = http.createServer(async (request, response) => {
     return void request.socket.once("close", () => response.destroy());
   }
   const size = (await request.toArray()).reduce((sum, chunk) => sum + chunk.length, 0);
-  const { host, connection, "x-a": own } = request.headers;
+  const { host, connection, "x-a": sameOrigin } = request.headers;
   if (request.url === "/login") response.setHeader("location", "https://web.localhost/login?a=1");
   response.setHeader("set-cookie", ["a=1", "b=2"]);
-  response.end(JSON.stringify({ method: request.method, url: request.url, host, connection, own, size }));
+  response.end(JSON.stringify({ method: request.method, url: request.url, host, connection, sameOrigin, size }));
 });
 new WebSocketServer({ server: app }).on("connection", (socket) => socket.on("message", (data) => socket.send(`echo ${data}`)));
 const env = { now_ms: Date.now(), random: seededRandom(1) };
@@ -152,11 +152,11 @@ test("a stream's headers arrive before its first event", async () => {
 
 test("WebSockets work, but not cross-site", async () => {
   const open = (origin: string) => new WebSocket(`ws://127.0.0.1:${port}/`, { headers: { host: "web.default.svc.localhost" }, origin });
-  const own = open("http://web.default.svc.localhost:7080");
-  await once(own, "open");
-  own.send("a");
-  assert.equal(String((await once(own, "message"))[0]), "echo a");
-  own.close();
+  const sameOrigin = open("http://web.default.svc.localhost:7080");
+  await once(sameOrigin, "open");
+  sameOrigin.send("a");
+  assert.equal(String((await once(sameOrigin, "message"))[0]), "echo a");
+  sameOrigin.close();
   const foreign = open("https://evil.example").on("error", () => {});
   const [, response] = await once(foreign, "unexpected-response");
   assert.equal(response.statusCode, 403);

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
-import { ActRequest_Action } from "@flotilla/rpc/control";
+import { LifecycleAction } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing";
 import { POLL_INTERVAL_MS } from "./switch.ts";
 import { type SwitchTarget, watchSwitches } from "./watch.ts";
@@ -15,13 +15,13 @@ function setUp() {
   const done: string[] = [];
   const state = { down: [] as string[] };
   const setDown = (name: string, down: boolean) => void (state.down = down ? [name] : []);
-  const machine = { power: { stop: async () => void done.push("shut down") } };
+  const node = { power: { stop: async () => void done.push("shut down") } };
   const flotillad = {
-    daemon: { running: () => ({ state, setDown, machine: (name: string) => (name === "cp2" ? machine : undefined) }) },
+    daemon: { running: () => ({ state, setDown, node: (name: string) => (name === "cp2" ? node : undefined) }) },
     dashboard: {
-      act: async (action: ActRequest_Action, name: string) => {
-        done.push(`${action === ActRequest_Action.KILL ? "kill" : "resume"} ${name}`);
-        setDown(name, action === ActRequest_Action.KILL);
+      act: async (action: LifecycleAction, name: string) => {
+        done.push(`${action === LifecycleAction.KILL ? "kill" : "resume"} ${name}`);
+        setDown(name, action === LifecycleAction.KILL);
       },
     },
   } as unknown as SwitchTarget;
@@ -51,7 +51,7 @@ test("a node is killed and started with its container", async () => {
   try {
     const first = start("cp2");
     await poll();
-    assert.deepEqual(done, [], "flotilla up has started the machine already");
+    assert.deepEqual(done, [], "flotilla up has started the node already");
     closeSync(first);
     await poll();
     const second = start("cp2");

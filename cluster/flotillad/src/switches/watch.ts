@@ -1,13 +1,13 @@
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, type Logger, Mutex } from "@flotilla/base";
-import { ActRequest_Action } from "@flotilla/rpc/control";
+import { LifecycleAction } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
 import type { Dashboard } from "../dashboard/index.ts";
 import { Pipe } from "./pipe.ts";
 import { POLL_INTERVAL_MS, type PowerCommand, Switch } from "./switch.ts";
 
-const ACTIONS = { kill: ActRequest_Action.KILL, pause: ActRequest_Action.PAUSE, resume: ActRequest_Action.RESUME } as const;
+const ACTIONS = { kill: LifecycleAction.KILL, pause: LifecycleAction.PAUSE, resume: LifecycleAction.RESUME } as const;
 
 interface WatchedSwitch {
   pipe: Pipe;
@@ -18,7 +18,7 @@ interface WatchedSwitch {
 
 /** The subset of flotillad that is used here. */
 export interface SwitchTarget {
-  daemon: { running(): Pick<Cluster, "state" | "machine" | "setDown"> | undefined };
+  daemon: { running(): Pick<Cluster, "state" | "node" | "setDown"> | undefined };
   dashboard: Pick<Dashboard, "act">;
 }
 
@@ -33,7 +33,7 @@ export function watchSwitches(dir: string, { daemon, dashboard }: SwitchTarget, 
   const execute = async (name: string, command: PowerCommand): Promise<void> => {
     const cluster = daemon.running();
     if (!cluster) return;
-    const node = cluster.machine(name);
+    const node = cluster.node(name);
     const isDown = cluster.state.down.includes(name);
     if (command === "shut down") {
       if (!node || isDown) return;
@@ -41,7 +41,7 @@ export function watchSwitches(dir: string, { daemon, dashboard }: SwitchTarget, 
       await node.power.stop();
     } else if (command === "start") {
       // Without this check, it would start a node that `flotilla up` is still preparing.
-      if (isDown) await dashboard.act(ActRequest_Action.RESUME, name);
+      if (isDown) await dashboard.act(LifecycleAction.RESUME, name);
     } else if (node && !isDown) {
       await dashboard.act(ACTIONS[command], name);
     }
@@ -54,10 +54,10 @@ export function watchSwitches(dir: string, { daemon, dashboard }: SwitchTarget, 
     for (const [name, each] of watched) {
       const command = each.switch.poll(each.pipe.read());
       if (!command) continue;
-      deps.log.info("received a power command from a container", { machine: name, command });
+      deps.log.info("received a power command from a container", { node: name, command });
       const done = each.mutex
         .runExclusive(() => execute(name, command))
-        .catch((error) => deps.log.warn("could not execute a power command", { machine: name, command, error }));
+        .catch((error) => deps.log.warn("could not execute a power command", { node: name, command, error }));
       if (command !== "shut down") continue;
       void done.then(() => {
         // The container waits until its pipe is deleted, and creates a new one when it restarts.

@@ -1,5 +1,5 @@
 import { runMain } from "@flotilla/process";
-import { createWatchdog } from "./assemble.ts";
+import { createWatchdog } from "./app.ts";
 
 await runMain(
   "flotilla-watchdog",

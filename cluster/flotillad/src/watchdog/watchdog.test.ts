@@ -6,7 +6,7 @@ import { after, test } from "node:test";
 import { silentLogger, sleep } from "@flotilla/base";
 import { systemClock, systemRandom } from "@flotilla/process";
 import { eventually } from "@flotilla/testing";
-import { createWatchdog } from "./assemble.ts";
+import { createWatchdog } from "./app.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "flotilla-watchdog-"));
 after(() => rmSync(dir, { recursive: true }));

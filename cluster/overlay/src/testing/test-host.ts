@@ -4,7 +4,7 @@ import type { Node } from "@flotilla/api";
 import { silentLogger } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 import { systemClock, systemRandom } from "@flotilla/process";
-import { Overlay } from "../assemble.ts";
+import { Overlay } from "../app.ts";
 import { FrameCipher } from "../cipher.ts";
 import { createEncryptedLink } from "../encrypted-link.ts";
 import { mtuOf, runIp } from "../host-network.ts";
@@ -12,7 +12,7 @@ import { createKernelLink } from "../kernel-link.ts";
 import type { Peer } from "../peers.ts";
 import { createUserspaceLink } from "../userspace-link.ts";
 
-const [nodeName = "", addresses = "", carrier, workDir = ""] = process.argv.slice(2);
+const [nodeName = "", addresses = "", backend, workDir = ""] = process.argv.slice(2);
 const nodes = addresses.split(",").map((address, i) => ({
   metadata: { name: `${i + 1}` },
   spec: { podCIDR: `10.244.${i + 1}.0/24` },
@@ -22,12 +22,12 @@ const informer = {
   subscribe: () => () => {},
   lister: { get: (name: string) => nodes.find(({ metadata }) => metadata.name === name), list: () => nodes },
 };
-const createLink = (own: Peer) => {
-  const config = { name: "overlay", own, port: 8472 };
-  if (carrier === "encrypted") {
+const createLink = (local: Peer) => {
+  const config = { name: "overlay", local, port: 8472 };
+  if (backend === "encrypted") {
     return createEncryptedLink(config, workDir, new FrameCipher(Buffer.alloc(32, 1), systemRandom), systemClock);
   }
-  return carrier === "kernel" ? createKernelLink(config) : createUserspaceLink(config, workDir);
+  return backend === "kernel" ? createKernelLink(config) : createUserspaceLink(config, workDir);
 };
 const deps = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf, createLink, writeCniConfig: () => {} };
 // The overlay only uses these members of an informer.

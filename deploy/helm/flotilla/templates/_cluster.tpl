@@ -62,15 +62,15 @@ spec:
             - { name: FLOTILLA_COMMAND, value: "kubectl exec -it -n {{ .Release.Namespace }} {{ $name }}-0 -- flotilla" }
             - { name: FLOTILLA_REMOVAL, value: "{{ .Values.removal | default (printf "helm uninstall %s -n %s" .Release.Name .Release.Namespace) }}" }
             {{- if .Values.ingress.enabled }}
-            - { name: FLOTILLAD_PAGE_URL, value: {{ include "flotilla.pageUrl" . }} }
+            - { name: FLOTILLAD_DASHBOARD_URL, value: {{ include "flotilla.dashboardUrl" . }} }
             {{- end }}
-            {{- if .Values.pageTokenSecret }}
-            - { name: FLOTILLAD_PAGE_TOKEN_FILE, value: /etc/flotilla-page/token }
+            {{- if .Values.dashboardTokenSecret }}
+            - { name: FLOTILLAD_DASHBOARD_TOKEN_FILE, value: /etc/flotilla-dashboard/token }
             {{- end }}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - { name: api, containerPort: 6443 }
-            - { name: page, containerPort: 7069 }
+            - { name: dashboard, containerPort: 7069 }
             - { name: services, containerPort: 7080 }
           # There is no liveness probe: experiments make the API fail on purpose, and Flotilla starts again what has died.
           readinessProbe:
@@ -81,13 +81,13 @@ spec:
           volumeMounts:
             - { name: state, mountPath: /var/lib/flotilla }
             - { name: cluster-file, mountPath: /etc/flotilla, readOnly: true }
-            {{- if .Values.pageTokenSecret }}
-            - { name: page-token, mountPath: /etc/flotilla-page, readOnly: true }
+            {{- if .Values.dashboardTokenSecret }}
+            - { name: dashboard-token, mountPath: /etc/flotilla-dashboard, readOnly: true }
             {{- end }}
       volumes:
         - { name: cluster-file, configMap: { name: {{ $name }} } }
-        {{- with .Values.pageTokenSecret }}
-        - { name: page-token, secret: { secretName: {{ . }} } }
+        {{- with .Values.dashboardTokenSecret }}
+        - { name: dashboard-token, secret: { secretName: {{ . }} } }
         {{- end }}
         {{- if not .Values.persistence.enabled }}
         - { name: state, emptyDir: {} }
@@ -112,7 +112,7 @@ spec:
   {{- end }}
   ports:
     {{- $nodePorts := .Values.service.nodePorts }}
-    {{- range $name, $port := dict "api" 6443 "page" 7069 "services" 7080 }}
+    {{- range $name, $port := dict "api" 6443 "dashboard" 7069 "services" 7080 }}
     - name: {{ $name }}
       port: {{ $port }}
       targetPort: {{ $name }}

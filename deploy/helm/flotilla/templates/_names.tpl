@@ -29,7 +29,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{- define "flotilla.pageUrl" -}}
+{{- define "flotilla.dashboardUrl" -}}
 {{ empty .Values.ingress.tlsSecretName | ternary "http" "https" }}://{{ .Values.ingress.host }}
 {{- end }}
 

@@ -95,7 +95,7 @@ spec:
             - --template=/etc/flotilla/cluster.yaml
             - --key-file=/etc/flotilla-key/key
           ports:
-            - { name: page, containerPort: 8080 }
+            - { name: dashboard, containerPort: 8080 }
             - { name: health, containerPort: 8081 }
           livenessProbe: { httpGet: { port: health, path: /healthz }, periodSeconds: 20, timeoutSeconds: 5 }
           readinessProbe: { httpGet: { port: health, path: /healthz }, timeoutSeconds: 5 }
@@ -117,7 +117,7 @@ metadata:
 spec:
   type: {{ .Values.service.type }}
   selector: {{- include "flotilla.selector" . | nindent 4 }}
-  ports: [{ name: page, port: 80, targetPort: page }]
+  ports: [{ name: dashboard, port: 80, targetPort: dashboard }]
 ---
 # Students have root in their pods. Only the controller's proxy may connect to these pods, so no student reaches another's cluster.
 apiVersion: networking.k8s.io/v1

@@ -1,5 +1,5 @@
-{{- if and .Values.podPerMachine (not .Values.classroom.enabled) }}
-{{- include "flotilla.machines" . }}
+{{- if and .Values.podPerNode (not .Values.classroom.enabled) }}
+{{- include "flotilla.nodes" . }}
 {{- else if not .Values.classroom.enabled }}
 {{- include "flotilla.cluster" . }}
 {{- end }}

@@ -22,5 +22,5 @@ spec:
         paths:
           - path: /
             pathType: Prefix
-            backend: { service: { name: {{ include "flotilla.fullname" . }}{{ and .Values.podPerMachine (not .Values.classroom.enabled) | ternary "-page" "" }}, port: { name: page } } }
+            backend: { service: { name: {{ include "flotilla.fullname" . }}{{ and .Values.podPerNode (not .Values.classroom.enabled) | ternary "-dashboard" "" }}, port: { name: dashboard } } }
 {{- end }}

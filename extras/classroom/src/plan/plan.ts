@@ -1,6 +1,6 @@
 import { controllerOf, type StatefulSet, type Stored } from "@flotilla/api";
 import { type StatusCondition, withCondition } from "@flotilla/controller";
-import { type Classroom, type ClassroomStatus, clusterName, LAST_USED, MADE_FROM, type StudentCluster } from "../types.ts";
+import { type Classroom, type ClassroomStatus, clusterName, LAST_USED, SPEC_HASH, type StudentCluster } from "../types.ts";
 import type { ClusterObjects } from "./template.ts";
 
 export interface ClassroomView {
@@ -55,7 +55,7 @@ export function planClassroom(view: ClassroomView): ClassroomPlan {
     const useLeft_ms = classroom.spec.paused ? 0 : (lastUse(set) ?? Number.NEGATIVE_INFINITY) + view.idleTimeout_ms - now_ms;
     const replicas = useLeft_ms > 0 ? 1 : 0;
     if (replicas === 1) left_ms.push(useLeft_ms);
-    const isCurrent = set?.metadata.annotations?.[MADE_FROM] === objects.hash && set.spec?.replicas === replicas;
+    const isCurrent = set?.metadata.annotations?.[SPEC_HASH] === objects.hash && set.spec?.replicas === replicas;
     if (!isCurrent) write.push({ ...objects, replicas, ...eventOf(classroom, student, set, replicas) });
     clusters.push({
       student,

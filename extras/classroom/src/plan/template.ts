@@ -3,11 +3,11 @@ import type { ConfigMap, KubeObject, Stored } from "@flotilla/api";
 import { controllerRef } from "@flotilla/controller";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { dashboardToken } from "../links.ts";
-import { CLASSROOM, type Classroom, Classrooms, clusterName, LINK_VERSION, MADE_FROM, STUDENT } from "../types.ts";
+import { CLASSROOM, type Classroom, Classrooms, clusterName, LINK_VERSION, SPEC_HASH, STUDENT } from "../types.ts";
 
 /** Placeholders in the template for the cluster's name and its dashboard token. */
 const NAME = "CLUSTER-NAME";
-const TOKEN = "PAGE-TOKEN";
+const TOKEN = "DASHBOARD-TOKEN";
 
 /** The objects of one student's cluster. */
 export interface ClusterObjects {
@@ -41,7 +41,7 @@ export function clusterRenderer(template: ClusterTemplate, key: string, classroo
     const rendered: KubeObject[] = JSON.parse(text.replaceAll(NAME, name).replaceAll(TOKEN, dashboardToken(key, name, version)));
     const objects = rendered.map((object) => prepare(object, classroom, labels, version));
     const hash = createHash("sha256").update(JSON.stringify(objects)).digest("hex").slice(0, 16);
-    for (const { kind, metadata } of objects) if (kind === "StatefulSet") metadata.annotations = { [MADE_FROM]: hash };
+    for (const { kind, metadata } of objects) if (kind === "StatefulSet") metadata.annotations = { [SPEC_HASH]: hash };
     return { name, objects, hash };
   };
 }

@@ -11,7 +11,7 @@ import { type Classroom, Classrooms } from "../types.ts";
 export const TEMPLATE = readTemplate(`apiVersion: v1
 kind: Secret
 metadata: { name: CLUSTER-NAME }
-stringData: { token: PAGE-TOKEN }
+stringData: { token: DASHBOARD-TOKEN }
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -59,7 +59,7 @@ export interface LoadBalancerSpec {
   /** Client IP affinity timeout in seconds. 0 disables affinity. */
   affinity_s: number;
   /** Whether the client's source IP is preserved. */
-  keepsClientAddress: boolean;
+  preserveClientIp: boolean;
   /** The load balancer gets one address of each of these families. */
   ipFamilies: ("IPv4" | "IPv6")[];
   /** The requested address, which must be free. */

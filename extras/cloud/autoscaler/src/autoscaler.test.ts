@@ -5,7 +5,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
-import { createAutoscaler, defaultConfig } from "./assemble.ts";
+import { createAutoscaler, defaultConfig } from "./app.ts";
 import { createListers } from "./listers.ts";
 import { canMove } from "./scale-down.ts";
 import { planScaleUp } from "./scale-up.ts";

@@ -4,7 +4,7 @@ import { BIND_COMPLETED, type Node, Nodes, PersistentVolumeClaims, PersistentVol
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
-import { createAutoscaler, defaultConfig } from "./assemble.ts";
+import { createAutoscaler, defaultConfig } from "./app.ts";
 import { group, node, pod } from "./testing/objects.ts";
 import { isMarkedForDeletion } from "./view.ts";
 

@@ -3,7 +3,7 @@ import os from "node:os";
 import { uuid } from "@flotilla/base";
 import { createClient, electionConfig, inClusterConfig, leaderElectionFlags, loadKubeconfig } from "@flotilla/client";
 import { eventLoopCheck, type FlagSpecs, healthPage, runMain, servePages } from "@flotilla/process";
-import { createAutoscaler, defaultConfig } from "./assemble.ts";
+import { createAutoscaler, defaultConfig } from "./app.ts";
 import { connectProvider } from "./provider.ts";
 
 const FLAGS = {

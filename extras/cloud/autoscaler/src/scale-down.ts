@@ -21,11 +21,11 @@ export function canMove({ metadata, spec, ...pod }: Pod): boolean {
 
 /** The ratio of pod requests to the node's allocatable resources, for CPU or memory, whichever is higher. */
 export function utilization(node: Node, pods: readonly Pod[]): number {
-  const share = (name: string) => {
+  const usagePercent = (name: string) => {
     const sum = pods.reduce((total, { spec }) => total + quantityMilliValue(podRequests(spec)[name] ?? "0"), 0);
     return sum / Math.max(1, quantityMilliValue(node.status?.allocatable?.[name] ?? "0"));
   };
-  return Math.max(share("cpu"), share("memory"));
+  return Math.max(usagePercent("cpu"), usagePercent("memory"));
 }
 
 /**

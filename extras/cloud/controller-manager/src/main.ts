@@ -4,7 +4,7 @@ import { uuid } from "@flotilla/base";
 import { createClient, electionConfig, leaderElectionFlags, loadKubeconfig } from "@flotilla/client";
 import { CloudClient, PROVIDER } from "@flotilla/cloud-api";
 import { eventLoopCheck, type FlagSpecs, runMain, serveHealth } from "@flotilla/process";
-import { createCloudManager } from "./assemble.ts";
+import { createCloudManager } from "./app.ts";
 import { defaultConfig } from "./context.ts";
 
 const FLAGS = {

@@ -9,12 +9,12 @@ import { systemClock } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
 import { NodeService } from "@flotilla/rpc/csi";
 import { RegistrationService } from "@flotilla/rpc/plugin-registration";
-import { createDiskDriver } from "./assemble.ts";
+import { createDiskDriver } from "./app.ts";
 
 test("the kubelet discovers the driver, and attached volumes are published to pods", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "flotilla-disk-"));
   const kubeletDir = join(root, "kubelet");
-  const driver = await createDiskDriver({ log: silentLogger }, { nodeName: "w1", machineRoot: root, kubeletDir });
+  const driver = await createDiskDriver({ log: silentLogger }, { nodeName: "w1", nodeRoot: root, kubeletDir });
   const registrar = new Channel(`unix://${kubeletDir}/plugins_registry/disk.sock`, { clock: systemClock });
   const info = await registrar.call(RegistrationService.getInfo, {});
   const channel = new Channel(`unix://${info.endpoint}`, { clock: systemClock });

@@ -11,14 +11,14 @@ const VOLUMES_MAX = 16;
 
 interface NodeConfig {
   nodeName: string;
-  machineRoot: string;
+  nodeRoot: string;
 }
 
 /**
  * The CSI node service. A volume's device is a symlink to its data directory, and publishing creates another symlink to it, so no mount
  * privileges are needed.
  */
-export function nodeHandlers({ nodeName, machineRoot }: NodeConfig): Handlers<typeof NodeService> {
+export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeof NodeService> {
   const unused = (call: string) => async (): Promise<never> => {
     throw new RpcError(Code.UNIMPLEMENTED, `${call} is not implemented`);
   };
@@ -35,7 +35,7 @@ export function nodeHandlers({ nodeName, machineRoot }: NodeConfig): Handlers<ty
           "a disk can't be published read-only: set readOnly on the volumeMounts of the containers",
         );
       }
-      const dir = await readlink(join(machineRoot, devicePath(volumeId))).catch(undefinedIfMissing);
+      const dir = await readlink(join(nodeRoot, devicePath(volumeId))).catch(undefinedIfMissing);
       if (!dir) throw new RpcError(Code.NOT_FOUND, `the volume ${volumeId} is not attached to ${nodeName}`);
       const group = volumeCapability?.accessType?.$case === "mount" ? volumeCapability.accessType.value.volumeMountGroup : "";
       if (group) {

@@ -9,18 +9,18 @@ import { systemClock } from "@flotilla/process";
 import { Channel, Code, RpcError } from "@flotilla/rpc";
 import { CloudProviderService } from "@flotilla/rpc/autoscaler";
 import { eventually } from "@flotilla/testing";
-import { createCloud } from "./assemble.ts";
+import { createCloud } from "./app.ts";
 import { autoscalerTls } from "./credentials.ts";
 import { parseGroup } from "./node-groups.ts";
 import { emptyRecords } from "./records.ts";
-import { fakeMachines } from "./testing/machines.ts";
+import { fakeHypervisor } from "./testing/hypervisor.ts";
 
 const TOKEN = "secret";
 
 /** Starts a cloud with the nodes cp1, w1 and w2 in zones a and b, and a client for it. */
 async function startCloud(t: TestContext) {
   const dir = mkdtempSync(`${tmpdir()}/flotilla-cloud-`);
-  const machines = fakeMachines(["cp1", "w1", "w2"]);
+  const hypervisor = fakeHypervisor(["cp1", "w1", "w2"]);
   const plugged = new Map<string, string>();
   const seen = { rules: [] as readonly LoadBalancerRule[], routes: new Map() as ReadonlyMap<string, string> };
   const random = seededRandom(1);
@@ -30,12 +30,12 @@ async function startCloud(t: TestContext) {
       clock: systemClock,
       random,
       log: silentLogger,
-      machines,
+      hypervisor,
       store: { records: emptyRecords(), save() {} },
       disks: {
         create: async () => {},
         remove: async () => {},
-        plug: async (volume, machine) => void plugged.set(volume, machine),
+        plug: async (volume, vm) => void plugged.set(volume, vm),
         unplug: async (volume) => void plugged.delete(volume),
       },
       publish: (rules) => {
@@ -68,14 +68,14 @@ async function startCloud(t: TestContext) {
     await cloud.stop();
     rmSync(dir, { recursive: true });
   });
-  return { machines, plugged, seen, url, client, autoscaler };
+  return { hypervisor, plugged, seen, url, client, autoscaler };
 }
 
 const refused = (code: string, message: RegExp) => (error: unknown) =>
   error instanceof CloudError && error.code === code && message.test(error.message);
 
 test("each node is an instance, which can be stopped, started and deleted", async (t) => {
-  const { client, machines } = await startCloud(t);
+  const { client, hypervisor } = await startCloud(t);
   const [cp1, w1] = await client.list("instances");
   assert.deepEqual(
     [w1!.name, w1!.zone, w1!.region, w1!.state, w1!.type, w1!.addresses],
@@ -87,7 +87,7 @@ test("each node is an instance, which can be stopped, started and deleted", asyn
   await client.delete("instances", w1!.id);
   assert.equal(await client.find("instances", w1!.id), undefined);
   assert.deepEqual(
-    machines.all.map(({ name }) => name),
+    hypervisor.all.map(({ name }) => name),
     ["cp1", "w2"],
   );
   await assert.rejects(client.delete("instances", cp1!.id), refused("Conflict", /cp1 is a control plane/));
@@ -121,7 +121,7 @@ test("a load balancer has an address and forwards to its instances while they ex
     healthPort: 31000,
     sourceRanges: ["192.0.2.0/24"],
     affinity_s: 60,
-    keepsClientAddress: true,
+    preserveClientIp: true,
     ipFamilies: ["IPv4"],
   };
   assert.deepEqual((await client.put("load-balancers", "web", spec)).addresses, ["10.0.0.1"]);
@@ -197,14 +197,14 @@ test("pod CIDRs are routed to their instance", async (t) => {
 });
 
 test("an autoscaler resizes a node group over externalgrpc", async (t) => {
-  const { autoscaler, client, machines } = await startCloud(t);
+  const { autoscaler, client, hypervisor } = await startCloud(t);
   const call = autoscaler.call.bind(autoscaler);
   assert.deepEqual(
     (await call(CloudProviderService.nodeGroups, {})).nodeGroups.map(({ id, minSize, maxSize }) => [id, minSize, maxSize]),
     [["pool", 0, 2]],
   );
   await call(CloudProviderService.nodeGroupIncreaseSize, { id: "pool", delta: 2 });
-  await eventually("two more machines", async () => (machines.all.length === 5 ? true : undefined));
+  await eventually("two more VMs", async () => (hypervisor.all.length === 5 ? true : undefined));
   const members = (await client.list("instances")).filter(({ group }) => group === "pool");
   assert.deepEqual(members.map(({ zone }) => zone).sort(), ["a", "b"]);
   const { instances } = await call(CloudProviderService.nodeGroupNodes, { id: "pool" });
@@ -219,5 +219,5 @@ test("an autoscaler resizes a node group over externalgrpc", async (t) => {
   );
   await call(CloudProviderService.nodeGroupDeleteNodes, { id: "pool", nodes: [node] });
   assert.equal((await call(CloudProviderService.nodeGroupTargetSize, { id: "pool" })).targetSize, 1);
-  assert.equal(machines.all.length, 4);
+  assert.equal(hypervisor.all.length, 4);
 });

@@ -1,12 +1,12 @@
 import { type Logger, type Random, randomName } from "@flotilla/base";
 import { CloudError, type Instance, type NewInstance, type Zone } from "@flotilla/cloud-api";
+import type { Hypervisor, VirtualMachine } from "./hypervisor.ts";
 import { INSTANCE_TYPES } from "./instance-types.ts";
-import type { Machine, Machines } from "./machines.ts";
 import type { InstanceRecord, RecordStore } from "./records.ts";
 import { adopt, emptiestZone } from "./zones.ts";
 
 export interface InstanceDeps {
-  machines: Machines;
+  hypervisor: Hypervisor;
   store: RecordStore;
   random: Random;
   log: Logger;
@@ -28,22 +28,22 @@ export class Instances {
   }
 
   async list(): Promise<Instance[]> {
-    const { machines, store } = this.deps;
-    const present = await machines.list();
+    const { hypervisor, store } = this.deps;
+    const existing = await hypervisor.list();
     const { instances } = store.records;
-    const waiting = [...this.creating].filter((name) => !present.some((machine) => machine.name === name));
-    const pending = waiting.map((name): Machine => ({ name, isControlPlane: false, isOn: false, addresses: [], labels: {} }));
-    const adopted = adopt(instances, [...present, ...pending], this.zones, () => this.newId());
+    const waiting = [...this.creating].filter((name) => !existing.some((vm) => vm.name === name));
+    const pending = waiting.map((name): VirtualMachine => ({ name, isControlPlane: false, isOn: false, addresses: [], labels: {} }));
+    const adopted = adopt(instances, [...existing, ...pending], this.zones, () => this.newId());
     if (adopted) {
       store.records.instances = adopted;
       store.save();
     }
-    return present.map((machine) => this.describe(machine, store.records.instances[machine.name]!));
+    return existing.map((vm) => this.describe(vm, store.records.instances[vm.name]!));
   }
 
   /** Creates an instance and resolves when it is powered on. */
   async create({ name, zone, type = "host" }: NewInstance, group = ""): Promise<Instance> {
-    const { machines, store, random } = this.deps;
+    const { hypervisor, store, random } = this.deps;
     const capacity = INSTANCE_TYPES[type];
     if (!capacity) throw new CloudError("BadRequest", `there is no type "${type}"; there are ${Object.keys(INSTANCE_TYPES).join(", ")}`);
     if (zone !== undefined && !this.zones.some(({ id }) => id === zone)) {
@@ -59,7 +59,7 @@ export class Instances {
     store.records.instances[chosen] = { id: this.newId(), zone: zone ?? emptiestZone(this.zones, groupMembers), type, group };
     store.save();
     try {
-      await machines.create(chosen, capacity);
+      await hypervisor.create(chosen, capacity);
     } finally {
       this.creating.delete(chosen);
     }
@@ -69,23 +69,23 @@ export class Instances {
   /** Deletes an instance and its data, but not its Node object. */
   async remove(id: string): Promise<void> {
     const { name } = await this.find(id);
-    const machine = (await this.deps.machines.list()).find((each) => each.name === name);
-    if (machine?.isControlPlane) {
+    const vm = (await this.deps.hypervisor.list()).find((each) => each.name === name);
+    if (vm?.isControlPlane) {
       throw new CloudError("Conflict", `${name} is a control plane node and runs an etcd member. Stop it instead`);
     }
-    await this.deps.machines.remove(name);
+    await this.deps.hypervisor.remove(name);
     await this.list();
   }
 
   async stop(id: string): Promise<Instance> {
-    await this.deps.machines.stop((await this.find(id)).name);
+    await this.deps.hypervisor.stop((await this.find(id)).name);
     return this.find(id);
   }
 
   async start(id: string): Promise<Instance> {
     const instance = await this.find(id);
     // Waiting until the node is Ready would exceed the client's timeout.
-    this.deps.machines
+    this.deps.hypervisor
       .start(instance.name)
       .catch((error) => this.deps.log.warn("could not start an instance", { name: instance.name, error }));
     return instance;
@@ -101,7 +101,7 @@ export class Instances {
     return `i-${Buffer.from(this.deps.random.bytes(4)).toString("hex")}`;
   }
 
-  private describe({ name, addresses, isOn }: Machine, { id, zone, type, group }: InstanceRecord): Instance {
+  private describe({ name, addresses, isOn }: VirtualMachine, { id, zone, type, group }: InstanceRecord): Instance {
     const { region } = this.zones.find((each) => each.id === zone) ?? this.zones[0]!;
     return { id, name, type, region, zone, state: isOn ? "running" : "stopped", addresses, group };
   }

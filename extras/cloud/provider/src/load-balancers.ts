@@ -96,7 +96,7 @@ export function rulesOf(balancer: LoadBalancer, instances: readonly Instance[], 
       backends: targets.map((target) => joinHostPort(target, instancePort)),
       ...(balancer.affinity_s ? { affinity_ms: balancer.affinity_s * 1000 } : {}),
       ...(balancer.sourceRanges.length > 0 ? { sources: balancer.sourceRanges } : {}),
-      ...(balancer.keepsClientAddress ? { preserveSource: visible.filter((range) => isSame(range)) } : {}),
+      ...(balancer.preserveClientIp ? { preserveSource: visible.filter((range) => isSame(range)) } : {}),
       healthPort: balancer.healthPort,
     }));
   });

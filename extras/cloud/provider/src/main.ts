@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { parseAddressRanges } from "@flotilla/base";
 import { RuleChannel } from "@flotilla/forwarding";
 import { FlagError, type FlagSpecs, runMain } from "@flotilla/process";
-import { createCloud } from "./assemble.ts";
+import { createCloud } from "./app.ts";
 import { autoscalerTls } from "./credentials.ts";
 import { directoryDisks } from "./directory-disks.ts";
+import { connectHypervisor } from "./hypervisor.ts";
 import { applyRoutes } from "./kernel-routes.ts";
-import { connectMachines } from "./machines.ts";
 import { parseGroup } from "./node-groups.ts";
 import { fileStore } from "./records.ts";
 
@@ -17,7 +17,7 @@ const FLAGS = {
   "autoscaler-port": { type: "int", default: 8771, help: "port of the gRPC interface for cluster-autoscaler" },
   "data-dir": { type: "string", default: "", help: "directory for the cloud's state and volumes" },
   "token-file": { type: "string", default: "", isFile: true, help: "file with the token that clients of the HTTP API need" },
-  "machines-dir": { type: "string", default: "", help: "directory that contains the root directories of all nodes" },
+  "nodes-dir": { type: "string", default: "", help: "directory that contains the root directories of all nodes" },
   "control-socket": { type: "string", default: "", help: "path of flotillad's control socket" },
   "services-socket": { type: "string", default: "", help: "path of the relay's socket for load balancer rules" },
   region: { type: "string", default: "eu-1", help: "the region of all zones" },
@@ -32,7 +32,7 @@ const FLAGS = {
 } satisfies FlagSpecs;
 
 await runMain("flotilla-cloud", "Simulates a cloud provider whose instances are the nodes of a cluster.", FLAGS, async (flags, deps) => {
-  for (const name of ["data-dir", "token-file", "machines-dir", "control-socket", "services-socket", "load-balancer-addresses"] as const)
+  for (const name of ["data-dir", "token-file", "nodes-dir", "control-socket", "services-socket", "load-balancer-addresses"] as const)
     if (!flags[name]) throw new FlagError(`--${name} is missing`);
   if (flags.zones.length === 0) throw new FlagError("--zones needs at least one name");
   mkdirSync(join(flags["data-dir"], "volumes"), { recursive: true });
@@ -40,9 +40,9 @@ await runMain("flotilla-cloud", "Simulates a cloud provider whose instances are 
   const cloud = await createCloud(
     {
       ...deps,
-      machines: connectMachines(flags["control-socket"], deps.clock),
+      hypervisor: connectHypervisor(flags["control-socket"], deps.clock),
       store: fileStore(join(flags["data-dir"], "cloud.json")),
-      disks: directoryDisks(join(flags["data-dir"], "volumes"), flags["machines-dir"]),
+      disks: directoryDisks(join(flags["data-dir"], "volumes"), flags["nodes-dir"]),
       publish: (rules) => relay.send(rules),
       route: applyRoutes,
     },

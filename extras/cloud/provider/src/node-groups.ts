@@ -65,13 +65,13 @@ export class NodeGroups {
   async removeMembers(id: string, instances: readonly string[]): Promise<void> {
     const { min, target } = this.find(id);
     const members = await this.members(id);
-    const leaving = instances.map((one) => {
+    const toDelete = instances.map((one) => {
       const member = members.find((each) => each.id === one);
       if (!member) throw new CloudError("BadRequest", `"${one}" is not an instance of the node group ${id}`);
       return member;
     });
-    if (target - leaving.length < min) throw new CloudError("Conflict", `the node group ${id} needs at least ${min} instances`);
-    for (const member of leaving) {
+    if (target - toDelete.length < min) throw new CloudError("Conflict", `the node group ${id} needs at least ${min} instances`);
+    for (const member of toDelete) {
       this.save(id, this.find(id).target - 1);
       await this.deps.instances.remove(member.id);
     }

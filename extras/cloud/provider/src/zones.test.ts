@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Machine } from "./machines.ts";
+import type { VirtualMachine } from "./hypervisor.ts";
 import { adopt, emptiestZone } from "./zones.ts";
 
 const ZONES = ["a", "b", "c"].map((id) => ({ id, region: "r" }));
-const machine = (name: string, zone?: string): Machine => ({
+const vm = (name: string, zone?: string): VirtualMachine => ({
   name,
   isOn: true,
   addresses: [],
@@ -19,7 +19,7 @@ const counter = () => {
 test("control plane nodes and workers are each spread over the zones", () => {
   const next = adopt(
     {},
-    ["cp1", "cp2", "cp3", "w1", "w2", "w3", "w4"].map((name) => machine(name)),
+    ["cp1", "cp2", "cp3", "w1", "w2", "w3", "w4"].map((name) => vm(name)),
     ZONES,
     counter(),
   )!;
@@ -30,16 +30,16 @@ test("control plane nodes and workers are each spread over the zones", () => {
 });
 
 test("a node's zone label overrides the spreading", () => {
-  const next = adopt({}, [machine("w1", "c"), machine("w2", "c"), machine("w3")], ZONES, counter())!;
+  const next = adopt({}, [vm("w1", "c"), vm("w2", "c"), vm("w3")], ZONES, counter())!;
   assert.deepEqual([next["w1"]!.zone, next["w2"]!.zone, next["w3"]!.zone], ["c", "c", "a"]);
 });
 
 test("a recreated node is a new instance", () => {
   const newId = counter();
-  const first = adopt({}, [machine("w1"), machine("w2")], ZONES, newId)!;
-  assert.equal(adopt(first, [machine("w1"), machine("w2")], ZONES, newId), undefined);
-  const without = adopt(first, [machine("w1")], ZONES, newId)!;
-  const again = adopt(without, [machine("w1"), machine("w2")], ZONES, newId)!;
+  const first = adopt({}, [vm("w1"), vm("w2")], ZONES, newId)!;
+  assert.equal(adopt(first, [vm("w1"), vm("w2")], ZONES, newId), undefined);
+  const without = adopt(first, [vm("w1")], ZONES, newId)!;
+  const again = adopt(without, [vm("w1"), vm("w2")], ZONES, newId)!;
   assert.equal(again["w1"]!.id, first["w1"]!.id);
   assert.notEqual(again["w2"]!.id, first["w2"]!.id);
 });

@@ -1,5 +1,5 @@
 import type { Zone } from "@flotilla/cloud-api";
-import type { Machine } from "./machines.ts";
+import type { VirtualMachine } from "./hypervisor.ts";
 import type { InstanceRecord } from "./records.ts";
 
 export const ZONE_LABEL = "topology.kubernetes.io/zone";
@@ -18,16 +18,16 @@ export function emptiestZone(zones: readonly Zone[], instances: readonly { zone:
  */
 export function adopt(
   known: Readonly<Record<string, InstanceRecord>>,
-  machines: readonly Machine[],
+  hypervisor: readonly VirtualMachine[],
   zones: readonly Zone[],
   newId: () => string,
 ): Record<string, InstanceRecord> | undefined {
   const next: Record<string, InstanceRecord> = {};
-  for (const { name } of machines) if (known[name]) next[name] = known[name];
-  const fresh = machines.filter(({ name }) => !known[name]);
+  for (const { name } of hypervisor) if (known[name]) next[name] = known[name];
+  const fresh = hypervisor.filter(({ name }) => !known[name]);
   if (fresh.length === 0 && Object.keys(next).length === Object.keys(known).length) return undefined;
   for (const { name, isControlPlane, labels } of fresh) {
-    const sameRole = machines.flatMap((other) => (other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : []));
+    const sameRole = hypervisor.flatMap((other) => (other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : []));
     const requested = zones.find(({ id }) => id === labels[ZONE_LABEL])?.id;
     next[name] = { id: newId(), zone: requested ?? emptiestZone(zones, sameRole), type: "host", group: "" };
   }

@@ -6,7 +6,7 @@ import { restDeps } from "@flotilla/client/rest/call.ts";
 import { discoverKinds } from "@flotilla/client/rest/discovery.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import { eventLoopCheck, type FlagSpecs, runMain, serveHealth } from "@flotilla/process";
-import { createFederation } from "./assemble.ts";
+import { createFederation } from "./app.ts";
 import { defaultConfig } from "./context.ts";
 import { connectRest } from "./members/access.ts";
 

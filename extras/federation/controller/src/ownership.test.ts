@@ -72,17 +72,17 @@ test("Services and ServiceImports of a member are neither overwritten nor delete
   berlin.seed(EndpointSlices, slice as EndpointSlice);
   const labels = { "multicluster.kubernetes.io/service-name": "db" };
   berlin.seed(ServiceImports, { metadata: { name: "db", ...AT, labels }, spec: { type: "ClusterSetIP", ports: [] } } as ServiceImport);
-  const own = () => [berlin.all(Services), berlin.all(EndpointSlices), berlin.all(ServiceImports)];
-  const before = own();
+  const memberObjects = () => [berlin.all(Services), berlin.all(EndpointSlices), berlin.all(ServiceImports)];
+  const before = memberObjects();
   await f.run(5);
   await madrid.create(ServiceExports, { metadata: { name: "web", ...AT } });
   await f.run(10);
-  assert.deepEqual(own(), before);
+  assert.deepEqual(memberObjects(), before);
   await madrid.delete(ServiceExports, "web", AT);
   await f.run(10);
   await f.api.delete(Clusters, "berlin");
   await f.run(20);
-  assert.deepEqual(own(), before);
+  assert.deepEqual(memberObjects(), before);
   await f.end();
 });
 

@@ -11,7 +11,7 @@ export function clusterState({ live, unknown }: Sources): Collector<AnyCluster> 
       hasResponded ||= !unknown.has("objects");
       live.set(`cluster/${spec.name}`, {
         name: spec.name,
-        state: state.wanted === "stopped" ? "stopped" : hasResponded ? "running" : "starting",
+        state: state.desired === "stopped" ? "stopped" : hasResponded ? "running" : "starting",
         server: `https://127.0.0.1:${spec.apiPort}`,
         failover: spec.failover,
         servicesPort: servicesPort?.port,

@@ -19,7 +19,7 @@ export interface MemberAccess {
 }
 
 interface EtcdCluster {
-  spec: Pick<ClusterSpec, "machines" | "etcd">;
+  spec: Pick<ClusterSpec, "nodes" | "etcd">;
 }
 
 /** Collects the etcd members, each over its own connection. Members keep a history of their role changes. */
@@ -62,8 +62,8 @@ export function members({ clock, live, faults, unknown, since_ms }: Sources & { 
       if (before) live.set(key, { ...before, role: "unreachable" });
     }
     const all = [...entriesOf(live.table, "member")];
-    if (all.some(([, { role }]) => role !== "unreachable")) unknown.delete("store");
-    else unknown.add("store");
+    if (all.some(([, { role }]) => role !== "unreachable")) unknown.delete("etcd");
+    else unknown.add("etcd");
   };
 
   return {

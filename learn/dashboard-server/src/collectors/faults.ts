@@ -15,7 +15,7 @@ export function faultList({ clock, live, faults }: Sources & { faults: { leases:
     idle_ms: 2000,
     async poll() {
       const found = await faults.leases.list();
-      const present = new Set(found.map(({ id }): Key => `fault/${id}`));
+      const existing = new Set(found.map(({ id }): Key => `fault/${id}`));
       for (const fault of found) {
         const key: Key<"fault"> = `fault/${fault.id}`;
         const before = live.get(key);
@@ -25,7 +25,7 @@ export function faultList({ clock, live, faults }: Sources & { faults: { leases:
         if (!before) live.report({ type: "fault-started", at: entry.since, fault: key, action: entry.action, targets: entry.targets });
       }
       for (const [key] of [...entriesOf(live.table, "fault")]) {
-        if (present.has(key)) continue;
+        if (existing.has(key)) continue;
         live.delete(key);
         live.report({ type: "fault-ended", at: clock.now(), fault: key });
       }
@@ -44,11 +44,11 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
     case "process":
       return { action: stateOf(kind.value.state), targets: targetsOf(kind.value.target, live) };
     case "container": {
-      const { machine, state } = kind.value;
-      return { action: stateOf(state), targets: [`machine/${machine}`] };
+      const { node, state } = kind.value;
+      return { action: stateOf(state), targets: [`node/${node}`] };
     }
     case "etcd":
-      return { action: etcdAction(kind.value.faults), targets: [`member/${kind.value.machine}`] };
+      return { action: etcdAction(kind.value.faults), targets: [`member/${kind.value.node}`] };
     case "network":
       return { action: networkAction(kind.value), ...networkTargets(kind.value) };
     case "http":
@@ -60,13 +60,13 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
       return { action: kind.$case === "stress" ? "stress" : "wrong clock", targets: target ? targetsOf(target, live) : podTargets(pod) };
     }
     case "certificate":
-      return { action: "expired certificate", targets: [`process/${kind.value.machine}/${kind.value.component}`] };
+      return { action: "expired certificate", targets: [`process/${kind.value.node}/${kind.value.component}`] };
     case "staleReads":
-      return { action: "stale reads", targets: [`process/${kind.value.machine}/kube-apiserver`] };
+      return { action: "stale reads", targets: [`process/${kind.value.node}/kube-apiserver`] };
     case "cloud":
       return { action: kind.value.kind === CloudFault_Kind.THROTTLED ? "throttled cloud" : "volumes that can't be detached", targets: [] };
     case "restart":
-      return { action: "restarts without backoff", targets: [`machine/${kind.value.machine}`] };
+      return { action: "restarts without backoff", targets: [`node/${kind.value.node}`] };
   }
 }
 
@@ -83,13 +83,13 @@ function networkAction({ lossPermille, rateBytes, delayMs, packets }: NetworkFau
 
 function networkTargets({ flows, podFlows }: NetworkFault): Pick<FaultEntry, "targets" | "flows"> {
   const names = new Set(flows.flatMap(({ from, to }) => [from, to]).filter((name) => name !== ""));
-  const nodes = [...names].map((name): Key => `machine/${name}`);
+  const nodes = [...names].map((name): Key => `node/${name}`);
   const pods = new Set(podFlows.flatMap(({ pod }) => podTargets(pod)));
   return { targets: [...nodes, ...pods], flows: flows.map(({ from, to }) => ({ from, to })) };
 }
 
 /** Faults identify pods by UID, which the dashboard doesn't know, so the pod's node is shown as the target. */
-const podTargets = (pod: PodRef | undefined): Key[] => (pod ? [`machine/${pod.machine}`] : []);
+const podTargets = (pod: PodRef | undefined): Key[] => (pod ? [`node/${pod.node}`] : []);
 
 function etcdAction(faults: FaultSet | undefined): string {
   const { disk, network, clock } = faults ?? {};
@@ -105,14 +105,14 @@ function etcdAction(faults: FaultSet | undefined): string {
 }
 
 function targetsOf(text: string, live: LiveTable): Key[] {
-  const nodes = [...entriesOf(live.table, "machine")].map(([key]) => key.slice("machine/".length));
+  const nodes = [...entriesOf(live.table, "node")].map(([key]) => key.slice("node/".length));
   const components = [...entriesOf(live.table, "process")].map(([key]): Component => {
-    const [, machine, component] = key.split("/") as [string, string, string];
-    return { machine, component, name: `${component}-${machine}` };
+    const [, node, component] = key.split("/") as [string, string, string];
+    return { node, component, name: `${component}-${node}` };
   });
-  const leading = [...entriesOf(live.table, "leader")].map(([key, { machine }]) => [key.slice("leader/".length), machine]);
+  const leading = [...entriesOf(live.table, "leader")].map(([key, { node }]) => [key.slice("leader/".length), node]);
   const etcd = [...entriesOf(live.table, "member")].find(([, { role }]) => role === "leader")?.[0].slice("member/".length);
   const target = resolveTarget(text, nodes, components, { ...Object.fromEntries(leading), ...(etcd ? { etcd } : {}) });
-  if (target.kind === "machine") return [`machine/${target.name}`];
-  return target.kind === "components" ? target.components.map(({ machine, component }): Key => `process/${machine}/${component}`) : [];
+  if (target.kind === "node") return [`node/${target.name}`];
+  return target.kind === "components" ? target.components.map(({ node, component }): Key => `process/${node}/${component}`) : [];
 }

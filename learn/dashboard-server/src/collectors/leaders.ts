@@ -23,10 +23,10 @@ export function leaders({ clock, live, since_ms }: Sources): Collector<AnyCluste
         const holder = spec?.holderIdentity;
         // A leader releases its Lease on graceful shutdown.
         if (!holder) return live.delete(key);
-        const machine = holder.split("_")[0]!;
-        live.set(key, { machine, transitions: spec.leaseTransitions ?? 0 });
+        const node = holder.split("_")[0]!;
+        live.set(key, { node, transitions: spec.leaseTransitions ?? 0 });
         const at = Date.parse(spec.acquireTime ?? "");
-        if (holders.get(component) !== holder && at > since_ms) live.report({ type: "leader-changed", at, component, machine });
+        if (holders.get(component) !== holder && at > since_ms) live.report({ type: "leader-changed", at, component, node });
         holders.set(component, holder);
       };
       await withTimeout(clock, TIMEOUT_MS, (signal) => Promise.all(COMPONENTS.map((component) => pollLease(component, signal))));

@@ -26,7 +26,7 @@ test("during a write outage, probes back off, never overlap on one object, and m
     clock,
     live: { report: (event: { ok: boolean; at: number }) => reports.push(event) },
     isWatched: () => true,
-    isEventful: () => true,
+    isDisrupted: () => true,
   } as unknown as Sources;
   const probe = writeProbe(sources);
   const poll = async (for_ms: number) => {
@@ -62,7 +62,7 @@ test("the end of an outage is recorded even if the dashboard is closed", async (
     clock,
     live: { report: ({ ok }: { ok: boolean }) => reports.push(ok) },
     isWatched: () => state.watched,
-    isEventful: () => false,
+    isDisrupted: () => false,
   } as unknown as Sources;
   const client = {
     patch: async () => {

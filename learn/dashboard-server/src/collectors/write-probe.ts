@@ -19,7 +19,7 @@ const PENDING_MAX = 20;
  * 1. Concurrent writes go to different Leases. On a single one, all but one would conflict, and API servers would keep retrying them.
  * 2. Writes back off as the outage lasts. This overestimates its duration by at most 10%.
  */
-export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Collector<AnyCluster> {
+export function writeProbe({ clock, live, isWatched, isDisrupted }: Sources): Collector<AnyCluster> {
   /** Set while the probe is active. */
   let client: ApiClient | undefined;
   let started_ms = Number.NEGATIVE_INFINITY;
@@ -37,12 +37,12 @@ export function writeProbe({ clock, live, isWatched, isEventful }: Sources): Col
   };
   /** Returns a Lease without a write in flight, or undefined if there is none. */
   const freeLease = () => {
-    for (let n = 1; n <= PENDING_MAX; n++) if (!leases.get(`flotilla-page-${n}`)) return `flotilla-page-${n}`;
+    for (let n = 1; n <= PENDING_MAX; n++) if (!leases.get(`flotilla-dashboard-${n}`)) return `flotilla-dashboard-${n}`;
     return undefined;
   };
   const interval_ms = () => {
     if (writes.since !== undefined) return (clock.now() - writes.since) * BACKOFF_FRACTION;
-    return isEventful() ? 0 : NORMAL_INTERVAL_MS;
+    return isDisrupted() ? 0 : NORMAL_INTERVAL_MS;
   };
   const suspend = () => {
     writes.reset();

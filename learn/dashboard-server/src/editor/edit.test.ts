@@ -69,9 +69,9 @@ test("a concurrent status update isn't a conflict, and is preserved", async () =
 });
 
 test("concurrent changes are reported and merged with the user's", async () => {
-  const theirs = deployment(1, "7", { labels: { team: "b" } });
-  theirs.spec.paused = true;
-  const api = new FakeApi(theirs);
+  const latest = deployment(1, "7", { labels: { team: "b" } });
+  latest.spec.paused = true;
+  const api = new FakeApi(latest);
   const rejected = await edit(api, deployment(1, "5"), deployment(3, "5")).catch((error) => error);
   assert.ok(rejected instanceof EditConflictError);
   assert.deepEqual(rejected.causes, [
@@ -79,7 +79,7 @@ test("concurrent changes are reported and merged with the user's", async () => {
     { field: "spec.paused", message: "true" },
   ]);
   assert.equal(api.object.spec.replicas, 1);
-  await edit(api, theirs, rejected.merged);
+  await edit(api, latest, rejected.merged);
   assert.deepEqual(api.object.spec, { replicas: 3, paused: true });
 });
 

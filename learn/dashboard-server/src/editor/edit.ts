@@ -14,14 +14,14 @@ export class EditConflictError extends Error {
   override name = "EditConflictError";
   /** The fields that were modified concurrently. */
   readonly causes: NonNullable<Problem["causes"]>;
-  readonly theirs: KubeObject;
-  /** `theirs` with the user's changes merged into it. */
+  readonly latest: KubeObject;
+  /** `latest` with the user's changes merged into it. */
   readonly merged: KubeObject;
 
-  constructor(message: string, causes: NonNullable<Problem["causes"]>, theirs: KubeObject, merged: KubeObject, options?: ErrorOptions) {
+  constructor(message: string, causes: NonNullable<Problem["causes"]>, latest: KubeObject, merged: KubeObject, options?: ErrorOptions) {
     super(message, options);
     this.causes = causes;
-    this.theirs = theirs;
+    this.latest = latest;
     this.merged = merged;
   }
 }

@@ -73,8 +73,8 @@ function listOf({ columnDefinitions, rows, metadata }: Table): ObjectList {
 function problemOf(error: unknown): Problem {
   if (error instanceof UsageError) return { message: error.message };
   if (error instanceof EditConflictError) {
-    const { message, causes, theirs, merged } = error;
-    return { message, causes, merged: { before: writeYaml(theirs), text: writeYaml(merged) } };
+    const { message, causes, latest, merged } = error;
+    return { message, causes, merged: { before: writeYaml(latest), text: writeYaml(merged) } };
   }
   if (!isApiError(error)) throw error;
   const causes = error.status.details?.causes?.map(({ field = "", message = "" }) => ({ field, message }));

@@ -14,7 +14,7 @@ import { HttpServer } from "./server.ts";
 import { FrameStream } from "./stream.ts";
 
 const TOKEN = "the-token";
-const dir = mkdtempSync(join(tmpdir(), "flotilla-page-"));
+const dir = mkdtempSync(join(tmpdir(), "flotilla-dashboard-"));
 const access = new Authenticator(TOKEN);
 const clock = new FakeClock();
 const live = new LiveTable(() => {});
@@ -152,7 +152,7 @@ test("a WebSocket gets the full table first, and unauthorized ones are rejected"
   assert.equal(await refused({ cookie: await cookie(), origin: "http://evil.example" }), 403);
   assert.equal(await refused({ cookie: await cookie() }), 403);
 
-  live.set("leader/kube-scheduler", { machine: "cp1", transitions: 0 });
+  live.set("leader/kube-scheduler", { node: "cp1", transitions: 0 });
   live.take(0);
   const socket = new WebSocket(url, { headers: { cookie: await cookie(), origin } });
   const frames: Frame[] = [];
@@ -164,15 +164,15 @@ test("a WebSocket gets the full table first, and unauthorized ones are rejected"
     });
   socket.on("message", (data) => frames.push(JSON.parse(String(data))));
   await received(1);
-  live.set("leader/kube-scheduler", { machine: "cp2", transitions: 1 });
+  live.set("leader/kube-scheduler", { node: "cp2", transitions: 1 });
   stream.send(live.take(1)!);
   await received(2);
   socket.close();
   assert.deepEqual(
     frames.map(({ full, entries }) => [full, entries["leader/kube-scheduler"]]),
     [
-      [true, { machine: "cp1", transitions: 0 }],
-      [undefined, { machine: "cp2", transitions: 1 }],
+      [true, { node: "cp1", transitions: 0 }],
+      [undefined, { node: "cp2", transitions: 1 }],
     ],
   );
 });

@@ -6,7 +6,7 @@ import type { ObjectView } from "./view.ts";
 export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
   return {
     type: Nodes,
-    keyOf: ({ metadata: { name } }) => `machine/${name}`,
+    keyOf: ({ metadata: { name } }) => `node/${name}`,
     set({ metadata, spec, status }, at, isInitial) {
       const name = metadata.name!;
       const ready = isConditionTrue(status?.conditions, "Ready");
@@ -15,7 +15,7 @@ export function nodes({ live, nodes }: Sources): ObjectView<KubeNode> {
       const { unschedulable: _, ...rest } = before ?? {};
       nodes.set(name, { ...rest, address, ready, ...(spec?.unschedulable ? { unschedulable: true } : {}) });
       if (isInitial || ready === (before?.ready ?? false)) return;
-      live.report({ type: "machine-changed", at, machine: `machine/${name}`, state: ready ? "ready" : "not-ready" });
+      live.report({ type: "node-changed", at, node: `node/${name}`, state: ready ? "ready" : "not-ready" });
     },
     delete: (_, name) => void nodes.delete(name),
   };

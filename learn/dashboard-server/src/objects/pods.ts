@@ -54,7 +54,7 @@ export function podState(pod: Pod, now_ms: number): PodState {
   const { status, restarts } = summarizePod(pod, now_ms);
   const owner = ownerOf(pod);
   const entry: PodEntry = {
-    machine: pod.spec?.nodeName ?? "",
+    node: pod.spec?.nodeName ?? "",
     status,
     ready: isConditionTrue(pod.status?.conditions, "Ready"),
     restarts: Number.parseInt(restarts, 10),
@@ -79,9 +79,9 @@ export function podState(pod: Pod, now_ms: number): PodState {
  */
 export function podEvents(pod: Key<"pod">, before: PodState | undefined, after: PodState, at: number): ClusterEvent[] {
   const events: ClusterEvent[] = [];
-  const { machine, ready, owner } = after.entry;
+  const { node, ready, owner } = after.entry;
   if (!before) events.push({ type: "pod-created", at, pod, ...(owner ? { owner } : {}) });
-  if (machine !== "" && machine !== before?.entry.machine) events.push({ type: "pod-scheduled", at, pod, machine });
+  if (node !== "" && node !== before?.entry.node) events.push({ type: "pod-scheduled", at, pod, node });
   for (const [container, { run, end, exitCode, reason }] of after.containers) {
     const known = before?.containers.get(container);
     // The last termination often belongs to the previous run, so it is reported first.

@@ -21,7 +21,7 @@ export function reports({ live }: Sources): ObjectView<Event> {
 
 function keyOf(kind: string, namespace: string | undefined, name: string | undefined): Key | string {
   if (kind === "Pod") return `pod/${namespace}/${name}`;
-  if (kind === "Node") return `machine/${name}`;
+  if (kind === "Node") return `node/${name}`;
   if (kind === "Service") return `service/${namespace}/${name}`;
   if (WORKLOADS.has(kind)) return `workload/${namespace}/${kind}/${name}`;
   return [kind, namespace, name].filter(Boolean).join("/");

@@ -22,7 +22,7 @@ export function Compared() {
     <section class="compared">
       <h2>{texts.details.differences}</h2>
       {differences.length === 0 && <p class="note">{texts.details.same}</p>}
-      <ul class="happened">
+      <ul class="event-list">
         {differences.slice(0, LIMIT).map(({ key, kind, changes }) => (
           <li key={key}>
             <button type="button" onClick={() => (dashboard.selected.value = key)}>

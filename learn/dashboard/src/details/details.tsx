@@ -7,7 +7,7 @@ import { Objects } from "../objects/objects.tsx";
 import { OpenLinks } from "../open/open-links.tsx";
 import { LocalClusterRequired } from "../panel/local-cluster.tsx";
 import { PanelHeader } from "../panel/panel-header.tsx";
-import { ShareLink } from "../share/make-link.tsx";
+import { ShareLink } from "../share/share-link.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
 import type { Panel, Selected } from "../state/dashboard.ts";
 import { nameOf, partsOf } from "../text/names.ts";
@@ -19,8 +19,8 @@ import { Links } from "./links.tsx";
 import { objectOf } from "./object-of.ts";
 import { ObjectText } from "./object-text.tsx";
 import { Overview } from "./overview.tsx";
-import { PickedEvent } from "./picked-event.tsx";
 import { PodList } from "./pod-list.tsx";
+import { SelectedEvent } from "./selected-event.tsx";
 import { TextOf } from "./text-of.tsx";
 
 const WITH_LOGS: string[] = ["process", "member", "pod"];
@@ -32,7 +32,7 @@ export function Details() {
   return (
     <aside class="details" aria-label={texts.details.title}>
       {dashboard.panel.value === undefined && <Why />}
-      <PickedEvent />
+      <SelectedEvent />
       <Compared />
       <Open panel={dashboard.panel.value} selected={dashboard.selected.value} />
     </aside>
@@ -53,15 +53,15 @@ function Open({ panel, selected }: { panel: Panel | undefined; selected: Selecte
 function SelectionDetails({ selected }: { selected: Selected }) {
   const dashboard = useDashboard();
   const texts = useTexts();
-  const { details, machines } = texts;
+  const { details, nodes } = texts;
   const [type, a = "", b = ""] = selected.split("/");
   const key = type === "link" ? undefined : (selected as Key);
   const object = key && objectOf(key);
   const facts = key ? factsOf(key, dashboard.table.value, texts) : [];
   return (
     <>
-      <PanelHeader title={key ? nameOf(key, texts) : machines.link(a, b)} close={() => (dashboard.selected.value = undefined)} />
-      {key && facts.length === 0 && <p class="note">{details.gone}</p>}
+      <PanelHeader title={key ? nameOf(key, texts) : nodes.link(a, b)} close={() => (dashboard.selected.value = undefined)} />
+      {key && facts.length === 0 && <p class="note">{details.notFound}</p>}
       <FaultButtons selected={selected} />
       {facts.length > 0 && (
         <dl>
@@ -74,9 +74,9 @@ function SelectionDetails({ selected }: { selected: Selected }) {
         </dl>
       )}
       {key && <OpenLinks of={key} />}
-      {(type === "machine" || type === "pod") && dashboard.selectedTime.value === undefined && <ShellButton selected={selected} />}
-      {type === "machine" && <PodList machine={a} />}
-      {type === "machine" && <Links machine={a} />}
+      {(type === "node" || type === "pod") && dashboard.selectedTime.value === undefined && <ShellButton selected={selected} />}
+      {type === "node" && <PodList node={a} />}
+      {type === "node" && <Links node={a} />}
       {object && <Why of={object} />}
       {key && <ObjectText of={key} />}
       {key && WITH_LOGS.includes(typeOf(key)) && (
@@ -95,7 +95,7 @@ function ShellButton({ selected }: { selected: Selected }) {
   const { details } = useTexts();
   const [type, ...names] = selected.split("/");
   const name = names.join("/");
-  const open = () => dashboard.openTerminal(type === "machine" ? { machine: name } : { pod: name });
+  const open = () => dashboard.openTerminal(type === "node" ? { node: name } : { pod: name });
   return (
     <button type="button" class="shell" onClick={open}>
       {details.shell}

@@ -27,7 +27,7 @@ export function EventList({ events }: { events: readonly ClusterEvent[] }) {
   const dashboard = useDashboard();
   const texts = useTexts();
   return (
-    <ol class="happened">
+    <ol class="event-list">
       {events.map((event, at) => (
         <li key={`${event.at} ${event.type} ${at}`}>
           <button type="button" onClick={() => (dashboard.event.value = event)}>

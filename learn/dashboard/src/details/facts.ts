@@ -32,9 +32,9 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["server", e.server],
     ["failover", e.failover],
   ],
-  machine: (e, t) => [
+  node: (e, t) => [
     ["state", stateLabel(e.state, t)],
-    ["role", e.role === "worker" ? t.machines.worker : t.machines.controlPlane],
+    ["role", e.role === "worker" ? t.nodes.worker : t.nodes.controlPlane],
     ["ready", e.ready],
     ["address", e.address],
     [
@@ -60,7 +60,7 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["id", e.id],
   ],
   leader: (e) => [
-    ["machine", e.machine],
+    ["node", e.node],
     ["transitions", e.transitions],
   ],
   traffic: (e) => [
@@ -78,7 +78,7 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
   pod: (e, t) => [
     ["state", e.status],
     ["ready", e.ready],
-    ["machine", e.machine],
+    ["node", e.node],
     ["restarts", e.restarts],
     ["owner", e.owner && innerNameOf(e.owner, t)],
     ["created", clockTime(e.createdAt, t.locale)],

@@ -5,7 +5,7 @@ import type { Selected } from "../state/dashboard.ts";
 export function isAbout(event: ClusterEvent, selected: Selected): boolean {
   const [type, name, other] = selected.split("/");
   if (event.type === "request") return selected === subjectOf(event);
-  if (type === "link") return "targets" in event && [name, other].every((machine) => event.targets.includes(`machine/${machine}`));
-  const keys: unknown[] = type === "member" ? [selected, `process/${name}/etcd`] : type === "machine" ? [selected, name] : [selected];
+  if (type === "link") return "targets" in event && [name, other].every((node) => event.targets.includes(`node/${node}`));
+  const keys: unknown[] = type === "member" ? [selected, `process/${name}/etcd`] : type === "node" ? [selected, name] : [selected];
   return Object.values(event).some((value) => keys.includes(value) || (Array.isArray(value) && value.some((key) => keys.includes(key))));
 }

@@ -5,20 +5,20 @@ import { linkFaults } from "../state/links.ts";
 const LIMIT = 12;
 
 /** A node's network links, which can be selected to inject a fault. */
-export function Links({ machine }: { machine: string }) {
+export function Links({ node }: { node: string }) {
   const dashboard = useDashboard();
   const { details } = useTexts();
   const { controlPlanes, workers } = dashboard.fleet.value;
   const faults = linkFaults(dashboard.table.value);
-  const others = [...controlPlanes, ...workers].map(({ name }) => name).filter((name) => name !== machine);
-  const actionTo = (other: string) => faults.find(({ a, b }) => (a === machine && b === other) || (a === other && b === machine))?.action;
+  const others = [...controlPlanes, ...workers].map(({ name }) => name).filter((name) => name !== node);
+  const actionTo = (other: string) => faults.find(({ a, b }) => (a === node && b === other) || (a === other && b === node))?.action;
   const visible = others.filter((other, at) => at < LIMIT || actionTo(other) !== undefined);
   return (
     <section>
       <h3>{details.links}</h3>
       <div class="actions">
         {visible.map((other) => {
-          const [a, b] = [machine, other].sort() as [string, string];
+          const [a, b] = [node, other].sort() as [string, string];
           const action = actionTo(other);
           return (
             <button key={other} type="button" class={action && "broken"} onClick={() => (dashboard.selected.value = `link/${a}/${b}`)}>

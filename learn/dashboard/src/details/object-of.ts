@@ -11,7 +11,7 @@ const WORKLOADS: Record<string, string> = {
 export function objectOf(key: Key): ObjectRef | undefined {
   const [type, first = "", second = "", third = ""] = key.split("/");
   switch (type) {
-    case "machine":
+    case "node":
       return { type: "v1/nodes", name: first };
     case "pod":
       return { type: "v1/pods", namespace: first, name: second };

@@ -21,7 +21,7 @@ export function ObjectText({ of }: { of: Key }) {
   };
   return (
     <>
-      <TextOf title={details.object} of={`${of} ${selectedTime}`} load={load} none={details.gone}>
+      <TextOf title={details.object} of={`${of} ${selectedTime}`} load={load} none={details.notFound}>
         {selectedTime !== undefined && <p class="note">{dashboard.end === undefined ? details.fixedPast : details.fixedFile}</p>}
       </TextOf>
       {selectedTime === undefined && (

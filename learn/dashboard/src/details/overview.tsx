@@ -1,8 +1,8 @@
 import { entriesOf } from "@flotilla/recording";
+import { nonBreaking } from "../incidents/non-breaking.tsx";
+import { incidentSentences } from "../incidents/sentences.ts";
 import { Served } from "../open/open-links.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
-import { incidentSentences } from "../story/sentences.ts";
-import { unbroken } from "../story/unbroken.tsx";
 import { clockTime } from "../text/clock-time.ts";
 import { innerNameOf } from "../text/names.ts";
 
@@ -54,13 +54,13 @@ export function Overview() {
       )}
       <Served />
       <section>
-        <h2>{details.happened}</h2>
+        <h2>{details.recentEvents}</h2>
         {incidents.length === 0 && <p class="note">{details.nothing}</p>}
-        <ol class="happened">
+        <ol class="event-list">
           {incidents.map((incident) => (
             <li key={incident.at}>
               <button type="button" title={details.goThere} onClick={() => (dashboard.selectedTime.value = incident.at)}>
-                <time>{clockTime(incident.at, texts.locale)}</time> {unbroken(incidentSentences(incident, texts).join(" "))}
+                <time>{clockTime(incident.at, texts.locale)}</time> {nonBreaking(incidentSentences(incident, texts).join(" "))}
               </button>
             </li>
           ))}

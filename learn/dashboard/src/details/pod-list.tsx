@@ -2,16 +2,16 @@ import { useDashboard, useTexts } from "../state/context.ts";
 import { partsOf } from "../text/names.ts";
 
 /** A node's pods by name. In a large cluster, this makes them accessible to keyboard and screen reader users. */
-export function PodList({ machine }: { machine: string }) {
+export function PodList({ node }: { node: string }) {
   const dashboard = useDashboard();
   const { details } = useTexts();
   const { controlPlanes, workers } = dashboard.fleet.value;
-  const pods = [...controlPlanes, ...workers].find(({ name }) => name === machine)?.pods ?? [];
+  const pods = [...controlPlanes, ...workers].find(({ name }) => name === node)?.pods ?? [];
   if (pods.length === 0) return null;
   return (
     <section>
       <h3>{details.pods}</h3>
-      <ul class="happened">
+      <ul class="event-list">
         {pods.map(({ key, entry }) => (
           <li key={key}>
             <button type="button" onClick={() => (dashboard.selected.value = key)}>

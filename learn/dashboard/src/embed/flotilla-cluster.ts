@@ -35,10 +35,10 @@ class FlotillaCluster extends HTMLElement {
   /** Starts a new cluster, with the scenario of the attribute. */
   private open(): void {
     const scenario = this.getAttribute("scenario");
-    const page = new URL("./?part", import.meta.url);
+    const page = new URL("./?embed", import.meta.url);
     if (scenario) page.hash = `scenario=${encodeURIComponent(scenario)}`;
     // Changing only the fragment would not reload the iframe.
-    page.searchParams.set("part", String(++opened));
+    page.searchParams.set("embed", String(++opened));
     if (this.frame) this.frame.src = page.href;
   }
 }

@@ -17,8 +17,8 @@ const FAULT_DURATION_MS = 60_000;
 export function actionsFor(selected: Selected, table: Table): Action[] {
   const [type, first = "", second = ""] = selected.split("/");
   switch (type) {
-    case "machine":
-      return nodeActions(first, stateOf(table, `machine/${first}`));
+    case "node":
+      return nodeActions(first, stateOf(table, `node/${first}`));
     case "process":
       return processActions(`${second}@${first}`, stateOf(table, `process/${first}/${second}`));
     case "member":

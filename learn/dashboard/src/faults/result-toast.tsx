@@ -12,7 +12,7 @@ export function ResultToast() {
   const close = () => (dashboard.answer.value = undefined);
   useEffect(() => (result ? dashboard.deps.after(TOAST_DURATION_MS, close) : undefined), [result]);
   return (
-    <div class="answer" role="status" data-shown={result !== undefined} data-ok={result?.ok}>
+    <div class="toast" role="status" data-shown={result !== undefined} data-ok={result?.ok}>
       {result && (
         <>
           <div>

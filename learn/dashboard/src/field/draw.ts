@@ -1,11 +1,11 @@
 import type { Selected } from "../state/dashboard.ts";
-import { type Machine, podState } from "../state/fleet.ts";
+import { type NodeView, podState } from "../state/fleet.ts";
 import { type GridLayout, nodeAt, podAt } from "./layout.ts";
 
 /** Draws all nodes and pods. One call takes a few milliseconds with 10,000 pods. */
 export function drawGrid(
   canvas: HTMLCanvasElement,
-  nodes: readonly Machine[],
+  nodes: readonly NodeView[],
   layout: GridLayout,
   marked: { cursor: number; selected?: Selected },
 ): void {

@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useDashboard, useSettings, useTexts } from "../state/context.ts";
-import type { Machine } from "../state/fleet.ts";
+import type { NodeView } from "../state/fleet.ts";
 import { partsOf } from "../text/names.ts";
 import { drawGrid } from "./draw.ts";
 import { gridLayout, hitAt } from "./layout.ts";
 
 /** The workers of a large cluster as a grid: a cell for each node, with a dot for each pod. */
-export function NodeGrid({ machines }: { machines: readonly Machine[] }) {
+export function NodeGrid({ nodes }: { nodes: readonly NodeView[] }) {
   const dashboard = useDashboard();
   const texts = useTexts();
   const theme = useSettings().theme.value;
@@ -15,8 +15,8 @@ export function NodeGrid({ machines }: { machines: readonly Machine[] }) {
   const [cursor, setCursor] = useState(-1);
   const [tooltip, setTooltip] = useState("");
   const [isDark, setDark] = useState(() => matchMedia("(prefers-color-scheme: dark)").matches);
-  const maxPods = Math.max(1, ...machines.map(({ pods }) => pods.length));
-  const layout = gridLayout({ machines: machines.length, maxPods, width_px, height_px: Math.max(320, innerHeight - 460) });
+  const maxPods = Math.max(1, ...nodes.map(({ pods }) => pods.length));
+  const layout = gridLayout({ nodes: nodes.length, maxPods, width_px, height_px: Math.max(320, innerHeight - 460) });
   const selected = dashboard.selected.value;
 
   useEffect(() => {
@@ -32,20 +32,20 @@ export function NodeGrid({ machines }: { machines: readonly Machine[] }) {
     return () => system.removeEventListener("change", change);
   }, []);
   useEffect(() => {
-    if (canvas.current) drawGrid(canvas.current, machines, layout, { cursor, ...(selected && { selected }) });
-  }, [machines, width_px, cursor, selected, theme, isDark]);
+    if (canvas.current) drawGrid(canvas.current, nodes, layout, { cursor, ...(selected && { selected }) });
+  }, [nodes, width_px, cursor, selected, theme, isDark]);
 
   const find = (event: MouseEvent) => {
     const hit = hitAt(layout, { x: event.offsetX, y: event.offsetY });
-    const machine = hit && machines[hit.machine];
-    return { machine, pod: hit?.pod === undefined ? undefined : machine?.pods[hit.pod] };
+    const node = hit && nodes[hit.node];
+    return { node, pod: hit?.pod === undefined ? undefined : node?.pods[hit.pod] };
   };
   const steps: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -layout.columns, ArrowDown: layout.columns };
-  const pods = machines.reduce((sum, machine) => sum + machine.pods.length, 0);
+  const pods = nodes.reduce((sum, node) => sum + node.pods.length, 0);
   return (
     <div class="field">
       <h2>
-        {texts.machines.fleet(machines.length, pods)} <small>{texts.machines.fleetHint}</small>
+        {texts.nodes.fleet(nodes.length, pods)} <small>{texts.nodes.fleetHint}</small>
       </h2>
       <canvas
         ref={canvas}
@@ -53,25 +53,25 @@ export function NodeGrid({ machines }: { machines: readonly Machine[] }) {
         tabIndex={0}
         role="slider"
         aria-valuemin={1}
-        aria-valuemax={machines.length}
+        aria-valuemax={nodes.length}
         aria-valuenow={cursor + 1}
-        aria-valuetext={machines[cursor] && `${machines[cursor].name}, ${texts.machines.pods(machines[cursor].pods.length)}`}
-        aria-label={texts.machines.fleetHint}
+        aria-valuetext={nodes[cursor] && `${nodes[cursor].name}, ${texts.nodes.pods(nodes[cursor].pods.length)}`}
+        aria-label={texts.nodes.fleetHint}
         title={tooltip}
         onPointerMove={(event) => {
-          const { machine, pod } = find(event);
-          setTooltip(machine ? [machine.name, pod && `${partsOf(pod.key)[1]}: ${pod.entry.status}`].filter(Boolean).join(" · ") : "");
+          const { node, pod } = find(event);
+          setTooltip(node ? [node.name, pod && `${partsOf(pod.key)[1]}: ${pod.entry.status}`].filter(Boolean).join(" · ") : "");
         }}
         onClick={(event) => {
-          const { machine, pod } = find(event);
-          if (machine) dashboard.selected.value = pod?.key ?? machine.key;
+          const { node, pod } = find(event);
+          if (node) dashboard.selected.value = pod?.key ?? node.key;
         }}
         onKeyDown={(event) => {
           const step = steps[event.key];
           if (step !== undefined) {
             event.preventDefault();
-            setCursor(Math.min(machines.length - 1, Math.max(0, cursor + step)));
-          } else if (event.key === "Enter" && machines[cursor]) dashboard.selected.value = machines[cursor].key;
+            setCursor(Math.min(nodes.length - 1, Math.max(0, cursor + step)));
+          } else if (event.key === "Enter" && nodes[cursor]) dashboard.selected.value = nodes[cursor].key;
         }}
       />
     </div>

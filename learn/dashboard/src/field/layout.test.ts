@@ -3,24 +3,24 @@ import { test } from "node:test";
 import { gridLayout, hitAt, nodeAt, podAt } from "./layout.ts";
 
 test("1,000 nodes with 10,000 pods fit on a screen", () => {
-  const layout = gridLayout({ machines: 1000, maxPods: 16, width_px: 1000, height_px: 700 });
+  const layout = gridLayout({ nodes: 1000, maxPods: 16, width_px: 1000, height_px: 700 });
   assert.ok(layout.total_px <= 700, `${layout.total_px} px high`);
   assert.ok(layout.pod_px >= 4, `pods of ${layout.pod_px} px`);
 });
 
 test("with few nodes, cells are large and labeled", () => {
-  const layout = gridLayout({ machines: 30, maxPods: 16, width_px: 1000, height_px: 500 });
+  const layout = gridLayout({ nodes: 30, maxPods: 16, width_px: 1000, height_px: 500 });
   assert.equal(layout.pod_px, 12);
   assert.ok(layout.name_px > 0);
 });
 
 test("hit testing finds each node and pod where it is drawn", () => {
-  const layout = gridLayout({ machines: 100, maxPods: 20, width_px: 800, height_px: 400 });
-  for (const machine of [0, 7, 99]) {
+  const layout = gridLayout({ nodes: 100, maxPods: 20, width_px: 800, height_px: 400 });
+  for (const node of [0, 7, 99]) {
     for (const pod of [0, 5, 19]) {
-      const corner = nodeAt(layout, machine);
+      const corner = nodeAt(layout, node);
       const inner = podAt(layout, pod);
-      assert.deepEqual(hitAt(layout, { x: corner.x + inner.x + 1, y: corner.y + inner.y + 1 }), { machine, pod });
+      assert.deepEqual(hitAt(layout, { x: corner.x + inner.x + 1, y: corner.y + inner.y + 1 }), { node, pod });
     }
   }
   assert.equal(hitAt(layout, { x: -5, y: 0 }), undefined);

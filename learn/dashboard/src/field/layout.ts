@@ -21,7 +21,7 @@ const NAME_PX = 13;
 /** Minimum cell width for labels. */
 const NAMED_PX = 52;
 
-export function gridLayout(options: { machines: number; maxPods: number; width_px: number; height_px: number }): GridLayout {
+export function gridLayout(options: { nodes: number; maxPods: number; width_px: number; height_px: number }): GridLayout {
   const podColumns = Math.max(3, Math.ceil(Math.sqrt(options.maxPods * 1.5)));
   const podRows = Math.max(1, Math.ceil(options.maxPods / podColumns));
   const layouts = SIZES_PX.map((pod_px): GridLayout => {
@@ -36,7 +36,7 @@ export function gridLayout(options: { machines: number; maxPods: number; width_p
       width_px,
       height_px,
       name_px,
-      total_px: Math.ceil(options.machines / columns) * (height_px + GAP_PX),
+      total_px: Math.ceil(options.nodes / columns) * (height_px + GAP_PX),
     };
   });
   return layouts.find(({ total_px }) => total_px <= options.height_px) ?? layouts.at(-1)!;
@@ -63,14 +63,14 @@ export function podAt(layout: GridLayout, index: number): Point {
 }
 
 /** Returns the node and the pod at this point. */
-export function hitAt(layout: GridLayout, { x, y }: Point): { machine: number; pod?: number } | undefined {
+export function hitAt(layout: GridLayout, { x, y }: Point): { node: number; pod?: number } | undefined {
   const column = Math.floor(x / (layout.width_px + GAP_PX));
   const row = Math.floor(y / (layout.height_px + GAP_PX));
   if (column < 0 || row < 0 || column >= layout.columns) return undefined;
-  const machine = row * layout.columns + column;
-  const corner = nodeAt(layout, machine);
+  const node = row * layout.columns + column;
+  const corner = nodeAt(layout, node);
   const podColumn = Math.floor((x - corner.x - EDGE_PX) / layout.pod_px);
   const podRow = Math.floor((y - corner.y - EDGE_PX - layout.name_px) / layout.pod_px);
-  if (podColumn < 0 || podColumn >= layout.podColumns || podRow < 0) return { machine };
-  return { machine, pod: podRow * layout.podColumns + podColumn };
+  if (podColumn < 0 || podColumn >= layout.podColumns || podRow < 0) return { node };
+  return { node, pod: podRow * layout.podColumns + podColumn };
 }

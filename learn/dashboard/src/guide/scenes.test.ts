@@ -10,10 +10,10 @@ function fleet({ off = [], leader, cut }: { off?: string[]; leader?: string; cut
   const table = new Map<Key, Entry>();
   const member = { term: 1, last: 9, committed: 9 };
   for (const name of ["cp1", "cp2", "cp3"]) {
-    table.set(`machine/${name}`, { role: "control-plane", address: "", state: off.includes(name) ? "dead" : "running" });
+    table.set(`node/${name}`, { role: "control-plane", address: "", state: off.includes(name) ? "dead" : "running" });
     table.set(`member/${name}`, { ...member, role: name === leader ? "leader" : "follower" } as Entry);
   }
-  if (cut) table.set("fault/1", { action: "cut", targets: [`machine/${cut}`], since: 0, hits: 1 } as unknown as Entry);
+  if (cut) table.set("fault/1", { action: "cut", targets: [`node/${cut}`], since: 0, hits: 1 } as unknown as Entry);
   return fleetOf(table as Table);
 }
 

@@ -1,5 +1,5 @@
 // The steps of the guided tour: the changes that each makes, and how its completion is detected.
-import { type Fleet, type Machine, podState } from "../state/fleet.ts";
+import { type Fleet, type NodeView, podState } from "../state/fleet.ts";
 import type { Requests } from "../state/requests.ts";
 import type { Roles } from "../text/guide-en.ts";
 
@@ -36,7 +36,7 @@ spec:
     spec: { containers: [{ name: ${NAME}, image: nginx }] }
 `;
 
-const isRunning = ({ entry }: Machine) => entry.state === "running";
+const isRunning = ({ entry }: NodeView) => entry.state === "running";
 const namesOf = ({ controlPlanes }: Fleet) => controlPlanes.map(({ name }) => name);
 
 /** @param isolated the node that was isolated in an earlier step */

@@ -51,8 +51,8 @@ export function Header() {
         </button>
       )}
       {dashboard.deps.standaloneUrl && (
-        <a class="whole" href={dashboard.deps.standaloneUrl} target="_blank" rel="noreferrer">
-          {texts.site.whole}
+        <a class="standalone-link" href={dashboard.deps.standaloneUrl} target="_blank" rel="noreferrer">
+          {texts.playground.openStandalone}
         </a>
       )}
     </header>
@@ -72,7 +72,7 @@ function SpeedSelector({ speed, reached, choose }: SpeedControl) {
     <>
       <SpeedList speed={speed} choose={choose} />
       {isSlow && (
-        <small class="reached" title={strings.reachedHint}>
+        <small class="actual-speed" title={strings.actualSpeedHint}>
           {strings.reached(Number(reached.value.toPrecision(reached.value < 10 ? 1 : 2)))}
         </small>
       )}
@@ -84,7 +84,7 @@ function SpeedList({ speed, choose }: Pick<SpeedControl, "speed" | "choose">) {
   const { page: strings } = useTexts();
   return (
     <select
-      class="tempo"
+      class="speed"
       aria-label={strings.speed}
       title={strings.speed}
       value={String(speed.value)}

@@ -1,9 +1,9 @@
 import { entriesOf } from "@flotilla/recording";
+import { latestIncidents } from "../incidents/incidents.ts";
+import { nonBreaking } from "../incidents/non-breaking.tsx";
+import { incidentSentences } from "../incidents/sentences.ts";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { countActiveMembers, type Fleet } from "../state/fleet.ts";
-import { latestIncidents } from "../story/incidents.ts";
-import { incidentSentences } from "../story/sentences.ts";
-import { unbroken } from "../story/unbroken.tsx";
 import { clockTime } from "../text/clock-time.ts";
 import type { Texts } from "../text/en.ts";
 
@@ -32,10 +32,10 @@ export function Headline() {
             <small>{fleet.leader ? texts.now.quorum(countActiveMembers(fleet), members.length) : texts.now.noWrites}</small>
           )}
         </h1>
-        <p class="told" aria-live="polite">
-          {unbroken([...sentences].join(" "))}
+        <p class="summary" aria-live="polite">
+          {nonBreaking([...sentences].join(" "))}
         </p>
-        {selectedTime !== undefined && <p class="then">{texts.now.was(clockTime(selectedTime, texts.locale))}</p>}
+        {selectedTime !== undefined && <p class="selected-time">{texts.now.was(clockTime(selectedTime, texts.locale))}</p>}
         {selectedTime === undefined &&
           !isNew &&
           cluster?.unknown.map((what) => (

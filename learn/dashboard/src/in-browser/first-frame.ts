@@ -1,7 +1,7 @@
 import type { Entry, Frame, Key } from "@flotilla/recording";
 
 const nodes = (prefix: string, role: "control-plane" | "worker", octet: number): [Key, Entry][] =>
-  [1, 2, 3].map((at) => [`machine/${prefix}${at}`, { role, address: `172.30.0.${octet + at}`, state: "running" }]);
+  [1, 2, 3].map((at) => [`node/${prefix}${at}`, { role, address: `172.30.0.${octet + at}`, state: "running" }]);
 
 /** The nodes of a new cluster, shown immediately while the worker's bundle is still loading. */
 export const firstFrame = (at: number): Frame => ({

@@ -14,6 +14,6 @@ export function addressOf(location: Location, replace: (to: string) => void): Da
       const parts = [packed && `scenario=${packed}`, viewState].filter(Boolean).join("&");
       replace(parts ? `#${parts}` : location.pathname + location.search);
     },
-    whole: () => location.href,
+    href: () => location.href,
   };
 }

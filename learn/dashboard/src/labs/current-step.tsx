@@ -8,7 +8,7 @@ export function CurrentStep({ step, number, count }: { step: StepView; number: n
   const dashboard = useDashboard();
   const { labs: strings } = useTexts();
   return (
-    <section class="present">
+    <section class="current-step">
       <h4>{strings.step(number, count, step.title)}</h4>
       <Text of={step.text} />
       {step.questions.length > 0 && <Questions questions={step.questions} />}

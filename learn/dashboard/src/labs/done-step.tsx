@@ -10,8 +10,8 @@ export function DoneStep({ step: { title, text, result }, isOpen }: { step: Step
       <summary>✓ {title}</summary>
       {result && result.predictions.length > 0 && (
         <dl>
-          {result.predictions.map(({ question, answer, truth, right }) => (
-            <div key={question} data-right={right}>
+          {result.predictions.map(({ question, answer, actual, right }) => (
+            <div key={question} data-correct={right}>
               <dt>
                 <Sentence of={question} />
               </dt>
@@ -19,7 +19,7 @@ export function DoneStep({ step: { title, text, result }, isOpen }: { step: Step
                 {strings.predicted} <b>{answer}</b>
               </dd>
               <dd>
-                {strings.inYourRun} <b>{truth}</b> <span class="badge">{right ? strings.right : strings.different}</span>
+                {strings.inYourRun} <b>{actual}</b> <span class="badge">{right ? strings.right : strings.different}</span>
               </dd>
             </div>
           ))}

@@ -19,8 +19,8 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
       <ul class="experiments">
         {labs.map(({ number, name, title, minutes, needs, done, steps }) => {
           const isLargeEnough = controlPlanes.length >= needs.controlPlanes && workers.length >= needs.workers;
-          const fits = isLargeEnough && !(needs.realMachines && isSimulated);
-          const missing = isLargeEnough ? strings.needsRealMachines : strings.needs(needs.controlPlanes, needs.workers);
+          const fits = isLargeEnough && !(needs.realNodes && isSimulated);
+          const missing = isLargeEnough ? strings.needsRealNodes : strings.needs(needs.controlPlanes, needs.workers);
           const about = [strings.minutes(minutes), done > 0 && strings.progress(done, steps)].filter(Boolean).join(" · ");
           return (
             <li key={name}>
@@ -34,7 +34,7 @@ export function LabList({ classroom: { labs, student } }: { classroom: Classroom
           );
         })}
       </ul>
-      {isSimulated && labs.some(({ needs }) => needs.realMachines) && <StartLocalCluster about={strings.needsLocalCluster} />}
+      {isSimulated && labs.some(({ needs }) => needs.realNodes) && <StartLocalCluster about={strings.needsLocalCluster} />}
       <label class="student">
         {strings.student}{" "}
         <input

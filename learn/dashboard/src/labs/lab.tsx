@@ -12,7 +12,7 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
   const { labs: strings } = useTexts();
   const { title, intro, steps, count, minutes } = lab;
   const done = steps.filter(({ result }) => result);
-  const present = steps.find(({ result }) => !result);
+  const currentStep = steps.find(({ result }) => !result);
   const latest = useRef<HTMLDivElement>(null);
   const before = useRef(done.length);
   // Scroll to the result of the last step, which is followed by the next step.
@@ -33,10 +33,12 @@ export function Lab({ lab, classroom }: { lab: LabView; classroom: Classroom }) 
           <DoneStep step={step} isOpen={i === done.length - 1} />
         </div>
       ))}
-      <p class="spoken" role="status">
-        {present ? strings.step(done.length + 1, count, present.title) : strings.finished(minutes ?? "")}
+      <p class="sr-only" role="status">
+        {currentStep ? strings.step(done.length + 1, count, currentStep.title) : strings.finished(minutes ?? "")}
       </p>
-      {present && !classroom.isIncomplete && <CurrentStep key={done.length} step={present} number={done.length + 1} count={count} />}
+      {currentStep && !classroom.isIncomplete && (
+        <CurrentStep key={done.length} step={currentStep} number={done.length + 1} count={count} />
+      )}
       {minutes && <p class="finished">{strings.finished(minutes)}</p>}
       <div class="actions">
         <button type="button" disabled={classroom.working !== undefined} onClick={() => dashboard.labs.send({ action: "stop" })}>

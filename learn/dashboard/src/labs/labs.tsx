@@ -36,10 +36,10 @@ function Content() {
   const { lab, working, isBusy } = classroom;
   return (
     <>
-      <p class={working ? "note busy" : "spoken"} role="status">
+      <p class={working ? "note busy" : "sr-only"} role="status">
         {working && strings.working[working]}
       </p>
-      {lab && isBusy && <p class="note">{strings.busyMachine}</p>}
+      {lab && isBusy && <p class="note">{strings.busyHost}</p>}
       {lab && working !== "preparing" && <Lab lab={lab} classroom={classroom} />}
       {!lab && !working && <LabList classroom={classroom} />}
     </>

@@ -18,9 +18,9 @@ const LEGEND_PX = 18;
 
 /** Returns the SVG path of the arc between two nodes' columns. Its height grows with their distance. */
 export function pathBetween(from: number, to: number, widest: number): string {
-  const share = widest > 0 ? Math.abs(to - from) / widest : 0;
+  const fraction = widest > 0 ? Math.abs(to - from) / widest : 0;
   // The middle of this curve has three quarters of the height of its control points.
-  const height = (LOWEST_PX + (STRIP_HEIGHT_PX - LOWEST_PX - LEGEND_PX) * share) / 0.75;
+  const height = (LOWEST_PX + (STRIP_HEIGHT_PX - LOWEST_PX - LEGEND_PX) * fraction) / 0.75;
   const ground = STRIP_HEIGHT_PX;
   const top = STRIP_HEIGHT_PX - height;
   const bend = (to - from) / 5;

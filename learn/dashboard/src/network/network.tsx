@@ -24,7 +24,7 @@ export function Network({ columns, names }: { columns: RefObject<HTMLElement | n
       {/* biome-ignore lint/a11y/noSvgWithoutTitle: each link in it has its own title */}
       <svg width="100%" height={STRIP_HEIGHT_PX}>
         {arcs.map(({ a, b, path, fault }) => {
-          const title = [texts.machines.link(a, b), fault?.action].filter(Boolean).join(": ");
+          const title = [texts.nodes.link(a, b), fault?.action].filter(Boolean).join(": ");
           const select = () => (dashboard.selected.value = `link/${a}/${b}`);
           return (
             // In SVG, names of attributes are case-sensitive, so it is "tabindex".
@@ -45,7 +45,7 @@ export function Network({ columns, names }: { columns: RefObject<HTMLElement | n
               }}
             >
               <title>{title}</title>
-              <path class="reach" d={path} />
+              <path class="hit-area" d={path} />
               <path class="line" d={path} />
             </g>
           );
@@ -59,15 +59,15 @@ export function Network({ columns, names }: { columns: RefObject<HTMLElement | n
 
 /** The color legend. It sits above the workers, whose links are drawn only when they have a fault. */
 function Legend() {
-  const { legend } = useTexts().machines;
+  const { legend } = useTexts().nodes;
   return (
     <p class="legend" aria-hidden="true">
       <i class="pennant" /> {legend.leader}
-      <span class="tape">
+      <span class="log-entries">
         <i class="written" />
       </span>
       {legend.written}
-      <span class="tape">
+      <span class="log-entries">
         <i class="committed" />
       </span>
       {legend.committed}
@@ -82,12 +82,12 @@ function useAnchors(columns: RefObject<HTMLElement | null>, names: string): Anch
     const list = columns.current?.querySelector(".columns");
     if (!list) return;
     const measure = () => {
-      const nodes = [...list.querySelectorAll<HTMLElement>("[data-machine]")];
+      const nodes = [...list.querySelectorAll<HTMLElement>("[data-node]")];
       const top = nodes[0]?.offsetTop;
       setAnchors(
         nodes
           .filter(({ offsetTop }) => offsetTop === top)
-          .map((element) => ({ name: element.dataset["machine"]!, x: element.offsetLeft + element.offsetWidth / 2 })),
+          .map((element) => ({ name: element.dataset["node"]!, x: element.offsetLeft + element.offsetWidth / 2 })),
       );
     };
     const observer = new ResizeObserver(measure);

@@ -4,7 +4,7 @@
 // 2. Views never change the cluster directly: they call act(), inject() and heal(), and see the result in later frames.
 import { applyFrame, type ClusterEvent, type Frame, type Key, type Table, type Trace, tableAt } from "@flotilla/recording";
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
-import { findIncidents, type Incident } from "../story/incidents.ts";
+import { findIncidents, type Incident } from "../incidents/incidents.ts";
 import { type ActionResult, type Actions, createActions } from "./actions.ts";
 import { formatViewState, parseViewState } from "./address.ts";
 import { type Connection, followStream } from "./connection.ts";
@@ -13,8 +13,8 @@ import { createEditor, type Editor } from "./editor.ts";
 import { EventLog } from "./event-log.ts";
 import { type Fleet, fleetOf } from "./fleet.ts";
 import { createGuide, type Guide } from "./guide.ts";
+import { createPast } from "./history-view.ts";
 import { createLabs, type Labs } from "./labs.ts";
-import { createPast } from "./past.ts";
 import { recordedRequests } from "./recorded.ts";
 import { createRequests, type Requests } from "./requests.ts";
 import { createTerminals, type Terminals } from "./terminals.ts";

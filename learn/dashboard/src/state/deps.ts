@@ -49,7 +49,7 @@ export interface DashboardDeps {
   saveFile(name: string, text: string): void;
   storage: Pick<Storage, "getItem" | "setItem">;
   /** The URL fragment, which holds the view state. */
-  address: { read(): string; write(hash: string): void; whole(): string };
+  address: { read(): string; write(hash: string): void; href(): string };
   copy(text: string): Promise<void>;
   languages: readonly string[];
   /** Loads the terminal emulator. If undefined, terminals are disabled. */

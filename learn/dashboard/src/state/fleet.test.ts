@@ -13,19 +13,19 @@ const member = (role: MemberEntry["role"], term: number, last: number): MemberEn
   revision: 1,
   dbBytes: 1,
 });
-const machine = (role: "control-plane" | "worker"): Entry => ({ role, address: "", state: "running" });
+const node = (role: "control-plane" | "worker"): Entry => ({ role, address: "", state: "running" });
 const table: Table = new Map<Key, Entry>([
-  ["pod/default/b", { machine: "worker2", status: "Running", ready: true, restarts: 0, createdAt: 0 }],
-  ["pod/default/a", { machine: "", status: "Pending", ready: false, restarts: 0, createdAt: 0 }],
+  ["pod/default/b", { node: "worker2", status: "Running", ready: true, restarts: 0, createdAt: 0 }],
+  ["pod/default/a", { node: "", status: "Pending", ready: false, restarts: 0, createdAt: 0 }],
   ["process/cp1/kubelet", { state: "running", pid: 1, restarts: 0 }],
   ["process/cp1/etcd", { state: "running", pid: 2, restarts: 0 }],
-  ["machine/worker10", machine("worker")],
-  ["machine/worker2", machine("worker")],
-  ["machine/cp1", machine("control-plane")],
-  ["machine/cp2", machine("control-plane")],
+  ["node/worker10", node("worker")],
+  ["node/worker2", node("worker")],
+  ["node/cp1", node("control-plane")],
+  ["node/cp2", node("control-plane")],
   ["member/cp1", member("leader", 3, 10)],
   ["member/cp2", member("leader", 4, 12)],
-  ["leader/kube-scheduler", { machine: "cp2", transitions: 1 }],
+  ["leader/kube-scheduler", { node: "cp2", transitions: 1 }],
   ["fault/1", { kind: "network", targets: [], flows: [{ from: "cp1", to: "worker2" }], action: "cut", since: 0, hits: 0 }],
 ]);
 

@@ -1,10 +1,10 @@
 // Groups the flat table of entries by node, for rendering.
-import type { Entry, EntryTypes, Key, MachineEntry, MemberEntry, PodEntry, ProcessEntry, Table, TrafficEntry } from "@flotilla/recording";
+import type { Entry, EntryTypes, Key, MemberEntry, NodeEntry, PodEntry, ProcessEntry, Table, TrafficEntry } from "@flotilla/recording";
 
-export interface Machine {
+export interface NodeView {
   name: string;
-  key: Key<"machine">;
-  entry: MachineEntry;
+  key: Key<"node">;
+  entry: NodeEntry;
   processes: { key: Key<"process">; component: string; entry: ProcessEntry }[];
   member?: MemberEntry;
   traffic?: TrafficEntry;
@@ -18,8 +18,8 @@ export interface Pod {
   entry: PodEntry;
 }
 export interface Fleet {
-  controlPlanes: Machine[];
-  workers: Machine[];
+  controlPlanes: NodeView[];
+  workers: NodeView[];
   /** Unscheduled pods. */
   waiting: Pod[];
   pods: number;
@@ -36,24 +36,24 @@ const rank = (component: string) => (ORDER.indexOf(component) + 1 || ORDER.lengt
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
 export function fleetOf(table: Table): Fleet {
-  const nodes = new Map<string, Machine>();
+  const nodes = new Map<string, NodeView>();
   const waiting: Pod[] = [];
   let pods = 0;
   for (const [key, entry] of table) {
-    if (!key.startsWith("machine/")) continue;
-    const name = key.slice("machine/".length);
-    nodes.set(name, { name, key: key as Key<"machine">, entry: entry as MachineEntry, processes: [], leads: [], pods: [], faults: [] });
+    if (!key.startsWith("node/")) continue;
+    const name = key.slice("node/".length);
+    nodes.set(name, { name, key: key as Key<"node">, entry: entry as NodeEntry, processes: [], leads: [], pods: [], faults: [] });
   }
   for (const [key, entry] of table) {
     // Most entries are pods, so only the keys of other entries are split.
     if (key.startsWith("pod/")) {
       pods++;
       const pod: Pod = { key: key as Key<"pod">, entry: entry as PodEntry };
-      (nodes.get(pod.entry.machine)?.pods ?? waiting).push(pod);
+      (nodes.get(pod.entry.node)?.pods ?? waiting).push(pod);
       continue;
     }
     const [type, first = "", second = ""] = key.split("/");
-    if (type === "leader") nodes.get((entry as EntryTypes["leader"]).machine)?.leads.push(first);
+    if (type === "leader") nodes.get((entry as EntryTypes["leader"]).node)?.leads.push(first);
     else if (type === "fault") for (const name of affectedNodes(entry)) nodes.get(name)?.faults.push(key as Key<"fault">);
     else if (type === "process") {
       nodes.get(first)?.processes.push({ key: key as Key<"process">, component: second, entry: entry as ProcessEntry });
@@ -95,7 +95,7 @@ function leaderOf(members: readonly (MemberEntry & { name: string })[]): string 
 /** The nodes that a fault affects as a whole. A process fault is shown on that process. */
 function affectedNodes(entry: Entry): Set<string> {
   const { targets, flows = [] } = entry as EntryTypes["fault"];
-  const names = targets.filter((key) => key.startsWith("machine/")).map((key) => key.slice("machine/".length));
+  const names = targets.filter((key) => key.startsWith("node/")).map((key) => key.slice("node/".length));
   return new Set([...names, ...flows.flatMap(({ from, to }) => [from, to])]);
 }
 

@@ -12,7 +12,7 @@ export interface LinkFault {
 
 /** Returns the links affected by active network faults. */
 export function linkFaults(table: Table): LinkFault[] {
-  const nodeNames = [...entriesOf(table, "machine")].map(([key]) => key.slice("machine/".length));
+  const nodeNames = [...entriesOf(table, "node")].map(([key]) => key.slice("node/".length));
   return [...entriesOf(table, "fault")].flatMap(([key, fault]) => faultsOf(key, fault, nodeNames));
 }
 

@@ -3,7 +3,7 @@ import { type Signal, signal } from "@preact/signals";
 /** Where a terminal's shell runs: on the host, on a node or in a pod. */
 export interface TerminalTarget {
   id: number;
-  machine?: string;
+  node?: string;
   pod?: string;
   /** Whether to open the terminal without focusing it. */
   isQuiet?: boolean;
@@ -38,7 +38,7 @@ export function createTerminals(): Terminals {
     openTerminal,
     typed,
     typeCommand(text) {
-      const open = terminals.value.findLast(({ machine, pod }) => !machine && !pod);
+      const open = terminals.value.findLast(({ node, pod }) => !node && !pod);
       typed.value = { terminal: open?.id ?? openTerminal({}), text };
     },
   };

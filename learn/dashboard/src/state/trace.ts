@@ -9,29 +9,29 @@ export function followTrace(
 ): ReadonlySignal<Trace | undefined> {
   const trace = signal<Trace | undefined>();
   effect(() => {
-    const picked = event.value;
+    const selectedEvent = event.value;
     trace.value = undefined;
-    if (picked?.type !== "request") return;
+    if (selectedEvent?.type !== "request") return;
     const show = (found: Trace) => {
-      if (event.peek() === picked) trace.value = found;
+      if (event.peek() === selectedEvent) trace.value = found;
     };
     // The recording may have dropped the request's effects already. Then show only the request.
-    requests.trace(picked.id).then(show, () => show({ request: picked, steps: [] }));
+    requests.trace(selectedEvent.id).then(show, () => show({ request: selectedEvent, steps: [] }));
   });
   return trace;
 }
 
 /** Returns the component that performs a step of a trace. */
-export function componentOfStep({ what, machine, subject }: TraceStep, table: Table): Key | undefined {
+export function componentOfStep({ what, node, subject }: TraceStep, table: Table): Key | undefined {
   const leader = (component: string) => {
     const entry = [...entriesOf(table, "leader")].find(([key]) => key === `leader/${component}`)?.[1];
-    return entry && (`process/${entry.machine}/${component}` as const);
+    return entry && (`process/${entry.node}/${component}` as const);
   };
   switch (what) {
     case "received":
-      return machine ? `process/${machine}/kube-apiserver` : undefined;
+      return node ? `process/${node}/kube-apiserver` : undefined;
     case "written":
-      return machine ? `member/${machine}` : [...entriesOf(table, "member")].find(([, { role }]) => role === "leader")?.[0];
+      return node ? `member/${node}` : [...entriesOf(table, "member")].find(([, { role }]) => role === "leader")?.[0];
     case "created":
     case "endpoint":
       return leader("kube-controller-manager");
@@ -39,7 +39,7 @@ export function componentOfStep({ what, machine, subject }: TraceStep, table: Ta
       return leader("kube-scheduler");
     case "image-pulled":
     case "container-started":
-      return machine ? `process/${machine}/kubelet` : undefined;
+      return node ? `process/${node}/kubelet` : undefined;
     case "ready":
       return subject.startsWith("pod/") ? (subject as Key) : undefined;
   }

@@ -18,7 +18,7 @@ export function Shell({ target, visible }: { target: TerminalTarget; visible: bo
       if (!isMounted || !element.current) return;
       const path = (columns: number, rows: number) => {
         const query = new URLSearchParams({ columns: `${columns}`, rows: `${rows}` });
-        if (target.machine) query.set("machine", target.machine);
+        if (target.node) query.set("node", target.node);
         if (target.pod) query.set("pod", target.pod);
         return `terminal?${query}`;
       };

@@ -12,7 +12,7 @@ const KEYS = [
   ["↓", "\x1b[B"],
 ] as const;
 
-const targetName = ({ machine, pod }: TerminalTarget, texts: Texts) => machine ?? pod ?? texts.terminal.host;
+const targetName = ({ node, pod }: TerminalTarget, texts: Texts) => node ?? pod ?? texts.terminal.host;
 
 /** Numbers terminals that have the same target. */
 function titleOf(terminal: TerminalTarget, all: readonly TerminalTarget[], texts: Texts): string {

@@ -1,6 +1,6 @@
 // A fake cluster for dashboard tests and development. It writes, deploys, fails over and recovers like a real one, but runs no processes.
 // Deterministic for a given seed.
-import type { ActionRequest, FaultRequest, Frame, Key, MachineEntry, Table, Trace } from "@flotilla/recording";
+import type { ActionRequest, FaultRequest, Frame, Key, NodeEntry, Table, Trace } from "@flotilla/recording";
 import { FakePods } from "./fake-pods.ts";
 import { FakeWorld } from "./fake-world.ts";
 
@@ -37,13 +37,13 @@ export class FakeCluster {
     const controlPlanes = names("cp", size.controlPlanes);
     const workers = names("worker", size.workers);
     controlPlanes.forEach((name, at) => {
-      this.addMachine(name, "control-plane", `172.30.0.${11 + at}`);
+      this.addNode(name, "control-plane", `172.30.0.${11 + at}`);
       const log = { term: 3, last: 4210, committed: 4210, applied: 4210, revision: 3977, dbBytes: 2_400_000 };
       world.set(`member/${name}`, { role: name === FIRST_LEADER ? "leader" : "follower", id: `8e9e05c5216469${at}a`, ...log });
       world.set(`traffic/${name}`, { reads: 4, writes: 1, errors: 0, watches: 61 });
     });
-    workers.forEach((name, at) => void this.addMachine(name, "worker", `172.30.${at >> 7}.${21 + (at & 127)}`));
-    ELECTED.forEach((component, at) => void world.set(`leader/${component}`, { machine: controlPlanes[at]!, transitions: 0 }));
+    workers.forEach((name, at) => void this.addNode(name, "worker", `172.30.${at >> 7}.${21 + (at & 127)}`));
+    ELECTED.forEach((component, at) => void world.set(`leader/${component}`, { node: controlPlanes[at]!, transitions: 0 }));
     this.pods = new FakePods(world, workers, size.podsPerWorker, () => this.etcdLeader());
   }
 
@@ -63,13 +63,13 @@ export class FakeCluster {
 
   /** Performs an action. Returns whether the target exists. */
   act({ action, target }: ActionRequest): boolean {
-    const [component = "", machine = ""] = target.endsWith("-leader") ? this.leading(target) : target.split("@");
-    const key: Key = target.startsWith("pod/") ? (target as Key) : machine ? `process/${machine}/${component}` : `machine/${component}`;
+    const [component = "", node = ""] = target.endsWith("-leader") ? this.leading(target) : target.split("@");
+    const key: Key = target.startsWith("pod/") ? (target as Key) : node ? `process/${node}/${component}` : `node/${component}`;
     if (!this.world.get(key)) return false;
-    if (action !== "stop" && action !== "start") this.world.happened({ type: "acted", action, targets: [key] });
+    if (action !== "stop" && action !== "start") this.world.emit({ type: "acted", action, targets: [key] });
     if (key.startsWith("pod/")) this.pods.restart(key as Key<"pod">);
-    else if (machine) this.actOnProcess(machine, component, action);
-    else this.actOnMachine(component, action);
+    else if (node) this.actOnProcess(node, component, action);
+    else this.actOnNode(component, action);
     return true;
   }
 
@@ -84,12 +84,12 @@ export class FakeCluster {
       down: "down",
       "slow-disk": `disk delay ${delayMs}ms`,
     }[action];
-    const [component, machine] = a.split("@");
-    const hit: Key[] = b ? [`machine/${a}`, `machine/${b}`] : [machine ? `process/${machine}/${component}` : `machine/${a}`];
+    const [component, node] = a.split("@");
+    const hit: Key[] = b ? [`node/${a}`, `node/${b}`] : [node ? `process/${node}/${component}` : `node/${a}`];
     const flows = b ? [{ from: a, to: b }, ...(oneWay ? [] : [{ from: b, to: a }])] : [];
     const kind = b ? "network" : "process";
     this.world.set(fault, { kind, targets: b ? [] : hit, flows, action: does, since: this.world.now, hits: 1 });
-    this.world.happened({ type: "fault-started", fault, action: does, targets: hit });
+    this.world.emit({ type: "fault-started", fault, action: does, targets: hit });
     this.world.later(durationMs, () => this.heal(fault));
   }
 
@@ -98,14 +98,14 @@ export class FakeCluster {
     for (const [key] of this.world.all("fault")) {
       if (fault !== undefined && key !== fault) continue;
       this.world.set(key, null);
-      this.world.happened({ type: "fault-ended", fault: key });
+      this.world.emit({ type: "fault-ended", fault: key });
     }
   }
 
-  private addMachine(name: string, role: MachineEntry["role"], address: string): void {
+  private addNode(name: string, role: NodeEntry["role"], address: string): void {
     const { now } = this.world;
     const usage = { cpuMillicores: 80 + this.world.below(400), memoryBytes: 3e8 + this.world.below(4e8) };
-    this.world.set(`machine/${name}`, { role, address, state: "running", ready: true, ...usage });
+    this.world.set(`node/${name}`, { role, address, state: "running", ready: true, ...usage });
     for (const component of COMPONENTS[role]) {
       this.world.set(`process/${name}/${component}`, { state: "running", pid: this.pid++, startedAt: now - 600_000, restarts: 0 });
     }
@@ -119,7 +119,7 @@ export class FakeCluster {
   private leading(target: string): string[] {
     if (target === "etcd-leader") return ["etcd", this.etcdLeader() ?? ""];
     const component = `kube-${target.replace(/-leader$/, "")}`;
-    return [component, this.world.get<"leader">(`leader/${component}`)?.machine ?? ""];
+    return [component, this.world.get<"leader">(`leader/${component}`)?.node ?? ""];
   }
 
   /** Appends a few Raft entries. Followers lag slightly behind the leader. */
@@ -142,11 +142,11 @@ export class FakeCluster {
     }
   }
 
-  private actOnProcess(machine: string, component: string, action: ActionRequest["action"]): void {
-    const key: Key<"process"> = `process/${machine}/${component}`;
+  private actOnProcess(node: string, component: string, action: ActionRequest["action"]): void {
+    const key: Key<"process"> = `process/${node}/${component}`;
     if (action === "resume") {
       this.world.change(key, { state: "running" });
-      if (component === "etcd") this.world.change(`member/${machine}`, { role: "follower" });
+      if (component === "etcd") this.world.change(`member/${node}`, { role: "follower" });
       return;
     }
     if (action === "pause") this.world.change(key, { state: "paused" });
@@ -154,41 +154,41 @@ export class FakeCluster {
       this.exit(key);
       this.world.later(900 + this.world.below(400), () => this.start(key));
     }
-    if (component === "etcd") this.loseMember(machine);
-    else this.handOver(component, machine);
+    if (component === "etcd") this.loseMember(node);
+    else this.handOver(component, node);
   }
   private exit(process: Key<"process">): void {
     const { pid } = this.world.get(process)!;
     this.world.change(process, { state: "exited", pid: 0 });
-    this.world.happened({ type: "process-exited", process, pid });
+    this.world.emit({ type: "process-exited", process, pid });
   }
   private start(process: Key<"process">): void {
-    const [, machine = "", component] = process.split("/");
+    const [, node = "", component] = process.split("/");
     const { state, restarts } = this.world.get(process)!;
-    if (state !== "exited" || this.world.get<"machine">(`machine/${machine}`)!.state !== "running") return;
+    if (state !== "exited" || this.world.get<"node">(`node/${node}`)!.state !== "running") return;
     const pid = this.pid++;
     this.world.change(process, { state: "running", pid, startedAt: this.world.now, restarts: restarts + 1 });
-    this.world.happened({ type: "process-started", process, pid });
-    if (component === "etcd") this.world.later(120, () => this.world.change(`member/${machine}`, { role: "follower" }));
+    this.world.emit({ type: "process-started", process, pid });
+    if (component === "etcd") this.world.later(120, () => this.world.change(`member/${node}`, { role: "follower" }));
   }
 
   /** Without a leader, writes fail until the others have elected one. */
-  private loseMember(machine: string): void {
+  private loseMember(node: string): void {
     const world = this.world;
-    const led = this.etcdLeader() === machine;
-    world.change(`member/${machine}`, { role: "unreachable" });
+    const led = this.etcdLeader() === node;
+    world.change(`member/${node}`, { role: "unreachable" });
     if (!led) return;
-    world.happened({ type: "probe", probe: "writes", ok: false });
+    world.emit({ type: "probe", probe: "writes", ok: false });
     world.later(110, () => {
       const [member, { term }] = world.all("member").findLast(([, { role }]) => role === "follower") ?? [undefined, { term: 0 }];
       if (!member) return;
       world.change(member, { role: "candidate", term: term + 1 });
-      world.happened({ type: "role-changed", member, role: "candidate", term: term + 1 });
+      world.emit({ type: "role-changed", member, role: "candidate", term: term + 1 });
       world.later(73, () => {
         for (const [key] of world.all("member")) world.change(key, { term: term + 1 });
         world.change(member, { role: "leader" });
-        world.happened({ type: "role-changed", member, role: "leader", term: term + 1 });
-        world.later(57, () => world.happened({ type: "probe", probe: "writes", ok: true }));
+        world.emit({ type: "role-changed", member, role: "leader", term: term + 1 });
+        world.later(57, () => world.emit({ type: "probe", probe: "writes", ok: true }));
       });
     });
   }
@@ -199,33 +199,33 @@ export class FakeCluster {
       .all("traffic")
       .find(([key]) => key !== `traffic/${from}`)?.[0]
       .slice("traffic/".length);
-    if (entry?.machine !== from || !next) return;
+    if (entry?.node !== from || !next) return;
     this.world.later(1700, () => {
-      this.world.set(`leader/${component}`, { machine: next, transitions: entry.transitions + 1 });
-      this.world.happened({ type: "leader-changed", component, machine: next });
+      this.world.set(`leader/${component}`, { node: next, transitions: entry.transitions + 1 });
+      this.world.emit({ type: "leader-changed", component, node: next });
     });
   }
 
-  private actOnMachine(name: string, action: ActionRequest["action"]): void {
-    const machine: Key<"machine"> = `machine/${name}`;
+  private actOnNode(name: string, action: ActionRequest["action"]): void {
+    const node: Key<"node"> = `node/${name}`;
     const processes = this.world.all("process").flatMap(([key]) => (key.startsWith(`process/${name}/`) ? [key] : []));
     const state = ({ start: "running", resume: "running", pause: "paused", stop: "stopped", kill: "dead", restart: "dead" } as const)[
       action
     ];
-    this.world.change(machine, { state });
-    this.world.happened({ type: "machine-changed", machine, state });
+    this.world.change(node, { state });
+    this.world.emit({ type: "node-changed", node, state });
     if (state === "running") {
-      this.world.change(machine, { ready: true });
+      this.world.change(node, { ready: true });
       for (const key of processes) this.start(key);
       return;
     }
     for (const key of processes) if (state !== "paused") this.exit(key);
     this.loseMember(name);
     for (const component of ELECTED) this.handOver(component, name);
-    if (action === "restart") this.world.later(1500, () => this.actOnMachine(name, "start"));
+    if (action === "restart") this.world.later(1500, () => this.actOnNode(name, "start"));
     this.world.later(3000, () => {
-      if (this.world.get(machine)!.state === "running") return;
-      this.world.change(machine, { ready: false });
+      if (this.world.get(node)!.state === "running") return;
+      this.world.change(node, { ready: false });
       this.pods.replaceOn(name);
     });
   }

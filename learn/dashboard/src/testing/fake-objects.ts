@@ -44,8 +44,8 @@ export class FakeObjects {
     if (replicas < 0)
       return { problem: { message: `Deployment.apps "web" is invalid: ${invalid.field}: ${invalid.message}`, causes: [invalid] } };
     if (!before.includes(`"${this.version}"`)) {
-      const theirs = this.yaml("apps/v1/deployments", "web", true);
-      const merged = { before: theirs, text: theirs.replace(/replicas: .*/, `replicas: ${replicas}`) };
+      const latest = this.yaml("apps/v1/deployments", "web", true);
+      const merged = { before: latest, text: latest.replace(/replicas: .*/, `replicas: ${replicas}`) };
       return { problem: { message: CONFLICT, causes: [{ field: "spec.paused", message: "true" }], merged } };
     }
     this.version++;

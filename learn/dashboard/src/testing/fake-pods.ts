@@ -32,30 +32,30 @@ export class FakePods {
 
   restart(pod: Key<"pod">): void {
     const restarts = this.world.get(pod)!.restarts + 1;
-    this.world.happened({ type: "container-exited", pod, container: "main", exitCode: 137, reason: "Error" });
+    this.world.emit({ type: "container-exited", pod, container: "main", exitCode: 137, reason: "Error" });
     this.world.change(pod, { status: "Error", ready: false });
     this.world.later(800, () => this.world.change(pod, { status: "Running", ready: true, restarts }));
   }
 
   /** Replaces a lost node's pods on other nodes. */
-  replaceOn(machine: string): void {
+  replaceOn(node: string): void {
     for (const [key, pod] of this.world.all("pod")) {
-      if (pod.machine !== machine) continue;
+      if (pod.node !== node) continue;
       this.remove(key);
       this.start(this.create(appOf(key), ""));
     }
   }
 
-  private create(app: string, machine: string): Key<"pod"> {
+  private create(app: string, node: string): Key<"pod"> {
     const { random, now } = this.world;
     const pod: Key<"pod"> = `pod/default/${app}-${randomName(random, 9)}-${randomName(random)}`;
-    const ready = machine !== "";
+    const ready = node !== "";
     const status = ready ? "Running" : "Pending";
-    this.world.set(pod, { machine, status, ready, restarts: 0, owner: `workload/default/Deployment/${app}`, createdAt: now });
+    this.world.set(pod, { node, status, ready, restarts: 0, owner: `workload/default/Deployment/${app}`, createdAt: now });
     return pod;
   }
   private remove(pod: Key<"pod">): void {
-    this.world.happened({ type: "pod-deleted", pod });
+    this.world.emit({ type: "pod-deleted", pod });
     this.world.change(pod, { status: "Terminating", ready: false });
     this.world.later(1200, () => this.world.set(pod, null));
   }
@@ -63,29 +63,29 @@ export class FakePods {
   /** Schedules and starts a new pod, and returns the steps of its trace. */
   private start(pod: Key<"pod">): Trace["steps"] {
     const world = this.world;
-    const workers = world.all("machine").filter(([, { role, state }]) => role === "worker" && state === "running");
-    const machine = workers[world.below(workers.length)]?.[0].slice("machine/".length) ?? "";
+    const workers = world.all("node").filter(([, { role, state }]) => role === "worker" && state === "running");
+    const node = workers[world.below(workers.length)]?.[0].slice("node/".length) ?? "";
     const service: Key<"service"> = `service/default/${appOf(pod)}`;
     const begin = world.now;
     const steps: Trace["steps"] = [{ at: begin, what: "created", subject: pod }];
     const step = (after_ms: number, what: Trace["steps"][number]["what"], run: () => void) => {
-      steps.push({ at: begin + after_ms, what, subject: what === "endpoint" ? service : pod, ...(what !== "endpoint" && { machine }) });
+      steps.push({ at: begin + after_ms, what, subject: what === "endpoint" ? service : pod, ...(what !== "endpoint" && { node }) });
       world.later(after_ms, run);
     };
-    world.happened({ type: "pod-created", pod });
+    world.emit({ type: "pod-created", pod });
     step(14, "scheduled", () => {
-      world.change(pod, { machine, status: "ContainerCreating" });
-      world.happened({ type: "pod-scheduled", pod, machine });
+      world.change(pod, { node, status: "ContainerCreating" });
+      world.emit({ type: "pod-scheduled", pod, node });
     });
     step(430, "container-started", () => {
       world.change(pod, { status: "Running" });
-      world.happened({ type: "container-started", pod, container: "main" });
+      world.emit({ type: "container-started", pod, container: "main" });
     });
     step(780, "ready", () => {
       world.change(pod, { ready: true });
-      world.happened({ type: "pod-ready", pod });
+      world.emit({ type: "pod-ready", pod });
     });
-    step(802, "endpoint", () => world.happened({ type: "endpoints-changed", service, added: [pod], removed: [] }));
+    step(802, "endpoint", () => world.emit({ type: "endpoints-changed", service, added: [pod], removed: [] }));
     return steps;
   }
 
@@ -95,14 +95,14 @@ export class FakePods {
     const leader = this.etcdLeader();
     if (!leader) return;
     const name = APPS[Math.floor(round / 2) % APPS.length]!;
-    const who = { machine: "cp1", user: "admin", client: "kubectl" };
+    const who = { node: "cp1", user: "admin", client: "kubectl" };
     const what = { verb: "patch", resource: "deployments", namespace: "default", name, code: 200, durationMs: 7 };
     const request: RequestServed = { at: world.now, type: "request", id: `audit-${round}`, ...who, ...what };
-    world.happened(request);
+    world.emit(request);
     const subject = `workload/default/Deployment/${name}`;
     const steps: Trace["steps"] = [
-      { at: world.now - 7, what: "received", subject, machine: "cp1" },
-      { at: world.now - 3, what: "written", subject, machine: leader },
+      { at: world.now - 7, what: "received", subject, node: "cp1" },
+      { at: world.now - 3, what: "written", subject, node: leader },
     ];
     if (round % 2 === 1) steps.push(...this.start(this.create(name, "")));
     else {

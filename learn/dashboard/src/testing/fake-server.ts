@@ -18,10 +18,10 @@ const explain = (name: string): Explanation[] => [
   {
     object: `pod/${name || "web-1"}`,
     namespace: "default",
-    weight: "problem",
+    severity: "problem",
     text: { en: "Its image web:v9 can't be pulled.", es: "Su imagen web:v9 no se puede descargar." },
     evidence: [{ kind: "event", name: "Failed", text: 'Failed to pull image "web:v9": not found' }],
-    alike: 1,
+    similarCount: 1,
     next: `kubectl describe pod ${name || "web-1"}`,
   },
 ];
@@ -95,7 +95,7 @@ class World {
   readonly objects = new FakeObjects();
   readonly labs = new FakeLabs();
   readonly experiments = new FakeExperiments(() => this.now());
-  readonly begun: number;
+  readonly startedAt: number;
   readonly events: ClusterEvent[] = [];
   private readonly past: { at: number; table: Table }[] = [];
   private readonly tables_max: number;
@@ -105,8 +105,8 @@ class World {
 
   constructor(size: FakeSize, start: number | undefined) {
     this.ownTime = start;
-    this.begun = this.now();
-    this.cluster = new FakeCluster(this.begun, size);
+    this.startedAt = this.now();
+    this.cluster = new FakeCluster(this.startedAt, size);
     this.tables_max = TABLES / Math.ceil(size.workers / 50);
     if (start === undefined) this.timer = setInterval(() => this.step(), FRAME_MS);
   }
@@ -170,7 +170,7 @@ function handleHistory(world: World, route: string, value: Value): unknown {
   switch (route) {
     case "GET history": {
       const events = world.events.filter((event) => event.at >= Number(value("from")) && event.at < Number(value("to")));
-      return { start: world.begun, events, thinned: false };
+      return { start: world.startedAt, events, thinned: false };
     }
     case "GET table":
       return full(at, world.tableAt(at));

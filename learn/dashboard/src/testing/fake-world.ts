@@ -62,7 +62,7 @@ export class FakeWorld {
   all<T extends EntryType>(type: T): [Key<T>, EntryTypes[T]][] {
     return [...entriesOf(this.entries, type)];
   }
-  happened(event: EachWithout<ClusterEvent, "at">): void {
+  emit(event: EachWithout<ClusterEvent, "at">): void {
     this.events.push({ at: this.now, ...event } as ClusterEvent);
   }
   later(ms: number, run: () => void): void {

@@ -1,9 +1,9 @@
 // The dashboard's English strings. es.ts has the Spanish ones; the compiler checks that none is missing.
 import type { EventRow } from "@flotilla/recording";
 import { guideEn } from "./guide-en.ts";
+import { incidentsEn } from "./incidents-en.ts";
 import { labsEn } from "./labs-en.ts";
-import { siteEn } from "./site-en.ts";
-import { storyEn } from "./story-en.ts";
+import { playgroundEn } from "./playground-en.ts";
 import { whyEn } from "./why-en.ts";
 
 const plural = (count: number, one: string, more: string) => `${count.toLocaleString("en")} ${count === 1 ? one : more}`;
@@ -30,7 +30,7 @@ export const en = {
     theme: "Theme",
     speed: "Simulation speed",
     reached: (speed: number) => `actual: ${speed}×`,
-    reachedHint: "The browser can't keep up with the selected speed. This causes no failures in the cluster",
+    actualSpeedHint: "The browser can't keep up with the selected speed. This causes no failures in the cluster",
     themes: { auto: "Auto", light: "Light", dark: "Dark" },
     experiments: "Experiments",
     objects: "Objects",
@@ -64,7 +64,7 @@ export const en = {
     killLeaderHint: (node: string) => `Kills the etcd process on ${node}. Its data is kept, and it restarts automatically.`,
     was: (time: string) => `Cluster state at ${time}.`,
   },
-  story: storyEn,
+  incidents: incidentsEn,
   parts: {
     etcd: "etcd",
     "kube-apiserver": "API server",
@@ -93,7 +93,7 @@ export const en = {
     learner: "learner",
     unreachable: "unhealthy",
   } as Record<string, string>,
-  machines: {
+  nodes: {
     title: "Nodes",
     controlPlane: "control plane",
     worker: "worker",
@@ -143,14 +143,14 @@ export const en = {
   },
   details: {
     title: "Details",
-    happened: "Recent events",
+    recentEvents: "Recent events",
     nothing: "No events yet. Kill a component or node to see how the cluster reacts.",
     faults: "Active faults",
     healAll: "Remove all faults",
     restore: "Restore",
     since: (time: string) => `for ${time}`,
     hits: (count: number) => (count === 0 ? "not triggered yet" : `triggered ${plural(count, "time", "times")}`),
-    gone: "This resource does not exist at the selected time.",
+    notFound: "This resource does not exist at the selected time.",
     facts: "Status",
     breakIt: "Inject a fault",
     links: "Network links to other nodes",
@@ -248,7 +248,7 @@ export const en = {
     applied: "Applied index",
     revision: "Revision",
     size: "Size on disk",
-    machine: "Node",
+    node: "Node",
     transitions: "Leader changes",
     reads: "Reads/s",
     writes: "Writes/s",
@@ -293,7 +293,7 @@ export const en = {
     },
     "process-started": (what: string) => `${what} started`,
     "process-exited": (what: string) => `${what} exited`,
-    "machine-changed": (what: string, state: string) => `${what}: ${state}`,
+    "node-changed": (what: string, state: string) => `${what}: ${state}`,
     "role-changed": (node: string, role: string, term: number) => `${node} is ${role} in term ${term}`,
     "leader-changed": (node: string, what: string) => `${node} is the ${what} leader`,
     request: (client: string, verb: string, what: string, code: number) => `${client}: ${verb} ${what} → ${code}`,
@@ -318,7 +318,7 @@ export const en = {
   },
   guide: guideEn,
   labs: labsEn,
-  site: siteEn,
+  playground: playgroundEn,
   why: whyEn,
   terminal: {
     type: "Type it",

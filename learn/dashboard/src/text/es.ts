@@ -1,8 +1,8 @@
 import type { Texts } from "./en.ts";
 import { guideEs } from "./guide-es.ts";
+import { incidentsEs } from "./incidents-es.ts";
 import { labsEs } from "./labs-es.ts";
-import { siteEs } from "./site-es.ts";
-import { storyEs } from "./story-es.ts";
+import { playgroundEs } from "./playground-es.ts";
 import { whyEs } from "./why-es.ts";
 
 const plural = (count: number, one: string, more: string) => `${count.toLocaleString("es")} ${count === 1 ? one : more}`;
@@ -29,7 +29,7 @@ export const es: Texts = {
     theme: "Tema",
     speed: "Velocidad de la simulación",
     reached: (speed) => `real: ${speed}×`,
-    reachedHint: "El navegador no alcanza la velocidad elegida. Esto no causa fallos en el clúster",
+    actualSpeedHint: "El navegador no alcanza la velocidad elegida. Esto no causa fallos en el clúster",
     themes: { auto: "Auto", light: "Claro", dark: "Oscuro" },
     experiments: "Experimentos",
     objects: "Objetos",
@@ -62,7 +62,7 @@ export const es: Texts = {
     killLeaderHint: (node) => `Mata el proceso etcd en ${node}. Sus datos se conservan y se reinicia automáticamente.`,
     was: (time) => `Estado del clúster a las ${time}.`,
   },
-  story: storyEs,
+  incidents: incidentsEs,
   parts: {
     etcd: "etcd",
     "kube-apiserver": "servidor API",
@@ -92,7 +92,7 @@ export const es: Texts = {
     learner: "learner",
     unreachable: "inaccesible",
   },
-  machines: {
+  nodes: {
     title: "Nodos",
     controlPlane: "plano de control",
     worker: "worker",
@@ -142,14 +142,14 @@ export const es: Texts = {
   },
   details: {
     title: "Detalles",
-    happened: "Eventos recientes",
+    recentEvents: "Eventos recientes",
     nothing: "Aún no hay eventos. Mata un componente o un nodo para ver cómo reacciona el clúster.",
     faults: "Fallos activos",
     healAll: "Eliminar todos los fallos",
     restore: "Restaurar",
     since: (time) => `desde hace ${time}`,
     hits: (count) => (count === 0 ? "aún no se ha activado" : `se activó ${plural(count, "vez", "veces")}`),
-    gone: "Este recurso no existe en el momento seleccionado.",
+    notFound: "Este recurso no existe en el momento seleccionado.",
     facts: "Estado",
     breakIt: "Inyectar un fallo",
     links: "Enlaces de red con otros nodos",
@@ -247,7 +247,7 @@ export const es: Texts = {
     applied: "Índice aplicado",
     revision: "Revisión",
     size: "Tamaño en disco",
-    machine: "Nodo",
+    node: "Nodo",
     transitions: "Cambios de líder",
     reads: "Lecturas/s",
     writes: "Escrituras/s",
@@ -292,7 +292,7 @@ export const es: Texts = {
     },
     "process-started": (what) => `Arrancó: ${what}`,
     "process-exited": (what) => `Terminó: ${what}`,
-    "machine-changed": (what, state) => `${what}: ${state}`,
+    "node-changed": (what, state) => `${what}: ${state}`,
     "role-changed": (node, role, term) => `${node} es ${role} en el mandato ${term}`,
     "leader-changed": (node, what) => `${node} es el líder de ${what}`,
     request: (client, verb, what, code) => `${client}: ${verb} ${what} → ${code}`,
@@ -317,7 +317,7 @@ export const es: Texts = {
   },
   guide: guideEs,
   labs: labsEs,
-  site: siteEs,
+  playground: playgroundEs,
   why: whyEs,
   terminal: {
     type: "Escribir",

@@ -20,16 +20,16 @@ export function eventSentence(event: ClusterEvent, texts: Texts): string {
     case "process-started":
     case "process-exited":
       return templates[event.type](name(event.process));
-    case "machine-changed":
-      return templates[event.type](name(event.machine), texts.states[event.state] ?? event.state);
+    case "node-changed":
+      return templates[event.type](name(event.node), texts.states[event.state] ?? event.state);
     case "role-changed":
       return templates[event.type](event.member.slice("member/".length), texts.states[event.role] ?? event.role, event.term);
     case "leader-changed":
-      return templates[event.type](event.machine, componentName(event.component, texts));
+      return templates[event.type](event.node, componentName(event.component, texts));
     case "request":
       return templates.request(event.client, event.verb, [event.resource, event.name].filter(Boolean).join("/"), event.code);
     case "pod-scheduled":
-      return templates[event.type](name(event.pod), event.machine);
+      return templates[event.type](name(event.pod), event.node);
     case "container-started":
       return templates[event.type](name(event.pod), event.container);
     case "container-exited":

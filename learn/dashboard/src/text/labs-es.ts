@@ -9,7 +9,7 @@ export const labsEs: typeof labsEn = {
   minutes: (count) => `${count} min`,
   progress: (done, steps) => `${done} de ${steps} pasos hechos`,
   needs: (controlPlanes, workers) => `necesita un clúster mayor (planos de control: ${controlPlanes}, workers: ${workers})`,
-  needsRealMachines: "necesita nodos reales",
+  needsRealNodes: "necesita nodos reales",
   needsLocalCluster:
     "Algunas prácticas necesitan nodos reales. Para iniciar un clúster así, ejecuta este comando en una copia local de Flotilla:",
   start: "Empezar",
@@ -23,7 +23,7 @@ export const labsEs: typeof labsEn = {
     reset: "La práctica se ha reiniciado.",
     stop: "La práctica ha terminado y el clúster se ha restaurado.",
   },
-  busyMachine: "No concluyente: otros procesos están cargando el host, así que las mediciones de tiempo no son fiables.",
+  busyHost: "No concluyente: otros procesos están cargando el host, así que las mediciones de tiempo no son fiables.",
   incomplete: "La preparación de esta práctica se interrumpió. Reiníciala o termínala.",
   intro: "Introducción",
   step: (number, count, title) => `Paso ${number} de ${count}: ${title}`,

@@ -4,7 +4,7 @@ export const whyEn = {
   cluster: "What is wrong?",
   nothing: "No problems found in this object, its conditions or its events.",
   healthy: "No problems found in the cluster's objects or their events.",
-  alike: (count: number) => `(Also applies to ${count} more.)`,
+  similarCount: (count: number) => `(Also applies to ${count} more.)`,
   owners: "Field managers",
   evidence: { condition: "condition", event: "event", field: "field", manager: "managed by" },
 };

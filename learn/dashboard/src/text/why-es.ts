@@ -5,7 +5,7 @@ export const whyEs: typeof whyEn = {
   cluster: "¿Qué va mal?",
   nothing: "No se encontraron problemas en este objeto, sus condiciones ni sus eventos.",
   healthy: "No se encontraron problemas en los objetos del clúster ni en sus eventos.",
-  alike: (count) => `(Lo mismo vale para ${count} más.)`,
+  similarCount: (count) => `(Lo mismo vale para ${count} más.)`,
   owners: "Gestores de campos",
   evidence: { condition: "condición", event: "evento", field: "campo", manager: "gestionado por" },
 };

@@ -55,21 +55,21 @@ export function Axis() {
   const canvas = useRef<HTMLCanvasElement>(null);
   const [span_ms, setSpan] = useState(FIRST_SPAN_MS);
   const size = useSize(canvas);
-  const tape = timelineOf(dashboard, span_ms, size);
-  const { view, goTo, now } = tape;
+  const timeline = timelineOf(dashboard, span_ms, size);
+  const { view, goTo, now } = timeline;
   const zoom = (factor: number) => setSpan(zoomed(span_ms, factor));
-  useDrawing(canvas, tape, size);
+  useDrawing(canvas, timeline, size);
   useEffect(() => dashboard.loadSince(timeOf(view(), 0) - span_ms), [span_ms, dashboard.selectedTime.value]);
   return (
     <section class="axis" aria-label={texts.axis.title}>
       <Controls goTo={goTo} zoom={zoom} shown={() => [timeOf(view(), 0), Math.min(now(), timeOf(view(), size.width_px))]} />
-      <div class="tape-and-rows">
+      <div class="timeline-rows">
         <ol class="rows" style={{ lineHeight: `${size.row_px}px`, paddingTop: `${RULER_PX}px` }}>
           {ROWS.map((row) => (
             <li key={row}>{texts.axis.rows[row]}</li>
           ))}
         </ol>
-        <Canvas canvas={canvas} tape={tape} zoom={zoom} />
+        <Canvas canvas={canvas} timeline={timeline} zoom={zoom} />
       </div>
     </section>
   );
@@ -98,7 +98,7 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
   const theme = useSettings().theme.value;
   useEffect(() => {
     const draw = () => {
-      const picked = dashboard.event.value;
+      const selectedEvent = dashboard.event.value;
       const trace = dashboard.trace.value;
       const compared = dashboard.comparedTime.value;
       void dashboard.eventsVersion.value; // subscribe to new events
@@ -109,7 +109,7 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
         marks: marks(),
         now: now(),
         texts,
-        ...(picked && { picked }),
+        ...(selectedEvent && { selectedEvent }),
         ...(trace && { trace }),
         ...(compared !== undefined && { compared }),
       });
@@ -134,13 +134,13 @@ function useDrawing(canvas: RefObject<HTMLCanvasElement | null>, { span_ms, now,
 
 interface CanvasProps {
   canvas: RefObject<HTMLCanvasElement | null>;
-  tape: Timeline;
+  timeline: Timeline;
   zoom(factor: number): void;
 }
 
 /** The canvas and its pointer handlers. */
-function Canvas({ canvas, tape, zoom }: CanvasProps) {
-  const { span_ms, width_px, row_px, view, marks, goTo } = tape;
+function Canvas({ canvas, timeline, zoom }: CanvasProps) {
+  const { span_ms, width_px, row_px, view, marks, goTo } = timeline;
   const dashboard = useDashboard();
   const texts = useTexts();
   const [tip, setTip] = useState<TipProps>();

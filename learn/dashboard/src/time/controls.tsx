@@ -19,7 +19,7 @@ interface ControlsProps {
 /** The timeline's buttons, which provide keyboard access to everything that dragging does. */
 export function Controls({ goTo, zoom, shown }: ControlsProps) {
   const dashboard = useDashboard();
-  const { axis, site, locale } = useTexts();
+  const { axis, playground, locale } = useTexts();
   void dashboard.eventsVersion.value; // new events move the end of the slider
   const selectedTime = dashboard.selectedTime.value;
   const now = dashboard.deps.now();
@@ -85,7 +85,7 @@ export function Controls({ goTo, zoom, shown }: ControlsProps) {
         </button>
       )}
       {selectedTime !== undefined && (
-        <button type="button" onClick={() => dashboard.deps.copy(dashboard.deps.address.whole())}>
+        <button type="button" onClick={() => dashboard.deps.copy(dashboard.deps.address.href())}>
           {axis.link}
         </button>
       )}
@@ -106,8 +106,8 @@ export function Controls({ goTo, zoom, shown }: ControlsProps) {
         </a>
       )}
       {dashboard.deps.scenario?.link && (
-        <button type="button" title={site.linkHint} onClick={() => (dashboard.panel.value = "link")}>
-          {site.link}
+        <button type="button" title={playground.linkHint} onClick={() => (dashboard.panel.value = "link")}>
+          {playground.link}
         </button>
       )}
       {dashboard.thinned.value && <small>{axis.thinned}</small>}

@@ -12,7 +12,7 @@ export interface AxisScene {
   view: View;
   row_px: number;
   marks: readonly Mark[];
-  picked?: Mark["event"];
+  selectedEvent?: Mark["event"];
   trace?: Trace;
   /** The time with which the selected time is compared. */
   compared?: number;
@@ -76,7 +76,7 @@ function drawMark(context: CanvasRenderingContext2D, mark: Mark, scene: AxisScen
   // Bars are thin, to leave space for labels above them.
   const height = mark.until === undefined ? Math.max(2, (row_px - 3) * mark.height) : BAR_PX;
   context.fillRect(Math.max(x, -1), bottom - height, Math.min(end, view.width_px + 1) - Math.max(x, -1), height);
-  if (mark.event === scene.picked) {
+  if (mark.event === scene.selectedEvent) {
     context.strokeStyle = colors.blue;
     context.lineWidth = 2;
     context.strokeRect(x - 3, bottom - height - 2, end - x + 6, height + 4);

@@ -53,12 +53,12 @@ function appearanceOf(event: ClusterEvent): Partial<Mark> {
     case "pod-not-ready":
     case "reported":
       return { tone: "bad" };
-    case "machine-changed":
+    case "node-changed":
       return { tone: ["running", "ready"].includes(event.state) ? "strong" : "bad" };
     case "role-changed":
       return event.role === "leader" ? { tone: "lead", height: 1, label: event.member.slice("member/".length) } : { height: 0.4 };
     case "leader-changed":
-      return { tone: "lead", label: event.machine };
+      return { tone: "lead", label: event.node };
     case "request":
       // A request of 1 s fills the row, and one of 1 ms is just visible.
       return { tone: event.code >= 400 ? "bad" : "strong", height: Math.min(1, 0.3 + Math.log10(Math.max(1, event.durationMs)) * 0.23) };

@@ -53,19 +53,19 @@ function Explanations({ found, isCluster }: { found: readonly Explanation[]; isC
   return (
     <>
       <ul class="why">
-        {found.map(({ object, namespace, weight, text, evidence, alike, next }, at) => (
-          <li key={at} data-weight={weight}>
+        {found.map(({ object, namespace, severity, text, evidence, similarCount, next }, at) => (
+          <li key={at} data-severity={severity}>
             {object !== found[at - 1]?.object && <strong>{[namespace, object].filter(Boolean).join(": ")}</strong>}
             <p>
-              {locale === "es" ? text.es : text.en} {alike > 0 && why.alike(alike)}
+              {locale === "es" ? text.es : text.en} {similarCount > 0 && why.similarCount(similarCount)}
             </p>
             <EvidenceList of={evidence.filter(({ kind }) => kind !== "manager")} />
             <Owners of={evidence.filter(({ kind }) => kind === "manager")} />
-            {next && weight !== "fact" && <Commands text={next} />}
+            {next && severity !== "fact" && <Commands text={next} />}
           </li>
         ))}
       </ul>
-      {found.every(({ weight }) => weight === "fact") && <p class="note">{isCluster ? why.healthy : why.nothing}</p>}
+      {found.every(({ severity }) => severity === "fact") && <p class="note">{isCluster ? why.healthy : why.nothing}</p>}
     </>
   );
 }

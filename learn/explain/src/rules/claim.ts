@@ -26,7 +26,7 @@ export const claim: Rule<PersistentVolumeClaim> = {
     if (phase === "Bound") {
       return [
         {
-          weight: "fact",
+          severity: "fact",
           text: { en: `It is bound to the volume ${volumeName}.`, es: `Está vinculado al volumen ${volumeName}.` },
           evidence: [state],
         },
@@ -37,25 +37,25 @@ export const claim: Rule<PersistentVolumeClaim> = {
         en: `Its volume ${volumeName} no longer exists, and its data is lost.`,
         es: `Su volumen ${volumeName} ya no existe, ni tampoco sus datos.`,
       };
-      return [{ weight: "problem", text, evidence: [state] }];
+      return [{ severity: "problem", text, evidence: [state] }];
     }
     const storageClass = snapshot.one(StorageClasses, storageClassName);
     const why = missingClass(object, snapshot);
     if (why) {
       const text = { en: `It has no volume, ${why.en}`, es: `No tiene volumen, ${why.es}` };
-      return [{ weight: "problem", text, evidence: [fieldOf(object, "spec.storageClassName", storageClassName)] }];
+      return [{ severity: "problem", text, evidence: [fieldOf(object, "spec.storageClassName", storageClassName)] }];
     }
     const used = snapshot
       .all(Pods, object.metadata.namespace)
       ?.some(({ spec }) => spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === object.metadata.name));
     if (storageClass?.volumeBindingMode === "WaitForFirstConsumer" && used === false) {
       const text = { en: "It gets a volume as soon as a pod uses it.", es: "Recibirá un volumen en cuanto lo use un pod." };
-      return [{ weight: "waiting", text, evidence: [fieldOf(storageClass, "volumeBindingMode", "WaitForFirstConsumer")] }];
+      return [{ severity: "waiting", text, evidence: [fieldOf(storageClass, "volumeBindingMode", "WaitForFirstConsumer")] }];
     }
     const event = snapshot.events(object)[0];
     return [
       {
-        weight: "waiting",
+        severity: "waiting",
         text: { en: "It has no volume yet.", es: "Aún no tiene volumen." },
         evidence: [state, ...(event ? [eventOf(event)] : [])],
       },

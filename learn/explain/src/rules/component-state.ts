@@ -7,22 +7,22 @@ export const componentState: Rule<ComponentState> = {
   about: [ComponentStates],
   reads: [],
   explain(object) {
-    const { component, machine, state } = object.status;
+    const { component, node, state } = object.status;
     if (state === "running") return [];
-    const target = component ? `${component}@${machine}` : machine;
+    const target = component ? `${component}@${node}` : node;
     const evidence = [fieldOf(object, "state", state)];
     if (!component && state !== "paused") {
       const text = {
         en: "This node is powered off, so nothing on it is running.",
         es: "Este nodo está apagado, así que no se ejecuta nada en él.",
       };
-      return [{ weight: "problem", text, evidence, next: `flotilla start ${target}` }];
+      return [{ severity: "problem", text, evidence, next: `flotilla start ${target}` }];
     }
     switch (state) {
       case "paused":
         return [
           {
-            weight: "problem",
+            severity: "problem",
             text: { en: "It is paused, so it does no work and does not respond.", es: "Está en pausa: no hace nada ni responde." },
             evidence,
             next: `flotilla resume ${target}`,
@@ -31,7 +31,7 @@ export const componentState: Rule<ComponentState> = {
       case "not ready":
         return [
           {
-            weight: "waiting",
+            severity: "waiting",
             text: {
               en: "Its process is running but failing its health checks.",
               es: "Su proceso funciona, pero no supera sus comprobaciones de salud.",
@@ -43,7 +43,7 @@ export const componentState: Rule<ComponentState> = {
       default:
         return [
           {
-            weight: "problem",
+            severity: "problem",
             text: { en: "Its process is not running.", es: "Su proceso no está en marcha." },
             evidence,
             next: `flotilla logs ${target} --tail 20`,

@@ -15,7 +15,7 @@ export const conditions: Rule<KubeObject & { status?: { conditions?: Condition[]
     return object.status.conditions
       .filter(({ type, status }) => GOOD.includes(type) && status === "False")
       .map(({ type }) => ({
-        weight: "problem",
+        severity: "problem",
         text: { en: `Its condition "${type}" is False.`, es: `Su condición "${type}" es False.` },
         evidence: conditionOf(object, type),
       }));

@@ -50,7 +50,7 @@ export const containerStart: Rule<Pod> = {
       const format = REASONS[reason];
       if (!format) return [];
       const evidence = [fieldOf(pod, `status.containerStatuses[${name}].state.waiting`, [reason, message].filter(Boolean).join(": "))];
-      return [{ weight: "problem", text: format(name, image), evidence }];
+      return [{ severity: "problem", text: format(name, image), evidence }];
     });
   },
 };

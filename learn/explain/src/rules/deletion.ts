@@ -15,7 +15,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
   if (users.length > 0) {
     const list = names(users.flatMap(({ metadata }) => metadata.name ?? []));
     return {
-      weight: "waiting",
+      severity: "waiting",
       text: {
         en: `It is being deleted, and stays until no pod uses it. Still used by: ${list}.`,
         es: `Se está eliminando, y permanece hasta que ningún pod lo use. Todavía lo usa: ${list}.`,
@@ -25,7 +25,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
   }
   if (finalizer === "foregroundDeletion") {
     return {
-      weight: "waiting",
+      severity: "waiting",
       text: {
         en: "It is being deleted, and stays until its dependents are gone.",
         es: "Se está eliminando, y permanece hasta que desaparezcan los objetos que le pertenecen.",
@@ -35,7 +35,7 @@ function waitFor(finalizer: string, object: KubeObject, snapshot: ClusterSnapsho
   }
   const setter = ownerOfField(object, ["f:metadata", "f:finalizers", `v:${JSON.stringify(finalizer)}`]);
   return {
-    weight: "problem",
+    severity: "problem",
     text: {
       en: `It is being deleted, and stays until the finalizer "${finalizer}" is removed. ${setter ? `"${setter}" added it and is responsible for removing it.` : "The controller that added it is responsible for removing it."}`,
       es: `Se está eliminando, y permanece hasta que se retire el finalizador "${finalizer}". ${setter ? `Lo puso "${setter}", y debe retirarlo quien lo puso.` : "Debe retirarlo quien lo puso."}`,

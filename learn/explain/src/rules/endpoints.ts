@@ -15,7 +15,7 @@ export const endpoints: Rule<Service> = {
         en: `It has no pods: its DNS name resolves to ${externalName}.`,
         es: `No tiene pods: el DNS responde a su nombre con ${externalName}.`,
       };
-      return [{ weight: "fact", text, evidence: [fieldOf(service, "spec.externalName", externalName)] }];
+      return [{ severity: "fact", text, evidence: [fieldOf(service, "spec.externalName", externalName)] }];
     }
     const pods = snapshot.all(Pods, service.metadata.namespace);
     if (!selector || Object.keys(selector).length === 0 || !pods) return address(service);
@@ -27,7 +27,7 @@ export const endpoints: Rule<Service> = {
     const finding: Finding =
       ready.length === 0
         ? {
-            weight: "problem",
+            severity: "problem",
             text: {
               en: `It has no ready endpoints: none of the ${selected.length} pods that it selects is ready.`,
               es: `No tiene endpoints listos: ninguno de los ${selected.length} pods que selecciona está listo.`,
@@ -36,7 +36,7 @@ export const endpoints: Rule<Service> = {
             because: selected,
           }
         : {
-            weight: "fact",
+            severity: "fact",
             text: {
               en: `Its requests go to ${ready.length} of ${selected.length} selected pods: ${names(readyNames)}.`,
               es: `Sus peticiones van a ${ready.length} de ${selected.length} pods seleccionados: ${names(readyNames)}.`,
@@ -55,7 +55,7 @@ function noMatchingPods(service: Service, selector: Record<string, string>, pods
   if (scaledToZero) {
     const name = scaledToZero.metadata.name;
     const text = { en: `It has no pods, because ${name} is scaled to 0.`, es: `No tiene pods, porque ${name} está escalado a 0.` };
-    return { weight: "fact", text, evidence: [...evidence, fieldOf(scaledToZero, "spec.replicas", 0)] };
+    return { severity: "fact", text, evidence: [...evidence, fieldOf(scaledToZero, "spec.replicas", 0)] };
   }
   // Listing the pods' values for the selector's keys makes a typo obvious.
   const existingLabels = Object.keys(selector).flatMap((key) =>
@@ -63,7 +63,7 @@ function noMatchingPods(service: Service, selector: Record<string, string>, pods
   );
   const known = [...new Set(existingLabels)].sort();
   return {
-    weight: "problem",
+    severity: "problem",
     text: {
       en: `It has no endpoints: no pod matches its selector.${known.length > 0 ? ` Pods here have ${names(known)}.` : ""}`,
       es: `No tiene endpoints: ningún pod coincide con su selector.${known.length > 0 ? ` Los pods de aquí tienen ${names(known)}.` : ""}`,
@@ -78,5 +78,5 @@ function address(service: Service): Finding[] {
     en: "It is waiting for an address from a load balancer.",
     es: "Espera a que un balanceador de carga le dé una dirección.",
   };
-  return [{ weight: "waiting", text, evidence: [fieldOf(service, "status.loadBalancer", service.status?.loadBalancer ?? {})] }];
+  return [{ severity: "waiting", text, evidence: [fieldOf(service, "status.loadBalancer", service.status?.loadBalancer ?? {})] }];
 }

@@ -11,14 +11,14 @@ export const job: Rule<Job> = {
     const { succeeded = 0, failed = 0 } = status ?? {};
     if (findCondition(status?.conditions, "Failed")?.status === "True") {
       const text = { en: `It has failed: ${failed} of its pods did.`, es: `Ha fallado: fallaron ${failed} de sus pods.` };
-      return [{ weight: "problem", text, evidence: conditionOf(object, "Failed"), because: snapshot.owned(Pods, object) }];
+      return [{ severity: "problem", text, evidence: conditionOf(object, "Failed"), because: snapshot.owned(Pods, object) }];
     }
     if (findCondition(status?.conditions, "Complete")?.status === "True") {
-      return [{ weight: "fact", text: { en: "It is complete.", es: "Está completo." }, evidence: conditionOf(object, "Complete") }];
+      return [{ severity: "fact", text: { en: "It is complete.", es: "Está completo." }, evidence: conditionOf(object, "Complete") }];
     }
     if (spec?.suspend) {
       const text = { en: "It is suspended, so it has no pods.", es: "Está suspendido, por eso no tiene pods." };
-      return [{ weight: "waiting", text, evidence: [fieldOf(object, "spec.suspend", true)] }];
+      return [{ severity: "waiting", text, evidence: [fieldOf(object, "spec.suspend", true)] }];
     }
     const total = spec?.completions ?? 1;
     const text = {
@@ -26,7 +26,7 @@ export const job: Rule<Job> = {
       es: `Hechas ${succeeded} de ${total} ejecuciones. Pods fallidos: ${failed}.`,
     };
     return [
-      { weight: "waiting", text, evidence: [fieldOf(object, "status", { succeeded, failed })], because: snapshot.owned(Pods, object) },
+      { severity: "waiting", text, evidence: [fieldOf(object, "status", { succeeded, failed })], because: snapshot.owned(Pods, object) },
     ];
   },
 };

@@ -40,7 +40,7 @@ export const missingObjects: Rule<Pod> = {
         en: `It can't start, because it needs the ${type.kind} "${name}", which doesn't exist in its namespace.${other.en}`,
         es: `No puede arrancar, porque necesita el ${type.kind} "${name}", que no existe en su namespace.${other.es}`,
       };
-      return { weight: "problem", text, evidence: [evidence] };
+      return { severity: "problem", text, evidence: [evidence] };
     }),
 };
 

@@ -36,7 +36,7 @@ export const namespaceDeletion: Rule<Namespace> = {
     if (found.length === 0) {
       return [
         {
-          weight: "waiting",
+          severity: "waiting",
           text: {
             en: "It is being deleted, together with all objects in it.",
             es: "Se está eliminando, junto con todos los objetos que contiene.",
@@ -47,7 +47,7 @@ export const namespaceDeletion: Rule<Namespace> = {
     }
     const unavailable = (snapshot.all(APIServices) ?? []).filter(({ status }) => !isConditionTrue(status?.conditions, "Available"));
     return found.map(([type, text]) => ({
-      weight: type.endsWith("Remaining") ? "waiting" : "problem",
+      severity: type.endsWith("Remaining") ? "waiting" : "problem",
       text,
       evidence: conditionOf(namespace, type),
       ...(type === "NamespaceDeletionDiscoveryFailure" && { because: unavailable as KubeObject[] }),

@@ -20,14 +20,14 @@ export const nodeHealth: Rule<Node> = {
     const nodeState = snapshot.one(ComponentStates, node.metadata.name);
     if (ready?.status === "Unknown" && nodeState && nodeState.status.state !== "running") {
       findings.push({
-        weight: "problem",
+        severity: "problem",
         text: { en: "Its kubelet has stopped reporting.", es: "Su kubelet ha dejado de informar." },
         evidence: conditionOf(node, "Ready"),
         because: [nodeState],
       });
     } else if (ready?.status === "Unknown") {
       findings.push({
-        weight: "problem",
+        severity: "problem",
         text: {
           en: "Its kubelet has stopped reporting. The node may be down, paused or partitioned, or only the kubelet may have exited.",
           es: "Su kubelet ha dejado de informar. Puede que el nodo esté apagado, en pausa o aislado, o que solo haya terminado el kubelet.",
@@ -37,18 +37,18 @@ export const nodeHealth: Rule<Node> = {
       });
     } else if (ready?.status === "False") {
       findings.push({
-        weight: "problem",
+        severity: "problem",
         text: { en: "Its kubelet reports that it can't run pods.", es: "Su kubelet informa de que no puede ejecutar pods." },
         evidence: conditionOf(node, "Ready"),
       });
     }
     for (const [type, text] of Object.entries(PRESSURES)) {
       if (findCondition(node.status?.conditions, type)?.status === "True")
-        findings.push({ weight: "problem", text, evidence: conditionOf(node, type) });
+        findings.push({ severity: "problem", text, evidence: conditionOf(node, type) });
     }
     if (node.spec?.unschedulable) {
       findings.push({
-        weight: "waiting",
+        severity: "waiting",
         text: { en: "It is cordoned: no new pods are scheduled on it.", es: "Está acordonado (cordon): no recibe pods nuevos." },
         evidence: [fieldOf(node, "spec.unschedulable", true)],
         next: `kubectl uncordon ${node.metadata.name}`,

@@ -20,7 +20,7 @@ export const owner: Rule<KubeObject> = {
     const [first, ...rest] = chain;
     return [
       {
-        weight: "fact",
+        severity: "fact",
         text: {
           en: `It belongs to ${first}${rest.map((name) => `, which belongs to ${name}`).join("")}.`,
           es: `Pertenece a ${first}${rest.map((name) => `, que pertenece a ${name}`).join("")}.`,

@@ -1,6 +1,6 @@
 import { isMirrorPod, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { eventOf, fieldOf, names } from "../evidence.ts";
-import { obstacleFindings, obstacleOf } from "../node-fit.ts";
+import { fitFailureFindings, fitFailureOf } from "../node-fit.ts";
 import type { Finding, Rule } from "../rule.ts";
 
 /** Reports a pod's node, and why the other nodes are not feasible. */
@@ -16,21 +16,21 @@ export const placement: Rule<Pod> = {
         en: `It is a static pod: the kubelet of ${nodeName} runs it from a manifest file on that node, without the scheduler.`,
         es: `Es un pod estático: el kubelet de ${nodeName} lo ejecuta a partir de un manifiesto de ese nodo, sin pasar por el planificador (scheduler).`,
       };
-      return [{ weight: "fact", text, evidence: [nodeNameField] }];
+      return [{ severity: "fact", text, evidence: [nodeNameField] }];
     }
     const scheduled = snapshot.events(pod).find(({ reason }) => reason === "Scheduled");
     const chosen: Finding = {
-      weight: "fact",
+      severity: "fact",
       text: scheduled
         ? { en: `The scheduler assigned it to ${nodeName}.`, es: `El planificador (scheduler) lo ha asignado a ${nodeName}.` }
         : { en: `It is on ${nodeName}.`, es: `Está en ${nodeName}.` },
       evidence: [scheduled ? eventOf(scheduled) : nodeNameField],
     };
     const others: readonly Node[] = (snapshot.all(Nodes) ?? []).filter(({ metadata }) => metadata.name !== nodeName);
-    const obstacles = others.map((node) => obstacleOf(pod, node, snapshot));
-    const feasible = others.filter((_, i) => !obstacles[i]).flatMap(({ metadata }) => metadata.name ?? []);
+    const failures = others.map((node) => fitFailureOf(pod, node, snapshot));
+    const feasible = others.filter((_, i) => !failures[i]).flatMap(({ metadata }) => metadata.name ?? []);
     const rest: Finding = {
-      weight: "fact",
+      severity: "fact",
       text: {
         en: `Nothing seen here keeps it from ${names(feasible)}. Among the feasible nodes, the scheduler picks the one with the highest score. Scores are not recorded.`,
         es: `Nada de lo que se ve aquí le impide estar en ${names(feasible)}. Entre los nodos viables, el planificador elige el de mayor puntuación. Las puntuaciones no se guardan.`,
@@ -39,8 +39,8 @@ export const placement: Rule<Pod> = {
     };
     return [
       chosen,
-      ...obstacleFindings(
-        obstacles.filter((obstacle) => obstacle !== undefined),
+      ...fitFailureFindings(
+        failures.filter((obstacle) => obstacle !== undefined),
         "fact",
       ),
       ...(scheduled && feasible.length > 0 ? [rest] : []),

@@ -16,7 +16,7 @@ export const podDeletion: Rule<Pod> = {
     if (node && ready?.status === "Unknown") {
       return [
         {
-          weight: "problem",
+          severity: "problem",
           text: {
             en: `It stays Terminating because only the kubelet of ${nodeName} can confirm that its containers have terminated, and that kubelet is not reporting. If the node is really down, the pod can be force deleted. Otherwise it may run twice.`,
             es: `Sigue en Terminating porque solo el kubelet de ${nodeName} puede confirmar que sus contenedores han terminado, y ese kubelet no informa. Si el nodo está apagado de verdad, el pod se puede eliminar a la fuerza. Si no, podría ejecutarse dos veces.`,
@@ -32,7 +32,7 @@ export const podDeletion: Rule<Pod> = {
       const left = humanDuration(left_ms);
       return [
         {
-          weight: "waiting",
+          severity: "waiting",
           text: {
             en: `It is being deleted. Its containers are terminating, and will be killed in ${left} if they have not exited.`,
             es: `Se está eliminando. Se ha pedido a sus contenedores que terminen; si no lo hacen, se les obligará dentro de ${left}.`,
@@ -44,7 +44,7 @@ export const podDeletion: Rule<Pod> = {
     const late = humanDuration(-left_ms);
     return [
       {
-        weight: "waiting",
+        severity: "waiting",
         text: {
           en: `Its grace period expired ${late} ago, and the kubelet of ${nodeName} hasn't confirmed yet that its containers have terminated.`,
           es: `Su periodo de gracia venció hace ${late}, y el kubelet de ${nodeName} aún no ha confirmado que sus contenedores hayan terminado.`,

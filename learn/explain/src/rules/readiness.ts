@@ -15,7 +15,7 @@ export const readiness: Rule<Pod> = {
       const text = age
         ? { en: `It has been running and ready for ${age}.`, es: `Está en marcha y listo desde hace ${age}.` }
         : { en: "It is running and ready.", es: "Está en marcha y listo." };
-      return [{ weight: "fact", text, evidence: conditionOf(pod, "Ready") }];
+      return [{ severity: "fact", text, evidence: conditionOf(pod, "Ready") }];
     }
     const initial = initializing(pod);
     return initial.length > 0 ? initial : [...unreadyContainers(pod, snapshot), ...closedGates(pod)];
@@ -29,7 +29,7 @@ function initializing(pod: Pod): Finding[] {
     en: `Its other containers start when the init container "${init.name}" has completed.`,
     es: `Sus demás contenedores arrancan cuando termine el contenedor de inicio (init) "${init.name}".`,
   };
-  return [{ weight: "waiting", text, evidence: conditionOf(pod, "Initialized") }];
+  return [{ severity: "waiting", text, evidence: conditionOf(pod, "Initialized") }];
 }
 
 function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
@@ -38,7 +38,7 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
     const path = `status.containerStatuses[${name}]`;
     if (state?.waiting?.reason === "ContainerCreating") {
       const text = { en: `Container "${name}" is being created.`, es: `Se está creando el contenedor "${name}".` };
-      return [{ weight: "waiting", text, evidence: [fieldOf(pod, `${path}.state.waiting.reason`, "ContainerCreating")] }];
+      return [{ severity: "waiting", text, evidence: [fieldOf(pod, `${path}.state.waiting.reason`, "ContainerCreating")] }];
     }
     if (!state?.running) return [];
     const failed = snapshot
@@ -56,7 +56,9 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
           en: `Container "${name}" is running, but isn't ready yet.`,
           es: `El contenedor "${name}" está en marcha, pero aún no está listo.`,
         };
-    return [{ weight: failed ? "problem" : "waiting", text, evidence: [failed ? eventOf(failed) : fieldOf(pod, `${path}.ready`, false)] }];
+    return [
+      { severity: failed ? "problem" : "waiting", text, evidence: [failed ? eventOf(failed) : fieldOf(pod, `${path}.ready`, false)] },
+    ];
   });
 }
 
@@ -64,7 +66,7 @@ function closedGates(pod: Pod): Finding[] {
   return (pod.spec?.readinessGates ?? [])
     .filter(({ conditionType }) => findCondition(pod.status?.conditions, conditionType)?.status !== "True")
     .map(({ conditionType }) => ({
-      weight: "waiting",
+      severity: "waiting",
       text: {
         en: `It is not ready until its readiness gate "${conditionType}" is True.`,
         es: `Solo estará listo cuando su readiness gate "${conditionType}" sea True.`,

@@ -41,7 +41,7 @@ function explainOne(pod: Pod, status: ContainerStatus, snapshot: ClusterSnapshot
     : { en: `, last ${humanDuration(ago_ms)} ago`, es: `, la última hace ${humanDuration(ago_ms)}` };
   return [
     {
-      weight: isInBackoff || (ago_ms < RECENT_MS && !hasRecovered) ? "problem" : "fact",
+      severity: isInBackoff || (ago_ms < RECENT_MS && !hasRecovered) ? "problem" : "fact",
       text: {
         en: `Container "${name}" was restarted ${restartCount} times${when.en}. ${cause.en}${backoffNote.en}`.replace(" 1 times", " once"),
         es: `El contenedor "${name}" se ha reiniciado ${restartCount} veces${when.es}. ${cause.es}${backoffNote.es}`.replace(

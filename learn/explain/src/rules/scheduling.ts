@@ -1,7 +1,7 @@
 import { findCondition, isPodTerminal, isPodTerminating, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { ComponentStates } from "../component-states.ts";
 import { conditionOf, fieldOf } from "../evidence.ts";
-import { obstacleFindings, obstacleOf } from "../node-fit.ts";
+import { fitFailureFindings, fitFailureOf } from "../node-fit.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
@@ -17,7 +17,7 @@ export const scheduling: Rule<Pod> = {
       const gates = pod.spec?.schedulingGates?.map(({ name }) => name).join(", ");
       return [
         {
-          weight: "waiting",
+          severity: "waiting",
           text: {
             en: `It is waiting for its scheduling gates to be removed: ${gates}.`,
             es: `Espera a que se retiren sus puertas de planificación (scheduling gates): ${gates}.`,
@@ -29,12 +29,12 @@ export const scheduling: Rule<Pod> = {
     const nodes: readonly Node[] = snapshot.all(Nodes) ?? [];
     return [
       {
-        weight: "problem",
+        severity: "problem",
         text: { en: "The scheduler has found no node for it.", es: "El planificador (scheduler) no ha encontrado ningún nodo para él." },
         evidence: conditionOf(pod, "PodScheduled"),
       },
-      ...obstacleFindings(
-        nodes.map((node) => obstacleOf(pod, node, snapshot)).filter((obstacle) => obstacle !== undefined),
+      ...fitFailureFindings(
+        nodes.map((node) => fitFailureOf(pod, node, snapshot)).filter((obstacle) => obstacle !== undefined),
         "problem",
       ),
     ];
@@ -52,7 +52,7 @@ function notYetProcessed(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
   };
   return [
     {
-      weight: idle ? "problem" : "waiting",
+      severity: idle ? "problem" : "waiting",
       text,
       evidence: [fieldOf(pod, "spec.schedulerName", name)],
       ...(idle && { because: schedulers }),

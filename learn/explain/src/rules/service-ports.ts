@@ -16,7 +16,7 @@ export function portFindings(service: Service, pods: readonly Pod[], snapshot: C
         en: `Port ${port.port} has no target: no container of its pods has a port named "${target}".`,
         es: `El puerto ${port.port} no tiene destino: ningún contenedor de sus pods tiene un puerto llamado "${target}".`,
       };
-      return [{ weight: "problem", text, evidence: [fieldOf(service, `spec.ports[${port.port}].targetPort`, target)] }];
+      return [{ severity: "problem", text, evidence: [fieldOf(service, `spec.ports[${port.port}].targetPort`, target)] }];
     }
     if ((port.protocol ?? "TCP") !== "TCP") return [];
     return notListeningFindings(service, port, at, listenersAt(pods, target, snapshot));
@@ -70,7 +70,7 @@ function notListeningFindings(service: Service, { port }: ServicePort, at: numbe
   const patch = JSON.stringify([{ op: "replace", path: `/spec/ports/${at}/targetPort`, value: open[0] }]);
   return [
     {
-      weight: "problem",
+      severity: "problem",
       text,
       evidence: [fieldOf(service, `spec.ports[${port}].targetPort`, service.spec.ports?.[at]?.targetPort ?? port)],
       ...(all &&

@@ -13,7 +13,7 @@ export const unreachableNode: Rule<Pod> = {
     const name = node.metadata.name;
     return [
       {
-        weight: "problem",
+        severity: "problem",
         text: {
           en: `Its node ${name} is not reporting, so the state of its containers is unknown and Services send it no requests.`,
           es: `Su nodo ${name} no informa. Por eso no se sabe si sus contenedores siguen en marcha, y los Services no le envían peticiones.`,

@@ -24,7 +24,7 @@ export const volumes: Rule<Pod> = {
           en: `Its volume "${volume}" needs the claim ${name}, which doesn't exist.${other.en}`,
           es: `Su volumen "${volume}" necesita la solicitud (PersistentVolumeClaim) ${name}, que no existe.${other.es}`,
         };
-        findings.push({ weight: "problem", text, evidence });
+        findings.push({ severity: "problem", text, evidence });
       } else if (claim.status?.phase !== "Bound") {
         const why = missingClass(claim, snapshot);
         const text = {
@@ -32,7 +32,7 @@ export const volumes: Rule<Pod> = {
           es: `Su volumen "${volume}" espera a la solicitud (PersistentVolumeClaim) ${name}, que ${why ? `no puede recibir un volumen, ${why.es}` : "aún no tiene volumen."}`,
         };
         findings.push({
-          weight: why ? "problem" : "waiting",
+          severity: why ? "problem" : "waiting",
           text,
           evidence: [...evidence, fieldOf(claim, "status.phase", claim.status?.phase ?? "")],
           because: [claim],
@@ -42,7 +42,7 @@ export const volumes: Rule<Pod> = {
     const failed = snapshot.events(pod).find(({ reason = "" }) => /^Failed(Mount|AttachVolume|MapVolume)$/.test(reason));
     if (failed && pod.spec?.nodeName) {
       const text = { en: "A volume can't be mounted.", es: "No se puede montar un volumen." };
-      findings.push({ weight: "problem", text, evidence: [eventOf(failed)] });
+      findings.push({ severity: "problem", text, evidence: [eventOf(failed)] });
     }
     return findings;
   },

@@ -13,7 +13,7 @@ export const warnings: Rule<KubeObject> = {
       .filter(({ type }) => type === "Warning")
       .slice(0, SHOWN_MAX)
       .map((event) => ({
-        weight: "fact",
+        severity: "fact",
         text: { en: "There was a warning about it.", es: "Hubo una advertencia sobre él." },
         evidence: [eventOf(event)],
       })),

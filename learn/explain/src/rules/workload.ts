@@ -43,26 +43,26 @@ export const workload: Rule<Workload> = {
         es: "Su despliegue está en pausa: los cambios en su plantilla de pod no tienen efecto.",
       };
       const next = `kubectl rollout resume deployment ${object.metadata.name} -n ${object.metadata.namespace}`;
-      findings.push({ weight: "waiting", text, evidence: [fieldOf(object, "spec.paused", true)], next });
+      findings.push({ severity: "waiting", text, evidence: [fieldOf(object, "spec.paused", true)], next });
     }
     const evidence = [fieldOf(object, daemons ? "status.numberReady" : "status.readyReplicas", ready)];
     if (ready < desired) {
       const text = { en: `${ready} of ${desired} pods are ready.`, es: `Hay ${ready} de ${desired} pods listos.` };
-      findings.push({ weight: stuck(object) ? "problem" : "waiting", text, evidence, because: causes(object, snapshot) });
+      findings.push({ severity: stuck(object) ? "problem" : "waiting", text, evidence, because: causes(object, snapshot) });
     } else if (object.kind === "Deployment" && updated < desired) {
       const text = {
         en: `Its rollout isn't finished: ${updated} of ${desired} pods have been replaced. The old pods keep running.`,
         es: `Su despliegue no ha terminado: se han sustituido ${updated} de ${desired} pods. Los pods anteriores siguen funcionando.`,
       };
       findings.push({
-        weight: "waiting",
+        severity: "waiting",
         text,
         evidence: [fieldOf(object, "status.updatedReplicas", updated)],
         because: causes(object, snapshot),
       });
     } else if (desired > 0) {
       const text = { en: `All of its pods are ready (${ready}).`, es: `Todos sus pods están listos (${ready}).` };
-      findings.push({ weight: "fact", text, evidence });
+      findings.push({ severity: "fact", text, evidence });
     }
     return [...findings, ...creationFailures(object, ready < desired, snapshot)];
   },
@@ -78,7 +78,11 @@ function creationFailures(object: Workload, incomplete: boolean, snapshot: Clust
   const failed = latest?.reason === "FailedCreate" ? latest : undefined;
   if (findCondition(object.status?.conditions, "ReplicaFailure")?.status === "True" || (incomplete && failed)) {
     const text = { en: "Pods can't be created.", es: "No se pueden crear pods." };
-    findings.push({ weight: "problem", text, evidence: [...conditionOf(object, "ReplicaFailure"), ...(failed ? [eventOf(failed)] : [])] });
+    findings.push({
+      severity: "problem",
+      text,
+      evidence: [...conditionOf(object, "ReplicaFailure"), ...(failed ? [eventOf(failed)] : [])],
+    });
   }
   if (stuck(object)) {
     const text = {
@@ -86,7 +90,7 @@ function creationFailures(object: Workload, incomplete: boolean, snapshot: Clust
       es: "Su despliegue no avanza. Los pods anteriores siguen funcionando.",
     };
     const next = `kubectl rollout undo deployment ${object.metadata.name} -n ${object.metadata.namespace}`;
-    findings.push({ weight: "problem", text, evidence: conditionOf(object, "Progressing"), next });
+    findings.push({ severity: "problem", text, evidence: conditionOf(object, "Progressing"), next });
   }
   return findings;
 }

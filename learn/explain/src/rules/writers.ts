@@ -25,7 +25,7 @@ export const writers: Rule<KubeObject> = {
     const target = last.subresource ? { en: `its ${last.subresource}`, es: `en su ${last.subresource}` } : { en: "it", es: "en él" };
     return [
       {
-        weight: "fact",
+        severity: "fact",
         text: {
           en: `"${last.name}" last updated ${target.en} ${age} ago.`,
           es: `"${last.name}" fue el último en escribir ${target.es}, hace ${age}.`,

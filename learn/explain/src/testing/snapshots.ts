@@ -15,7 +15,7 @@ export function snapshotOf(yaml: string): ClusterSnapshot {
   const kinds = new Map<string, KubeObject[]>(READ.map((kind) => [kind, []]));
   for (const source of yaml.split(/^---$/m)) {
     const object = parse(source) as KubeObject;
-    const free = ["Node", "Namespace", "StorageClass", "APIService", "Part"].includes(object.kind!);
+    const free = ["Node", "Namespace", "StorageClass", "APIService", "ComponentState"].includes(object.kind!);
     object.metadata = { ...(free ? {} : { namespace: "default" }), uid: refOf(object), ...object.metadata };
     kinds.set(object.kind!, [...(kinds.get(object.kind!) ?? []), object]);
   }
@@ -23,7 +23,10 @@ export function snapshotOf(yaml: string): ClusterSnapshot {
 }
 
 export const lines = (found: readonly Explanation[], language: "en" | "es" = "en") =>
-  found.map(({ about, weight, text, alike }) => `${refOf(about)} ${weight}: ${text[language]}${alike ? ` (+${alike})` : ""}`);
+  found.map(
+    ({ about, severity, text, similarCount }) =>
+      `${refOf(about)} ${severity}: ${text[language]}${similarCount ? ` (+${similarCount})` : ""}`,
+  );
 
 /** Explains the first object, and compares the sentences. */
 export function check(title: string, yaml: string, expected: string[], language: "en" | "es" = "en"): void {

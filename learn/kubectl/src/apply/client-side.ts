@@ -2,7 +2,7 @@ import { isConflict, isNotFound, isObject, type KubeObject, schemaOf } from "@fl
 import { findStruct } from "@flotilla/api/schema/schema.ts";
 import { readJson, sleep } from "@flotilla/base";
 import type { Call } from "../command.ts";
-import { type Found, readOne } from "../objects/found.ts";
+import { type ResourceInfo, readOne } from "../objects/found.ts";
 import { LAST_APPLIED, lastApplied } from "../objects/last-applied.ts";
 import { createObject, patchObject, withSource } from "../objects/write.ts";
 import type { Query } from "../server/server.ts";
@@ -19,24 +19,24 @@ export interface Applied {
 /**
  * Client-side apply: creates the object, or patches it to match the manifest. Fields set by other writers are preserved. @throws ApiError
  */
-export async function applyObject(call: Call, found: Found, query: Query, dryRun: boolean): Promise<Applied> {
-  const wanted = { ...found, object: lastApplied(found.object) };
-  const present = await readOne(call.server, found).catch((error) => {
+export async function applyObject(call: Call, found: ResourceInfo, query: Query, dryRun: boolean): Promise<Applied> {
+  const desired = { ...found, object: lastApplied(found.object) };
+  const existing = await readOne(call.server, found).catch((error) => {
     if (isNotFound(error)) return undefined;
     throw withSource(error, "retrieving current configuration of", found.source);
   });
-  if (!present) {
-    const object = withoutNulls(wanted.object) as KubeObject;
-    const created = dryRun ? object : createObject(call.server, { ...wanted, object }, query);
+  if (!existing) {
+    const object = withoutNulls(desired.object) as KubeObject;
+    const created = dryRun ? object : createObject(call.server, { ...desired, object }, query);
     return {
       object: await Promise.resolve(created).catch((error) => Promise.reject(withSource(error, "creating", found.source))),
       outcome: "created",
     };
   }
-  let live = present;
+  let live = existing;
   if (live.metadata.annotations?.[LAST_APPLIED] === undefined) call.printErr(neverApplied(found));
   for (let tries = 1; ; tries++) {
-    const patch = patchToApply(wanted, live);
+    const patch = patchToApply(desired, live);
     if (Object.keys(patch).length === 0) return { object: live, outcome: "unchanged" };
     if (dryRun) return { object: live, outcome: "configured" };
     try {
@@ -49,7 +49,7 @@ export async function applyObject(call: Call, found: Found, query: Query, dryRun
   }
 }
 
-const neverApplied = ({ kind, name }: Found): string =>
+const neverApplied = ({ kind, name }: ResourceInfo): string =>
   `Warning: resource ${kind.resource}/${name} is missing the ${LAST_APPLIED} annotation which is required by kubectl apply. kubectl apply should only be used on resources created declaratively by either kubectl create --save-config or kubectl apply. The missing annotation will be patched automatically.\n`;
 
 /** A null in a manifest deletes a field, which only applies to existing objects. */
@@ -64,21 +64,21 @@ function withoutNulls(value: unknown): unknown {
 }
 
 /** Returns the strategic merge patch from the live object to a command's modified copy. */
-export const differences = (found: Found, object: KubeObject): object => patchBetween(found, found.object, object, found.object);
+export const differences = (found: ResourceInfo, object: KubeObject): object => patchBetween(found, found.object, object, found.object);
 
 /** Returns the patch that `kubectl apply` sends, except for the last-applied annotation. */
-export const patchToApply = (found: Found, live: KubeObject): object => patchBetween(found, lastOf(live), found.object, live);
+export const patchToApply = (found: ResourceInfo, live: KubeObject): object => patchBetween(found, lastOf(live), found.object, live);
 
 function lastOf({ metadata }: KubeObject): KubeObject {
   const last = metadata.annotations?.[LAST_APPLIED];
   return (last === undefined ? {} : readJson(last)) as KubeObject;
 }
 
-function patchBetween({ kind }: Found, ...objects: [last: object, now: object, server: object]): object {
+function patchBetween({ kind }: ResourceInfo, ...objects: [last: object, now: object, server: object]): object {
   // Objects are compared field by field, regardless of their type.
   const [last, now, server] = objects as unknown as [Record<string, unknown>, Record<string, unknown>, Record<string, unknown>];
   return threeWayPatch(findStruct(schemaOf(kind)), last, now, server);
 }
 
 /** Servers only support strategic merge patches for built-in kinds. */
-export const patchTypeOf = ({ kind }: Pick<Found, "kind">) => (findStruct(schemaOf(kind)) ? "strategic" : "merge");
+export const patchTypeOf = ({ kind }: Pick<ResourceInfo, "kind">) => (findStruct(schemaOf(kind)) ? "strategic" : "merge");

@@ -3,7 +3,7 @@ import type { Call } from "../command.ts";
 import { CommandError, messageOf } from "../errors.ts";
 import { bool, int, list } from "../flags/flag.ts";
 import { cascade, deleteObject } from "../objects/delete.ts";
-import { type Found, readAll } from "../objects/found.ts";
+import { type ResourceInfo, readAll } from "../objects/found.ts";
 import { LAST_APPLIED } from "../objects/last-applied.ts";
 import type { DryRun } from "../objects/write.ts";
 import type { Kind } from "../server/kinds.ts";
@@ -102,7 +102,7 @@ export async function prune(
 
 async function pruneOne(
   { server, flags }: PruneCall,
-  found: Found,
+  found: ResourceInfo,
   report: (object: KubeObject, operation: string) => void,
 ): Promise<void> {
   if (flags["dry-run"] !== "client") await deleteObject(server, found, { ...flags, grace_s: flags["grace-period"] });

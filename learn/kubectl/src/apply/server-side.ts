@@ -1,7 +1,7 @@
 import { isConflict, type KubeObject } from "@flotilla/api";
 import type { Call } from "../command.ts";
 import { CommandError, messageOf } from "../errors.ts";
-import type { Found } from "../objects/found.ts";
+import type { ResourceInfo } from "../objects/found.ts";
 import { patchObject } from "../objects/write.ts";
 import type { Query } from "../server/server.ts";
 
@@ -18,7 +18,12 @@ are the ways you can resolve this warning:
 See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts`;
 
 /** Server-side apply. @throws CommandError if fields conflict with other managers */
-export async function applyOnServer({ server }: Pick<Call, "server">, found: Found, query: Query, force: boolean): Promise<KubeObject> {
+export async function applyOnServer(
+  { server }: Pick<Call, "server">,
+  found: ResourceInfo,
+  query: Query,
+  force: boolean,
+): Promise<KubeObject> {
   try {
     return await patchObject(server, found, "apply", found.object, { ...query, force });
   } catch (error) {

@@ -50,8 +50,8 @@ export const apiResources = command({
       .sort((a, b) => compare(sortBy(a), sortBy(b)) || compare(a.resource, b.resource));
     if (["json", "yaml", "kyaml"].includes(format)) {
       const resources = shown.map(resourceOf);
-      const whole = { kind: "APIResourceList", apiVersion: "v1", groupVersion: "", resources };
-      return print((await printerOf({ ...NO_TEMPLATE, output: format }, call.env.files, [], "given"))(whole));
+      const fullList = { kind: "APIResourceList", apiVersion: "v1", groupVersion: "", resources };
+      return print((await printerOf({ ...NO_TEMPLATE, output: format }, call.env.files, [], "given"))(fullList));
     }
     if (format === "name") return shown.forEach((kind) => void print(`${groupResource(kind)}\n`));
     const wide = format === "wide";

@@ -4,7 +4,7 @@ import { type Call, command } from "../command.ts";
 import { CommandError } from "../errors.ts";
 import { int, text } from "../flags/flag.ts";
 import { FILE_FLAGS } from "../objects/files.ts";
-import { apiVersionOf, type Found } from "../objects/found.ts";
+import { apiVersionOf, type ResourceInfo } from "../objects/found.ts";
 import { lastApplied } from "../objects/last-applied.ts";
 import { findTargets, forEach } from "../objects/targets.ts";
 import { createFlags, resultPrinter, writeQuery } from "../objects/write.ts";
@@ -46,9 +46,9 @@ export const autoscale = command({
           `cannot autoscale a ${kind.kind}: could not find scale subresource for ${resource} in discovery information`,
         );
       }
-      const made = autoscalerFor(call, found, metrics);
-      if (flags["dry-run"] === "client") return report(made, "created");
-      const body = flags["save-config"] ? lastApplied(made) : made;
+      const generated = autoscalerFor(call, found, metrics);
+      if (flags["dry-run"] === "client") return report(generated, "created");
+      const body = flags["save-config"] ? lastApplied(generated) : generated;
       const path = `/apis/autoscaling/v2/namespaces/${namespace}/horizontalpodautoscalers`;
       // If this fails, upstream falls back to autoscaling/v1, and then often only reports "empty input".
       report(await server.request(path, { method: "POST", body, query: writeQuery(call) }), "autoscaled");
@@ -88,7 +88,7 @@ function targetOf(given: string, resource: string, unit: string): object {
   return { type: "AverageValue", averageValue: amount };
 }
 
-function autoscalerFor({ flags, context, namespace }: AutoscaleCall, { kind, name }: Found, metrics: readonly object[]): KubeObject {
+function autoscalerFor({ flags, context, namespace }: AutoscaleCall, { kind, name }: ResourceInfo, metrics: readonly object[]): KubeObject {
   return {
     kind: "HorizontalPodAutoscaler",
     apiVersion: "autoscaling/v2",

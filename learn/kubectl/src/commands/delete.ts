@@ -4,8 +4,8 @@ import { CommandError, throwAll } from "../errors.ts";
 import { bool, duration, int, text } from "../flags/flag.ts";
 import { readArguments } from "../objects/arguments.ts";
 import { cascade, deleteObject } from "../objects/delete.ts";
-import { FILE_FLAGS, isGivenFiles, readFiles, textsOf } from "../objects/files.ts";
-import { type Found, readAll } from "../objects/found.ts";
+import { FILE_FLAGS, hasFileArguments, readFiles, textsOf } from "../objects/files.ts";
+import { type ResourceInfo, readAll } from "../objects/found.ts";
 import { select } from "../objects/select.ts";
 import { withSource, writeFlags } from "../objects/write.ts";
 import { groupResource } from "../server/kinds.ts";
@@ -47,11 +47,11 @@ export const remove = command({
     const { flags, server, env } = call;
     const grace_s = graceOf(call);
     if (flags.raw !== "") {
-      const [body] = !isGivenFiles(flags) ? [] : await textsOf(env, flags);
+      const [body] = !hasFileArguments(flags) ? [] : await textsOf(env, flags);
       return call.print(await server.requestText(flags.raw, { method: "DELETE", body: body?.text }));
     }
     const { found, errors } = await targets(call);
-    const deleted: { found: Found; uid: string | undefined }[] = [];
+    const deleted: { found: ResourceInfo; uid: string | undefined }[] = [];
     for (const each of found) {
       try {
         deleted.push({
@@ -97,29 +97,29 @@ function graceOf({ flags, printErr }: DeleteCall): number {
   return grace_s;
 }
 
-async function targets(call: DeleteCall): Promise<{ found: Found[]; errors: unknown[] }> {
+async function targets(call: DeleteCall): Promise<{ found: ResourceInfo[]; errors: unknown[] }> {
   const { flags, kinds, namespace, server, env, context, args } = call;
-  if (isGivenFiles(flags)) return readFiles(env, kinds, flags, context);
-  const wanted = await select(kinds, readArguments(args), {
+  if (hasFileArguments(flags)) return readFiles(env, kinds, flags, context);
+  const requested = await select(kinds, readArguments(args), {
     namespace,
     allNamespaces: flags["all-namespaces"],
     all: flags.all,
     selector: flags.selector,
     fieldSelector: flags["field-selector"],
   });
-  const named = wanted.filter((each) => each.type === "one");
+  const named = requested.filter((each) => each.type === "one");
   const listed = await readAll(
     server,
-    wanted.filter((each) => each.type === "many"),
+    requested.filter((each) => each.type === "many"),
   );
   // An object that is deleted by name doesn't have to be fetched first.
   return {
-    found: [...named.map((each) => ({ ...each, object: { metadata: {} } as Found["object"] })), ...listed.found],
+    found: [...named.map((each) => ({ ...each, object: { metadata: {} } as ResourceInfo["object"] })), ...listed.found],
     errors: listed.errors,
   };
 }
 
-function messageOf({ flags }: DeleteCall, { kind, name, namespace }: Found, grace_s: number): string {
+function messageOf({ flags }: DeleteCall, { kind, name, namespace }: ResourceInfo, grace_s: number): string {
   const type = groupResource({ resource: kind.kind.toLowerCase(), group: kind.group });
   if (flags.output === "name") return `${type}/${name}\n`;
   const where = kind.namespaced ? ` from ${namespace} namespace` : "";

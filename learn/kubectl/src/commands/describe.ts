@@ -4,8 +4,8 @@ import { describe as describeObject } from "../describe/index.ts";
 import { CommandError, messageOf, throwAll } from "../errors.ts";
 import { bool, int, text } from "../flags/flag.ts";
 import { readArguments } from "../objects/arguments.ts";
-import { FILE_FLAGS, isGivenFiles } from "../objects/files.ts";
-import { type Found, readAll } from "../objects/found.ts";
+import { FILE_FLAGS, hasFileArguments } from "../objects/files.ts";
+import { type ResourceInfo, readAll } from "../objects/found.ts";
 import { select } from "../objects/select.ts";
 import { findTargets, type Targets } from "../objects/targets.ts";
 
@@ -30,7 +30,7 @@ export const describe = command({
   flags: FLAGS,
   async run(call) {
     const { args, flags, namespace } = call;
-    if (args.length === 0 && !isGivenFiles(flags))
+    if (args.length === 0 && !hasFileArguments(flags))
       throw new CommandError(
         'You must specify the type of resource to describe. Use "kubectl api-resources" for a complete list of supported resources.',
       );
@@ -46,7 +46,7 @@ export const describe = command({
   },
 });
 
-async function show(call: DescribeCall, found: readonly Found[], errors: unknown[], events: boolean): Promise<void> {
+async function show(call: DescribeCall, found: readonly ResourceInfo[], errors: unknown[], events: boolean): Promise<void> {
   let first = true;
   for (const each of found) {
     try {
@@ -65,12 +65,12 @@ async function byPrefix(call: DescribeCall, { errors }: Targets): Promise<void> 
   const { args, kinds, namespace, server, flags } = call;
   const [type, prefix] = args;
   if (type === undefined || prefix === undefined || type.includes("/")) return throwAll(errors);
-  const wanted = await select(kinds, readArguments([type]), {
+  const requested = await select(kinds, readArguments([type]), {
     namespace,
     allNamespaces: flags["all-namespaces"],
     selectAllByDefault: true,
   });
-  const all = await readAll(server, wanted);
+  const all = await readAll(server, requested);
   const found = all.found.filter(({ name }) => name.startsWith(prefix));
   if (found.length === 0) return throwAll(errors);
   for (const each of found) call.print(`${await describeObject(call, each, call.given("show-events") && flags["show-events"])}\n`);

@@ -4,7 +4,7 @@ import { type Call, command } from "../command.ts";
 import { PlainError, throwAll, usageError } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
 import { FILE_FLAGS, readFiles } from "../objects/files.ts";
-import { apiVersionOf, type Found, readOne } from "../objects/found.ts";
+import { apiVersionOf, type ResourceInfo, readOne } from "../objects/found.ts";
 import { createObject, patchObject } from "../objects/write.ts";
 import { unifiedDiff } from "../print/unified-diff.ts";
 import { yamlText } from "../print/yaml.ts";
@@ -50,7 +50,7 @@ export const diff = command({
 });
 
 /** Applies the object as a server-side dry run. */
-function applied({ server, flags }: DiffCall, found: Found, live: KubeObject | undefined): Promise<KubeObject> {
+function applied({ server, flags }: DiffCall, found: ResourceInfo, live: KubeObject | undefined): Promise<KubeObject> {
   const query = { dryRun: "All", fieldManager: flags["field-manager"] };
   if (flags["server-side"]) return patchObject(server, found, "apply", found.object, { ...query, force: flags["force-conflicts"] });
   if (!live) return createObject(server, found, query);
@@ -69,9 +69,9 @@ function textsOf(live: KubeObject | undefined, merged: KubeObject): [string, str
   });
   if (merged.kind === "Secret") {
     const [before = {}, after = {}] = both.map((object) => (isObject(object?.data) ? object.data : undefined));
-    const hidden = (own: Record<string, unknown>, other: Record<string, unknown>, suffix: string) =>
+    const hidden = (side: Record<string, unknown>, other: Record<string, unknown>, suffix: string) =>
       Object.fromEntries(
-        Object.entries(own).map(([key, value]) => [key, key in other && other[key] !== value ? `*** (${suffix})` : "***"]),
+        Object.entries(side).map(([key, value]) => [key, key in other && other[key] !== value ? `*** (${suffix})` : "***"]),
       );
     if (both[0]?.data) both[0] = { ...both[0], data: hidden(before, after, "before") };
     if (both[1]?.data) both[1] = { ...both[1], data: hidden(after, before, "after") };

@@ -6,7 +6,7 @@ import { CommandError, messageOf, PlainError, throwAll } from "../errors.ts";
 import { text } from "../flags/flag.ts";
 import { parse } from "../objects/documents.ts";
 import { FILE_FLAGS } from "../objects/files.ts";
-import type { Found } from "../objects/found.ts";
+import type { ResourceInfo } from "../objects/found.ts";
 import { findTargets } from "../objects/targets.ts";
 import { patchObject, resultPrinter, writeFlags, writeQuery } from "../objects/write.ts";
 import { quoted } from "../print/go-text.ts";
@@ -45,7 +45,7 @@ export const edit = command({
   },
 });
 
-async function editUntilValid(call: EditCall, found: Found): Promise<void> {
+async function editUntilValid(call: EditCall, found: ResourceInfo): Promise<void> {
   const { env, printErr } = call;
   if (!env.edit) throw new CommandError("there is no editor here");
   const { managedFields: _, ...metadata } = found.object.metadata;
@@ -64,18 +64,18 @@ async function editUntilValid(call: EditCall, found: Found): Promise<void> {
 }
 
 /** Returns undefined if the server accepted the change, or else the errors as comments for the editor. */
-async function save(call: EditCall, found: Found, object: KubeObject, edited: string): Promise<string | undefined> {
-  let wanted: KubeObject;
+async function save(call: EditCall, found: ResourceInfo, object: KubeObject, edited: string): Promise<string | undefined> {
+  let desired: KubeObject;
   try {
-    wanted = parse(edited, "edited-file") as KubeObject;
+    desired = parse(edited, "edited-file") as KubeObject;
   } catch (error) {
     return `# The edited file had a syntax error: ${messageOf(error).replaceAll("\n", "\n# ")}\n#\n`;
   }
   const identity = ({ apiVersion, kind, metadata }: KubeObject) => [apiVersion, kind, metadata?.name].join();
-  if (identity(wanted) !== identity(object)) throw await preserved(call, edited, "At least one of apiVersion, kind and name was changed");
+  if (identity(desired) !== identity(object)) throw await preserved(call, edited, "At least one of apiVersion, kind and name was changed");
   const report = await resultPrinter(call);
   try {
-    const patch = differences({ ...found, object }, wanted);
+    const patch = differences({ ...found, object }, desired);
     report(
       await patchObject(
         call.server,

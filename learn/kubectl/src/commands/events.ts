@@ -5,7 +5,7 @@ import { lastSeen } from "../describe/events.ts";
 import { CommandError } from "../errors.ts";
 import { bool, int, list, text } from "../flags/flag.ts";
 import { apiVersionOf, readPages } from "../objects/found.ts";
-import type { Wanted } from "../objects/select.ts";
+import type { ResourceQuery } from "../objects/select.ts";
 import { OUTPUT_FLAGS, printerOf } from "../print/output.ts";
 import { TABLE, TabWriter } from "../print/tab-writer.ts";
 import { escapeTerminal } from "../print/table.ts";
@@ -21,7 +21,7 @@ const FLAGS = {
   watch: bool("After listing, watch for new events.", "w"),
 };
 type EventsCall = Call<typeof FLAGS>;
-type Events = Extract<Wanted, { type: "many" }>;
+type Events = Extract<ResourceQuery, { type: "many" }>;
 
 export const events = command({
   name: "events",
@@ -38,8 +38,8 @@ export const events = command({
     const selection = { fieldSelector: await fieldsOf(call) };
     const types = flags.types.map((type) => type.toLowerCase());
     if (types.some((type) => type !== "normal" && type !== "warning")) throw new CommandError("valid --types are Normal or Warning");
-    const isWanted = ({ type = "" }: Event) => types.length === 0 || types.includes(type.toLowerCase());
-    const wanted: Events = {
+    const isSelected = ({ type = "" }: Event) => types.length === 0 || types.includes(type.toLowerCase());
+    const requested: Events = {
       type: "many",
       kind: await kinds.named("events.v1."),
       namespace: everywhere ? undefined : namespace,
@@ -47,14 +47,14 @@ export const events = command({
     };
     const show = await printerFor(call);
     if (flags.watch) {
-      for await (const { type, object } of watch<Event>(server, wanted, {}))
-        if (type !== "DELETED" && isWanted(object)) print(show([object], object));
+      for await (const { type, object } of watch<Event>(server, requested, {}))
+        if (type !== "DELETED" && isSelected(object)) print(show([object], object));
       return;
     }
     const found: Event[] = [];
-    for await (const { items } of readPages<{ metadata?: object; items?: Event[] }>(server, wanted, { chunk: flags["chunk-size"] }))
+    for await (const { items } of readPages<{ metadata?: object; items?: Event[] }>(server, requested, { chunk: flags["chunk-size"] }))
       found.push(...(items ?? []));
-    const shown = found.filter(isWanted).toSorted((a, b) => timeOf(a) - timeOf(b));
+    const shown = found.filter(isSelected).toSorted((a, b) => timeOf(a) - timeOf(b));
     if (shown.length === 0) return printErr(everywhere ? "No events found.\n" : `No events found in ${namespace} namespace.\n`);
     print(show(shown, { kind: "EventList", apiVersion: "v1", metadata: {}, items: shown.map(withKind) }));
   },
@@ -76,11 +76,11 @@ const timeOf = ({ series, lastTimestamp, eventTime }: Event): number =>
   Date.parse((series?.lastObservedTime ?? lastTimestamp ?? eventTime) || "0001-01-01T00:00:00Z");
 
 /** Returns a function that prints events as table rows, or prints the Event or EventList in the -o format. */
-async function printerFor({ flags, env }: EventsCall): Promise<(events: readonly Event[], whole: object) => string> {
+async function printerFor({ flags, env }: EventsCall): Promise<(events: readonly Event[], fullList: object) => string> {
   if (flags.output !== "" || flags.template !== "") {
     const print = await printerOf(flags, env.files, [], "declared");
     // With -o name, upstream silently prints nothing for a list.
-    return (_, whole) => (flags.output.toLowerCase() === "name" && "items" in whole ? "" : print(whole));
+    return (_, fullList) => (flags.output.toLowerCase() === "name" && "items" in fullList ? "" : print(fullList));
   }
   const writer = new TabWriter(TABLE);
   const everywhere = flags["all-namespaces"];

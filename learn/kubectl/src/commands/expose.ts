@@ -3,7 +3,7 @@ import { type Call, command } from "../command.ts";
 import { CommandError } from "../errors.ts";
 import { text } from "../flags/flag.ts";
 import { FILE_FLAGS } from "../objects/files.ts";
-import type { Found } from "../objects/found.ts";
+import type { ResourceInfo } from "../objects/found.ts";
 import { lastApplied } from "../objects/last-applied.ts";
 import { OVERRIDE_FLAGS, overridden } from "../objects/overrides.ts";
 import { findTargets, forEach } from "../objects/targets.ts";
@@ -43,15 +43,15 @@ export const expose = command({
     const { flags, server, namespace, context } = call;
     const report = await resultPrinter(call, "given");
     await forEach(await findTargets(call, call.args), async (found) => {
-      const made = overridden(serviceFor(found, flags), flags.overrides);
+      const generated = overridden(serviceFor(found, flags), flags.overrides);
       if (flags["dry-run"] === "client") {
-        const { name, ...rest } = made.metadata;
+        const { name, ...rest } = generated.metadata;
         return report(
-          context.explicitNamespace ? { ...made, metadata: { name, namespace, ...rest } as KubeObject["metadata"] } : made,
+          context.explicitNamespace ? { ...generated, metadata: { name, namespace, ...rest } as KubeObject["metadata"] } : generated,
           "exposed",
         );
       }
-      const body = flags["save-config"] ? lastApplied(made) : made;
+      const body = flags["save-config"] ? lastApplied(generated) : generated;
       report(
         await server.request(`/api/v1/namespaces/${namespace}/services`, { method: "POST", body, query: writeQuery(call) }),
         "exposed",
@@ -95,7 +95,7 @@ function equalityLabels({ matchLabels = {}, matchExpressions = [] }: LabelSelect
   return matchLabels;
 }
 
-function serviceFor({ kind, name, object }: Found, flags: Flags): KubeObject {
+function serviceFor({ kind, name, object }: ResourceInfo, flags: Flags): KubeObject {
   const exposable = EXPOSABLE[kind.kind];
   if (!exposable) throw new CommandError(`cannot expose a ${kind.kind}${kind.group && `.${kind.group}`}`);
   const selector = flags.selector === "" ? exposable.selector(object) : labelsOf(flags.selector);

@@ -2,10 +2,10 @@ import { command } from "../command.ts";
 import { CommandError, usageError } from "../errors.ts";
 import { GET_FLAGS, type GetCall, isTable } from "../get/options.ts";
 import { printObjects } from "../get/print-objects.ts";
-import { printTables, wantedInFiles } from "../get/print-tables.ts";
+import { printTables, selectionsInFiles } from "../get/print-tables.ts";
 import { printChanges } from "../get/watch.ts";
 import { readArguments } from "../objects/arguments.ts";
-import { isGivenFiles } from "../objects/files.ts";
+import { hasFileArguments } from "../objects/files.ts";
 import { select } from "../objects/select.ts";
 
 export const get = command({
@@ -25,9 +25,9 @@ export const get = command({
     check(call);
     if (flags.raw !== "") return call.print(await call.server.requestText(flags.raw));
     const watching = flags.watch || flags["watch-only"];
-    const fromFiles = isGivenFiles(flags);
-    const wanted = fromFiles
-      ? await wantedInFiles(call)
+    const fromFiles = hasFileArguments(flags);
+    const requested = fromFiles
+      ? await selectionsInFiles(call)
       : await select(kinds, readArguments(args), {
           namespace,
           allNamespaces: flags["all-namespaces"],
@@ -37,8 +37,8 @@ export const get = command({
           selectAllByDefault: true,
           oneType: watching,
         });
-    if (watching) return printChanges(call, wanted[0]!);
-    return isTable(call) ? printTables(call, wanted) : printObjects(call, wanted);
+    if (watching) return printChanges(call, requested[0]!);
+    return isTable(call) ? printTables(call, requested) : printObjects(call, requested);
   },
 });
 
@@ -53,7 +53,7 @@ function check(call: GetCall): void {
     if (flags.output !== "") throw new CommandError("--raw and --output are mutually exclusive");
     return;
   }
-  if (args.length === 0 && !isGivenFiles(flags) && !watching) {
+  if (args.length === 0 && !hasFileArguments(flags) && !watching) {
     call.printErr(
       'You must specify the type of resource to get. Use "kubectl api-resources" for a complete list of supported resources.\n\n',
     );

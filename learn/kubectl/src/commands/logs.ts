@@ -65,8 +65,8 @@ async function podsFor(call: LogsCall): Promise<readonly Pod[]> {
   if (args.length === 2 && given("container")) throw new CommandError("only one of -c or an inline [CONTAINER] arg is allowed");
   const [name] = args;
   if (flags.selector !== "" || name === undefined) {
-    const wanted = await select(kinds, readArguments(["pods"]), { namespace, selector: flags.selector });
-    const { found, errors } = await readAll(server, wanted);
+    const requested = await select(kinds, readArguments(["pods"]), { namespace, selector: flags.selector });
+    const { found, errors } = await readAll(server, requested);
     throwAll(errors);
     if (found.length === 0) call.printErr(`No resources found in ${namespace} namespace.\n`);
     return found.map(({ object }) => object as Pod);

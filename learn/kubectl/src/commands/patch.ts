@@ -9,7 +9,7 @@ import { CommandError, throwAll } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
 import { parse } from "../objects/documents.ts";
 import { FILE_FLAGS, readFiles } from "../objects/files.ts";
-import { apiVersionOf, type Found } from "../objects/found.ts";
+import { apiVersionOf, type ResourceInfo } from "../objects/found.ts";
 import { findTargets } from "../objects/targets.ts";
 import { type PatchType, patchObject, resultPrinter, writeFlags, writeQuery } from "../objects/write.ts";
 import { quoted } from "../print/go-text.ts";
@@ -76,7 +76,7 @@ async function patchFile({ env, flags }: PatchCall): Promise<string> {
   return new TextDecoder().decode(bytes);
 }
 
-function patched({ kind, object }: Found, type: PatchType, change: unknown): KubeObject {
+function patched({ kind, object }: ResourceInfo, type: PatchType, change: unknown): KubeObject {
   if (type === "json") return applyJsonPatch(object, change) as KubeObject;
   if (type === "merge") return applyMergePatch(object, change) as KubeObject;
   const schema = findStruct(schemaOf(kind));
@@ -86,7 +86,7 @@ function patched({ kind, object }: Found, type: PatchType, change: unknown): Kub
 }
 
 /** Adds the patch type and kind to an UnsupportedMediaType error. */
-function withMediaType(error: unknown, type: PatchType, { kind }: Found): unknown {
+function withMediaType(error: unknown, type: PatchType, { kind }: ResourceInfo): unknown {
   if (!isApiError(error, "UnsupportedMediaType")) return error;
   const media = { strategic: "application/strategic-merge-patch+json", merge: "application/merge-patch+json" }[type as string];
   return new CommandError(`${media} is not supported by ${apiVersionOf(kind)}, Kind=${kind.kind}: ${error.message}`);

@@ -19,11 +19,11 @@ export const portForward = command({
   flags: FLAGS,
   async run(call) {
     const { args, env, flags, path } = call;
-    const [name = "", ...wanted] = args;
-    if (wanted.length === 0) throw usageError(path, "TYPE/NAME and list of ports are required for port-forward");
+    const [name = "", ...requested] = args;
+    if (requested.length === 0) throw usageError(path, "TYPE/NAME and list of ports are required for port-forward");
     const found = await namedObject(call, name);
     const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
-    const ports = found.kind.kind === "Service" ? portsOfService(wanted, found.object as Service, pod) : portsOfPod(wanted, pod);
+    const ports = found.kind.kind === "Service" ? portsOfService(requested, found.object as Service, pod) : portsOfPod(requested, pod);
     const phase = pod.status?.phase;
     if (phase !== "Running") throw new CommandError(`unable to forward port because pod is not running. Current status=${phase}`);
     if (!env.forward) throw new CommandError("this kubectl can't open ports on your computer");

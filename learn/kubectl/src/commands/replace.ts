@@ -2,8 +2,8 @@ import type { KubeObject } from "@flotilla/api";
 import { type Call, command } from "../command.ts";
 import { CommandError, throwAll } from "../errors.ts";
 import { bool, duration, int, text } from "../flags/flag.ts";
-import { FILE_FLAGS, isGivenFiles, readFiles } from "../objects/files.ts";
-import { type Found, pathOf, readOne } from "../objects/found.ts";
+import { FILE_FLAGS, hasFileArguments, readFiles } from "../objects/files.ts";
+import { pathOf, type ResourceInfo, readOne } from "../objects/found.ts";
 import { lastApplied } from "../objects/last-applied.ts";
 import { createFlags, createObject, resultPrinter, withSource, writeQuery } from "../objects/write.ts";
 import { remove } from "./delete.ts";
@@ -52,7 +52,7 @@ export const replace = command({
 });
 
 function check({ flags }: ReplaceCall): void {
-  if (!isGivenFiles(flags)) throw new CommandError("must specify one of -f and -k");
+  if (!hasFileArguments(flags)) throw new CommandError("must specify one of -f and -k");
   if (flags["grace-period"] >= 0 && !flags.force) throw new CommandError("--grace-period must have --force specified");
   if (flags.timeout !== 0 && !flags.force) throw new CommandError("--timeout must have --force specified");
   if (flags.force && flags["dry-run"] !== "none") throw new CommandError("--dry-run can not be used when --force is set");
@@ -67,7 +67,7 @@ async function deleteFirst(call: ReplaceCall): Promise<void> {
 }
 
 /** An object without a resourceVersion replaces the current version. */
-async function replaceOne(call: ReplaceCall, found: Found): Promise<KubeObject> {
+async function replaceOne(call: ReplaceCall, found: ResourceInfo): Promise<KubeObject> {
   const { server, flags } = call;
   const subresource = flags.subresource || undefined;
   const { metadata } = found.object;

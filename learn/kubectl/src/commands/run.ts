@@ -8,7 +8,7 @@ import { lastApplied } from "../objects/last-applied.ts";
 import { OVERRIDE_FLAGS, overridden } from "../objects/overrides.ts";
 import { createFlags, resultPrinter, writeQuery } from "../objects/write.ts";
 import { runRemote } from "../pods/remote-command.ts";
-import { until, type Wanted } from "../wait/until.ts";
+import { type ResourceQuery, until } from "../wait/until.ts";
 import { labelsOf } from "./expose.ts";
 
 const { validate: _, ...CREATE_FLAGS } = createFlags("kubectl-run");
@@ -127,7 +127,7 @@ async function send(call: RunCall, resource: string, object: KubeObject): Promis
   return server.request(`/api/v1/namespaces/${namespace}/${resource}`, { method: "POST", body, query: writeQuery(call) });
 }
 
-const wantedOf = async ({ kinds, namespace }: RunCall, name: string): Promise<Wanted> => ({
+const selectionOf = async ({ kinds, namespace }: RunCall, name: string): Promise<ResourceQuery> => ({
   kind: await kinds.named("pods"),
   namespace,
   name,
@@ -136,10 +136,10 @@ const wantedOf = async ({ kinds, namespace }: RunCall, name: string): Promise<Wa
 /** Streams the container's output until it exits. @throws PlainError with its exit code */
 async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promise<void> {
   const { flags, server, env, namespace } = call;
-  const wanted = await wantedOf(call, metadata.name);
+  const requested = await selectionOf(call, metadata.name);
   const path = `/api/v1/namespaces/${namespace}/pods/${metadata.name}`;
   const phaseOf = (object: KubeObject | undefined) => (object as Pod | undefined)?.status?.phase;
-  const started = await until(call, wanted, flags["pod-running-timeout"], (object) => {
+  const started = await until(call, requested, flags["pod-running-timeout"], (object) => {
     const phase = phaseOf(object);
     return phase === "Running" || phase === "Succeeded" || phase === "Failed" ? phase : undefined;
   });
@@ -151,7 +151,7 @@ async function attachUntilExit(call: RunCall, { metadata }: Stored<Pod>): Promis
     await runRemote(call, { path: `${path}/attach`, query, command: [], stdin: flags.stdin });
   }
   if (flags["leave-stdin-open"] || flags.restart === "Always") return;
-  const terminated = await until(call, wanted, flags["pod-running-timeout"], (object) => {
+  const terminated = await until(call, requested, flags["pod-running-timeout"], (object) => {
     const phase = phaseOf(object);
     return phase === "Succeeded" || (phase === "Failed" && flags.restart === "Never") ? (object as Pod) : undefined;
   });

@@ -70,9 +70,9 @@ const node = command({
     ).map(({ names, usage }) => {
       const status = nodes.find(({ metadata }) => metadata.name === names[0])?.status;
       const available = (flags["show-capacity"] ? status?.capacity : status?.allocatable) ?? {};
-      const share = (resource: string) =>
+      const utilization = (resource: string) =>
         `${Math.floor((quantityMilliValue(usage[resource]) / quantityMilliValue(available[resource])) * 100)}%`;
-      return [...names, cpu(usage), share("cpu"), memory(usage), share("memory")];
+      return [...names, cpu(usage), utilization("cpu"), memory(usage), utilization("memory")];
     });
     const measured = new Set(metrics.map(({ metadata }) => metadata.name));
     const missing = nodes.filter(({ metadata }) => !measured.has(metadata.name));

@@ -4,7 +4,7 @@ import { type Call, command } from "../command.ts";
 import { CommandError, throwAll } from "../errors.ts";
 import { bool, duration, repeated, text } from "../flags/flag.ts";
 import { FILE_FLAGS } from "../objects/files.ts";
-import { type Found, readOne } from "../objects/found.ts";
+import { type ResourceInfo, readOne } from "../objects/found.ts";
 import { findTargets, type Targets } from "../objects/targets.ts";
 import { resultPrinter } from "../objects/write.ts";
 import { OUTPUT_FLAGS } from "../print/output.ts";
@@ -40,15 +40,15 @@ export const wait = command({
   flags: FLAGS,
   async run(call) {
     const { flags, env } = call;
-    const wanted = flags.for.map((text) => (/^(create|delete)$/i.test(text) ? text.toLowerCase() : testOf(text)));
-    if (wanted.length === 0) throw new CommandError("unrecognized condition: []");
+    const requested = flags.for.map((text) => (/^(create|delete)$/i.test(text) ? text.toLowerCase() : testOf(text)));
+    if (requested.length === 0) throw new CommandError("unrecognized condition: []");
     const report = await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } });
     const left_ms = deadline(env, flags.timeout < 0 ? WEEK_MS : flags.timeout || 1);
-    if (wanted.includes("create")) await created(call, left_ms);
+    if (requested.includes("create")) await created(call, left_ms);
     const { found, errors } = await targets(call);
-    const others = wanted.includes("delete") ? errors.filter((error) => !isNotFound(error)) : errors;
+    const others = requested.includes("delete") ? errors.filter((error) => !isNotFound(error)) : errors;
     for (const each of found)
-      for (const condition of wanted) {
+      for (const condition of requested) {
         const object =
           condition === "create"
             ? each.object
@@ -58,7 +58,7 @@ export const wait = command({
         report(object, "condition met");
       }
     throwAll(others);
-    if (found.length === 0 && !wanted.includes("delete")) throw new CommandError("no matching resources found");
+    if (found.length === 0 && !requested.includes("delete")) throw new CommandError("no matching resources found");
   },
 });
 
@@ -70,8 +70,8 @@ const targets = (call: WaitCall): Promise<Targets> =>
     fieldSelector: call.flags["field-selector"],
   });
 
-const late = ({ kind, name }: Found) => new CommandError(`timed out waiting for the condition on ${kind.resource}/${name}`);
-const unmet = ({ kind, name }: Found) => new CommandError(`condition not met for ${kind.resource}/${name}`);
+const late = ({ kind, name }: ResourceInfo) => new CommandError(`timed out waiting for the condition on ${kind.resource}/${name}`);
+const unmet = ({ kind, name }: ResourceInfo) => new CommandError(`condition not met for ${kind.resource}/${name}`);
 
 async function created(call: WaitCall, left_ms: () => number): Promise<void> {
   for (;;) {
@@ -84,7 +84,7 @@ async function created(call: WaitCall, left_ms: () => number): Promise<void> {
   }
 }
 
-async function deleted(call: WaitCall, found: Found, left_ms: () => number): Promise<Found["object"]> {
+async function deleted(call: WaitCall, found: ResourceInfo, left_ms: () => number): Promise<ResourceInfo["object"]> {
   const { flags, server } = call;
   if (flags.timeout === 0) {
     const object = await readOne(server, found).catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
@@ -95,7 +95,7 @@ async function deleted(call: WaitCall, found: Found, left_ms: () => number): Pro
   return found.object;
 }
 
-async function reached(call: WaitCall, found: Found, test: Test, left_ms: () => number): Promise<Found["object"]> {
+async function reached(call: WaitCall, found: ResourceInfo, test: Test, left_ms: () => number): Promise<ResourceInfo["object"]> {
   if (call.flags.timeout === 0) {
     const object = await readOne(call.server, found);
     if (!test(object)) throw unmet(found);

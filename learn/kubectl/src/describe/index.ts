@@ -1,6 +1,6 @@
 import { type Event, isNotFound } from "@flotilla/api";
 import type { Call } from "../command.ts";
-import type { Found } from "../objects/found.ts";
+import type { ResourceInfo } from "../objects/found.ts";
 import type { Query, Server } from "../server/server.ts";
 import type { Reader } from "./describer.ts";
 import { Description } from "./description.ts";
@@ -16,7 +16,7 @@ export { compactRules, type PolicyRule } from "./rbac.ts";
 const MIRROR = "kubernetes.io/config.mirror";
 
 /** Returns the description of an object, as `kubectl describe` prints it. */
-export async function describe({ server, env }: Pick<Call, "server" | "env">, found: Found, showEvents: boolean): Promise<string> {
+export async function describe({ server, env }: Pick<Call, "server" | "env">, found: ResourceInfo, showEvents: boolean): Promise<string> {
   const { kind, object } = found;
   const name = kind.group === "" ? kind.kind : `${kind.kind}.${kind.group}`;
   const describer = DESCRIBERS.find((each) => each.kind === name) ?? generic;
@@ -36,7 +36,7 @@ export const reader = (server: Server): Reader => ({
   list: async <T>(path: string, query: Query = {}) => (await server.request<{ items?: T[] | null }>(path, { query })).items ?? [],
 });
 
-async function eventsOf(read: Reader, { kind, namespace, name, object }: Found): Promise<Event[]> {
+async function eventsOf(read: Reader, { kind, namespace, name, object }: ResourceInfo): Promise<Event[]> {
   const path = namespace ? `/api/v1/namespaces/${namespace}/events` : "/api/v1/events";
   const uid = object.metadata.annotations?.[MIRROR] ?? object.metadata.uid;
   const about = [

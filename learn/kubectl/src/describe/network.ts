@@ -20,8 +20,8 @@ function endpointsText(slices: readonly EndpointSlice[], portName: string): stri
       .filter(({ conditions }) => conditions?.ready !== false)
       .flatMap(({ addresses }) => addresses.slice(0, 1));
     if (!ports?.length) return ready;
-    const wanted = ports.filter(({ name = "" }) => name === portName);
-    return wanted.flatMap(({ port }) => ready.map((address) => (address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`)));
+    const requested = ports.filter(({ name = "" }) => name === portName);
+    return requested.flatMap(({ port }) => ready.map((address) => (address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`)));
   });
   const shown = found.slice(0, ENDPOINTS_MAX).join(",");
   return found.length > ENDPOINTS_MAX ? `${shown} + ${found.length - ENDPOINTS_MAX} more...` : shown;
@@ -207,12 +207,12 @@ type Rule = NonNullable<NonNullable<NetworkPolicy["spec"]>["ingress"]>[number];
 
 function traffic(
   out: Description,
-  way: string,
+  direction: string,
   title: string,
   end: string,
   rules: readonly { ports: Rule["ports"]; peers: Rule["from"] }[],
 ): void {
-  if (rules.length === 0) return out.line(2, `<none> (Selected pods are isolated for ${way} connectivity)`);
+  if (rules.length === 0) return out.line(2, `<none> (Selected pods are isolated for ${direction} connectivity)`);
   for (const [at, { ports = [], peers = [] }] of rules.entries()) {
     if (at > 0) out.line(2, "----------");
     if (ports.length === 0) out.line(2, "To Port: <any> (traffic allowed to all ports)");

@@ -93,7 +93,7 @@ function conditions(out: Description, all: NonNullable<NonNullable<Node["status"
 }
 
 function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList): void {
-  const share = (name: string, quantity: string | undefined): string => {
+  const utilization = (name: string, quantity: string | undefined): string => {
     const amountOf = name === "cpu" ? quantityMilliValue : quantityValue;
     const all = amountOf(allocatable[name]);
     return `${quantity ?? "0"} (${all === 0 ? 0 : Math.trunc((amountOf(quantity) / all) * 100)}%)`;
@@ -108,7 +108,7 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
     const limit = podLimits(spec);
     requests = addResourceLists(requests, request);
     limits = addResourceLists(limits, limit);
-    const cells = ["cpu", "memory"].flatMap((name) => [share(name, request[name]), share(name, limit[name])]);
+    const cells = ["cpu", "memory"].flatMap((name) => [utilization(name, request[name]), utilization(name, limit[name])]);
     out.line(1, metadata.namespace, metadata.name, "", ...cells, out.since(metadata.creationTimestamp));
   }
   out.line(0, "Allocated resources:");
@@ -118,7 +118,7 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
   const names = Object.keys(allocatable).sort();
   const pages = names.filter((name) => name.startsWith("hugepages-"));
   for (const name of ["cpu", "memory", "ephemeral-storage", ...pages])
-    out.line(1, name, share(name, requests[name]), share(name, limits[name]));
+    out.line(1, name, utilization(name, requests[name]), utilization(name, limits[name]));
   const others = names.filter((name) => !["cpu", "memory", "ephemeral-storage", "pods", ...pages].includes(name));
   for (const name of others) out.line(1, name, requests[name] ?? "0", limits[name] ?? "0");
 }

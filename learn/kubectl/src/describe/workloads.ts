@@ -145,7 +145,7 @@ export function describeConditions(
 async function podCounts(read: Reader, { metadata, spec }: ReplicaSet | DaemonSet | StatefulSet): Promise<string> {
   const labelSelector = selectorText(spec?.selector);
   const pods = await read.list<Pod>(`/api/v1/namespaces/${metadata.namespace}/pods`, { labelSelector });
-  const own = pods.filter((pod) => pod.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
-  const count = (phase: string) => own.filter(({ status }) => status?.phase === phase).length;
+  const owned = pods.filter((pod) => pod.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
+  const count = (phase: string) => owned.filter(({ status }) => status?.phase === phase).length;
   return `${count("Running")} Running / ${count("Pending")} Waiting / ${count("Succeeded")} Succeeded / ${count("Failed")} Failed`;
 }

@@ -51,9 +51,9 @@ export function explained(schema: Schema, path: readonly string[], document: Doc
 /** The descriptions of a schema and of everything that it consists of. */
 function descriptions(schema: Schema, document: Document): string {
   const target = resolved(schema, document);
-  const own = target.description ? `${target.description}\n` : "";
+  const descriptionText = target.description ? `${target.description}\n` : "";
   const parts = [...(target.allOf ?? []), target.items, valuesOf(target)];
-  return own + parts.map((part) => (part ? descriptions(part, document) : "")).join("");
+  return descriptionText + parts.map((part) => (part ? descriptions(part, document) : "")).join("");
 }
 
 function fieldList(schema: Schema, document: Document, recursive: boolean, level: number, seen: ReadonlySet<string>): string {

@@ -4,8 +4,8 @@ import { ageOf, isNotFound, isObject, type KubeObject, type Table } from "@floti
 import type { NonEmpty } from "@flotilla/base";
 import { messageOf, throwAll } from "../errors.ts";
 import { readFiles } from "../objects/files.ts";
-import { type Found, ofList, readOne, readPages } from "../objects/found.ts";
-import type { Wanted } from "../objects/select.ts";
+import { ofList, type ResourceInfo, readOne, readPages } from "../objects/found.ts";
+import type { ResourceQuery } from "../objects/select.ts";
 import { fieldNotFound, sortRows } from "../print/sort.ts";
 import { TABLE, TabWriter } from "../print/tab-writer.ts";
 import { TablePrinter } from "../print/table.ts";
@@ -17,9 +17,9 @@ export interface KindTable {
   readonly table: Table;
 }
 
-export async function printTables(call: GetCall, wanted: readonly Wanted[]): Promise<void> {
+export async function printTables(call: GetCall, requested: readonly ResourceQuery[]): Promise<void> {
   const { flags, namespace } = call;
-  const { tables, errors } = await readTables(call, wanted);
+  const { tables, errors } = await readTables(call, requested);
   const sortBy = flags["sort-by"];
   // As upstream, which only sorts the rows of a single table.
   if (sortBy !== "" && tables.length > 1) throw fieldNotFound(sortBy);
@@ -69,11 +69,11 @@ function groups(tables: readonly KindTable[]): NonEmpty<KindTable>[] {
   return result;
 }
 
-async function readTables(call: GetCall, wanted: readonly Wanted[]): Promise<{ tables: KindTable[]; errors: unknown[] }> {
+async function readTables(call: GetCall, requested: readonly ResourceQuery[]): Promise<{ tables: KindTable[]; errors: unknown[] }> {
   const { server, flags } = call;
   const tables: KindTable[] = [];
   const errors: unknown[] = [];
-  for (const each of wanted) {
+  for (const each of requested) {
     try {
       if (each.type === "one") tables.push(await tableOfOne(call, each));
       else {
@@ -89,7 +89,7 @@ async function readTables(call: GetCall, wanted: readonly Wanted[]): Promise<{ t
   return { tables, errors };
 }
 
-export const tableOfOne = async (call: GetCall, each: Omit<Found, "object">): Promise<KindTable> =>
+export const tableOfOne = async (call: GetCall, each: Omit<ResourceInfo, "object">): Promise<KindTable> =>
   asTable(call, each.kind, await readOne<Table>(call.server, each, { ...tableRequest(call), subresource: call.flags.subresource }));
 
 /** To sort by any field, the server must send whole objects with the rows. */
@@ -115,7 +115,7 @@ export function asTable({ env }: GetCall, kind: Kind, response: unknown): KindTa
 }
 
 /** Returns references to the objects in the manifests, so that their live state can be fetched. */
-export async function wantedInFiles(call: GetCall): Promise<Wanted[]> {
+export async function selectionsInFiles(call: GetCall): Promise<ResourceQuery[]> {
   const { env, kinds, flags, context } = call;
   const { found, errors } = await readFiles(env, kinds, flags, context);
   throwAll(errors);

@@ -1,6 +1,6 @@
 import { isNotFound, type KubeObject, type Table } from "@flotilla/api";
 import { type ReadOptions, readOne, readPages } from "../objects/found.ts";
-import type { Wanted } from "../objects/select.ts";
+import type { ResourceQuery } from "../objects/select.ts";
 import { compactJson } from "../print/json.ts";
 import { TABLE, TabWriter } from "../print/tab-writer.ts";
 import type { Query } from "../server/server.ts";
@@ -12,9 +12,9 @@ import { asTable, tablePrinter, tableRequest } from "./print-tables.ts";
 type Show = (object: unknown, event: string) => string;
 
 /** Prints the current objects, then every change until the command is interrupted. */
-export async function printChanges(call: GetCall, wanted: Wanted): Promise<void> {
+export async function printChanges(call: GetCall, requested: ResourceQuery): Promise<void> {
   const { flags, server } = call;
-  const show = await eventPrinter(call, wanted);
+  const show = await eventPrinter(call, requested);
   const request: ReadOptions = isTable(call) ? tableRequest(call) : {};
   const print = (object: unknown, event: string) => call.print(show(object, event));
   const quiet = flags["watch-only"];
@@ -23,13 +23,13 @@ export async function printChanges(call: GetCall, wanted: Wanted): Promise<void>
   const query: Query = { ...request.query };
   let skip = false;
   try {
-    if (wanted.type === "one") {
-      const object = await readOne(server, wanted, request);
+    if (requested.type === "one") {
+      const object = await readOne(server, requested, request);
       if (!quiet) print(object, "ADDED");
       // The watch starts with an ADDED event for the object that was just printed.
       skip = true;
     } else {
-      for await (const page of readPages<Page>(server, wanted, { ...request, chunk: flags["chunk-size"] })) {
+      for await (const page of readPages<Page>(server, requested, { ...request, chunk: flags["chunk-size"] })) {
         resourceVersion = page.metadata?.resourceVersion ?? "";
         if (!quiet) for (const object of page.items ?? [page]) print(object, "ADDED");
       }
@@ -40,7 +40,7 @@ export async function printChanges(call: GetCall, wanted: Wanted): Promise<void>
   }
   for await (const { type, object } of watch(
     server,
-    wanted,
+    requested,
     { ...query, resourceVersion },
     request.accept ? { accept: request.accept } : {},
   )) {
@@ -54,7 +54,7 @@ interface Page {
   items?: KubeObject[];
 }
 
-async function eventPrinter(call: GetCall, { kind }: Wanted): Promise<Show> {
+async function eventPrinter(call: GetCall, { kind }: ResourceQuery): Promise<Show> {
   const withEvents = call.flags["output-watch-events"];
   if (isTable(call)) {
     const printer = tablePrinter(call, kind, false);

@@ -84,16 +84,16 @@ function textIn(bytes: Uint8Array): string | undefined {
 }
 
 /** Adds a generated object, or merges it with the one of the same name from a base. @throws CommandError */
-export function addGenerated(resources: Resource[], made: Resource, behavior: Generator["behavior"] = "create"): void {
-  const old = resources.find((one) => one.isNamed(made.object));
+export function addGenerated(resources: Resource[], added: Resource, behavior: Generator["behavior"] = "create"): void {
+  const old = resources.find((one) => one.isNamed(added.object));
   if (behavior === "create") {
-    if (old) throw new CommandError(`merging from generator: id ${made.id} exists; behavior must be merge or replace`);
-    resources.push(made);
+    if (old) throw new CommandError(`merging from generator: id ${added.id} exists; behavior must be merge or replace`);
+    resources.push(added);
     return;
   }
-  if (!old) throw new CommandError(`merging from generator: id ${made.id} does not exist; cannot merge or replace`);
+  if (!old) throw new CommandError(`merging from generator: id ${added.id} does not exist; cannot merge or replace`);
   const before = old.object as WithData;
-  const now = made.object as WithData;
+  const now = added.object as WithData;
   const isMerged = behavior === "merge";
   for (const field of ["data", "binaryData"] as const) {
     const values = { ...(isMerged && before[field]), ...now[field] };
@@ -104,7 +104,7 @@ export function addGenerated(resources: Resource[], made: Resource, behavior: Ge
     const texts = { ...old.object.metadata[which], ...now.metadata[which] };
     if (Object.keys(texts).length > 0) before.metadata[which] = texts;
   }
-  old.needsHash ||= made.needsHash;
+  old.needsHash ||= added.needsHash;
 }
 
 const LETTERS: Record<string, string> = { 0: "g", 1: "h", 3: "k", a: "m", e: "t" };

@@ -25,7 +25,7 @@ const ROLES = "rules/resourceNames";
 const NGINX = "metadata/annotations/nginx.ingress.kubernetes.io\\/";
 
 /** The fields of other objects that refer to each kind. */
-const ELSEWHERE: readonly (readonly [target: string, referrer: string, path: string])[] = [
+const NAME_REFERENCES: readonly (readonly [target: string, referrer: string, path: string])[] = [
   ...WORKLOADS.map((target) => [target, "HorizontalPodAutoscaler", "spec/scaleTargetRef/name"] as const),
   ...["ConfigMap", "Secret"].flatMap((target) => ["Role", "ClusterRole"].map((referrer) => [target, referrer, ROLES] as const)),
   ["ConfigMap", "Ingress", `${NGINX}fastcgi-params-configmap`],
@@ -63,7 +63,7 @@ export function fixReferences(resources: readonly Resource[]): void {
     const pod = podSpecPath(referrer.kind);
     for (const [target, paths] of Object.entries(pod ? IN_PODS : {}))
       for (const path of paths) fixField(referrer, target, pod + path, resources);
-    for (const [target, kind, path] of ELSEWHERE) if (kind === referrer.kind) fixField(referrer, target, path, resources);
+    for (const [target, kind, path] of NAME_REFERENCES) if (kind === referrer.kind) fixField(referrer, target, path, resources);
   }
 }
 

@@ -44,9 +44,9 @@ function imageParts(image: string): { name: string; tag: string; digest: string 
   return { name, tag, digest };
 }
 
-function newImage(image: string, { name: wanted, newName, newTag = "", tagSuffix = "", digest: newDigest = "" }: Image): string {
+function newImage(image: string, { name: requested, newName, newTag = "", tagSuffix = "", digest: newDigest = "" }: Image): string {
   const { name, tag, digest } = imageParts(image);
-  if (name !== wanted) return image;
+  if (name !== requested) return image;
   const isNew = newTag !== "" || newDigest !== "";
   const [nowTag, nowDigest] = isNew ? [newTag, newDigest] : tagSuffix ? [tag + tagSuffix, ""] : [tag, digest];
   return `${newName || name}${nowTag && `:${nowTag}`}${nowDigest && `@${nowDigest}`}`;

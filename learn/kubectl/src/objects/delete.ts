@@ -1,7 +1,7 @@
 import { CommandError } from "../errors.ts";
 import type { Flag } from "../flags/flag.ts";
 import type { Server } from "../server/server.ts";
-import { type Found, pathOf } from "./found.ts";
+import { pathOf, type ResourceInfo } from "./found.ts";
 import type { DryRun } from "./write.ts";
 
 const CASCADES = { background: "Background", foreground: "Foreground", orphan: "Orphan" } as const;
@@ -31,7 +31,7 @@ export interface DeleteOptions {
 /** Deletes an object, and returns its UID if the response has it. @throws ApiError */
 export async function deleteObject(
   server: Server,
-  found: Omit<Found, "object">,
+  found: Omit<ResourceInfo, "object">,
   { cascade: propagationPolicy, grace_s, "dry-run": dryRun }: DeleteOptions,
 ): Promise<string | undefined> {
   const options = {

@@ -7,7 +7,7 @@ import { compactJson } from "../print/json.ts";
 import { yamlText } from "../print/yaml.ts";
 import type { Kinds } from "../server/kinds.ts";
 import { documentsOf, parse } from "./documents.ts";
-import { type Found, inNamespace } from "./found.ts";
+import { inNamespace, type ResourceInfo } from "./found.ts";
 
 export const FILE_FLAGS = {
   filename: list("A file or directory with manifests, or - for stdin.", "f"),
@@ -22,7 +22,7 @@ export interface FileOptions {
 }
 
 /** Whether -f or -k was given. */
-export const isGivenFiles = ({ filename, kustomize }: Pick<FileOptions, "filename" | "kustomize">): boolean =>
+export const hasFileArguments = ({ filename, kustomize }: Pick<FileOptions, "filename" | "kustomize">): boolean =>
   filename.length > 0 || Boolean(kustomize);
 
 const EXTENSIONS = [".json", ".yaml", ".yml"];
@@ -39,8 +39,8 @@ export async function readFiles(
   options: FileOptions,
   { namespace, explicitNamespace }: { namespace: string; explicitNamespace: boolean },
   selector = "",
-): Promise<{ found: Found[]; errors: unknown[] }> {
-  const found: Found[] = [];
+): Promise<{ found: ResourceInfo[]; errors: unknown[] }> {
+  const found: ResourceInfo[] = [];
   const errors: unknown[] = [];
   for (const { source, text } of await textsOf(env, options)) {
     for (const document of documentsOf(text)) {
@@ -75,8 +75,8 @@ export async function textsOf(env: Environment, { filename, kustomize, recursive
     const texts: Text[] = [];
     for (const name of names.sort()) {
       const inner = `${path.replace(/\/$/, "")}/${name}`;
-      const wanted = EXTENSIONS.some((ending) => name.endsWith(ending));
-      texts.push(...((wanted ? await read(inner) : undefined) ?? (recursive ? await readDirectory(inner) : undefined) ?? []));
+      const requested = EXTENSIONS.some((ending) => name.endsWith(ending));
+      texts.push(...((requested ? await read(inner) : undefined) ?? (recursive ? await readDirectory(inner) : undefined) ?? []));
     }
     return texts;
   };
@@ -103,7 +103,7 @@ function objectsOf(document: string, source: string): KubeObject[] {
   return String(tree["kind"]).endsWith("List") && Array.isArray(items) ? (items as KubeObject[]) : [tree as unknown as KubeObject]; // its fields were checked above
 }
 
-async function recognized(kinds: Kinds, object: KubeObject, source: string): Promise<Found> {
+async function recognized(kinds: Kinds, object: KubeObject, source: string): Promise<ResourceInfo> {
   const { apiVersion = "", kind: name = "", metadata } = object;
   const kind = await kinds.ofObject(apiVersion, name);
   const quoted = JSON.stringify;

@@ -4,10 +4,10 @@ import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import { CommandError } from "../errors.ts";
 import type { Kind } from "../server/kinds.ts";
 import type { Query, Server } from "../server/server.ts";
-import type { Wanted } from "./select.ts";
+import type { ResourceQuery } from "./select.ts";
 
 /** An object that a command operates on, with its source. Upstream calls this resource.Info. */
-export interface Found {
+export interface ResourceInfo {
   readonly kind: Kind;
   readonly namespace: string | undefined;
   readonly name: string;
@@ -16,7 +16,7 @@ export interface Found {
   readonly source?: string;
 }
 
-export const pathOf = ({ kind, namespace, name }: Omit<Found, "object">, subresource?: string): string =>
+export const pathOf = ({ kind, namespace, name }: Omit<ResourceInfo, "object">, subresource?: string): string =>
   resourcePath(kind, namespace, name, subresource);
 
 export const apiVersionOf = ({ group, version }: Kind): string => (group === "" ? version : `${group}/${version}`);
@@ -35,7 +35,7 @@ export interface ReadOptions {
 /** Reads one object. If it doesn't exist because its namespace doesn't, the error names the namespace. @throws ApiError */
 export async function readOne<T = KubeObject>(
   server: Server,
-  { kind, namespace, name }: Omit<Found, "object">,
+  { kind, namespace, name }: Omit<ResourceInfo, "object">,
   { accept, query = {}, subresource }: ReadOptions = {},
 ): Promise<T> {
   try {
@@ -52,7 +52,7 @@ export async function readOne<T = KubeObject>(
 /** Reads a list, page by page. Each page is as the server has sent it. @throws ApiError */
 export async function* readPages<T extends { metadata?: { continue?: string } }>(
   server: Server,
-  { kind, namespace, selection }: Extract<Wanted, { type: "many" }>,
+  { kind, namespace, selection }: Extract<ResourceQuery, { type: "many" }>,
   { accept, query = {}, chunk = 500 }: ReadOptions = {},
 ): AsyncGenerator<T> {
   let next: string | undefined;
@@ -86,12 +86,12 @@ interface ObjectList {
 /** Reads all objects that the user has named. Those that can be read are returned even if others can't. */
 export async function readAll(
   server: Server,
-  wanted: readonly Wanted[],
+  requested: readonly ResourceQuery[],
   options: ReadOptions & { stopAtError?: boolean } = {},
-): Promise<{ found: Found[]; errors: unknown[] }> {
-  const found: Found[] = [];
+): Promise<{ found: ResourceInfo[]; errors: unknown[] }> {
+  const found: ResourceInfo[] = [];
   const errors: unknown[] = [];
-  for (const each of wanted) {
+  for (const each of requested) {
     try {
       if (each.type === "one") found.push({ ...each, object: await readOne(server, each, options) });
       else
@@ -106,7 +106,7 @@ export async function readAll(
 }
 
 /** Adds apiVersion and kind, which servers leave out in lists. */
-export const ofList = (kind: Kind, item: KubeObject): Found => ({
+export const ofList = (kind: Kind, item: KubeObject): ResourceInfo => ({
   kind,
   namespace: item.metadata.namespace,
   name: item.metadata.name ?? "",
@@ -114,19 +114,19 @@ export const ofList = (kind: Kind, item: KubeObject): Found => ({
 });
 
 /** Defaults a manifest's namespace to the command's. @throws CommandError if it conflicts with --namespace */
-export function inNamespace(found: Found, namespace: string, enforced: boolean): Found {
+export function inNamespace(found: ResourceInfo, namespace: string, enforced: boolean): ResourceInfo {
   const { kind, object } = found;
-  const own = object.metadata?.namespace;
-  if (!kind.namespaced) return own === undefined ? { ...found, namespace: undefined } : withNamespace(found, undefined);
-  if (!own) return withNamespace(found, namespace);
-  if (enforced && own !== namespace)
+  const objectNamespace = object.metadata?.namespace;
+  if (!kind.namespaced) return objectNamespace === undefined ? { ...found, namespace: undefined } : withNamespace(found, undefined);
+  if (!objectNamespace) return withNamespace(found, namespace);
+  if (enforced && objectNamespace !== namespace)
     throw new CommandError(
-      `the namespace from the provided object ${JSON.stringify(own)} does not match the namespace ${JSON.stringify(namespace)}. You must pass '--namespace=${own}' to perform this operation.`,
+      `the namespace from the provided object ${JSON.stringify(objectNamespace)} does not match the namespace ${JSON.stringify(namespace)}. You must pass '--namespace=${objectNamespace}' to perform this operation.`,
     );
   return found;
 }
 
-function withNamespace(found: Found, namespace: string | undefined): Found {
+function withNamespace(found: ResourceInfo, namespace: string | undefined): ResourceInfo {
   const object = cloneJson(found.object);
   const { namespace: _, ...metadata } = object.metadata ?? {};
   object.metadata = namespace === undefined ? metadata : { ...metadata, namespace };

@@ -4,8 +4,8 @@ import { createMergePatch } from "@flotilla/api/patch/merge-patch.ts";
 import type { Call } from "../command.ts";
 import { CommandError } from "../errors.ts";
 import { bool, text } from "../flags/flag.ts";
-import { FILE_FLAGS, isGivenFiles } from "./files.ts";
-import type { Found } from "./found.ts";
+import { FILE_FLAGS, hasFileArguments } from "./files.ts";
+import type { ResourceInfo } from "./found.ts";
 import type { Pairs } from "./pairs.ts";
 import { findTargets, forEach } from "./targets.ts";
 import { patchObject, resultPrinter, writeFlags, writeQuery } from "./write.ts";
@@ -33,7 +33,7 @@ export function checkMetadataFlags({ flags }: MetadataCall, resources: readonly 
   if (flags.list && flags.output !== "") throw new CommandError("--list and --output may not be specified together");
   if (flags.all && flags.selector !== "") throw new CommandError("cannot set --all and --selector at the same time");
   if (flags.all && flags["field-selector"] !== "") throw new CommandError("cannot set --all and --field-selector at the same time");
-  if (resources.length === 0 && !isGivenFiles(flags))
+  if (resources.length === 0 && !hasFileArguments(flags))
     throw new CommandError("one or more resources must be specified as <resource> <name> or <resource>/<name>");
   if (Object.keys(set).length === 0 && remove.length === 0 && !flags.list)
     throw new CommandError(`at least one ${what} update is required`);
@@ -91,7 +91,7 @@ function changed(object: KubeObject, field: MetadataField, { set, remove }: Pair
   return copy;
 }
 
-function list({ print }: MetadataCall, { object, kind, name }: Found, single: boolean, field: MetadataField): void {
+function list({ print }: MetadataCall, { object, kind, name }: ResourceInfo, single: boolean, field: MetadataField): void {
   if (!single) print(`Listing ${field} for ${kind.kind}.${kind.group}/${name}:\n`);
   for (const [key, value] of Object.entries(object.metadata[field] ?? {})) print(`${single ? "" : " "}${key}=${value}\n`);
 }

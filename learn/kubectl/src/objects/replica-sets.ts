@@ -19,10 +19,10 @@ export async function replicaSetsOf(
 ): Promise<ReplicaSets> {
   const labelSelector = selectorText(spec?.selector);
   const sets = await read.list<Stored<ReplicaSet>>(`/apis/apps/v1/namespaces/${metadata.namespace}/replicasets`, { labelSelector });
-  const own = sets.filter((set) => set.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
-  const byAge = own.toSorted((a, b) => (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1));
+  const owned = sets.filter((set) => set.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
+  const byAge = owned.toSorted((a, b) => (a.metadata.creationTimestamp < b.metadata.creationTimestamp ? -1 : 1));
   const newest = byAge.find((set) => sameTemplate(set.spec?.template, spec?.template));
-  return { old: own.filter((set) => set !== newest), newest };
+  return { old: owned.filter((set) => set !== newest), newest };
 }
 
 /** Whether two templates are equal, ignoring the pod-template-hash label. */

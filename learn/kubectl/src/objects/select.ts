@@ -4,7 +4,7 @@ import type { Kind, Kinds } from "../server/kinds.ts";
 import { MISSING_RESOURCE, type Named } from "./arguments.ts";
 
 /** A single object, or all objects of a kind that match. */
-export type Wanted =
+export type ResourceQuery =
   | { readonly type: "one"; readonly kind: Kind; readonly namespace: string | undefined; readonly name: string }
   | { readonly type: "many"; readonly kind: Kind; readonly namespace: string | undefined; readonly selection: Selection };
 
@@ -27,7 +27,7 @@ export interface SelectOptions {
 }
 
 /** Resolves the arguments and selectors. The order of the checks is upstream's. @throws CommandError */
-export async function select(kinds: Kinds, named: Named, options: SelectOptions): Promise<Wanted[]> {
+export async function select(kinds: Kinds, named: Named, options: SelectOptions): Promise<ResourceQuery[]> {
   const { types: given, names, pairs } = named;
   const { all, subresource, oneType } = options;
   const selector = options.selector?.trim();
@@ -52,7 +52,7 @@ export async function select(kinds: Kinds, named: Named, options: SelectOptions)
       selection: { labelSelector: selector, fieldSelector },
     }));
   }
-  const one = (kind: Kind, name: string): Wanted => {
+  const one = (kind: Kind, name: string): ResourceQuery => {
     if (kind.namespaced && options.allNamespaces) throw new CommandError("a resource cannot be retrieved by name across all namespaces");
     return { type: "one", kind, namespace: scope(kind), name };
   };

@@ -1,12 +1,12 @@
 import type { Call } from "../command.ts";
 import { throwAll } from "../errors.ts";
 import { readArguments } from "./arguments.ts";
-import { type FileOptions, isGivenFiles, readFiles } from "./files.ts";
-import { type Found, readAll, readOne } from "./found.ts";
+import { type FileOptions, hasFileArguments, readFiles } from "./files.ts";
+import { type ResourceInfo, readAll, readOne } from "./found.ts";
 import { type SelectOptions, select } from "./select.ts";
 
 export interface Targets {
-  readonly found: readonly Found[];
+  readonly found: readonly ResourceInfo[];
   readonly errors: readonly unknown[];
   /** Whether the user has named exactly one object. */
   readonly single: boolean;
@@ -21,15 +21,15 @@ export async function findTargets(
   options: Omit<SelectOptions, "namespace"> = {},
 ): Promise<Targets> {
   const { env, server, kinds, namespace, context, flags } = call;
-  if (!isGivenFiles(flags)) {
-    const wanted = await select(kinds, readArguments(args), { ...options, namespace });
+  if (!hasFileArguments(flags)) {
+    const requested = await select(kinds, readArguments(args), { ...options, namespace });
     return {
-      ...(await readAll(server, wanted, { subresource: options.subresource })),
-      single: wanted.length === 1 && wanted[0]?.type === "one",
+      ...(await readAll(server, requested, { subresource: options.subresource })),
+      single: requested.length === 1 && requested[0]?.type === "one",
     };
   }
   const files = await readFiles(env, kinds, flags, context);
-  const found: Found[] = [];
+  const found: ResourceInfo[] = [];
   const errors = [...files.errors];
   for (const each of files.found) {
     try {
@@ -42,7 +42,7 @@ export async function findTargets(
 }
 
 /** Calls `work` for each object, and throws the collected errors at the end. */
-export async function forEach({ found, errors }: Targets, work: (found: Found) => Promise<void>): Promise<void> {
+export async function forEach({ found, errors }: Targets, work: (found: ResourceInfo) => Promise<void>): Promise<void> {
   const failed = [...errors];
   for (const each of found) {
     try {

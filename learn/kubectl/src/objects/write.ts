@@ -6,7 +6,7 @@ import { bool, type Flag, text } from "../flags/flag.ts";
 import { quoted } from "../print/go-text.ts";
 import { type MemberOrder, nameOf, OUTPUT_FLAGS, type OutputFlags, printerOf } from "../print/output.ts";
 import type { Query, Server } from "../server/server.ts";
-import { type Found, pathOf } from "./found.ts";
+import { pathOf, type ResourceInfo } from "./found.ts";
 
 export type DryRun = "none" | "client" | "server";
 
@@ -89,7 +89,7 @@ export function withSource(error: unknown, verb: string, source: string | undefi
   return error instanceof ApiError ? new ApiError({ ...error.status, message }) : new CommandError(message);
 }
 
-export const createObject = (server: Server, { kind, namespace, object }: Found, query: Query): Promise<KubeObject> =>
+export const createObject = (server: Server, { kind, namespace, object }: ResourceInfo, query: Query): Promise<KubeObject> =>
   server.request(resourcePath(kind, namespace), { method: "POST", body: object, query });
 
 export type PatchType = "strategic" | "merge" | "json" | "apply";
@@ -102,7 +102,7 @@ const PATCH_TYPES: Record<PatchType, string> = {
 
 export const patchObject = (
   server: Server,
-  found: Omit<Found, "object">,
+  found: Omit<ResourceInfo, "object">,
   type: PatchType,
   patch: unknown,
   query: Query,

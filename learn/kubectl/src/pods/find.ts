@@ -3,7 +3,7 @@ import { isNonEmpty, type NonEmpty, sleep } from "@flotilla/base";
 import type { Call } from "../command.ts";
 import { CommandError, messageOf } from "../errors.ts";
 import { readArguments } from "../objects/arguments.ts";
-import type { Found } from "../objects/found.ts";
+import type { ResourceInfo } from "../objects/found.ts";
 import { readAll } from "../objects/found.ts";
 import { select } from "../objects/select.ts";
 import { selectorText } from "../objects/selector-text.ts";
@@ -14,9 +14,9 @@ type FindCall = Pick<Call, "server" | "kinds" | "namespace" | "env">;
 const POLL_MS = 200;
 
 /** Reads the object that "web-1", "pod/web-1" or "deployment/web" names. @throws ApiError */
-export async function namedObject({ server, kinds, namespace }: FindCall, name: string): Promise<Found> {
-  const wanted = await select(kinds, readArguments([name.includes("/") ? name : `pods/${name}`]), { namespace });
-  const { found, errors } = await readAll(server, wanted);
+export async function namedObject({ server, kinds, namespace }: FindCall, name: string): Promise<ResourceInfo> {
+  const requested = await select(kinds, readArguments([name.includes("/") ? name : `pods/${name}`]), { namespace });
+  const { found, errors } = await readAll(server, requested);
   if (!isNonEmpty(found)) throw errors[0];
   return found[0];
 }
@@ -25,7 +25,12 @@ export async function namedObject({ server, kinds, namespace }: FindCall, name: 
  * Returns the pods of an object, the best ones first. If there are none yet, it waits for one.
  * @throws CommandError if the object has no pods
  */
-export async function podsOf(call: FindCall, { kind, object }: Found, timeout_ms: number, what: string): Promise<NonEmpty<Stored<Pod>>> {
+export async function podsOf(
+  call: FindCall,
+  { kind, object }: ResourceInfo,
+  timeout_ms: number,
+  what: string,
+): Promise<NonEmpty<Stored<Pod>>> {
   if (kind.kind === "Pod") return [object as Stored<Pod>];
   const selector = (object["spec"] as { selector?: LabelSelector & Record<string, string> } | undefined)?.selector;
   if (!selector) throw new CommandError(`cannot ${what} ${kind.kind}: selector for ${kind.kind} not implemented`);

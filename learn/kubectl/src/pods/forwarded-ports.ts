@@ -10,11 +10,11 @@ export interface PortPair {
 }
 
 /** Resolves port specs such as "8080:http", ":80" and "80" for a pod. @throws CommandError */
-export function portsOfPod(wanted: readonly string[], pod: Pod): PortPair[] {
+export function portsOfPod(requested: readonly string[], pod: Pod): PortPair[] {
   const declared = containersOf(pod).flatMap(({ ports = [] }) =>
     ports.map(({ containerPort, protocol }) => ({ port: containerPort, protocol })),
   );
-  return wanted.map((text) => {
+  return requested.map((text) => {
     const [local, remote] = split(text);
     if (remote === "") throw new CommandError("remote port cannot be empty");
     const port = isNumber(remote) ? Number(remote) : namedPort(pod, remote);
@@ -23,9 +23,9 @@ export function portsOfPod(wanted: readonly string[], pod: Pod): PortPair[] {
 }
 
 /** Resolves port specs for a Service, mapping them to the pod's target ports. @throws CommandError */
-export function portsOfService(wanted: readonly string[], { metadata, spec }: Service, pod: Pod): PortPair[] {
+export function portsOfService(requested: readonly string[], { metadata, spec }: Service, pod: Pod): PortPair[] {
   const declared = spec?.ports ?? [];
-  return wanted.map((text) => {
+  return requested.map((text) => {
     const [local, remote] = split(text);
     const named = declared.find(({ name }) => name === remote);
     const number = isNumber(remote) ? Number(remote) : named?.port;

@@ -31,11 +31,11 @@ export class TablePrinter {
   /** Returns the rows with tabs between the cells. */
   print(table: Table, event?: string): string {
     const { noHeaders } = this.options;
-    const own = table.columnDefinitions ?? [];
+    const tableColumns = table.columnDefinitions ?? [];
     const rows = table.rows ?? [];
-    const same = own.length === 0 || jsonEqual(own, this.columns);
+    const same = tableColumns.length === 0 || jsonEqual(tableColumns, this.columns);
     const headers = !noHeaders && !(this.printed && same) && rows.length > 0;
-    if (!same) this.columns = own;
+    if (!same) this.columns = tableColumns;
     if (rows.length > 0) this.printed = true;
     const shown = this.columns.map(({ priority }) => this.options.wide || !priority);
     const lines = rows.map((row) => [...(event === undefined ? [] : [EVENTS[event] ?? event]), ...this.cells(row as Row, shown)]);

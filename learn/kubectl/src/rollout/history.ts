@@ -8,7 +8,7 @@ import {
   type StatefulSet,
 } from "@flotilla/api";
 import type { Reader } from "../describe/describer.ts";
-import type { Found } from "../objects/found.ts";
+import type { ResourceInfo } from "../objects/found.ts";
 import { replicaSetsOf, revisionOf, sameTemplate } from "../objects/replica-sets.ts";
 import { selectorText } from "../objects/selector-text.ts";
 import { checkKind } from "./kinds.ts";
@@ -26,7 +26,7 @@ export interface Revision {
 }
 
 /** Returns all revisions that still exist, oldest first. @throws CommandError if this kind has none */
-export async function revisionsOf(read: Reader, found: Found): Promise<Revision[]> {
+export async function revisionsOf(read: Reader, found: ResourceInfo): Promise<Revision[]> {
   const { object, kind } = found;
   checkKind(found, (name) => `no history viewer has been implemented for ${JSON.stringify(name)}`);
   const revisions =
@@ -53,8 +53,8 @@ async function ofDeployment(read: Reader, deployment: Deployment): Promise<Revis
 async function ofOthers(read: Reader, { metadata, spec }: StatefulSet): Promise<Revision[]> {
   const path = `/apis/apps/v1/namespaces/${metadata.namespace}/controllerrevisions`;
   const all = await read.list<ControllerRevision>(path, { labelSelector: selectorText(spec?.selector) });
-  const own = all.filter((each) => each.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
-  return own.map((revision) => {
+  const owned = all.filter((each) => each.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));
+  return owned.map((revision) => {
     const { $patch: _, ...template } = templateIn(revision);
     return {
       number: Number(revision.revision),

@@ -1,8 +1,8 @@
 import { CommandError } from "../errors.ts";
-import type { Found } from "../objects/found.ts";
+import type { ResourceInfo } from "../objects/found.ts";
 
 /** @throws CommandError if this kind has no rollouts */
-export function checkKind({ kind }: Found, problem: (name: string) => string): void {
+export function checkKind({ kind }: ResourceInfo, problem: (name: string) => string): void {
   const name = `${kind.kind}${kind.group && `.${kind.group}`}`;
   if (!["Deployment.apps", "DaemonSet.apps", "StatefulSet.apps"].includes(name)) throw new CommandError(problem(name));
 }

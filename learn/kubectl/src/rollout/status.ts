@@ -56,13 +56,15 @@ function ofStatefulSet({ metadata, spec, status }: StatefulSet): RolloutStatus {
   const observed = status?.observedGeneration ?? 0;
   if (observed === 0 || (metadata.generation ?? 0) > observed) return waiting("Waiting for statefulset spec update to be observed...\n");
   const { readyReplicas: ready = 0, updatedReplicas: updated = 0, currentReplicas: current = 0 } = status ?? {};
-  const wanted = spec.replicas ?? 1; // the API's default
-  if (ready < wanted) return waiting(`Waiting for ${wanted - ready} pods to be ready...\n`);
+  const expected = spec.replicas ?? 1; // the API's default
+  if (ready < expected) return waiting(`Waiting for ${expected - ready} pods to be ready...\n`);
   const rolling = spec?.updateStrategy?.rollingUpdate;
   if (rolling) {
     const { partition } = rolling;
-    if (partition !== undefined && updated < wanted - partition)
-      return waiting(`Waiting for partitioned roll out to finish: ${updated} out of ${wanted - partition} new pods have been updated...\n`);
+    if (partition !== undefined && updated < expected - partition)
+      return waiting(
+        `Waiting for partitioned roll out to finish: ${updated} out of ${expected - partition} new pods have been updated...\n`,
+      );
     return done(`partitioned roll out complete: ${updated} new pods have been updated...\n`);
   }
   if (status?.updateRevision !== status?.currentRevision)

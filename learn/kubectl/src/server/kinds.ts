@@ -73,8 +73,8 @@ function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
   };
   // Names of resources win over short names, as there are few short names and they may be those of a custom kind.
   const exact = (kind: Kind) => kind.resource === name.toLowerCase() || kind.singular === name.toLowerCase();
-  const among = (wanted: (kind: Kind) => boolean) => {
-    const found = kinds.filter((kind) => matches(kind) && wanted(kind));
+  const among = (requested: (kind: Kind) => boolean) => {
+    const found = kinds.filter((kind) => matches(kind) && requested(kind));
     return found.find(exact) ?? found[0];
   };
   if (!isNonEmpty(rest)) return among(() => true);

@@ -55,7 +55,10 @@ export class Server {
   }
 
   /** Sends a request. The caller reads the response body. @throws ApiError; ConnectionError */
-  async open(path: string, { method = "GET", query = {}, body, contentType, accept, signal: own }: RequestOptions): Promise<HttpResponse> {
+  async open(
+    path: string,
+    { method = "GET", query = {}, body, contentType, accept, signal: requestSignal }: RequestOptions,
+  ): Promise<HttpResponse> {
     const { headers, timeout_ms, signal } = this.options;
     const bytes = body === undefined ? undefined : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
     const response = await this.connected(() =>
@@ -69,7 +72,7 @@ export class Server {
         },
         ...(bytes ? { body: bytes } : {}),
         timeout_ms,
-        signal: own ? AbortSignal.any([signal, own]) : signal,
+        signal: requestSignal ? AbortSignal.any([signal, requestSignal]) : signal,
       }),
     );
     this.showWarnings(response.headers["warning"]);

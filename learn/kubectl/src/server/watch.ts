@@ -10,7 +10,7 @@ export interface WatchEvent<T = any> {
   readonly object: T;
 }
 
-/** Names a single object or all of them, as `Wanted` does. */
+/** Names a single object or all of them, as `ResourceQuery` does. */
 export type Watched =
   | { readonly type: "one"; readonly kind: Kind; readonly namespace: string | undefined; readonly name: string }
   | { readonly type: "many"; readonly kind: Kind; readonly namespace: string | undefined; readonly selection: Query };

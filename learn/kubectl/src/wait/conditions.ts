@@ -44,8 +44,8 @@ function pathTest(text: string): Test {
     throw new CommandError(
       "jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or --for=jsonpath='{.status.readyReplicas}'",
     );
-  const wanted = parts[1]?.replace(/^['"]+|['"]+$/g, "").trim();
-  if (wanted === "")
+  const requested = parts[1]?.replace(/^['"]+|['"]+$/g, "").trim();
+  if (requested === "")
     throw new CommandError("jsonpath wait has to have a value after equal sign, like --for=jsonpath='{.status.readyReplicas}'=3");
   const path = parseTemplate(relaxedPath(parts[0]));
   return (object) => {
@@ -54,9 +54,9 @@ function pathTest(text: string): Test {
     if (values.length === 0) return false;
     if (results.length > 1) throw new CommandError("given jsonpath expression matches more than one list");
     if (values.length > 1) throw new CommandError("given jsonpath expression matches more than one value");
-    if (wanted === undefined) return true;
+    if (requested === undefined) return true;
     if (typeof values[0] === "object" && values[0] !== null)
       throw new CommandError("jsonpath leads to a nested object or list which is not supported");
-    return String(values[0]).trim() === wanted;
+    return String(values[0]).trim() === requested;
   };
 }

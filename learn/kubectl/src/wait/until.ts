@@ -2,11 +2,11 @@ import { isApiError, type KubeObject } from "@flotilla/api";
 import { raceTimeout, sleep } from "@flotilla/base";
 import { resourcePath } from "@flotilla/client/rest/paths.ts";
 import type { Call } from "../command.ts";
-import { type Found, ofList } from "../objects/found.ts";
+import { ofList, type ResourceInfo } from "../objects/found.ts";
 import { watch } from "../server/watch.ts";
 import { deadline } from "./deadline.ts";
 
-export type Wanted = Omit<Found, "object">;
+export type ResourceQuery = Omit<ResourceInfo, "object">;
 
 /** The delay before a closed watch is reopened. */
 const REWATCH_DELAY_MS = 100;
@@ -17,7 +17,7 @@ const REWATCH_DELAY_MS = 100;
  */
 export async function until<T>(
   { env, server }: Pick<Call, "env" | "server">,
-  { kind, namespace, name }: Wanted,
+  { kind, namespace, name }: ResourceQuery,
   timeout_ms: number,
   test: (object: KubeObject | undefined) => T | undefined,
 ): Promise<T | undefined> {
@@ -27,8 +27,8 @@ export async function until<T>(
     const list = await server.request<{ metadata: { resourceVersion: string }; items?: KubeObject[] }>(resourcePath(kind, namespace), {
       query: selection,
     });
-    const [present] = list.items ?? [];
-    const first = test(present && ofList(kind, present).object);
+    const [existing] = list.items ?? [];
+    const first = test(existing && ofList(kind, existing).object);
     if (first !== undefined) return first;
     const stop = new AbortController();
     const { resourceVersion } = list.metadata;

@@ -14,7 +14,7 @@ import type { Command } from "./command.ts";
 /** How long a one-shot check observes the cluster before it reports a step as incomplete. */
 const OBSERVE_MS = 1_500;
 /** Timeout for the step's command, which takes longer on a loaded host. */
-const COMMAND_LIMIT_MS = 20_000;
+const COMMAND_TIMEOUT_MS = 20_000;
 
 function open(labEnv: HostLabEnvironment): { found: FoundLab; journal: Journal } {
   const { dir, journal, preparing } = currentOf(labEnv);
@@ -33,7 +33,7 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
     const finished = await watch({ labEnv, screen, input: config.terminal ? input : undefined, signal }, found, journal);
     return finished ? 0 : 1;
   }
-  const { missing, unseen, load } = await checkOnce(labEnv, found, journal);
+  const { missing, unobserved, load } = await checkOnce(labEnv, found, journal);
   const run = replay(found.lab, journal.read());
   if (config.json) {
     const names = found.lab.spec.steps.map(({ name }) => name);
@@ -46,18 +46,19 @@ export const check: Command = async ({ labEnv, screen, input, signal }) => {
   if (run.step === steps) return 0;
   for (const kind of new Set(missing.map((each) => each.kind))) {
     // The state is unknown if the cluster could not be observed.
-    const text = kind === "state" && unseen.length > 0 ? screen.words.unseen(unseen.join("; ")) : screen.words.missing[kind];
+    const text =
+      kind === "state" && unobserved.length > 0 ? screen.messages.unobserved(unobserved.join("; ")) : screen.messages.missing[kind];
     screen.printMarkdown(`▸ ${text}`);
   }
-  if (load.isBusy) screen.printMarkdown(screen.words.busy(load));
-  if (found.lab.spec.steps[run.step]?.probes.length) screen.printMarkdown(screen.words.measured);
+  if (load.isBusy) screen.printMarkdown(screen.messages.busy(load));
+  if (found.lab.spec.steps[run.step]?.probes.length) screen.printMarkdown(screen.messages.measured);
   return 1;
 };
 
 interface CheckResult {
   missing: ReturnType<ProgressTracker["missing"]>;
   /** Sources that could not be observed. */
-  unseen: string[];
+  unobserved: string[];
   load: LoadSummary;
 }
 
@@ -67,14 +68,14 @@ async function checkOnce(labEnv: HostLabEnvironment, { lab }: FoundLab, journal:
   if (labEnv.isWatched) {
     await sleep(labEnv.deps.clock, OBSERVE_MS / 3);
     load.stop();
-    return { missing: [], unseen: [], load: load.summary() };
+    return { missing: [], unobserved: [], load: load.summary() };
   }
   const tracker = new ProgressTracker(labEnv, lab, journal);
   try {
     const isDone = (run: Run) => run.step === lab.spec.steps.length;
     await tracker.until(isDone, AbortSignal.timeout(OBSERVE_MS));
-    await tracker.until((run) => isDone(run) || tracker.hasOutput, AbortSignal.timeout(COMMAND_LIMIT_MS));
-    return { missing: tracker.missing(), unseen: tracker.unseen, load: load.summary() };
+    await tracker.until((run) => isDone(run) || tracker.hasOutput, AbortSignal.timeout(COMMAND_TIMEOUT_MS));
+    return { missing: tracker.missing(), unobserved: tracker.unobserved, load: load.summary() };
   } finally {
     load.stop();
     tracker.close();
@@ -115,12 +116,12 @@ export const answer: Command = async ({ labEnv, screen }) => {
     const [, name = argument, value = ""] = /^(\w+)=(.*)$/s.exec(argument) ?? [];
     const question = [...predict, ...ask].find((each) => each.name === name);
     if (!question || value.trim() === "")
-      throw new LabError(screen.words.noQuestion(name, [...predict, ...ask].map((each) => `${each.name}=…`).join(" ")));
+      throw new LabError(screen.messages.noQuestion(name, [...predict, ...ask].map((each) => `${each.name}=…`).join(" ")));
     journal.append([{ at_ms: labEnv.deps.clock.now(), type: "answered", question: name, value }]);
     if (ask.includes(question)) submitted.push({ question, value });
   }
   if (submitted.length === 0) {
-    screen.printMarkdown(screen.words.predicted);
+    screen.printMarkdown(screen.messages.predicted);
     return 0;
   }
   const later = await waitForCorrectAnswers(
@@ -129,10 +130,10 @@ export const answer: Command = async ({ labEnv, screen }) => {
     journal,
     submitted.map(({ question }) => question),
   );
-  const truths = submitted.map(({ question, value }) => ({ question, value, truth: correctAnswerOf(question, later) }));
-  const wrong = truths.filter(({ question, value, truth }) => truth !== undefined && !isCorrect(value, truth, question.within));
-  const isGraded = truths.every(({ truth }) => truth !== undefined);
-  screen.printMarkdown(wrong.length > 0 ? screen.words.wrong : isGraded ? screen.words.right : screen.words.unjudged);
+  const graded = submitted.map(({ question, value }) => ({ question, value, actual: correctAnswerOf(question, later) }));
+  const wrong = graded.filter(({ question, value, actual }) => actual !== undefined && !isCorrect(value, actual, question.within));
+  const isGraded = graded.every(({ actual }) => actual !== undefined);
+  screen.printMarkdown(wrong.length > 0 ? screen.messages.wrong : isGraded ? screen.messages.right : screen.messages.ungraded);
   return wrong.length > 0 ? 1 : 0;
 };
 

@@ -9,7 +9,7 @@ import type { Command, CommandDeps } from "./command.ts";
 /** Lists all labs with the learner's progress. */
 export const ls: Command = async ({ labEnv, screen }) => {
   const rows = progressOf(labEnv);
-  const { listHead, minutes } = screen.words;
+  const { listHead, minutes } = screen.messages;
   const cells = rows.map((row) => [row.number, row.name, row.title, minutes(row.minutes), `${row.done}/${row.steps}`]);
   screen.raw(labEnv.config.json ? `${JSON.stringify(rows, null, 2)}\n` : table([listHead, ...cells]));
   return 0;
@@ -22,14 +22,14 @@ async function runLab(deps: CommandDeps, dir: string): Promise<number> {
   const journal = await setUpLab(labEnv, found, labEnv.archive, screen.raw.bind(screen));
   const run = replay(found.lab, journal.read());
   screen.intro(found, run);
-  screen.printMarkdown(screen.words.namespace(namespaceOf(found.lab.name)));
+  screen.printMarkdown(screen.messages.namespace(namespaceOf(found.lab.name)));
   if (!labEnv.config.terminal) {
     screen.step(found, run);
     return 0;
   }
-  screen.printMarkdown(screen.words.secondTerminal);
+  screen.printMarkdown(screen.messages.secondTerminal);
   const finished = await watch({ labEnv, screen, input, signal }, found, journal);
-  if (!finished) screen.printMarkdown(labEnv.ongoing() ? screen.words.watchAgain : screen.words.stopped);
+  if (!finished) screen.printMarkdown(labEnv.activeLab() ? screen.messages.watchAgain : screen.messages.stopped);
   return 0;
 }
 
@@ -39,6 +39,6 @@ export const start: Command = (deps) => runLab(deps, findLab(deps.labEnv.config.
 export const reset: Command = (deps) => runLab(deps, currentOf(deps.labEnv).dir);
 
 export const stop: Command = async ({ labEnv, screen }) => {
-  screen.printMarkdown((await tearDownLab(labEnv)) ? screen.words.stopped : screen.words.nothingToStop);
+  screen.printMarkdown((await tearDownLab(labEnv)) ? screen.messages.stopped : screen.messages.nothingToStop);
   return 0;
 };

@@ -10,10 +10,10 @@ import type { Command } from "./command.ts";
 /** Writes the best run of each lab into a file that a teacher can check. */
 export const results: Command = async ({ labEnv, screen }) => {
   const found = resultsOf(labEnv);
-  if (!found) throw new LabError(screen.words.noResults(labEnv.student));
+  if (!found) throw new LabError(screen.messages.noResults(labEnv.student));
   const path = resolve(labEnv.config.file || found.name);
   writeOutputFile(path, found.text, /^\{\s*"kind": "LabResults"/);
-  screen.printMarkdown(screen.words.written(path));
+  screen.printMarkdown(screen.messages.written(path));
   return 0;
 };
 
@@ -29,7 +29,7 @@ export const verify: Command = async ({ labEnv, screen }) => {
     throw new LabError(`${path} is not a lab results file`);
   });
   const reports = verifyResults(files, allLabs(labEnv));
-  const { reportHead, verdict, limits } = screen.words;
+  const { reportHead, verdict, limits } = screen.messages;
   if (labEnv.config.json) screen.raw(`${JSON.stringify(reports, null, 2)}\n`);
   else {
     const rows = reports.map(({ student, lab, steps, predictions, hints, minutes, problem }) => [

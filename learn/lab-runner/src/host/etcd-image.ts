@@ -9,7 +9,7 @@ const NODE_FLAGS = "--max-old-space-size=256 --max-semi-space-size=4 --v8-pool-s
 const COMMANDS = { etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" };
 
 /**
- * Writes the rootfs of the image `lab/store`: Flotilla's etcd and its tools, Node.js and busybox. Labs can't use the cluster's own etcd
+ * Writes the rootfs of the image `lab/etcd`: Flotilla's etcd and its tools, Node.js and busybox. Labs can't use the cluster's own etcd
  * image, which runs on the node's file system and is restricted to kube-system.
  * @param dist the directory of Flotilla's bundles
  * @throws LabError

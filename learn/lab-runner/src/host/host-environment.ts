@@ -102,7 +102,7 @@ export class HostLabEnvironment implements LabEnvironment {
     return loadLab(dir, language);
   }
 
-  ongoing(): ActiveLab | undefined {
+  activeLab(): ActiveLab | undefined {
     const file = join(this.dir, "current.json");
     return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as ActiveLab) : undefined;
   }

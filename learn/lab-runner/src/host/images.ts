@@ -12,7 +12,7 @@ import { WEB_DIGEST, writeWebFiles } from "./web-image.ts";
 
 const LABEL = "flotilla.lab";
 const VERSIONS = ["v1", "v2"];
-const ETCD_IMAGE = "lab/store:v1";
+const ETCD_IMAGE = "lab/etcd:v1";
 const DOCKERCOINS = ["redis", "rng", "hasher", "worker", "webui"];
 
 export interface ImageDeps {
@@ -30,8 +30,8 @@ export interface ImageDeps {
 
 /** Builds the images that a lab needs, unless they exist. None is pulled from a registry. */
 export async function makeImages(names: LabSpec["images"], deps: ImageDeps): Promise<void> {
-  if (names.includes("store")) await buildEtcdImage(deps);
-  if (names.every((name) => name === "store")) return;
+  if (names.includes("etcd")) await buildEtcdImage(deps);
+  if (names.every((name) => name === "etcd")) return;
   const { config } = await deps.control.status();
   const runtime = config?.runtime ?? "";
   const required = [
@@ -70,7 +70,7 @@ async function addRootfs(runtime: string, { control, dir }: ImageDeps, image: Di
 /** Creates the labs' etcd image. Its pods always use the process runtime, so the directory itself is the image. */
 async function buildEtcdImage({ control, dir, dist, env }: ImageDeps): Promise<void> {
   if ((await control.images()).some(({ name }) => name === ETCD_IMAGE)) return;
-  const root = join(dir, "store");
+  const root = join(dir, "etcd");
   await writeEtcdFiles(root, dist, env["PATH"] ?? "");
   await control.addImage({ name: ETCD_IMAGE, cmd: ["etcd"], env: { PATH: "/bin", NODE_COMPILE_CACHE: "/tmp/compiled" } }, root);
 }

@@ -1,6 +1,6 @@
 import type { Observation } from "@flotilla/labs";
 import type { Channel } from "@flotilla/rpc";
-import { ActRequest_Action, ClusterConfig, ControlService, type FlagChange, type Image, type StatusReply } from "@flotilla/rpc/control";
+import { ClusterConfig, ControlService, type FlagChange, type Image, LifecycleAction, type StatusReply } from "@flotilla/rpc/control";
 
 /** The subset of flotillad's control API that labs use. */
 export interface Control {
@@ -14,7 +14,7 @@ export interface Control {
   serviceUrl(namespace: string, name: string): Promise<string>;
   resume(target: string): Promise<void>;
   /** Starts a killed or stopped node and waits until it is ready. */
-  start(machine: string): Promise<void>;
+  start(node: string): Promise<void>;
   /** Sets component flags and waits until the components run with them. */
   changeFlags(changes: readonly FlagChange[]): Promise<void>;
   images(): Promise<Image[]>;
@@ -40,7 +40,7 @@ export function createControlClient(channel: Channel): Control {
       const kinds = faults.flatMap(({ fault }) => fault?.kind ?? []);
       return {
         cuts: kinds.flatMap((kind) => (kind.$case === "network" && kind.value.lossPermille === 1000 ? kind.value.flows : [])),
-        slowDisks: kinds.flatMap((kind) => (kind.$case === "etcd" && kind.value.faults?.disk?.syncDelayMs ? [kind.value.machine] : [])),
+        slowDisks: kinds.flatMap((kind) => (kind.$case === "etcd" && kind.value.faults?.disk?.syncDelayMs ? [kind.value.node] : [])),
       };
     },
     async heal() {
@@ -49,10 +49,10 @@ export function createControlClient(channel: Channel): Control {
     serviceUrl: async (namespace, name) =>
       (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls[0]!,
     async resume(target) {
-      await channel.call(ControlService.act, { action: ActRequest_Action.RESUME, target }, options);
+      await channel.call(ControlService.runAction, { action: LifecycleAction.RESUME, target }, options);
     },
-    async start(machine) {
-      for await (const _ of channel.replies(ControlService.start, { machine, timeoutMs: START_TIMEOUT_MS })); // the stream closes when the node is ready
+    async start(node) {
+      for await (const _ of channel.replies(ControlService.start, { node, timeoutMs: START_TIMEOUT_MS })); // the stream closes when the node is ready
     },
     async changeFlags(flags) {
       const config = ClusterConfig.create({ workers: UNCHANGED, flags: [...flags] });

@@ -59,7 +59,7 @@ export interface LabEnvironment {
   readonly archive: Archive;
   readonly key: Signer;
 
-  ongoing(): ActiveLab | undefined;
+  activeLab(): ActiveLab | undefined;
   setCurrent(current: ActiveLab | undefined): void;
   /** Runs `work` under the cluster's lab lock, which serializes setup and teardown across processes. */
   withLock<T>(work: () => Promise<T>): Promise<T>;

@@ -15,8 +15,8 @@ test("a lab doesn't delete a user's namespace of the same name", async () => {
   const labEnv = {
     api,
     deps: { clock },
-    control: { status: async () => ({ machines: [] }) },
-    ongoing: () => undefined,
+    control: { status: async () => ({ nodes: [] }) },
+    activeLab: () => undefined,
     withLock: (work: () => Promise<unknown>) => work(),
   } as unknown as LabEnvironment;
   const found = { lab: { name: "components", spec: { needs: { controlPlanes: 0, workers: 0 } } } } as FoundLab;

@@ -9,8 +9,8 @@ import type { ActiveLab, LabEnvironment } from "./environment.ts";
 import { restore, restoreFlags } from "./restore.ts";
 import { mustRun } from "./scripts.ts";
 
-const LIMIT_MS = 60_000;
-const PAUSE_MS = 100;
+const TIMEOUT_MS = 60_000;
+const POLL_INTERVAL_MS = 100;
 
 /** The runtime of the playground's simulated nodes. */
 const SIMULATED = "simulated";
@@ -22,7 +22,7 @@ export const namespaceOf = (lab: string): string => `lab-${lab}`;
 
 /** @throws LabError if no lab is in progress */
 export function currentOf(labEnv: LabEnvironment): ActiveLab {
-  const current = labEnv.ongoing();
+  const current = labEnv.activeLab();
   if (!current) throw new LabError((messages) => messages.noneRunning);
   return current;
 }
@@ -66,7 +66,7 @@ async function prepare(labEnv: LabEnvironment, found: FoundLab, archive: Archive
 export const tearDownLab = (labEnv: LabEnvironment, wait = true): Promise<boolean> => labEnv.withLock(() => tearDownCurrent(labEnv, wait));
 
 async function tearDownCurrent(labEnv: LabEnvironment, wait: boolean): Promise<boolean> {
-  const current = labEnv.ongoing();
+  const current = labEnv.activeLab();
   if (!current) return false;
   await restore(labEnv.control, labEnv.deps.clock);
   const { lab } = labEnv.load(current.dir);
@@ -81,18 +81,18 @@ async function tearDownCurrent(labEnv: LabEnvironment, wait: boolean): Promise<b
 }
 
 async function checkSize(labEnv: LabEnvironment, { lab }: FoundLab): Promise<void> {
-  const { machines } = await labEnv.control.status();
-  const count = (role: string) => machines.filter((machine) => machine.role === role).length;
-  const { controlPlanes, workers, realMachines } = lab.spec.needs;
-  if (realMachines && machines.some(({ runtime }) => runtime === SIMULATED)) throw new LabError((messages) => messages.needsRealMachines);
+  const { nodes } = await labEnv.control.status();
+  const count = (role: string) => nodes.filter((node) => node.role === role).length;
+  const { controlPlanes, workers, realNodes } = lab.spec.needs;
+  if (realNodes && nodes.some(({ runtime }) => runtime === SIMULATED)) throw new LabError((messages) => messages.needsRealNodes);
   if (count("control-plane") >= controlPlanes && count("worker") >= workers) return;
-  throw new LabError((messages) => messages.needsMachines(controlPlanes, workers));
+  throw new LabError((messages) => messages.needsNodes(controlPlanes, workers));
 }
 
 /** Creates a namespace and waits for its default service account, without which pods are rejected. */
 async function createNamespace({ api, deps }: LabEnvironment, name: string): Promise<void> {
   await api.create(Namespaces, { metadata: { name, labels: { [MANAGED_BY.label]: MANAGED_BY.value } } });
-  const options = { timeout_ms: LIMIT_MS, interval_ms: PAUSE_MS, isRetriable: isNotFound };
+  const options = { timeout_ms: TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS, isRetriable: isNotFound };
   await retry(deps.clock, options, () => api.get(ServiceAccounts, "default", { namespace: name }));
 }
 
@@ -107,10 +107,10 @@ async function removeNamespace({ api, deps }: LabEnvironment, name: string, wait
   // No grace period, to avoid waiting for processes that ignore SIGTERM.
   await api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }).catch(ignoreNotFound);
   await api.delete(Namespaces, name).catch(ignoreNotFound);
-  const end_ms = deps.clock.monotonic() + LIMIT_MS;
+  const end_ms = deps.clock.monotonic() + TIMEOUT_MS;
   while (wait && (await api.get(Namespaces, name).catch(ignoreNotFound))) {
     if (deps.clock.monotonic() > end_ms) throw new LabError((messages) => messages.namespaceStuck(name));
-    await sleep(deps.clock, PAUSE_MS);
+    await sleep(deps.clock, POLL_INTERVAL_MS);
   }
   return "removed";
 }

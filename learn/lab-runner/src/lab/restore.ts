@@ -2,26 +2,26 @@ import { type Clock, sleep } from "@flotilla/base";
 import type { FlagChange } from "@flotilla/rpc/control";
 import type { Control } from "./control.ts";
 
-const LIMIT_MS = 60_000;
-const PAUSE_MS = 200;
+const TIMEOUT_MS = 60_000;
+const POLL_INTERVAL_MS = 200;
 
 /** Removes all faults, resumes or starts paused, stopped and killed nodes and components, and waits until they are running. */
 export async function restore(control: Control, clock: Clock): Promise<void> {
   await control.heal();
-  const { machines, components } = await control.status();
-  const paused = components.filter(({ state }) => state === "paused").map(({ component, machine }) => `${component}@${machine}`);
+  const { nodes, components } = await control.status();
+  const paused = components.filter(({ state }) => state === "paused").map(({ component, node }) => `${component}@${node}`);
   await Promise.all([
-    ...machines.map(({ name, state }) => {
+    ...nodes.map(({ name, state }) => {
       if (state === "paused") return control.resume(name);
       return state === "running" ? undefined : control.start(name);
     }),
     ...paused.map((target) => control.resume(target).catch(() => {})), // the component may have exited, or resumed with its node
   ]);
-  const end_ms = clock.monotonic() + LIMIT_MS;
+  const end_ms = clock.monotonic() + TIMEOUT_MS;
   while (clock.monotonic() < end_ms) {
     const status = await control.status();
-    if ([...status.machines, ...status.components].every(({ state }) => state === "running")) return;
-    await sleep(clock, PAUSE_MS);
+    if ([...status.nodes, ...status.components].every(({ state }) => state === "running")) return;
+    await sleep(clock, POLL_INTERVAL_MS);
   }
   throw new Error("some cluster components have not recovered; see: flotilla status");
 }

@@ -39,14 +39,14 @@ test("an unresponsive source is reported until it responds", async () => {
     values: {},
   };
   const labWatcher = new LabWatcher(deps, LAB, () => {});
-  assert.deepEqual(labWatcher.unseen, ["pods"]);
+  assert.deepEqual(labWatcher.unobserved, ["pods"]);
   labWatcher.follow(LAB.spec.steps[0]!);
-  assert.equal(labWatcher.hasBegun, false);
+  assert.equal(labWatcher.hasStarted, false);
   await clock.advanceAsync(100);
-  assert.deepEqual(labWatcher.unseen, ["etcdLeader: flotillad ended meanwhile"]);
-  assert.ok(labWatcher.hasBegun, "a failure also shows how the cluster is");
+  assert.deepEqual(labWatcher.unobserved, ["etcdLeader: flotillad ended meanwhile"]);
+  assert.ok(labWatcher.hasStarted, "a failure also shows how the cluster is");
   respond = async () => "cp2_5";
   await clock.advanceAsync(100);
-  assert.deepEqual([labWatcher.unseen, labWatcher.observation().etcdLeader], [[], "cp2"]);
+  assert.deepEqual([labWatcher.unobserved, labWatcher.observation().etcdLeader], [[], "cp2"]);
   labWatcher.close();
 });

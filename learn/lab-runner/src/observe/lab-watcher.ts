@@ -106,7 +106,7 @@ export class LabWatcher {
       poll("controllerManagerLeader", LEASES_MS, async () => ({
         controllerManagerLeader: nodeOf(await control.leader("kube-controller-manager")),
       }));
-    if (uses("machines") || uses("components")) poll("machines", STATUS_MS, async () => observeStatus(await control.status()));
+    if (uses("nodeStatuses") || uses("components")) poll("nodeStatuses", STATUS_MS, async () => observeStatus(await control.status()));
     if (uses("cuts") || uses("slowDisks")) poll("faults", STATUS_MS, () => control.faults());
     if (step.command) {
       const { command } = step;
@@ -121,7 +121,7 @@ export class LabWatcher {
   }
 
   /** The currently unavailable sources, with the error if there is one. */
-  get unseen(): string[] {
+  get unobserved(): string[] {
     const lists = [...this.informers].filter(([, informer]) => !informer.hasSynced()).map(([resource]) => resource);
     return [...lists, ...[...this.failures].map(([what, why]) => `${what}: ${why}`)];
   }
@@ -132,7 +132,7 @@ export class LabWatcher {
   }
 
   /** Whether every source has been polled once, and every probe has succeeded or failed once. */
-  get hasBegun(): boolean {
+  get hasStarted(): boolean {
     const hasPolled = ![...this.failures.values()].includes(NO_RESPONSE);
     return this.ready && hasPolled && [...this.probes.values()].every(({ result }) => result.ok + result.failed > 0);
   }
@@ -152,7 +152,7 @@ export class LabWatcher {
   }
 }
 
-const observeStatus = ({ machines, components }: Awaited<ReturnType<Control["status"]>>): Partial<Observation> => ({
-  machines: machines.map(({ name, role, state }) => ({ name, role, state })),
-  components: components.map(({ name, component, machine, state, restarts }) => ({ name, component, machine, state, restarts })),
+const observeStatus = ({ nodes, components }: Awaited<ReturnType<Control["status"]>>): Partial<Observation> => ({
+  nodeStatuses: nodes.map(({ name, role, state }) => ({ name, role, state })),
+  components: components.map(({ name, component, node, state, restarts }) => ({ name, component, node, state, restarts })),
 });

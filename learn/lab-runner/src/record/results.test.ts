@@ -18,7 +18,7 @@ spec:
   minutes: 5
   values: {app: [a, b, c, d]}
   steps:
-  - {name: predict, predict: [{name: seconds, is: seen.gap, within: 1}], solution: x}
+  - {name: predict, predict: [{name: seconds, is: recorded.gap, within: 1}], solution: x}
   - {name: break, record: [{name: gap, value: "2"}], solution: x}
 `,
   "lab.yaml",
@@ -68,8 +68,8 @@ test("a copied run is detected, even if the student name was changed", () => {
 });
 
 test("another student's values are detected", () => {
-  const own = valuesFor(LAB.name, LAB.spec, "irene");
-  const app = ["a", "b", "c", "d"].find((value) => value !== own["app"])!;
+  const studentValues = valuesFor(LAB.name, LAB.spec, "irene");
+  const app = ["a", "b", "c", "d"].find((value) => value !== studentValues["app"])!;
   assert.deepEqual(problems(resultsOf("irene", { app })), ["other-values"]);
 });
 

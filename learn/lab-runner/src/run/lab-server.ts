@@ -20,7 +20,7 @@ import type { Journal } from "../record/journal.ts";
 import { MESSAGES } from "../words/messages.ts";
 import { ProgressTracker } from "./progress-tracker.ts";
 
-const PAUSE_MS = 200;
+const POLL_INTERVAL_MS = 200;
 const DEFAULT_CLUSTER = "flotilla";
 
 interface OpenLab {
@@ -54,14 +54,14 @@ export class LabServer {
     this.labs = progressOf(this.labEnv);
     this.load = this.labEnv.watchLoad();
     while (!signal.aborted) {
-      const current = this.labEnv.ongoing();
+      const current = this.labEnv.activeLab();
       if (current?.journal !== this.open?.journal.path) this.changeTo(current);
       const { open } = this;
       const run = open && runOf(open);
       this.show(current);
       const isReady = open && run && !this.working && !current?.preparing && !isDone(open, run);
       if (isReady) await this.track(open, signal);
-      else await sleep(this.clock, PAUSE_MS, signal);
+      else await sleep(this.clock, POLL_INTERVAL_MS, signal);
     }
     this.load.stop();
     await this.mutex.drained();
@@ -76,7 +76,7 @@ export class LabServer {
   private async track(open: OpenLab, signal: AbortSignal): Promise<void> {
     const tracker = new ProgressTracker(this.labEnv, open.found.lab, open.journal);
     const shouldStop = (run: Run) => {
-      const current = this.labEnv.ongoing();
+      const current = this.labEnv.activeLab();
       this.show(current);
       return this.working !== undefined || current?.journal !== open.journal.path || isDone(open, run);
     };
@@ -84,7 +84,7 @@ export class LabServer {
       await tracker.until(shouldStop, signal);
     } catch (error) {
       // `lab test` removes its journal together with the lab.
-      if (this.labEnv.ongoing()?.journal === open.journal.path) throw error;
+      if (this.labEnv.activeLab()?.journal === open.journal.path) throw error;
     } finally {
       tracker.close();
     }
@@ -149,7 +149,7 @@ export class LabServer {
       await setUpLab(labEnv, labEnv.load(dir), labEnv.archive, () => {});
     } catch (error) {
       // Roll back the partial setup. If that fails too, the original error is still the one reported.
-      if (labEnv.ongoing()?.preparing) await tearDownLab(labEnv).catch(() => {});
+      if (labEnv.activeLab()?.preparing) await tearDownLab(labEnv).catch(() => {});
       throw error;
     }
   }

@@ -5,7 +5,7 @@ import type { LabEnvironment } from "../lab/environment.ts";
 import { namespaceOf, setUpLab, tearDownLab } from "../lab/prepare.ts";
 import type { Archive } from "../record/archive.ts";
 import type { Journal } from "../record/journal.ts";
-import { PAUSE_MS, ProgressTracker } from "./progress-tracker.ts";
+import { POLL_INTERVAL_MS, ProgressTracker } from "./progress-tracker.ts";
 
 /** A step must stay incomplete for this long before its solution runs. */
 const IDLE_MS = 400;
@@ -60,7 +60,7 @@ async function runSteps(
       await watching;
       if (code !== 0) return `the solution of step "${name}" exited with code ${code}: ${(errors || output).trim()}`;
       if (!isDone(tracker.run)) {
-        const unrecorded = record.map((one) => one.name).filter((one) => !(one in tracker.run.seen));
+        const unrecorded = record.map((one) => one.name).filter((one) => !(one in tracker.run.recorded));
         const recorded = unrecorded.length > 0 ? `. It did not record ${unrecorded.join(", ")}` : "";
         return `step "${name}" was not done after its solution: ${JSON.stringify(tracker.missing())}${recorded}`;
       }
@@ -77,7 +77,7 @@ async function runSteps(
  */
 async function waitForFirstPoll(tracker: ProgressTracker, clock: Clock, signal: AbortSignal): Promise<void> {
   const end_ms = clock.now() + FIRST_POLL_TIMEOUT_MS;
-  while (!tracker.hasBegun && clock.now() < end_ms && !signal.aborted) await sleep(clock, PAUSE_MS, signal);
+  while (!tracker.hasStarted && clock.now() < end_ms && !signal.aborted) await sleep(clock, POLL_INTERVAL_MS, signal);
 }
 
 /** Lets solutions answer questions without spawning the CLI. */
@@ -95,7 +95,7 @@ function findTextErrors(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run
     const text = JSON.stringify(labEnv.load(dir, language).guide);
     const unknown = allCaptures(/\{\{(\w+)\}\}/g, text, 1)
       .map(([name]) => name)
-      .find((name) => !(name in run.values) && !(name in run.seen));
+      .find((name) => !(name in run.values) && !(name in run.recorded));
     if (unknown) return `${language}.md names {{${unknown}}}, which is neither a value nor recorded`;
   }
   return undefined;

@@ -6,7 +6,7 @@ import { LabWatcher } from "../observe/lab-watcher.ts";
 import type { Journal } from "../record/journal.ts";
 
 /** The longest interval between two checks if nothing changes. */
-export const PAUSE_MS = 100;
+export const POLL_INTERVAL_MS = 100;
 
 /**
  * Watches the cluster and records the learner's progress in the journal. While another process is the watcher, this one only reads the
@@ -39,7 +39,7 @@ export class ProgressTracker {
       this.wake = new AbortController();
       const run = this.check();
       if (isSatisfied(run)) return;
-      await sleep(this.labEnv.deps.clock, PAUSE_MS, this.wake.signal);
+      await sleep(this.labEnv.deps.clock, POLL_INTERVAL_MS, this.wake.signal);
     }
   }
 
@@ -81,13 +81,13 @@ export class ProgressTracker {
   }
 
   /** Whether every source of the current step has been polled once. */
-  get hasBegun(): boolean {
-    return this.labWatcher?.hasBegun ?? false;
+  get hasStarted(): boolean {
+    return this.labWatcher?.hasStarted ?? false;
   }
 
   /** The currently unavailable sources. */
-  get unseen(): string[] {
-    return this.labWatcher?.unseen ?? [];
+  get unobserved(): string[] {
+    return this.labWatcher?.unobserved ?? [];
   }
 
   /** What the current step still requires. */

@@ -30,21 +30,21 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
     const question = openQuestion(lab, run, tracker);
     if (line === "?") write({ type: "hinted", step: step.name });
     else if (question) write({ type: "answered", question, value: line });
-    else screen.printMarkdown(screen.words.secondTerminal);
+    else screen.printMarkdown(screen.messages.secondTerminal);
   };
 
   /** Host load during the current step. */
   let load = new HostLoad(labEnv.deps.clock);
   let shown: Run | undefined;
   const show = (run: Run) => {
-    if (labEnv.ongoing()?.journal !== journal.path) return true;
+    if (labEnv.activeLab()?.journal !== journal.path) return true;
     const before = shown;
     shown = run;
     const last = lab.spec.steps.length;
     for (let step = before?.step ?? run.step; step < run.step; step++) {
       screen.done(found, step, run);
       const summary = load.summary();
-      if (summary.isBusy && lab.spec.steps[step]?.probes.length) screen.printMarkdown(screen.words.busy(summary));
+      if (summary.isBusy && lab.spec.steps[step]?.probes.length) screen.printMarkdown(screen.messages.busy(summary));
       load.stop();
       load = new HostLoad(labEnv.deps.clock);
     }
@@ -54,10 +54,10 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
     }
     if (before?.step !== run.step) {
       screen.step(found, run);
-      if (input) screen.printMarkdown(screen.words.askHint);
+      if (input) screen.printMarkdown(screen.messages.askHint);
     } else if (hintsRead(run) > hintsRead(before)) screen.hints(found, run, "last");
     else if (tries(run) > tries(before) && tracker.missing().some(({ kind }) => kind === "wrong-answer"))
-      screen.printMarkdown(screen.words.wrong);
+      screen.printMarkdown(screen.messages.wrong);
     else if (tries(run) === tries(before)) return false;
     const question = input && openQuestion(lab, run, tracker);
     if (question) screen.raw(`${question}> `);

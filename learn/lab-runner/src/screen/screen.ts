@@ -8,7 +8,7 @@ const DEFAULT_CLUSTER = "flotilla";
 
 /** Prints a lab's texts with the learner's values and measurements. */
 export class Screen {
-  readonly words;
+  readonly messages;
   private readonly language: Language;
   private readonly print: (text: string) => void;
   private readonly style: Style;
@@ -16,7 +16,7 @@ export class Screen {
   private readonly onHosts: Style;
 
   constructor({ language, terminal, program, cluster }: LabRunnerConfig, print: (text: string) => void) {
-    this.words = MESSAGES[language];
+    this.messages = MESSAGES[language];
     this.language = language;
     this.print = print;
     this.onHosts = { colors: terminal, program };
@@ -30,7 +30,7 @@ export class Screen {
 
   /** Prints a text of a lab. */
   private printLabText({ spec }: Lab, markdown: string): void {
-    this.printMarkdown(markdown, spec.needs.ownHosts ? this.onHosts : this.style);
+    this.printMarkdown(markdown, spec.needs.createsHosts ? this.onHosts : this.style);
   }
 
   raw(text: string): void {
@@ -38,13 +38,13 @@ export class Screen {
   }
 
   intro({ lab, guide, number }: FoundLab, run: Run): void {
-    this.printMarkdown(`**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.words.minutes(lab.spec.minutes)})`);
+    this.printMarkdown(`**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.messages.minutes(lab.spec.minutes)})`);
     if (guide.intro) this.printLabText(lab, this.filled(guide.intro, run));
   }
 
   step({ lab, guide }: FoundLab, run: Run): void {
     const { title, text, questions } = guide.sections[run.step]!;
-    this.printMarkdown(`**${this.words.step(run.step + 1, guide.sections.length)}: ${title}**`);
+    this.printMarkdown(`**${this.messages.step(run.step + 1, guide.sections.length)}: ${title}**`);
     if (text) this.printLabText(lab, this.filled(text, run));
     const questionLines = Object.entries(questions).map(([name, question]) => `- ${name}: ${question}`);
     if (questionLines.length > 0) this.printLabText(lab, this.filled(questionLines.join("\n"), run));
@@ -54,25 +54,25 @@ export class Screen {
   done({ lab, guide }: FoundLab, step: number, run: Run): void {
     const { title, explanation } = guide.sections[step]!;
     this.printMarkdown(`✓ **${title}**`);
-    for (const { question, answer, truth, right } of verdictsOfStep(lab, run, step))
+    for (const { question, answer, actual, right } of verdictsOfStep(lab, run, step))
       this.printMarkdown(
-        `${this.questionText(guide.sections, question.name, run)} ${this.words.compared(answer, formatValue(truth, this.language), right)}`,
+        `${this.questionText(guide.sections, question.name, run)} ${this.messages.compared(answer, formatValue(actual, this.language), right)}`,
       );
     if (explanation) this.printLabText(lab, this.filled(explanation, run));
   }
 
   finished(run: Run): void {
-    this.printMarkdown(`**${this.words.finished(formatValue(minutesOf(run), this.language))}**`);
+    this.printMarkdown(`**${this.messages.finished(formatValue(minutesOf(run), this.language))}**`);
   }
 
   hints({ lab, guide }: FoundLab, run: Run, only: "all" | "last"): void {
     const { hints } = guide.sections[run.step]!;
     const count = run.hints.get(lab.spec.steps[run.step]!.name) ?? 0;
-    if (count > hints.length) this.printMarkdown(this.words.noHints);
+    if (count > hints.length) this.printMarkdown(this.messages.noHints);
     const first = only === "last" ? Math.min(count, hints.length) : 1;
     for (let number = first; number <= Math.min(count, hints.length); number++) {
       const hint = hints[number - 1];
-      if (hint !== undefined) this.printLabText(lab, `${this.words.hint(number, hints.length)}: ${this.filled(hint, run)}`);
+      if (hint !== undefined) this.printLabText(lab, `${this.messages.hint(number, hints.length)}: ${this.filled(hint, run)}`);
     }
   }
 
@@ -80,5 +80,5 @@ export class Screen {
     return this.filled(sections.map(({ questions }) => questions[name]).find((text) => text !== undefined)!, run);
   }
 
-  private filled = (text: string, run: Run): string => fill(text, { ...run.values, ...run.seen }, this.language);
+  private filled = (text: string, run: Run): string => fill(text, { ...run.values, ...run.recorded }, this.language);
 }

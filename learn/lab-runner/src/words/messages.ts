@@ -15,12 +15,12 @@ export interface Messages {
   wrong: string;
   right: string;
   predicted: string;
-  unjudged: string;
+  ungraded: string;
   noQuestion: (name: string, known: string) => string;
-  compared: (answer: string, truth: string, right: boolean) => string;
+  compared: (answer: string, actual: string, right: boolean) => string;
   finished: (minutes: string) => string;
   missing: Record<Missing["kind"], string>;
-  unseen: (what: string) => string;
+  unobserved: (what: string) => string;
   busy: (load: LoadSummary) => string;
   measured: string;
   stopped: string;
@@ -34,8 +34,8 @@ export interface Messages {
   noneRunning: string;
   stillPreparing: string;
   notPrepared: string;
-  needsMachines: (controlPlanes: number, workers: number) => string;
-  needsRealMachines: string;
+  needsNodes: (controlPlanes: number, workers: number) => string;
+  needsRealNodes: string;
   namespaceTaken: (name: string) => string;
   namespaceStuck: (name: string) => string;
   needsProgram: (name: string, debianPackage: string) => string;
@@ -58,16 +58,16 @@ export const MESSAGES: Record<Language, Messages> = {
     wrong: "That doesn't match the cluster's state. Try again.",
     right: "That's right. Your answer is noted.",
     predicted: "Your prediction is noted. You will compare it with the result later.",
-    unjudged: "Your answer is noted. It will be checked when you complete the rest of this step.",
+    ungraded: "Your answer is noted. It will be checked when you complete the rest of this step.",
     noQuestion: (name, known) => `this step has no question "${name}"; its questions: ${known || "none"}`,
-    compared: (answer, truth, right) => `${right ? "✓" : "≠"} You predicted ${answer}. In your run it was ${truth}.`,
+    compared: (answer, actual, right) => `${right ? "✓" : "≠"} You predicted ${answer}. In your run it was ${actual}.`,
     finished: (minutes) => `You have finished this lab in ${minutes} min. Run \`flotilla lab stop\` to clean up.`,
     missing: {
       answer: "A question is unanswered. Answer it with `flotilla lab answer NAME=VALUE`.",
       "wrong-answer": "An answer doesn't match the cluster's state. Try again.",
       state: "The cluster isn't in the state that this step requires yet.",
     },
-    unseen: (what) => `Can't check this step because the cluster didn't respond (${what}). Retry, or check \`flotilla status\`.`,
+    unobserved: (what) => `Can't check this step because the cluster didn't respond (${what}). Retry, or check \`flotilla status\`.`,
     busy: (load) => `Inconclusive: the host is overloaded: ${loadText(load)}. The cluster is slower than usual, so timings are unreliable.`,
     measured: "This step takes measurements while you work. Keep `flotilla lab check --watch` open in a second terminal.",
     stopped: "Lab stopped. The cluster has been restored to its previous state.",
@@ -89,9 +89,9 @@ export const MESSAGES: Record<Language, Messages> = {
     noneRunning: "no lab is running; choose one with: flotilla lab ls",
     stillPreparing: "the lab is still being prepared",
     notPrepared: "lab setup didn't complete; restart the lab with: flotilla lab reset",
-    needsMachines: (controlPlanes, workers) =>
+    needsNodes: (controlPlanes, workers) =>
       `this lab needs ${controlPlanes} control plane nodes and ${workers} worker nodes; create a cluster with: ${upWith(controlPlanes, workers)}`,
-    needsRealMachines: "this lab needs real nodes; start a local cluster with: npm start",
+    needsRealNodes: "this lab needs real nodes; start a local cluster with: npm start",
     namespaceTaken: (name) =>
       `the namespace ${name} was not created by a lab, and this lab needs its name; if you no longer need it: kubectl delete namespace ${name}`,
     namespaceStuck: (name) => `the namespace ${name} is stuck in Terminating; find out why with: flotilla why namespace/${name}`,
@@ -110,19 +110,19 @@ export const MESSAGES: Record<Language, Messages> = {
     wrong: "Eso no es lo que muestra el clúster. Vuelve a mirar.",
     right: "Es correcto. Tu respuesta queda anotada.",
     predicted: "Tu predicción queda anotada. Más adelante verás qué ha hecho tu propia ejecución.",
-    unjudged: "Tu respuesta queda anotada. Se podrá comprobar cuando hayas hecho el resto de este paso.",
+    ungraded: "Tu respuesta queda anotada. Se podrá comprobar cuando hayas hecho el resto de este paso.",
     noQuestion: (name, known) => `este paso no tiene la pregunta "${name}"; pide ${known || "nada"}`,
-    compared: (answer, truth, right) => `${right ? "✓" : "≠"} Tu predicción: ${answer}. En tu ejecución: ${truth}.`,
+    compared: (answer, actual, right) => `${right ? "✓" : "≠"} Tu predicción: ${answer}. En tu ejecución: ${actual}.`,
     finished: (minutes) => `Has terminado esta práctica en ${minutes} min. \`flotilla lab stop\` limpia los recursos.`,
     missing: {
       answer: "Queda una pregunta por responder. Respóndela con `flotilla lab answer NOMBRE=VALOR`.",
       "wrong-answer": "Una respuesta no coincide con lo que muestra el clúster. Vuelve a mirar.",
       state: "El clúster aún no está como pide este paso.",
     },
-    unseen: (what) =>
+    unobserved: (what) =>
       `No se puede ver si este paso está hecho, porque el clúster no ha respondido (${what}). Inténtalo de nuevo o mira \`flotilla status\`.`,
-    busy: ({ cores, perCore, mostPerCore, late_ms }) =>
-      `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${formatValue(perCore, "es")} procesos a la vez (como mucho ${formatValue(mostPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(late_ms)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
+    busy: ({ cores, perCore, peakPerCore, late_ms }) =>
+      `No concluyente: el host está sobrecargado. En cada una de sus ${cores} CPU había listos para ejecutarse ${formatValue(perCore, "es")} procesos a la vez (como mucho ${formatValue(peakPerCore, "es")}), y los temporizadores llegaron hasta ${Math.round(late_ms)} ms tarde. El clúster tarda más en todo, y los tiempos que se miden ahora dicen poco de él.`,
     measured: "Este paso mide algo mientras trabajas. Deja abierto `flotilla lab check --watch` en otra terminal.",
     stopped: "La práctica ha terminado y el clúster está como antes.",
     nothingToStop: "No hay ninguna práctica en curso.",
@@ -143,9 +143,9 @@ export const MESSAGES: Record<Language, Messages> = {
     noneRunning: "no hay ninguna práctica en curso; elige una con: flotilla lab ls",
     stillPreparing: "la práctica aún se está preparando",
     notPrepared: "la práctica no se preparó del todo; reiníciala con: flotilla lab reset",
-    needsMachines: (controlPlanes, workers) =>
+    needsNodes: (controlPlanes, workers) =>
       `esta práctica necesita ${controlPlanes} nodos del plano de control y ${workers} workers; crea un clúster con: ${upWith(controlPlanes, workers)}`,
-    needsRealMachines: "esta práctica necesita nodos reales; arranca un clúster local con: npm start",
+    needsRealNodes: "esta práctica necesita nodos reales; arranca un clúster local con: npm start",
     namespaceTaken: (name) =>
       `el namespace ${name} no lo creó una práctica, y esta necesita su nombre; si ya no lo necesitas: kubectl delete namespace ${name}`,
     namespaceStuck: (name) => `el namespace ${name} está atascado en Terminating; mira por qué con: flotilla why namespace/${name}`,

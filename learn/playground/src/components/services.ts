@@ -82,7 +82,7 @@ export class ServiceNetwork implements ServiceRoutes {
     const nodeInfo: NodeInfo = {
       nodeName: node,
       nodePortAddresses: [address],
-      ownAddresses: [address],
+      localAddresses: [address],
       sharesPorts: false,
       podRanges: POD_RANGES,
     };

@@ -13,22 +13,22 @@ const BYTES_PER_MB = 1_000_000;
 /** The images on one node. Missing ones are pulled from a simulated registry. */
 export class ImageStore {
   private readonly clock: Clock;
-  private readonly present = new Map<string, Pulled>();
+  private readonly pulledImages = new Map<string, Pulled>();
 
   constructor(clock: Clock) {
     this.clock = clock;
   }
 
   async imageStatus(name: string): Promise<Pulled | undefined> {
-    return this.present.get(withDefaultTag(name));
+    return this.pulledImages.get(withDefaultTag(name));
   }
 
   async listImages(): Promise<Pulled[]> {
-    return [...this.present.values()];
+    return [...this.pulledImages.values()];
   }
 
   async removeImage(id: string): Promise<void> {
-    this.present.delete(withDefaultTag(id));
+    this.pulledImages.delete(withDefaultTag(id));
   }
 
   /** @throws RpcError with containerd's message */
@@ -39,7 +39,7 @@ export class ImageStore {
     if (!found) throw new RpcError(Code.NOT_FOUND, notFound(name));
     await sleep(this.clock, (found.size_mb / MB_PER_S) * 1000);
     const pulled = Pulled.create({ id: name, repoTags: [name], size: found.size_mb * BYTES_PER_MB });
-    this.present.set(withDefaultTag(name), pulled);
+    this.pulledImages.set(withDefaultTag(name), pulled);
     return name;
   }
 }

@@ -10,7 +10,7 @@ import {
   requestCounts,
   writeProbe,
 } from "@flotilla/dashboard-server/core.ts";
-import type { Key, MachineEntry, MemberEntry } from "@flotilla/recording";
+import type { Key, MemberEntry, NodeEntry } from "@flotilla/recording";
 import type { RunningServer } from "../components/api-server.ts";
 import { componentsOf, statusOf } from "../nodes/targets.ts";
 import type { Playground } from "./playground.ts";
@@ -37,8 +37,8 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Playgro
     poll({ cluster }) {
       const now = clock.now();
       for (const [at, nodeComponent] of componentsOf(cluster).entries()) {
-        const { pid, state, restarts, machine, component } = statusOf(nodeComponent, at);
-        const key: Key<"process"> = `process/${machine}/${component}`;
+        const { pid, state, restarts, node, component } = statusOf(nodeComponent, at);
+        const key: Key<"process"> = `process/${node}/${component}`;
         const before = known.get(key);
         const startedAt = before?.pid === pid ? before.startedAt : now;
         if (before && before.state !== "exited" && (state === "exited" || before.pid !== pid))
@@ -47,13 +47,13 @@ function processes({ clock, live, nodes, since_ms }: Sources): Collector<Playgro
         known.set(key, { pid, state, startedAt });
         live.set(key, { state, pid, startedAt: Math.max(startedAt, since_ms), restarts });
       }
-      for (const { facts, state } of cluster.machines) {
-        const key: Key<"machine"> = `machine/${facts.name}`;
+      for (const { facts, state } of cluster.nodes) {
+        const key: Key<"node"> = `node/${facts.name}`;
         const { address: _, ...node } = nodes.get(facts.name) ?? { address: "" };
-        const entry: MachineEntry = { role: facts.role, address: facts.address, state, ...node };
+        const entry: NodeEntry = { role: facts.role, address: facts.address, state, ...node };
         const before = live.get(key);
         live.set(key, entry);
-        if (before && before.state !== state) live.report({ type: "machine-changed", at: now, machine: key, state });
+        if (before && before.state !== state) live.report({ type: "node-changed", at: now, node: key, state });
       }
     },
   };
@@ -66,8 +66,8 @@ function members({ clock, live, unknown }: Sources): Collector<Playground> {
     watched_ms: 20,
     idle_ms: 20,
     poll({ cluster }) {
-      for (const [machine, member] of cluster.members) {
-        const key: Key<"member"> = `member/${machine}`;
+      for (const [name, member] of cluster.members) {
+        const key: Key<"member"> = `member/${name}`;
         const before = live.get(key);
         const { running, node } = member;
         if (!running || !node || member.isPaused) {
@@ -80,8 +80,8 @@ function members({ clock, live, unknown }: Sources): Collector<Playground> {
         live.set(key, { role, id: id.toString(16), term, last, committed, applied, revision, dbBytes: 0 });
         if (before && before.role !== role) live.report({ type: "role-changed", at: clock.now(), member: key, role, term });
       }
-      if ([...cluster.members.values()].some(({ running, isPaused }) => running && !isPaused)) unknown.delete("store");
-      else unknown.add("store");
+      if ([...cluster.members.values()].some(({ running, isPaused }) => running && !isPaused)) unknown.delete("etcd");
+      else unknown.add("etcd");
     },
   };
 }
@@ -94,15 +94,15 @@ function traffic({ clock, live }: Sources): Collector<Playground> {
     watched_ms: 1000,
     idle_ms: undefined,
     async poll({ servers }) {
-      for (const [machine, { metrics }] of servers) {
+      for (const [node, { metrics }] of servers) {
         const counters = await Promise.all(COUNTED.map((name) => countersOf(metrics.registry, name)));
         const counts = { ...requestCounts(counters.flat()), at_ms: clock.monotonic() };
-        const last = before.get(machine);
-        before.set(machine, counts);
+        const last = before.get(node);
+        before.set(node, counts);
         if (!last || counts.reads < last.reads) continue;
         const rate = (what: "reads" | "writes" | "errors") =>
           Math.round(((counts[what] - last[what]) * 1000) / (counts.at_ms - last.at_ms));
-        live.set(`traffic/${machine}`, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
+        live.set(`traffic/${node}`, { reads: rate("reads"), writes: rate("writes"), errors: rate("errors"), watches: counts.watches });
       }
     },
   };

@@ -18,7 +18,7 @@ export function routeHandlers(playground: Playground, speed: () => number): Reco
   const { live, recording } = observation;
   const nodeOf = (text: string) => {
     const target = findTarget(cluster, live, text);
-    const node = target.kind === "machine" && cluster.machine(target.name);
+    const node = target.kind === "node" && cluster.node(target.name);
     if (!node) throw needsRealCluster("Stopping a single component");
     return node;
   };
@@ -62,14 +62,14 @@ export function routeHandlers(playground: Playground, speed: () => number): Reco
 /** @throws NotFoundError */
 function linesOf({ simulator, cluster }: Playground, query: URLSearchParams): LogLine[] {
   const key = query.get("key") ?? "";
-  const [type, machine, component] = key.split("/");
-  if (machine === undefined || component === undefined) throw new NotFoundError(`there is no log for "${key}"`);
+  const [type, node, component] = key.split("/");
+  if (node === undefined || component === undefined) throw new NotFoundError(`there is no log for "${key}"`);
   if (type !== "process") {
-    const lines = podLines(cluster, machine, component, query.get("container") ?? "");
+    const lines = podLines(cluster, node, component, query.get("container") ?? "");
     if (!lines) throw new NotFoundError(`${component} has not written a log yet`);
     return lines.filter(({ at }) => at <= Number(query.get("until") ?? Number.POSITIVE_INFINITY));
   }
   // etcd members log under the names of their nodes.
-  const who = component === "etcd" ? machine : `${component}-${machine}`;
+  const who = component === "etcd" ? node : `${component}-${node}`;
   return simulator.linesOf(who, Number(query.get("until") ?? Number.POSITIVE_INFINITY));
 }

@@ -8,17 +8,17 @@ import { type Opened, openCluster } from "./open.ts";
 import type { SavedCluster } from "./saved.ts";
 
 const STEP_MS = 100;
-const LIMIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 const open = (scenario: Scenario, saved?: SavedCluster): Opened => {
   const opened = openCluster({ scenario, saved, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 2 });
-  opened.happened.catch(() => {}); // the tests that expect a failure check it
+  opened.scenarioDone.catch(() => {}); // the tests that expect a failure check it
   return opened;
 };
 
 async function until(what: string, { simulator }: Opened, condition: () => boolean): Promise<void> {
   for (let waited_ms = 0; !condition(); waited_ms += STEP_MS) {
-    assert.ok(waited_ms < LIMIT_MS, `${what}: not after ${LIMIT_MS} ms`);
+    assert.ok(waited_ms < TIMEOUT_MS, `${what}: not after ${TIMEOUT_MS} ms`);
     await simulator.run(STEP_MS, () => {});
     // Compression runs in real time, not simulated time.
     await new Promise<void>((resolve) => void setImmediate(resolve));
@@ -57,7 +57,7 @@ test("a scenario injects its faults, and a link made from the resulting state re
   await until(
     "the same is broken",
     second,
-    () => entries(second, "fault").size === 1 && entries(second, "machine").get("machine/cp3")?.state === "dead",
+    () => entries(second, "fault").size === 1 && entries(second, "node").get("node/cp3")?.state === "dead",
   );
   await until("three pods run in the new cluster", second, () => runningPods(second) === 3);
 });
@@ -65,7 +65,7 @@ test("a scenario injects its faults, and a link made from the resulting state re
 test("a scenario that the API server rejects reports the reason", async () => {
   const opened = open({ objects: [{ apiVersion: "v1", kind: "Service", metadata: { name: "Wrong Name" } }] });
   let why = "";
-  opened.happened.catch((error: Error) => (why = error.message));
+  opened.scenarioDone.catch((error: Error) => (why = error.message));
   await until("it says why", opened, () => why !== "");
   assert.match(why, /Service "Wrong Name" is invalid/);
 });
@@ -90,7 +90,7 @@ test("a saved cluster resumes with its pods, leaders, failed nodes and recording
   await after.simulator.run(5000, () => {});
   await until("all pods run again", after, () => runningPods(after) >= 2);
   assert.deepEqual(entries(after, "leader"), leaders, "the same processes lead, without a new election");
-  assert.equal(entries(after, "machine").get("machine/worker3")?.state, "dead");
+  assert.equal(entries(after, "node").get("node/worker3")?.state, "dead");
   assert.equal(entries(after, "process").get("process/cp3/kube-scheduler")?.state, "paused");
   const { events } = await send<{ events: { type: string; at: number }[] }>(after, "GET history", undefined, "from=0");
   assert.ok(

@@ -26,7 +26,7 @@ export interface Opened {
   readonly playground: Playground;
   readonly handlers: Record<string, RouteHandler>;
   /** Resolves when the scenario has finished, and rejects if it fails. */
-  readonly happened: Promise<void>;
+  readonly scenarioDone: Promise<void>;
   /** The state of etcd every ten seconds, if the scenario has a seed. */
   readonly states: readonly string[];
 }
@@ -49,5 +49,5 @@ export function openCluster({ scenario, saved, seed, now_ms, speed }: OpenOption
   playground.observation.subscribe(() => {});
   playground.start();
   const { clock, observation } = playground;
-  return { simulator, playground, handlers, states, happened: runScenario({ clock, live: observation.live, handlers }, scenario) };
+  return { simulator, playground, handlers, states, scenarioDone: runScenario({ clock, live: observation.live, handlers }, scenario) };
 }

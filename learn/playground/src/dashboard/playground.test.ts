@@ -55,7 +55,7 @@ function setUp() {
   };
   const entries = <T extends Parameters<typeof entriesOf>[1]>(type: T) =>
     [...entriesOf(playground.observation.live.table, type)].map(([, entry]) => entry);
-  const ready = () => until("all nodes are ready", () => entries("machine").filter((machine) => machine.ready).length === 6);
+  const ready = () => until("all nodes are ready", () => entries("node").filter((node) => node.ready).length === 6);
   return {
     playground,
     until,

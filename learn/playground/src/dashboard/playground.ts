@@ -26,7 +26,7 @@ const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection
 /** The simulated cluster together with the observer that feeds the dashboard. */
 export class Playground implements AnyCluster {
   readonly spec = { name: "in-your-browser", apiPort: 6443, failover: "default" } as const;
-  readonly state = { wanted: "running" } as const;
+  readonly state = { desired: "running" } as const;
   readonly cluster: BrowserCluster;
   readonly observation: Observer;
   readonly faults: { leases: FaultLeases };
@@ -55,7 +55,7 @@ export class Playground implements AnyCluster {
     this.lab = () => saved?.lab;
     this.files = new MemoryFiles(saved?.recording);
     this.home = saved ? new FileTree(loadDirectory(saved.home)) : hostFiles(this.token);
-    this.cluster = new BrowserCluster({ simulator, serving: (machine, server) => this.serving(machine, server), saved: saved?.machines });
+    this.cluster = new BrowserCluster({ simulator, serving: (node, server) => this.serving(node, server), saved: saved?.nodes });
     // The observer runs outside the nodes, so faults never affect it.
     const process = new SimProcess({ simulator, network: this.cluster.network, name: "page", url: "http://page", ended() {} });
     const { clock, random } = process;
@@ -78,8 +78,8 @@ export class Playground implements AnyCluster {
       }),
     };
     this.http = httpTransport(() => {
-      const running = planes.filter((machine) => this.servers.get(machine)?.process.kind === "running");
-      return this.servers.get(running.find((machine) => this.isUsable(machine)) ?? running[0] ?? "");
+      const running = planes.filter((node) => this.servers.get(node)?.process.kind === "running");
+      return this.servers.get(running.find((node) => this.isUsable(node)) ?? running[0] ?? "");
     });
   }
 
@@ -91,8 +91,8 @@ export class Playground implements AnyCluster {
    * Whether a node's API server is running and has etcd quorum. Like a real cluster's load balancer, the playground only routes users to
    * such servers.
    */
-  private isUsable(machine: string): boolean {
-    return this.servers.get(machine)?.process.kind === "running" && this.cluster.hasQuorum(machine);
+  private isUsable(node: string): boolean {
+    return this.servers.get(node)?.process.kind === "running" && this.cluster.hasQuorum(node);
   }
 
   start(): void {
@@ -107,10 +107,10 @@ export class Playground implements AnyCluster {
   }
 
   /** Registers an API server and reports users' write requests to the dashboard. Requests of the cluster's own components are left out. */
-  private serving(machine: string, server: RunningServer): void {
+  private serving(node: string, server: RunningServer): void {
     const { live } = this.observation;
     const handle: RunningServer["handle"] = async (call) => {
-      const begun = this.clock.now();
+      const startedAt = this.clock.now();
       let code = 500;
       try {
         const reply = await server.handle(call);
@@ -127,10 +127,10 @@ export class Playground implements AnyCluster {
             type: "request",
             at,
             id: call.auditId,
-            machine,
+            node,
             verb,
             code,
-            durationMs: at - begun,
+            durationMs: at - startedAt,
             user: call.user.name,
             client: call.userAgent.replace(/[/ ].*/s, ""),
             resource: subresource ? `${resource}/${subresource}` : resource,
@@ -139,6 +139,6 @@ export class Playground implements AnyCluster {
           });
       }
     };
-    this.servers.set(machine, { ...server, handle });
+    this.servers.set(node, { ...server, handle });
   }
 }

@@ -19,7 +19,7 @@ export interface SavedCluster {
   /** The time in the cluster, in Unix milliseconds. */
   readonly at: number;
   readonly speed: number;
-  readonly machines: SavedNodes;
+  readonly nodes: SavedNodes;
   /** The files of the simulated host. */
   readonly home: SavedDirectory;
   readonly faults: readonly { readonly fault: Fault; readonly owner: string; readonly left_ms: number }[];

@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { applyFrame, type Entry, type Frame } from "@flotilla/recording";
 import { streamTo } from "./stream.ts";
 
-const machine = (state: "running" | "dead"): Entry => ({ role: "worker", address: "172.30.0.21", state });
+const node = (state: "running" | "dead"): Entry => ({ role: "worker", address: "172.30.0.21", state });
 const change = (at: number, state: "running" | "dead"): Frame => ({
   at,
-  entries: { "machine/worker1": machine(state) },
-  events: [{ type: "machine-changed", at, machine: "machine/worker1", state }],
+  entries: { "node/worker1": node(state) },
+  events: [{ type: "node-changed", at, node: "node/worker1", state }],
 });
 /** Flushes pending microtasks. */
 const flush = () => new Promise((resolve) => setImmediate(resolve));
@@ -26,7 +26,7 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
         follower({
           at: 0,
           full: true,
-          entries: { "machine/worker1": machine("running"), "machine/worker2": machine("running") },
+          entries: { "node/worker1": node("running"), "node/worker2": node("running") },
           events: [],
         });
         return () => (isFollowed = false);
@@ -52,12 +52,12 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
     frames[1]!.events.map(({ at }) => at),
     [50, 100],
   );
-  emit({ at: 150, entries: { "machine/worker2": null }, events: [] });
+  emit({ at: 150, entries: { "node/worker2": null }, events: [] });
   await hasRead();
   assert.equal(frames.length, 2, "the page gets time to draw");
   await timeHasPassed();
   const table = frames.reduce(applyFrame, new Map());
-  assert.deepEqual([...table], [["machine/worker1", machine("running")]]);
+  assert.deepEqual([...table], [["node/worker1", node("running")]]);
   listeners.get("close")!();
   assert.equal(isFollowed, false);
 });

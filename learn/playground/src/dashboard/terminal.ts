@@ -9,7 +9,7 @@ import type { Playground } from "./playground.ts";
 export function openTerminal(playground: Playground, socket: DashboardSocket, query: URLSearchParams): void {
   const { clock, simulator, http, home } = playground;
   const show = (text: string) => socket.send(text);
-  if (query.has("machine") || query.has("pod"))
+  if (query.has("node") || query.has("pod"))
     show("This node is simulated, so you can't log in. On your own computer, `npm start` starts real nodes.\r\n\r\n");
   const programs = [flotillaProgram(playground), ...webPrograms(playground)];
   const type = openShell({

@@ -85,7 +85,7 @@ export class BrowserLabEnvironment implements LabEnvironment {
     return found;
   }
 
-  ongoing(): ActiveLab | undefined {
+  activeLab(): ActiveLab | undefined {
     return this.classroom.current;
   }
 

@@ -38,11 +38,11 @@ export function indexedDbStorage(factory: DatabaseFactory): KeyValueStore {
   const opening = factory.open(NAME, 1);
   opening.onupgradeneeded = () => opening.result.createObjectStore(NAME);
   const opened = resultOf(opening);
-  const inStore = async <T>(otherwise: T, use: (store: ObjectStore) => Promise<T>): Promise<T> => {
+  const inStore = async <T>(fallback: T, use: (store: ObjectStore) => Promise<T>): Promise<T> => {
     try {
       return await use((await opened).transaction(NAME, "readwrite").objectStore(NAME));
     } catch {
-      return otherwise; // browsers refuse storage in many ways (private mode, quota, embedded frames), and labs work without it
+      return fallback; // browsers refuse storage in many ways (private mode, quota, embedded frames), and labs work without it
     }
   };
   return {

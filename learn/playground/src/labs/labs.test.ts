@@ -23,6 +23,6 @@ for (const lab of FAST_LABS) {
 test("at least 24 labs work in a browser tab, and the others name the command that starts real nodes", async () => {
   const { env } = cluster;
   assert.ok(cluster.labs([]).length >= 24);
-  const other = env.dirs.find((dir) => env.load(dir).lab.spec.needs.realMachines)!;
+  const other = env.dirs.find((dir) => env.load(dir).lab.spec.needs.realNodes)!;
   assert.match((await cluster.play(other)) ?? "", /this lab needs real nodes; .*npm start/);
 });

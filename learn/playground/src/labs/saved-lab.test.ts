@@ -9,18 +9,18 @@ import { labsOf } from "./open-labs.ts";
 import { NO_STORAGE } from "./storage.ts";
 
 const STEP_MS = 100;
-const LIMIT_MS = 90_000;
-const isReady = ({ playground }: Opened) => playground.observation.live.get("machine/worker1")?.ready || undefined;
+const TIMEOUT_MS = 90_000;
+const isReady = ({ playground }: Opened) => playground.observation.live.get("node/worker1")?.ready || undefined;
 
 const open = (saved?: SavedCluster): Opened => openCluster({ scenario: {}, saved, seed: 1, now_ms: Date.UTC(2026, 0, 1), speed: () => 1 });
 
 async function until<T>({ simulator }: Opened, find: () => T | undefined): Promise<T> {
-  for (let waited_ms = 0; waited_ms < LIMIT_MS; waited_ms += STEP_MS) {
+  for (let waited_ms = 0; waited_ms < TIMEOUT_MS; waited_ms += STEP_MS) {
     const found = find();
     if (found !== undefined) return found;
     await simulator.run(STEP_MS, () => {});
   }
-  throw new Error(`not after ${LIMIT_MS} ms: ${find}`);
+  throw new Error(`not after ${TIMEOUT_MS} ms: ${find}`);
 }
 
 /** Opens the labs as the dashboard does, in a browser with empty storage. */

@@ -6,7 +6,7 @@ import type { BrowserLabEnvironment } from "./environment.ts";
 
 /** Returns the lab in progress with the learner's journal entries. */
 export function saveLab(env: BrowserLabEnvironment): SavedLab | undefined {
-  const current = env.ongoing();
+  const current = env.activeLab();
   return current && { current, entries: journalAt(env, current.journal).read() };
 }
 

@@ -1,16 +1,16 @@
 import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Acted, Key, LiveTable } from "@flotilla/recording";
-import { type ActReply, ActRequest_Action } from "@flotilla/rpc/control";
+import { LifecycleAction, type RunActionReply } from "@flotilla/rpc/control";
 import type { BrowserCluster, SimulatedNode } from "./cluster.ts";
 import { componentsOf, findTarget } from "./targets.ts";
 
 const NAMES = {
-  [ActRequest_Action.KILL]: { now: "kill", past: "killed" },
-  [ActRequest_Action.PAUSE]: { now: "pause", past: "paused" },
-  [ActRequest_Action.RESUME]: { now: "resume", past: "resumed" },
-  [ActRequest_Action.RESTART]: { now: "restart", past: "restarted" },
-} as const satisfies Record<ActRequest_Action, { now: Acted["action"]; past: string }>;
+  [LifecycleAction.KILL]: { now: "kill", past: "killed" },
+  [LifecycleAction.PAUSE]: { now: "pause", past: "paused" },
+  [LifecycleAction.RESUME]: { now: "resume", past: "resumed" },
+  [LifecycleAction.RESTART]: { now: "restart", past: "restarted" },
+} as const satisfies Record<LifecycleAction, { now: Acted["action"]; past: string }>;
 
 export interface ActionDeps {
   readonly clock: Clock;
@@ -21,7 +21,7 @@ export interface ActionDeps {
 }
 
 /** Kills, pauses, resumes or restarts a component, a node or a pod. @param text a target of `flotilla kill` @throws UsageError */
-export async function act(deps: ActionDeps, action: ActRequest_Action, text: string): Promise<ActReply> {
+export async function act(deps: ActionDeps, action: LifecycleAction, text: string): Promise<RunActionReply> {
   const { clock, cluster, live } = deps;
   const atMs = clock.now();
   const note = (targets: Key[]) => live.report({ type: "acted", at: atMs, action: NAMES[action].now, targets });
@@ -33,20 +33,20 @@ export async function act(deps: ActionDeps, action: ActRequest_Action, text: str
   }
   const target = findTarget(cluster, live, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
-  if (target.kind === "machine") {
-    note([`machine/${target.name}`]);
-    return { components: [], message: actOnNode(cluster.machine(target.name)!, action), atMs };
+  if (target.kind === "node") {
+    note([`node/${target.name}`]);
+    return { components: [], message: actOnNode(cluster.node(target.name)!, action), atMs };
   }
   const { components } = target;
-  const processes = components.flatMap(({ machine, component }) =>
-    componentsOf(cluster).filter((one) => one.machine === machine && one.component === component),
+  const processes = components.flatMap(({ node, component }) =>
+    componentsOf(cluster).filter((one) => one.node === node && one.component === component),
   );
   const dead = components.find(({ state }) => state === "exited");
   if (dead) throw new UsageError(`${dead.name} is not running; retry`);
-  note(components.map(({ machine, component }): Key => `process/${machine}/${component}`));
+  note(components.map(({ node, component }): Key => `process/${node}/${component}`));
   for (const process of processes) {
-    if (action === ActRequest_Action.PAUSE) process.pause();
-    else if (action === ActRequest_Action.RESUME) process.resume();
+    if (action === LifecycleAction.PAUSE) process.pause();
+    else if (action === LifecycleAction.RESUME) process.resume();
     else process.kill();
   }
   const listed = components.map(({ name, pid }) => `${name} (pid ${pid})`).join(", ");
@@ -54,32 +54,32 @@ export async function act(deps: ActionDeps, action: ActRequest_Action, text: str
 }
 
 /** Returns a human-readable result. */
-function actOnNode(machine: SimulatedNode, action: ActRequest_Action): string {
-  const { name } = machine.facts;
-  if (action === ActRequest_Action.KILL) {
-    machine.powerOff();
+function actOnNode(node: SimulatedNode, action: LifecycleAction): string {
+  const { name } = node.facts;
+  if (action === LifecycleAction.KILL) {
+    node.powerOff();
     return `killed ${name} and all of its processes; start it with: flotilla start ${name}`;
   }
-  if (action === ActRequest_Action.PAUSE) {
-    if (machine.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
-    machine.pause();
+  if (action === LifecycleAction.PAUSE) {
+    if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+    node.pause();
     return `paused ${name}; resume it with: flotilla resume ${name}`;
   }
-  if (action === ActRequest_Action.RESUME && machine.state !== "dead") {
-    machine.resume();
+  if (action === LifecycleAction.RESUME && node.state !== "dead") {
+    node.resume();
     return `resumed ${name}`;
   }
-  if (machine.state !== "dead") machine.powerOff();
-  machine.powerOn();
+  if (node.state !== "dead") node.powerOff();
+  node.powerOn();
   return `started ${name}`;
 }
 
-async function actOnPod({ cluster, live, uidOf }: ActionDeps, action: ActRequest_Action, pod: Key<"pod">): Promise<string> {
+async function actOnPod({ cluster, live, uidOf }: ActionDeps, action: LifecycleAction, pod: Key<"pod">): Promise<string> {
   const uid = await uidOf(pod);
-  const runtime = cluster.machine(live.get(pod)?.machine ?? "")?.runtime;
+  const runtime = cluster.node(live.get(pod)?.node ?? "")?.runtime;
   const name = pod.slice("pod/".length);
   if (!uid || !runtime) throw new UsageError(`there is no pod "${name}" on any node; see: kubectl get pods -A`);
-  if (action === ActRequest_Action.PAUSE || action === ActRequest_Action.RESUME) throw needsRealCluster("Pausing a pod");
+  if (action === LifecycleAction.PAUSE || action === LifecycleAction.RESUME) throw needsRealCluster("Pausing a pod");
   const killed = runtime.killPod(uid);
   if (killed.length === 0) throw new UsageError(`no container of ${name} is running`);
   return `killed ${killed.join(", ")} of ${name}`;

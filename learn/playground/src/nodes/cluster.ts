@@ -79,7 +79,7 @@ export class SimulatedNode {
 export interface ClusterDeps {
   readonly simulator: Simulator;
   /** Called when an API server starts. */
-  readonly serving: (machine: string, server: RunningServer) => void;
+  readonly serving: (node: string, server: RunningServer) => void;
   /** A snapshot to resume from. */
   readonly saved?: SavedNodes | undefined;
 }
@@ -95,7 +95,7 @@ const PAUSE_AGAIN_MS = 5;
 /** A cluster of simulated nodes that run the real control plane components. */
 export class BrowserCluster {
   readonly network: SimNetwork;
-  readonly machines: readonly SimulatedNode[];
+  readonly nodes: readonly SimulatedNode[];
   /** The etcd members, by node. */
   readonly members = new Map<string, SimMember>();
   /** The addresses of the API servers. */
@@ -118,15 +118,15 @@ export class BrowserCluster {
     const services = new ServiceNetwork(facts, this.servers);
     this.pods = new PodNetwork(this.network, services);
     this.services = new Supervisor(simulator, this.network, "services", services.program);
-    this.machines = facts.map((one, at) => new SimulatedNode(one, simulator, this.pods, `10.244.${at}`, (name) => services.lookUp(name)));
-    const controlPlaneNodes = this.machines.filter(({ facts: { role } }) => role === "control-plane");
+    this.nodes = facts.map((one, at) => new SimulatedNode(one, simulator, this.pods, `10.244.${at}`, (name) => services.lookUp(name)));
+    const controlPlaneNodes = this.nodes.filter(({ facts: { role } }) => role === "control-plane");
     this.addEtcd(controlPlaneNodes);
-    for (const [at, machine] of controlPlaneNodes.entries()) this.addControlPlane(machine, at, serving);
-    for (const [at, machine] of this.machines.entries()) this.addKubelet(machine, at);
+    for (const [at, node] of controlPlaneNodes.entries()) this.addControlPlane(node, at, serving);
+    for (const [at, node] of this.nodes.entries()) this.addKubelet(node, at);
   }
 
-  machine(name: string): SimulatedNode | undefined {
-    return this.machines.find(({ facts }) => facts.name === name);
+  node(name: string): SimulatedNode | undefined {
+    return this.nodes.find(({ facts }) => facts.name === name);
   }
 
   /** Whether a control plane node can reach a quorum of etcd members. */
@@ -141,27 +141,27 @@ export class BrowserCluster {
   start(): void {
     this.services.start();
     const { off = [], paused = [], nodeDisks = {} } = this.saved ?? {};
-    for (const machine of this.machines) {
-      const { name } = machine.facts;
-      for (const [path, entry] of loadDirectory(nodeDisks[name] ?? {}).entries) machine.disk.put(path, entry);
-      if (off.includes(name)) machine.powerOff();
-      else for (const process of machine.components) this.powerOn(process);
-      if (paused.includes(name)) machine.pause();
-      for (const process of machine.components)
+    for (const node of this.nodes) {
+      const { name } = node.facts;
+      for (const [path, entry] of loadDirectory(nodeDisks[name] ?? {}).entries) node.disk.put(path, entry);
+      if (off.includes(name)) node.powerOff();
+      else for (const process of node.components) this.powerOn(process);
+      if (paused.includes(name)) node.pause();
+      for (const process of node.components)
         if (paused.includes(name) || paused.includes(`${process.component}-${name}`)) this.pauseAgain(process);
     }
   }
 
   private powerOn(process: NodeComponent): void {
-    const isFirst = process.component === "kubelet" || process.machine === this.machines[0]?.facts.name;
+    const isFirst = process.component === "kubelet" || process.node === this.nodes[0]?.facts.name;
     if (process.component === "etcd") return; // it starts by itself
     if (isFirst) process.powerOn();
-    else this.simulator.after(OTHERS_MS, () => this.machine(process.machine)?.state !== "dead" && process.powerOn());
+    else this.simulator.after(OTHERS_MS, () => this.node(process.node)?.state !== "dead" && process.powerOn());
   }
 
   private pauseAgain(process: NodeComponent): void {
     process.pause();
-    const isDone = process.state === "paused" || this.machine(process.machine)?.state === "dead";
+    const isDone = process.state === "paused" || this.node(process.node)?.state === "dead";
     if (!isDone) this.simulator.after(PAUSE_AGAIN_MS, () => this.pauseAgain(process));
   }
 
@@ -169,11 +169,11 @@ export class BrowserCluster {
    * The first process after a restore reuses the saved identity, so it still holds the lease and no candidate has to wait for that to
    * expire.
    */
-  private candidate(component: string, machine: string): IdentityGenerator {
-    const key = `${component}-${machine}`;
+  private candidate(component: string, node: string): IdentityGenerator {
+    const key = `${component}-${node}`;
     let old = this.saved?.candidates[key];
     return (random) => {
-      const name = old ?? newCandidate(machine)(random);
+      const name = old ?? newCandidate(node)(random);
       old = undefined;
       this.candidates.set(key, name);
       return name;
@@ -191,7 +191,7 @@ export class BrowserCluster {
         initialCluster,
         state: "new",
         rules: {},
-        plant() {},
+        injectBug() {},
         onViolation,
         limits: LIMITS,
       });
@@ -202,15 +202,15 @@ export class BrowserCluster {
     }
   }
 
-  private addControlPlane(machine: SimulatedNode, at: number, serving: ClusterDeps["serving"]): void {
-    const { name, address } = machine.facts;
+  private addControlPlane(node: SimulatedNode, at: number, serving: ClusterDeps["serving"]): void {
+    const { name, address } = node.facts;
     const local = rotated(this.servers, at);
     const etcdServers = rotated([...this.members.values()], at).map(({ url }) => url);
-    const nodes = this.machines.map(({ facts }) => facts.name);
+    const nodes = this.nodes.map(({ facts }) => facts.name);
     const onViolation = (what: string) => this.simulator.note(`kube-apiserver-${name}`, what);
     const started = (server: RunningServer) => serving(name, server);
     this.add(
-      machine,
+      node,
       "kube-apiserver",
       apiServer({
         address,
@@ -223,12 +223,12 @@ export class BrowserCluster {
         retention: RETENTION,
       }),
     );
-    this.add(machine, "kube-controller-manager", controllerManager(local, name, this.candidate("kube-controller-manager", name)));
-    this.add(machine, "kube-scheduler", scheduler(local, name, this.candidate("kube-scheduler", name)));
+    this.add(node, "kube-controller-manager", controllerManager(local, name, this.candidate("kube-controller-manager", name)));
+    this.add(node, "kube-scheduler", scheduler(local, name, this.candidate("kube-scheduler", name)));
   }
 
-  private addKubelet(machine: SimulatedNode, at: number): void {
-    const { facts, runtime, containers } = machine;
+  private addKubelet(node: SimulatedNode, at: number): void {
+    const { facts, runtime, containers } = node;
     const { name, address, role } = facts;
     const config: KubeletOptions["config"] =
       role === "worker"
@@ -236,18 +236,18 @@ export class BrowserCluster {
         : { nodeLabels: { [CONTROL_PLANE]: "" }, registerTaints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }] };
     const listens = (port: KubeletServer) => void this.kubelets.set(address, port);
     const programs = { containers, network: this.pods, listens };
-    this.add(machine, "kubelet", kubelet({ node: name, address, servers: rotated(this.servers, at), runtime, config, programs }));
+    this.add(node, "kubelet", kubelet({ node: name, address, servers: rotated(this.servers, at), runtime, config, programs }));
   }
 
-  private add(machine: SimulatedNode, component: string, program: Program): void {
-    const { name } = machine.facts;
+  private add(node: SimulatedNode, component: string, program: Program): void {
+    const { name } = node.facts;
     const process = new Supervisor(this.simulator, this.network, `${component}-${name}`, program);
-    machine.urls.push(process.url);
-    machine.components.push(processComponent({ machine: name, component }, process));
+    node.urls.push(process.url);
+    node.components.push(processComponent({ node: name, component }, process));
   }
 
-  private urlOf(component: string, machine: string): string {
-    return `http://${component}-${machine}:6444`;
+  private urlOf(component: string, node: string): string {
+    return `http://${component}-${node}:6444`;
   }
 }
 

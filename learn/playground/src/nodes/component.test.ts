@@ -11,7 +11,7 @@ for (const seed of [3, 10, 13]) {
     const simulator = new Simulator(seed);
     const network = new SimNetwork(simulator);
     const initialCluster = NAMES.map((name) => `${name}=http://${name}:2380`).join(",");
-    const options = { initialCluster, state: "new", rules: {}, plant() {}, onViolation: assert.fail } as const;
+    const options = { initialCluster, state: "new", rules: {}, injectBug() {}, onViolation: assert.fail } as const;
     const members = NAMES.map((name) => new SimMember(simulator, network, { ...options, name }));
     const processes = members.map((member) => etcdComponent(member.name, member, simulator));
     const leader = () => members.findIndex((member) => member.running && member.node?.status().leader === member.id);

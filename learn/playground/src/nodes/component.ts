@@ -3,7 +3,7 @@ import type { Supervisor } from "../virtual/supervisor.ts";
 
 /** A component on one node. */
 export interface NodeComponent {
-  readonly machine: string;
+  readonly node: string;
   readonly component: string;
   readonly state: "running" | "paused" | "exited";
   readonly starts: number;
@@ -15,7 +15,7 @@ export interface NodeComponent {
   powerOn(): void;
 }
 
-type ComponentId = Pick<NodeComponent, "machine" | "component">;
+type ComponentId = Pick<NodeComponent, "node" | "component">;
 
 export function processComponent(id: ComponentId, process: Supervisor): NodeComponent {
   return {
@@ -43,7 +43,7 @@ export const POLL_INTERVAL_MS = 700;
  */
 const RESTART_DELAY_MS = 1000;
 
-export function etcdComponent(machine: string, member: SimMember, simulator: Simulator): NodeComponent {
+export function etcdComponent(node: string, member: SimMember, simulator: Simulator): NodeComponent {
   let isOn = true;
   let starts = 0;
   let restartAt_ms = 0;
@@ -58,7 +58,7 @@ export function etcdComponent(machine: string, member: SimMember, simulator: Sim
   };
   simulator.after(0, poll);
   return {
-    machine,
+    node,
     component: "etcd",
     get state() {
       if (member.kind === "down" || member.kind === "removed") return "exited";

@@ -20,7 +20,7 @@ test("exited processes leak no memory", async () => {
     exited.set(`API server on ${node}`, new WeakRef(playground.servers.get(node)!.process));
   }
   // One at a time, so that each has been connected to processes that exited before it.
-  for (const node of cluster.machines)
+  for (const node of cluster.nodes)
     for (const process of node.components) {
       process.kill();
       await simulator.run(1000, () => {});

@@ -12,7 +12,7 @@ export function prepareFault(cluster: BrowserCluster, live: LiveTable, { kind }:
   if (kind?.$case === "network") return cut(cluster, kind.value);
   if (kind?.$case === "etcd") {
     const delay_ms = kind.value.faults?.disk?.syncDelayMs ?? 0;
-    if (delay_ms > 0) return slowDisk(cluster, kind.value.machine, delay_ms);
+    if (delay_ms > 0) return slowDisk(cluster, kind.value.node, delay_ms);
   }
   throw needsRealCluster("This fault");
 }
@@ -22,29 +22,29 @@ function processFault(cluster: BrowserCluster, live: LiveTable, { target: text, 
   if (target.kind === "unknown") throw new UsageError(target.why);
   const isPause = state === ProcessFault_State.PAUSED;
   const hits = new Set<string>();
-  if (target.kind === "machine") {
-    const machine = cluster.machine(target.name)!;
+  if (target.kind === "node") {
+    const node = cluster.node(target.name)!;
     return {
       async apply() {
-        if (machine.state !== "running") return;
-        if (isPause) machine.pause();
-        else machine.powerOff();
+        if (node.state !== "running") return;
+        if (isPause) node.pause();
+        else node.powerOff();
         hits.add(target.name);
       },
       effect: async () => effectOf(hits, isPause ? "paused" : "switched off"),
       async heal() {
-        if (isPause) machine.resume();
-        else machine.powerOn();
+        if (isPause) node.resume();
+        else node.powerOn();
       },
     };
   }
   const targetNames = new Set(target.components.map(({ name }) => name));
-  const processes = componentsOf(cluster).filter(({ component, machine }) => targetNames.has(`${component}-${machine}`));
+  const processes = componentsOf(cluster).filter(({ component, node }) => targetNames.has(`${component}-${node}`));
   return {
     async apply() {
       for (const process of processes) {
         if (process.state !== "running") continue;
-        hits.add(`${process.component}-${process.machine} (start ${process.starts})`);
+        hits.add(`${process.component}-${process.node} (start ${process.starts})`);
         if (isPause) process.pause();
         else process.kill();
       }
@@ -65,9 +65,9 @@ const effectOf = (hits: ReadonlySet<string>, verb: string): Effect => ({
 function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: NetworkFault): InjectedFault {
   if (lossPermille < 1000 || podFlows.length > 0) throw needsRealCluster("A network that is only slow or loses some packets");
   const urlsOf = (name: string): readonly string[] => {
-    const machine = cluster.machine(name);
-    if (!machine) throw new UsageError(`there is no node "${name}"`);
-    return machine.urls;
+    const node = cluster.node(name);
+    if (!node) throw new UsageError(`there is no node "${name}"`);
+    return node.urls;
   };
   const pairs = flows.flatMap(({ from, to }) => urlsOf(from).flatMap((a) => urlsOf(to).map((b) => [a, b] as const)));
   const text = flows.map(({ from, to }) => `${from} to ${to}`).join(", ");
@@ -83,14 +83,14 @@ function cut(cluster: BrowserCluster, { flows, lossPermille, podFlows }: Network
 }
 
 /** A healthy disk takes about a millisecond per fsync, so the delay serves as the slowdown factor. */
-function slowDisk(cluster: BrowserCluster, machine: string, delay_ms: number): InjectedFault {
-  const disk = cluster.members.get(machine)?.disk;
-  if (!disk) throw new UsageError(`${machine} has no etcd member`);
+function slowDisk(cluster: BrowserCluster, node: string, delay_ms: number): InjectedFault {
+  const disk = cluster.members.get(node)?.disk;
+  if (!disk) throw new UsageError(`${node} has no etcd member`);
   return {
     async apply() {
       disk.slowness = delay_ms;
     },
-    effect: async () => ({ hits: 1, text: `slowed down the disk of ${machine}` }),
+    effect: async () => ({ hits: 1, text: `slowed down the disk of ${node}` }),
     async heal() {
       disk.slowness = 1;
     },

@@ -5,8 +5,8 @@ import type { BrowserCluster } from "./cluster.ts";
 const LINES_MAX = 500;
 
 /** Returns the last log lines of a pod's newest container, or undefined if it hasn't started yet. @param container "" means any */
-export function podLines({ machines }: BrowserCluster, namespace: string, name: string, container: string): LogLine[] | undefined {
-  for (const { runtime, containers } of machines) {
+export function podLines({ nodes }: BrowserCluster, namespace: string, name: string, container: string): LogLine[] | undefined {
+  for (const { runtime, containers } of nodes) {
     const all = runtime.containersOf((pod) => pod.namespace === namespace && pod.name === name);
     const newest = all.findLast((one) => container === "" || one.name === container);
     const log = newest && containers.find(newest.id)?.log;

@@ -4,18 +4,18 @@ import type { BrowserCluster } from "./cluster.ts";
 import type { NodeComponent } from "./component.ts";
 
 /** A component's status as `flotilla status` shows it. The fake PID is derived from its index and start count. */
-export const statusOf = ({ machine, component, state, starts }: NodeComponent, at: number) => ({
-  machine,
+export const statusOf = ({ node, component, state, starts }: NodeComponent, at: number) => ({
+  node,
   component,
   state,
-  name: `${component}-${machine}`,
+  name: `${component}-${node}`,
   pid: 100 * (at + 1) + starts,
   restarts: Math.max(0, starts - 1),
 });
 
 export type Status = ReturnType<typeof statusOf>;
 
-export const componentsOf = ({ machines }: BrowserCluster): NodeComponent[] => machines.flatMap(({ components: processes }) => processes);
+export const componentsOf = ({ nodes }: BrowserCluster): NodeComponent[] => nodes.flatMap(({ components: processes }) => processes);
 
 export function etcdLeader({ members }: BrowserCluster): string | undefined {
   const leading = [...members].flatMap(([name, { node, isPaused }]) =>
@@ -27,11 +27,11 @@ export function etcdLeader({ members }: BrowserCluster): string | undefined {
 /** Resolves a target such as `etcd@cp1`, `worker1` or `etcd-leader`. */
 export function findTarget(cluster: BrowserCluster, live: LiveTable, text: string): Target<Status> {
   const etcd = etcdLeader(cluster);
-  const scheduler = live.get("leader/kube-scheduler")?.machine;
-  const manager = live.get("leader/kube-controller-manager")?.machine;
+  const scheduler = live.get("leader/kube-scheduler")?.node;
+  const manager = live.get("leader/kube-controller-manager")?.node;
   return resolveTarget(
     text,
-    cluster.machines.map(({ facts }) => facts.name),
+    cluster.nodes.map(({ facts }) => facts.name),
     componentsOf(cluster).map(statusOf),
     {
       ...(etcd && { etcd }),

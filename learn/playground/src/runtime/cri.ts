@@ -68,7 +68,7 @@ export function connectRuntime(process: SimProcess, runtime: SimulatedRuntime): 
     removeImage: call((id) => images.removeImage(id)),
     watchContainers: (onEvent) => watchExits(process, runtime, (event) => deliver(() => onEvent(event))),
     // There are no processes, cgroups or image files for the kubelet to inspect.
-    ownProcess: async () => undefined,
+    daemonProcess: async () => undefined,
     mainProcess: async () => undefined,
     imageDirectory: async () => undefined,
     updatePodSandboxResources: unimplemented("pod cgroups"),

@@ -52,7 +52,7 @@ function isUserCreated({ kind, metadata }: KubeObject): boolean {
 function stepsTo(table: Table): string[] {
   const faults = [...entriesOf(table, "fault")].flatMap(([, fault]) => stepOf(fault) ?? []);
   const broken = new Set([...entriesOf(table, "fault")].flatMap(([, { targets }]) => targets));
-  const nodes = [...entriesOf(table, "machine")].filter(([key]) => !broken.has(key));
+  const nodes = [...entriesOf(table, "node")].filter(([key]) => !broken.has(key));
   const off = nodes.filter(([, { state }]) => state === "dead").map(([key]) => `stop ${nameOf(key)}`);
   const paused = nodes.filter(([, { state }]) => state === "paused");
   const pausedNodes = new Set(paused.map(([key]) => nameOf(key)));
@@ -71,6 +71,6 @@ function stepOf({ action, targets, flows }: FaultEntry): string | undefined {
 
 /** "cp1", "etcd@cp1" */
 function nameOf(key: Key): string {
-  const [type, machine, component] = key.split("/");
-  return type === "process" ? `${component}@${machine}` : afterLast(key, "/");
+  const [type, node, component] = key.split("/");
+  return type === "process" ? `${component}@${node}` : afterLast(key, "/");
 }

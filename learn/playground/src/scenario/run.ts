@@ -18,7 +18,7 @@ export interface RunDeps {
 export async function runScenario({ clock, live, handlers }: RunDeps, { objects = [], steps = [] }: Scenario): Promise<void> {
   if (objects.length + steps.length === 0) return;
   const isReady = () => {
-    const nodes = [...entriesOf(live.table, "machine")];
+    const nodes = [...entriesOf(live.table, "node")];
     return nodes.length > 0 && nodes.every(([, { ready }]) => ready);
   };
   while (!isReady()) await sleep(clock, POLL_INTERVAL_MS);

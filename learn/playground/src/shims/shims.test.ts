@@ -16,14 +16,14 @@ const ENCODINGS = ["utf8", "latin1", "hex", "base64", "base64url", "ascii"] as c
 
 test("string encoding and decoding match Node's", () => {
   for (const text of TEXTS) {
-    const own = Bytes.from(text);
+    const shimmed = Bytes.from(text);
     const real = Buffer.from(text);
-    assert.deepEqual([...own], [...real]);
+    assert.deepEqual([...shimmed], [...real]);
     for (const encoding of ENCODINGS) {
-      assert.equal(own.toString(encoding), real.toString(encoding), encoding);
+      assert.equal(shimmed.toString(encoding), real.toString(encoding), encoding);
       assert.deepEqual([...Bytes.from(real.toString(encoding), encoding)], [...Buffer.from(real.toString(encoding), encoding)], encoding);
     }
-    assert.equal(own.latin1Slice(), real.toString("latin1"));
+    assert.equal(shimmed.latin1Slice(), real.toString("latin1"));
   }
 });
 

@@ -5,7 +5,7 @@ import { KUBECONFIG } from "../terminal/kubectl.ts";
 import { StartedPlayground } from "./started-playground.ts";
 
 /** A command's timeout, in simulated time. */
-const LIMIT_MS = 5 * 60_000;
+const TIMEOUT_MS = 5 * 60_000;
 
 /** A shell command, and the namespace that its kubectl uses. */
 export interface CommandRequest {
@@ -42,7 +42,7 @@ export class CommandCluster {
     });
     const code = await this.started.until(
       shell.run(() => shellOf(shell, "sh").main(command)),
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
     if (code === undefined) shell.kill(1);
     return { output, code: code ?? Number.NaN };

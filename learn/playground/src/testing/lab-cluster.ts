@@ -5,9 +5,9 @@ import { BrowserArchive, NO_STORAGE } from "../labs/storage.ts";
 import { StartedPlayground } from "./started-playground.ts";
 
 /** A lab's total timeout, in simulated time. */
-const LIMIT_MS = 10 * 60_000;
+const TIMEOUT_MS = 10 * 60_000;
 /** How long a step may take after its solution. */
-const STEP_LIMIT_MS = 90_000;
+const STEP_TIMEOUT_MS = 90_000;
 
 /** A playground cluster that runs lab solutions. */
 export class LabCluster {
@@ -28,18 +28,18 @@ export class LabCluster {
   /** Returns the directories of the labs with these numbers, or of all labs that work without real nodes. */
   labs(numbers: readonly string[]): string[] {
     const { env } = this;
-    if (numbers.length === 0) return env.dirs.filter((dir) => !env.load(dir).lab.spec.needs.realMachines);
+    if (numbers.length === 0) return env.dirs.filter((dir) => !env.load(dir).lab.spec.needs.realNodes);
     return numbers.map((number) => findLabDir(env.dirs, number)!);
   }
 
   /** Runs a lab's solution. Resolves to an error message, or to undefined on success. */
   async play(dir: string): Promise<string | undefined> {
     const { env } = this;
-    const options = { archive: env.archive, limit_ms: STEP_LIMIT_MS, signal: new AbortController().signal };
+    const options = { archive: env.archive, limit_ms: STEP_TIMEOUT_MS, signal: new AbortController().signal };
     const played = runSolution(env, env.load(dir), options)
       .catch((error: Error) => error.stack)
       .then((problem) => ({ problem }));
-    const result = await this.started.until(played, LIMIT_MS);
-    return result ? result.problem : `timed out after ${LIMIT_MS / 1000} s`;
+    const result = await this.started.until(played, TIMEOUT_MS);
+    return result ? result.problem : `timed out after ${TIMEOUT_MS / 1000} s`;
   }
 }

@@ -8,9 +8,9 @@ import { type BrowserName, openTab } from "./tab.ts";
 const PAGE = `<!doctype html><script type="module">
 const worker = new Worker("worker.js", { type: "module" });
 worker.onerror = ({ message }) => document.body.append(message);
-window.ask = (question) => new Promise((resolve) => {
+window.request = (message) => new Promise((resolve) => {
   worker.onmessage = ({ data }) => resolve(data);
-  worker.postMessage(question);
+  worker.postMessage(message);
 });
 </script>`;
 
@@ -33,7 +33,7 @@ export async function openWorkerTab(browser: BrowserName, entryPoint: string, fi
   const tab = await openTab(browser);
   await tab.open(server.address);
   return {
-    request: (message) => tab.evaluate(`window.ask(${JSON.stringify(message)})`),
+    request: (message) => tab.evaluate(`window.request(${JSON.stringify(message)})`),
     async close() {
       await tab.close();
       server.close();

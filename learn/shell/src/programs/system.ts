@@ -170,8 +170,8 @@ const uname: Program = {
   run(process) {
     const { given } = optionsOf(process, "asnrm");
     const parts = { s: "Linux", n: process.system.hostname, r: "6.1", m: "x86_64" };
-    const wanted = Object.entries(parts).filter(([flag]) => given.has("a") || given.has(flag) || (given.size === 0 && flag === "s"));
-    process.output.write(`${wanted.map(([, text]) => text).join(" ")}\n`);
+    const requested = Object.entries(parts).filter(([flag]) => given.has("a") || given.has(flag) || (given.size === 0 && flag === "s"));
+    process.output.write(`${requested.map(([, text]) => text).join(" ")}\n`);
     return 0;
   },
 };

@@ -139,13 +139,13 @@ const grep: Program = {
     const inner = first.split("\n").map(sourceOf).join("|");
     const source = given.has("w") ? `\\b(?:${inner})\\b` : given.has("x") ? `^(?:${inner})$` : inner;
     const pattern = new RegExp(source, given.has("i") ? "gi" : "g");
-    const most = Number(given.get("m") ?? Number.POSITIVE_INFINITY);
+    const max = Number(given.get("m") ?? Number.POSITIVE_INFINITY);
     const before = Number(given.get("B") ?? 0);
     const after = Number(given.get("A") ?? 0);
     let found = 0;
     for (const name of names.length === 0 ? ["-"] : names) {
       const prefix = (names.length > 1 || given.has("H")) && !given.has("h") ? `${name}:` : "";
-      const report = await search({ process, given, pattern, most, before, after, prefix }, name);
+      const report = await search({ process, given, pattern, max, before, after, prefix }, name);
       found += report;
       if (given.has("l") && report > 0) process.output.write(`${name}\n`);
     }
@@ -157,28 +157,28 @@ interface Search {
   readonly process: Process;
   readonly given: ReadonlyMap<string, string>;
   readonly pattern: RegExp;
-  readonly most: number;
+  readonly max: number;
   readonly before: number;
   readonly after: number;
   readonly prefix: string;
 }
 
 /** Prints the lines that match as they arrive. Returns their number. */
-async function search({ process, given, pattern, most, before, after, prefix }: Search, name: string): Promise<number> {
+async function search({ process, given, pattern, max, before, after, prefix }: Search, name: string): Promise<number> {
   const file = name === "-" ? undefined : linesOf(await textOf(process, [name]));
   const isQuiet = given.has("q") || given.has("c") || given.has("l");
   const recent: string[] = [];
   let count = 0;
   let more = 0;
-  for (let at = 1; count < most || more > 0; at++) {
+  for (let at = 1; count < max || more > 0; at++) {
     const line = file ? file.shift() : (await process.unlessKilled(process.input.line()))?.replace(/\n$/, "");
     if (line === undefined) break;
     const matches = line.match(pattern);
-    const isWanted = (matches !== null) !== given.has("v") && count < most;
+    const isSelected = (matches !== null) !== given.has("v") && count < max;
     const show = (text: string) => {
       if (!isQuiet) process.output.write(`${prefix}${given.has("n") ? `${at}:` : ""}${text}\n`);
     };
-    if (isWanted) {
+    if (isSelected) {
       count++;
       for (const earlier of recent.splice(0)) show(earlier);
       for (const text of given.has("o") ? (matches ?? []) : [line]) show(text);
@@ -199,8 +199,8 @@ const wc: Program = {
     const { given, rest } = optionsOf(process, "lwc");
     const text = await textOf(process, rest);
     const counts = { l: text.split("\n").length - 1, w: text.match(/\S+/g)?.length ?? 0, c: Buffer.byteLength(text) };
-    const wanted = Object.entries(counts).filter(([letter]) => given.size === 0 || given.has(letter));
-    const shown = wanted.map(([, count]) => (wanted.length === 1 ? String(count) : String(count).padStart(9))).join(" ");
+    const requested = Object.entries(counts).filter(([letter]) => given.size === 0 || given.has(letter));
+    const shown = requested.map(([, count]) => (requested.length === 1 ? String(count) : String(count).padStart(9))).join(" ");
     process.output.write(`${shown}${rest.length > 0 ? ` ${rest.join(" ")}` : ""}\n`);
     return 0;
   },

@@ -88,8 +88,8 @@ export const BUILTINS: Readonly<Record<string, Builtin>> = {
   },
   async wait(session, [number]) {
     const { jobs } = session;
-    const wanted = number === undefined ? [...jobs.values()] : [jobs.get(Number(number)) ?? Promise.resolve(127)];
-    const code = await session.traps.waitFor(Promise.all(wanted).then((codes) => codes.at(-1) ?? 0));
+    const requested = number === undefined ? [...jobs.values()] : [jobs.get(Number(number)) ?? Promise.resolve(127)];
+    const code = await session.traps.waitFor(Promise.all(requested).then((codes) => codes.at(-1) ?? 0));
     return number === undefined ? 0 : code;
   },
   eval: (session, args, streams) => session.runText(args.join(" "), streams),

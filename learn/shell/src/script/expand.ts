@@ -41,7 +41,7 @@ export async function expandPattern(word: Word, values: Values): Promise<string>
 }
 
 /** Converts a pattern such as "*.txt" to a regular expression. */
-export function globOf(pattern: string, whole = true): RegExp {
+export function globOf(pattern: string, anchored = true): RegExp {
   const source = pattern.replace(/\\([\s\S])|\[!?[^\]]+\]|[\s\S]/g, (token, literal?: string) => {
     if (literal !== undefined) return literal.replace(/\W/g, "\\$&");
     if (token === "*") return "[\\s\\S]*";
@@ -49,7 +49,7 @@ export function globOf(pattern: string, whole = true): RegExp {
     if (token.length > 1) return `[${token.startsWith("[!") ? "^" : ""}${token.slice(token.startsWith("[!") ? 2 : 1, -1)}]`;
     return token.replace(/[^\w\s]/g, "\\$&");
   });
-  return new RegExp(whole ? `^${source}$` : source);
+  return new RegExp(anchored ? `^${source}$` : source);
 }
 
 const escaped = (text: string): string => text.replace(/[\\*?[\]]/g, "\\$&");

@@ -203,9 +203,9 @@ class Parser {
     return { kind: "case", word, cases, redirects: [] };
   }
 
-  private words(most = Number.POSITIVE_INFINITY): Word[] {
+  private words(max = Number.POSITIVE_INFINITY): Word[] {
     const words: Word[] = [];
-    while (words.length < most) {
+    while (words.length < max) {
       this.blank();
       const word = this.reader.word();
       if (!word) break;

@@ -51,8 +51,11 @@ export interface Session {
 }
 
 /** Returns the value of a variable, or of a parameter such as "1", "#" or "?". @throws ScriptError */
-export function parameterOf({ process, name: own, args, status, jobs, variables, options }: Session, name: string): string | undefined {
-  if (/^\d+$/.test(name)) return name === "0" ? own : args[Number(name) - 1];
+export function parameterOf(
+  { process, name: scriptName, args, status, jobs, variables, options }: Session,
+  name: string,
+): string | undefined {
+  if (/^\d+$/.test(name)) return name === "0" ? scriptName : args[Number(name) - 1];
   if (name === "?") return String(status);
   if (name === "#") return String(args.length);
   if (name === "$") return String(process.pid);

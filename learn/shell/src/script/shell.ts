@@ -156,9 +156,9 @@ export class Shell implements Session, Values {
       const pipe = new Queue<string>();
       const output = at === commands.length - 1 ? streams.output : { write: (text: string) => pipe.push(text) };
       const stop = new AbortController();
-      const own = { ...streams, input, output };
+      const stageStreams = { ...streams, input, output };
       const stopBefore = stopWriter;
-      const result = this.fork(own, (shell) => shell.runCommand(command, own, true), true, stop.signal);
+      const result = this.fork(stageStreams, (shell) => shell.runCommand(command, stageStreams, true), true, stop.signal);
       results.push(
         result.finally(() => {
           pipe.end();
@@ -216,8 +216,8 @@ export class Shell implements Session, Values {
 
   private async runCommand(command: Command, streams: Streams, isTested: boolean): Promise<number> {
     try {
-      const own = command.redirects.length === 0 ? streams : await redirected(command.redirects, streams, this);
-      return await this.runPlain(command, own, isTested);
+      const stageStreams = command.redirects.length === 0 ? streams : await redirected(command.redirects, streams, this);
+      return await this.runPlain(command, stageStreams, isTested);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       streams.errors.write(`${this.name}: can't open ${error.path}: ${error.message}\n`);

@@ -37,7 +37,7 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
     if (first.has(element)) duplicated.add(element);
     else first.set(element, live[index]);
   }
-  const wanted = new Set(elements);
+  const requested = new Set(elements);
   const merged: unknown[] = [];
   const done = new Set<string>();
   const shared = elements.filter((element) => first.has(element));
@@ -52,7 +52,7 @@ function mergeItems(shape: Shape, live: unknown[], applied: unknown[]): unknown[
   let a = 0;
   while (l < live.length || a < applied.length) {
     const element = liveElements[l];
-    if (element !== undefined && !wanted.has(element)) {
+    if (element !== undefined && !requested.has(element)) {
       merged.push(live[l++]);
       continue;
     }

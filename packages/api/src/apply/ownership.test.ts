@@ -38,12 +38,12 @@ function apply(live: KubeObject | undefined, { manager, labels, containers }: Ap
 class Model {
   readonly values = new Map<string, { value: string; owners: Set<string> }>();
 
-  apply(manager: string, wanted: Record<string, string>): void {
+  apply(manager: string, expected: Record<string, string>): void {
     for (const [name, field] of this.values) {
-      if (!(name in wanted)) field.owners.delete(manager);
+      if (!(name in expected)) field.owners.delete(manager);
       if (field.owners.size === 0) this.values.delete(name);
     }
-    for (const [name, value] of Object.entries(wanted)) {
+    for (const [name, value] of Object.entries(expected)) {
       const field = this.values.get(name);
       if (field?.value === value) field.owners.add(manager);
       else this.values.set(name, { value, owners: new Set([manager]) });

@@ -17,9 +17,9 @@ const created = (spec: object): KubeObject => {
 /** Scales the object through its subresource and returns the owners of replicas, each with its timestamp if it has one. */
 function scaled(object: KubeObject, replicas: number, manager = "scaler"): string[] {
   const before = scaleWithManagers(deployments, object);
-  const wanted = { ...structuredClone(before), spec: replicas === 0 ? {} : { replicas } };
-  trackManagedFields(scales, wanted, before, { manager, subresource: "scale", now_ms: 1000 });
-  writeScale(deployments, object, wanted);
+  const expected = { ...structuredClone(before), spec: replicas === 0 ? {} : { replicas } };
+  trackManagedFields(scales, expected, before, { manager, subresource: "scale", now_ms: 1000 });
+  writeScale(deployments, object, expected);
   return (object.metadata.managedFields as any[])
     .filter(({ fieldsV1 }) => fieldsV1["f:spec"]?.["f:replicas"])
     .map((entry) => [entry.manager, entry.apiVersion, entry.subresource, entry.time].filter(Boolean).join(" "));

@@ -62,7 +62,7 @@ test("printer columns read JSONPaths", () => {
       m: { p: "1", q: "2" },
     },
   };
-  for (const [path, ...wanted] of [
+  for (const [path, ...expected] of [
     [".spec.list[0].n", "x"],
     [".spec.list[-1].n", "y"],
     [".spec.list[*].v", 1, 2],
@@ -82,7 +82,7 @@ test("printer columns read JSONPaths", () => {
     [".spec.list[0]['v','n']", 1, "x"],
     [".spec.list[0:9].n"],
   ] as [string, ...unknown[]][]) {
-    assert.deepEqual(parseJsonPath(path)(root), wanted, path);
+    assert.deepEqual(parseJsonPath(path)(root), expected, path);
   }
   assert.throws(() => parseJsonPath(".spec[?bad]"));
 });
@@ -91,7 +91,7 @@ const TEXT = { type: "string" };
 
 test("non-structural schemas are rejected", () => {
   const at = "spec.validation.openAPIV3Schema";
-  for (const [schema, ...wanted] of [
+  for (const [schema, ...expected] of [
     [{}, `${at}.type: Required value: must not be empty at the root`],
     [{ type: "string" }, `${at}.type: Invalid value: "string": must be object at the root`],
     [{ type: "object", properties: { a: { type: "array" } } }, `${at}.properties[a].items: Required value: must be specified`],
@@ -148,7 +148,7 @@ test("non-structural schemas are rejected", () => {
   ] as [JsonSchema, ...string[]][]) {
     const errors = new fieldErrors.FieldErrors();
     validateCrdSchemas(crdOf(schema), errors);
-    assert.deepEqual(texts(errors), wanted, JSON.stringify(schema));
+    assert.deepEqual(texts(errors), expected, JSON.stringify(schema));
   }
 });
 
@@ -159,7 +159,7 @@ test("list and map types must fit the schemas of the items", () => {
   const mapType = "x-kubernetes-map-type";
   const text = { type: "string" };
   const item = (more: object = {}, k: object = text) => ({ type: "object", properties: { k }, required: ["k"], ...more });
-  for (const [schema, ...wanted] of [
+  for (const [schema, ...expected] of [
     [{ type: "array", items: item(), [list]: "map", [keys]: ["k"] }],
     [{ type: "array", items: text, [list]: "set" }],
     [{ type: "array", items: item({ [mapType]: "atomic" }), [list]: "set" }],
@@ -207,7 +207,7 @@ test("list and map types must fit the schemas of the items", () => {
     validateCrdSchemas(crdOf({ type: "object", properties: { l: schema } }), errors);
     assert.deepEqual(
       texts(errors).map((one) => one.replace(`${at}.`, "")),
-      wanted,
+      expected,
       JSON.stringify(schema),
     );
   }

@@ -52,7 +52,7 @@ const textFormat = (format: string) => {
 export const hasFormat = (format: string, text: string): boolean => textFormat(format)?.(text) ?? true;
 
 /** The smallest and largest number of each format. Integers without a format have 64 bits. The number just below 2^63 is 2^63 - 1024. */
-const RANGES: Record<string, Record<string, readonly [least: number, most: number]>> = {
+const RANGES: Record<string, Record<string, readonly [least: number, maximum: number]>> = {
   integer: { int32: [-(2 ** 31), 2 ** 31 - 1], int64: [-(2 ** 63), 2 ** 63 - 1024] },
   number: { float: [-3.4028235677973366e38, 3.4028235677973366e38], double: [-Number.MAX_VALUE, Number.MAX_VALUE] },
 };

@@ -1,5 +1,5 @@
 export * from "./definition.ts";
-export { isUnchanged, oldItems, ownMember } from "./ratchet.ts";
+export { getOwn, isUnchanged, oldItems } from "./ratchet.ts";
 export { compilePattern } from "./regex.ts";
 export { ruleFieldPath } from "./rule-field-path.ts";
 export { schemaPaths } from "./schema-paths.ts";

@@ -61,24 +61,24 @@ function supported(schema: JsonSchema, path: string, { inMetadata, noDefault }: 
 /** Yields a schema's subschemas with their names, in the order of upstream's errors. */
 function* subschemas(schema: JsonSchema, context: SchemaContext): Generator<[JsonSchema, name: string, SchemaContext]> {
   const { additionalProperties, items } = schema;
-  const here = { ...context, isRoot: false };
+  const nested = { ...context, isRoot: false };
   // A schema that is null counts as an empty one, as in Go.
   const entries = (key: string) =>
     Object.entries((schema[key] ?? {}) as Record<string, JsonSchema | null>).map(([name, part]) => [name, part ?? {}] as const);
   if (isObject(additionalProperties)) {
     const noDefault = "inside additionalProperties applying to object metadata";
-    yield [additionalProperties, "additionalProperties", context.inMetadata ? { ...here, noDefault } : here];
+    yield [additionalProperties, "additionalProperties", context.inMetadata ? { ...nested, noDefault } : nested];
   }
   for (const [name, property] of entries("properties")) {
     const isMetadata = (context.isRoot || schema[EMBEDDED]) && OBJECT_FIELDS.has(name);
-    const noDefault = context.isRoot ? `in top-level ${name}` : here.noDefault;
-    yield [property, `properties[${name}]`, isMetadata ? { isRoot: false, inMetadata: true, noDefault } : here];
+    const noDefault = context.isRoot ? `in top-level ${name}` : nested.noDefault;
+    yield [property, `properties[${name}]`, isMetadata ? { isRoot: false, inMetadata: true, noDefault } : nested];
   }
-  if (isObject(schema["not"])) yield [schema["not"], "not", here];
-  for (const key of ["allOf", "oneOf", "anyOf"]) for (const [index, part] of entries(key)) yield [part, `${key}[${index}]`, here];
-  for (const [name, definition] of entries("definitions")) yield [definition, `definitions[${name}]`, here];
-  if (isObject(items)) yield [items, "items", here];
-  else for (const [index, item] of entries("items")) yield [item, `items[${index}]`, here];
+  if (isObject(schema["not"])) yield [schema["not"], "not", nested];
+  for (const key of ["allOf", "oneOf", "anyOf"]) for (const [index, part] of entries(key)) yield [part, `${key}[${index}]`, nested];
+  for (const [name, definition] of entries("definitions")) yield [definition, `definitions[${name}]`, nested];
+  if (isObject(items)) yield [items, "items", nested];
+  else for (const [index, item] of entries("items")) yield [item, `items[${index}]`, nested];
   for (const [name, dependency] of entries("dependencies"))
-    if (!Array.isArray(dependency)) yield [dependency, `dependencies[${name}]`, here];
+    if (!Array.isArray(dependency)) yield [dependency, `dependencies[${name}]`, nested];
 }

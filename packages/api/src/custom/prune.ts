@@ -134,8 +134,8 @@ export function defaultObject(schema: Structural, value: unknown): void {
   } else if (isObject(value)) {
     for (const [name, member] of schema.properties) {
       if (member.defaultValue === undefined) continue;
-      const present = Object.hasOwn(value, name) ? value[name] : undefined;
-      if (present === undefined || (present === null && !member.nullable)) setMember(value, name, cloneJson(member.defaultValue));
+      const current = Object.hasOwn(value, name) ? value[name] : undefined;
+      if (current === undefined || (current === null && !member.nullable)) setMember(value, name, cloneJson(member.defaultValue));
     }
     for (const name of Object.keys(value)) {
       const member = memberOf(schema, name);

@@ -4,12 +4,11 @@ import { isObject } from "../schema/conform.ts";
 import type { JsonSchema } from "./structural.ts";
 
 /** Returns an own property, so that names such as "constructor" aren't looked up on the prototype. */
-export const ownMember = (value: unknown, name: string): unknown =>
-  isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+export const getOwn = (value: unknown, name: string): unknown => (isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined);
 
 /** Returns the schema of an object's member, or undefined if there is none. */
 export function memberSchema({ properties, additionalProperties }: JsonSchema, name: string): JsonSchema | undefined {
-  const member = ownMember(properties, name) ?? additionalProperties;
+  const member = getOwn(properties, name) ?? additionalProperties;
   return isObject(member) ? member : undefined;
 }
 
@@ -20,7 +19,7 @@ export function memberSchema({ properties, additionalProperties }: JsonSchema, n
 export function oldItems(list: JsonSchema, old: unknown): (item: unknown) => unknown {
   if (list["x-kubernetes-list-type"] !== "map" || !Array.isArray(old)) return () => undefined;
   const keys: string[] = list["x-kubernetes-list-map-keys"] ?? [];
-  const keyOf = (item: unknown) => JSON.stringify(keys.map((key) => ownMember(item, key)));
+  const keyOf = (item: unknown) => JSON.stringify(keys.map((key) => getOwn(item, key)));
   const byKey = new Map(
     old
       .filter(isObject)
@@ -39,7 +38,7 @@ export function isUnchanged(schema: JsonSchema | undefined, value: unknown, old:
   if (!schema || old === undefined) return false;
   if (isObject(value) && isObject(old)) {
     const names = Object.keys(value);
-    const isSame = (name: string) => isUnchanged(memberSchema(schema, name), value[name], ownMember(old, name));
+    const isSame = (name: string) => isUnchanged(memberSchema(schema, name), value[name], getOwn(old, name));
     return names.length === Object.keys(old).length && names.every(isSame);
   }
   if (schema["x-kubernetes-list-type"] !== "map" || !Array.isArray(value) || !Array.isArray(old)) return jsonEqual(value, old);

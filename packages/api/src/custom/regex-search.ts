@@ -121,8 +121,8 @@ function addThreads(
         stack.push({ pc: instruction.arg, start, captures }, { pc: instruction.out, start, captures });
         break;
       case CAPTURE: {
-        const isWanted = instruction.arg >> 1 <= lastGroup;
-        stack.push({ pc: instruction.out, start, captures: isWanted ? withCapture(captures, instruction.arg, at) : captures });
+        const isSelected = instruction.arg >> 1 <= lastGroup;
+        stack.push({ pc: instruction.out, start, captures: isSelected ? withCapture(captures, instruction.arg, at) : captures });
         break;
       }
       case NOP:

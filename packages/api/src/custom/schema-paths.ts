@@ -20,9 +20,13 @@ export function checkedParts({ spec }: CustomResourceDefinition): CheckedPart[] 
   const pick = (version: CrdVersion | undefined, names: readonly (typeof SHARED)[number][]) =>
     Object.fromEntries(names.flatMap((name) => (version?.[name] === undefined ? [] : [[name, version[name]]])));
   const hasStatus = ({ subresources }: CrdVersion) => subresources?.status !== undefined;
-  const own = SHARED.filter((name) => !common.includes(name));
+  const perVersion = SHARED.filter((name) => !common.includes(name));
   return [
-    ...versions.map((version, index) => ({ at: `spec.versions[${index}]`, parts: pick(version, own), hasStatus: hasStatus(version) })),
+    ...versions.map((version, index) => ({
+      at: `spec.versions[${index}]`,
+      parts: pick(version, perVersion),
+      hasStatus: hasStatus(version),
+    })),
     { at: "spec", parts: pick(versions[0], common), hasStatus: versions.some(hasStatus) },
   ];
 }

@@ -40,8 +40,9 @@ export function validateSelectableFields(
     }
     if (reached.names[0] === "metadata") errors.invalid(at, jsonPath, "must not point to fields in metadata");
     if (!TYPES.has(reached.found.type)) {
-      const wanted = "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
-      errors.invalid(at, jsonPath, wanted);
+      const requested =
+        "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
+      errors.invalid(at, jsonPath, requested);
     }
     if (seen.has(jsonPath)) errors.duplicate(at, jsonPath);
     seen.add(jsonPath);

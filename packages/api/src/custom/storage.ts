@@ -30,9 +30,9 @@ export function storageOf(
   const apiVersion = `${spec.group}/${version}`;
   const storedVersion = `${spec.group}/${stored}`;
   /** Changes the object in place. */
-  const prunedAs = (obj: KubeObject, wanted: string): KubeObject => {
-    obj.apiVersion = wanted;
-    pruneObject(schemaOf(wanted)!, obj);
+  const prunedAs = (obj: KubeObject, requested: string): KubeObject => {
+    obj.apiVersion = requested;
+    pruneObject(schemaOf(requested)!, obj);
     return obj;
   };
   const refresh = (obj: KubeObject): KubeObject => {

@@ -6,7 +6,7 @@ import { FieldErrors } from "../field-error.ts";
 import { jsonEqual } from "../json-equal.ts";
 import { hasSentEmpty } from "../schema/as-sent.ts";
 import { isObject } from "../schema/conform.ts";
-import { ownMember } from "./ratchet.ts";
+import { getOwn } from "./ratchet.ts";
 import { compilePattern } from "./regex.ts";
 import { innerSchemas, type JsonSchema } from "./structural.ts";
 
@@ -96,10 +96,10 @@ function embedded(schema: JsonSchema, path: string, errors: FieldErrors): void {
 }
 
 function typeAndMetadata(properties: Record<string, JsonSchema>, path: string, errors: FieldErrors): void {
-  for (const [name, wanted] of Object.entries({ kind: "string", apiVersion: "string", metadata: "object" })) {
+  for (const [name, requested] of Object.entries({ kind: "string", apiVersion: "string", metadata: "object" })) {
     const property = properties[name];
-    if (property && property["type"] !== wanted)
-      errors.invalid(`${path}.properties[${name}].type`, property["type"] ?? "", `must be ${wanted}`);
+    if (property && property["type"] !== requested)
+      errors.invalid(`${path}.properties[${name}].type`, property["type"] ?? "", `must be ${requested}`);
   }
 }
 
@@ -169,7 +169,7 @@ function isDefined(subschema: JsonSchema, schema: JsonSchema | undefined, path: 
   if (items) isDefined(items, itemsOf(schema), `${path}.items`, `${at}.items`, errors);
   for (const [name, property] of Object.entries((subschema["properties"] ?? {}) as Record<string, JsonSchema>)) {
     const key = `properties[${name}]`;
-    isDefined(property, ownMember(schema["properties"], name) as JsonSchema | undefined, `${path}.${key}`, `${at}.${key}`, errors);
+    isDefined(property, getOwn(schema["properties"], name) as JsonSchema | undefined, `${path}.${key}`, `${at}.${key}`, errors);
   }
 }
 

@@ -13,7 +13,7 @@ function errorsOf(schema: JsonSchema, value: unknown): string[] {
 }
 
 test("errors about values have kube-openapi's messages", () => {
-  for (const [schema, value, ...wanted] of [
+  for (const [schema, value, ...expected] of [
     [{ type: "string" }, 1, 'spec: Invalid value: "integer": spec in body must be of type string: "integer"'],
     [
       { type: "integer" },
@@ -131,7 +131,7 @@ test("errors about values have kube-openapi's messages", () => {
     [{ type: "integer", not: { minimum: 5 } }, 6, '<nil>: Invalid value: "": "spec" must not validate the schema (not)'],
     [{ "x-kubernetes-int-or-string": true }, "50%"],
   ] as [JsonSchema, unknown, ...string[]][]) {
-    assert.deepEqual(errorsOf(schema, value), wanted, JSON.stringify([schema, value]));
+    assert.deepEqual(errorsOf(schema, value), expected, JSON.stringify([schema, value]));
   }
 });
 

@@ -5,7 +5,7 @@ import { jsonEqual } from "../json-equal.ts";
 import { isObject } from "../schema/conform.ts";
 import type { Int64 } from "../types.ts";
 import { hasFormat, isInRange, isKnownFormat, numberFormat } from "./formats.ts";
-import { isUnchanged, memberSchema, oldItems, ownMember } from "./ratchet.ts";
+import { getOwn, isUnchanged, memberSchema, oldItems } from "./ratchet.ts";
 import { matchesPattern } from "./regex.ts";
 import type { JsonSchema } from "./structural.ts";
 
@@ -92,20 +92,20 @@ const GO_FORMATS: Record<string, string> = { integer: "int64", number: "float64"
 
 function validateType(schema: JsonSchema, format: string, value: unknown, path: string, errors: FieldErrors): void {
   const type = typeOf(value);
-  const wanted: string[] = schema["x-kubernetes-int-or-string"] ? ["integer", "string"] : schema["type"] ? [schema["type"]] : [];
+  const requested: string[] = schema["x-kubernetes-int-or-string"] ? ["integer", "string"] : schema["type"] ? [schema["type"]] : [];
   const reject = (expected: string, actual: string) =>
     errors.typeInvalid(path, actual, `${path} in body must be of type ${expected}: ${JSON.stringify(actual)}`);
   if (value === null) {
-    if (wanted.length > 0 && !schema["nullable"]) reject(wanted.join(), "null");
+    if (requested.length > 0 && !schema["nullable"]) reject(requested.join(), "null");
     return;
   }
-  const isValidType = wanted.includes(type) || (type === "integer" && wanted.includes("number"));
-  if (isValidType || (wanted.length === 0 && format === "")) return;
+  const isValidType = requested.includes(type) || (type === "integer" && requested.includes("number"));
+  if (isValidType || (requested.length === 0 && format === "")) return;
   const isString = type === "string" || type === "array";
-  if (format === "") reject(wanted.join(), type);
+  if (format === "") reject(requested.join(), type);
   // With a format, upstream reports the format instead of the type. It accepts strings and lists, unless a number is expected.
   else if (!isString && format !== GO_FORMATS[type]) reject(format, GO_FORMATS[type] ?? "");
-  else if (!isString || wanted.includes("number") || wanted.includes("integer")) reject(wanted.join(), type);
+  else if (!isString || requested.includes("number") || requested.includes("integer")) reject(requested.join(), type);
 }
 
 function validateEnum(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors): void {
@@ -194,10 +194,10 @@ function validateMembers(schema: JsonSchema, value: Record<string, unknown>, old
   if (maxProperties !== undefined && names.length > maxProperties) errors.tooMany(path, names.length, maxProperties);
   for (const name of names) {
     const member = memberSchema(schema, name);
-    if (member) validateNode(member, value[name], ownMember(old, name), child(path, name), run);
+    if (member) validateNode(member, value[name], getOwn(old, name), child(path, name), run);
     else if (additionalProperties === false) errors.invalid(path, name, `${path}.${name} in body is a forbidden property`);
   }
-  for (const name of required as string[]) if (ownMember(value, name) === undefined) errors.required(child(path, name));
+  for (const name of required as string[]) if (getOwn(value, name) === undefined) errors.required(child(path, name));
 }
 
 /**

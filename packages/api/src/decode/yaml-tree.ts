@@ -20,7 +20,7 @@ const ABSENT = -1;
 /** Aliases may repeat as much text as a body may have. */
 const ALIASED_CHARS_MAX = 3 * 1024 * 1024;
 /** As in upstream's parser, aliases may make up 99% of a document that has more than 1,000 values. */
-const ALIASED_SHARE_MAX = 0.99;
+const ALIAS_RATIO_MAX = 0.99;
 const SMALL_DOCUMENT_VALUES = 1_000;
 
 /** A node with an anchor. Its size includes what the aliases in it have added. */
@@ -97,7 +97,7 @@ export class YamlTree {
     this.aliased.values += anchored.values;
     this.aliased.chars += anchored.chars;
     const values = this.total.values + anchored.values;
-    const isMostlyAliases = values > SMALL_DOCUMENT_VALUES && this.aliased.values > ALIASED_SHARE_MAX * values;
+    const isMostlyAliases = values > SMALL_DOCUMENT_VALUES && this.aliased.values > ALIAS_RATIO_MAX * values;
     if (isMostlyAliases || this.aliased.chars > ALIASED_CHARS_MAX) throw new DecodeError("document contains excessive aliasing");
     this.grow(anchored.values, anchored.chars, depth + anchored.height);
     return cloneJson(anchored.value);

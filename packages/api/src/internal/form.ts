@@ -109,8 +109,8 @@ function memberIn(type: StructType, text: string): Member {
   if (text === METADATA) return { name: undefined, field: type.fields.get("metadata")!, pointer: false };
   const [marked = "", renamed] = text.split("=");
   const name = marked.replace("*", "");
-  const wanted = (renamed ?? name).toLowerCase();
-  const field = [...type.fields.values()].find(({ json }) => json.toLowerCase() === wanted);
+  const requested = (renamed ?? name).toLowerCase();
+  const field = [...type.fields.values()].find(({ json }) => json.toLowerCase() === requested);
   if (field === undefined) throw new Error(`${type.name} has no field for ${text}`);
   return { name, field, pointer: marked.endsWith("*") };
 }

@@ -68,8 +68,8 @@ function memberOf(field: Field, depth: number): fc.Arbitrary<unknown> {
 function structArbitrary(type: StructType, depth: number): fc.Arbitrary<Record<string, unknown>> {
   const members = [...type.fields.values()].filter((field) => field.json !== "kind" && field.json !== "apiVersion");
   const always = new Set(type.always.map(({ json }) => json));
-  const wanted = depth < DEPTH_MAX ? members : members.filter(({ json }) => always.has(json));
-  const model = Object.fromEntries(wanted.map((field) => [field.json, fc.option(fc.constant(field), { nil: undefined, freq: 3 })]));
+  const expected = depth < DEPTH_MAX ? members : members.filter(({ json }) => always.has(json));
+  const model = Object.fromEntries(expected.map((field) => [field.json, fc.option(fc.constant(field), { nil: undefined, freq: 3 })]));
   return fc.record(model).chain((chosen) => {
     const fields = Object.values(chosen).filter((field): field is Field => field !== undefined);
     return fc.record(Object.fromEntries(fields.map((field) => [field.json, memberOf(field, depth)])));

@@ -9,8 +9,8 @@ const nameOf = (type: ResourceType<unknown>) => `${apiVersionOf(type)} ${type.re
 
 /** Returns whether objects are stored under this name. Clients can list, watch and delete such objects. */
 function isStored({ group, version, resource, storage, verbs }: ResourceDefinition): boolean {
-  const own = storage?.group === group && storage.resource === resource && storage.version === version;
-  return own && (["delete", "list", "watch"] as const).every((verb) => verbs.includes(verb));
+  const isStorageVersion = storage?.group === group && storage.resource === resource && storage.version === version;
+  return isStorageVersion && (["delete", "list", "watch"] as const).every((verb) => verbs.includes(verb));
 }
 
 test("every kind has a handle, which knows whether its objects are stored", () => {

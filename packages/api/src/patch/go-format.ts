@@ -41,12 +41,12 @@ const CONVERTIBLE: Record<string, RegExp> = { int64: /^string$/, float64: /^u?in
  */
 export function asConverterError(problem: string): string {
   if (problem.startsWith("illegal base64")) return `error decoding from json: ${problem}`;
-  const [, actual = "", number = "", wanted = ""] = MISMATCH.exec(problem) ?? [];
+  const [, actual = "", number = "", requested = ""] = MISMATCH.exec(problem) ?? [];
   const source = number.includes(".") ? "float64" : CONVERTER_TYPES[actual];
   if (source === undefined) return problem;
-  if (wanted.startsWith("[]")) return `cannot restore slice from ${source}`;
+  if (requested.startsWith("[]")) return `cannot restore slice from ${source}`;
   // ResourceList is a named map type.
-  if (wanted.startsWith("map[") || wanted.endsWith("ResourceList")) return `cannot restore map from ${source}`;
-  if (wanted.includes(".")) return `cannot restore struct from: ${source}`;
-  return CONVERTIBLE[source]?.test(wanted) ? `cannot convert ${source} to ${wanted}` : `unrecognized type: ${wanted}`;
+  if (requested.startsWith("map[") || requested.endsWith("ResourceList")) return `cannot restore map from ${source}`;
+  if (requested.includes(".")) return `cannot restore struct from: ${source}`;
+  return CONVERTIBLE[source]?.test(requested) ? `cannot convert ${source} to ${requested}` : `unrecognized type: ${requested}`;
 }

@@ -67,9 +67,9 @@ function checkCustomType(def: ResourceDefinition, result: Record<string, unknown
     throw apiError("InternalError", `Internal error occurred: ${message}`, { causes: [{ message }] });
   }
   const errors = new FieldErrors();
-  const wanted = groupVersion(def.group, def.version);
+  const requested = groupVersion(def.group, def.version);
   if (kind !== def.kind) errors.invalid("kind", kind, `must be ${def.kind}`);
-  if (apiVersion !== wanted) errors.invalid("apiVersion", apiVersion, `must be ${wanted}`);
+  if (apiVersion !== requested) errors.invalid("apiVersion", apiVersion, `must be ${requested}`);
   if (errors.empty) return;
   const [group = ""] = String(apiVersion).includes("/") ? String(apiVersion).split("/") : [];
   throw invalidError(group, String(kind), (metadata as { name?: string } | undefined)?.name ?? "", errors);

@@ -57,10 +57,10 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
   return document;
 }
 
-function notDecoded(value: unknown, wanted: string): ApiError {
+function notDecoded(value: unknown, requested: string): ApiError {
   return apiError(
     "BadRequest",
-    `error decoding patch: json: cannot unmarshal ${isObject(value) ? "object" : typeof value} into Go value of type ${wanted}`,
+    `error decoding patch: json: cannot unmarshal ${isObject(value) ? "object" : typeof value} into Go value of type ${requested}`,
   );
 }
 

@@ -177,11 +177,11 @@ function orderOf(order: unknown): unknown[] {
  */
 function checkedOrder(items: readonly unknown[], order: unknown, mergeKey: string | undefined): readonly unknown[] {
   if (order === undefined) return items;
-  const wanted = orderOf(order);
-  if (wanted.length === 0) return wanted;
-  const ranks = items.map(finderOf(wanted, mergeKey));
-  if (ranks.every((rank, at) => rank >= (ranks[at - 1] ?? 0))) return wanted;
-  const lists = `The order in patch list:\n${goFormat(items)}\n doesn't match $setElementOrder list:\n${goFormat(wanted)}\n`;
+  const requested = orderOf(order);
+  if (requested.length === 0) return requested;
+  const ranks = items.map(finderOf(requested, mergeKey));
+  if (ranks.every((rank, at) => rank >= (ranks[at - 1] ?? 0))) return requested;
+  const lists = `The order in patch list:\n${goFormat(items)}\n doesn't match $setElementOrder list:\n${goFormat(requested)}\n`;
   throw errorWithoutReason(lists);
 }
 

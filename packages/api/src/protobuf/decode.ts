@@ -35,7 +35,7 @@ const numberIndexes = new WeakMap<StructType, Map<number, Field>>();
 function fieldsByNumber(type: StructType): Map<number, Field> {
   let index = numberIndexes.get(type);
   if (!index) {
-    index = new Map(type.own.filter((field) => field.proto > 0 && !field.featureDisabled).map((field) => [field.proto, field]));
+    index = new Map(type.declaredFields.filter((field) => field.proto > 0 && !field.featureDisabled).map((field) => [field.proto, field]));
     numberIndexes.set(type, index);
   }
   return index;

@@ -10,7 +10,7 @@ type Tree = Record<string, unknown>;
 
 /** Writes the fields of `tree` into the message that `writer` has open. */
 export function writeFields(writer: Writer, type: StructType, tree: Tree): void {
-  for (const field of type.own) {
+  for (const field of type.declaredFields) {
     if (field.proto === 0) continue;
     if (field.inline && field.ref !== undefined) {
       writeMessage(writer, field.proto, structOf(field.ref), tree);

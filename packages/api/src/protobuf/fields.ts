@@ -8,12 +8,14 @@ export const newWriter = (): Writer => new Writer((size_bytes) => new Uint8Array
 
 const VARINT = 0;
 const DOUBLE = 1;
-const SIZED = 2;
+const LENGTH_DELIMITED = 2;
 
 export const writeInt = (writer: Writer, number: number, value: number | bigint): void =>
   void writer.varint(number * 8 + VARINT).varint(value);
 export const writeDouble = (writer: Writer, number: number, value: number): void => void writer.varint(number * 8 + DOUBLE).double(value);
-export const writeText = (writer: Writer, number: number, value: string): void => void writer.varint(number * 8 + SIZED).string(value);
-export const writeBytes = (writer: Writer, number: number, value: Uint8Array): void => void writer.varint(number * 8 + SIZED).sized(value);
+export const writeText = (writer: Writer, number: number, value: string): void =>
+  void writer.varint(number * 8 + LENGTH_DELIMITED).string(value);
+export const writeBytes = (writer: Writer, number: number, value: Uint8Array): void =>
+  void writer.varint(number * 8 + LENGTH_DELIMITED).sized(value);
 /** Begins a message inside a message, and returns a position. `writer.end` needs this position to end the message. */
-export const beginMessage = (writer: Writer, number: number): number => writer.begin(number * 8 + SIZED);
+export const beginMessage = (writer: Writer, number: number): number => writer.begin(number * 8 + LENGTH_DELIMITED);

@@ -2,7 +2,7 @@
  * Computes an object's ResourceQuota usage (upstream: pkg/quota/v1/evaluator/core). Admission uses it to charge the quota, and the
  * controller to recalculate the total.
  */
-import { withHeldContainerResources } from "../kinds/core/pod/held-requests.ts";
+import { withEffectiveContainerResources } from "../kinds/core/pod/effective-requests.ts";
 import { isPodTerminal } from "../kinds/core/pod/state.ts";
 import { podLimits, podRequests } from "../kinds/core/pod-spec/resources.ts";
 import type { PersistentVolumeClaim, Pod, PodSpec, Service } from "../kinds/core/types.ts";
@@ -86,7 +86,7 @@ function podUsage(pod: Pod, now_ms: number): ResourceList {
     now_ms > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000;
   if (isPodTerminal(pod) || overdue || !pod.spec) return {};
   // A pod that is being resized down is charged for its old size until the resize is actuated.
-  return { pods: "1", ...computeUsage(withHeldContainerResources(pod)) };
+  return { pods: "1", ...computeUsage(withEffectiveContainerResources(pod)) };
 }
 
 export const computeUsage = (spec: PodSpec): ResourceList => resourcesUsage(podRequests(spec), podLimits(spec));
@@ -119,8 +119,8 @@ function serviceUsage({ spec }: Service): ResourceList {
   const ports = spec?.ports ?? [];
   if (spec?.type === "NodePort") usage["services.nodeports"] = String(ports.length);
   if (spec?.type === "LoadBalancer") {
-    const own = spec.allocateLoadBalancerNodePorts === false ? ports.filter(({ nodePort }) => nodePort) : ports;
-    usage["services.nodeports"] = String(own.length);
+    const withNodePort = spec.allocateLoadBalancerNodePorts === false ? ports.filter(({ nodePort }) => nodePort) : ports;
+    usage["services.nodeports"] = String(withNodePort.length);
     usage["services.loadbalancers"] = "1";
   }
   return usage;

@@ -7,7 +7,7 @@ import {
   quantityMilliValue,
   quantityValue,
   type ResourceList,
-  withHeldRequests,
+  withEffectiveRequests,
 } from "../index.ts";
 
 /** Maps the name of each resource to its amount: cpu in millicores, everything else in its own unit (bytes or a count). */
@@ -30,7 +30,7 @@ export interface PodAmounts {
 }
 
 export function podAmounts(pod: Pod): PodAmounts {
-  const spec = withHeldRequests(pod);
+  const spec = withEffectiveRequests(pod);
   return { requested: amountsOf(podRequests(spec)), estimated: estimate(spec) };
 }
 

@@ -223,9 +223,9 @@ class Walk implements ConformResult {
     }
   }
 
-  private mismatch(type: StructType, value: unknown, wanted: string, withoutField = false): DecodeError {
+  private mismatch(type: StructType, value: unknown, requested: string, withoutField = false): DecodeError {
     const target = withoutField ? "value" : `struct field ${type.bare}.${this.fields.join(".")}`;
-    return new DecodeError(`json: cannot unmarshal ${jsonType(value, wanted)} into Go ${target} of type ${wanted}`);
+    return new DecodeError(`json: cannot unmarshal ${jsonType(value, requested)} into Go ${target} of type ${requested}`);
   }
 }
 
@@ -274,9 +274,9 @@ export function isObject(value: unknown): value is Tree {
 }
 
 /** Returns the type of a JSON value as Go's UnmarshalTypeError names it. */
-function jsonType(value: unknown, wanted: string): string {
+function jsonType(value: unknown, requested: string): string {
   if (Array.isArray(value)) return "array";
-  if (typeof value === "number" || typeof value === "bigint") return /^u?int/.test(wanted) ? `number ${value}` : "number";
+  if (typeof value === "number" || typeof value === "bigint") return /^u?int/.test(requested) ? `number ${value}` : "number";
   if (typeof value === "boolean") return "bool";
   return value === null ? "null" : typeof value;
 }

@@ -77,7 +77,7 @@ export interface StructType {
   /** All fields by their JSON names, including those of inlined structs. */
   readonly fields: ReadonlyMap<string, Field>;
   /** The fields as they are declared, with each inlined struct as one field. This is the layout in protobuf. */
-  readonly own: readonly Field[];
+  readonly declaredFields: readonly Field[];
   /** Fields that are always present in JSON, even if they have their zero value. */
   readonly always: readonly Field[];
   /** Whether server-side apply treats the struct as a single value. */
@@ -126,8 +126,8 @@ function split(full: string): { packageName: string; bare: string } {
 }
 
 export function findStruct(full: string): StructType | undefined {
-  const present = compiled.get(full);
-  if (present) return present;
+  const cached = compiled.get(full);
+  if (cached) return cached;
   const { packageName, bare } = split(full);
   const found = loadPackage(packageName);
   // Names come from clients, so a name such as "constructor" must not find a member that every JavaScript object has.
@@ -180,9 +180,9 @@ function toField([json, type, proto, extra = {}]: Raw): Field {
   };
 }
 
-function build(name: string, bare: string, own: Field[], atomic: boolean): StructType {
+function build(name: string, bare: string, declaredFields: Field[], atomic: boolean): StructType {
   const fields = new Map<string, Field>();
-  for (const field of own) {
+  for (const field of declaredFields) {
     if (!field.inline || field.ref === undefined) fields.set(field.json, field);
     else {
       const { bare, fields: inlined } = structOf(field.ref);
@@ -190,7 +190,7 @@ function build(name: string, bare: string, own: Field[], atomic: boolean): Struc
     }
   }
   const always = [...fields.values()].filter(isAlwaysWritten);
-  return { name, bare, fields, own, always, atomic };
+  return { name, bare, fields, declaredFields, always, atomic };
 }
 
 /** Returns whether Go always writes the field. It does so for all structs, and a quantity is a struct: `divisor: "0"`. */

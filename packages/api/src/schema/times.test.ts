@@ -22,11 +22,11 @@ const TIMES: [text: string, plain: string | undefined, micro: string | undefined
 ];
 for (const [text, plain, micro] of TIMES) {
   test(`time ${text}`, () => {
-    for (const [wanted, isMicro] of [[plain, false] as const, [micro, true] as const]) {
-      if (wanted === undefined || /^\d/.test(wanted)) assert.equal(canonicalTime(text, isMicro), wanted);
+    for (const [expected, isMicro] of [[plain, false] as const, [micro, true] as const]) {
+      if (expected === undefined || /^\d/.test(expected)) assert.equal(canonicalTime(text, isMicro), expected);
       else
         assert.throws(() => canonicalTime(text, isMicro), {
-          message: `parsing time ${JSON.stringify(text)}${wanted.startsWith(":") ? "" : " "}${wanted}`,
+          message: `parsing time ${JSON.stringify(text)}${expected.startsWith(":") ? "" : " "}${expected}`,
         });
     }
   });

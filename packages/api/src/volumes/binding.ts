@@ -29,9 +29,9 @@ export function isReservedFor(volume: PersistentVolume, claim: PersistentVolumeC
 /** Returns the volume with a claimRef to the claim. If the volume already has it, the same object is returned. */
 export function reserveFor(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume {
   const { name, namespace, uid, resourceVersion } = claim.metadata;
-  const ours = isReservedFor(volume, claim);
-  if (ours && volume.spec.claimRef?.uid === uid) return volume;
-  const annotations = ours ? volume.metadata.annotations : { ...volume.metadata.annotations, [BOUND_BY_CONTROLLER]: "yes" };
+  const isReserved = isReservedFor(volume, claim);
+  if (isReserved && volume.spec.claimRef?.uid === uid) return volume;
+  const annotations = isReserved ? volume.metadata.annotations : { ...volume.metadata.annotations, [BOUND_BY_CONTROLLER]: "yes" };
   const claimRef = { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid, resourceVersion };
   return { ...volume, metadata: { ...volume.metadata, annotations }, spec: { ...volume.spec, claimRef } };
 }

@@ -56,11 +56,11 @@ for (const [name, allocate] of Object.entries(memories)) {
   test(`${name}: an embedded message is the same whatever length was expected`, () => {
     for (const size of [0, 126, 128, 16_383, 16_384]) {
       const inner = new Uint8Array(size).fill(7);
-      const wanted = hex(writer().varint(0x0a).sized(inner).int(0x18, 5).finish());
+      const desired = hex(writer().varint(0x0a).sized(inner).int(0x18, 5).finish());
       for (const expected of [0, 127, 128, 16_383, 16_384, 5_000_000]) {
         const whole = writer();
         whole.message(0x0a, () => void whole.raw(inner), expected).int(0x18, 5);
-        assert.equal(hex(whole.finish()), wanted, `${size} bytes, ${expected} expected`);
+        assert.equal(hex(whole.finish()), desired, `${size} bytes, ${expected} expected`);
       }
     }
   });

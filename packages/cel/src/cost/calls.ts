@@ -31,10 +31,10 @@ export function estimateCall(estimator: Estimator, node: Extract<Node, { kind: "
   const args = [...receiver, ...node.args].map((arg) => estimator.estimate(arg));
   const argsCost = args.reduce((sum, arg) => plus(sum, arg.cost), 0);
   const [left, right] = args;
-  if (node.name === "dyn" && left) return estimator.made(node, plus(argsCost, 1), left.size, left.entries);
+  if (node.name === "dyn" && left) return estimator.newValue(node, plus(argsCost, 1), left.size, left.entries);
   if ((node.name === "_==_" || node.name === "_!=_") && left && right)
-    return estimator.made(node, plus(argsCost, equalityCost(left, right)));
-  if (!resolved) return estimator.made(node, argsCost);
+    return estimator.newValue(node, plus(argsCost, equalityCost(left, right)));
+  if (!resolved) return estimator.newValue(node, argsCost);
   // If only the values decide about the overload, the most expensive one counts.
   let [cost, size]: [number, Size | undefined] = [0, undefined];
   for (const overload of resolved.overloads) {
@@ -42,7 +42,7 @@ export function estimateCall(estimator: Estimator, node: Extract<Node, { kind: "
     cost = Math.max(cost, found.cost);
     if (found.size) size = size ? eitherSize(size, found.size) : found.size;
   }
-  return estimator.made(node, plus(argsCost, cost), size, joined(resolved.name, args));
+  return estimator.newValue(node, plus(argsCost, cost), size, joined(resolved.name, args));
 }
 
 /** The cost of comparing two values. For the libraries' own types it is constant, except for URLs. */

@@ -85,19 +85,19 @@ export class Estimator {
   estimate(node: Node): Estimate {
     switch (node.kind) {
       case "const":
-        return { ...this.made(node, 0, sizeOfConstant(node.value)), literal: node.value };
+        return { ...this.newValue(node, 0, sizeOfConstant(node.value)), literal: node.value };
       case "ident":
         return this.named(node, node.name);
       case "select":
         return this.select(node);
       case "test":
         // The cost of has(a.b) is that of reading a.
-        return this.made(node, this.estimate(node.operand).cost, ONE);
+        return this.newValue(node, this.estimate(node.operand).cost, ONE);
       case "index":
         return this.index(node);
       case "and":
       case "or":
-        return this.made(node, this.sum(node.terms), ONE);
+        return this.newValue(node, this.sum(node.terms), ONE);
       case "conditional":
         return this.conditional(node);
       case "list":
@@ -105,7 +105,7 @@ export class Estimator {
       case "map":
         return this.map(node);
       case "message":
-        return this.made(node, plus(this.sum(node.fields.map(({ value }) => value)), MESSAGE_COST));
+        return this.newValue(node, plus(this.sum(node.fields.map(({ value }) => value)), MESSAGE_COST));
       case "bind":
         return this.bind(node);
       case "optMap":
@@ -121,7 +121,7 @@ export class Estimator {
    * Returns the estimate for a value that the expression creates. Without a known size, scalars have the size 1, and others an
    * unknown one.
    */
-  made(node: Node, cost: number, size?: Size, entries?: Estimate["entries"]): Estimate {
+  newValue(node: Node, cost: number, size?: Size, entries?: Estimate["entries"]): Estimate {
     const type = this.typeOf(node);
     return { cost, size: size ?? (isScalar(type) ? ONE : UNKNOWN), type, declared: undefined, entries };
   }
@@ -149,7 +149,7 @@ export class Estimator {
   private select(node: Extract<Node, { kind: "select" }>): Estimate {
     if (this.checked.names.has(node)) return this.named(node, dotted(node));
     const operand = this.estimate(node.operand);
-    if (node.optional) return this.made(node, plus(operand.cost, 1));
+    if (node.optional) return this.newValue(node, plus(operand.cost, 1));
     const known = operand.type.kind === "map" || operand.type.kind === "object";
     const { declared } = operand;
     const entry = declared?.kind === "map" && declared.sizedFields ? declared.value : null;
@@ -161,7 +161,7 @@ export class Estimator {
     const operand = this.estimate(node.operand);
     const index = this.estimate(node.index);
     const cost = plus(plus(operand.cost, index.cost), 1);
-    if (node.optional) return this.made(node, cost);
+    if (node.optional) return this.newValue(node, cost);
     const { declared, entries } = operand;
     return this.reached(node, cost, declared && inner(declared), entries?.value);
   }
@@ -171,20 +171,20 @@ export class Estimator {
     const then = this.estimate(node.then);
     const otherwise = this.estimate(node.otherwise);
     const cost = plus(test.cost, Math.max(then.cost, otherwise.cost));
-    return this.made(node, cost, eitherSize(then.size, otherwise.size), eitherEntries(then.entries, otherwise.entries));
+    return this.newValue(node, cost, eitherSize(then.size, otherwise.size), eitherEntries(then.entries, otherwise.entries));
   }
 
   private list(node: Extract<Node, { kind: "list" }>): Estimate {
     const elements = node.elements.map((element) => this.estimate(element.node));
     const cost = elements.reduce((sum, element) => plus(sum, element.cost), LIST_COST);
-    return this.made(node, cost, exactly(elements.length), { key: ONE, value: anyOf(elements) });
+    return this.newValue(node, cost, exactly(elements.length), { key: ONE, value: anyOf(elements) });
   }
 
   private map(node: Extract<Node, { kind: "map" }>): Estimate {
     const keys = node.entries.map(({ key }) => this.estimate(key));
     const values = node.entries.map(({ value }) => this.estimate(value));
     const cost = [...keys, ...values].reduce((sum, part) => plus(sum, part.cost), MAP_COST);
-    return this.made(node, cost, exactly(keys.length), { key: anyOf(keys), value: anyOf(values) });
+    return this.newValue(node, cost, exactly(keys.length), { key: anyOf(keys), value: anyOf(values) });
   }
 
   /** cel-go turns cel.bind into a loop without iterations, so it costs as much as an empty list in addition. */
@@ -192,7 +192,7 @@ export class Estimator {
     const { declared, type, size, entries, cost } = this.estimate(node.value);
     return this.within({ [node.name]: { declared, type, size, entries } }, () => {
       const body = this.estimate(node.body);
-      return this.made(node, plus(plus(LIST_COST, cost), body.cost), body.size, body.entries);
+      return this.newValue(node, plus(plus(LIST_COST, cost), body.cost), body.size, body.entries);
     });
   }
 
@@ -203,9 +203,9 @@ export class Estimator {
     const size = isScalar(type) ? ONE : undefined;
     return this.within({ [node.name]: { declared: undefined, type, size, entries: undefined } }, () => {
       const body = this.estimate(node.body);
-      const asked = plus(target.cost, 1);
-      const bound = plus(plus(LIST_COST, asked), body.cost);
-      return this.made(node, plus(asked, plus(bound, node.flat ? 0 : 1)));
+      const testCost = plus(target.cost, 1);
+      const bound = plus(plus(LIST_COST, testCost), body.cost);
+      return this.newValue(node, plus(testCost, plus(bound, node.flat ? 0 : 1)));
     });
   }
 }

@@ -46,13 +46,13 @@ export function estimateLoop(estimator: Estimator, node: Comprehension): Estimat
     // filter appends its variable, and reading the variable costs 1 more.
     const perIteration = plus(plus(test, body.cost), node.macro === "filter" ? turn + 1 : turn);
     const cost = plus(plus(range.cost, start + result), times(range.size.max, perIteration));
-    if (makes === "bool") return estimator.made(node, cost, ONE);
+    if (makes === "bool") return estimator.newValue(node, cost, ONE);
     if (node.macro === "sortBy") {
       const sorting = comparesAll(range, body.type);
-      return estimator.made(node, plus(plus(cost, BIND_COST), sorting.cost), sorting.size);
+      return estimator.newValue(node, plus(plus(cost, BIND_COST), sorting.cost), sorting.size);
     }
     const item = node.macro === "filter" ? sizeOf(variables[node.first]!) : body.size;
-    return estimator.made(node, cost, range.size, makes === "list" ? { key: ONE, value: upTo(item.max) } : undefined);
+    return estimator.newValue(node, cost, range.size, makes === "list" ? { key: ONE, value: upTo(item.max) } : undefined);
   });
 }
 

@@ -53,8 +53,8 @@ function checkClause(verb: string | undefined, index: number, count: number): as
  */
 export function* clausesOf(text: string, count: number): Generator<VerbName> {
   let index = 0;
-  for (const [whole, , verb] of text.matchAll(CLAUSE)) {
-    if (whole === "%%") continue;
+  for (const [matched, , verb] of text.matchAll(CLAUSE)) {
+    if (matched === "%%") continue;
     checkClause(verb, index++, count);
     yield verb;
   }
@@ -72,8 +72,8 @@ export function typeProblem(verb: VerbName, type: string, mayBeSpecial: boolean)
 
 export function format(text: string, args: ListValue): string {
   let next = 0;
-  return text.replace(CLAUSE, (whole, precision: string | undefined, verb: string | undefined) => {
-    if (whole === "%%") return "%";
+  return text.replace(CLAUSE, (matched, precision: string | undefined, verb: string | undefined) => {
+    if (matched === "%%") return "%";
     checkClause(verb, next, args.size);
     const value = args.at(next++);
     const isSpecial = value === "NaN" || value === "Infinity" || value === "-Infinity";
@@ -87,7 +87,7 @@ export function format(text: string, args: ListValue): string {
 function fixed(value: number | string, precision: number): string {
   const number = Number(value);
   if (!Number.isFinite(number)) return special(number);
-  return toFixedEven(number, precision).replace(/\d+/, (whole) => BigInt(whole).toLocaleString("en-US"));
+  return toFixedEven(number, precision).replace(/\d+/, (matched) => BigInt(matched).toLocaleString("en-US"));
 }
 
 /** Writes a number such as 1.500000×10⁰³. Upstream takes the precision for a width. */
@@ -107,9 +107,9 @@ function toFixedEven(number: number, precision: number): string {
   // JavaScript writes larger numbers with an exponent.
   if (Math.abs(number) >= 1e21) return `${BigInt(number)}${(0).toFixed(precision).slice(1)}`;
   const scaled = number * 10 ** precision;
-  const whole = Math.trunc(scaled);
-  const tie = Math.abs(scaled - whole) === 0.5 && scaled / 10 ** precision === number;
-  return (tie && whole % 2 === 0 ? whole / 10 ** precision : number).toFixed(precision);
+  const matched = Math.trunc(scaled);
+  const tie = Math.abs(scaled - matched) === 0.5 && scaled / 10 ** precision === number;
+  return (tie && matched % 2 === 0 ? matched / 10 ** precision : number).toFixed(precision);
 }
 
 const special = (value: number): string => (Number.isNaN(value) ? "NaN" : value > 0 ? "∞" : "-∞");

@@ -11,7 +11,7 @@ export const COMPARABLE = ["int", "uint", "double", "bool", "duration", "timesta
 
 /** A new list costs 10, and 1 more for each element. */
 const LIST_COST = 10;
-const made = (evaluation: Evaluation, items: readonly Value[]): ListValue => {
+const newList = (evaluation: Evaluation, items: readonly Value[]): ListValue => {
   evaluation.charge(LIST_COST + items.length);
   return new ArrayList(items);
 };
@@ -27,7 +27,7 @@ function slice(list: ListValue, from: bigint, to: bigint, evaluation: Evaluation
   if (from < 0n || to < 0n) throw reject("negative indexes not supported");
   if (from > to) throw reject("start index must be less than or equal to end index");
   if (to > BigInt(list.size)) throw reject(`list is length ${list.size}`);
-  return made(
+  return newList(
     evaluation,
     Array.from({ length: Number(to - from) }, (_, index) => list.at(Number(from) + index)),
   );
@@ -74,9 +74,9 @@ function range(count: bigint, evaluation: Evaluation): ListValue {
 
 export const LIST_EXTENSION: Library = [
   method("slice", "list<A>, int, int -> list<A>", ([list, from, to], evaluation) => slice(list, from, to, evaluation)),
-  method("flatten", "list<list<A>> -> list<A>", ([list], evaluation) => made(evaluation, flatten(list, 1n, evaluation))),
-  method("flatten", "list<dyn>, int -> list<dyn>", ([list, depth], evaluation) => made(evaluation, flatten(list, depth, evaluation))),
-  method("reverse", "list<A> -> list<A>", ([list], evaluation) => made(evaluation, [...list].reverse())),
+  method("flatten", "list<list<A>> -> list<A>", ([list], evaluation) => newList(evaluation, flatten(list, 1n, evaluation))),
+  method("flatten", "list<dyn>, int -> list<dyn>", ([list, depth], evaluation) => newList(evaluation, flatten(list, depth, evaluation))),
+  method("reverse", "list<A> -> list<A>", ([list], evaluation) => newList(evaluation, [...list].reverse())),
   method("distinct", "list<A> -> list<A>", ([list], evaluation) => distinct(list, evaluation)),
   ...COMPARABLE.map(
     (type): Overload =>

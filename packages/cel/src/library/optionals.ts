@@ -15,7 +15,7 @@ function isZero(value: Value, evaluation: Evaluation): boolean {
 }
 
 /** Stands for functions that don't always evaluate their argument, so that calls.ts has to run them. */
-function compiledApart(): never {
+function notCalledDirectly(): never {
   throw new EvaluationError("no such overload");
 }
 
@@ -34,8 +34,8 @@ export const OPTIONALS: Library = [
     if (value === undefined) throw new EvaluationError("optional.none() dereference");
     return value;
   }),
-  method("or", "optional<A>, optional<A> -> optional<A>", compiledApart),
-  method("orValue", "optional<A>, A -> A", compiledApart),
+  method("or", "optional<A>, optional<A> -> optional<A>", notCalledDirectly),
+  method("orValue", "optional<A>, A -> A", notCalledDirectly),
 ];
 
 function unwrapped(list: ListValue): ListValue {

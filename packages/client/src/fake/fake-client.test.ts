@@ -54,8 +54,8 @@ test("status and spec are written separately, and generation follows the spec", 
 
 test("objects get their defaults, and invalid ones are rejected", async () => {
   const api = new FakeApiClient(new FakeClock());
-  const made = await api.create(Pods, pod("a"));
-  assert.deepEqual([made.spec?.restartPolicy, made.status?.phase], ["Always", "Pending"]);
+  const created = await api.create(Pods, pod("a"));
+  assert.deepEqual([created.spec?.restartPolicy, created.status?.phase], ["Always", "Pending"]);
   assert.equal(await reason(api.create(Pods, pod("b", { spec: { containers: [] } }))), "Invalid");
   assert.equal(await reason(api.create(Pods, { ...pod("b"), spek: {} } as Pod)), "BadRequest");
   const body = { spec: { nodeName: "n" } };

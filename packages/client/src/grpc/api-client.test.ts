@@ -59,8 +59,8 @@ test("calls, typed lists, watches and their errors work", async (t) => {
     return { ...pod, got: JSON.parse((request.object ?? "{}").toString()) };
   });
   const client = connect(t, [a.address]);
-  const made: any = await client.create(Pods, pod);
-  assert.deepEqual([made.got.kind, made.got.apiVersion], ["Pod", "v1"]);
+  const created: any = await client.create(Pods, pod);
+  assert.deepEqual([created.got.kind, created.got.apiVersion], ["Pod", "v1"]);
   const list = await client.list(Pods);
   assert.deepEqual([list.resourceVersion, list.items[0]!.kind], ["7", "Pod"]);
   await assert.rejects(client.get(Pods, "a"), (e: any) => e.reason === "NotFound" && e.message === 'pods "a" not found');

@@ -47,7 +47,7 @@ export class LeaderElector {
   private readonly deps: ElectionDeps;
   private readonly config: ElectionConfig;
   private lease: Lease | undefined;
-  private seen: Observation | undefined;
+  private observed: Observation | undefined;
   private leading = false;
   /** Monotonic time at which the last successful write was sent. */
   private renewed_ms = 0;
@@ -75,7 +75,7 @@ export class LeaderElector {
 
   /** Returns the identity that held the lease when we last saw it, or "" if there was none. */
   leader(): string {
-    return this.seen?.holder ?? "";
+    return this.observed?.holder ?? "";
   }
 
   /**
@@ -118,7 +118,7 @@ export class LeaderElector {
     while (!signal.aborted && left_ms() > 0) {
       await sleep(clock, Math.min(this.config.retryPeriod_ms, left_ms()), signal);
       if (signal.aborted || left_ms() <= 0) return;
-      if (!(await this.tryAcquireOrRenew(left_ms(), signal)) && this.seen?.holder !== this.config.identity) return;
+      if (!(await this.tryAcquireOrRenew(left_ms(), signal)) && this.observed?.holder !== this.config.identity) return;
     }
   }
 
@@ -148,8 +148,8 @@ export class LeaderElector {
         before = await client.get(Leases, name, { namespace, resourceVersion: "0", signal }).catch(ignoreNotFound);
         if (signal.aborted) return false;
         if (before) {
-          this.seen = observe(before, this.seen, leaseDuration_ms, clock.monotonic());
-          if (decide(this.seen, identity, clock.monotonic()) === "wait") return false;
+          this.observed = observe(before, this.observed, leaseDuration_ms, clock.monotonic());
+          if (decide(this.observed, identity, clock.monotonic()) === "wait") return false;
         }
       }
       const sent_ms = clock.monotonic();
@@ -165,7 +165,7 @@ export class LeaderElector {
     } catch (error) {
       return !signal.aborted && this.failed(error);
     }
-    this.seen = observe(this.lease, this.seen, leaseDuration_ms, clock.monotonic());
+    this.observed = observe(this.lease, this.observed, leaseDuration_ms, clock.monotonic());
     log.debug("lease renewed", { lease: `${namespace}/${name}` });
     return true;
   }

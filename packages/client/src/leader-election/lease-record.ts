@@ -26,10 +26,10 @@ export function observe(lease: Lease, before: Observation | undefined, ownDurati
  * Decides whether to renew our own lease ("hold"), to take one that is free or has expired ("take"), or to wait. A lease has
  * expired if it has not been renewed for its whole duration since we first saw its current state.
  */
-export function decide(seen: Observation, identity: string, now_ms: number): Decision {
-  if (seen.holder === identity) return "hold";
-  if (seen.holder === "") return "take";
-  return now_ms - seen.at_ms >= seen.duration_ms ? "take" : "wait";
+export function decide(observed: Observation, identity: string, now_ms: number): Decision {
+  if (observed.holder === identity) return "hold";
+  if (observed.holder === "") return "take";
+  return now_ms - observed.at_ms >= observed.duration_ms ? "take" : "wait";
 }
 
 /** Builds the lease that we write to create it, take it over or renew it. */

@@ -19,7 +19,7 @@ interface NetworkConditions {
 
 /** A client whose requests and responses may be delayed or dropped. A dropped response doesn't undo the write. */
 function slowClient(api: FakeApiClient, clock: FakeClock, random: Random, network: () => NetworkConditions): ApiClient {
-  const way = async () => {
+  const networkDelay = async () => {
     const { delay_ms, loss } = network();
     // Most are fast, and few take very long.
     await sleep(clock, delay_ms * random.next() ** 4);
@@ -28,9 +28,9 @@ function slowClient(api: FakeApiClient, clock: FakeClock, random: Random, networ
   const slow =
     <A extends unknown[], R>(call: (...args: A) => Promise<R>) =>
     async (...args: A): Promise<R> => {
-      await way();
+      await networkDelay();
       const answer = await call(...args);
-      await way();
+      await networkDelay();
       return answer;
     };
   return {
@@ -54,13 +54,13 @@ function setup(random: Random) {
       const config: ElectionConfig = { namespace: "kube-system", name: "x", identity, ...times };
       const client = slowClient(api, clock, random, () => faults);
       const elector = new LeaderElector({ client, clock, random, log: silentLogger }, config);
-      const own = new AbortController();
-      stop = own;
-      await elector.run(own.signal, async (signal) => {
+      const abortController = new AbortController();
+      stop = abortController;
+      await elector.run(abortController.signal, async (signal) => {
         leaders.add(identity);
         await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
         // A stopped process may need some time to shut down.
-        if (own.signal.aborted) await sleep(clock, random.next() * 8_000);
+        if (abortController.signal.aborted) await sleep(clock, random.next() * 8_000);
         leaders.delete(identity);
       });
       // A process that hasn't shut down in time is killed.
@@ -72,16 +72,16 @@ function setup(random: Random) {
     if (random.next() < 0.3) stop.abort();
     faults = random.next() < 0.3 ? { delay_ms: 0, loss: 0 } : { delay_ms: 30_000 * random.next(), loss: random.next() ** 2 };
   };
-  const calm = () => {
+  const stopFaults = () => {
     faults = { delay_ms: 10, loss: 0 };
   };
-  return { clock, api, leaders, candidate, change, calm };
+  return { clock, api, leaders, candidate, change, stopFaults };
 }
 
 for (let seed = 1; seed <= 10; seed++) {
   test(`two processes never lead at the same time, however late the server's responses are, seed ${seed}`, async () => {
     const random = seededRandom(seed);
-    const { clock, api, leaders, candidate, change, calm } = setup(random);
+    const { clock, api, leaders, candidate, change, stopFaults } = setup(random);
     void candidate("a", TIMES);
     void candidate("b", TIMES);
     // This one is configured differently, as during an update of the configuration.
@@ -96,7 +96,7 @@ for (let seed = 1; seed <= 10; seed++) {
       change();
       await pass(30_000 * random.next());
     }
-    calm();
+    stopFaults();
     await pass(40_000);
     assert.equal(leaders.size, 1, "without faults there is a leader");
     assert.equal(api.all(Leases)[0]!.spec?.holderIdentity, [...leaders][0]);

@@ -26,7 +26,7 @@ function setup(respond: (request: HttpRequest) => { status?: number; body: strin
     credentials: { kind: "token" as const, token: "t" },
     userAgent: "tester/1",
   };
-  return { client: createRestClient({ clock: new FakeClock(), readFile: () => "", http }, config), asked: requests, bodies };
+  return { client: createRestClient({ clock: new FakeClock(), readFile: () => "", http }, config), queried: requests, bodies };
 }
 
 async function* chunks(parts: string[]) {
@@ -36,7 +36,7 @@ async function* chunks(parts: string[]) {
 test("each call sends the corresponding request of the REST API", async () => {
   const {
     client,
-    asked: requests,
+    queried: requests,
     bodies,
   } = setup(() => ({
     body: ['{"metadata":{"resourceVersion":"3"},', '"items":[{"metadata":{"name":"a"}}]}'],

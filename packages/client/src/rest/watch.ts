@@ -14,12 +14,12 @@ const IDLE_TIMEOUT_MS = 120_000;
 /** Streams one watch as newline-separated JSON, which is the format of the REST API. */
 export async function* restWatch<T>(deps: RestDeps, path: string, signal?: AbortSignal): AsyncGenerator<WatchEvent<T>> {
   // If the caller stops the iteration early, the HTTP request must end too, even without a signal from the caller.
-  const own = new AbortController();
-  const abort = () => own.abort();
+  const abortController = new AbortController();
+  const abort = () => abortController.abort();
   signal?.addEventListener("abort", abort, { once: true });
-  if (signal?.aborted) own.abort();
+  if (signal?.aborted) abortController.abort();
   try {
-    const response = await open(deps, { method: "GET", path, signal: own.signal }, IDLE_TIMEOUT_MS);
+    const response = await open(deps, { method: "GET", path, signal: abortController.signal }, IDLE_TIMEOUT_MS);
     for await (const line of lines(response.body)) {
       const event = decode<{ type: string; object: unknown }>(line);
       yield decodeEvent<T>(event.type, event.object);
@@ -30,6 +30,6 @@ export async function* restWatch<T>(deps: RestDeps, path: string, signal?: Abort
     throw apiError("ServiceUnavailable", (error as Error).message);
   } finally {
     signal?.removeEventListener("abort", abort);
-    own.abort();
+    abortController.abort();
   }
 }

@@ -36,9 +36,9 @@ export function createAccountClients(deps: ClientDeps, config: ClientConfig, nam
   return {
     of(name) {
       const tokens = new RenewedToken(deps.clock, () => requestToken(owner, namespace, name));
-      const own = { ...shared, userAgent: `${config.userAgent ?? "flotilla"}/system:serviceaccount:${namespace}:${name}` };
+      const accountConfig = { ...shared, userAgent: `${config.userAgent ?? "flotilla"}/system:serviceaccount:${namespace}:${name}` };
       const connected = { ...deps, http, servers, tokens };
-      return { client: createClient(connected, own), readPath: createPathReader(connected, own).read };
+      return { client: createClient(connected, accountConfig), readPath: createPathReader(connected, accountConfig).read };
     },
     close() {
       http.close();

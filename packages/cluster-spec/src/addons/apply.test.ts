@@ -9,17 +9,17 @@ import { type ClusterSpec, defaultNodes } from "../spec.ts";
 import { applyAddons } from "./apply.ts";
 
 const apply = (api: FakeApiClient, clock: FakeClock) => {
-  const spec = { name: "c", loadBalancer: "172.30.0.1", machines: defaultNodes(1, 1), network: DEFAULT_NETWORK, flags: {} } as ClusterSpec;
+  const spec = { name: "c", loadBalancer: "172.30.0.1", nodes: defaultNodes(1, 1), network: DEFAULT_NETWORK, flags: {} } as ClusterSpec;
   const image = (name: string) => `i/${name}`;
-  const config = { spec, machines: "/m", image, dnsReplicas: 1, installDirs: ["/i"], upstreamDns: "172.30.0.1:53" };
+  const config = { spec, nodesDir: "/m", image, dnsReplicas: 1, installDirs: ["/i"], upstreamDns: "172.30.0.1:53" };
   return applyAddons(api, clock, config, { kubeconfig: "k", config: "c" });
 };
 
 test("Gateway API CRDs that users installed earlier are left unchanged", async () => {
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
-  const theirs = { metadata: { name: "gateways.gateway.networking.k8s.io" }, spec: { group: "theirs" } };
-  api.seed(CustomResourceDefinitions, theirs as unknown as CustomResourceDefinition);
+  const preinstalled = { metadata: { name: "gateways.gateway.networking.k8s.io" }, spec: { group: "theirs" } };
+  api.seed(CustomResourceDefinitions, preinstalled as unknown as CustomResourceDefinition);
   for (const _ of ["first", "second"]) assert.deepEqual(await apply(api, clock), []);
   const groups = api.all(CustomResourceDefinitions).map(({ spec }) => spec.group);
   assert.deepEqual([groups.length, groups.filter((group) => group === "theirs").length], [5, 1]);

@@ -50,13 +50,13 @@ const RBAC_TYPES: Record<string, ResourceType> = {
 type Addon = [ResourceType<KubeObject>, KubeObject];
 const addon = <T>(type: ResourceType<T>, object: unknown): Addon => [type as ResourceType<KubeObject>, object as KubeObject];
 
-const forHosts = (spec: ClusterSpec): Addon[] => [
+const multiHostAddons = (spec: ClusterSpec): Addon[] => [
   ...HOST_ACCOUNTS.map((account) => addon(ServiceAccounts, account)),
   addon(ClusterRoleBindings, proxierBinding),
   addon(ConfigMaps, proxyConfig(spec)),
 ];
 
-const forCloud = (config: AddonConfig): Addon[] => [
+const cloudAddons = (config: AddonConfig): Addon[] => [
   addon(DaemonSets, cloudDisk(config)),
   addon(CSIDrivers, diskDriver),
   addon(StorageClasses, diskClass),
@@ -81,19 +81,19 @@ const federationAddons = (): Addon[][] => [
 
 const clusterAddons = (config: AddonConfig): Addon[][] => [
   [
-    ...permissions({ onHosts: config.spec.onHosts !== undefined, hasCloud: config.spec.cloud !== undefined }).map((object) =>
+    ...permissions({ multiHost: config.spec.multiHost !== undefined, hasCloud: config.spec.cloud !== undefined }).map((object) =>
       addon(RBAC_TYPES[object.kind]!, object),
     ),
     ...["docker", "process", "containerd", "hollow"].map((handler) => addon(RuntimeClasses, runtimeClass(handler))),
     addon(ConfigMaps, corefile()),
     addon(Services, dnsService(config.spec)),
-    ...(config.spec.onHosts ? forHosts(config.spec) : []),
+    ...(config.spec.multiHost ? multiHostAddons(config.spec) : []),
   ],
-  config.spec.onHosts ? [addon(DaemonSets, podNetwork(config))] : [],
+  config.spec.multiHost ? [addon(DaemonSets, podNetwork(config))] : [],
   [addon(DaemonSets, kubeProxy(config)), addon(Deployments, dnsDeployment(config))],
   [
     addon(StorageClasses, standardStorageClass(config)),
-    ...(config.spec.cloud ? forCloud(config) : []),
+    ...(config.spec.cloud ? cloudAddons(config) : []),
     addon(ServiceAccounts, ingressServiceAccount),
     addon(IngressClasses, ingressClass),
     ...gatewayApi.map((definition) => addon(CustomResourceDefinitions, definition)),
@@ -149,7 +149,7 @@ async function put(
   // CRDs that users installed earlier may be newer than ours.
   if (isDefinition && live && !last) return undefined;
   const plan = planAddon(last, live, object);
-  if (plan.kind === "theirs") return plan.how;
+  if (plan.kind === "user-modified") return plan.how;
   if (plan.kind === "create") await (isDefinition ? applyForKubectl(client, type, object) : create(client, clock, type, object));
   if (plan.kind === "patch") await client.patch(type, name!, { type: "merge", body: plan.body }, { namespace, fieldManager: "flotilla" });
   return undefined;

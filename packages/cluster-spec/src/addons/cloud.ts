@@ -10,7 +10,7 @@ import type { AddonConfig } from "./objects.ts";
 const DISK_DRIVER = "disk.flotilla.dev";
 
 /** The CSI node plugin, which lets pods on every node use cloud volumes. */
-export const cloudDisk = ({ machines, image }: AddonConfig): DaemonSet =>
+export const cloudDisk = ({ nodesDir, image }: AddonConfig): DaemonSet =>
   networkDaemon(
     "cloud-disk",
     {},
@@ -19,8 +19,8 @@ export const cloudDisk = ({ machines, image }: AddonConfig): DaemonSet =>
       image: image("cloud-disk"),
       args: [
         "--node-name=$(NODE_NAME)",
-        `--machine-root=${escapeContainerArg(machines)}/$(NODE_NAME)`,
-        `--kubelet-dir=${escapeContainerArg(machines)}/$(NODE_NAME)/var/lib/kubelet`,
+        `--node-root=${escapeContainerArg(nodesDir)}/$(NODE_NAME)`,
+        `--kubelet-dir=${escapeContainerArg(nodesDir)}/$(NODE_NAME)/var/lib/kubelet`,
       ],
       resources: { requests: { cpu: "10m" } },
     },
@@ -45,8 +45,8 @@ const metadata = { name: AUTOSCALER, namespace: "kube-system", labels: { "k8s-ap
 export const autoscalerAccount = { metadata };
 
 /** Adds and removes cloud instances. Upstream's cluster-autoscaler can replace it, with the same `--cloud-config`. */
-export function autoscaler({ machines, installDirs, image, spec }: AddonConfig): Deployment {
-  const credentials = join(dirname(machines), "cloud/autoscaler");
+export function autoscaler({ nodesDir, installDirs, image, spec }: AddonConfig): Deployment {
+  const credentials = join(dirname(nodesDir), "cloud/autoscaler");
   const { volumes, volumeMounts } = hostPathMounts([...installDirs, credentials]);
   const fastFlags = ["--scan-interval=2s", "--scale-down-unneeded-time=1m", "--scale-down-delay-after-add=1m"];
   return {

@@ -53,7 +53,7 @@ export const ingressService: Service = {
 
 /** The proxy itself. It has no replicas until the controller manager sees an Ingress or a Gateway that needs it. */
 export function ingressDeployment(config: AddonConfig): Deployment {
-  const { volumes, volumeMounts } = hostPathMounts(config.installDirs, config.spec.onHosts && "DirectoryOrCreate");
+  const { volumes, volumeMounts } = hostPathMounts(config.installDirs, config.spec.multiHost && "DirectoryOrCreate");
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",

@@ -20,10 +20,10 @@ export async function installAddons(
 ): Promise<string[]> {
   const config = {
     spec,
-    machines: join(layout.state, "machines"),
+    nodesDir: join(layout.state, "nodes"),
     image: (component: string) => componentImage(component, spec),
     // Each replica needs its own node. Nodes with user-defined taints don't count, since DNS may not tolerate them.
-    dnsReplicas: Math.max(1, Math.min(DNS_REPLICAS, spec.machines.filter(({ taints = [] }) => taints.length === 0).length)),
+    dnsReplicas: Math.max(1, Math.min(DNS_REPLICAS, spec.nodes.filter(({ taints = [] }) => taints.length === 0).length)),
     installDirs: installDirsOf(install),
     // The relay forwards queries to the host's name servers.
     upstreamDns: joinHostPort(spec.loadBalancer, 53),

@@ -9,14 +9,14 @@ import { configMap } from "./objects.ts";
 export const POD_NETWORK = { key: "PodNetwork", encrypted: "encrypted" };
 
 /** kubeadm's cluster configuration. Installers of network plugins and other addons read the pod and Service CIDRs from it. */
-export const kubeadmConfig = ({ name, loadBalancer, network, onHosts }: ClusterSpec): ConfigMap =>
+export const kubeadmConfig = ({ name, loadBalancer, network, multiHost }: ClusterSpec): ConfigMap =>
   configMap("kubeadm-config", "kube-system", {
-    ...(onHosts?.encryptPodNetwork ? { [POD_NETWORK.key]: POD_NETWORK.encrypted } : {}),
+    ...(multiHost?.encryptPodNetwork ? { [POD_NETWORK.key]: POD_NETWORK.encrypted } : {}),
     ClusterConfiguration: stringify({
       apiVersion: "kubeadm.k8s.io/v1beta4",
       certificatesDir: "/etc/kubernetes/pki",
       clusterName: name,
-      controlPlaneEndpoint: onHosts ? onHosts.controlPlaneEndpoint || undefined : joinHostPort(loadBalancer, 6443),
+      controlPlaneEndpoint: multiHost ? multiHost.controlPlaneEndpoint || undefined : joinHostPort(loadBalancer, 6443),
       etcd: { local: { dataDir: "/var/lib/etcd" } },
       kind: "ClusterConfiguration",
       kubernetesVersion: GIT_VERSION,

@@ -23,8 +23,8 @@ export const HOST_ACCOUNTS = ["kube-proxy", "pod-network", "kube-dns"].map((name
  * The RuntimeClass of system pods. `flotilla up` nodes may have several runtimes, one of which runs the components. A host has only one,
  * which can be any runtime if it joined with kubeadm.
  */
-export const componentRuntime = ({ onHosts }: ClusterSpec): { runtimeClassName?: string } =>
-  onHosts ? {} : { runtimeClassName: "process" };
+export const componentRuntime = ({ multiHost }: ClusterSpec): { runtimeClassName?: string } =>
+  multiHost ? {} : { runtimeClassName: "process" };
 
 /** Binds upstream's kube-proxy role to the same service account as kubeadm does. */
 export const proxierBinding = {
@@ -90,7 +90,7 @@ export interface PodNetworkConfig {
 
 /** The DaemonSet that connects the pods of different hosts. Users delete it to install another network addon. */
 export function podNetwork({ spec, image, installDirs }: PodNetworkConfig, flags: readonly string[] = []): DaemonSet {
-  const key = spec.onHosts?.encryptPodNetwork ? [{ secret: { name: ENCRYPTION_KEY, items: [{ key: "key", path: "key" }] } }] : [];
+  const key = spec.multiHost?.encryptPodNetwork ? [{ secret: { name: ENCRYPTION_KEY, items: [{ key: "key", path: "key" }] } }] : [];
   const access = accountAccess("pod-network", installDirs, key);
   const encryption = key.map(() => "--encryption-key-file=/var/lib/pod-network/key");
   const cni = { name: "cni", path: "/etc/cni/net.d" };

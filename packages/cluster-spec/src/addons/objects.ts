@@ -11,10 +11,10 @@ const NAMESPACE = "kube-system";
 
 export interface AddonConfig {
   /**
-   * The path `<state>/machines`, which has each node's root directory. Unused in multi-host clusters (`ClusterSpec.onHosts`), where all
+   * The path `<state>/nodes`, which has each node's root directory. Unused in multi-host clusters (`ClusterSpec.multiHost`), where all
    * hosts have the same paths.
    */
-  machines: string;
+  nodesDir: string;
   image: (component: string) => string;
   /** Directories with Node.js and the bundles. DNS pods mount them, because their root may not include every host file system. */
   installDirs: readonly string[];
@@ -32,10 +32,10 @@ export const runtimeClass = (handler: string) => ({
 });
 
 export function kubeProxy(config: AddonConfig): DaemonSet {
-  const access = config.spec.onHosts
+  const access = config.spec.multiHost
     ? accountAccess("kube-proxy", config.installDirs)
     : {
-        kubeconfig: `${escapeContainerArg(config.machines)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`,
+        kubeconfig: `${escapeContainerArg(config.nodesDir)}/$(NODE_NAME)/etc/kubernetes/kube-proxy.conf`,
         pod: componentRuntime(config.spec),
         container: {},
       };
@@ -62,10 +62,10 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 
 export function dnsDeployment(config: AddonConfig): Deployment {
-  const { onHosts } = config.spec;
-  const { volumes, volumeMounts } = onHosts
+  const { multiHost } = config.spec;
+  const { volumes, volumeMounts } = multiHost
     ? hostPathMounts(config.installDirs, "DirectoryOrCreate")
-    : hostPathMounts([...config.installDirs, config.machines]);
+    : hostPathMounts([...config.installDirs, config.nodesDir]);
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -77,7 +77,7 @@ export function dnsDeployment(config: AddonConfig): Deployment {
       template: {
         metadata: { labels: DNS_LABELS },
         spec: {
-          ...(onHosts ? { serviceAccountName: "kube-dns" } : { automountServiceAccountToken: false }),
+          ...(multiHost ? { serviceAccountName: "kube-dns" } : { automountServiceAccountToken: false }),
           priorityClassName: "system-cluster-critical",
           ...componentRuntime(config.spec),
           dnsPolicy: "Default",
@@ -101,9 +101,9 @@ export function dnsDeployment(config: AddonConfig): Deployment {
               name: "kube-dns",
               image: config.image("kube-dns"),
               args: [
-                onHosts
+                multiHost
                   ? `--server=https://${urlHost(apiServiceAddress(config.spec))}`
-                  : `--kubeconfig=${escapeContainerArg(config.machines)}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
+                  : `--kubeconfig=${escapeContainerArg(config.nodesDir)}/$(NODE_NAME)/etc/kubernetes/dns.conf`,
                 `--domain=${DNS_DOMAIN}`,
                 ...(isIPv6Only(config.spec.network) ? ["--bind-address=::"] : []),
                 ...(config.upstreamDns ? [`--upstream=${config.upstreamDns}`] : []),

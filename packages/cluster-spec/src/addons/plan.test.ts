@@ -19,7 +19,7 @@ const CASES: [string, KubeObject | undefined, KubeObject | undefined, KubeObject
   ["new", undefined, undefined, ours, { kind: "create" }],
   ["the same", ours, served(["a"], { replicas: 2 }), ours, { kind: "leave" }],
   ["modified by a user, but not by us", ours, served(["b"], { replicas: 5 }), ours, { kind: "leave" }],
-  ["deleted by a user", ours, undefined, ours, { kind: "theirs", how: "deleted" }],
+  ["deleted by a user", ours, undefined, ours, { kind: "user-modified", how: "deleted" }],
   [
     "changed by us alone",
     ours,
@@ -27,7 +27,13 @@ const CASES: [string, KubeObject | undefined, KubeObject | undefined, KubeObject
     daemonSet(["b"], { replicas: 2 }),
     { kind: "patch", body: { spec: { template: { containers: [{ name: "p", args: ["b"] }] } } } },
   ],
-  ["changed by both", ours, served(["mine"], { replicas: 2 }), daemonSet(["b"], { replicas: 2 }), { kind: "theirs", how: "changed" }],
+  [
+    "changed by both",
+    ours,
+    served(["mine"], { replicas: 2 }),
+    daemonSet(["b"], { replicas: 2 }),
+    { kind: "user-modified", how: "changed" },
+  ],
   ["a field that goes", ours, served(["a"], { replicas: 2 }), daemonSet(["a"]), { kind: "patch", body: { spec: { replicas: null } } }],
   ["present but not in the record", undefined, served(["b"]), ours, { kind: "patch", body: ours }],
 ];

@@ -14,7 +14,7 @@ export type AddonPlan =
   /** A JSON merge patch. */
   | { kind: "patch"; body: unknown }
   /** A user has deleted or changed the object, and writing it would undo that. */
-  | { kind: "theirs"; how: "deleted" | "changed" };
+  | { kind: "user-modified"; how: "deleted" | "changed" };
 
 /**
  * Plans an addon update as a three-way merge. Once an addon exists, it belongs to the cluster's users, so only fields in which `desired`
@@ -23,11 +23,11 @@ export type AddonPlan =
  * @param live the object in the API, or undefined if it doesn't exist
  */
 export function planAddon(last: KubeObject | undefined, live: KubeObject | undefined, desired: KubeObject): AddonPlan {
-  if (!live) return last ? { kind: "theirs", how: "deleted" } : { kind: "create" };
+  if (!live) return last ? { kind: "user-modified", how: "deleted" } : { kind: "create" };
   if (!last) return { kind: "patch", body: desired };
   const body = difference(plain(last), plain(desired));
   if (body === undefined) return { kind: "leave" };
-  if (!untouched(live as JsonObject, plain(last), body as JsonObject)) return { kind: "theirs", how: "changed" };
+  if (!untouched(live as JsonObject, plain(last), body as JsonObject)) return { kind: "user-modified", how: "changed" };
   return { kind: "patch", body };
 }
 
@@ -56,9 +56,9 @@ function untouched(live: JsonObject, last: JsonObject, patch: JsonObject): boole
 }
 
 /** Whether the live value matches the applied one. It may have extra fields, which the API server defaults. */
-function matchesApplied(live: Json, ours: Json): boolean {
-  if (isJsonObject(ours)) return isJsonObject(live) && Object.entries(ours).every(([key, value]) => matchesApplied(live[key], value));
-  if (Array.isArray(ours))
-    return Array.isArray(live) && live.length === ours.length && ours.every((item, i) => matchesApplied(live[i], item));
-  return isDeepStrictEqual(live, ours);
+function matchesApplied(live: Json, applied: Json): boolean {
+  if (isJsonObject(applied)) return isJsonObject(live) && Object.entries(applied).every(([key, value]) => matchesApplied(live[key], value));
+  if (Array.isArray(applied))
+    return Array.isArray(live) && live.length === applied.length && applied.every((item, i) => matchesApplied(live[i], item));
+  return isDeepStrictEqual(live, applied);
 }

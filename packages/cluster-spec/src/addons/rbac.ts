@@ -17,13 +17,13 @@ const account = (name: string) => ({ kind: "ServiceAccount", name, namespace: SY
 
 /**
  * Permissions of per-node components beyond upstream's default roles.
- * @param onHosts whether kube-proxy and DNS use service accounts, as in multi-host clusters, rather than client certificates
+ * @param multiHost whether kube-proxy and DNS use service accounts, as in multi-host clusters, rather than client certificates
  */
-const nodeGrants = (onHosts: boolean): Grant[] => [
+const nodeGrants = (multiHost: boolean): Grant[] => [
   {
     // kube-proxy enforces NetworkPolicies. Upstream's role system:node-proxier doesn't include this.
     name: "flotilla:network-policies",
-    subject: onHosts ? account("kube-proxy") : user("system:kube-proxy"),
+    subject: multiHost ? account("kube-proxy") : user("system:kube-proxy"),
     rules: [
       { apiGroups: [""], resources: ["pods", "namespaces", "nodes"], verbs: LIST_WATCH },
       { apiGroups: ["networking.k8s.io"], resources: ["networkpolicies"], verbs: LIST_WATCH },
@@ -37,7 +37,7 @@ const nodeGrants = (onHosts: boolean): Grant[] => [
   },
   {
     name: "flotilla:kube-dns",
-    subject: onHosts ? account("kube-dns") : user("system:kube-dns"),
+    subject: multiHost ? account("kube-dns") : user("system:kube-dns"),
     rules: [
       { apiGroups: [""], resources: ["endpoints", "services", "pods", "namespaces"], verbs: LIST_WATCH },
       { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: LIST_WATCH },
@@ -93,7 +93,7 @@ const CLOUD: Grant[] = [
 ];
 
 /** kubeadm's permissions. The first lets a joining node read the cluster's CA certificate. */
-const JOINING: Grant[] = [
+const BOOTSTRAP_GRANTS: Grant[] = [
   {
     name: "kubeadm:bootstrap-signer-clusterinfo",
     namespace: "kube-public",
@@ -155,16 +155,16 @@ const CONTROLLERS: Grant[] = [
 
 export interface PermissionOptions {
   /** Whether this is a multi-host cluster. */
-  onHosts?: boolean;
+  multiHost?: boolean;
   hasCloud?: boolean;
 }
 
-const grants = ({ onHosts = false, hasCloud = false }: PermissionOptions): Grant[] => [
-  ...nodeGrants(onHosts),
-  ...(onHosts ? [POD_NETWORK] : []),
+const grants = ({ multiHost = false, hasCloud = false }: PermissionOptions): Grant[] => [
+  ...nodeGrants(multiHost),
+  ...(multiHost ? [POD_NETWORK] : []),
   ...(hasCloud ? CLOUD : []),
   ...INGRESS,
-  ...JOINING,
+  ...BOOTSTRAP_GRANTS,
   ...CONTROLLERS,
 ];
 

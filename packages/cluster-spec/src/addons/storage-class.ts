@@ -5,14 +5,14 @@ import type { AddonConfig } from "./objects.ts";
  * The default StorageClass. As in kind, it is named "standard", and a volume is a directory on the node of the claim's first consumer. A
  * default class that users install overrides it, because the newest default wins.
  */
-export function standardStorageClass(config: Pick<AddonConfig, "machines" | "image"> & Partial<Pick<AddonConfig, "spec">>): StorageClass {
+export function standardStorageClass(config: Pick<AddonConfig, "nodesDir" | "image"> & Partial<Pick<AddonConfig, "spec">>): StorageClass {
   return {
     metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
     provisioner: "flotilla.dev/local-path",
     // Volumes are in the node's root directory, so they survive `flotilla stop` and are deleted with the cluster. On hosts, `flotilla
     // reset` removes them.
     parameters: {
-      nodePath: config.spec?.onHosts ? "/var/lib/flotilla/volumes" : `${config.machines}/$(NODE_NAME)/var/lib/volumes`,
+      nodePath: config.spec?.multiHost ? "/var/lib/flotilla/volumes" : `${config.nodesDir}/$(NODE_NAME)/var/lib/volumes`,
       helperImage: config.image("kube-proxy"),
     },
     reclaimPolicy: "Delete",

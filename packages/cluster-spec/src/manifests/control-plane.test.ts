@@ -9,7 +9,7 @@ import { staticPodManifest } from "./static-pod.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
-  machines: defaultNodes(3, 0),
+  nodes: defaultNodes(3, 0),
   network: DEFAULT_NETWORK,
   flags: {},
   runtime: "process",
@@ -21,7 +21,7 @@ const SPEC: ClusterSpec = {
 
 function argsOf(component: string, spec = SPEC, node = "cp2"): string[] {
   const found = nodesOf(spec).find((m) => m.name === node)!;
-  return controlPlanePods(spec, found, clusterLayout("/s").machine(node)).find((pod) => pod.component === component)!.args;
+  return controlPlanePods(spec, found, clusterLayout("/s").node(node)).find((pod) => pod.component === component)!.args;
 }
 
 test("every etcd member's --initial-cluster lists all members", () => {
@@ -30,7 +30,7 @@ test("every etcd member's --initial-cluster lists all members", () => {
 });
 
 test("upstream's etcd gets only flags that it knows", () => {
-  const etcd = { program: "/usr/bin/etcd", version: "3.5.0" };
+  const etcd = { binary: "/usr/bin/etcd", version: "3.5.0" };
   const builtin = argsOf("etcd").filter((arg) => !argsOf("etcd", { ...SPEC, etcd }).includes(arg));
   assert.deepEqual(builtin, ["--experimental-fault-injection=true"]);
 });
@@ -53,7 +53,7 @@ test("in a cloud, the cloud controller manager handles load balancers", () => {
   const cloud = { region: "eu-1", zones: ["eu-1a"], nodeGroups: [] };
   const has = (spec: ClusterSpec) => argsOf("kube-controller-manager", spec).some((arg) => arg.startsWith("--load-balancer-addresses="));
   assert.deepEqual([has(SPEC), has({ ...SPEC, cloud })], [true, false]);
-  assert.ok(argsOf("cloud-controller-manager", { ...SPEC, cloud }).includes("--cloud-config=/s/machines/cp2/etc/kubernetes/cloud.json"));
+  assert.ok(argsOf("cloud-controller-manager", { ...SPEC, cloud }).includes("--cloud-config=/s/nodes/cp2/etc/kubernetes/cloud.json"));
 });
 
 test("only fast failover shortens leases, node timeouts and tolerations", () => {
@@ -76,19 +76,19 @@ test("the user's flags replace the cluster's", () => {
 
 test("a node's mounts are volumes of the components that read files", () => {
   const node = nodesOf(SPEC)[0]!;
-  for (const pod of controlPlanePods(SPEC, node, clusterLayout("/s").machine("cp1"))) {
+  for (const pod of controlPlanePods(SPEC, node, clusterLayout("/s").node("cp1"))) {
     const { spec } = parse(staticPodManifest(pod, "image:1", ["/etc/secrets"]));
     if (pod.component === "etcd") assert.equal(spec.volumes, undefined);
     else {
-      assert.deepEqual(spec.volumes, [{ name: "machine-0", hostPath: { path: "/etc/secrets" } }]);
-      assert.deepEqual(spec.containers[0].volumeMounts, [{ name: "machine-0", mountPath: "/etc/secrets" }]);
+      assert.deepEqual(spec.volumes, [{ name: "node-0", hostPath: { path: "/etc/secrets" } }]);
+      assert.deepEqual(spec.containers[0].volumeMounts, [{ name: "node-0", mountPath: "/etc/secrets" }]);
     }
   }
 });
 
 test("a manifest is a pod that needs no API server to run", () => {
   const node = nodesOf(SPEC)[0]!;
-  for (const pod of controlPlanePods(SPEC, node, clusterLayout("/s").machine("cp1"))) {
+  for (const pod of controlPlanePods(SPEC, node, clusterLayout("/s").node("cp1"))) {
     const manifest = parse(staticPodManifest(pod, "image:1"));
     assert.equal(manifest.metadata.namespace, "kube-system");
     assert.equal(manifest.metadata.labels.tier, "control-plane");
@@ -99,6 +99,6 @@ test("a manifest is a pod that needs no API server to run", () => {
 });
 
 test("a $ in the state directory is escaped from variable expansion", () => {
-  const [etcd] = controlPlanePods(SPEC, nodesOf(SPEC)[0]!, clusterLayout("/$$(x)").machine("cp1"));
-  assert.ok(etcd && staticPodManifest(etcd, "image:1").includes("--data-dir=/$$$$(x)/machines/"));
+  const [etcd] = controlPlanePods(SPEC, nodesOf(SPEC)[0]!, clusterLayout("/$$(x)").node("cp1"));
+  assert.ok(etcd && staticPodManifest(etcd, "image:1").includes("--data-dir=/$$$$(x)/nodes/"));
 });

@@ -3,7 +3,7 @@ import { type ComponentName, withFlags } from "../flags.ts";
 import type { NodeLayout } from "../layout.ts";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
 import { isIPv6Only, rangesText } from "../network.ts";
-import { type ClusterSpec, controlPlanesOf, type MachineSpec, nodeAddress } from "../spec.ts";
+import { type ClusterSpec, controlPlanesOf, type NodeSpec, nodeAddress } from "../spec.ts";
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
 
@@ -20,7 +20,7 @@ const podBuilders = ({ cloud, federation: isFederation }: ClusterSpec) =>
   isFederation ? [etcd, apiserver, manager, federation] : [etcd, apiserver, scheduler, manager, ...(cloud ? [cloudManager] : [])];
 
 /** Returns the static pods of a control plane node. User flags take precedence over the defaults. */
-export function controlPlanePods(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): StaticPod[] {
+export function controlPlanePods(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod[] {
   return podBuilders(spec).map((make) => {
     const pod = make(spec, node, layout);
     return { ...pod, args: withFlags(pod.args, spec.flags[pod.component as ComponentName]) };
@@ -44,7 +44,7 @@ export const COMPONENT_ORDER: readonly string[] = [...CONTROL_PLANE_COMPONENTS, 
  */
 const HEARTBEATS = "--heartbeat-interval=200";
 
-function etcd(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): StaticPod {
+function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, "etcd", name);
   const initial = controlPlanesOf(spec).map((m) => `${m.name}=https://${m.address}:2380`);
   return {
@@ -60,7 +60,7 @@ function etcd(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): StaticP
       `--initial-cluster=${initial.join(",")}`,
       "--initial-cluster-state=new",
       HEARTBEATS,
-      ...(spec.etcd || spec.onHosts ? [] : ["--experimental-fault-injection=true"]),
+      ...(spec.etcd || spec.multiHost ? [] : ["--experimental-fault-injection=true"]),
       `--initial-cluster-token=${spec.name}`,
       "--listen-metrics-urls=http://127.0.0.1:2381",
       `--cert-file=${pki("server.crt")}`,
@@ -79,7 +79,7 @@ function etcd(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): StaticP
   };
 }
 
-function apiserver(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): StaticPod {
+function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, name);
   // The API server uses the first etcd member that responds, so the local member comes first.
   const etcdServers = [node, ...controlPlanesOf(spec).filter((m) => m.name !== node.name)].map((m) => `https://${m.address}:2379`);
@@ -119,7 +119,7 @@ function apiserver(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): St
       `--tls-cert-file=${pki("apiserver.crt")}`,
       `--tls-private-key-file=${pki("apiserver.key")}`,
       // The dashboard reads the audit log. Multi-host clusters have none.
-      ...(spec.onHosts ? [] : auditFlags(spec.flags["kube-apiserver"], layout)),
+      ...(spec.multiHost ? [] : auditFlags(spec.flags["kube-apiserver"], layout)),
       ...(spec.failover === "fast" ? ["--default-not-ready-toleration-seconds=30", "--default-unreachable-toleration-seconds=30"] : []),
     ],
     requests: { cpu: "250m" },
@@ -138,7 +138,7 @@ function apiserver(spec: ClusterSpec, node: MachineSpec, layout: NodeLayout): St
  */
 const FAST_LEASES = ["--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s", "--leader-elect-retry-period=500ms"];
 
-function scheduler(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): StaticPod {
+function scheduler(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): StaticPod {
   const kubeconfig = join(layout.kubernetes, "scheduler.conf");
   return {
     component: "kube-scheduler",
@@ -157,7 +157,7 @@ function scheduler(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): S
   };
 }
 
-function manager(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): StaticPod {
+function manager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): StaticPod {
   const kubeconfig = join(layout.kubernetes, "controller-manager.conf");
   const pki = (name: string) => join(layout.pki, name);
   return {
@@ -177,7 +177,7 @@ function manager(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): Sta
       `--kubeconfig=${kubeconfig}`,
       "--leader-elect=true",
       // Multi-host clusters have nothing that serves extra addresses. In a cloud, the cloud controller manager handles load balancers.
-      ...(spec.onHosts || spec.cloud ? [] : [`--load-balancer-addresses=${loadBalancerRanges(spec.network)}`]),
+      ...(spec.multiHost || spec.cloud ? [] : [`--load-balancer-addresses=${loadBalancerRanges(spec.network)}`]),
       `--root-ca-file=${pki("ca.crt")}`,
       `--service-account-private-key-file=${pki("sa.key")}`,
       `--service-cluster-ip-range=${rangesText(spec.network, "serviceSubnet")}`,
@@ -192,7 +192,7 @@ function manager(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): Sta
 /** The cloud controller manager's config file, with the cloud's address and token. */
 export const cloudConfigFile = (layout: NodeLayout): string => join(layout.kubernetes, "cloud.json");
 
-function cloudManager(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): StaticPod {
+function cloudManager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): StaticPod {
   return {
     component: "cloud-controller-manager",
     readsFiles: true,
@@ -217,7 +217,7 @@ const FEDERATION_CONTROLLERS = [
 ].join(",");
 
 /** Distributes the objects of a federation to its members. */
-function federation(spec: ClusterSpec, _node: MachineSpec, layout: NodeLayout): StaticPod {
+function federation(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): StaticPod {
   const fastFlags = ["--cluster-status-update-frequency=1s", "--cluster-failure-threshold=3s", "--cluster-success-threshold=3s"];
   return {
     component: "federation",

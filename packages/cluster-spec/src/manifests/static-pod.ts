@@ -17,7 +17,7 @@ export interface StaticPod {
  * @param dirs mounted at the same paths into components that read user files
  */
 export function staticPodManifest(pod: StaticPod, image: string, dirs: readonly string[] = []): string {
-  const volumes = pod.readsFiles ? dirs.map((path, i) => ({ name: `machine-${i}`, hostPath: { path } })) : [];
+  const volumes = pod.readsFiles ? dirs.map((path, i) => ({ name: `node-${i}`, hostPath: { path } })) : [];
   const volumeMounts = volumes.map(({ name, hostPath }) => ({ name, mountPath: hostPath.path }));
   return stringify(
     {

@@ -94,12 +94,12 @@ export function createPodNetwork(options: NetworkOptions): PodNetwork {
  */
 export function pluginInput(list: NetworkList, plugin: PluginConf, attachment: Attachment, previous: CniResult | undefined): PluginConf {
   const { capabilities, ...conf } = plugin;
-  const wanted = Object.entries(attachment.capabilityArgs).filter(([name]) => capabilities?.[name]);
+  const requested = Object.entries(attachment.capabilityArgs).filter(([name]) => capabilities?.[name]);
   return {
     ...conf,
     cniVersion: list.cniVersion,
     name: list.name,
-    ...(wanted.length > 0 ? { runtimeConfig: Object.fromEntries(wanted) } : {}),
+    ...(requested.length > 0 ? { runtimeConfig: Object.fromEntries(requested) } : {}),
     ...(previous ? { prevResult: previous } : {}),
   };
 }

@@ -9,11 +9,11 @@ import { pauseBinary } from "./pause.ts";
 const skip = process.getuid?.() !== 0 ? "needs root" : false;
 
 test("both architectures get a small, well-formed ELF file", () => {
-  for (const [machine, number] of [
+  for (const [arch, number] of [
     ["x64", 62],
     ["arm64", 183],
   ] as const) {
-    const file = pauseBinary(machine);
+    const file = pauseBinary(arch);
     assert.equal(file.subarray(0, 4).toString("latin1"), "\x7fELF");
     assert.equal(file.readUInt16LE(18), number);
     assert.equal(Number(file.readBigUInt64LE(96)), file.length, "the segment is the whole file");

@@ -17,7 +17,7 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
   const main = named(defaultHandler);
   const ordered = [main, ...backends.filter((b) => b !== main)];
 
-  const lookups = [...ordered.filter((b) => !b.costlyLookup), ...ordered.filter((b) => b.costlyLookup)];
+  const lookups = [...ordered.filter((b) => !b.isLookupExpensive), ...ordered.filter((b) => b.isLookupExpensive)];
   /** Returns the owning backend. The last one isn't queried, since it returns "not found" itself if needed. */
   const find = async (owns: (b: Backend) => Promise<boolean>): Promise<Backend> => {
     for (const backend of lookups.slice(0, -1)) if (await owns(backend)) return backend;

@@ -25,23 +25,23 @@ import { mergeConditions, multiplex } from "./multiplex.ts";
 import { criServices } from "./service.ts";
 
 /** Creates a handler that responds with its own name and owns the IDs with that prefix. */
-function fake(handler: string, images: string[], costlyLookup = false): Backend & { asked: string[] } {
-  const asked: string[] = [];
+function fake(handler: string, images: string[], isLookupExpensive = false): Backend & { queried: string[] } {
+  const queried: string[] = [];
   const owns = async (id: string) => {
-    asked.push(id);
+    queried.push(id);
     return id.startsWith(handler);
   };
   const part: Partial<Backend> = {
     handler,
-    costlyLookup,
+    isLookupExpensive,
     ownsSandbox: owns,
     ownsContainer: owns,
     runSandbox: async () => `${handler}-1`,
-    stopContainer: async (id) => void asked.push(`stop ${id}`),
+    stopContainer: async (id) => void queried.push(`stop ${id}`),
     imageStatus: async (image) => (images.includes(image) ? ({ id: handler, pinned: image !== "pulled" } as never) : undefined),
     pullImage: async () => handler,
   };
-  return Object.assign(part as Backend, { asked });
+  return Object.assign(part as Backend, { queried });
 }
 
 test("a sandbox is run by the handler that it names, and an unknown handler is rejected", async () => {
@@ -59,8 +59,8 @@ test("a handler with costly lookups isn't queried for ownership of an ID", async
   const runtime = multiplex([docker, process], "docker");
   await runtime.stopContainer("docker-7", 1);
   await runtime.stopContainer("process-7", 1);
-  assert.deepEqual(docker.asked, ["stop docker-7"]);
-  assert.deepEqual(process.asked, ["docker-7", "process-7", "stop process-7"]);
+  assert.deepEqual(docker.queried, ["stop docker-7"]);
+  assert.deepEqual(process.queried, ["docker-7", "process-7", "stop process-7"]);
 });
 
 test("an image comes from the named handler, otherwise from the default one, unless only another handler can have it", async () => {

@@ -112,15 +112,17 @@ function runtimeService(runtime: Runtime, streaming: StreamingServer, log: Logge
     exec: on("Exec", async (r) => {
       const id = required(r.containerId, "container_id");
       const command = requireCommand(r.cmd);
-      return { url: streaming.offer({ kind: "exec", streams: streams(r), open: () => runtime.exec(id, { ...streams(r), command }) }) };
+      return { url: streaming.register({ kind: "exec", streams: streams(r), open: () => runtime.exec(id, { ...streams(r), command }) }) };
     }),
     attach: on("Attach", async (r) => {
       const id = required(r.containerId, "container_id");
-      return { url: streaming.offer({ kind: "attach", streams: streams(r), open: () => runtime.attach(id, streams(r)) }) };
+      return { url: streaming.register({ kind: "attach", streams: streams(r), open: () => runtime.attach(id, streams(r)) }) };
     }),
     portForward: on("PortForward", async (r) => {
       const id = required(r.podSandboxId, "pod_sandbox_id");
-      return { url: streaming.offer({ kind: "portforward", target: { pod: id, ports: r.port, dial: (port) => runtime.dial(id, port) } }) };
+      return {
+        url: streaming.register({ kind: "portforward", target: { pod: id, ports: r.port, dial: (port) => runtime.dial(id, port) } }),
+      };
     }),
   };
 }

@@ -5,10 +5,10 @@ import { SingleFlight } from "./single-flight.ts";
 test("a duplicate call shares the in-flight call's result, and runs again once that has completed", async () => {
   const calls = new SingleFlight();
   const slow = Promise.withResolvers<void>();
-  let begun = 0;
+  let started = 0;
   const create = (name: string) =>
     calls.join(["create", name], async () => {
-      const id = `${name}${++begun}`;
+      const id = `${name}${++started}`;
       await slow.promise;
       if (name === "bad") throw new Error(id);
       return id;

@@ -14,7 +14,7 @@ export type StreamRequest =
 
 export interface StreamingServer {
   /** Returns a single-use URL that expires after a minute. */
-  offer(offer: StreamRequest): string;
+  register(request: StreamRequest): string;
   close(): void;
 }
 
@@ -32,30 +32,30 @@ const TOKEN_BYTES = 16;
  * Starts the server for exec, attach and port-forward, by SPDY or WebSocket. If `address` has no port, the system chooses one.
  */
 export async function createStreamingServer(deps: StreamingDeps, address: string): Promise<StreamingServer> {
-  const offers = new Map<string, { offer: StreamRequest; expires_ms: number }>();
+  const requestCache = new Map<string, { streamRequest: StreamRequest; expires_ms: number }>();
   const sockets = new Set<Duplex>();
   const http = createServer((_request, response) => response.writeHead(400).end("an upgrade to SPDY or WebSocket is expected here\n"));
   const take = (request: IncomingMessage): StreamRequest | undefined => {
     const token = request.url?.split("?")[0]?.split("/").at(-1) ?? "";
-    const entry = offers.get(token);
-    offers.delete(token);
-    return entry && entry.expires_ms > deps.clock.monotonic() ? entry.offer : undefined;
+    const entry = requestCache.get(token);
+    requestCache.delete(token);
+    return entry && entry.expires_ms > deps.clock.monotonic() ? entry.streamRequest : undefined;
   };
   const connections = new ConnectionLimiter(http);
   http.on("upgrade", (request, socket, head) => {
     // Node removes its own listener at an upgrade. Without one, a client that resets the connection would terminate the process.
     socket.on("error", () => socket.destroy());
-    const offer = take(request);
-    if (!offer) {
+    const streamRequest = take(request);
+    if (!streamRequest) {
       socket.end("HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
       return;
     }
     connections.markAuthenticated(request.socket);
     sockets.add(socket);
     socket.on("close", () => sockets.delete(socket));
-    serve(deps.clock, offer, request, socket, head).catch((error: Error) => {
+    serve(deps.clock, streamRequest, request, socket, head).catch((error: Error) => {
       if (error instanceof UpgradeError) return rejectUpgrade(socket, error);
-      deps.log.warn("a stream failed", { kind: offer.kind, error });
+      deps.log.warn("a stream failed", { kind: streamRequest.kind, error });
       socket.destroy();
     });
   });
@@ -63,12 +63,12 @@ export async function createStreamingServer(deps: StreamingDeps, address: string
   await new Promise<void>((resolve, reject) => http.once("error", reject).listen(port, host, resolve));
   const { port: bound } = http.address() as AddressInfo;
   return {
-    offer(offer) {
+    register(streamRequest) {
       const now = deps.clock.monotonic();
-      for (const [token, entry] of offers) if (entry.expires_ms <= now || offers.size >= TOKENS_MAX) offers.delete(token);
+      for (const [token, entry] of requestCache) if (entry.expires_ms <= now || requestCache.size >= TOKENS_MAX) requestCache.delete(token);
       const token = Buffer.from(deps.random.bytes(TOKEN_BYTES)).toString("hex");
-      offers.set(token, { offer, expires_ms: now + TOKEN_TTL_MS });
-      return `http://${host}:${bound}/${offer.kind}/${token}`;
+      requestCache.set(token, { streamRequest, expires_ms: now + TOKEN_TTL_MS });
+      return `http://${host}:${bound}/${streamRequest.kind}/${token}`;
     },
     close() {
       for (const socket of sockets) socket.destroy();
@@ -77,9 +77,9 @@ export async function createStreamingServer(deps: StreamingDeps, address: string
   };
 }
 
-async function serve(clock: Clock, offer: StreamRequest, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-  if (offer.kind === "portforward") return servePortForward(request, socket, head, offer.target);
-  await serveSession(await acceptCommand(clock, request, socket, head, offer.streams), offer.open);
+async function serve(clock: Clock, streamRequest: StreamRequest, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+  if (streamRequest.kind === "portforward") return servePortForward(request, socket, head, streamRequest.target);
+  await serveSession(await acceptCommand(clock, request, socket, head, streamRequest.streams), streamRequest.open);
 }
 
 function rejectUpgrade(socket: Duplex, { code, message }: UpgradeError): void {

@@ -20,7 +20,7 @@ test("the process enters another network namespace and returns, even after an er
   await once(holder.stdout, "data");
   const interfaces = () => readFileSync("/proc/thread-self/net/dev", "utf8").split("\n").length;
   const network = `/proc/${holder.pid}/ns/net`;
-  const own = interfaces();
+  const hostInterfaces = interfaces();
   assert.equal(inNetwork(network, workDir, interfaces), 4, "two lines of headings, the loopback card, and the end");
   assert.throws(
     () =>
@@ -29,11 +29,11 @@ test("the process enters another network namespace and returns, even after an er
       }),
     /^Error: no$/,
   );
-  assert.equal(interfaces(), own);
+  assert.equal(interfaces(), hostInterfaces);
   assert.deepEqual(readdirSync(workDir), []);
   // Without the work directory nothing can be written, as on a full disk.
   inNetwork(network, workDir, () => rmSync(workDir, { recursive: true }));
-  assert.equal(interfaces(), own);
+  assert.equal(interfaces(), hostInterfaces);
 });
 
 test("the library for arm64 has the right instructions", () => {

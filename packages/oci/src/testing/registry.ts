@@ -42,8 +42,8 @@ export async function startRegistry(port = 0): Promise<TestRegistry> {
       const known = authorization === basic;
       return void response.writeHead(known ? 200 : 401).end(JSON.stringify({ token: TOKEN }));
     }
-    const wanted = { none: "", basic, token: `Bearer ${TOKEN}` }[registry.login.kind];
-    if (wanted && authorization !== wanted) {
+    const requested = { none: "", basic, token: `Bearer ${TOKEN}` }[registry.login.kind];
+    if (requested && authorization !== requested) {
       const challenge = registry.login.kind === "basic" ? 'Basic realm="x"' : `Bearer realm="http://${registry.host}/token",service="test"`;
       const body = { errors: [{ code: "UNAUTHORIZED", message: "authentication required" }] };
       return void response.writeHead(401, { "www-authenticate": challenge }).end(JSON.stringify(body));

@@ -39,9 +39,9 @@ const EVENT = { type: "ADDED", object: Buffer.alloc(100_000) };
 let sent = 0;
 /** Sends the requested number of events as fast as the client reads them. */
 function watch(call: ServerWritableStream<WatchRequest, WatchReply>): void {
-  const wanted = call.request.timeoutSeconds;
+  const expected = call.request.timeoutSeconds;
   const send = () => {
-    while (sent < wanted) {
+    while (sent < expected) {
       sent++;
       if (!call.write({ events: [EVENT] })) return void call.once("drain", send);
     }

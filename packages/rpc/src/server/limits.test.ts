@@ -57,8 +57,8 @@ function connect(router: Router) {
     connection.receive(Buffer.concat(frames));
     await nextTurn();
   };
-  const streamsWith = (wanted: number) =>
-    receivedFrames.filter(({ type, stream }) => type === wanted && stream !== 0).map(({ stream }) => stream);
+  const streamsWith = (expected: number) =>
+    receivedFrames.filter(({ type, stream }) => type === expected && stream !== 0).map(({ stream }) => stream);
   return { socket, client, connection, receivedFrames, send, streamsWith };
 }
 

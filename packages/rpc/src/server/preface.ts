@@ -13,9 +13,9 @@ export class Preface {
    * @throws ConnectionError if the client sends something else
    */
   strip(chunk: Buffer): Buffer {
-    const here = chunk.toString("latin1", 0, PREFACE.length - this.seen_bytes);
-    if (!PREFACE.startsWith(here, this.seen_bytes)) throw new ConnectionError(ERROR.protocol, "no preface");
-    this.seen_bytes += here.length;
-    return chunk.subarray(here.length);
+    const received = chunk.toString("latin1", 0, PREFACE.length - this.seen_bytes);
+    if (!PREFACE.startsWith(received, this.seen_bytes)) throw new ConnectionError(ERROR.protocol, "no preface");
+    this.seen_bytes += received.length;
+    return chunk.subarray(received.length);
   }
 }

@@ -3,10 +3,10 @@ import type { Duplex } from "node:stream";
 import type { Clock } from "@flotilla/base";
 import { UpgradeError } from "../upgrade/error.ts";
 import type { CommandClient } from "./client.ts";
-import { acceptSpdyCommand, type WantedStreams } from "./spdy.ts";
+import { acceptSpdyCommand, type StreamOptions } from "./spdy.ts";
 import { acceptWebSocketCommand } from "./web-socket.ts";
 
-export type { WantedStreams } from "./spdy.ts";
+export type { StreamOptions } from "./spdy.ts";
 
 /** Accepts a remote command client over SPDY or WebSocket. @throws UpgradeError */
 export async function acceptCommand(
@@ -14,10 +14,10 @@ export async function acceptCommand(
   request: IncomingMessage,
   socket: Duplex,
   head: Buffer,
-  wanted: WantedStreams,
+  requested: StreamOptions,
 ): Promise<CommandClient> {
   const upgrade = (request.headers.upgrade ?? "").toLowerCase();
   if (upgrade === "websocket") return acceptWebSocketCommand(request, socket, head);
-  if (upgrade === "spdy/3.1") return acceptSpdyCommand(clock, request, socket, head, wanted);
+  if (upgrade === "spdy/3.1") return acceptSpdyCommand(clock, request, socket, head, requested);
   throw new UpgradeError(400, `unable to upgrade: ${upgrade || "no protocol"} is not supported`);
 }

@@ -10,7 +10,7 @@ const EVERYTHING = { stdin: true, stdout: true, stderr: true, tty: false };
 
 /** A scriptable client that records what it receives. */
 class TestClient implements CommandClient {
-  heard = "";
+  received = "";
   status: CommandStatus | undefined;
   stdin: (data: Buffer) => void = () => {};
   stdinEnd = () => {};
@@ -29,24 +29,28 @@ class TestClient implements CommandClient {
   resume = () => this.ready();
 
   private hear(text: string): boolean {
-    this.heard += text;
+    this.received += text;
     return true;
   }
 }
 
 /** A kubelet that serves one command, over a real connection. */
-async function relay(client: CommandClient, wanted: typeof EVERYTHING, serve: (streams: Map<string, SpdyStream>, socket: Socket) => void) {
+async function relay(
+  client: CommandClient,
+  expected: typeof EVERYTHING,
+  serve: (streams: Map<string, SpdyStream>, socket: Socket) => void,
+) {
   const server = createServer((socket) => {
     const streams = new Map<string, SpdyStream>();
     new SpdyConnection(socket, Buffer.alloc(0), (stream) => {
       streams.set(stream.headers.get("streamtype")!, stream);
-      if (streams.size === 1 + Object.values(wanted).filter(Boolean).length) serve(streams, socket);
+      if (streams.size === 1 + Object.values(expected).filter(Boolean).length) serve(streams, socket);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
   await new Promise((resolve) => socket.once("connect", resolve));
-  await relayCommand(client, new SpdyConnection(socket, Buffer.alloc(0)), wanted);
+  await relayCommand(client, new SpdyConnection(socket, Buffer.alloc(0)), expected);
   server.close();
 }
 
@@ -66,7 +70,7 @@ test("stdin, its EOF, output and the exit status are relayed", async () => {
       for (const stream of streams.values()) stream.end();
     });
   });
-  assert.equal(client.heard, "ABC(warning)");
+  assert.equal(client.received, "ABC(warning)");
   assert.deepEqual(client.status, { status: "Success" });
 });
 
@@ -79,7 +83,7 @@ test("all output is relayed if the kubelet closes right after its last frame", a
       for (const stream of streams.values()) stream.end();
       socket.end();
     });
-    assert.deepEqual([client.heard, client.status], ["last", { status: "Success" }]);
+    assert.deepEqual([client.received, client.status], ["last", { status: "Success" }]);
   }
 });
 

@@ -1,7 +1,7 @@
 import type { SpdyConnection } from "../spdy/connection.ts";
 import type { SpdyStream } from "../spdy/stream.ts";
 import type { CommandClient, CommandStatus } from "./client.ts";
-import type { WantedStreams } from "./spdy.ts";
+import type { StreamOptions } from "./spdy.ts";
 
 /** The protocol for kubelet connections. Every kubelet supports it, and it reports the exit status as a Status object. */
 export const RELAY_PROTOCOL = "v4.channel.k8s.io";
@@ -10,7 +10,7 @@ export const RELAY_PROTOCOL = "v4.channel.k8s.io";
  * Opens the streams to the kubelet and proxies them to the client, with backpressure in both directions. Resolves when the client has
  * received the exit status or has disconnected.
  */
-export async function relayCommand(client: CommandClient, kubelet: SpdyConnection, wanted: WantedStreams): Promise<void> {
+export async function relayCommand(client: CommandClient, kubelet: SpdyConnection, requested: StreamOptions): Promise<void> {
   const ended = new Promise<void>((resolve) => {
     // Let the listeners for the last frames run first.
     kubelet.onClose(() => setImmediate(resolve));
@@ -21,10 +21,10 @@ export async function relayCommand(client: CommandClient, kubelet: SpdyConnectio
   });
   const open = (name: string) => kubelet.open(new Map([["streamtype", name]]));
   const outcome = collect(await open("error"));
-  if (wanted.stdin) feed(client, kubelet, await open("stdin"));
+  if (requested.stdin) feed(client, kubelet, await open("stdin"));
   const output: Promise<void>[] = [];
   for (const name of ["stdout", "stderr"] as const) {
-    if (!wanted[name]) continue;
+    if (!requested[name]) continue;
     const stream = await open(name);
     stream.onData((data) => {
       if (!client[name](data)) kubelet.hold(client);
@@ -32,7 +32,7 @@ export async function relayCommand(client: CommandClient, kubelet: SpdyConnectio
     output.push(new Promise((resolve) => stream.onEnd(resolve)));
   }
   client.onDrain(() => kubelet.release(client));
-  if (wanted.tty) {
+  if (requested.tty) {
     const resize = await open("resize");
     client.onResize(({ width, height }) => resize.write(Buffer.from(`${JSON.stringify({ Width: width, Height: height })}\n`)));
   }

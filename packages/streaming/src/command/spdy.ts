@@ -10,7 +10,7 @@ import { COMMAND_PROTOCOLS, outcomeOf, supportsResize } from "./protocols.ts";
 /** The time a client has to open its streams after the upgrade, as upstream. */
 const STREAM_CREATION_TIMEOUT_MS = 30_000;
 
-export interface WantedStreams {
+export interface StreamOptions {
   stdin: boolean;
   stdout: boolean;
   stderr: boolean;
@@ -26,11 +26,11 @@ export function acceptSpdyCommand(
   request: IncomingMessage,
   socket: Duplex,
   head: Buffer,
-  wanted: WantedStreams,
+  expected: StreamOptions,
 ): Promise<CommandClient> {
   const protocol = negotiateProtocol(request, COMMAND_PROTOCOLS, "channel.k8s.io");
   switchToSpdy(socket, protocol);
-  const { tty, ...streams } = wanted;
+  const { tty, ...streams } = expected;
   const names = [
     "error",
     ...Object.entries({ ...streams, resize: tty && supportsResize(protocol) }).flatMap(([name, requested]) => (requested ? [name] : [])),

@@ -4,7 +4,7 @@ import { builtinDefinitions } from "@flotilla/api";
 import { alwaysAllow } from "../authz/authorizer.ts";
 import { enabledPlugins } from "./choose.ts";
 import type { AdmissionDeps } from "./plugins/index.ts";
-import { MemoryStore } from "./testing/rig.ts";
+import { MemoryStore } from "./testing/fixture.ts";
 
 const ports = {
   store: new MemoryStore(),

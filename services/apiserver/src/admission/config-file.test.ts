@@ -6,7 +6,7 @@ import { after, test } from "node:test";
 import { removeTree } from "@flotilla/process";
 import { readPluginSettings } from "./config-file.ts";
 import { podSecurity } from "./pod-security/pod-security.ts";
-import { admit, MemoryStore } from "./testing/rig.ts";
+import { admit, MemoryStore } from "./testing/fixture.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "admission-"));
 after(() => removeTree(dir));

@@ -27,8 +27,8 @@ import { alwaysAllow } from "../authz/authorizer.ts";
 import { createAdmission } from "./admission.ts";
 import { enabledPlugins } from "./choose.ts";
 import type { AdmissionDeps } from "./plugins/index.ts";
+import { attributesFor, MemoryStore } from "./testing/fixture.ts";
 import { EMPTY_VALUES, fieldPaths, type Path, WRONG_VALUES, withValueAt } from "./testing/malformed-values.ts";
-import { attributesFor, MemoryStore } from "./testing/rig.ts";
 
 const definitions = builtinDefinitions();
 const random = seededRandom(1);
@@ -45,9 +45,9 @@ const store = new MemoryStore()
       ],
     },
   });
-const ports = { store, random, clock: new FakeClock(), authorizer: alwaysAllow, definitions, tolerations: {} };
+const deps = { store, random, clock: new FakeClock(), authorizer: alwaysAllow, definitions, tolerations: {} };
 const admission = createAdmission(
-  enabledPlugins(ports as unknown as AdmissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]),
+  enabledPlugins(deps as unknown as AdmissionDeps, [], ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook"]),
 );
 const context: WriteContext = { now_ms: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
 
@@ -85,13 +85,13 @@ async function update(def: ResourceDefinition, object: KubeObject, live: KubeObj
   return object;
 }
 
-type Way = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) => Promise<KubeObject>;
+type WriteMode = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) => Promise<KubeObject>;
 
 const wholly = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) =>
   withValueAt({ ...live, apiVersion: groupVersion(def.group, def.version), kind: def.kind }, path, value) as KubeObject;
 const apply = { manager: "other", force: true, now_ms: 0 };
 
-const WAYS: Record<string, Way> = {
+const WRITE_MODES: Record<string, WriteMode> = {
   "create from JSON": (def, live, path, value) => {
     const { resourceVersion: _, ...metadata } = live.metadata;
     return create(def, decodeBody(def, bytes(wholly(def, { ...live, metadata }, path, value))).object);
@@ -120,7 +120,7 @@ const WAYS: Record<string, Way> = {
   },
 };
 
-const names = Object.keys(WAYS);
+const names = Object.keys(WRITE_MODES);
 let invocation = 0;
 const seen = new Set<StructType>();
 for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filter(({ resource }) => resource !== "pods")]) {
@@ -130,9 +130,9 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
     const live = decodeBody(def, bytes({ metadata, ...cloneJson(sample), apiVersion: undefined })).object;
     applyDefaults(def, live);
     const wrong: string[] = [];
-    const attempt = async (way: string, path: Path, value: unknown) => {
-      const problem = await (async () => WAYS[way]!(def, cloneJson(live), path, value))().then(() => "", faultOf);
-      if (problem) wrong.push(`${way}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
+    const attempt = async (writeMode: string, path: Path, value: unknown) => {
+      const problem = await (async () => WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(() => "", faultOf);
+      if (problem) wrong.push(`${writeMode}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
     };
     for (const path of fieldPaths(structOf(def.schema), seen)) {
       for (const value of EMPTY_VALUES) await attempt("create from JSON", path, value);

@@ -9,7 +9,7 @@ import {
   transitionTime,
 } from "@flotilla/api";
 import { zip } from "@flotilla/base";
-import { ownKey, Reconciler, type Result } from "@flotilla/controller";
+import { Reconciler, type Result, selfKey } from "@flotilla/controller";
 import type { ServerContext, SyncedServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import type { Call } from "../request/call.ts";
@@ -72,7 +72,7 @@ export class Aggregator {
       reconcile: (name) => this.probe(name),
     });
     // Only spec changes trigger a probe, since this controller writes each probe's result to the status.
-    availability.watch(services, ownKey, { changed: ({ spec }, old) => !jsonEqual(spec, old.spec) });
+    availability.watch(services, selfKey, { changed: ({ spec }, old) => !jsonEqual(spec, old.spec) });
     availability.watch(cachedChanges(store, "services"), ({ metadata }) => this.apiServicesUsing(metadata.namespace, metadata.name));
     availability.watch(cachedChanges(store, "endpointslices"), ({ metadata }) =>
       this.apiServicesUsing(metadata.namespace, metadata.labels?.["kubernetes.io/service-name"]),

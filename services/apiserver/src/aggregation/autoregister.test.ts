@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
 import { startLocalServices } from "./autoregister.ts";
 
@@ -11,7 +11,7 @@ const crd = (...served: string[]) => ({
 });
 
 test("each locally served version gets an APIService, and user-created ones are not modified", async () => {
-  const { store, ctx, run, stop } = serverRig();
+  const { store, ctx, run, stop } = serverFixture();
   const theirs = { metadata: { name: "v1.theirs.example.com" }, spec: { service: { name: "s", namespace: "n" } } };
   store.seed("apiservices", theirs);
   store.failWrites(3);

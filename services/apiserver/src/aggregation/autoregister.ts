@@ -1,6 +1,6 @@
 import type { APIService, KubeObject } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import { isEstablished } from "../extensions/status.ts";
 import type { SyncedServerContext } from "../registry/context.ts";
 import { ensure } from "../registry/ensure.ts";
@@ -57,7 +57,7 @@ export function startLocalServices(ctx: SyncedServerContext, signal: AbortSignal
   for (const name of builtin.keys()) controller.queue.add(name);
   controller.watch(cachedEvents(store, "customresourcedefinitions"), (crd) => servedVersions(crd).map(nameOf));
   // If a user-created APIService for a CRD's group is deleted, the auto-managed one is recreated.
-  controller.watch(cachedEvents(store, "apiservices"), ownKey, { on: ["add", "delete"] });
+  controller.watch(cachedEvents(store, "apiservices"), selfKey, { on: ["add", "delete"] });
   controller.start(signal);
 }
 

@@ -71,7 +71,7 @@ test("availability has upstream's order of checks, and its messages", () => {
   const service = { spec: { selector: { a: "b" }, ports: [{ name: "https", port: 443 }] } } as never;
   const slice = (ready: boolean) =>
     ({ ports: [{ name: "https", port: 8443 }], endpoints: [{ addresses: ["10.0.0.1"], conditions: { ready } }] }) as never;
-  for (const [found, slices, wanted] of [
+  for (const [found, slices, expected] of [
     [undefined, [], 'ServiceNotFound: service/s in "n" is not present'],
     [{ spec: { ports: [{ port: 80 }] } } as never, [], 'ServicePortError: service/s in "n" is not listening on port 443'],
     [service, [], 'EndpointsNotFound: cannot find endpointslices for service/s in "n"'],
@@ -80,7 +80,7 @@ test("availability has upstream's order of checks, and its messages", () => {
     [{ spec: { type: "ExternalName" } } as never, [], "ask"],
   ] as const) {
     const verdict = checkServiceEndpoints(api, found, slices);
-    assert.equal(verdict ? `${verdict.reason}: ${verdict.message}` : "ask", wanted);
+    assert.equal(verdict ? `${verdict.reason}: ${verdict.message}` : "ask", expected);
   }
   assert.equal(AVAILABLE.status, "True");
   assert.match(discoveryFailed("https://x", "no").message, /^failing or missing response from https:\/\/x: no$/);

@@ -68,7 +68,7 @@ test("the error about an invalid policy names the field", () => {
   assert.throws(() => policyOf([{ level: "None", omitStages: ["Never"] }]), /omitStages: Unsupported value/);
 });
 
-const portsOf = () => ({ clock: new FakeClock(), metrics: new AuditMetrics(new Registry()), definitions: builtinDefinitions() });
+const testDeps = () => ({ clock: new FakeClock(), metrics: new AuditMetrics(new Registry()), definitions: builtinDefinitions() });
 
 async function eventsOf(
   rules: object[],
@@ -78,22 +78,22 @@ async function eventsOf(
 ): Promise<AuditEvent[]> {
   const events: AuditEvent[] = [];
   const backend: AuditBackend = { record: async (event) => events.push(event) > 0, close: () => Promise.resolve() };
-  const audit = new Audit(portsOf(), policyOf(rules, more), [backend]);
+  const audit = new Audit(testDeps(), policyOf(rules, more), [backend]);
   const next = typeof serve === "function" ? serve : () => (serve instanceof Error ? Promise.reject(serve) : Promise.resolve(serve));
   await audit.run(call, next).catch(() => {});
   return events;
 }
 
 const POD = { metadata: { name: "x", uid: "u1", managedFields: [{}] } };
-const MADE = { type: "object", code: 201, definition: undefined, object: POD } as Reply;
+const CREATED = { type: "object", code: 201, definition: undefined, object: POD } as Reply;
 
 test("the level decides how much is recorded, and omitStages at which stages", async () => {
   const call = () => callOf("POST", "/api/v1/namespaces/a/pods", "jane", ["dev"], '{"kind":"Pod"}');
-  const making = async (call: Call) => {
+  const create = async (call: Call) => {
     await call.body();
-    return MADE;
+    return CREATED;
   };
-  const all = await eventsOf([{ level: "RequestResponse" }], call(), making);
+  const all = await eventsOf([{ level: "RequestResponse" }], call(), create);
   assert.deepEqual(
     all.map(({ stage }) => stage),
     ["RequestReceived", "ResponseComplete"],
@@ -101,9 +101,9 @@ test("the level decides how much is recorded, and omitStages at which stages", a
   assert.deepEqual(all[1]!.requestObject, { kind: "Pod" });
   assert.deepEqual(all[1]!.responseObject, POD);
   assert.deepEqual(all[1]!.objectRef, { resource: "pods", namespace: "a", name: "x", uid: "u1", apiVersion: "v1" });
-  const [metadata] = await eventsOf([{ level: "Metadata", omitStages: ["RequestReceived"] }], call(), MADE);
+  const [metadata] = await eventsOf([{ level: "Metadata", omitStages: ["RequestReceived"] }], call(), CREATED);
   assert.deepEqual([metadata!.stage, metadata!.requestObject, metadata!.responseObject], ["ResponseComplete", undefined, undefined]);
-  const stripped = await eventsOf([{ level: "RequestResponse" }], call(), MADE, {
+  const stripped = await eventsOf([{ level: "RequestResponse" }], call(), CREATED, {
     omitManagedFields: true,
     omitStages: ["RequestReceived"],
   });
@@ -136,7 +136,7 @@ test("ResponseComplete is recorded even if the client disconnects before a long-
 
 test("a request doesn't run if a strict backend loses its event", async () => {
   const backend: AuditBackend = { record: async () => false, close: () => Promise.resolve() };
-  const deps = portsOf();
+  const deps = testDeps();
   const audit = new Audit(deps, policyOf([{ level: "Metadata" }]), [backend]);
   await assert.rejects(
     audit.run(callOf("GET", "/api/v1/pods"), () => assert.fail("it must not run")),

@@ -75,7 +75,7 @@ export class LogFile {
     // Yield, so that lines from the same event loop tick are written together.
     await undefined;
     while (this.waiting.length > 0) {
-      const batch = this.takePiece();
+      const batch = this.takeBatch();
       try {
         await this.append(Buffer.concat(batch.map(({ bytes }) => bytes)));
         for (const { resolve } of batch) resolve();
@@ -87,7 +87,7 @@ export class LogFile {
   }
 
   /** Takes as many waiting lines as fit into one write and into the file, but at least one. */
-  private takePiece(): Waiting[] {
+  private takeBatch(): Waiting[] {
     const { maxSize_bytes } = this.options;
     const available_bytes = maxSize_bytes > 0 ? Math.max(0, maxSize_bytes - this.size_bytes) || maxSize_bytes : BATCH_BYTES_MAX;
     let size = 0;

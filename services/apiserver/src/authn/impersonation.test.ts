@@ -15,7 +15,7 @@ const textOf = ({ verb, group, resource, subresource, name }: Attributes): strin
 /** Lists pods as another user. Returns the verb that allowed it and the user's groups, or the error's message. */
 function act(
   allowed: string[],
-  wanted: { user: string; groups?: string[]; uid?: string; extra?: Record<string, string[]> },
+  desired: { user: string; groups?: string[]; uid?: string; extra?: Record<string, string[]> },
   caller = AGENT,
 ) {
   const authorizer: Authorizer = {
@@ -25,7 +25,7 @@ function act(
   };
   const request = checkOf(caller, "list", { resource: "pods" });
   try {
-    const { user, constraint } = impersonate(authorizer, request, { groups: [], extra: {}, ...wanted });
+    const { user, constraint } = impersonate(authorizer, request, { groups: [], extra: {}, ...desired });
     return [constraint ?? "impersonate", ...user.groups];
   } catch (error) {
     return (error as Error).message;
@@ -36,7 +36,7 @@ const on = (mode: string) => `impersonate-on:${mode}:list pods`;
 const eve = ["impersonate:user-info authentication.k8s.io/users/eve"];
 
 test("each constrained mode needs one permission for the user and one for the request's verb", () => {
-  for (const [allowed, wanted, expected] of [
+  for (const [allowed, desired, expected] of [
     [[...eve, on("user-info")], { user: "eve" }, ["impersonate:user-info", "system:authenticated"]],
     [eve, { user: "eve" }, /cannot impersonate-on:user-info:list resource "pods"/],
     [[on("user-info")], { user: "eve" }, /cannot impersonate:user-info resource "users" in API group "authentication.k8s.io"/],
@@ -53,7 +53,7 @@ test("each constrained mode needs one permission for the user and one for the re
     ],
     [["impersonate users/system:node:w2"], { user: "system:node:w2" }, ["impersonate", "system:authenticated"]],
   ] as const) {
-    const found = act([...allowed], wanted);
+    const found = act([...allowed], desired);
     if (expected instanceof RegExp) assert.match(found as string, expected);
     else assert.deepEqual(found, expected);
   }

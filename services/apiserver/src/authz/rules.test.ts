@@ -27,9 +27,9 @@ allows(true, rule("get", "core", "secrets", "a b"), "get", { resource: "secrets"
 allows(false, rule("get", "core", "secrets", "a b"), "get", { resource: "secrets", name: "c" });
 allows(false, rule("list", "core", "secrets", "a b"), "list", { resource: "secrets" });
 
-const escalates = (owned: PolicyRule[], wanted: PolicyRule[], expected: PolicyRule[]) =>
-  test(`who holds ${JSON.stringify(owned)} may grant ${JSON.stringify(wanted)} but for ${expected.length}`, () => {
-    assert.deepEqual(uncovered(owned, wanted), expected);
+const escalates = (owned: PolicyRule[], desired: PolicyRule[], expected: PolicyRule[]) =>
+  test(`who holds ${JSON.stringify(owned)} may grant ${JSON.stringify(desired)} but for ${expected.length}`, () => {
+    assert.deepEqual(uncovered(owned, desired), expected);
   });
 
 escalates([rule("get list", "core", "pods")], [rule("get", "core", "pods")], []);

@@ -5,12 +5,12 @@ import { numberRecords } from "../network/allocation-records.ts";
 import { Allocator } from "../network/allocator.ts";
 import { ServiceAddresses } from "../network/service-addresses.ts";
 import { serviceHook } from "../network/service-hook.ts";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { KubernetesService } from "./kubernetes-service.ts";
 
 test("the endpoints are the running servers, and a server that stops is removed immediately", async () => {
-  const { store, ctx, run, stop } = serverRig();
+  const { store, ctx, run, stop } = serverFixture();
   const serviceRanges = [parseCidr("10.96.0.0/16")!];
   const ports = new Allocator(ctx.store, seededRandom(1), numberRecords("node-ports"), { first: 1, last: 1_000, reserved: 16 });
   const network = { families: ["IPv4" as const], addresses: new ServiceAddresses(ctx), ports };

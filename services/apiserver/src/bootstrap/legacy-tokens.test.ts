@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ConfigMap, Secret } from "@flotilla/api";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { LegacyTokenUse, startLegacyTokenTracking } from "./legacy-tokens.ts";
 
 test("a Secret is labeled with the day of its token's last use, with one write per day", async () => {
-  const { ctx, store, run, clock } = serverRig();
+  const { ctx, store, run, clock } = serverFixture();
   store.seed("secrets", { metadata: { name: "old", namespace: "ns", uid: "s1", labels: { a: "1" } } });
   const use = new LegacyTokenUse(ctx);
   const secret = () => cachedObject(store, "secrets", "ns", "old") as Secret;
@@ -23,7 +23,7 @@ test("a Secret is labeled with the day of its token's last use, with one write p
 });
 
 test("a ConfigMap records when tracking began; it is repaired and recreated", async () => {
-  const { ctx, store, run, stop, clock } = serverRig();
+  const { ctx, store, run, stop, clock } = serverFixture();
   const name = "kube-apiserver-legacy-service-account-token-tracking";
   const since = () => (cachedObject(store, "configmaps", "kube-system", name) as ConfigMap | undefined)?.data;
   startLegacyTokenTracking(ctx, stop.signal);

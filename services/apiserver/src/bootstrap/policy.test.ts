@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { checkOf } from "../authz/attributes.ts";
 import { createAuthorizer } from "../authz/modes.ts";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import { ensureRbac } from "./rbac.ts";
 
-const { ctx, store } = serverRig();
+const { ctx, store } = serverFixture();
 before(() => ensureRbac(ctx));
 for (const name of ["admin", "edit", "view"]) {
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name };

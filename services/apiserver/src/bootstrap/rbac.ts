@@ -67,10 +67,10 @@ async function ensureBinding(ctx: ServerContext, binding: BootstrapBinding): Pro
   if (await ensure(ctx, definition, binding.namespace ?? "", object)) return;
   await modifyStored(ctx, definition, binding.namespace ?? "", binding.name, (current) => {
     if (current.metadata.annotations?.[AUTO_UPDATE] === "false") return undefined;
-    const present = (current["subjects"] ?? []) as { kind: string; name: string; namespace?: string }[];
+    const existing = (current["subjects"] ?? []) as { kind: string; name: string; namespace?: string }[];
     const missing = subjects.filter(
-      (s) => !present.some((p) => p.kind === s.kind && p.name === s.name && (p.namespace ?? "") === (s.namespace ?? "")),
+      (s) => !existing.some((p) => p.kind === s.kind && p.name === s.name && (p.namespace ?? "") === (s.namespace ?? "")),
     );
-    return missing.length === 0 ? undefined : { ...current, subjects: [...present, ...missing] };
+    return missing.length === 0 ? undefined : { ...current, subjects: [...existing, ...missing] };
   });
 }

@@ -15,7 +15,7 @@ export class Readiness {
   private waiting: (() => void)[] = [];
   private open = false;
   /** Whether the server is shutting down. It still serves requests, but load balancers should route them elsewhere. */
-  leaving = false;
+  shuttingDown = false;
 
   constructor(clock: Clock) {
     this.clock = clock;

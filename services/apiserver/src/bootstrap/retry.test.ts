@@ -6,15 +6,15 @@ import { retryUntilSuccess } from "./retry.ts";
 
 test("a failed bootstrap step is retried until it succeeds or the server stops", async () => {
   const clock = new FakeClock();
-  const ports = { clock, log: { warn() {} } as unknown as Logger };
+  const deps = { clock, log: { warn() {} } as unknown as Logger };
   let left = 3;
   const work = async () => {
     if (left-- > 0) throw new Error("the connection was closed");
   };
-  const done = retryUntilSuccess(ports, new AbortController().signal, work);
+  const done = retryUntilSuccess(deps, new AbortController().signal, work);
   for (let turn = 0; turn < 3; turn++) await clock.advanceAsync(1_000);
   await done;
   assert.equal(left, -1);
   left = 1;
-  await assert.rejects(retryUntilSuccess(ports, AbortSignal.abort(), work), /the connection was closed/);
+  await assert.rejects(retryUntilSuccess(deps, AbortSignal.abort(), work), /the connection was closed/);
 });

@@ -19,6 +19,6 @@ export function healthChecks(store: EtcdStore, readiness: Readiness, hooks: Post
     { name: "informer-sync", on: ["readyz"], check: () => (store.ready ? undefined : "caches are not synced") },
     ...hooks.names.flatMap((name) => started(`poststarthook/${name}`, name)),
     ...started("autoregister-completion", "kube-apiserver-autoregistration"),
-    { name: "shutdown", on: ["readyz"], check: () => (readiness.leaving ? "process is shutting down" : undefined) },
+    { name: "shutdown", on: ["readyz"], check: () => (readiness.shuttingDown ? "process is shutting down" : undefined) },
   ];
 }

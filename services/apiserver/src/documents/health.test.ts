@@ -26,13 +26,13 @@ const pages: [path: string, checks: HealthCheck[], query: string, expected: stri
 ];
 for (const [path, checks, query, expected] of pages) {
   test(`${path}?${query}`, () => {
-    let told: string;
+    let reported: string;
     try {
       const reply = healthReply(path, checks, new URLSearchParams(query));
-      told = reply.type === "document" ? `${reply.code} ${reply.body}` : reply.type;
+      reported = reply.type === "document" ? `${reply.code} ${reply.body}` : reply.type;
     } catch (error) {
-      told = String((error as ApiError).status.code);
+      reported = String((error as ApiError).status.code);
     }
-    assert.equal(told, expected);
+    assert.equal(reported, expected);
   });
 }

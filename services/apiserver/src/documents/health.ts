@@ -10,8 +10,8 @@ export interface HealthCheck extends NamedCheck {
 /** Serves health checks as upstream does: /readyz, /readyz?verbose, /readyz/NAME and /readyz?exclude=NAME. */
 export function healthReply(path: string, checks: readonly HealthCheck[], query: URLSearchParams, metrics?: HealthMetrics): Reply {
   const endpoint = path.split("/")[1] as HealthCheck["on"][number];
-  const present = checks.filter(({ on }) => on.includes(endpoint));
-  const { code, body, headers } = healthPage(path, present, query, metrics);
+  const applicable = checks.filter(({ on }) => on.includes(endpoint));
+  const { code, body, headers } = healthPage(path, applicable, query, metrics);
   if (code === 404) throw noSuchPath();
   return { type: "document", code, contentType: "text/plain; charset=utf-8", body, headers };
 }

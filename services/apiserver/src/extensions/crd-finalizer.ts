@@ -1,6 +1,6 @@
 import { isNotFound, type ResourceDefinition } from "@flotilla/api";
 import { sleep } from "@flotilla/base";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import type { ServerContext } from "../registry/context.ts";
 import { compareAndSwap } from "../registry/writes/compare-and-swap.ts";
 import { deleteObject } from "../registry/writes/delete.ts";
@@ -44,7 +44,7 @@ export function startCrdFinalizer(
       return undefined;
     },
   });
-  controller.watch(cachedEvents(ctx.store, CRDS), ownKey);
+  controller.watch(cachedEvents(ctx.store, CRDS), selfKey);
   controller.start(signal);
 }
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { beforeCreate } from "@flotilla/api";
 import { writeContext } from "../registry/context.ts";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { startCustomResources } from "./custom-resources.ts";
 import { CRDS } from "./definition.ts";
@@ -24,8 +24,8 @@ const crd = (plural: string, kind: string, metadata: object = {}) => ({
 
 const SOMEBODY = { name: "somebody", groups: [] };
 
-function rig() {
-  const { store, ctx, run, stop } = serverRig();
+function fixture() {
+  const { store, ctx, run, stop } = serverFixture();
   startCustomResources(ctx, stop.signal);
   const established = (plural: string) => isEstablished(cachedObject(store, CRDS, "", `${plural}.example.com`)!);
   const served = (plural: string) => ctx.definitions.find("example.com", "v1", plural);
@@ -33,7 +33,7 @@ function rig() {
 }
 
 test("a definition becomes established even if the first writes of its status fail", async () => {
-  const { store, run, stop, established, served } = rig();
+  const { store, run, stop, established, served } = fixture();
   store.failWrites(3);
   store.seed(CRDS, crd("foos", "Foo"));
   await run(5_000);
@@ -43,7 +43,7 @@ test("a definition becomes established even if the first writes of its status fa
 });
 
 test("if two CRDs claim the same names, one gets them, and the other after the first is deleted", async () => {
-  const { store, run, stop, established } = rig();
+  const { store, run, stop, established } = fixture();
   store.seed(CRDS, crd("foos", "Foo"), crd("bars", "Foo"));
   await run(1_000);
   assert.deepEqual([established("foos"), established("bars")], [true, false]);
@@ -54,7 +54,7 @@ test("if two CRDs claim the same names, one gets them, and the other after the f
 });
 
 test("a deleted CRD remains until its instances are deleted, and is then removed even if some writes fail", async () => {
-  const { store, ctx, run, stop, served } = rig();
+  const { store, ctx, run, stop, served } = fixture();
   store.seed(CRDS, crd("foos", "Foo"));
   await run(1_000);
   const instance = { kind: "Foo", apiVersion: "example.com/v1" };

@@ -22,7 +22,7 @@ test("rules see their value and its old value, and fail with the message that th
   const range = { type: "object", properties: { min: integer, max: integer } };
   const items = { type: "object", properties: { k: { type: "string" }, v: { ...integer, ...rules({ rule: "self >= oldSelf" }) } } };
   const list = { type: "array", items, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["k"] };
-  for (const [schema, value, old, wanted] of [
+  for (const [schema, value, old, expected] of [
     [{ ...range, ...rules({ rule: "self.min <= self.max" }) }, { min: 1, max: 2 }, undefined, ""],
     [
       { ...range, ...rules({ rule: "self.min <= self.max" }) },
@@ -95,7 +95,7 @@ test("rules see their value and its old value, and fail with the message that th
       "",
     ],
   ] as [JsonSchema, unknown, unknown, string][]) {
-    assert.equal(verdict(schema, value, old), wanted, JSON.stringify(schema["x-kubernetes-validations"] ?? schema));
+    assert.equal(verdict(schema, value, old), expected, JSON.stringify(schema["x-kubernetes-validations"] ?? schema));
   }
 });
 

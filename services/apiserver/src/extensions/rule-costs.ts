@@ -10,7 +10,7 @@ export const EXPRESSION_COST_MAX = 10_000_000;
 const SCHEMA_COST_MAX = 100_000_000;
 /** An error names at most this many expressions, and only those that cost at least this share of the schema's limit. */
 const BLAMED_MAX = 4;
-const BLAMED_SHARE = 0.01;
+const BLAMED_FRACTION = 0.01;
 
 const HINT = "try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared";
 
@@ -32,7 +32,7 @@ export class SchemaCost {
 
   add(field: string, cost: number): void {
     this.total += cost;
-    if (cost >= SCHEMA_COST_MAX * BLAMED_SHARE) this.expensive.push({ field, cost });
+    if (cost >= SCHEMA_COST_MAX * BLAMED_FRACTION) this.expensive.push({ field, cost });
   }
 
   report(field: string, errors: FieldErrors): void {

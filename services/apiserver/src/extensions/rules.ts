@@ -1,10 +1,10 @@
 /** Evaluates x-kubernetes-validations: CEL rules attached to schema nodes (KEP-2876). */
 import {
   FieldErrors,
+  getOwn,
   isObject,
   isUnchanged,
   oldItems,
-  ownMember,
   type Rule,
   type RuleCheck,
   ruleFieldPath,
@@ -205,7 +205,7 @@ class Run {
       for (const [name, inner] of Object.entries(self)) {
         const member = node.members.get(name) ?? (node.schema.properties.has(name) ? undefined : node.additional);
         const at = node.additional && !node.members.has(name) ? `${path}[${name}]` : path === "" ? name : `${path}.${name}`;
-        if (member) this.visitNode(member, inner, ownMember(old, name), at, isSame);
+        if (member) this.visitNode(member, inner, getOwn(old, name), at, isSame);
       }
     }
   }

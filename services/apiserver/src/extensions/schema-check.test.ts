@@ -44,7 +44,7 @@ const at = (index: number) => `x-kubernetes-validations[${index}]`;
 test("a rule that may become too expensive is rejected, and the error contains the factor and a hint", () => {
   const twice = (more: object) =>
     object({ words: list({ ...text, maxLength: 63 }, more) }, rules("self.words.all(a, self.words.all(b, a == b))"));
-  for (const [spec, ...wanted] of [
+  for (const [spec, ...expected] of [
     [twice({ maxItems: 100 })],
     [twice({}), `….${at(0)}.rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x ${HINT}`],
     // A cost of 7 for each of up to 1.57 million items is slightly too much …
@@ -74,7 +74,7 @@ test("a rule that may become too expensive is rejected, and the error contains t
   ] as [JsonSchema, ...string[]][])
     assert.deepEqual(
       problems(spec).filter((one) => !one.startsWith("root: ") && !one.includes("contributed")),
-      wanted,
+      expected,
       JSON.stringify(spec),
     );
 });
@@ -101,7 +101,7 @@ test("a rule that was accepted before stays allowed as long as its schema doesn'
 
 test("rules must return a bool and message expressions a string", () => {
   const spec = (rule: object) => object({ a: text, "b.c": text, m: map(text), l: list(text) }, rules(rule));
-  for (const [rule, ...wanted] of [
+  for (const [rule, ...expected] of [
     [{ rule: "self.a == 'x'", message: "no", reason: "FieldValueDuplicate", fieldPath: ".a" }],
     [{ rule: " " }, `….${at(0)}.rule: Required value: rule is not specified`],
     [{ rule: "true", message: " " }, `….${at(0)}.message: Invalid value: " ": must be non-empty if specified`],
@@ -128,9 +128,9 @@ test("rules must return a bool and message expressions a string", () => {
     ],
     [{ rule: "!oldSelf.hasValue() || self == oldSelf.value()", optionalOldSelf: true }],
   ] as [object, ...string[]][])
-    assert.deepEqual(problems(spec(rule)), wanted, JSON.stringify(rule));
+    assert.deepEqual(problems(spec(rule)), expected, JSON.stringify(rule));
   assert.equal(problems(spec({ rule: "self.a", messageExpression: "1" })).length, 1, "the message of a wrong rule isn't checked");
-  for (const [rule, field, wanted] of [
+  for (const [rule, field, expected] of [
     [{ rule: "self.a" }, "rule", "cel expression must evaluate to a bool"],
     [{ rule: "self.nope == 1" }, "rule", "compilation failed: ERROR: <input>:1:5: undefined field 'nope'"],
     [
@@ -147,7 +147,7 @@ test("rules must return a bool and message expressions a string", () => {
   ] as const) {
     const [found, ...others] = problems(spec(rule));
     assert.deepEqual(others, [], JSON.stringify(rule));
-    assert.ok(found?.startsWith(`….${at(0)}.${field}: Invalid value: `) && found.includes(`: ${wanted}`), found);
+    assert.ok(found?.startsWith(`….${at(0)}.${field}: Invalid value: `) && found.includes(`: ${expected}`), found);
   }
 });
 
@@ -157,7 +157,7 @@ test("oldSelf is allowed only where items can be matched with their old versions
   const keyed = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["k"] };
   const within = (where: string) =>
     `oldSelf cannot be used on the uncorrelatable portion of the schema within ${ROOT}.properties[spec]${where}`;
-  for (const [spec, ...wanted] of [
+  for (const [spec, ...expected] of [
     [inner],
     [map(inner)],
     [list(item, keyed)],
@@ -168,7 +168,7 @@ test("oldSelf is allowed only where items can be matched with their old versions
     ],
     [object({ a: inner }, { "x-kubernetes-map-type": "atomic" })],
   ] as [JsonSchema, ...string[]][])
-    assert.deepEqual(problems(spec), wanted, JSON.stringify(spec));
+    assert.deepEqual(problems(spec), expected, JSON.stringify(spec));
 });
 
 test("defaults must obey the rules, but the rules of an invalid schema aren't checked", () => {

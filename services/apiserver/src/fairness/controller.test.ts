@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import { cachedObject } from "../storage/cached.ts";
 import { startFlowControl } from "./controller.ts";
 
 test("a flow schema's condition reports whether its priority level exists, and deleted default objects are recreated", async () => {
-  const { store, ctx, run, stop } = serverRig();
+  const { store, ctx, run, stop } = serverFixture();
   startFlowControl(ctx, stop.signal);
   store.failWrites(2);
   store.seed("flowschemas", { metadata: { name: "mine" }, spec: { priorityLevelConfiguration: { name: "level" } } });

@@ -1,6 +1,6 @@
 import type { FlowSchema, PriorityLevelConfiguration } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import type { SyncedServerContext } from "../registry/context.ts";
 import { modifyStored } from "../registry/modify-stored.ts";
 import { repeat } from "../registry/repeat.ts";
@@ -38,7 +38,7 @@ export function startFlowControl(ctx: SyncedServerContext, signal: AbortSignal):
       if (schema && next(schema)) await modifyStored(ctx, definition, "", name, (current) => next(current as FlowSchema));
     },
   });
-  controller.watch(cachedEvents(store, SCHEMAS), ownKey, { debounce_ms: DEBOUNCE_MS });
+  controller.watch(cachedEvents(store, SCHEMAS), selfKey, { debounce_ms: DEBOUNCE_MS });
   const referring = (level: PriorityLevelConfiguration) =>
     cachedObjects(store, SCHEMAS).filter((schema) => levelOf(schema) === level.metadata.name);
   controller.watch(cachedEvents(store, LEVELS), (level) => referring(level).map(({ metadata }) => metadata.name), {

@@ -32,25 +32,25 @@ const run = async (...args: string[]) => {
   return `${stdout}${stderr}`.trim() + (code === 0 ? "" : ` [${code}]`);
 };
 
-const apiService = (service: object, trust: object = { caBundle: Buffer.from(harness.authorities.ca.cert).toString("base64") }) => ({
+const apiService = (service: object, trust: object = { caBundle: Buffer.from(harness.cas.ca.cert).toString("base64") }) => ({
   apiVersion: "apiregistration.k8s.io/v1",
   kind: "APIService",
   metadata: { name: NAME },
   spec: { group: "widgets.example.com", version: "v1", groupPriorityMinimum: 1000, versionPriority: 15, service, ...trust },
 });
 
-async function available(wanted: string, replica = 0): Promise<void> {
+async function available(expected: string, replica = 0): Promise<void> {
   await until(async () => {
     const { json } = await admin.request(`${API_SERVICES}/${NAME}`, { replica });
     const [condition] = json.status?.conditions ?? [];
-    assert.equal(condition ? `${condition.status} ${condition.reason}` : "nothing", wanted);
+    assert.equal(condition ? `${condition.status} ${condition.reason}` : "nothing", expected);
   });
 }
 
 before(async () => {
   await harness.start(2);
   admin = Caller.admin(harness);
-  await server.start({ serving: harness.authorities.ca, frontProxy: harness.authorities.frontProxyCa }, "widgets.default.svc");
+  await server.start({ serving: harness.cas.ca, frontProxy: harness.cas.frontProxyCa }, "widgets.default.svc");
   await admin.post("/api/v1/namespaces/default/services", {
     metadata: { name: "widgets" },
     spec: { type: "ExternalName", externalName: "localhost" },
@@ -72,8 +72,8 @@ test("the groups that the server itself serves have local API services", async (
 
 test("extension servers can read which front proxies they may trust", async () => {
   const { json } = await admin.request("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication");
-  assert.equal(json.data["client-ca-file"], harness.authorities.ca.cert);
-  assert.equal(json.data["requestheader-client-ca-file"], harness.authorities.frontProxyCa.cert);
+  assert.equal(json.data["client-ca-file"], harness.cas.ca.cert);
+  assert.equal(json.data["requestheader-client-ca-file"], harness.cas.frontProxyCa.cert);
   assert.equal(json.data["requestheader-allowed-names"], '["front-proxy-client"]');
   assert.equal(json.data["requestheader-username-headers"], '["X-Remote-User"]');
 });
@@ -94,10 +94,10 @@ test("every replica forwards requests to the extension server with the user's id
   await admin.post(API_SERVICES, apiService({ namespace: "default", name: "widgets", port: server.port }));
   await available("True Passed");
   assert.match(await run("get", "--raw", "/apis/widgets.example.com"), /"groupVersion":"widgets.example.com\/v1"/);
-  const made = await harness.kubectl(kubectl(), ["create", "-f", "-"], {
+  const created = await harness.kubectl(kubectl(), ["create", "-f", "-"], {
     stdin: JSON.stringify({ apiVersion: "widgets.example.com/v1", kind: "Widget", metadata: { name: "w1" }, size: 3 }),
   });
-  assert.equal(made.stdout.trim() || made.stderr, "widget.widgets.example.com/w1 created");
+  assert.equal(created.stdout.trim() || created.stderr, "widget.widgets.example.com/w1 created");
   assert.match(await run("get", "wi", "-o", "name"), /widget.widgets.example.com\/w1/);
   await available("True Passed", 1);
   const { json } = await admin.request("/apis/widgets.example.com/v1/namespaces/default/widgets/w1", {
@@ -128,7 +128,7 @@ test("discovery and OpenAPI include the extension server's groups", async () => 
 });
 
 test("watches and upgrades are forwarded", { timeout: TIMEOUT_MS }, async () => {
-  const tls = { ca: harness.authorities.ca.cert, ...issueAdmin(harness.authorities, { now_ms: Date.now(), random: systemRandom }) };
+  const tls = { ca: harness.cas.ca.cert, ...issueAdmin(harness.cas, { now_ms: Date.now(), random: systemRandom }) };
   const options = { ...tls, host: "127.0.0.1", port: harness.port(0), agent: false as const };
   const event = await new Promise<string>((resolve, reject) => {
     const outgoing = request({ ...options, path: "/apis/widgets.example.com/v1/widgets?watch=true" }, (response) => {
@@ -182,7 +182,7 @@ test("an extension server that fails becomes unavailable, and available again wh
 });
 
 test("an extension server with a certificate of another CA isn't trusted", async () => {
-  await admin.merge(`${API_SERVICES}/${NAME}`, { spec: { caBundle: Buffer.from(harness.authorities.etcdCa.cert).toString("base64") } });
+  await admin.merge(`${API_SERVICES}/${NAME}`, { spec: { caBundle: Buffer.from(harness.cas.etcdCa.cert).toString("base64") } });
   await available("False FailedDiscoveryCheck");
   await admin.merge(`${API_SERVICES}/${NAME}`, { spec: { caBundle: null, insecureSkipTLSVerify: true } });
   await available("True Passed");

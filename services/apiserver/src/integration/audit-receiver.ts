@@ -13,7 +13,7 @@ export class AuditReceiver {
   readonly batches: number[] = [];
   /** The common names in the clients' certificates. */
   readonly clients = new Set<string>();
-  refusals = 0;
+  rejections = 0;
   /** How many of the next posts are rejected. */
   refuse = 0;
   private server: Server | undefined;
@@ -36,7 +36,7 @@ export class AuditReceiver {
       request.on("end", () => {
         if (this.refuse > 0) {
           this.refuse--;
-          this.refusals++;
+          this.rejections++;
           return void response.writeHead(503).end();
         }
         const { kind, apiVersion, items } = JSON.parse(Buffer.concat(chunks).toString());
@@ -51,13 +51,13 @@ export class AuditReceiver {
   }
 
   /** Uses certificates of the harness's CA, which is created only when the harness starts. */
-  trust({ authorities }: Harness): void {
+  trust({ cas }: Harness): void {
     const env = { now_ms: Date.now(), random: systemRandom };
-    const serving = issue(authorities.ca, { subject: { commonName: "audit" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
-    const client = issue(authorities.ca, { subject: { commonName: "kube-apiserver-audit" }, usages: ["client"] }, env);
-    this.server!.setSecureContext({ cert: serving.cert, key: serving.key, ca: authorities.ca.cert });
+    const serving = issue(cas.ca, { subject: { commonName: "audit" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
+    const client = issue(cas.ca, { subject: { commonName: "kube-apiserver-audit" }, usages: ["client"] }, env);
+    this.server!.setSecureContext({ cert: serving.cert, key: serving.key, ca: cas.ca.cert });
     const data = (text: string) => Buffer.from(text).toString("base64");
-    const cluster = { server: `https://127.0.0.1:${this.port}/audit`, "certificate-authority-data": data(authorities.ca.cert) };
+    const cluster = { server: `https://127.0.0.1:${this.port}/audit`, "certificate-authority-data": data(cas.ca.cert) };
     const user = { "client-certificate-data": data(client.cert), "client-key-data": data(client.key) };
     const context = { name: "audit", context: { cluster: "audit", user: "audit" } };
     const config = { clusters: [{ name: "audit", cluster }], users: [{ name: "audit", user }], contexts: [context] };

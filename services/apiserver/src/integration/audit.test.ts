@@ -77,10 +77,10 @@ describe("audit events to a webhook, in batches", () => {
     await admin.post(PATH, configMap("made"));
     await admin.post("/api/v1/namespaces/default/secrets", { metadata: { name: "hidden" }, stringData: { a: "1" } });
     await admin.merge(`${PATH}/made`, { data: { a: "2" } });
-    const made = await eventOf("made");
-    assert.deepEqual([made.stage, made.verb, made.requestObject.data], ["ResponseComplete", "create", { a: "1" }]);
-    assert.ok(made.responseObject.metadata.uid);
-    assert.equal(made.responseObject.metadata.managedFields, undefined);
+    const created = await eventOf("made");
+    assert.deepEqual([created.stage, created.verb, created.requestObject.data], ["ResponseComplete", "create", { a: "1" }]);
+    assert.ok(created.responseObject.metadata.uid);
+    assert.equal(created.responseObject.metadata.managedFields, undefined);
     const hidden = await eventOf("hidden");
     assert.deepEqual([hidden.level, hidden.requestObject, hidden.responseObject], ["Metadata", undefined, undefined]);
     await eventually("the patch's event", () => eventsOf("made").length === 2);
@@ -91,8 +91,8 @@ describe("audit events to a webhook, in batches", () => {
   });
 
   test("bodies in protobuf and YAML are recorded as JSON", async () => {
-    const made = await harness.kubectl(kubectl(), ["create", "deployment", "web", "--image=x"]);
-    assert.equal(made.code, 0, made.stderr);
+    const created = await harness.kubectl(kubectl(), ["create", "deployment", "web", "--image=x"]);
+    assert.equal(created.code, 0, created.stderr);
     assert.equal((await eventOf("web")).requestObject.spec.template.spec.containers[0].image, "x");
     const body = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: applied}\ndata: {b: two}\n";
     await admin.request(`${PATH}/applied?fieldManager=t`, {
@@ -124,7 +124,7 @@ describe("audit events to a webhook, in batches", () => {
     receiver.refuse = 2;
     await admin.post(PATH, configMap("again"));
     assert.equal((await eventOf("again")).verb, "create");
-    assert.equal(receiver.refusals, 2);
+    assert.equal(receiver.rejections, 2);
     assert.equal(eventsOf("again").length, 1);
   });
 

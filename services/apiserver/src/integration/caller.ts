@@ -32,7 +32,7 @@ export class Caller {
   constructor(harness: Harness, credentials: Partial<KeyPair> & { token?: string } = {}) {
     this.harness = harness;
     const { cert, key, token } = credentials;
-    const pair = { ca: harness.authorities.ca.cert, ...(cert && key ? { cert, key } : {}) };
+    const pair = { ca: harness.cas.ca.cert, ...(cert && key ? { cert, key } : {}) };
     // Connections share the parsed certificates. An agent distinguishes clients by the PEM strings. Tests open thousands of connections,
     // and by default the post-quantum key exchange would take a third of their CPU time.
     this.tls = { ...pair, secureContext: createSecureContext({ ...pair, ecdhCurve: "X25519" }) };
@@ -40,13 +40,13 @@ export class Caller {
   }
 
   static admin(harness: Harness): Caller {
-    return new Caller(harness, issueAdmin(harness.authorities, { now_ms: Date.now(), random: systemRandom }));
+    return new Caller(harness, issueAdmin(harness.cas, { now_ms: Date.now(), random: systemRandom }));
   }
 
   /** Returns a client with a certificate of the cluster's CA. */
   static named(harness: Harness, commonName: string, ...organizations: string[]): Caller {
     const env = { now_ms: Date.now(), random: systemRandom };
-    return new Caller(harness, issue(harness.authorities.ca, { subject: { commonName, organizations }, usages: ["client"] }, env));
+    return new Caller(harness, issue(harness.cas.ca, { subject: { commonName, organizations }, usages: ["client"] }, env));
   }
 
   request(path: string, { method = "GET", body, headers = {}, replica = 0, agent }: RequestParams = {}): Promise<ApiResponse> {

@@ -65,9 +65,9 @@ after(() => {
 });
 
 test("an object that was written in one version can be read in the other, without the defaults of a version that isn't stored", async () => {
-  const made = await admin.post(hosts("v2"), { metadata: { name: "a", labels: { x: "y" } }, spec: { address: "h:80" } });
-  assert.equal(made.status, 201, made.text);
-  assert.deepEqual([made.json.apiVersion, made.json.spec], ["conv.example.com/v2", { address: "h:80" }]);
+  const created = await admin.post(hosts("v2"), { metadata: { name: "a", labels: { x: "y" } }, spec: { address: "h:80" } });
+  assert.equal(created.status, 201, created.text);
+  assert.deepEqual([created.json.apiVersion, created.json.spec], ["conv.example.com/v2", { address: "h:80" }]);
   const stored = await admin.request(hosts("v1", "/a"));
   assert.deepEqual(
     [stored.json.apiVersion, stored.json.spec, stored.json.metadata.labels],

@@ -90,7 +90,7 @@ test("invalid objects are rejected with upstream's messages", async () => {
   const unchecked =
     "<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation";
   const noScale = ".spec.replicas: Invalid value: 0: .spec.replicas accessor error: x is of the type string, expected int64";
-  for (const [spec, wanted] of [
+  for (const [spec, expected] of [
     [{ cronSpec: "* *" }, `spec.cronSpec: Invalid value: "* *": spec.cronSpec in body should match '^(\\S+\\s+){4}\\S+$'`],
     [{ replicas: 11 }, "spec.replicas: Invalid value: 11: spec.replicas in body should be less than or equal to 10"],
     [
@@ -113,7 +113,7 @@ test("invalid objects are rejected with upstream's messages", async () => {
   ] as const) {
     const { status, json } = await admin.post(CRONTABS, cronTab("bad", spec));
     assert.equal(status, 422, JSON.stringify(spec));
-    assert.equal(json.message, `CronTab.stable.example.com "bad" is invalid: ${wanted}`);
+    assert.equal(json.message, `CronTab.stable.example.com "bad" is invalid: ${expected}`);
   }
   const changed = await admin.merge(`${CRONTABS}/a`, { spec: { image: "other" } });
   assert.equal(changed.json.message, 'CronTab.stable.example.com "a" is invalid: spec.image: Invalid value: image is immutable');
@@ -121,16 +121,16 @@ test("invalid objects are rejected with upstream's messages", async () => {
 
 test("unknown fields are removed, reported or rejected, and fields marked for preservation stay", async () => {
   const spec = { foo: 1, extra: { any: { thing: [1] } }, env: [{ name: "a", bar: 2 }] };
-  const made = await admin.post(`${CRONTABS}?dryRun=All`, cronTab("b", spec));
-  assert.equal(made.status, 201);
-  assert.deepEqual(made.json.spec, {
+  const created = await admin.post(`${CRONTABS}?dryRun=All`, cronTab("b", spec));
+  assert.equal(created.status, 201);
+  assert.deepEqual(created.json.spec, {
     cronSpec: "* * * * */5",
     extra: { any: { thing: [1] } },
     env: [{ name: "a" }],
     image: "busybox",
     replicas: 1,
   });
-  assert.match(String(made.headers["warning"]), /unknown field \\"spec\.foo\\"/);
+  assert.match(String(created.headers["warning"]), /unknown field \\"spec\.foo\\"/);
   const strict = await admin.post(`${CRONTABS}?fieldValidation=Strict`, cronTab("b", spec));
   assert.equal(strict.status, 400);
   assert.equal(
@@ -286,8 +286,8 @@ test("a definition can't replace kinds in a built-in version of a group", async 
   const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
   const versions = ["v1", "v9"].map((name) => ({ name, served: true, storage: name === "v9", schema }));
   const metadata = { name: `locks.${group}`, annotations: { "api-approved.kubernetes.io": "https://example.com/1" } };
-  const made = await admin.post(CRDS, { metadata, spec: { group, scope: "Namespaced", names, versions } });
-  assert.equal(made.status, 201, made.text);
+  const created = await admin.post(CRDS, { metadata, spec: { group, scope: "Namespaced", names, versions } });
+  assert.equal(created.status, 201, created.text);
   const pathOf = (version: string, resource: string) => `/apis/${group}/${version}/namespaces/default/${resource}`;
   await eventually("its own version is served", async () => (await admin.request(pathOf("v9", "locks"))).status === 200);
   assert.equal((await admin.request(pathOf("v1", "locks"))).status, 404);

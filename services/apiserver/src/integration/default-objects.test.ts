@@ -41,8 +41,8 @@ describe("default objects and kinds", () => {
   test("metrics.k8s.io is served here unless metrics-server is installed", async () => {
     const name = "v1beta1.metrics.k8s.io";
     // The API server picks up a new APIService asynchronously.
-    const replies = (wanted: number) =>
-      eventually(`the answer is ${wanted}`, async () => (await admin.request("/apis/metrics.k8s.io/v1beta1/nodes")).status === wanted);
+    const replies = (expected: number) =>
+      eventually(`the answer is ${expected}`, async () => (await admin.request("/apis/metrics.k8s.io/v1beta1/nodes")).status === expected);
     await replies(200);
     const api = {
       apiVersion: "apiregistration.k8s.io/v1",
@@ -85,9 +85,12 @@ describe("default objects and kinds", () => {
     await until("/apis/serving.example.com/v1/services", () => true);
     const metadata = { name: "shop", finalizers: ["resources-finalizer.argocd.argoproj.io"] };
     const object = { apiVersion: "serving.example.com/v1", kind: "Service", metadata, spec: {} };
-    const made = await run(JSON.stringify(object), "create", "-n", "default", "-f", "-");
-    assert.match(made, /^service.serving.example.com\/shop created$/m);
-    assert.match(made, /Warning: metadata.finalizers: "resources-finalizer.argocd.argoproj.io": prefer a domain-qualified finalizer name/);
+    const created = await run(JSON.stringify(object), "create", "-n", "default", "-f", "-");
+    assert.match(created, /^service.serving.example.com\/shop created$/m);
+    assert.match(
+      created,
+      /Warning: metadata.finalizers: "resources-finalizer.argocd.argoproj.io": prefer a domain-qualified finalizer name/,
+    );
     const { json } = await admin.request("/apis/serving.example.com/v1/namespaces/default/services/shop");
     assert.deepEqual(json.spec, {});
     assert.match(

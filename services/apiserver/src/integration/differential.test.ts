@@ -14,18 +14,18 @@ const skip = !program || !hasRealEtcd();
 describe("the same requests to upstream's kube-apiserver and to this one", { skip }, () => {
   const harness = new Harness();
   const reference = new Reference();
-  let theirs: Client;
-  let ours: Client;
+  let expected: Client;
+  let actual: Client;
 
   before(async () => {
     await Promise.all([harness.start(1), reference.start(program!)]);
-    theirs = new Client(reference.dir, reference.port);
-    ours = new Client(harness.dir, harness.port(0));
-    await theirs.ready();
+    expected = new Client(reference.dir, reference.port);
+    actual = new Client(harness.dir, harness.port(0));
+    await expected.ready();
   });
   after(() => {
-    theirs?.close();
-    ours?.close();
+    expected?.close();
+    actual?.close();
     reference.stop();
     harness.stop();
   });
@@ -34,7 +34,7 @@ describe("the same requests to upstream's kube-apiserver and to this one", { ski
     test(name, async () => {
       const unexplained: string[] = [];
       for (const step of steps) {
-        const [their, our] = await Promise.all([theirs.send(step), ours.send(step)]);
+        const [their, our] = await Promise.all([expected.send(step), actual.send(step)]);
         const found = differences(their, our).filter((line) => !ALLOWED.some(({ difference }) => difference?.test(line)));
         unexplained.push(...found.map((line) => `${step.method} ${step.path} ${JSON.stringify(step.body) ?? ""}\n  ${line}`));
       }

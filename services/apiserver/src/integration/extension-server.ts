@@ -16,13 +16,13 @@ export class ExtensionServer {
   private server!: Server;
   healthy = true;
 
-  async start(authorities: { serving: KeyPair; frontProxy: KeyPair }, name: string): Promise<void> {
+  async start(cas: { serving: KeyPair; frontProxy: KeyPair }, name: string): Promise<void> {
     const env = { now_ms: Date.now(), random: systemRandom };
-    const pair = issue(authorities.serving, { subject: { commonName: name }, usages: ["server"], altNames: [name] }, env);
+    const pair = issue(cas.serving, { subject: { commonName: name }, usages: ["server"], altNames: [name] }, env);
     this.server = createServer({
       cert: pair.cert,
       key: pair.key,
-      ca: authorities.frontProxy.cert,
+      ca: cas.frontProxy.cert,
       requestCert: true,
       rejectUnauthorized: true,
     });
@@ -39,7 +39,8 @@ export class ExtensionServer {
         if (!this.healthy) return void response.writeHead(500).end("unwell");
         if (url.searchParams.get("watch")) {
           response.writeHead(200, { "content-type": "application/json" });
-          for (const widget of this.widgets.values()) response.write(`${JSON.stringify({ type: "ADDED", object: whole(widget) })}\n`);
+          for (const widget of this.widgets.values())
+            response.write(`${JSON.stringify({ type: "ADDED", object: withTypeMeta(widget) })}\n`);
           return;
         }
         const body = chunks.length > 0 ? JSON.parse(Buffer.concat(chunks).toString()) : undefined;
@@ -87,18 +88,18 @@ export class ExtensionServer {
     if (method === "POST" && body) {
       const key = `${namespace}/${body.metadata.name}`;
       this.widgets.set(key, { ...body, metadata: { ...body.metadata, namespace, uid: randomUUID() } });
-      return whole(this.widgets.get(key)!);
+      return withTypeMeta(this.widgets.get(key)!);
     }
     const matching = [...this.widgets].filter(
       ([, { metadata }]) => (namespace === "" || metadata.namespace === namespace) && (name === "" || metadata.name === name),
     );
     if (method === "DELETE") for (const [key] of matching) this.widgets.delete(key);
-    const items = matching.map(([, widget]) => whole(widget));
+    const items = matching.map(([, widget]) => withTypeMeta(widget));
     return name === "" ? { kind: "WidgetList", apiVersion: "widgets.example.com/v1", metadata: {}, items } : items[0];
   }
 }
 
-const whole = (widget: Widget): object => ({ kind: "Widget", apiVersion: "widgets.example.com/v1", ...widget });
+const withTypeMeta = (widget: Widget): object => ({ kind: "Widget", apiVersion: "widgets.example.com/v1", ...widget });
 
 function openApi() {
   const gvk = { group: "widgets.example.com", version: "v1", kind: "Widget" };

@@ -140,12 +140,12 @@ describe("one API over two transports", () => {
     harness = new Harness({ flags: () => [`--grpc-port=${port}`] });
     await harness.start(1);
     const file = (name: string) => readFileSync(join(harness.dir, name), "utf8");
-    const ports = { clock: systemClock, random: systemRandom, log: silentLogger, readFile: file };
+    const deps = { clock: systemClock, random: systemRandom, log: silentLogger, readFile: file };
     const tls = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
     for (const transport of TRANSPORTS) {
       const grpcServers = transport === "gRPC" ? [`127.0.0.1:${port}`] : [];
       const server = `https://127.0.0.1:${harness.port(0)}`;
-      clients.set(transport, createClient(ports, { server, grpcServers, tls, credentials: { kind: "none" }, userAgent: "script" }));
+      clients.set(transport, createClient(deps, { server, grpcServers, tls, credentials: { kind: "none" }, userAgent: "script" }));
     }
   });
   after(() => {

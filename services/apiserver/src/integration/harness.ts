@@ -45,7 +45,7 @@ export class Harness {
   /** The gRPC port of the first replica. */
   private grpcPort = 0;
   /** The cluster's CAs. Tests can use them to issue more certificates. */
-  authorities!: ReturnType<typeof createClusterCas>;
+  cas!: ReturnType<typeof createClusterCas>;
   private readonly options: HarnessOptions;
 
   constructor(options: HarnessOptions = {}) {
@@ -71,7 +71,7 @@ export class Harness {
     const store = `http://127.0.0.1:${this.ports[0]}`;
     const peer = `http://127.0.0.1:${this.ports[1]}`;
     const command = this.options.store === "etcd" ? "etcd" : process.execPath;
-    this.etcd = this.spawn("store", command, [
+    this.etcd = this.spawn("etcd", command, [
       ...(this.options.store === "etcd" ? [] : [programOf("etcd")]),
       "--name=m",
       `--data-dir=${join(this.dir, "data")}`,
@@ -122,9 +122,9 @@ export class Harness {
   /** Starts a controller manager with its own certificate. As in a cluster, it uses gRPC, here to the first replica. */
   startControllerManager(): ChildProcess {
     const env = { now_ms: Date.now(), random: systemRandom };
-    const user = issue(this.authorities.ca, { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] }, env);
+    const user = issue(this.cas.ca, { subject: { commonName: "system:kube-controller-manager" }, usages: ["client"] }, env);
     const file = join(this.dir, "controller-manager.conf");
-    const config = kubeconfig(this.authorities.ca.cert, [this.port(0)], { manager: user });
+    const config = kubeconfig(this.cas.ca.cert, [this.port(0)], { manager: user });
     const extensions = [{ name: "flotilla.dev/grpc", extension: { servers: [`127.0.0.1:${this.grpcPort}`] } }];
     const clusters = config.clusters.map(({ name, cluster }) => ({ name, cluster: { ...cluster, extensions } }));
     writeFileSync(file, JSON.stringify({ ...config, clusters, "current-context": "manager-0" }));
@@ -208,26 +208,26 @@ export class Harness {
   private writeCredentials(): void {
     const write = (name: string, text: string) => writeFileSync(join(this.dir, name), text);
     const env = { now_ms: Date.now(), random: systemRandom };
-    const authorities = createClusterCas(env);
-    this.authorities = authorities;
-    const { apiserver } = issueControlPlane(authorities, { node: "cp", address: "127.0.0.1", extra: ["localhost"] }, env);
-    const frontProxyClient = issueFrontProxy(authorities, env);
-    write("ca.crt", authorities.ca.cert);
+    const cas = createClusterCas(env);
+    this.cas = cas;
+    const { apiserver } = issueControlPlane(cas, { node: "cp", address: "127.0.0.1", extra: ["localhost"] }, env);
+    const frontProxyClient = issueFrontProxy(cas, env);
+    write("ca.crt", cas.ca.cert);
     write("apiserver.crt", apiserver.cert);
     write("apiserver.key", apiserver.key);
-    write("front-proxy-ca.crt", authorities.frontProxyCa.cert);
+    write("front-proxy-ca.crt", cas.frontProxyCa.cert);
     write("front-proxy-client.crt", frontProxyClient.cert);
     write("front-proxy-client.key", frontProxyClient.key);
-    write("sa.pub", authorities.serviceAccount.publicPem);
-    write("sa.key", authorities.serviceAccount.privatePem);
-    const admin = issueAdmin(authorities, env);
-    const jane = issue(authorities.ca, { subject: { commonName: "jane", organizations: ["dev"] }, usages: ["client"] }, env);
+    write("sa.pub", cas.serviceAccount.publicPem);
+    write("sa.key", cas.serviceAccount.privatePem);
+    const admin = issueAdmin(cas, env);
+    const jane = issue(cas.ca, { subject: { commonName: "jane", organizations: ["dev"] }, usages: ["client"] }, env);
     for (const [user, pair] of Object.entries({ admin, jane })) {
       write(`${user}.crt`, pair.cert);
       write(`${user}.key`, pair.key);
     }
-    write("ca.key", authorities.ca.key);
-    write("kubeconfig", JSON.stringify(kubeconfig(authorities.ca.cert, this.ports.slice(2), { admin, jane })));
+    write("ca.key", cas.ca.key);
+    write("kubeconfig", JSON.stringify(kubeconfig(cas.ca.cert, this.ports.slice(2), { admin, jane })));
   }
 }
 

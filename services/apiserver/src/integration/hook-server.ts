@@ -15,7 +15,7 @@ export class HookServer {
   async start(harness: Harness, names: string[] = []): Promise<void> {
     const env = { now_ms: Date.now(), random: systemRandom };
     const altNames = ["127.0.0.1", "localhost", ...names];
-    const pair = issue(harness.authorities.ca, { subject: { commonName: "webhook" }, usages: ["server"], altNames }, env);
+    const pair = issue(harness.cas.ca, { subject: { commonName: "webhook" }, usages: ["server"], altNames }, env);
     this.server = createServer({ cert: pair.cert, key: pair.key }, (request, response) => {
       const chunks: Buffer[] = [];
       request.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -38,7 +38,7 @@ export class HookServer {
   }
 
   clientConfig(harness: Harness, path: string): object {
-    return { url: `https://127.0.0.1:${this.port}${path}`, caBundle: Buffer.from(harness.authorities.ca.cert).toString("base64") };
+    return { url: `https://127.0.0.1:${this.port}${path}`, caBundle: Buffer.from(harness.cas.ca.cert).toString("base64") };
   }
 
   stop(): void {

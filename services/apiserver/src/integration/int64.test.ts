@@ -59,10 +59,10 @@ before(async () => {
   grpcPort = await freePort();
   await harness.start(1);
   const file = (name: string) => readFileSync(join(harness.dir, name), "utf8");
-  const ports = { clock: systemClock, random: systemRandom, log: silentLogger, readFile: file };
+  const deps = { clock: systemClock, random: systemRandom, log: silentLogger, readFile: file };
   const tls = { ca: file("ca.crt"), cert: file("admin.crt"), key: file("admin.key") };
   const servers = { server: `https://127.0.0.1:${harness.port(0)}`, grpcServers: [`127.0.0.1:${grpcPort}`] };
-  client = createClient(ports, { ...servers, tls, credentials: { kind: "none" }, userAgent: "test" });
+  client = createClient(deps, { ...servers, tls, credentials: { kind: "none" }, userAgent: "test" });
   admin = Caller.admin(harness);
   await hooks.start(harness);
   hooks.handlers.set("/convert", ({ objects, desiredAPIVersion }) => ({
@@ -74,8 +74,8 @@ before(async () => {
   const names = { plural: "meters", singular: "meter", kind: "Meter", listKind: "MeterList" };
   const spec = { group: GROUP, scope: "Namespaced", names, versions: [version("v1", true), version("v2", false)] };
   const crd = { metadata: { name: `meters.${GROUP}` }, spec: { ...spec, conversion: { strategy: "Webhook", webhook } } };
-  const made = await admin.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", crd);
-  assert.equal(made.status, 201, made.text);
+  const created = await admin.post("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", crd);
+  assert.equal(created.status, 201, created.text);
   const rule = { operations: ["CREATE", "UPDATE"], apiGroups: [GROUP], apiVersions: ["v1"], resources: ["meters"] };
   const hook = { name: "copy.example.com", clientConfig: hooks.clientConfig(harness, "/copy"), rules: [rule] };
   const copies = { ...hook, sideEffects: "None", admissionReviewVersions: ["v1"] };
@@ -138,8 +138,8 @@ const int64 = fc.oneof(
 );
 
 test("a custom resource keeps its numbers by every route, through webhooks, rules and conversion", async () => {
-  const made = await admin.post(meters(), meter("m", 1n));
-  assert.equal(made.status, 201, made.text);
+  const created = await admin.post(meters(), meter("m", 1n));
+  assert.equal(created.status, 201, created.text);
   for (const [route, write] of Object.entries(ROUTES)) {
     const property = fc.asyncProperty(int64, async (count) => {
       await write(count);
@@ -205,9 +205,9 @@ test("fields of built-in kinds keep their numbers in JSON, protobuf and strategi
     [protobuf, Buffer.from(encodeProtobuf("batch/v1.CronJob", job("p")))],
   ];
   for (const [type, body] of bodies) {
-    const made = await admin.request(path, { method: "POST", body, headers: { "content-type": type } });
-    assert.equal(made.status, 201, made.text);
-    const { spec } = readJson<any>(made.text);
+    const created = await admin.request(path, { method: "POST", body, headers: { "content-type": type } });
+    assert.equal(created.status, 201, created.text);
+    const { spec } = readJson<any>(created.text);
     assert.deepEqual([spec.startingDeadlineSeconds, spec.jobTemplate.spec.template.spec.terminationGracePeriodSeconds], [MOST, MOST]);
   }
   const body = `{"spec":{"startingDeadlineSeconds":${MOST - 1n}}}`;

@@ -85,15 +85,15 @@ describe("an API server in operation", () => {
   });
 
   test("audit events follow the policy, and have the ID that the response contains", async () => {
-    const made = await rest.call("POST", PATH, { metadata: { name: "a" }, data: { x: "1" } });
+    const created = await rest.call("POST", PATH, { metadata: { name: "a" }, data: { x: "1" } });
     const refused = await jane.call("GET", `${PATH}/a`);
     const acting = await rest.call("GET", `${PATH}/a`, undefined, { headers: { "impersonate-user": "jane", "audit-id": "my-own" } });
     const nobody = await rest.call("GET", `${PATH}/a`, undefined, { headers: { authorization: "Bearer wrong" } });
     const byId = (id: unknown) => audited().find(({ auditID }) => auditID === id);
-    const create = byId(made.headers["audit-id"]);
+    const create = byId(created.headers["audit-id"]);
     assert.equal(create.level, "RequestResponse");
     assert.deepEqual(create.requestObject.data, { x: "1" });
-    assert.equal(create.responseObject.metadata.uid, made.body.metadata.uid);
+    assert.equal(create.responseObject.metadata.uid, created.body.metadata.uid);
     assert.equal(create.user.username, "kubernetes-admin");
     assert.deepEqual(create.annotations["authorization.k8s.io/decision"], "allow");
     const forbidden = byId(refused.headers["audit-id"]);
@@ -131,10 +131,10 @@ describe("an API server in operation", () => {
     ];
     const spec = { matchingPrecedence: 77, priorityLevelConfiguration: { name: "late" }, rules };
     assert.equal((await rest.call("POST", `${group}/flowschemas`, { metadata: { name: "mine" }, spec })).status, 201);
-    const dangling = async (name: string, wanted: string) => {
-      const found = await eventually(`${name} is dangling: ${wanted}`, async () => {
+    const dangling = async (name: string, expected: string) => {
+      const found = await eventually(`${name} is dangling: ${expected}`, async () => {
         const { body } = await rest.call("GET", `${group}/flowschemas/${name}`);
-        return body.status.conditions?.find(({ type, status }: any) => type === "Dangling" && status === wanted);
+        return body.status.conditions?.find(({ type, status }: any) => type === "Dangling" && status === expected);
       });
       return [found.status, found.reason, found.message];
     };
@@ -170,10 +170,10 @@ describe("an API server in operation", () => {
 
   test("new connections get a renewed certificate without a restart", async () => {
     const file = (name: string) => join(harness.dir, name);
-    const authority = { cert: readFileSync(file("ca.crt"), "utf8"), key: readFileSync(file("ca.key"), "utf8") };
+    const issuer = { cert: readFileSync(file("ca.crt"), "utf8"), key: readFileSync(file("ca.key"), "utf8") };
     const shown = () =>
       new Promise<string>((resolve, reject) => {
-        const socket = connect({ host: "127.0.0.1", port: harness.port(0), ca: authority.cert }, () => {
+        const socket = connect({ host: "127.0.0.1", port: harness.port(0), ca: issuer.cert }, () => {
           resolve(socket.getPeerCertificate().fingerprint256);
           socket.destroy();
         });
@@ -182,7 +182,7 @@ describe("an API server in operation", () => {
     const before = await shown();
     const env = { now_ms: Date.now(), random: systemRandom };
     const names = { subject: { commonName: "kube-apiserver" }, usages: ["server" as const], altNames: ["localhost", "127.0.0.1"] };
-    const renewed = issue(authority, names, env);
+    const renewed = issue(issuer, names, env);
     writeFileSync(file("apiserver.crt"), renewed.cert);
     writeFileSync(file("apiserver.key"), renewed.key);
     await eventually("the renewed certificate is shown", async () => (await shown()) !== before);

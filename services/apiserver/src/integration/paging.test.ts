@@ -75,8 +75,8 @@ describe(`paging while others write (SEED=${seed})`, () => {
   });
 
   test("resourceVersion determines how old a response may be", async () => {
-    const { body: made } = await rest.call("POST", PATH, { metadata: { name: "rv" }, data: { n: "0" } });
-    const old = made.metadata.resourceVersion;
+    const { body: created } = await rest.call("POST", PATH, { metadata: { name: "rv" }, data: { n: "0" } });
+    const old = created.metadata.resourceVersion;
     await rest.call("PUT", `${PATH}/rv`, { metadata: { name: "rv" }, data: { n: "1" } });
     const listed = async (query: string) => {
       const { status, body } = await rest.call("GET", `${PATH}?fieldSelector=metadata.name%3Drv&${query}`, undefined, { replica: 1 });

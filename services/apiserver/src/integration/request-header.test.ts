@@ -25,7 +25,7 @@ describe("a front proxy in front of the API server", () => {
   let proxy: KeyPair;
   before(async () => {
     await harness.start(1);
-    proxy = issueFrontProxy(harness.authorities, env());
+    proxy = issueFrontProxy(harness.cas, env());
   });
   after(() => harness.stop());
 
@@ -38,7 +38,7 @@ describe("a front proxy in front of the API server", () => {
   test("the proxy's user headers are trusted, over HTTP/1.1 and HTTP/2", async () => {
     const expected = { username: "jane", uid: "u1", groups: ["dev", "ops, all", "system:authenticated"], extra: { scopes: ["view"] } };
     assert.deepEqual(await whoami(new Caller(harness, proxy), JANE), expected);
-    const session = connect(`https://127.0.0.1:${harness.port(0)}`, { ca: harness.authorities.ca.cert, ...proxy });
+    const session = connect(`https://127.0.0.1:${harness.port(0)}`, { ca: harness.cas.ca.cert, ...proxy });
     try {
       const stream = session.request({ ":method": "POST", ":path": REVIEW, "content-type": "application/json", ...JANE });
       stream.end("{}");
@@ -56,9 +56,9 @@ describe("a front proxy in front of the API server", () => {
   });
 
   test("a proxy with another name or with a certificate of another CA isn't trusted", async () => {
-    const { frontProxyCa, ca } = harness.authorities;
-    const named = (commonName: string, authority: KeyPair) =>
-      new Caller(harness, issue(authority, { subject: { commonName, organizations: ["system:masters"] }, usages: ["client"] }, env()));
+    const { frontProxyCa, ca } = harness.cas;
+    const named = (commonName: string, issuer: KeyPair) =>
+      new Caller(harness, issue(issuer, { subject: { commonName, organizations: ["system:masters"] }, usages: ["client"] }, env()));
     assert.equal(await whoami(named("somebody-else", frontProxyCa), JANE), 401);
     const user = await whoami(named("front-proxy-client", ca), JANE);
     assert.equal(user.username, "front-proxy-client", "a user of that name is a user");

@@ -39,9 +39,9 @@ describe("hostile requests", () => {
    * Sends bytes over TLS. Resolves to everything that is received until the server closes the connection or `wait_ms` is over.
    */
   function raw(bytes: string | Buffer, { wait_ms = 120_000, admin: known = false, keepSending = "" } = {}): Promise<string> {
-    const credentials = known ? issueAdmin(harness.authorities, { now_ms: Date.now(), random: systemRandom }) : {};
+    const credentials = known ? issueAdmin(harness.cas, { now_ms: Date.now(), random: systemRandom }) : {};
     return new Promise((resolve, reject) => {
-      const socket = connect({ host: "127.0.0.1", port: harness.port(0), ca: harness.authorities.ca.cert, ...credentials });
+      const socket = connect({ host: "127.0.0.1", port: harness.port(0), ca: harness.cas.ca.cert, ...credentials });
       let got = "";
       const done = () => {
         clearInterval(drip);

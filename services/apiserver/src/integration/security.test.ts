@@ -16,7 +16,7 @@ const base64url = (value: object | string | Buffer) =>
 describe("attacks on the API server with wrong credentials", () => {
   const harness: Harness = new Harness({
     flags: (dir) => {
-      writeFileSync(join(dir, "tokens.csv"), "static-token,robot,7,machines\n");
+      writeFileSync(join(dir, "tokens.csv"), "static-token,robot,7,robots\n");
       return [`--token-auth-file=${join(dir, "tokens.csv")}`, "--enable-bootstrap-token-auth"];
     },
   });
@@ -43,7 +43,7 @@ describe("attacks on the API server with wrong credentials", () => {
     const stranger = createCa("kubernetes", env());
     const masters = { subject: { commonName: "root", organizations: ["system:masters"] }, usages: ["client" as const] };
     await expectRejection(401, new Caller(harness, issue(stranger, masters, env())).request(SECRETS));
-    const { ca } = harness.authorities;
+    const { ca } = harness.cas;
     const past = { ...env(), now_ms: Date.now() - 10 * 86_400_000 };
     await expectRejection(401, new Caller(harness, issue(ca, { ...masters, validity_ms: 86_400_000 }, past)).request(SECRETS));
     const future = { ...env(), now_ms: Date.now() + 10 * 86_400_000 };
@@ -60,9 +60,9 @@ describe("attacks on the API server with wrong credentials", () => {
     const [head, body, signature] = good.split(".") as [string, string, string];
     const claims = JSON.parse(Buffer.from(body, "base64url").toString());
     const header = JSON.parse(Buffer.from(head, "base64url").toString());
-    const key = harness.authorities.serviceAccount;
-    const sign = (wanted: object, pem = key.privatePem) => {
-      const text = `${base64url(header)}.${base64url(wanted)}`;
+    const key = harness.cas.serviceAccount;
+    const sign = (expected: object, pem = key.privatePem) => {
+      const text = `${base64url(header)}.${base64url(expected)}`;
       const dsa = header.alg.startsWith("ES") ? { key: pem, dsaEncoding: "ieee-p1363" as const } : pem;
       return `${text}.${createSign("SHA256").update(text).sign(dsa).toString("base64url")}`;
     };
@@ -103,8 +103,8 @@ describe("attacks on the API server with wrong credentials", () => {
     const { json } = await expectSuccess(admin.post(`${own}/serviceaccounts/default/token`, { spec: { ...spec, boundObjectRef } }));
     const { token } = json.status;
     await expectRejection(403, withToken(token).request(SECRETS));
-    const review = async (wanted: object) =>
-      (await expectSuccess(admin.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token, ...wanted } }))).json.status;
+    const review = async (expected: object) =>
+      (await expectSuccess(admin.post("/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token, ...expected } }))).json.status;
     assert.deepEqual((await review({ audiences: ["vault", "bank"] })).audiences, ["vault"]);
     assert.equal((await review({ audiences: ["bank"] })).authenticated, undefined);
     assert.equal((await review({})).user.username, "system:serviceaccount:own:default");

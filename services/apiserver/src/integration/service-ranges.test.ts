@@ -32,10 +32,10 @@ describe("Service CIDRs", () => {
   });
 
   test("two servers never allocate the same address, and a second range is used when the first is full, and can be deleted after its services", async () => {
-    const made = await Promise.all(Array.from({ length: 8 }, (_, i) => create(`s${i}`, i % 2)));
-    const given = made.filter(({ status }) => status === 201).map(({ body }) => body.spec.clusterIP);
+    const created = await Promise.all(Array.from({ length: 8 }, (_, i) => create(`s${i}`, i % 2)));
+    const given = created.filter(({ status }) => status === 201).map(({ body }) => body.spec.clusterIP);
     assert.deepEqual(given.sort(), ["10.5.0.2", "10.5.0.3", "10.5.0.4", "10.5.0.5", "10.5.0.6"]);
-    const refused = made.find(({ status }) => status !== 201)!;
+    const refused = created.find(({ status }) => status !== 201)!;
     assert.equal(refused.body.message, "Internal error occurred: failed to allocate a serviceIP: range is full");
 
     assert.equal((await rest.call("POST", RANGES, { metadata: { name: "more" }, spec: { cidrs: ["10.6.0.0/24"] } })).status, 201);

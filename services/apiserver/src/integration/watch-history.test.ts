@@ -41,8 +41,8 @@ for (const store of ["ours", "etcd"] as const) {
     });
 
     test("a replica that started later can serve watches and lists of earlier revisions", async () => {
-      const made = await rest.call("POST", PATH, configMap("old", { n: "0" }, { app: "x" }));
-      const at = made.body.metadata.resourceVersion;
+      const created = await rest.call("POST", PATH, configMap("old", { n: "0" }, { app: "x" }));
+      const at = created.body.metadata.resourceVersion;
       for (let n = 1; n <= 3; n++) await rest.call("PUT", `${PATH}/old`, configMap("old", { n: String(n) }, n === 2 ? {} : { app: "x" }));
       await harness.restart(1);
       const { events } = await rest.watch(`${PATH}?watch=1&resourceVersion=${at}`, (got) => got.length >= 3, 1);

@@ -76,13 +76,13 @@ describe("admission webhook requests and responses", () => {
 
   test("a mutating webhook sees a token request as it was sent, and a validating one sees it completed", async () => {
     patching({ op: "replace", path: "/spec/expirationSeconds", value: 700 }, { op: "replace", path: "/spec/audiences", value: [] });
-    const made = await admin.post(`${NS}/serviceaccounts/default/token`, { spec: { expirationSeconds: 5 } });
-    assert.equal(made.json.spec?.expirationSeconds, 700, made.text);
+    const created = await admin.post(`${NS}/serviceaccounts/default/token`, { spec: { expirationSeconds: 5 } });
+    assert.equal(created.json.spec?.expirationSeconds, 700, created.text);
     assert.deepEqual(seenBy("/mutating")!.object.spec, { audiences: null, expirationSeconds: 5, boundObjectRef: null });
     const { metadata, spec } = seenBy("/validating")!.object;
     assert.deepEqual(
       [metadata.name, metadata.managedFields[0].subresource, spec.audiences],
-      ["default", "token", made.json.spec.audiences],
+      ["default", "token", created.json.spec.audiences],
     );
   });
 
@@ -99,16 +99,16 @@ describe("admission webhook requests and responses", () => {
 
   test("malformed managedFields from a webhook are replaced by the earlier ones", async () => {
     patching({ op: "replace", path: "/metadata/managedFields/0/operation", value: "Other" });
-    const made = await admin.post(`${NS}/configmaps`, configMap("managed"));
-    assert.equal(made.json.metadata.managedFields[0].operation, "Update");
-    assert.match(String(made.headers["warning"]), /managedFields was in an invalid state after admission.*operation must be/);
+    const created = await admin.post(`${NS}/configmaps`, configMap("managed"));
+    assert.equal(created.json.metadata.managedFields[0].operation, "Update");
+    assert.match(String(created.headers["warning"]), /managedFields was in an invalid state after admission.*operation must be/);
   });
 
   test("a Namespace is its own request.namespace, unless its name is generated", async () => {
     await admin.post("/api/v1/namespaces", { metadata: { name: "named" } });
     assert.equal(seenBy("/validating")!.namespace, "named");
-    const made = await admin.post("/api/v1/namespaces", { metadata: { generateName: "some-" } });
-    assert.deepEqual([seenBy("/validating")!.name, seenBy("/validating")!.namespace], [made.json.metadata.name, undefined]);
+    const created = await admin.post("/api/v1/namespaces", { metadata: { generateName: "some-" } });
+    assert.deepEqual([seenBy("/validating")!.name, seenBy("/validating")!.namespace], [created.json.metadata.name, undefined]);
   });
 
   test("the audit log names the webhook that changed an object, and has its patch only where it has bodies", async () => {

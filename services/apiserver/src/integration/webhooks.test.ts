@@ -22,7 +22,7 @@ describe("admission webhooks of a running server", () => {
   });
 
   async function configure(kind: "Mutating" | "Validating", name: string, ...webhooks: object[]): Promise<void> {
-    const made = await admin.post(`${CONFIGURATIONS}/${kind.toLowerCase()}webhookconfigurations`, {
+    const created = await admin.post(`${CONFIGURATIONS}/${kind.toLowerCase()}webhookconfigurations`, {
       metadata: { name },
       webhooks: webhooks.map((webhook) => ({
         sideEffects: "None",
@@ -32,7 +32,7 @@ describe("admission webhooks of a running server", () => {
         ...webhook,
       })),
     });
-    assert.equal(made.status, 201, made.text);
+    assert.equal(created.status, 201, created.text);
   }
   const remove = (kind: "mutating" | "validating", name: string) => admin.delete(`${CONFIGURATIONS}/${kind}webhookconfigurations/${name}`);
 
@@ -54,12 +54,12 @@ describe("admission webhooks of a running server", () => {
       clientConfig: hooks.clientConfig(harness, "/check"),
       ...only("hooked"),
     });
-    const made = await eventually(
+    const created = await eventually(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ json, headers }) => json.metadata?.labels?.seen === "yes" && headers["warning"] !== undefined,
     );
-    assert.deepEqual(made.json.metadata.labels, { seen: "yes" });
-    assert.match(String(made.headers["warning"]), /labels: \{\\"seen\\":\\"yes\\"\}/);
+    assert.deepEqual(created.json.metadata.labels, { seen: "yes" });
+    assert.match(String(created.headers["warning"]), /labels: \{\\"seen\\":\\"yes\\"\}/);
     const refused = await admin.post(`${path}/configmaps`, configMap("c", { data: { forbidden: "1" } }));
     assert.deepEqual(
       [refused.json.code, refused.json.reason, refused.json.message],
@@ -172,11 +172,11 @@ describe("admission webhooks of a running server", () => {
       hook("a.example.com", "/count", { reinvocationPolicy: "IfNeeded" }),
       hook("b.example.com", "/add"),
     );
-    const made = await eventually(
+    const created = await eventually(
       () => admin.post(`${path}/configmaps?dryRun=All`, configMap("c")),
       ({ json }) => json.data?.added !== undefined,
     );
-    assert.deepEqual(made.json.data, { a: "1", count: "2", added: "1" });
+    assert.deepEqual(created.json.data, { a: "1", count: "2", added: "1" });
     await remove("mutating", "again");
   });
 

@@ -1,5 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
-import type { CompanionWrite, EtcdStore } from "../storage/etcd-store.ts";
+import type { AuxiliaryWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 
 /**
@@ -29,7 +29,7 @@ export async function claimIn(
   records: AllocationRecords,
   number: number | bigint,
   owner: string,
-): Promise<CompanionWrite | "taken"> {
+): Promise<AuxiliaryWrite | "taken"> {
   const key = records.key(number);
   const isOthers = (record: KubeObject | undefined) => record !== undefined && records.ownerOf(record) !== owner;
   let entry = store.cache(records.resource).get(key);
@@ -45,7 +45,7 @@ export async function releaseIn(
   { resource, ownerOf }: Pick<AllocationRecords, "resource" | "ownerOf">,
   key: string,
   owner: string,
-): Promise<CompanionWrite | undefined> {
+): Promise<AuxiliaryWrite | undefined> {
   const entry = store.cache(resource).get(key) ?? (await store.read(key));
   return entry && ownerOf(entry.object) === owner ? { key, revision: entry.revision, value: undefined } : undefined;
 }

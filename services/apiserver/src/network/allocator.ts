@@ -1,11 +1,11 @@
 import { type Random, randomInt } from "@flotilla/base";
-import type { CompanionWrite, EtcdStore } from "../storage/etcd-store.ts";
+import type { AuxiliaryWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { type AllocationRecords, claimIn, releaseIn } from "./allocation-records.ts";
 
 /** A number that was chosen for a Service, and the record to write together with it. */
 export interface Choice<T> {
   chosen: T;
-  claim: CompanionWrite;
+  claim: AuxiliaryWrite;
 }
 
 /** Chooses numbers, which stand for addresses or ports. They are only taken when their records are written (see allocation-records.ts). */
@@ -46,7 +46,7 @@ export class Allocator {
   }
 
   /** Returns the record that allocates a specific number to the owner, or "taken" if it has another owner. */
-  claim(number: number, owner: string): Promise<CompanionWrite | "taken"> {
+  claim(number: number, owner: string): Promise<AuxiliaryWrite | "taken"> {
     return claimIn(this.store, this.records, number, owner);
   }
 
@@ -54,7 +54,7 @@ export class Allocator {
    * Chooses any free number. Returns undefined if the range is full.
    * @param others what the Service gets in the same write, so that it doesn't get a number twice
    */
-  async claimAny(owner: string, others: readonly CompanionWrite[]): Promise<Choice<number> | undefined> {
+  async claimAny(owner: string, others: readonly AuxiliaryWrite[]): Promise<Choice<number> | undefined> {
     let chosen = this.choose(others);
     if (chosen === undefined) {
       // Numbers may have been released that the cache doesn't reflect yet.
@@ -66,11 +66,11 @@ export class Allocator {
   }
 
   /** Returns the change that releases a number, or undefined if the owner doesn't hold it. */
-  release(number: number, owner: string): Promise<CompanionWrite | undefined> {
+  release(number: number, owner: string): Promise<AuxiliaryWrite | undefined> {
     return releaseIn(this.store, this.records, this.records.key(number), owner);
   }
 
-  private choose(others: readonly CompanionWrite[]): number | undefined {
+  private choose(others: readonly AuxiliaryWrite[]): number | undefined {
     const taken = new Set(others.map(({ key }) => key));
     for (const [low, high] of [
       [this.dynamicFirst, this.last],

@@ -1,5 +1,5 @@
 import type { IpFamily } from "@flotilla/base";
-import type { CompanionWrite } from "../storage/etcd-store.ts";
+import type { AuxiliaryWrite } from "../storage/etcd-store.ts";
 import type { Reservations } from "./service-hook.ts";
 
 /**
@@ -22,7 +22,7 @@ export function dryRunReservations({ families, addresses, ports }: Free): Reserv
   /** The Service's highest node port so far. As in upstream, a port that names no node port gets the number after it. */
   let highest: number | undefined;
   /** A placeholder record. A dry run writes none, but must still detect duplicates within the Service. */
-  const placeholder = (number: string | number): CompanionWrite => ({ key: String(number), revision: 0, value: undefined });
+  const placeholder = (number: string | number): AuxiliaryWrite => ({ key: String(number), revision: 0, value: undefined });
   return {
     families,
     addresses: {

@@ -2,7 +2,7 @@ import type { KubeObject } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { Reconciler } from "@flotilla/controller";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
-import type { CompanionWrite, EtcdStore } from "../storage/etcd-store.ts";
+import type { AuxiliaryWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 import { addressesOf, MANAGED_BY, MANAGER, serviceOf } from "./service-addresses.ts";
 import { portsOf, type ServiceNetwork } from "./service-hook.ts";
@@ -31,9 +31,9 @@ interface Kind {
   heldBy(service: KubeObject): string[];
   ownerOf(record: KubeObject): string | undefined;
   /** Whether the API server created the record. A user-created IPAddress is never removed. */
-  isOurs(record: KubeObject): boolean;
-  claim(held: string, owner: string): Promise<CompanionWrite | "taken" | "outside">;
-  release(held: string, owner: string): Promise<CompanionWrite | undefined>;
+  isManaged(record: KubeObject): boolean;
+  claim(held: string, owner: string): Promise<AuxiliaryWrite | "taken" | "outside">;
+  release(held: string, owner: string): Promise<AuxiliaryWrite | undefined>;
 }
 
 const addressKind = ({ addresses }: ServiceNetwork): Kind => ({
@@ -42,20 +42,20 @@ const addressKind = ({ addresses }: ServiceNetwork): Kind => ({
   prefix: resourcePrefix("ipaddresses"),
   heldBy: addressesOf,
   ownerOf: serviceOf,
-  isOurs: ({ metadata }) => metadata.labels?.[MANAGED_BY] === MANAGER,
+  isManaged: ({ metadata }) => metadata.labels?.[MANAGED_BY] === MANAGER,
   claim: (address, owner) => addresses.claim(address, owner),
   release: (address, owner) => addresses.release(address, owner),
 });
 
-const portKind = ({ ports: deps }: ServiceNetwork): Kind => ({
+const portKind = ({ ports }: ServiceNetwork): Kind => ({
   name: "port",
   resource: "allocations",
   prefix: resourcePrefix("allocations", "node-ports"),
   heldBy: (service) => portsOf(service).map(String),
   ownerOf: (record) => record["owner"] as string | undefined,
-  isOurs: () => true,
-  claim: (port, owner) => deps.claim(Number(port), owner),
-  release: (port, owner) => deps.release(Number(port), owner),
+  isManaged: () => true,
+  claim: (port, owner) => ports.claim(Number(port), owner),
+  release: (port, owner) => ports.release(Number(port), owner),
 });
 
 /**
@@ -137,21 +137,21 @@ class KindRepair {
     const owner = record && this.kind.ownerOf(record);
     if (owner === service) return;
     if (owner && !this.heldBy(owner).includes(held)) await this.change(await release(held, owner));
-    const made = await claim(held, service);
+    const claimed = await claim(held, service);
     const advice = "please recreate the service";
-    if (made === "taken") log.warn(`a service's ${name} belongs to another object too: ${advice}`, { service, [name]: held });
-    else if (made === "outside") log.warn(`a service's ${name} is in no ready ServiceCIDR: ${advice}`, { service, [name]: held });
-    else await this.change(made);
+    if (claimed === "taken") log.warn(`a service's ${name} belongs to another object too: ${advice}`, { service, [name]: held });
+    else if (claimed === "outside") log.warn(`a service's ${name} is in no ready ServiceCIDR: ${advice}`, { service, [name]: held });
+    else await this.change(claimed);
   }
 
   private async removeOrphan(held: string): Promise<void> {
     const record = this.recordOf(held);
-    const owner = record && this.kind.isOurs(record) ? this.kind.ownerOf(record) : undefined;
+    const owner = record && this.kind.isManaged(record) ? this.kind.ownerOf(record) : undefined;
     if (owner && !this.heldBy(owner).includes(held)) await this.change(await this.kind.release(held, owner));
   }
 
   /** If the record changed concurrently, its event triggers another reconcile. */
-  private async change(record: CompanionWrite | undefined): Promise<void> {
+  private async change(record: AuxiliaryWrite | undefined): Promise<void> {
     if (!record) return;
     const { key, revision, value } = record;
     await (value ? this.deps.store.swap(key, revision, value) : this.deps.store.remove(key, revision));

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import type { IPAddress } from "@flotilla/api";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
-import { MemoryStore } from "../admission/testing/rig.ts";
+import { MemoryStore } from "../admission/testing/fixture.ts";
 import { cachedObject, cachedObjects } from "../storage/cached.ts";
-import type { CompanionWrite, EtcdStore } from "../storage/etcd-store.ts";
+import type { AuxiliaryWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 import { numberRecords } from "./allocation-records.ts";
 import { Allocator } from "./allocator.ts";
@@ -19,12 +19,12 @@ const range = (name: string, cidrs: string[], ready = "True") => ({
 });
 const service = (name: string, clusterIP: string) => ({ metadata: { name, namespace: "ns" }, spec: { clusterIP } });
 
-function world(...ranges: object[]) {
+function setUp(...ranges: object[]) {
   const memory = new MemoryStore().seed("servicecidrs", ...ranges);
   const store = memory as unknown as EtcdStore;
   const clock = new FakeClock();
-  const ports = { store, clock, random: seededRandom(3), log: silentLogger };
-  const addresses = new ServiceAddresses(ports);
+  const deps = { store, clock, random: seededRandom(3), log: silentLogger };
+  const addresses = new ServiceAddresses(deps);
   const taken = () => cachedObjects(store, "ipaddresses").map(({ metadata, spec }) => `${metadata.name} ${spec?.parentRef?.name}`);
   /** Advances the clock, and lets pending storage requests finish. */
   const pass = async (time_ms: number) => {
@@ -32,16 +32,16 @@ function world(...ranges: object[]) {
     for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   };
   /** Writes an allocation record, as the server does together with the Service. Returns false on a conflict. */
-  const write = async ({ key, revision, value }: CompanionWrite) =>
+  const write = async ({ key, revision, value }: AuxiliaryWrite) =>
     (await (value ? store.swap(key, revision, value) : store.remove(key, revision))).ok;
   const nodePorts = new Allocator(store, seededRandom(3), numberRecords("node-ports"), { first: 30_000, last: 30_100, reserved: 8 });
-  const repair = new ReservationRepair(ports, { families: ["IPv4"], addresses, ports: nodePorts });
-  return { memory, store, pass, ports, addresses, nodePorts, taken, write, repair };
+  const repair = new ReservationRepair(deps, { families: ["IPv4"], addresses, ports: nodePorts });
+  return { memory, store, pass, deps, addresses, nodePorts, taken, write, repair };
 }
 
 test("several servers choose different addresses at the same time, from all ready ranges", async () => {
-  const w = world(range("a", ["10.0.0.0/29", "fd00::/64"]), range("b", ["10.0.1.0/30"]), range("c", ["10.0.2.0/24"], "False"));
-  const other = new ServiceAddresses({ ...w.ports, random: seededRandom(4) });
+  const w = setUp(range("a", ["10.0.0.0/29", "fd00::/64"]), range("b", ["10.0.1.0/30"]), range("c", ["10.0.2.0/24"], "False"));
+  const other = new ServiceAddresses({ ...w.deps, random: seededRandom(4) });
   /** On a conflict, another address is chosen, as when a Service is written. */
   const give = async (from: ServiceAddresses, owner: string) => {
     for (;;) {
@@ -57,8 +57,8 @@ test("several servers choose different addresses at the same time, from all read
 });
 
 test("an address is claimed by creating an object that names its owner", async () => {
-  const w = world(range("a", ["10.0.0.0/24"]));
-  await w.write((await w.addresses.claim("10.0.0.9", "ns/web")) as CompanionWrite);
+  const w = setUp(range("a", ["10.0.0.0/24"]));
+  await w.write((await w.addresses.claim("10.0.0.9", "ns/web")) as AuxiliaryWrite);
   assert.equal(await w.addresses.claim("10.0.0.9", "ns/other"), "taken");
   assert.equal(await w.addresses.claim("10.0.0.255", "ns/web"), "outside", "the range's broadcast address");
   assert.equal(await w.addresses.claim("10.0.1.1", "ns/web"), "outside");
@@ -71,12 +71,12 @@ test("an address is claimed by creating an object that names its owner", async (
 });
 
 test("IPv6 ranges may be too large to count, and an IPAddress always has the short form as its name", async () => {
-  const w = world(range("a", ["fd00::/64"]));
+  const w = setUp(range("a", ["fd00::/64"]));
   const any = await w.addresses.claimAny("ns/web", "IPv6", []);
   assert.match(any!.chosen, /^fd00::/);
   await w.write(any!.claim);
   assert.equal(await w.addresses.claimAny("ns/web", "IPv4", []), undefined);
-  await w.write((await w.addresses.claim("FD00:0:0:0:8000::00a", "ns/db")) as CompanionWrite);
+  await w.write((await w.addresses.claim("FD00:0:0:0:8000::00a", "ns/db")) as AuxiliaryWrite);
   assert.equal(await w.addresses.claim("fd00::8000:0:0:a", "ns/other"), "taken");
   assert.equal(await w.addresses.claim("fd00::", "ns/other"), "outside", "the address that stands for all routers of the network");
   assert.ok(w.taken().includes("fd00::8000:0:0:a db"));
@@ -85,7 +85,7 @@ test("IPv6 ranges may be too large to count, and an IPAddress always has the sho
 });
 
 test("services of an earlier version get their IPAddress before new addresses are allocated", async () => {
-  const w = world(range("a", ["10.0.0.0/24"]));
+  const w = setUp(range("a", ["10.0.0.0/24"]));
   w.memory.seed("services", service("web", "10.0.0.7"), service("headless", "None"));
   const stop = new AbortController();
   await w.repair.start(stop.signal);
@@ -94,12 +94,12 @@ test("services of an earlier version get their IPAddress before new addresses ar
 });
 
 test("a deleted IPAddress is recreated, and one without a Service is removed after a minute", async () => {
-  const w = world(range("a", ["10.0.0.0/24"]));
+  const w = setUp(range("a", ["10.0.0.0/24"]));
   w.memory.seed("services", service("web", "10.0.0.7"));
   const stop = new AbortController();
   await w.repair.start(stop.signal);
   await w.memory.remove(`${resourcePrefix("ipaddresses")}10.0.0.7`);
-  await w.write((await w.addresses.claim("10.0.0.8", "ns/never-written")) as CompanionWrite);
+  await w.write((await w.addresses.claim("10.0.0.8", "ns/never-written")) as AuxiliaryWrite);
   await w.pass(50_000);
   assert.deepEqual(w.taken(), ["10.0.0.7 web", "10.0.0.8 never-written"]);
   await w.pass(20_000);
@@ -111,12 +111,12 @@ test("a deleted IPAddress is recreated, and one without a Service is removed aft
 });
 
 test("a node port whose Service an earlier version has deleted becomes free, and a lost record is written again", async () => {
-  const w = world(range("a", ["10.0.0.0/24"]));
+  const w = setUp(range("a", ["10.0.0.0/24"]));
   w.memory.seed("services", {
     ...service("web", "None"),
     spec: { clusterIP: "None", type: "NodePort", ports: [{ port: 80, nodePort: 30_007 }] },
   });
-  await w.write((await w.nodePorts.claim(30_008, "ns/gone")) as CompanionWrite);
+  await w.write((await w.nodePorts.claim(30_008, "ns/gone")) as AuxiliaryWrite);
   const stop = new AbortController();
   await w.repair.start(stop.signal);
   await w.pass(70_000);

@@ -16,7 +16,7 @@ import {
 } from "@flotilla/base";
 import { cachedObjects } from "../storage/cached.ts";
 import { encodeForStorage } from "../storage/entry.ts";
-import type { CompanionWrite, EtcdStore } from "../storage/etcd-store.ts";
+import type { AuxiliaryWrite, EtcdStore } from "../storage/etcd-store.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 import { type AllocationRecords, claimIn, releaseIn } from "./allocation-records.ts";
 import { Allocator, type Choice } from "./allocator.ts";
@@ -49,7 +49,7 @@ export class ServiceAddresses {
    * Returns the IPAddress that allocates a specific address to the owner; "outside" if no ready ServiceCIDR contains it; or "taken" if it
    * has another owner.
    */
-  async claim(address: string, owner: string): Promise<CompanionWrite | "taken" | "outside"> {
+  async claim(address: string, owner: string): Promise<AuxiliaryWrite | "taken" | "outside"> {
     const position = this.positionOf(address);
     return position ? claimIn(this.deps.store, this.records(position.range), position.offset, owner) : "outside";
   }
@@ -66,7 +66,7 @@ export class ServiceAddresses {
   }
 
   /** Chooses any free address of an IP family. Returns undefined if all its ranges are full. */
-  async claimAny(owner: string, family: IpFamily, others: readonly CompanionWrite[]): Promise<Choice<string> | undefined> {
+  async claimAny(owner: string, family: IpFamily, others: readonly AuxiliaryWrite[]): Promise<Choice<string> | undefined> {
     for (const range of this.ranges(family)) {
       const choice = await this.allocatorFor(range).claimAny(owner, others);
       if (choice) return { chosen: addressAt(range, choice.chosen), claim: choice.claim };
@@ -75,7 +75,7 @@ export class ServiceAddresses {
   }
 
   /** Returns the change that releases an address, or undefined if the owner doesn't hold it. */
-  release(address: string, owner: string): Promise<CompanionWrite | undefined> {
+  release(address: string, owner: string): Promise<AuxiliaryWrite | undefined> {
     return releaseIn(this.deps.store, IP_ADDRESSES, resourcePrefix(IP_ADDRESSES.resource) + canonical(address), owner);
   }
 

@@ -28,7 +28,7 @@ const definitionFor = (families: ClusterFamilies) => builtinDefinitions(withIpFa
 const definition = definitionFor(IPV4);
 const context: WriteContext = { now_ms: 0, newUid: () => "uid", randomSuffix: () => "abcde", namespace: "ns" };
 
-function rig(families = IPV4) {
+function fixture(families = IPV4) {
   const cidrs = families.map((family) => (family === "IPv4" ? "10.96.0.0/12" : "fd00:10:96::/112"));
   const memory = new MemoryStore().seed("servicecidrs", { metadata: { name: "kubernetes" }, spec: { cidrs } });
   const store = memory as unknown as EtcdStore;
@@ -58,19 +58,19 @@ const service = (spec: Service["spec"]): KubeObject =>
   ({ apiVersion: "v1", kind: "Service", metadata: { name: "s", namespace: "ns" }, spec: { ports: [{ port: 80 }], ...spec } }) as KubeObject;
 
 /** Returns the spec as it is stored, or the error that rejects it. */
-async function made(spec: Service["spec"]): Promise<NonNullable<Service["spec"]> | string> {
+async function createService(spec: Service["spec"]): Promise<NonNullable<Service["spec"]> | string> {
   const object = service(spec);
   try {
     applyDefaults(definition, object);
     beforeCreate(definition, object, context);
-    return (await rig().write(object))!["spec"] as NonNullable<Service["spec"]>;
+    return (await fixture().write(object))!["spec"] as NonNullable<Service["spec"]>;
   } catch (error) {
     return (error as Error).message.replace('Service "s" is invalid: ', "");
   }
 }
 
 test("an IPv4 cluster rejects other families with upstream's messages", async () => {
-  for (const [spec, wanted] of [
+  for (const [spec, expected] of [
     [{ ipFamilies: ["IPv6"] }, 'spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster'],
     [
       { ipFamilyPolicy: "RequireDualStack" },
@@ -82,7 +82,7 @@ test("an IPv4 cluster rejects other families with upstream's messages", async ()
       'spec.ipFamilies[0]: Invalid value: "IPv6": not configured on this cluster',
     ],
   ] as [Service["spec"], string][]) {
-    assert.equal(await made(spec), wanted);
+    assert.equal(await createService(spec), expected);
   }
 });
 
@@ -94,7 +94,7 @@ test("missing IP families are filled in", async () => {
     // The owner of a headless service without a selector may choose addresses of any family.
     [{ clusterIP: "None" }, ["IPv4", "IPv6"], "RequireDualStack"],
   ] as [Service["spec"], string[], string][]) {
-    const stored = await made(spec);
+    const stored = await createService(spec);
     assert.ok(typeof stored === "object", String(stored));
     assert.deepEqual([stored.ipFamilies, stored.ipFamilyPolicy], [families, policy]);
   }
@@ -103,11 +103,11 @@ test("missing IP families are filled in", async () => {
 /** Creates a Service in a dual-stack cluster and applies the changes one after another. Returns what each write led to. */
 async function changes(first: Service["spec"], ...updates: ((spec: NonNullable<Service["spec"]>) => void)[]) {
   const dual = definitionFor(BOTH);
-  const { write, owned } = rig(BOTH);
-  const made = service(first);
-  applyDefaults(dual, made);
-  beforeCreate(dual, made, context);
-  let object = (await write(made))!;
+  const { write, owned } = fixture(BOTH);
+  const createService = service(first);
+  applyDefaults(dual, createService);
+  beforeCreate(dual, createService, context);
+  let object = (await write(createService))!;
   const families = ({ spec }: Service) =>
     [spec!.ipFamilyPolicy, ...spec!.ipFamilies!, ...spec!.clusterIPs!.map((ip) => (ip.includes(":") ? 6 : 4))].join(" ");
   const seen = [families(object as Service)];
@@ -126,14 +126,14 @@ async function changes(first: Service["spec"], ...updates: ((spec: NonNullable<S
 }
 
 test("a dual-stack cluster allocates addresses according to ipFamilyPolicy", async () => {
-  for (const [spec, wanted] of [
+  for (const [spec, expected] of [
     [{}, "SingleStack IPv4 4"],
     [{ ipFamilies: ["IPv6"] }, "SingleStack IPv6 6"],
     [{ clusterIP: "fd00:10:96::5" }, "SingleStack IPv6 6"],
     [{ ipFamilyPolicy: "PreferDualStack" }, "PreferDualStack IPv4 IPv6 4 6"],
     [{ ipFamilyPolicy: "RequireDualStack", ipFamilies: ["IPv6"] }, "RequireDualStack IPv6 IPv4 6 4"],
   ] as [Service["spec"], string][]) {
-    assert.deepEqual((await changes(spec)).seen, [wanted]);
+    assert.deepEqual((await changes(spec)).seen, [expected]);
   }
 });
 
@@ -154,11 +154,11 @@ test("a Service gets a second address and loses it again when its policy changes
 });
 
 test("a load balancer with externalTrafficPolicy Local gets a port for health checks, and releases it", async () => {
-  const { write, owned } = rig();
-  const made = service({ type: "LoadBalancer", externalTrafficPolicy: "Local", allocateLoadBalancerNodePorts: false });
-  applyDefaults(definition, made);
-  beforeCreate(definition, made, context);
-  const object = (await write(made))!;
+  const { write, owned } = fixture();
+  const createService = service({ type: "LoadBalancer", externalTrafficPolicy: "Local", allocateLoadBalancerNodePorts: false });
+  applyDefaults(definition, createService);
+  beforeCreate(definition, createService, context);
+  const object = (await write(createService))!;
   const { spec } = object as Service;
   assert.equal(spec!.ports![0]!.nodePort, undefined);
   assert.ok(owned().includes(String(spec!.healthCheckNodePort)));
@@ -172,14 +172,14 @@ test("a load balancer with externalTrafficPolicy Local gets a port for health ch
 const WANTED = { type: "NodePort", clusterIP: "10.96.0.77", ports: [{ port: 80, nodePort: 30_123 }] };
 
 test("if the same Service is created twice, the first one keeps its address", async () => {
-  const { write, owned } = rig();
+  const { write, owned } = fixture();
   assert.ok(await write(service(WANTED)));
   assert.equal(await write(service(WANTED)), undefined, "the name exists");
   assert.deepEqual(owned(), ["10.96.0.77", "30123"]);
 });
 
 test("a Service that is deleted and immediately recreated keeps its address and node port", async () => {
-  const { write, remove, owned, memory } = rig();
+  const { write, remove, owned, memory } = fixture();
   await write(service(WANTED));
   // `kubectl replace --force` creates the new Service as soon as the old one can't be read any more.
   const gone = new Promise<void>((resolve) => {
@@ -193,17 +193,17 @@ test("a Service that is deleted and immediately recreated keeps its address and 
 });
 
 test("a Service with hundreds of node ports gets and returns all of them", async () => {
-  const { write, remove, owned } = rig();
+  const { write, remove, owned } = fixture();
   const ports = Array.from({ length: 300 }, (_, i) => ({ name: `p${i}`, port: i + 1 }));
-  const made = await write(service({ type: "NodePort", ports }));
-  assert.equal(new Set((made as Service).spec!.ports!.map(({ nodePort }) => nodePort)).size, 300);
+  const createService = await write(service({ type: "NodePort", ports }));
+  assert.equal(new Set((createService as Service).spec!.ports!.map(({ nodePort }) => nodePort)).size, 300);
   assert.equal(owned().length, 301);
-  await remove(made!);
+  await remove(createService!);
   assert.deepEqual(owned(), []);
 });
 
 test("the protocols of a port share a node port, which stays when the port gets another number", async () => {
-  const { write } = rig();
+  const { write } = fixture();
   const ports = [53, 53, 80].map((port, i) => ({ name: `p${i}`, port, protocol: i === 1 ? "UDP" : "TCP" }));
   const object = (await write(service({ type: "NodePort", ports })))!;
   const nodePorts = (of: KubeObject) => (of as Service).spec!.ports!.map(({ nodePort }) => nodePort!);
@@ -218,7 +218,7 @@ test("the protocols of a port share a node port, which stays when the port gets 
 });
 
 test("a dry run returns the fields that a Service would have, and reserves nothing", async () => {
-  const { hook, owned, write } = rig(BOTH);
+  const { hook, owned, write } = fixture(BOTH);
   await write(service(WANTED));
   const before = owned();
   const shown = async (spec: Service["spec"]) => {

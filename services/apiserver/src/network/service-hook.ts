@@ -11,7 +11,7 @@ import {
   type Service,
 } from "@flotilla/api";
 import type { IpFamily } from "@flotilla/base";
-import type { CompanionWrite } from "../storage/etcd-store.ts";
+import type { AuxiliaryWrite } from "../storage/etcd-store.ts";
 import type { StoreHook } from "../storage/hooks.ts";
 import type { Allocator } from "./allocator.ts";
 import { dryRunReservations } from "./dry-run.ts";
@@ -44,7 +44,7 @@ export function serviceHook(network: ServiceNetwork): StoreHook {
   };
   return {
     async beforeWrite(object, old) {
-      const claims: CompanionWrite[] = [];
+      const claims: AuxiliaryWrite[] = [];
       await allocate(network, object as Service, old as Service | undefined, claims);
       return old ? [...claims, ...(await release(network, ownerOf(object), holdingsOf(old), holdingsOf(object)))] : claims;
     },
@@ -61,7 +61,7 @@ const nameOf = ({ metadata }: Service): string => metadata.name!;
 const hasAddress = (type: string | undefined): boolean => type !== "ExternalName";
 const hasPorts = (type: string | undefined): boolean => type === "NodePort" || type === "LoadBalancer";
 
-async function allocate(network: Reservations, service: Service, old: Service | undefined, claims: CompanionWrite[]): Promise<void> {
+async function allocate(network: Reservations, service: Service, old: Service | undefined, claims: AuxiliaryWrite[]): Promise<void> {
   const { spec } = service;
   if (!spec) return;
   if (hasAddress(spec.type)) {
@@ -86,7 +86,7 @@ async function allocateAddresses(
   network: Reservations,
   service: Service,
   old: Service | undefined,
-  claims: CompanionWrite[],
+  claims: AuxiliaryWrite[],
 ): Promise<void> {
   const spec = service.spec;
   const held = hasAddress(old?.spec?.type) ? (old?.spec?.clusterIPs ?? []) : [];
@@ -107,7 +107,7 @@ async function allocateAddress(
   service: Service,
   family: IpFamily,
   requested: string | undefined,
-  claims: CompanionWrite[],
+  claims: AuxiliaryWrite[],
 ): Promise<string> {
   const owner = ownerOf(service as KubeObject);
   if (requested === undefined) {
@@ -129,7 +129,7 @@ async function allocateAddress(
 }
 
 /** Whether the Service gets the same address or port in this write already. */
-const isClaimed = (claims: readonly CompanionWrite[], { key }: CompanionWrite): boolean => claims.some((other) => other.key === key);
+const isClaimed = (claims: readonly AuxiliaryWrite[], { key }: AuxiliaryWrite): boolean => claims.some((other) => other.key === key);
 
 const full = (what: string) => internalError(`failed to allocate a ${what}: range is full`);
 
@@ -138,7 +138,7 @@ async function allocatePort(
   { ports }: Reservations,
   owner: string,
   requested: number | undefined,
-  claims: CompanionWrite[],
+  claims: AuxiliaryWrite[],
   reject: (why: string) => ApiError,
 ): Promise<number> {
   if (!requested) {
@@ -154,7 +154,7 @@ async function allocatePort(
   return requested;
 }
 
-async function allocatePorts(network: Reservations, service: Service, old: Service | undefined, claims: CompanionWrite[]): Promise<void> {
+async function allocatePorts(network: Reservations, service: Service, old: Service | undefined, claims: AuxiliaryWrite[]): Promise<void> {
   const held = new Set(hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : []);
   const ports = service.spec.ports ?? [];
   const seen = new Set<string>();
@@ -198,7 +198,7 @@ export function portsOf(service: KubeObject): number[] {
 }
 
 /** Returns the changes that release the allocations a Service no longer has. */
-async function release({ addresses, ports }: ServiceNetwork, owner: string, had: Holdings, keeps: Holdings): Promise<CompanionWrite[]> {
+async function release({ addresses, ports }: ServiceNetwork, owner: string, had: Holdings, keeps: Holdings): Promise<AuxiliaryWrite[]> {
   const changes = await Promise.all([
     ...had.addresses.filter((address) => !keeps.addresses.includes(address)).map((address) => addresses.release(address, owner)),
     ...had.ports.filter((port) => !keeps.ports.includes(port)).map((port) => ports.release(port, owner)),

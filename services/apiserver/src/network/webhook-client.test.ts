@@ -8,9 +8,9 @@ import { WebhookClient } from "./webhook-client.ts";
 
 describe("the webhook client", () => {
   const env = { now_ms: Date.now(), random: systemRandom };
-  const authority = createCa("webhooks", env);
-  const pair = issue(authority, { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
-  const caBundle = Buffer.from(authority.cert).toString("base64");
+  const issuer = createCa("webhooks", env);
+  const pair = issue(issuer, { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
+  const caBundle = Buffer.from(issuer.cert).toString("base64");
   const client = new WebhookClient(new MemoryStore(), systemClock, systemRandom);
   let requestCount = 0;
   const server = createServer({ cert: pair.cert, key: pair.key }, (request, response) => {
@@ -65,7 +65,7 @@ describe("the webhook client", () => {
   test("dropping the connections of unused webhooks doesn't interrupt running requests", async () => {
     const slow = post("/slow");
     for (let i = 0; i < 250; i++) {
-      const bundle = Buffer.from(`${authority.cert}${"\n".repeat(i + 1)}`).toString("base64");
+      const bundle = Buffer.from(`${issuer.cert}${"\n".repeat(i + 1)}`).toString("base64");
       assert.deepEqual(await post("/", 10_000, bundle), { ok: true });
     }
     assert.deepEqual(await slow, { ok: true });

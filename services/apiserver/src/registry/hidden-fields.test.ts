@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { KubeObject, Service } from "@flotilla/api";
-import { apiRig } from "./testing/api.ts";
+import { apiFixture } from "./testing/api.ts";
 
 const SERVICES = "/api/v1/namespaces/ns/services";
 const policyOf = (object: KubeObject) => (object as Service).spec?.internalTrafficPolicy;
 
 test("an ExternalName Service only exposes its internalTrafficPolicy through the status subresource", async () => {
-  const { request: send, watch } = apiRig();
+  const { request: send, watch } = apiFixture();
   const { seen, stop } = await watch(`${SERVICES}?watch=1`, policyOf);
   const spec = { type: "ExternalName", externalName: "example.com", internalTrafficPolicy: "Local" };
   const created = await send("POST", SERVICES, { apiVersion: "v1", kind: "Service", metadata: { name: "a" }, spec });

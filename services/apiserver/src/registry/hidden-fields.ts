@@ -12,7 +12,7 @@ export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply
     case "object": {
       const { code, definition } = reply;
       const object = redact(reply.object as KubeObject);
-      return object === reply.object || showsAll(def, verb, object) ? reply : { type: "object", code, definition, object };
+      return object === reply.object || skipsRedaction(def, verb, object) ? reply : { type: "object", code, definition, object };
     }
     case "list":
       return { ...reply, entries: reply.entries.map((entry) => redactEntry(entry, redact)) };
@@ -24,7 +24,7 @@ export function withoutHiddenFields(def: ResourceDefinition, verb: string, reply
 }
 
 /** Upstream hides nothing if finalizers block a DELETE, or if an update deletes the object by removing the last finalizer. */
-function showsAll(def: ResourceDefinition, verb: string, object: KubeObject): boolean {
+function skipsRedaction(def: ResourceDefinition, verb: string, object: KubeObject): boolean {
   if (object.metadata.deletionTimestamp === undefined) return false;
   return finishesDeletion(def, object) ? verb === "update" || verb === "patch" : verb === "delete";
 }

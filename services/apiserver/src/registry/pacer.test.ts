@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { pacer } from "./pacer.ts";
-import { apiRig } from "./testing/api.ts";
+import { apiFixture } from "./testing/api.ts";
 
 /** Returns whether a dry run yielded to the event loop before its response. */
 async function yields(step_ms: number): Promise<boolean> {
-  const { clock, request: send } = apiRig();
+  const { clock, request: send } = apiFixture();
   let now_ms = 0;
   clock.monotonic = () => (now_ms += step_ms);
   let turned = false;

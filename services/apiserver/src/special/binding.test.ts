@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod } from "@flotilla/api";
 import type { AdmissionAttributes } from "../admission/plugin.ts";
-import { apiRig } from "../registry/testing/api.ts";
+import { apiFixture } from "../registry/testing/api.ts";
 import { bindPod } from "./binding.ts";
 
 const NS = "/api/v1/namespaces/ns";
 const target = { name: "n" };
 
-function rig() {
-  const api = apiRig(
+function fixture() {
+  const api = apiFixture(
     new Map([
       ["/pods/binding", bindPod],
       ["/bindings:create", bindPod],
@@ -21,7 +21,7 @@ function rig() {
 }
 
 test("a binding for another pod or version binds nothing, and neither does a dry run", async () => {
-  const { request: send, node } = rig();
+  const { request: send, node } = fixture();
   const bind = (metadata: object, query = "") => send("POST", `${NS}/pods/a/binding${query}`, { metadata, target });
   assert.equal(await bind({ name: "b" }), "BadRequest: name in URL does not match name in Binding object");
   assert.match(await bind({ name: "a", resourceVersion: "99" }), /^Conflict: .*ResourceVersion in precondition: 99/);
@@ -30,7 +30,7 @@ test("a binding for another pod or version binds nothing, and neither does a dry
 });
 
 test("admission doesn't mistake a request to the bindings resource for a pod creation", async () => {
-  const { request: send, node, ctx } = rig();
+  const { request: send, node, ctx } = fixture();
   const seen: string[] = [];
   ctx.admission.validate = async ({ definition, name }: AdmissionAttributes) => void seen.push(`${definition.resource} ${name}`);
   await send("POST", `${NS}/bindings`, { metadata: { name: "a" }, target });

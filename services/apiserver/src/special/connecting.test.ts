@@ -4,7 +4,7 @@ import { builtinDefinitions } from "@flotilla/api";
 import { createAdmission } from "../admission/admission.ts";
 import { mutatingAdmissionPolicies } from "../admission/policies/mutating-admission-policy.ts";
 import { validatingAdmissionPolicies } from "../admission/policies/validating-admission-policy.ts";
-import { MemoryStore } from "../admission/testing/rig.ts";
+import { MemoryStore } from "../admission/testing/fixture.ts";
 import { type Authorizer, alwaysAllow } from "../authz/authorizer.ts";
 import type { ServerContext } from "../registry/context.ts";
 import type { Call } from "../request/call.ts";

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import type { Call } from "../request/call.ts";
 import { resourcePrefix } from "../storage/keys.ts";
 import { evictPod } from "./eviction.ts";
 
 const NAMES = ["a", "b", "c", "d"];
 
-function rig(budget: object, status: object) {
-  const { ctx, store } = serverRig();
+function fixture(budget: object, status: object) {
+  const { ctx, store } = serverFixture();
   const pod = (name: string) => ({
     apiVersion: "v1",
     kind: "Pod",
@@ -48,7 +48,7 @@ function rig(budget: object, status: object) {
 }
 
 test("of several concurrent evictions, only as many succeed as the budget allows", async () => {
-  const { evict, left } = rig({ minAvailable: 2 }, { disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4 });
+  const { evict, left } = fixture({ minAvailable: 2 }, { disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4 });
   const responses = await Promise.all(NAMES.map((name) => evict(name)));
   assert.deepEqual(responses.filter((response) => response === "evicted").length, 2);
   assert.match(responses.find((response) => response !== "evicted")!, /^429 The disruption budget web/);
@@ -56,15 +56,15 @@ test("of several concurrent evictions, only as many succeed as the budget allows
 });
 
 test("a dry run consumes no disruption, and reports whether the budget allows the eviction", async () => {
-  const allowed = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
+  const allowed = fixture({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
   assert.deepEqual([await allowed.evict("a", "dryRun=All"), await allowed.evict("b", "dryRun=All")], ["evicted", "evicted"]);
   assert.equal(allowed.left(), 4);
-  const refused = rig({}, { disruptionsAllowed: 0, currentHealthy: 4, desiredHealthy: 4 });
+  const refused = fixture({}, { disruptionsAllowed: 0, currentHealthy: 4, desiredHealthy: 4 });
   assert.equal(await refused.evict("a", "dryRun=All"), "429 The disruption budget web needs 4 healthy pods and has 4 currently");
 });
 
 test("admission sees the eviction, not the deletion", async () => {
-  const { evict, ctx } = rig({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
+  const { evict, ctx } = fixture({}, { disruptionsAllowed: 1, currentHealthy: 4, desiredHealthy: 3 });
   const seen: string[] = [];
   ctx.admission.validate = async ({ operation, subresource }) => void seen.push(`${operation} ${subresource}`);
   assert.equal(await evict("a"), "evicted");

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
 import { createAuthorizer } from "../authz/modes.ts";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import type { Call, User } from "../request/call.ts";
 import { reviews } from "./reviews.ts";
 
-const { ctx, store } = serverRig();
+const { ctx, store } = serverFixture();
 const rule = { verbs: ["list"], apiGroups: [""], resources: ["pods"], resourceNames: ["a"] };
 store.seed("roles", { metadata: { name: "one", namespace: "ns" }, rules: [rule] });
 const binding = (name: string, role: string, subject: object) => ({

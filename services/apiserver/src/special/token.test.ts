@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { ApiError } from "@flotilla/api";
 import type { TokenSpec } from "../authn/service-account/claims.ts";
 import type { ServiceAccountTokens } from "../authn/service-account/tokens.ts";
-import { serverRig } from "../registry/testing/rig.ts";
+import { serverFixture } from "../registry/testing/fixture.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import { type Lifetimes, tokenRequest } from "./token.ts";
@@ -18,7 +18,7 @@ const YEAR = 31_536_000;
 
 /** Requests a token. Returns how long it lasts, when it is old, when it should be renewed, and warnings; or the error. */
 async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadata: object = {}) {
-  const { ctx, store, clock } = serverRig();
+  const { ctx, store, clock } = serverFixture();
   store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" } });
   store.seed("pods", { metadata: { name: "web", namespace: "ns", uid: "p1" }, spec: { serviceAccountName: "default", nodeName: "w1" } });
   const issued: TokenSpec[] = [];

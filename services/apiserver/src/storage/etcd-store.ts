@@ -26,7 +26,7 @@ const NO_LEASE = "0";
 export type WriteResult = { ok: true; entry: Entry } | { ok: false; current: Entry | undefined };
 
 /** A record that is written, or deleted, in the same transaction as an object. An example is the record of a Service's node port. */
-export type CompanionWrite = Omit<Step, "lease">;
+export type AuxiliaryWrite = Omit<Step, "lease">;
 
 /**
  * The storage layer for API objects, like upstream's Cacher over etcd3. Reads are served from one watch cache per resource (see keys.ts),
@@ -239,18 +239,18 @@ export class EtcdStore {
 
   /**
    * Writes a key only if it still has this revision, where 0 means that it doesn't exist.
-   * @param companions are changed together with the key. If one of them has another revision than expected, nothing is written
+   * @param auxiliaryWrites are changed together with the key. If one of them has another revision than expected, nothing is written
    */
   async swap(
     key: string,
     revision: number,
     value: Buffer,
     lease = NO_LEASE,
-    companions: readonly CompanionWrite[] = [],
+    auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<WriteResult> {
     const sealed = this.seal(key, value);
     const { response, attempts } = await this.client.txn(
-      guarded([{ key, revision, value: sealed, lease }, ...companions.map((one) => this.sealed(one))]),
+      guarded([{ key, revision, value: sealed, lease }, ...auxiliaryWrites.map((one) => this.sealed(one))]),
     );
     if (response.succeeded) return { ok: true, entry: this.writtenEntry(key, value, revisionOf(response), lease, revision === 0) };
     const kv = currentOf(response);
@@ -267,15 +267,15 @@ export class EtcdStore {
 
   /**
    * Deletes a key only if it still has this revision. @returns the revision of the deletion, or the newer entry
-   * @param companions as for `swap`
+   * @param auxiliaryWrites as for `swap`
    */
   async remove(
     key: string,
     revision: number,
-    companions: readonly CompanionWrite[] = [],
+    auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<{ ok: true; revision: number } | { ok: false; current: Entry | undefined }> {
     const { response, attempts } = await this.client.txn(
-      guarded([{ key, revision, value: undefined }, ...companions.map((one) => this.sealed(one))]),
+      guarded([{ key, revision, value: undefined }, ...auxiliaryWrites.map((one) => this.sealed(one))]),
     );
     if (response.succeeded) return { ok: true, revision: revisionOf(response) };
     const current = currentOf(response);
@@ -306,12 +306,12 @@ export class EtcdStore {
     }
     // etcd compacted its history while this server had no watch. So the caches are diffed against the new list, and each difference becomes
     // an event.
-    const present = new Set<string>();
+    const existing = new Set<string>();
     for (const kv of values.sort((a, b) => a.modRevision - b.modRevision)) {
-      present.add(kv.key.toString());
+      existing.add(kv.key.toString());
       this.take(kv, (cache, entry) => cache.restore(entry));
     }
-    for (const cache of this.caches.values()) cache.retain(present, revision);
+    for (const cache of this.caches.values()) cache.retain(existing, revision);
   }
 
   /** Retries decrypting the unreadable values. */
@@ -334,7 +334,7 @@ export class EtcdStore {
 
   private put(kv: KeyValue): void {
     const localWrite = this.written.size > 0 ? this.written.get(kv.modRevision) : undefined;
-    // The companions of a written key have the same revision.
+    // The auxiliary writes of a written key have the same revision.
     if (localWrite && localWrite.key === kv.key.toString()) {
       this.written.delete(kv.modRevision);
       this.cache(resourceOfKey(localWrite.key)).put(localWrite);
@@ -362,8 +362,8 @@ export class EtcdStore {
     return this.transformer?.seal(resourceOfKey(key), key, value) ?? value;
   }
 
-  private sealed(companion: CompanionWrite): CompanionWrite {
-    return companion.value ? { ...companion, value: this.seal(companion.key, companion.value) } : companion;
+  private sealed(auxiliaryWrite: AuxiliaryWrite): AuxiliaryWrite {
+    return auxiliaryWrite.value ? { ...auxiliaryWrite, value: this.seal(auxiliaryWrite.key, auxiliaryWrite.value) } : auxiliaryWrite;
   }
 
   private entryOf(kv: KeyValue, key = kv.key.toString()): Entry {

@@ -1,5 +1,5 @@
 import { cloneJson, type KubeObject, type ResourceDefinition } from "@flotilla/api";
-import type { CompanionWrite } from "./etcd-store.ts";
+import type { AuxiliaryWrite } from "./etcd-store.ts";
 
 /** Work that a kind needs before its objects are written, such as choosing a Service's address. */
 export interface StoreHook {
@@ -7,13 +7,13 @@ export interface StoreHook {
    * Runs after validation and before the write. It may set fields of `object`. Returns the records that are written in the same
    * transaction, so nothing has to be undone if the write fails. It runs again if one of them has changed in the meantime.
    */
-  beforeWrite?(object: KubeObject, old: KubeObject | undefined): Promise<readonly CompanionWrite[]>;
+  beforeWrite?(object: KubeObject, old: KubeObject | undefined): Promise<readonly AuxiliaryWrite[]>;
   /** Runs in place of `beforeWrite` for dry runs. Sets the same fields of `object`, but reserves nothing. */
   beforeDryRun?(object: KubeObject, old: KubeObject | undefined): Promise<void>;
   /** Throws the error with which `beforeWrite` would reject the object. Reserves nothing. */
   checkWrite?(object: KubeObject, old: KubeObject | undefined): Promise<void>;
   /** Returns the changes of records that are made together with the deletion of an object. */
-  beforeRemove?(object: KubeObject): Promise<readonly CompanionWrite[]>;
+  beforeRemove?(object: KubeObject): Promise<readonly AuxiliaryWrite[]>;
   /** Returns the ID of the etcd lease for a new object. */
   lease?(object: KubeObject): Promise<string>;
 }
@@ -21,15 +21,15 @@ export interface StoreHook {
 /** An object with the fields that its hook has set, and the records that are written with it. Nothing is reserved for it yet. */
 export interface Draft {
   object: KubeObject;
-  companions: readonly CompanionWrite[];
+  auxiliaryWrites: readonly AuxiliaryWrite[];
 }
 
 /** Runs the hook on a copy of the object, because another attempt to write it has to choose fields such as clusterIP again. */
 export async function draftOf(hook: StoreHook, original: KubeObject, old: KubeObject | undefined, dryRun = false): Promise<Draft> {
   const object = cloneJson(original);
-  if (!dryRun) return { object, companions: (await hook.beforeWrite?.(object, old)) ?? [] };
+  if (!dryRun) return { object, auxiliaryWrites: (await hook.beforeWrite?.(object, old)) ?? [] };
   await hook.beforeDryRun?.(object, old);
-  return { object, companions: [] };
+  return { object, auxiliaryWrites: [] };
 }
 
 /** Hooks of built-in kinds, by storage name (see keys.ts). */

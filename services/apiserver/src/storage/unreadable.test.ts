@@ -19,7 +19,7 @@ const home = (resource: string) => ({ group: "", resource });
 const lost = new Transformer(rules(2), home);
 
 /** A server that has key 1, and the values that etcd sends to it. */
-function rig() {
+function fixture() {
   const transformer = new Transformer(rules(1), home);
   const store = new EtcdStore(new FakeClock(), silentLogger, { servers: ["http://unused:1"], tls: {} }, transformer);
   const value = (name: string, revision: number, sealedBy = transformer): KeyValue => {
@@ -41,7 +41,7 @@ function rig() {
 }
 
 test("a value that can't be decrypted doesn't keep others from being updated after changes were lost", () => {
-  const { value, cache, seen, load, follow, names } = rig();
+  const { value, cache, seen, load, follow, names } = fixture();
   load(10, value("a", 2), value("bad", 3, lost), value("gone", 4));
   follow();
   load(50, value("a", 40), value("bad", 3, lost), value("new", 41));
@@ -53,7 +53,7 @@ test("a value that can't be decrypted doesn't keep others from being updated aft
 });
 
 test("a list names all values that can't be read", () => {
-  const { value, cache, load } = rig();
+  const { value, cache, load } = fixture();
   load(10, value("a", 2), value("bad", 3, lost), {
     ...value("cut", 4),
     key: Buffer.from(`${SECRETS}cut`),
@@ -63,7 +63,7 @@ test("a list names all values that can't be read", () => {
 });
 
 test("a change that another server encrypted with a new key becomes visible as soon as this server has the key", () => {
-  const { transformer, store, value, cache, seen, load, follow } = rig();
+  const { transformer, store, value, cache, seen, load, follow } = fixture();
   load(10, value("a", 9), value("b", 8));
   follow();
   store["put"](value("b", 11, lost));
@@ -75,7 +75,7 @@ test("a change that another server encrypted with a new key becomes visible as s
 });
 
 test("a value that isn't JSON affects only its own object, even if a watch finds it first", () => {
-  const { store } = rig();
+  const { store } = fixture();
   const storageResource = resourcePrefix("pods", "ns");
   const pods = store.cache("pods");
   const put = (name: string, text: string, revision: number) =>

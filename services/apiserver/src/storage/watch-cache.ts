@@ -155,10 +155,10 @@ export class WatchCache {
     if (this.entries.get(entry.key)?.revision !== entry.revision) this.put(entry, Math.max(entry.revision, this.lastRevision));
   }
 
-  /** Deletes what etcd no longer has, after changes were lost. @param present all keys that etcd has */
-  retain(present: ReadonlySet<string>, revision: number): void {
+  /** Deletes what etcd no longer has, after changes were lost. @param existing all keys that etcd has */
+  retain(existing: ReadonlySet<string>, revision: number): void {
     const known = new Set([...this.entries.keys(), ...this.unreadable.keys()]);
-    for (const key of known) if (!present.has(key)) this.remove(key, Math.max(revision, this.lastRevision));
+    for (const key of known) if (!existing.has(key)) this.remove(key, Math.max(revision, this.lastRevision));
   }
 
   /** Adds older changes that were read from etcd, from `revision` up to `forgottenRevision`. Watches may then begin at `revision`. */

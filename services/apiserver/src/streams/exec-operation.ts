@@ -1,5 +1,5 @@
 import { apiError, type ResourceDefinition } from "@flotilla/api";
-import type { WantedStreams } from "@flotilla/streaming";
+import type { StreamOptions } from "@flotilla/streaming";
 import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
 import type { Call } from "../request/call.ts";
@@ -20,12 +20,12 @@ export function execOperation(kubelets: KubeletClient): Operation {
     const path = kubeletPath(call, container, streams);
     return {
       type: "upgrade",
-      handle: (request, socket, head) => kubelets.command({ clock: ctx.clock, node, path, wanted: streams }, request, socket, head),
+      handle: (request, socket, head) => kubelets.command({ clock: ctx.clock, node, path, expected: streams }, request, socket, head),
     };
   };
 }
 
-function requestedStreams({ query }: Call): WantedStreams {
+function requestedStreams({ query }: Call): StreamOptions {
   const flag = (name: string) => query.has(name) && isTrue(query.get(name));
   const tty = flag("tty");
   const streams = { stdin: flag("stdin"), stdout: flag("stdout"), stderr: flag("stderr") && !tty, tty };
@@ -35,7 +35,7 @@ function requestedStreams({ query }: Call): WantedStreams {
 }
 
 /** Returns the path on the kubelet, which uses different names for the options. */
-function kubeletPath({ info, query }: Call, container: string, { stdin, stdout, stderr, tty }: WantedStreams): string {
+function kubeletPath({ info, query }: Call, container: string, { stdin, stdout, stderr, tty }: StreamOptions): string {
   const options = new URLSearchParams();
   for (const [name, requested] of Object.entries({ input: stdin, output: stdout, error: stderr, tty }))
     if (requested) options.set(name, "1");

@@ -113,17 +113,17 @@ export class HtmlLinks extends Transform {
     if (!/[a-zA-Z!-]/.test(text.charAt(at + 1))) return { written: "<", at: at + 1 };
     if (text[at + 1] === "!") return "<!--".startsWith(text.slice(at, at + 4)) ? undefined : { written: "<", at: at + 1 };
     TAG.lastIndex = at;
-    const [whole, name = "", attributes = ""] = TAG.exec(text) ?? [];
-    if (whole === undefined) return undefined;
+    const [matched, name = "", attributes = ""] = TAG.exec(text) ?? [];
+    if (matched === undefined) return undefined;
     const element = name.toLowerCase();
     if (RAW_TEXT.has(element)) this.rawText = element;
     const links = LINKS[element];
-    return { written: links ? `<${name}${this.attributes(attributes, links)}>` : whole, at: at + whole.length };
+    return { written: links ? `<${name}${this.attributes(attributes, links)}>` : matched, at: at + matched.length };
   }
 
   private attributes(text: string, links: readonly string[]): string {
-    return text.replace(ATTRIBUTE, (whole, name: string, equals: string, double?: string, single?: string, bare = "") => {
-      if (!links.includes(name.toLowerCase())) return whole;
+    return text.replace(ATTRIBUTE, (matched, name: string, equals: string, double?: string, single?: string, bare = "") => {
+      if (!links.includes(name.toLowerCase())) return matched;
       const quote = double !== undefined ? '"' : single !== undefined ? "'" : "";
       return `${name}${equals}${quote}${this.rewrite(double ?? single ?? bare)}${quote}`;
     });

@@ -24,10 +24,10 @@ function setUp() {
   };
   /** Reads the usage while the clock advances. Returns which scrape was used, and how long the read took. */
   const read = async () => {
-    const begun_ms = clock.monotonic();
+    const started_ms = clock.monotonic();
     let took_ms: number | undefined;
     const reading = collector.read(["a"]).then((usage) => {
-      took_ms = clock.monotonic() - begun_ms;
+      took_ms = clock.monotonic() - started_ms;
       return usage.get("a")?.summary.node.memory?.workingSetBytes;
     });
     for (await pass(0); took_ms === undefined; ) await pass(500);
@@ -55,7 +55,7 @@ test("requests within five seconds share a scrape, and stale results aren't serv
   assert.equal((await read())[0], 2);
   kubelet.delay_ms = 200_000;
   await pass(100_000);
-  assert.equal((await read())[0], 2, "the machine is busy");
+  assert.equal((await read())[0], 2, "the host is busy");
   await pass(20_000);
   assert.equal((await read())[0], undefined);
 });

@@ -20,7 +20,7 @@ test("without --allow-privileged no pod and no template has privileged container
     ["apps", "deployments", { spec: { template } }, "spec.template.spec.initContainers[1]"],
     ["batch", "cronjobs", { spec: { jobTemplate: { spec: { template } } } }, "spec.jobTemplate.spec.template.spec.initContainers[1]"],
   ] as const) {
-    const wanted = field ? [`${field}.securityContext.privileged: Forbidden: disallowed by cluster policy`] : [];
-    assert.deepEqual(rejections(group, resource, object), wanted);
+    const expected = field ? [`${field}.securityContext.privileged: Forbidden: disallowed by cluster policy`] : [];
+    assert.deepEqual(rejections(group, resource, object), expected);
   }
 });

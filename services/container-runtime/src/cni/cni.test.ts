@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { createReply } from "./assemble.ts";
+import { createReply } from "./app.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "cni-program-"));
 after(() => rmSync(dir, { recursive: true, force: true }));

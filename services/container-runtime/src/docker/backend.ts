@@ -72,7 +72,7 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
 function runtimeInfo({ docker, network, version }: DockerContext) {
   return {
     handler: "docker",
-    costlyLookup: true,
+    isLookupExpensive: true,
     // Docker always adds the groups from the image's own files.
     features: { supplementalGroupsPolicy: false },
     // All Docker containers share the daemon's user namespace.
@@ -142,8 +142,8 @@ function containerCalls({ context, containers }: BackendDeps) {
       };
     },
     async listContainerStats(filter) {
-      const wanted = { id: "", podSandboxId: "", labelSelector: {}, ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
-      const running: Container[] = await containers.list(wanted);
+      const requested = { id: "", podSandboxId: "", labelSelector: {}, ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
+      const running: Container[] = await containers.list(requested);
       return Promise.all(running.map((c) => statsOf(context, c)));
     },
   } satisfies Partial<Backend>;

@@ -10,14 +10,14 @@ function setUp() {
   const clock = new FakeClock();
   const streams: PassThrough[] = [];
   const daemon = {
-    asked: 0,
-    listContainers: async () => [{ Id: String(++daemon.asked) }],
+    queried: 0,
+    listContainers: async () => [{ Id: String(++daemon.queried) }],
     getEvents: async () => {
       streams.push(new PassThrough());
       return streams.at(-1)!;
     },
   };
-  const lists = new ContainerLists(daemon as unknown as Docker, clock, { machine: "m1" });
+  const lists = new ContainerLists(daemon as unknown as Docker, clock, { node: "m1" });
   const get = async () => Number((await lists.get("container"))[0]!.Id);
   const event = async (action: string) => {
     streams.at(-1)!.write(`${JSON.stringify({ Type: "container", Action: action })}\n`);
@@ -100,11 +100,11 @@ async function withContainers(...ids: string[]) {
       for (const response of held) response();
     };
   };
-  return { states, asked: queried, lists, get, events, hold };
+  return { states, queried, lists, get, events, hold };
 }
 
 test("Docker is only queried for the containers that have changed", async () => {
-  const { states, asked: queried, lists, get, events } = await withContainers("a", "b", "c");
+  const { states, queried, lists, get, events } = await withContainers("a", "b", "c");
   states.set("b", "running");
   events.write(`${JSON.stringify({ Action: "start", Actor: { ID: "b", Attributes: { "flotilla.cri.kind": "container" } } })}\n`);
   await settled();

@@ -53,11 +53,11 @@ function setUp(t: TestContext) {
     const files = createSandboxFiles(root);
     return { lists, containers: new Containers(context, files, {} as never, {} as never), sandboxes: new Sandboxes(context, files) };
   };
-  /** Returns the exit reason of this node's container. `meanwhile` runs while the runtime waits for late events. */
-  const reason = async (containers: Containers, meanwhile = () => {}) => {
+  /** Returns the exit reason of this node's container. `duringCall` runs while the runtime waits for late events. */
+  const reason = async (containers: Containers, duringCall = () => {}) => {
     const response = containers.status("own", false);
     await settled();
-    meanwhile();
+    duringCall();
     await settled();
     clock.advance(1_000);
     return (await response).status!.reason;

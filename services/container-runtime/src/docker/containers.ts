@@ -64,9 +64,9 @@ export class Containers {
 
   async create(sandboxId: string, config: ContainerConfig, sandbox: PodSandboxConfig): Promise<string> {
     if (!config.metadata || !sandbox.metadata) throw criErrors.missing("config.metadata");
-    const wanted = config.image?.image ?? "";
-    const imageId = await this.images.idOf(wanted);
-    if (!imageId) throw criErrors.imageNotFound(wanted);
+    const requested = config.image?.image ?? "";
+    const imageId = await this.images.idOf(requested);
+    if (!imageId) throw criErrors.imageNotFound(requested);
     const data = buildContainerData({ ...config, metadata: config.metadata }, sandbox, this.context.clock.now());
     const resolv = this.files.resolvConfPath(sandboxId);
     const binds = resolv && !config.mounts.some((m) => m.containerPath === "/etc/resolv.conf") ? [`${resolv}:/etc/resolv.conf`] : [];

@@ -29,7 +29,7 @@ let runtime: TestRuntime;
 
 before(async () => {
   if (skip) return;
-  const args = [...HANDLERS, "--labels", `flotilla.cluster=${CLUSTER},flotilla.machine=m1`];
+  const args = [...HANDLERS, "--labels", `flotilla.cluster=${CLUSTER},flotilla.node=m1`];
   runtime = await startRuntime(MAIN, { isolated: false, subnet: "10.251.3.0/24", args });
   const rootfs = await busyboxRoot(join(runtime.dir, "scratch"));
   writeFileSync(
@@ -155,7 +155,7 @@ test("containers of another node aren't listed", { skip }, async () => {
     "--label",
     `flotilla.cluster=${CLUSTER}`,
     "--label",
-    "flotilla.machine=m2",
+    "flotilla.node=m2",
     "--label",
     `flotilla.cri.root=${join(runtime.dir, "root")}`,
   ];
@@ -283,20 +283,20 @@ test("one endpoint serves pods of the process handler and of Docker", { skip }, 
 });
 
 test("after a node restart its old pods aren't ready, and can be removed", { skip }, async () => {
-  const machine = await startRuntime(MAIN, {
+  const node = await startRuntime(MAIN, {
     isolated: true,
     subnet: "10.251.4.0/24",
     args: [...HANDLERS, "--labels", `flotilla.cluster=${CLUSTER}-again`],
   });
-  const pods = [await runPod(machine, podConfig(machine), "docker"), await runPod(machine, podConfig(machine, {}, true), "docker")];
+  const pods = [await runPod(node, podConfig(node), "docker"), await runPod(node, podConfig(node, {}, true), "docker")];
   const ids = await Promise.all(pods.map((p) => p.run({ ...image, command: ["sleep", "1000"] })));
-  const states = async () => (await machine.call("listPodSandbox", {})).items.map((s: { state: number }) => s.state);
+  const states = async () => (await node.call("listPodSandbox", {})).items.map((s: { state: number }) => s.state);
   assert.deepEqual(await states(), [PodSandboxState.SANDBOX_READY, PodSandboxState.SANDBOX_READY]);
-  await machine.restart();
+  await node.restart();
   assert.deepEqual(await states(), [PodSandboxState.SANDBOX_NOTREADY, PodSandboxState.SANDBOX_NOTREADY]);
-  for (const p of pods) await machine.call("stopPodSandbox", { podSandboxId: p.id });
-  for (const id of ids) assert.equal((await statusOf(machine, id)).state, ContainerState.CONTAINER_EXITED);
-  await machine.stop();
+  for (const p of pods) await node.call("stopPodSandbox", { podSandboxId: p.id });
+  for (const id of ids) assert.equal((await statusOf(node, id)).state, ContainerState.CONTAINER_EXITED);
+  await node.stop();
 });
 
 test("Docker's events are reported as CRI events, and the lists already reflect the change", { skip }, async () => {

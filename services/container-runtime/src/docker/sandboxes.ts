@@ -18,7 +18,7 @@ import { PAUSE_PATH } from "./pause-image.ts";
 import type { NetworkState, SandboxFiles } from "./sandbox-files.ts";
 
 /** The path at which the pause container of a host-network pod finds the node's network namespace. */
-const NODE_NETNS = "/machine-netns";
+const NODE_NETNS = "/node-netns";
 
 /**
  * Manages this runtime's Docker sandboxes. Each has a pause container without a Docker network. It gets its network from CNI, or uses the
@@ -194,8 +194,8 @@ export function nameSuffix(context: DockerContext): string {
  */
 function isAttachedToNode({ hostInterfaces = [], hostNetworkPid }: NetworkState): boolean {
   if (hostNetworkPid !== undefined) {
-    const theirs = namespaceOf(hostNetworkPid, "net");
-    return theirs === undefined || theirs === namespaceOf("self", "net");
+    const nodeNamespace = namespaceOf(hostNetworkPid, "net");
+    return nodeNamespace === undefined || nodeNamespace === namespaceOf("self", "net");
   }
   return isConnected(hostInterfaces);
 }

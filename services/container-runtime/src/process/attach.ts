@@ -34,7 +34,7 @@ export async function attachSession(context: ProcessContext, containers: Contain
     if (record.config.stdinOnce) closeStdin(record.id);
     else context.clock.setTimeout(() => (abandoned = true), LAST_OUTPUT_MS);
   });
-  const done = Promise.all(followers.length > 0 ? followers : [untilEnd(context, ended)]).then(() =>
+  const done = Promise.all(followers.length > 0 ? followers : [waitForExit(context, ended)]).then(() =>
     record.phase.kind === "exited" ? record.phase.exit_code : 0,
   );
   return {
@@ -56,7 +56,7 @@ async function resize(context: ProcessContext, main: number, columns: number, ro
   if (parent) await resizeTerminal(context.clock, parent, columns, rows);
 }
 
-async function untilEnd(context: ProcessContext, ended: () => boolean): Promise<void> {
+async function waitForExit(context: ProcessContext, ended: () => boolean): Promise<void> {
   while (!ended()) await new Promise<void>((resolve) => context.clock.setTimeout(resolve, POLL_INTERVAL_MS));
 }
 

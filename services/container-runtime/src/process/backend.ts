@@ -209,9 +209,9 @@ function statsCalls({ context, containers }: BackendDeps) {
       };
     },
     async listContainerStats(filter) {
-      const wanted = filter && { ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
+      const requested = filter && { ...filter, state: { state: ContainerState.CONTAINER_RUNNING } };
       const running = [...context.containers.values()].filter((c) => containers.refresh(c).phase.kind === "running");
-      return running.filter((c) => matchesContainer(toContainer(c), wanted)).map((c) => containerStats(context, containers, c));
+      return running.filter((c) => matchesContainer(toContainer(c), requested)).map((c) => containerStats(context, containers, c));
     },
   } satisfies Partial<Backend>;
 }

@@ -16,10 +16,10 @@ const DEFAULT = [
 ]; // biome-ignore format: a table
 
 /** Returns the names of a container's capabilities, in lower case and without "CAP_". */
-export function capabilitySet(wanted: Capability | undefined): string[] {
+export function capabilitySet(requested: Capability | undefined): string[] {
   const names = (list: string[]) => list.map((name) => name.toLowerCase().replace(/^cap_/, ""));
-  const add = names(wanted?.addCapabilities ?? []);
-  const drop = names(wanted?.dropCapabilities ?? []);
+  const add = names(requested?.addCapabilities ?? []);
+  const drop = names(requested?.dropCapabilities ?? []);
   const set = new Set(add.includes("all") ? ALL : drop.includes("all") ? [] : DEFAULT);
   for (const name of drop) set.delete(name);
   for (const name of add) if (name !== "all") set.add(name);

@@ -250,8 +250,8 @@ test("an image that doesn't exist in the registry is rejected with containerd's 
   const registry = await startRegistry();
   const name = `${registry.host}/nope`;
   assert.equal((await runtime.image("imageStatus", { image: { image: name } })).image, undefined);
-  const wanted = `failed to pull and unpack image "${name}:latest": failed to resolve reference "${name}:latest": ${name}:latest: not found`;
-  await assert.rejects(runtime.image("pullImage", { image: { image: name } }), { code: 5, details: wanted });
+  const expected = `failed to pull and unpack image "${name}:latest": failed to resolve reference "${name}:latest": ${name}:latest: not found`;
+  await assert.rejects(runtime.image("pullImage", { image: { image: name } }), { code: 5, details: expected });
   registry.close();
   const { image } = await runtime.image("imageStatus", { image: { image: "docker.io/library/busybox" } });
   assert.deepEqual(image.repoTags, ["busybox:latest"]);

@@ -53,9 +53,9 @@ export class Containers {
     const sandbox = requireSandbox(context, sandboxId);
     if (!isReady(context, sandbox)) throw criErrors.failed(`sandbox "${sandbox.id}"`, "it is not ready");
     if (!config.metadata) throw criErrors.missing("config.metadata");
-    const wanted = config.image?.image || "";
-    const image = await context.images.find(wanted);
-    if (!image) throw criErrors.imageNotFound(wanted);
+    const requested = config.image?.image || "";
+    const image = await context.images.find(requested);
+    if (!image) throw criErrors.imageNotFound(requested);
     const id = newId(context.random);
     // This directory marks the image's layers as in use, so they aren't removed.
     mkdirSync(context.containerStore.path(id));

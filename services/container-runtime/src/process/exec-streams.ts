@@ -1,7 +1,7 @@
 import { closeSync, rmSync } from "node:fs";
 import type { Socket } from "node:net";
 import { zip } from "@flotilla/base";
-import { inputPipe, makePipes, openEnds, readerOf, writerOf } from "./pipes.ts";
+import { inputPipe, makePipes, openFifo, readerOf, writerOf } from "./pipes.ts";
 
 const NAMES = ["stdin", "stdout", "stderr"] as const;
 type Name = (typeof NAMES)[number];
@@ -20,29 +20,29 @@ export interface CommandStreams extends Partial<Record<Name, Socket>> {
  * @param prefix a unique path prefix for the short-lived FIFO names
  * @param uid the command's user
  */
-export async function openStreams(prefix: string, wanted: Partial<Record<Name, boolean>>, uid: number): Promise<CommandStreams> {
-  const names = (["stdout", "stderr"] as const).filter((name) => wanted[name]);
+export async function openStreams(prefix: string, requested: Partial<Record<Name, boolean>>, uid: number): Promise<CommandStreams> {
+  const names = (["stdout", "stderr"] as const).filter((name) => requested[name]);
   const paths = names.map((name) => `${prefix}.${name}`);
-  const theirs: Partial<Record<Name, number>> = {};
-  const ours: Partial<Record<Name, Socket>> = {};
-  if (wanted.stdin) {
+  const childFds: Partial<Record<Name, number>> = {};
+  const parentEnds: Partial<Record<Name, Socket>> = {};
+  if (requested.stdin) {
     const { reader, writer } = await inputPipe(uid);
-    theirs.stdin = reader;
-    ours.stdin = writerOf(writer);
+    childFds.stdin = reader;
+    parentEnds.stdin = writerOf(writer);
   }
   if (paths.length > 0) await makePipes(paths, uid);
   for (const [name, path] of zip(names, paths)) {
-    const { reader, writer } = openEnds(path);
-    theirs[name] = writer;
-    ours[name] = readerOf(reader);
+    const { reader, writer } = openFifo(path);
+    childFds[name] = writer;
+    parentEnds[name] = readerOf(reader);
     rmSync(path);
   }
-  for (const stream of Object.values(ours)) stream.on("error", () => {}); // the command may exit without reading all input
-  const outputs = [ours.stdout, ours.stderr].filter((stream) => stream !== undefined);
+  for (const stream of Object.values(parentEnds)) stream.on("error", () => {}); // the command may exit without reading all input
+  const outputs = [parentEnds.stdout, parentEnds.stderr].filter((stream) => stream !== undefined);
   return {
-    ...ours,
-    descriptors: NAMES.map((name) => theirs[name] ?? "ignore"),
-    release: () => Object.values(theirs).forEach(closeSync),
+    ...parentEnds,
+    descriptors: NAMES.map((name) => childFds[name] ?? "ignore"),
+    release: () => Object.values(childFds).forEach(closeSync),
     ended: Promise.all(outputs.map((stream) => new Promise<void>((resolve) => stream.once("close", () => resolve())))),
   };
 }

@@ -155,11 +155,11 @@ function killCommand(clock: Clock, child: ChildProcess): void {
   const group = -child.pid;
   const inside = descendants(child.pid).filter((pid) => namespaceOf(pid, "pid") !== namespaceOf("self", "pid"));
   if (inside.length === 0) {
-    killQuietly(group);
+    tryKill(group);
     return;
   }
-  for (const pid of inside) killQuietly(pid);
-  const timer = clock.setTimeout(() => killQuietly(group), KILL_GROUP_MS);
+  for (const pid of inside) tryKill(pid);
+  const timer = clock.setTimeout(() => tryKill(group), KILL_GROUP_MS);
   child.once("exit", () => timer.cancel());
 }
 
@@ -168,7 +168,7 @@ function descendants(pid: number): number[] {
   return [...children.flatMap(descendants), ...children];
 }
 
-function killQuietly(pid: number): void {
+function tryKill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {

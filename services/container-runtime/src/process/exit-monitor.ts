@@ -71,13 +71,13 @@ export class ExitMonitor {
     // Kill only the command first, so that its parents can record the exit code and exit on their own.
     signal(record.phase.main, "SIGKILL");
     if (await this.wait(record, KILL_GRACE_MS)) return;
-    this.killLeftOvers(record);
+    this.killLeftovers(record);
     if (!(await this.wait(record, KILL_TIMEOUT_MS))) throw criErrors.failed(`container "${record.id}"`, "it did not exit after SIGKILL");
   }
 
   /** Records that a container's command could not be started, and removes what is left of the attempt. */
   notStarted(record: ContainerRecord, started_ms: number, message: string): void {
-    this.killLeftOvers(record);
+    this.killLeftovers(record);
     this.liftCpuLimit(record);
     closeStdin(record.id);
     this.logs.close(record.id);
@@ -94,7 +94,7 @@ export class ExitMonitor {
     for (let tries = 0; !this.context.cgroups.remove(record.cgroups); tries++) {
       if (tries === REMOVE_ATTEMPTS_MAX)
         throw criErrors.failed(`failed to remove container "${record.id}"`, "there are still processes in its cgroup");
-      this.killLeftOvers(record);
+      this.killLeftovers(record);
       await sleep(this.context.clock, STOP_POLL_MS);
     }
   }
@@ -102,7 +102,7 @@ export class ExitMonitor {
   private finish(record: ContainerRecord, started_ms: number, exit: { code: number; at_ms: number } | undefined): void {
     this.logs.follow(record, true);
     closeStdin(record.id);
-    this.killLeftOvers(record);
+    this.killLeftovers(record);
     this.liftCpuLimit(record);
     // The wrapper stops itself if the runtime was down when the container exited, so that its last output isn't lost.
     if (record.phase.kind === "running") signal(record.phase.wrapper, "SIGCONT");
@@ -124,7 +124,7 @@ export class ExitMonitor {
   }
 
   /** Kills all processes that are left in the container's cgroup. */
-  private killLeftOvers(record: ContainerRecord): void {
+  private killLeftovers(record: ContainerRecord): void {
     for (const pid of this.context.cgroups.processes(record.cgroups)) {
       try {
         process.kill(pid, "SIGKILL");

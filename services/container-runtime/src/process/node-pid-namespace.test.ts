@@ -8,20 +8,20 @@ import { programOf } from "@flotilla/testing/programs.ts";
 
 const skip = skipReason("root", "busybox");
 const NODE = 2; // NamespaceMode.NODE
-let machine: ChildProcess;
+let node: ChildProcess;
 let runtime: TestRuntime;
 
 before(async () => {
   if (skip) return;
-  machine = spawn("unshare", ["--pid", "--fork", "--kill-child", "sleep", "4321"], { stdio: "ignore" });
-  const first = await eventually("process 1 of the machine", async () => childrenOf(machine.pid!)[0]);
+  node = spawn("unshare", ["--pid", "--fork", "--kill-child", "sleep", "4321"], { stdio: "ignore" });
+  const first = await eventually("process 1 of the node", async () => childrenOf(node.pid!)[0]);
   const main = programOf("container-runtime");
   const args = ["--pid-namespace", `/proc/${first}/ns/pid`];
   runtime = await startRuntime(main, { isolated: false, subnet: "10.251.11.0/24", args });
 });
 after(async () => {
   await runtime?.stop();
-  machine?.kill("SIGKILL");
+  node?.kill("SIGKILL");
 });
 
 test("a container with hostPID sees the processes of all pods on its node, and none of the host", { skip }, async () => {

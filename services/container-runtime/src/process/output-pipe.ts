@@ -40,12 +40,12 @@ export class OutputPipe {
   /** Moves everything that the container has written so far, and closes the pipe. */
   finish(): void {
     this.timer?.cancel();
-    if (!this.stream.destroyed) this.moveRest();
+    if (!this.stream.destroyed) this.drain();
     this.stream.destroy();
     closeSync(this.file);
   }
 
-  private moveRest(): void {
+  private drain(): void {
     try {
       for (let chunks = 0; chunks < CHUNKS_MAX; chunks++) {
         const size = readSync(this.fd, BUFFER);

@@ -27,7 +27,7 @@ function chownPipe(path: string, uid: number): void {
 }
 
 /** Opens both ends of a named pipe without waiting for another process. */
-export function openEnds(path: string): { reader: number; writer: number } {
+export function openFifo(path: string): { reader: number; writer: number } {
   const both = openSync(path, O_RDWR | O_NONBLOCK);
   try {
     return { reader: openSync(path, O_RDONLY), writer: openSync(path, O_WRONLY) };

@@ -97,7 +97,7 @@ function innerTests(rootless: boolean): void {
     const neighbor = await (await runPod(runtime, podConfig(runtime))).run({ ...busybox, command: ["sleep", "1000"] });
     const gateway = SUBNET.replace("0/24", "1");
     const fromHere = (address: string) => spawnSync("/bin/busybox", ["nc", "-w", "1", address, "8180"], { encoding: "utf8" }).stdout.trim();
-    await eventually("the machine's address answers", async () => fromHere(gateway) === "found");
+    await eventually("the node's address answers", async () => fromHere(gateway) === "found");
     await eventually("localhost answers", async () => fromHere("127.0.0.1") === "found");
     await eventually("it responds to a neighbor", async () => (await sh(neighbor, `nc -w 1 ${gateway} 8180 < /dev/null`)).out === "found");
     await runtime.call("stopPodSandbox", { podSandboxId: pod.id });

@@ -113,12 +113,12 @@ function prepare({ at, source, flags, recursive, noSymlinks, shared }: VolumeMou
 /** Binds a staged volume to its container path, which may be inside another volume. */
 function bindVolume({ at, source, isFile, shared }: VolumeMount, stage: string): Step[] {
   const what = `mount ${source} at ${at}`;
-  const here = stage.slice(1);
+  const relativeStage = stage.slice(1);
   return [
     ...makeMountPoint(at, isFile),
-    { ...call("mount", here, at, 0, MS.BIND | MS.REC, 0), what },
+    { ...call("mount", relativeStage, at, 0, MS.BIND | MS.REC, 0), what },
     // The staging path is unmounted later. If it were still shared, that would also unmount the node's mounts in the volume.
-    ...(shared ? [call("mount", 0, here, 0, MS.REC | MS.SLAVE, 0)] : []),
+    ...(shared ? [call("mount", 0, relativeStage, 0, MS.REC | MS.SLAVE, 0)] : []),
   ];
 }
 

@@ -24,7 +24,7 @@ test("a sandbox left half-created by a killed runtime is removed", async (t) => 
     id: "half",
     config,
     created_ms: 0,
-    machine_net: "",
+    node_net: "",
     pause: readStat(pause.pid!),
     ips: [],
     stopped: false,

@@ -45,7 +45,7 @@ export function createSandboxes(context: ProcessContext) {
         id,
         config,
         created_ms: context.clock.now(),
-        machine_net: context.nodeNetns,
+        node_net: context.nodeNetns,
         pause: undefined,
         ips: [],
         stopped: false,
@@ -134,7 +134,7 @@ export function ensureCgroups(context: ProcessContext, sandbox: SandboxState): v
 export function isReady(context: ProcessContext, sandbox: SandboxState): boolean {
   if (sandbox.stopped) return false;
   return isHostNetwork(sandbox)
-    ? sandbox.machine_net === context.nodeNetns
+    ? sandbox.node_net === context.nodeNetns
     : isAlive(sandbox.pause) && isConnected(sandbox.hostInterfaces ?? []);
 }
 

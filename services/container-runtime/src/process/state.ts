@@ -12,7 +12,7 @@ export interface SandboxState {
   config: PodSandboxConfig;
   created_ms: number;
   /** The node's network namespace when the sandbox was created. If it differs now, the node was restarted. */
-  machine_net: string;
+  node_net: string;
   /** The process that holds the pod's namespaces. Undefined if the pod uses the host's network. */
   pause: ProcessId | undefined;
   ips: string[];

@@ -1,5 +1,5 @@
 import { closeSync } from "node:fs";
-import { makePipes, openEnds } from "./pipes.ts";
+import { makePipes, openFifo } from "./pipes.ts";
 
 /**
  * The write ends of containers' stdin pipes, by container ID. Keeping one open prevents EOF between two attached clients. Closing it sends
@@ -10,7 +10,7 @@ const writers = new Map<string, number>();
 /** Creates the pipe and returns its reading end for the container. The caller closes it after the start. */
 export async function openStdin(id: string, dir: string, uid: number): Promise<number> {
   await makePipes([`${dir}/stdin`], uid);
-  const { reader, writer } = openEnds(`${dir}/stdin`);
+  const { reader, writer } = openFifo(`${dir}/stdin`);
   writers.set(id, writer);
   return reader;
 }

@@ -69,7 +69,7 @@ function innerTests(): void {
     assert.match(await sh(container, "cat /proc/self/uid_map"), new RegExp(`^0 +${FIRST} +65536$`));
     await sh(container, "until test -e /data/after; do sleep 0.1; done");
     assert.equal(await sh(container, "id -u; stat -c %u /new /bin /data/before /data/after /made/here /dev"), "0\n0\n0\n0\n0\n0\n0");
-    assert.equal(statSync(join(volume, "after")).uid, 0, "on the machine, the volume keeps the numbers that the pod has used");
+    assert.equal(statSync(join(volume, "after")).uid, 0, "on the node, the volume keeps the numbers that the pod has used");
     const { info } = await runtime.call("containerStatus", { containerId: container, verbose: true });
     const status = readFileSync(`/proc/${JSON.parse(info["info"]!).pid}/status`, "utf8");
     assert.match(status, new RegExp(`^Uid:\t${FIRST}\t`, "m"));

@@ -20,7 +20,7 @@ const OUT_OF_SERVICE = {
   body: { spec: { taints: [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }] } },
 } as const;
 
-async function world() {
+async function setUp() {
   const c = startControllers([startAttachDetachController]);
   for (const name of ["w1", "w2"]) {
     c.api.seed(Nodes, { metadata: { name } });
@@ -59,7 +59,7 @@ async function world() {
 }
 
 test("a volume follows its pods, but is not detached from a node that still has it mounted", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.pod("a", "w1");
   assert.deepEqual(w.where(), ["v on w1"]);
   const [attachment] = w.api.all(VolumeAttachments);
@@ -80,7 +80,7 @@ test("a volume follows its pods, but is not detached from a node that still has 
 });
 
 test("a volume is detached from a dead node after six minutes", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.pod("a", "w1");
   await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
   await w.remove("a");
@@ -92,7 +92,7 @@ test("a volume is detached from a dead node after six minutes", async () => {
 });
 
 test("an event is recorded if no attacher has attached the volume after two minutes", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.pod("a", "w1");
   await w.run(100_000);
   assert.deepEqual(w.events(), []);
@@ -103,7 +103,7 @@ test("an event is recorded if no attacher has attached the volume after two minu
 });
 
 test("volumes whose driver needs no attachment are ignored, and an event names a driver that is missing on the node", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.api.delete(CSINodes, "w2");
   await w.run();
   await w.pod("a", "w2");
@@ -117,7 +117,7 @@ test("volumes whose driver needs no attachment are ignored, and an event names a
 });
 
 test("a volume is detached immediately from an out-of-service node", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.pod("a", "w1");
   await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
   await w.api.patch(Nodes, "w1", OUT_OF_SERVICE);
@@ -129,7 +129,7 @@ test("a volume is detached immediately from an out-of-service node", async () =>
 });
 
 test("the event about a volume on another node doesn't name pods of other namespaces", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.pod("a", "w1");
   w.api.seed(Pods, { metadata: { name: "stranger", namespace: "other" }, spec: w.api.all(Pods)[0]!.spec });
   await w.pod("b", "w2");
@@ -138,7 +138,7 @@ test("the event about a volume on another node doesn't name pods of other namesp
 });
 
 test("a volume stays on a ready node for as long as it is mounted there", async () => {
-  const w = await world();
+  const w = await setUp();
   const ready = (status: string) =>
     w.api.patch(Nodes, "w1", { type: "merge", body: { status: { conditions: [{ type: "Ready", status }] } } }, { subresource: "status" });
   await ready("True");
@@ -154,10 +154,10 @@ test("a volume stays on a ready node for as long as it is mounted there", async 
 });
 
 test("the claim of an ephemeral volume is only attached if it belongs to the pod", async () => {
-  const w = await world();
+  const w = await setUp();
   const metadata = { name: "a-d", namespace: "n" };
-  const asked = { volumeName: "v", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  w.api.seed(PersistentVolumeClaims, { metadata, spec: asked, status: { phase: "Bound" } });
+  const claimSpec = { volumeName: "v", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  w.api.seed(PersistentVolumeClaims, { metadata, spec: claimSpec, status: { phase: "Bound" } });
   const spec = { nodeName: "w1", containers: [{ name: "c", image: "i" }], volumes: [{ name: "d", ephemeral: {} }] };
   const [pod] = w.api.seed(Pods, { metadata: { name: "a", namespace: "n" }, spec });
   await w.run();
@@ -170,7 +170,7 @@ test("the claim of an ephemeral volume is only attached if it belongs to the pod
 });
 
 test("a volume for one node is attached only once if pods on two nodes get it at the same time", async () => {
-  const w = await world();
+  const w = await setUp();
   const phase = (phase: string) =>
     w.api.updateStatus(PersistentVolumeClaims, { ...w.api.all(PersistentVolumeClaims)[0]!, status: { phase } });
   await phase("Pending");
@@ -183,7 +183,7 @@ test("a volume for one node is attached only once if pods on two nodes get it at
 });
 
 test("a volume for one node is attached only once while the cache lacks its attachment", async () => {
-  const w = await world();
+  const w = await setUp();
   const deliver = w.api.holdEvents(VolumeAttachments);
   await w.pod("a", "w1");
   await w.pod("b", "w2");
@@ -195,7 +195,7 @@ test("a volume for one node is attached only once while the cache lacks its atta
 });
 
 test("a pod on a node without the driver doesn't keep the volume from another node", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.api.delete(CSINodes, "w1");
   await w.pod("a", "w1");
   await w.pod("b", "w2");
@@ -204,7 +204,7 @@ test("a pod on a node without the driver doesn't keep the volume from another no
 });
 
 test("a volume isn't detached if the cache doesn't show yet that its node has mounted it", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.pod("a", "w1");
   const deliver = w.api.holdEvents(Nodes);
   await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
@@ -217,7 +217,7 @@ test("a volume isn't detached if the cache doesn't show yet that its node has mo
 });
 
 test("other volumes are attached while the cache lacks the attachment of one", async () => {
-  const w = await world();
+  const w = await setUp();
   w.api.holdEvents(VolumeAttachments);
   await w.pod("a", "w1");
   w.api.seed(PersistentVolumes, { metadata: { name: "v2" }, spec: { csi: { driver: DRIVER, volumeHandle: "h2" } } });

@@ -47,9 +47,9 @@ export function startAttachDetachController(context: Needs<"client" | "informers
         );
       }
       for (const action of actions) await execute(action, view);
-      for (const wanted of overdue.find(view, needed)) {
-        const { volume, driver, handle } = wanted;
-        recordOnPods(wanted, failed(volume, `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`));
+      for (const desired of overdue.find(view, needed)) {
+        const { volume, driver, handle } = desired;
+        recordOnPods(desired, failed(volume, `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`));
       }
       return sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach") ? RESYNC : undefined;
     },
@@ -58,10 +58,10 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   async function execute(action: AttachAction, view: ClusterView): Promise<void> {
     if (action.kind === "detach") return detach(client, sources, view, action.attachment);
     if (action.kind === "wait") return;
-    const { wanted } = action;
-    const { driver, node, volume } = wanted;
-    if (action.kind === "multi-attach") return recordOnPods(wanted, warning("FailedAttachVolume", action.message));
-    if (action.kind === "no-driver") return recordOnPods(wanted, failed(volume, `CSINode ${node} does not contain driver ${driver}`));
+    const { desired } = action;
+    const { driver, node, volume } = desired;
+    if (action.kind === "multi-attach") return recordOnPods(desired, warning("FailedAttachVolume", action.message));
+    if (action.kind === "no-driver") return recordOnPods(desired, failed(volume, `CSINode ${node} does not contain driver ${driver}`));
     sources.expectations.expectCreations(volume, 1);
     await client.create(VolumeAttachments, action.attachment).catch((error) => {
       sources.expectations.creationObserved(volume);
@@ -73,8 +73,8 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   sources.attachments.subscribe({
     update(attachment, old) {
       const event = changeOf(attachment, old);
-      const wanted = event && desiredStateOfWorld(sources.view()).get(attachment.metadata.name);
-      if (wanted) recordOnPods(wanted, event(wanted.volume));
+      const desired = event && desiredStateOfWorld(sources.view()).get(attachment.metadata.name);
+      if (desired) recordOnPods(desired, event(desired.volume));
     },
   });
 }

@@ -20,9 +20,9 @@ export class OverdueAttachments {
   }
 
   /** Returns the attachments that have timed out. They are returned again after each further timeout. */
-  find({ attachments }: ClusterView, wanted: ReadonlyMap<string, VolumeToAttach>): VolumeToAttach[] {
+  find({ attachments }: ClusterView, desired: ReadonlyMap<string, VolumeToAttach>): VolumeToAttach[] {
     const now_ms = this.clock.monotonic();
-    const pending = attachments.flatMap(({ metadata, status }) => (status?.attached ? [] : (wanted.get(metadata.name) ?? [])));
+    const pending = attachments.flatMap(({ metadata, status }) => (status?.attached ? [] : (desired.get(metadata.name) ?? [])));
     const names = new Set(pending.map(({ name }) => name));
     for (const name of this.since.keys()) if (!names.has(name)) this.since.delete(name);
     return pending.filter(({ name }) => {

@@ -41,10 +41,10 @@ export interface VolumeToAttach {
 }
 
 export type AttachAction =
-  | { kind: "attach"; wanted: VolumeToAttach; attachment: VolumeAttachment }
+  | { kind: "attach"; expected: VolumeToAttach; attachment: VolumeAttachment }
   /** The volume is attached to another node, and its access mode allows only one. */
-  | { kind: "multi-attach"; wanted: VolumeToAttach; message: string }
-  | { kind: "no-driver"; wanted: VolumeToAttach }
+  | { kind: "multi-attach"; expected: VolumeToAttach; message: string }
+  | { kind: "no-driver"; expected: VolumeToAttach }
   /** The cache lacks a new attachment of a volume, so it can't tell whether another one is allowed. */
   | { kind: "wait" }
   | { kind: "detach"; attachment: Stored<VolumeAttachment> };
@@ -57,7 +57,7 @@ const attachmentName = (handle: string, driver: string, node: string): string =>
 
 /** Returns the desired state of the world: the attachments that the existing pods need, by name. */
 export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAttach> {
-  const wanted = new Map<string, VolumeToAttach>();
+  const expected = new Map<string, VolumeToAttach>();
   for (const pod of view.pods) {
     const node = pod.spec?.nodeName;
     if (!node || isPodTerminal(pod)) continue;
@@ -67,12 +67,12 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
       const csi = volume?.spec?.csi;
       if (!volume || !csi || view.driver(csi.driver)?.spec?.attachRequired === false) continue;
       const name = attachmentName(csi.volumeHandle, csi.driver, node);
-      const known = wanted.get(name);
+      const known = expected.get(name);
       if (known) known.pods.push(pod);
-      else wanted.set(name, { name, driver: csi.driver, handle: csi.volumeHandle, volume: volume.metadata.name, node, pods: [pod] });
+      else expected.set(name, { name, driver: csi.driver, handle: csi.volumeHandle, volume: volume.metadata.name, node, pods: [pod] });
     }
   }
-  return wanted;
+  return expected;
 }
 
 /** A claim that merely has the name of a pod's ephemeral volume holds unrelated data, unless the pod also references it by name. */
@@ -87,36 +87,36 @@ function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
  */
 export function planAttachments(
   view: ClusterView,
-  wanted: ReadonlyMap<string, VolumeToAttach>,
+  expected: ReadonlyMap<string, VolumeToAttach>,
   unneeded_ms: (name: string) => number,
 ): AttachAction[] {
   const actions: AttachAction[] = [];
   for (const attachment of view.attachments) {
     const { name, deletionTimestamp } = attachment.metadata;
     // Attachments created by other controllers lack this prefix.
-    if (deletionTimestamp || wanted.has(name) || !name.startsWith("csi-")) continue;
+    if (deletionTimestamp || expected.has(name) || !name.startsWith("csi-")) continue;
     if (!isMountedByNode(attachment, view, unneeded_ms(name))) actions.push({ kind: "detach", attachment });
   }
-  const present = new Map<string, VolumeAttachment>(view.attachments.map((attachment) => [attachment.metadata.name, attachment]));
-  for (const desired of wanted.values()) {
-    if (present.has(desired.name)) continue;
+  const existing = new Map<string, VolumeAttachment>(view.attachments.map((attachment) => [attachment.metadata.name, attachment]));
+  for (const desired of expected.values()) {
+    if (existing.has(desired.name)) continue;
     if (!view.isCurrent(desired.volume)) {
       actions.push({ kind: "wait" });
       continue;
     }
-    const conflict = conflictOf(desired, [...present.values()], view);
+    const conflict = conflictOf(desired, [...existing.values()], view);
     if (conflict !== undefined) {
-      actions.push({ kind: "multi-attach", wanted: desired, message: conflict });
+      actions.push({ kind: "multi-attach", expected: desired, message: conflict });
       continue;
     }
     if (!view.hasDriver(desired.node, desired.driver)) {
-      actions.push({ kind: "no-driver", wanted: desired });
+      actions.push({ kind: "no-driver", expected: desired });
       continue;
     }
     const { name, driver: attacher, node: nodeName, volume: persistentVolumeName } = desired;
     const attachment: VolumeAttachment = { metadata: { name }, spec: { attacher, nodeName, source: { persistentVolumeName } } };
-    present.set(name, attachment);
-    actions.push({ kind: "attach", wanted: desired, attachment });
+    existing.set(name, attachment);
+    actions.push({ kind: "attach", expected: desired, attachment });
   }
   return actions;
 }

@@ -1,6 +1,6 @@
 import { type CertificateSigningRequest, CertificateSigningRequests, type Stored, SubjectAccessReviews } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { ownKey, TerminalError } from "@flotilla/controller";
+import { selfKey, TerminalError } from "@flotilla/controller";
 import { type ParsedCsr, parseCsr } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
 import { hasCondition, permissionsFor, reviewOf } from "./approve.ts";
@@ -29,7 +29,7 @@ export function startCsrApprovingController(context: Needs<"client" | "informers
       return { requeueAfter_ms: backoff_ms(request, clock.now()) };
     },
   });
-  controller.watch(requests, ownKey);
+  controller.watch(requests, selfKey);
 }
 
 /**

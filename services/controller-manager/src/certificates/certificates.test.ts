@@ -47,7 +47,7 @@ function start(one: Case, bindings: readonly string[]) {
   const condition = { type: "Approved", status: "True", reason: "KubectlApprove", lastUpdateTime: time, lastTransitionTime: time };
   const conditions = one.approved ? [condition] : [];
   c.api.seed(CertificateSigningRequests, { metadata: { name: "r" }, spec, status: { conditions } } as CertificateSigningRequest);
-  return { ...c, authority: ca, reviews, status: () => c.api.all(CertificateSigningRequests)[0]!.status };
+  return { ...c, issuer: ca, reviews, status: () => c.api.all(CertificateSigningRequests)[0]!.status };
 }
 
 async function outcome(one: Case, bindings = BINDINGS): Promise<string> {
@@ -57,14 +57,14 @@ async function outcome(one: Case, bindings = BINDINGS): Promise<string> {
   const status = c.status();
   if (!status?.certificate) return status?.conditions?.map((x) => x.message ?? x.type).join() ?? "";
   const cert = new X509Certificate(Buffer.from(status.certificate, "base64"));
-  assert.ok(cert.checkIssued(new X509Certificate(c.authority.cert)));
+  assert.ok(cert.checkIssued(new X509Certificate(c.issuer.cert)));
   assert.deepEqual(cert.keyUsage, [one.usages.includes("server auth") ? "1.3.6.1.5.5.7.3.1" : "1.3.6.1.5.5.7.3.2"]);
   return cert.subject.replace("\n", " ");
 }
 
 test("requests are approved and signed only for permitted names and usages", async () => {
   const cases: [string, Case, string][] = [
-    ["a joining machine", { signerName: CLIENT_SIGNER, usages: CLIENT, who: JOINING }, SIGNED],
+    ["a joining node", { signerName: CLIENT_SIGNER, usages: CLIENT, who: JOINING }, SIGNED],
     ["a node that renews", { signerName: CLIENT_SIGNER, usages: CLIENT, who: NODE }, SIGNED],
     ["a stranger", { signerName: CLIENT_SIGNER, usages: CLIENT, who: { username: "eve", groups: ["system:authenticated"] } }, ""],
     [

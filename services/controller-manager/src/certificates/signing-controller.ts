@@ -1,6 +1,6 @@
 import { type CertificateSigningRequest, CertificateSigningRequests } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type KeyUsage, type ParsedCsr, signCsr, type Usage } from "@flotilla/pki";
 import { type Needs, startReconciler } from "../context.ts";
 import { hasCondition } from "./approve.ts";
@@ -46,7 +46,7 @@ export function startCsrSigningController(context: Needs<"client" | "informers",
     return Buffer.from(pem).toString("base64");
   }
 
-  controller.watch(requests, ownKey);
+  controller.watch(requests, selfKey);
 }
 
 /** Members of the group system:masters bypass RBAC, so no request may grant it. */

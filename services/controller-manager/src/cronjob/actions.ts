@@ -16,17 +16,17 @@ export class CronJobActions {
   }
 
   /** @param replace whether the running Jobs must be deleted first */
-  async start(cronJob: Stored<CronJob>, wanted: Job, due_ms: number, replace: boolean): Promise<void> {
+  async start(cronJob: Stored<CronJob>, desired: Job, due_ms: number, replace: boolean): Promise<void> {
     const active = replace ? (cronJob.status?.active ?? []) : [];
     for (const reference of active) await this.remove(cronJob, reference);
     const { active: _, ...kept } = cronJob.status ?? {};
     const status = replace ? kept : (cronJob.status ?? {});
     let created: Job;
     try {
-      created = await this.client.create(Jobs, wanted);
+      created = await this.client.create(Jobs, desired);
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
-      if (isAlreadyExists(error)) return this.adopt(cronJob, status, wanted, due_ms);
+      if (isAlreadyExists(error)) return this.adopt(cronJob, status, desired, due_ms);
       this.recorder.event(cronJob, "Warning", "FailedCreate", `Error creating job: ${(error as Error).message}`);
       throw error;
     }

@@ -1,6 +1,6 @@
 import { CronJobs } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { controllerKey, MutationCache, ownKey } from "@flotilla/controller";
+import { controllerKey, MutationCache, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { record } from "../shared/events.ts";
 import { CronJobActions } from "./actions.ts";
@@ -47,6 +47,6 @@ export function startCronJobController(context: Needs<"client" | "informers" | "
     },
   });
 
-  controller.watch(cronJobs, ownKey);
+  controller.watch(cronJobs, selfKey);
   controller.watch(jobs, controllerKey(CronJobs));
 }

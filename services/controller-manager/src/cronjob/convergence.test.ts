@@ -14,7 +14,7 @@ const MINUTE_MS = 60_000;
  * - Safety: no minute has two Jobs, and with Forbid and Replace no two Jobs run at the same time.
  * - Liveness, once faults stop: one run each minute, and a status that lists exactly the running Jobs.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startCronJobController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const concurrencyPolicy = pick("Allow", "Forbid", "Replace");
@@ -26,7 +26,7 @@ function world(random: Random) {
   c.api.react("create", "jobs", ({ name }) => void created.push(name!));
   const tick = () => c.api.all(CronJobs)[0]!;
   const running = () => c.api.all(Jobs).filter((job) => !job.status?.conditions && !job.metadata.deletionTimestamp);
-  const refusals: (() => void)[] = [];
+  const rejections: (() => void)[] = [];
   const condition = async (type: "Complete" | "Failed") => {
     const [job] = running();
     if (job) await c.api.updateStatus(Jobs, { ...job, status: finishedStatus(type, c.clock.now()) });
@@ -45,7 +45,7 @@ function world(random: Random) {
         if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Conflict"), "not now");
         return undefined;
       };
-      refusals.push(c.api.react(pick("update", "delete"), pick("jobs", "cronjobs"), fail));
+      rejections.push(c.api.react(pick("update", "delete"), pick("jobs", "cronjobs"), fail));
     },
     double: async () => {
       const second = startControllers([startCronJobController], {}, c);
@@ -68,18 +68,18 @@ function world(random: Random) {
     });
     await c.run(pick(1_000, 20_000));
   };
-  const stopFaults = () => refusals.forEach((stop) => void stop());
-  return { ...c, concurrencyPolicy, limits, made: created, tick, running, end: condition, suspend, step, calm: stopFaults };
+  const stopFaults = () => rejections.forEach((stop) => void stop());
+  return { ...c, concurrencyPolicy, limits, made: created, tick, running, end: condition, suspend, step, stopFaults };
 }
 
 for (let seed = 1; seed <= 8; seed++) {
   test(`a cron job runs once a minute despite faults, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     for (let i = 0; i < 30; i++) {
       await w.step();
       if (w.concurrencyPolicy !== "Allow") assert.ok(w.running().length <= 1, `${w.running().length} jobs at once`);
     }
-    w.calm();
+    w.stopFaults();
     await w.suspend(false);
     await w.run(2 * MINUTE_MS);
     const before = w.made.length;

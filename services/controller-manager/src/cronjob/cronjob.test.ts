@@ -8,7 +8,7 @@ import { startCronJobController } from "./controller.ts";
 const MINUTE_MS = 60_000;
 
 /** Creates a CronJob with this spec. The virtual clock starts at a full minute. */
-async function world(spec: object) {
+async function setUp(spec: object) {
   const c = startControllers([startCronJobController]);
   const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
   const jobTemplate = { metadata: { labels: { app: "tick" } }, spec: { template } };
@@ -38,7 +38,7 @@ async function world(spec: object) {
 }
 
 test("each minute gets one job, named after the minute, and the oldest jobs are deleted", async () => {
-  const w = await world({ successfulJobsHistoryLimit: 2 });
+  const w = await setUp({ successfulJobsHistoryLimit: 2 });
   assert.equal(w.running().length, 0);
   for (let i = 0; i < 4; i++) {
     await w.run(MINUTE_MS);
@@ -64,7 +64,7 @@ for (const [policy, jobs, active] of [
   ["Replace", 1, 1],
 ] as const) {
   test(`concurrency ${policy}`, async () => {
-    const w = await world({ concurrencyPolicy: policy });
+    const w = await setUp({ concurrencyPolicy: policy });
     await w.run(MINUTE_MS);
     const first = w.running()[0]!.metadata.name;
     await w.run(2 * MINUTE_MS);
@@ -80,7 +80,7 @@ for (const [policy, jobs, active] of [
 }
 
 test("a suspended cron job starts nothing, and on resume only the latest missed schedule runs", async () => {
-  const w = await world({ suspend: true });
+  const w = await setUp({ suspend: true });
   await w.run(130 * MINUTE_MS);
   assert.equal(w.running().length, 0);
   await w.edit({ suspend: false });
@@ -90,7 +90,7 @@ test("a suspended cron job starts nothing, and on resume only the latest missed 
 });
 
 test("a start that is late by more than its deadline is skipped", async () => {
-  const w = await world({ schedule: "0 * * * *", suspend: true, startingDeadlineSeconds: 60 });
+  const w = await setUp({ schedule: "0 * * * *", suspend: true, startingDeadlineSeconds: 60 });
   await w.run(70 * MINUTE_MS);
   await w.edit({ suspend: false });
   assert.equal(w.running().length, 0);
@@ -98,7 +98,7 @@ test("a start that is late by more than its deadline is skipped", async () => {
 });
 
 test("a new schedule doesn't catch up on earlier times", async () => {
-  const w = await world({ schedule: "@yearly" });
+  const w = await setUp({ schedule: "@yearly" });
   await w.run(90 * MINUTE_MS);
   await w.edit({ schedule: "0 * * * *" });
   assert.equal(w.running().length, 0);
@@ -108,7 +108,7 @@ test("a new schedule doesn't catch up on earlier times", async () => {
 });
 
 test("two managers start each job once, and a job that vanished is no longer active", async () => {
-  const w = await world({});
+  const w = await setUp({});
   const second = startControllers([startCronJobController], {}, w);
   await w.run(3 * MINUTE_MS);
   assert.equal(w.api.all(Jobs).length, 3);
@@ -122,7 +122,7 @@ test("two managers start each job once, and a job that vanished is no longer act
 });
 
 test("an unknown time zone is reported in an event, and nothing starts", async () => {
-  const w = await world({ timeZone: "Mars/Base" });
+  const w = await setUp({ timeZone: "Mars/Base" });
   await w.run(2 * MINUTE_MS);
   assert.equal(w.running().length, 0);
   assert.ok(w.reasons().includes("UnknownTimeZone"));
@@ -130,7 +130,7 @@ test("an unknown time zone is reported in an event, and nothing starts", async (
 });
 
 test("an old job that can't be deleted doesn't keep new ones from starting", async () => {
-  const w = await world({ successfulJobsHistoryLimit: 0 });
+  const w = await setUp({ successfulJobsHistoryLimit: 0 });
   w.api.react("delete", "jobs", () => {
     throw apiError("Forbidden", "denied by a policy");
   });
@@ -143,7 +143,7 @@ test("an old job that can't be deleted doesn't keep new ones from starting", asy
 });
 
 test("a status that can't be written is not reported as a job that wasn't created", async () => {
-  const w = await world({});
+  const w = await setUp({});
   const stop = w.api.react("create", "jobs", () => {
     stop();
     void w.api.patch(CronJobs, "tick", { type: "merge", body: { metadata: { labels: { a: "b" } } } }, { namespace: "default" });

@@ -1,6 +1,6 @@
 import { type DaemonSet, DaemonSets, matchesLabelSelector, type Node, Nodes, type Pod, Pods } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
-import { claimantKeys, controllerKey, ownKey, semanticEqual } from "@flotilla/controller";
+import { claimantKeys, controllerKey, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
@@ -56,7 +56,7 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
     return { error: created.error, wait_ms: due.wait_ms };
   }
 
-  controller.watch(sets, ownKey);
+  controller.watch(sets, selfKey);
   // The revision of the current template is recreated if it is deleted.
   controller.watch(history.revisions, controllerKey(DaemonSets), { on: ["delete"] });
   controller.watch(nodes, () => sets.lister.list().map(({ metadata }) => objectKey(metadata)), {

@@ -13,7 +13,7 @@ import { targetNode } from "./template.ts";
  * - Safety: no node has more than one pod, or two with maxSurge.
  * - Liveness, once faults stop: one healthy pod on each node.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startDaemonSetController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const labels = { app: "d" };
@@ -77,7 +77,7 @@ function world(random: Random) {
 
 for (let seed = 1; seed <= 12; seed++) {
   test(`a daemon set converges, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     await w.run(500);
     for (let i = 0; i < 30; i++) {
       await w.step();

@@ -11,7 +11,7 @@ export class FailedPodsBackoff {
   private readonly clock: Clock;
   private readonly backoff: Backoff;
   /** When the pod may be replaced again (monotonic), in the order of the last replacements. */
-  private readonly notBefore_ms = new Map<string, { begun_ms: number; next_ms: number }>();
+  private readonly notBefore_ms = new Map<string, { started_ms: number; next_ms: number }>();
 
   constructor(clock: Clock, random: Random) {
     this.clock = clock;
@@ -37,15 +37,15 @@ export class FailedPodsBackoff {
    */
   begin(key: string): number {
     const now_ms = this.clock.monotonic();
-    for (const [old, { begun_ms }] of this.notBefore_ms) {
-      if (now_ms - begun_ms < BACKOFF_RESET_MS) break;
+    for (const [old, { started_ms }] of this.notBefore_ms) {
+      if (now_ms - started_ms < BACKOFF_RESET_MS) break;
       this.notBefore_ms.delete(old);
       this.backoff.reset(old);
     }
     const left_ms = (this.notBefore_ms.get(key)?.next_ms ?? 0) - now_ms;
     if (left_ms > 0) return left_ms;
     this.notBefore_ms.delete(key);
-    this.notBefore_ms.set(key, { begun_ms: now_ms, next_ms: now_ms + this.backoff.next(key) });
+    this.notBefore_ms.set(key, { started_ms: now_ms, next_ms: now_ms + this.backoff.next(key) });
     return 0;
   }
 }

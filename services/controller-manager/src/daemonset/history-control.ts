@@ -2,7 +2,7 @@ import { type ControllerRevision, ControllerRevisions, type DaemonSet, DaemonSet
 import type { Informer } from "@flotilla/client";
 import type { Needs } from "../context.ts";
 import { controllerIndex } from "../shared/indexes.ts";
-import { createRevision, deleteRevisions, ownRevisions } from "../shared/revisions.ts";
+import { createRevision, deleteRevisions, ownedRevisions } from "../shared/revisions.ts";
 import { alikeHashes, hashLabelOf, planHistory } from "./history.ts";
 import type { DaemonSetView } from "./plan.ts";
 
@@ -18,9 +18,9 @@ export function createHistoryControl({ client, informers }: Needs<"client" | "in
   return {
     revisions,
     async sync(set, pods) {
-      const own = await ownRevisions(client, revisions, DaemonSets, set);
-      const plan = planHistory(set, own, pods);
-      const hashes = { hash: plan.hash, alike: alikeHashes(set, own, pods) };
+      const owned = await ownedRevisions(client, revisions, DaemonSets, set);
+      const plan = planHistory(set, owned, pods);
+      const hashes = { hash: plan.hash, alike: alikeHashes(set, owned, pods) };
       if (set.metadata.deletionTimestamp) return hashes;
       if (plan.update) await client.update(ControllerRevisions, plan.update);
       await deleteRevisions(client, plan.delete);

@@ -47,8 +47,8 @@ const byRank = (a: Pod, b: Pod): number => (rank(a) < rank(b) ? -1 : 1);
 export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   const { set, nodes } = view;
   // A deleted pod in a terminal phase no longer uses its node, although a finalizer may hold it for long.
-  const present = view.pods.filter((pod) => !(pod.metadata.deletionTimestamp && isPodTerminal(pod)));
-  const onNode = Map.groupBy(present.sort(byRank), (pod) => targetNode(pod) ?? "");
+  const existing = view.pods.filter((pod) => !(pod.metadata.deletionTimestamp && isPodTerminal(pod)));
+  const onNode = Map.groupBy(existing.sort(byRank), (pod) => targetNode(pod) ?? "");
   const plan: Omit<DaemonSetPlan, "status"> = { create: [], delete: [], succeeded: [], failed: [] };
   const nodePods: NodePods[] = [];
   let misscheduled = 0;
@@ -65,8 +65,8 @@ export function planDaemonSet(view: DaemonSetView): DaemonSetPlan {
   plan.delete.push(...view.pods.filter((p) => !p.spec?.nodeName && !p.metadata.deletionTimestamp && !known.has(targetNode(p))));
   if (plan.create.length + plan.delete.length === 0) rollingUpdate(view, nodePods, plan);
   if (set.metadata.deletionTimestamp !== undefined) Object.assign(plan, { create: [], delete: [], succeeded: [], failed: [] });
-  const wanted = nodePods.filter(({ shouldRun }) => shouldRun);
-  return { ...plan, status: statusOf(view, wanted, misscheduled) };
+  const expected = nodePods.filter(({ shouldRun }) => shouldRun);
+  return { ...plan, status: statusOf(view, expected, misscheduled) };
 }
 
 function podsShouldBeOnNode(
@@ -100,18 +100,18 @@ function rollingUpdate(view: DaemonSetView, nodePods: NodePods[], plan: Omit<Dae
   const { set, now_ms } = view;
   if (!isRolling(set)) return;
   const available = (pod: Pod) => isPodAvailable(pod, set.spec?.minReadySeconds ?? 0, now_ms);
-  const wanted = nodePods.filter(({ shouldRun }) => shouldRun);
+  const expected = nodePods.filter(({ shouldRun }) => shouldRun);
   const split = nodePods.map(({ pods, ...rest }): UpdatePair => {
     const alive = pods.filter((p) => !p.metadata.deletionTimestamp);
     // An old pod in a terminal phase is being replaced anyway.
     return { ...rest, fresh: alive.find((p) => isCurrent(p, view)), stale: alive.find((p) => !isCurrent(p, view) && !isPodTerminal(p)) };
   });
   if (isSurging(set)) {
-    surge(split, available, scaledValue(rolling(set)?.maxSurge as string, wanted.length, "up"), plan);
-    plan.delete.push(...withoutSuccessor(split, available, wanted.length));
+    surge(split, available, scaledValue(rolling(set)?.maxSurge as string, expected.length, "up"), plan);
+    plan.delete.push(...withoutSuccessor(split, available, expected.length));
     return;
   }
-  const max = Math.max(1, scaledValue((rolling(set)?.maxUnavailable ?? 1) as string, wanted.length, "up"));
+  const max = Math.max(1, scaledValue((rolling(set)?.maxUnavailable ?? 1) as string, expected.length, "up"));
   let unavailable = 0;
   const candidates: Stored<Pod>[] = [];
   for (const { fresh, stale } of split) {
@@ -153,23 +153,23 @@ function withoutSuccessor(split: UpdatePair[], available: (pod: Pod) => boolean,
 
 const isCurrent = (pod: Pod, { hash, alike }: DaemonSetView): boolean => hashLabelOf(pod) === hash || alike.has(hashLabelOf(pod) ?? "");
 
-function statusOf(view: DaemonSetView, wanted: { pods: Stored<Pod>[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
+function statusOf(view: DaemonSetView, expected: { pods: Stored<Pod>[] }[], numberMisscheduled: number): NonNullable<DaemonSet["status"]> {
   const { set, now_ms } = view;
   const minReady = set.spec?.minReadySeconds ?? 0;
   // Only the first pod of a node counts. So a node whose old pod still serves, since the new one isn't available yet, counts as ready but
   // not as updated.
-  const first = wanted.flatMap(({ pods }) => pods[0] ?? []);
+  const first = expected.flatMap(({ pods }) => pods[0] ?? []);
   const numberAvailable = first.filter((p) => isPodAvailable(p, minReady, now_ms)).length;
   return {
     currentNumberScheduled: first.length,
     numberMisscheduled,
-    desiredNumberScheduled: wanted.length,
+    desiredNumberScheduled: expected.length,
     numberReady: first.filter(isPodReady).length,
     ...omitEmpty({
       observedGeneration: set.metadata.generation,
       updatedNumberScheduled: first.filter((p) => isCurrent(p, view)).length,
       numberAvailable,
-      numberUnavailable: wanted.length - numberAvailable,
+      numberUnavailable: expected.length - numberAvailable,
       collisionCount: set.status?.collisionCount,
       conditions: set.status?.conditions,
     }),

@@ -26,11 +26,11 @@ export function daemonTemplate(set: DaemonSet, hash: string): PodTemplateSpec {
   const template = set.spec.template;
   const generation = set.metadata.annotations?.[GENERATION_ANNOTATION];
   const labels = { ...template.metadata?.labels, [HASH_LABEL]: hash, ...(generation ? { [GENERATION_LABEL]: generation } : {}) };
-  const own = template.spec?.tolerations ?? [];
+  const templateTolerations = template.spec?.tolerations ?? [];
   const needed = daemonTolerations(template.spec?.hostNetwork === true);
   const isLike = (a: Toleration, b: Toleration) => a.key === b.key && a.effect === b.effect && a.operator === b.operator;
   // Ours replace those of the template, whose tolerationSeconds would let the pod be evicted.
-  const kept = own.map((o) => needed.find((t) => isLike(o, t)) ?? o);
+  const kept = templateTolerations.map((o) => needed.find((t) => isLike(o, t)) ?? o);
   const added = needed.filter((t) => !kept.includes(t));
   return { ...template, metadata: { ...template.metadata, labels }, spec: { ...template.spec!, tolerations: [...kept, ...added] } };
 }

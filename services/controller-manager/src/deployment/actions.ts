@@ -56,8 +56,8 @@ async function create(deps: Deps, deployment: Deployment, set: ReplicaSet): Prom
 async function resolveCollision({ client }: Deps, deployment: Deployment, set: ReplicaSet, error: Error): Promise<void> {
   const { name, namespace } = set.metadata;
   const found = await client.get(ReplicaSets, name!, { namespace });
-  const ours = controllerOf(found)?.uid === deployment.metadata.uid;
-  if (ours && sameTemplate(found.spec?.template, set.spec?.template)) throw error; // the retry waits for the cache
+  const isOwned = controllerOf(found)?.uid === deployment.metadata.uid;
+  if (isOwned && sameTemplate(found.spec?.template, set.spec?.template)) throw error; // the retry waits for the cache
   const status = { ...deployment.status, collisionCount: (deployment.status?.collisionCount ?? 0) + 1 };
   await client.updateStatus(Deployments, { ...deployment, status });
   throw error;

@@ -11,7 +11,7 @@ import {
   ReplicaSets,
 } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { claimantKeys, ownKey } from "@flotilla/controller";
+import { claimantKeys, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { claim } from "../shared/claim.ts";
 import { controllerIndex } from "../shared/indexes.ts";
@@ -54,7 +54,7 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
     deployments.lister,
     (deployment, set: ReplicaSet) => !selectsEverything(deployment) && matchesLabelSelector(deployment.spec?.selector, set.metadata.labels),
   );
-  controller.watch(deployments, ownKey);
+  controller.watch(deployments, selfKey);
   controller.watch(sets, claimants);
   // Recreate continues when the last old pod has been deleted.
   const setOf = (pod: Pod) => {

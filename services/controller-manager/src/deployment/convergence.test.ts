@@ -12,7 +12,7 @@ import { startDeploymentController } from "./controller.ts";
  * - Safety: there are never more pods than replicas plus maxSurge.
  * - Liveness, with a good image and once faults stop: the rollout completes.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startDeploymentController, startReplicaSetController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const labels = { app: "web" };
@@ -80,7 +80,7 @@ function world(random: Random) {
 
 for (let seed = 1; seed <= 12; seed++) {
   test(`a deployment converges, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     await w.run(500);
     for (let i = 0; i < 30; i++) {
       await w.step();

@@ -55,9 +55,9 @@ function withHash(deployment: Deployment, hash: string) {
  * Returns the size that the new ReplicaSet may have now: the full size with Recreate, or as many as the surge allows with
  * RollingUpdate.
  */
-export function newSetSize(rollout: Rollout, present: number): number {
+export function newSetSize(rollout: Rollout, current: number): number {
   const { desired } = rollout;
   if (!rollout.isRolling) return desired;
   const headroom = desired + rollout.maxSurge - sum(rollout.allSets, replicasOf);
-  return headroom <= 0 ? present : present + Math.min(headroom, Math.max(desired - present, 0));
+  return headroom <= 0 ? current : current + Math.min(headroom, Math.max(desired - current, 0));
 }

@@ -117,9 +117,9 @@ export class Rollout {
 /** Whether the ReplicaSet has the Deployment's template. The label pod-template-hash, which this controller adds, is ignored. */
 function runsTemplate(set: ReplicaSet, deployment: Deployment): boolean {
   const has = withoutHash(set);
-  const wanted = withoutHash(deployment);
+  const expected = withoutHash(deployment);
   // An equivalent spelling of a quantity triggers no rollout, just as it doesn't increment the generation.
-  return sameTemplate(has, wanted) || semanticEqual("core/v1.PodTemplateSpec", has, wanted);
+  return sameTemplate(has, expected) || semanticEqual("core/v1.PodTemplateSpec", has, expected);
 }
 
 /** A Deployment's template has the label, too, if it was copied from a pod or a ReplicaSet. */

@@ -105,7 +105,7 @@ export function deadlineLeft_ms(deployment: Deployment, status: DeploymentStatus
 /** Copies the condition ReplicaFailure from a ReplicaSet that cannot create its pods, for example because of a quota. */
 function withReplicaFailure(rollout: Rollout, conditions: Conditions): Conditions {
   const failing = (set: ReplicaSet | undefined) => findCondition((set?.status?.conditions ?? []) as Conditions, "ReplicaFailure");
-  const own = failing(rollout.newSet) ?? rollout.oldSets.map(failing).find((c) => c !== undefined);
-  if (!own) return withoutCondition(conditions, "ReplicaFailure");
-  return withCondition(conditions, { ...own, lastUpdateTime: rfc3339(rollout.now_ms) }, rollout.now_ms);
+  const replicaFailure = failing(rollout.newSet) ?? rollout.oldSets.map(failing).find((c) => c !== undefined);
+  if (!replicaFailure) return withoutCondition(conditions, "ReplicaFailure");
+  return withCondition(conditions, { ...replicaFailure, lastUpdateTime: rfc3339(rollout.now_ms) }, rollout.now_ms);
 }

@@ -30,9 +30,9 @@ export function recreateStep(rollout: Rollout, oldPodsRunning: boolean, createNe
 }
 
 function sizeNewSet(rollout: Rollout, set: ReplicaSet): boolean {
-  const present = replicasOf(set);
-  if (present === rollout.desired) return false;
-  return rollout.scale(set, present > rollout.desired ? rollout.desired : newSetSize(rollout, present));
+  const current = replicasOf(set);
+  if (current === rollout.desired) return false;
+  return rollout.scale(set, current > rollout.desired ? rollout.desired : newSetSize(rollout, current));
 }
 
 function shrinkOldSets(rollout: Rollout, newSet: ReplicaSet): boolean {

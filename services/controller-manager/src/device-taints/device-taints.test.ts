@@ -43,13 +43,13 @@ function cluster(tolerations: Record<string, object[]>) {
   c.api.seed(ResourceSlices, slice());
   const publish = async (one: ResourceSlice) => void (await c.api.update(ResourceSlices, one));
   /** Returns the names of the pods that aren't being deleted. */
-  const staying = () =>
+  const remaining = () =>
     c.api
       .all(Pods)
       .filter(({ metadata }) => !metadata.deletionTimestamp)
       .map(({ metadata }) => metadata.name)
       .join(" ");
-  return { ...c, publish, staying };
+  return { ...c, publish, remaining };
 }
 
 const broken = (at_ms: number, effect = "NoExecute") => ({ key: "broken", effect, timeAdded: rfc3339(at_ms) });
@@ -58,18 +58,18 @@ const tolerate = (more: object = {}) => [{ key: "broken", operator: "Exists", ..
 test("a pod is evicted when its device has a NoExecute taint that its claim doesn't tolerate, or the toleration expires", async () => {
   const c = cluster({ a: [], b: tolerate({ tolerationSeconds: 60 }), c: tolerate(), d: [] });
   await c.run();
-  assert.equal(c.staying(), "a b c d");
+  assert.equal(c.remaining(), "a b c d");
   const added_ms = c.clock.now();
   await c.publish(slice((name) => [broken(added_ms, name === "d" ? "NoSchedule" : "NoExecute")]));
   await c.run();
-  assert.equal(c.staying(), "b c d");
+  assert.equal(c.remaining(), "b c d");
   const [gone] = c.api.all(Pods);
   const condition = gone?.status?.conditions?.find(({ type }) => type === "DisruptionTarget");
   assert.equal(condition?.reason, "DeletionByDeviceTaintManager");
   await c.run(50_000);
-  assert.equal(c.staying(), "b c d");
+  assert.equal(c.remaining(), "b c d");
   await c.run(20_000);
-  assert.equal(c.staying(), "c d");
+  assert.equal(c.remaining(), "c d");
   const events = c.api.all(Events).map(({ involvedObject, reason, message }) => `${involvedObject.name} ${reason}: ${message}`);
   assert.deepEqual(events, ["a DeviceTaintManagerEviction: Marking for deletion", "b DeviceTaintManagerEviction: Marking for deletion"]);
   c.stop.abort();
@@ -84,7 +84,7 @@ test("a pod stays if the taint is removed before the toleration expires, and a n
     slice(() => [], 2),
   );
   await c.run(60_000);
-  assert.equal(c.staying(), "a");
+  assert.equal(c.remaining(), "a");
   assert.deepEqual(
     c.api.all(Events).map(({ message }) => message),
     ["Cancelling deletion"],
@@ -110,7 +110,7 @@ async function converges(random: Random): Promise<void> {
     await c.run(pick(10, 1_000, 10_000));
   }
   await c.run(400_000);
-  const left = c.staying().split(" ");
+  const left = c.remaining().split(" ");
   for (const name of NAMES) {
     const forever = tolerations[name]!.some((one) => !("tolerationSeconds" in one));
     if (forever || !everTainted.has(name)) assert.ok(left.includes(name), `${name} had no reason to leave`);

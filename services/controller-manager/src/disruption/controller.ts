@@ -10,12 +10,12 @@ import {
   withDisruptionAllowed,
 } from "@flotilla/api";
 import { type EventRecorder, splitKey } from "@flotilla/client";
-import { keysInNamespace, MutationCache, ownKey, semanticEqual } from "@flotilla/controller";
+import { keysInNamespace, MutationCache, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { printedSelector } from "../shared/printed-selector.ts";
+import { warnOfOverlappingBudgets } from "./overlapping-budgets.ts";
 import { OwnerScales } from "./owners.ts";
 import { type BudgetStatus, needsScale, planBudget } from "./plan.ts";
-import { warnOfSeveralBudgets } from "./several-budgets.ts";
 import { startStaleTargets } from "./stale-targets.ts";
 
 /**
@@ -77,9 +77,9 @@ export function startDisruptionController(context: Needs<"client" | "informers" 
   const covers = ({ spec }: PodDisruptionBudget, pod: Pod) =>
     spec?.selector !== undefined && matchesLabelSelector(spec.selector, pod.metadata.labels);
   const budgetsOf = keysInNamespace(budgets.lister, covers);
-  controller.watch(budgets, ownKey);
+  controller.watch(budgets, selfKey);
   controller.watch(pods, budgetsOf);
-  warnOfSeveralBudgets(recorder, pods, budgetsOf);
+  warnOfOverlappingBudgets(recorder, pods, budgetsOf);
   startStaleTargets(context, pods);
 }
 

@@ -12,7 +12,7 @@ const SIZE = 5;
  * Simulates random evictions that follow the rules of the eviction API, together with replacement pods and closed watches. At any time,
  * evictions alone must leave as many ready pods as the budget requires.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startDisruptionController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const spec = pick<object>({ minAvailable: 3 }, { minAvailable: "60%" }, { maxUnavailable: 2 }, { maxUnavailable: "40%" });
@@ -62,7 +62,7 @@ function world(random: Random) {
 
 for (let seed = 1; seed <= 12; seed++) {
   test(`evictions respect the budget, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     await w.run(200);
     for (let i = 0; i < 60; i++) {
       await w.step();

@@ -26,7 +26,7 @@ const meta = (name: string, owner?: object | null) => ({
 const ref = (apiVersion: string, kind: string, name: string) => ({ apiVersion, kind, name, uid: `uid-${name}`, controller: true });
 
 /** Creates a Deployment of size `replicas` during a rollout, with as many pods, `ready` of which are ready. */
-async function world(
+async function setUp(
   spec: object,
   {
     replicas,
@@ -64,7 +64,7 @@ const COUNTS: [spec: object, replicas: number, ready: number, counts: number[]][
 ];
 for (const [spec, replicas, ready, counts] of COUNTS) {
   test(`${JSON.stringify(spec)} of ${replicas}, ${ready} ready`, async () => {
-    const w = await world(spec, { replicas, ready });
+    const w = await setUp(spec, { replicas, ready });
     assert.deepEqual(w.counts(), counts);
     assert.equal(w.reason(), counts[3]! > 0 ? "SufficientPods" : "InsufficientPods");
     assert.equal(w.budget().status!.observedGeneration, 1);
@@ -73,17 +73,17 @@ for (const [spec, replicas, ready, counts] of COUNTS) {
 }
 
 test("the scale subresource of any owner is read, and an owner without one blocks evictions", async () => {
-  const sized = await world({ maxUnavailable: 1 }, { replicas: 3, ready: 3, owner: ref("apps/v1", "StatefulSet", "db") });
+  const sized = await setUp({ maxUnavailable: 1 }, { replicas: 3, ready: 3, owner: ref("apps/v1", "StatefulSet", "db") });
   assert.deepEqual(sized.counts(), [3, 2, 3, 1]);
   sized.stop.abort();
-  const other = await world({ maxUnavailable: 1 }, { replicas: 3, ready: 3, owner: ref("example.com/v1", "Thing", "x") });
+  const other = await setUp({ maxUnavailable: 1 }, { replicas: 3, ready: 3, owner: ref("example.com/v1", "Thing", "x") });
   assert.deepEqual([other.counts()[3], other.reason()], [0, "SyncFailed"]);
   assert.equal(other.budget().status!.conditions![0]!.message, 'no matches for kind "Thing" in version "example.com/v1"');
   other.stop.abort();
 });
 
 test("pods without an owner don't count towards a percentage, and an event reports them", async () => {
-  const w = await world({ maxUnavailable: 1 }, { replicas: 2, ready: 2, owner: null });
+  const w = await setUp({ maxUnavailable: 1 }, { replicas: 2, ready: 2, owner: null });
   assert.deepEqual(w.counts(), [0, 0, 2, 0]);
   const event = w.api.all(Events).find(({ reason }) => reason === "UnmanagedPods");
   assert.match(
@@ -94,7 +94,7 @@ test("pods without an owner don't count towards a percentage, and an event repor
 });
 
 test("an allowed eviction counts at once, but no longer if the pod still exists after two minutes", async () => {
-  const w = await world({ minAvailable: 1 }, { replicas: 3, ready: 3 });
+  const w = await setUp({ minAvailable: 1 }, { replicas: 3, ready: 3 });
   const budget = w.budget();
   const status = { ...budget.status!, disruptionsAllowed: 1, disruptedPods: { "pod-0": rfc3339(w.clock.now()) } };
   await w.api.updateStatus(PodDisruptionBudgets, { ...budget, status } as PodDisruptionBudget);
@@ -108,7 +108,7 @@ test("an allowed eviction counts at once, but no longer if the pod still exists 
 });
 
 test("a pod whose eviction did not happen loses its DisruptionTarget condition after two minutes", async () => {
-  const w = await world({ minAvailable: 1 }, { replicas: 1, ready: 1 });
+  const w = await setUp({ minAvailable: 1 }, { replicas: 1, ready: 1 });
   const [pod] = w.api.all(Pods);
   const conditions = [
     { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", lastTransitionTime: rfc3339(w.clock.now()) },

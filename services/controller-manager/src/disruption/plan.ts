@@ -37,11 +37,11 @@ export function planBudget(budget: PodDisruptionBudget, pods: Stored<Pod>[], sca
   const expectedPods = needsScale(budget) ? scale : budget.spec?.minAvailable === undefined ? 0 : pods.length;
   const desiredHealthy = desired(budget, expectedPods);
   const { disruptedPods = {}, conditions } = budget.status ?? {};
-  const staying = pods.filter((pod) => !isPodTerminating(pod));
+  const active = pods.filter((pod) => !isPodTerminating(pod));
   const left_ms = (pod: Stored<Pod>) => Date.parse(disruptedPods[pod.metadata.name] as string) + DELETION_TIMEOUT_MS - now_ms;
-  const awaited = staying.filter((pod) => left_ms(pod) > 0);
-  const notDeleted = staying.filter((pod) => left_ms(pod) <= 0);
-  const currentHealthy = staying.filter((pod) => isPodReady(pod) && !awaited.includes(pod)).length;
+  const awaited = active.filter((pod) => left_ms(pod) > 0);
+  const notDeleted = active.filter((pod) => left_ms(pod) <= 0);
+  const currentHealthy = active.filter((pod) => isPodReady(pod) && !awaited.includes(pod)).length;
   // A budget without matching pods must not allow the eviction of the first pods that appear.
   const disruptionsAllowed = expectedPods > 0 ? Math.max(0, currentHealthy - desiredHealthy) : 0;
   const status = {

@@ -1,7 +1,7 @@
 import { findCondition, isPodTerminal, isPodTerminating, type Pod, Pods, type Stored } from "@flotilla/api";
 import { assert, rfc3339 } from "@flotilla/base";
 import { type Informer, splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 const STALE_MS = 120_000;
@@ -32,7 +32,7 @@ export function startStaleTargets(context: Needs<"client">, pods: Informer<Pod>)
       return undefined;
     },
   });
-  controller.watch(pods, (pod) => (targetSince_ms(pod) === undefined ? undefined : ownKey(pod)));
+  controller.watch(pods, (pod) => (targetSince_ms(pod) === undefined ? undefined : selfKey(pod)));
 }
 
 /**

@@ -1,6 +1,6 @@
 import { isAlreadyExists, isApiError, isPodTerminal, PersistentVolumeClaims, Pods } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { controllerKey, controllerRef, ownKey } from "@flotilla/controller";
+import { controllerKey, controllerRef, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { missingClaim } from "./plan.ts";
 
@@ -31,6 +31,6 @@ export function startEphemeralVolumeController(context: Needs<"client" | "inform
       }
     },
   });
-  controller.watch(pods, (pod) => (pod.spec?.volumes?.some(({ ephemeral }) => ephemeral) ? ownKey(pod) : undefined));
+  controller.watch(pods, (pod) => (pod.spec?.volumes?.some(({ ephemeral }) => ephemeral) ? selfKey(pod) : undefined));
   controller.watch(claims, controllerKey(Pods), { on: ["delete"] });
 }

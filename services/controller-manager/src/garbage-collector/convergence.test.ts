@@ -30,7 +30,7 @@ const HOLD = "example.com/hold";
  *   after them.
  * - Liveness, once faults stop: no garbage is left.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startGarbageCollector]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const all = () => TYPES.flatMap((type) => c.api.all<KubeObject>(type).map((object) => ({ type, object, uid: object.metadata.uid! })));
@@ -109,11 +109,11 @@ function world(random: Random) {
     });
     return [...new Map(refs.map((ref) => [ref.uid, ref])).values()];
   };
-  let made = 0;
+  let createdCount = 0;
   const create = async () => {
     const type = pick(...TYPES);
     const metadata = {
-      name: `o${made++}`,
+      name: `o${createdCount++}`,
       namespace: type.namespaced ? pick(...NAMESPACES) : undefined,
       ownerReferences: refsFor(type, pick(0, 1, 1, 2, 3)),
     };
@@ -133,7 +133,7 @@ function world(random: Random) {
     const marked = find(type.resource, object.metadata.name)?.object.metadata;
     if (!object.metadata.deletionTimestamp && marked?.finalizers?.includes(ORPHAN)) orphans.set(uid, new Set(dependents.map((d) => d.uid)));
   };
-  const refusals: (() => void)[] = [];
+  const rejections: (() => void)[] = [];
   const refuse = (verb: "get" | "patch" | "delete" | "watch", resource: string) => {
     let left = pick(1, 3);
     const stop = c.api.react(verb, resource, () => {
@@ -142,7 +142,7 @@ function world(random: Random) {
       stop();
       return undefined;
     });
-    refusals.push(stop);
+    rejections.push(stop);
   };
   const steps: Record<string, () => unknown> = {
     create,
@@ -197,25 +197,25 @@ function world(random: Random) {
     await steps[pick(...Object.keys(steps))]!();
     await c.run(2_000);
   };
-  const stopFaults = () => refusals.forEach((stop) => void stop());
+  const stopFaults = () => rejections.forEach((stop) => void stop());
   /** Returns the references that should have been removed together with their object, or without it. */
   const dangling = ({ object }: Found) =>
     (object.metadata.ownerReferences ?? []).filter((ref) => {
       const owner = all().find(({ uid }) => uid === ref.uid)?.object;
       return !isUnclear(object, ref) && !isRight(object, ref, owner);
     });
-  return { ...c, all, faults, step, letGo, calm: stopFaults, dangling };
+  return { ...c, all, faults, step, letGo, stopFaults, dangling };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
   test(`the garbage collector deletes all garbage and nothing else, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     await w.run(500);
     for (let i = 0; i < 40; i++) {
       await w.step();
       assert.deepEqual(w.faults, [], `step ${i}`);
     }
-    w.calm();
+    w.stopFaults();
     await w.letGo();
     await w.run(60_000);
     assert.deepEqual(w.faults, []);

@@ -16,7 +16,7 @@ import { startAutoscalerController } from "./controller.ts";
 const labels = { app: "web" };
 
 /** Creates a Deployment whose pods each request 100m of CPU and use as much as `cpu` says. */
-async function world(spec: object, replicas = 2) {
+async function setUp(spec: object, replicas = 2) {
   const c = startControllers([startAutoscalerController]);
   let cpu = "50m";
   const results = new Map<string, unknown>();
@@ -66,12 +66,12 @@ async function world(spec: object, replicas = 2) {
   const use = (next: string) => {
     cpu = next;
   };
-  return { ...c, look: reconcile, hpa, conditions, events, size, use, answers: results };
+  return { ...c, reconcile, hpa, conditions, events, size, use, answers: results };
 }
 
 test("the target scales up with the load immediately, and scales down after five minutes", async () => {
-  const w = await world({});
-  await w.look();
+  const w = await setUp({});
+  await w.reconcile();
   assert.equal(w.size(), 2);
   assert.deepEqual(w.conditions(), [
     "AbleToScale=True ReadyForNewScale",
@@ -82,35 +82,35 @@ test("the target scales up with the load immediately, and scales down after five
     { type: "Resource", resource: { name: "cpu", current: { averageUtilization: 50, averageValue: "50m" } } },
   ]);
   w.use("100m");
-  await w.look();
+  await w.reconcile();
   assert.equal(w.size(), 4);
   assert.ok(w.events().includes("SuccessfulRescale: New size: 4; reason: cpu resource utilization (percentage of request) above target"));
   w.use("10m");
-  await w.look(15);
+  await w.reconcile(15);
   assert.equal(w.size(), 4);
   assert.ok(w.conditions().includes("AbleToScale=True ScaleDownStabilized"));
-  await w.look(10);
+  await w.reconcile(10);
   assert.equal(w.size(), 1);
   assert.ok(w.events().some((event) => event.endsWith("reason: All metrics below target")));
   w.stop.abort();
 });
 
 test("the size is brought between its limits even without metrics, and zero disables the autoscaler", async () => {
-  const low = await world({ minReplicas: 3, maxReplicas: 5 }, 1);
-  await low.look();
+  const low = await setUp({ minReplicas: 3, maxReplicas: 5 }, 1);
+  await low.reconcile();
   assert.equal(low.size(), 3);
   assert.ok(low.events().includes("SuccessfulRescale: New size: 3; reason: Current number of replicas below Spec.MinReplicas"));
   low.stop.abort();
-  const off = await world({}, 0);
-  await off.look();
+  const off = await setUp({}, 0);
+  await off.reconcile();
   assert.deepEqual([off.size(), off.conditions()[1]], [0, "ScalingActive=False ScalingDisabled"]);
   off.stop.abort();
 });
 
 test("without metrics the replica count is unchanged, and a condition gives the reason", async () => {
-  const w = await world({});
+  const w = await setUp({});
   w.use("");
-  await w.look();
+  await w.reconcile();
   assert.equal(w.size(), 2);
   const why =
     "failed to get cpu utilization: unable to get metrics for resource cpu: unable to fetch metrics from resource metrics API: the server could not find the requested resource";
@@ -149,9 +149,9 @@ test("each metric type has its own error message", async () => {
     ],
   ];
   for (const [metric, start] of kinds) {
-    const w = await world({ metrics: [metric] });
+    const w = await setUp({ metrics: [metric] });
     w.use("");
-    await w.look();
+    await w.reconcile();
     const event = w.events().find((each) => each.startsWith("FailedComputeMetricsReplicas"))!;
     assert.match(event, new RegExp(`first error is: ${start}unable to get`));
     w.stop.abort();
@@ -160,21 +160,21 @@ test("each metric type has its own error message", async () => {
 
 test("a container's metric is named as such, and memory is shown in binary units", async () => {
   const target = { type: "AverageValue", averageValue: "1Mi" };
-  const memory = await world({ metrics: [{ type: "Resource", resource: { name: "memory", target } }] });
-  await memory.look();
+  const memory = await setUp({ metrics: [{ type: "Resource", resource: { name: "memory", target } }] });
+  await memory.reconcile();
   assert.deepEqual(memory.hpa().status!.currentMetrics![0]!.resource!.current, { averageValue: "1Mi" });
   memory.stop.abort();
   const share = { type: "Utilization", averageUtilization: 10 };
-  const cpu = await world({ metrics: [{ type: "ContainerResource", containerResource: { name: "cpu", container: "a", target: share } }] });
-  await cpu.look();
+  const cpu = await setUp({ metrics: [{ type: "ContainerResource", containerResource: { name: "cpu", container: "a", target: share } }] });
+  await cpu.reconcile();
   const reason = "cpu container resource utilization (percentage of request) above target";
   assert.ok(cpu.events().some((event) => event.startsWith("SuccessfulRescale") && event.endsWith(reason)));
   cpu.stop.abort();
 });
 
 test("a missing target is reported", async () => {
-  const w = await world({ scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "other" } });
-  await w.look();
+  const w = await setUp({ scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "other" } });
+  await w.reconcile();
   assert.deepEqual(w.conditions(), ["AbleToScale=False FailedGetScale"]);
   w.stop.abort();
 });
@@ -194,7 +194,7 @@ test("for pods, object and external metrics, the one that needs most replicas de
     },
     { type: "External", external: { ...metric("queue"), target: { type: "AverageValue", averageValue: "30" } } },
   ];
-  const w = await world({ metrics });
+  const w = await setUp({ metrics });
   const pods = ["web-0", "web-1"].map((name) => ({ describedObject: { name }, value: "12500m", ...at }));
   w.answers.set("/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/pods/*/requests", { items: pods });
   w.answers.set("/apis/custom.metrics.k8s.io/v1beta1/namespaces/default/services/web/hits", {
@@ -206,7 +206,7 @@ test("for pods, object and external metrics, the one that needs most replicas de
       { value: "30", ...at },
     ],
   });
-  await w.look();
+  await w.reconcile();
   assert.equal(w.size(), 3);
   const current = w.hpa().status!.currentMetrics!;
   assert.deepEqual(
@@ -221,32 +221,32 @@ test("a single container's usage as an absolute amount, with its own tolerance",
   const metrics = [{ type: "ContainerResource", containerResource: { name: "cpu", container: "a", target } }];
   const policies = [{ type: "Pods", value: 10, periodSeconds: 60 }];
   const rules = (tolerance: string) => ({ policies, selectPolicy: "Max", stabilizationWindowSeconds: 0, tolerance });
-  const stopFaults = await world({ metrics, behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") } });
-  await stopFaults.look();
+  const stopFaults = await setUp({ metrics, behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") } });
+  await stopFaults.reconcile();
   assert.equal(stopFaults.size(), 2, "a quarter above its target is within 0.3");
   assert.deepEqual(stopFaults.hpa().status!.currentMetrics![0]!.containerResource!.current, { averageValue: "50m" });
   stopFaults.stop.abort();
-  const eager = await world({ metrics, behavior: { scaleUp: rules("0.05"), scaleDown: rules("0.05") } });
-  await eager.look();
+  const eager = await setUp({ metrics, behavior: { scaleUp: rules("0.05"), scaleDown: rules("0.05") } });
+  await eager.reconcile();
   assert.equal(eager.size(), 3);
   eager.stop.abort();
 });
 
 test("if two autoscalers select the same pods, both report it", async () => {
-  const w = await world({});
+  const w = await setUp({});
   const { metadata, spec } = w.hpa();
   await w.api.create(HorizontalPodAutoscalers, {
     metadata: { ...metadata, name: "rival", uid: undefined, resourceVersion: undefined },
     spec,
   } as never);
-  await w.look(2);
+  await w.reconcile(2);
   assert.ok(w.events().some((event) => event.startsWith("AmbiguousSelector: pods by selector app=web are controlled by multiple HPAs: [")));
   w.stop.abort();
 });
 
 test("a pod whose metrics lack the container doesn't stop the autoscaler", async () => {
   const containerResource = { name: "cpu", container: "a", target: { type: "Utilization", averageUtilization: 50 } };
-  const w = await world({ metrics: [{ type: "ContainerResource", containerResource }] });
+  const w = await setUp({ metrics: [{ type: "ContainerResource", containerResource }] });
   const item = (name: string, container: string) => ({
     metadata: { name },
     timestamp: rfc3339(w.clock.now()),
@@ -260,7 +260,7 @@ test("a pod whose metrics lack the container doesn't stop the autoscaler", async
 });
 
 test("a rescale that hits a conflict is retried immediately", async () => {
-  const w = await world({});
+  const w = await setUp({});
   let conflicts = 2;
   w.api.react("update", "*", ({ subresource }) => {
     if (subresource === "scale" && conflicts-- > 0) throw apiError("Conflict", "the object has been modified");
@@ -279,44 +279,44 @@ const hits = (target: object) => ({
 const HITS = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/services/web/hits";
 
 test("the type of an object's target chooses between its two values", async () => {
-  const w = await world({ metrics: [hits({ type: "Value", value: "100", averageValue: "1" })] });
+  const w = await setUp({ metrics: [hits({ type: "Value", value: "100", averageValue: "1" })] });
   w.answers.set(HITS, { items: [{ value: "150" }] });
-  await w.look();
+  await w.reconcile();
   assert.equal(w.size(), 3);
   w.stop.abort();
-  const wrong = await world({ metrics: [hits({ type: "Value", averageValue: "1" })] });
-  await wrong.look();
+  const wrong = await setUp({ metrics: [hits({ type: "Value", averageValue: "1" })] });
+  await wrong.reconcile();
   assert.match(wrong.events()[0]!, /^FailedGetObjectMetric: invalid object metric source/);
   wrong.stop.abort();
 });
 
 test("a missing adapter is distinguished from one that lacks the metric", async () => {
-  const w = await world({ metrics: [hits({ type: "Value", value: "1" })] });
+  const w = await setUp({ metrics: [hits({ type: "Value", value: "1" })] });
   const start = "FailedGetObjectMetric: unable to get metric hits: Service on default web/unable to fetch metrics from custom metrics API";
-  await w.look();
+  await w.reconcile();
   assert.ok(w.events().includes(`${start}: no custom metrics API (custom.metrics.k8s.io) registered`));
   w.extensionServer.read = (path) => Promise.reject(apiError("NotFound", path === HITS ? "no metric hits" : "404 page not found"));
-  await w.look();
+  await w.reconcile();
   assert.ok(w.events().includes(`${start}: no metric hits`));
   w.stop.abort();
 });
 
 test("a selector that can't be parsed is reported", async () => {
-  const w = await world({});
+  const w = await setUp({});
   const scale = { metadata: { name: "web", namespace: "default" }, spec: { replicas: 2 }, status: { replicas: 2, selector: "map[a:b]" } };
   w.api.react("get", "*", ({ subresource }) => (subresource === "scale" ? scale : undefined));
-  await w.look();
+  await w.reconcile();
   assert.deepEqual(w.conditions(), ["AbleToScale=True SucceededGetScale", "ScalingActive=False InvalidSelector"]);
   w.stop.abort();
 });
 
 test("an external metric is requested in lower case, and named as written if there is no adapter", async () => {
   const external = { metric: { name: "queueLength" }, target: { type: "AverageValue", averageValue: "10" } };
-  const w = await world({ metrics: [{ type: "External", external }] });
-  await w.look();
+  const w = await setUp({ metrics: [{ type: "External", external }] });
+  await w.reconcile();
   assert.ok(w.events()[0]!.endsWith("the server could not find the requested resource (get queueLength.external.metrics.k8s.io)"));
   w.answers.set("/apis/external.metrics.k8s.io/v1beta1/namespaces/default/queuelength", { items: [{ value: "30" }] });
-  await w.look();
+  await w.reconcile();
   assert.equal(w.size(), 3);
   w.stop.abort();
 });

@@ -1,6 +1,6 @@
 import { HorizontalPodAutoscalers, isConflict } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { MutationCache, ownKey, semanticEqual } from "@flotilla/controller";
+import { MutationCache, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { record } from "../shared/events.ts";
 import type { History } from "./normalize.ts";
@@ -65,5 +65,5 @@ export function startAutoscalerController(
   }
 
   // Only changes of the spec count. Otherwise each write of the status would trigger another reconciliation.
-  controller.watch(autoscalers, ownKey, { changed: ({ spec }, old) => !semanticEqual(spec, old.spec) });
+  controller.watch(autoscalers, selfKey, { changed: ({ spec }, old) => !semanticEqual(spec, old.spec) });
 }

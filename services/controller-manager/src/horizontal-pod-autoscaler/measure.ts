@@ -117,14 +117,14 @@ async function resource({ type, resource, containerResource }: MetricSpec, targe
     const groups = groupPods(pods, values, name, readiness, now_ms);
     const counted = new Map([...groups.counted].map(([pod, { value }]) => [pod, value]));
     if (metricTarget.averageValue !== undefined) {
-      const wanted = quantityMilliValue(metricTarget.averageValue);
+      const desired = quantityMilliValue(metricTarget.averageValue);
       const replicas = proposeFromPods(
         specReplicas,
         pods,
         groups,
         tolerance,
-        (some) => averageOf(some) / wanted,
-        () => wanted,
+        (some) => averageOf(some) / desired,
+        () => desired,
       );
       return { replicas, name: `${name} resource`, status: status({ averageValue: shown(averageOf(counted)) }) };
     }
@@ -158,9 +158,9 @@ async function podsMetric(
     throw new Error(`unable to get metric ${metric.name}: ${(error as Error).message}`, { cause: error });
   });
   const groups = groupPods(target.pods, values, undefined, target.readiness, target.now_ms);
-  const wanted = quantityMilliValue(metricTarget.averageValue);
-  const ratioOf = (some: ReadonlyMap<string, number>) => averageOf(some) / wanted;
-  const replicas = proposeFromPods(target.specReplicas, target.pods, groups, target.tolerance, ratioOf, () => wanted);
+  const desired = quantityMilliValue(metricTarget.averageValue);
+  const ratioOf = (some: ReadonlyMap<string, number>) => averageOf(some) / desired;
+  const replicas = proposeFromPods(target.specReplicas, target.pods, groups, target.tolerance, ratioOf, () => desired);
   const average = averageOf(new Map([...groups.counted].map(([pod, { value }]) => [pod, value])));
   return {
     replicas,

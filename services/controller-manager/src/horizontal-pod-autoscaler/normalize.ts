@@ -89,8 +89,8 @@ function stabilizeRecommendation(
   { proposals }: History,
 ): number {
   const since = (window_ms: number) => proposals.filter(({ at_ms }) => at_ms > now_ms - window_ms).map(({ replicas }) => replicas);
-  const window_ms = (rules: Rules | undefined, otherwise_ms: number) =>
-    rules?.stabilizationWindowSeconds === undefined ? otherwise_ms : rules.stabilizationWindowSeconds * 1000;
+  const window_ms = (rules: Rules | undefined, fallback_ms: number) =>
+    rules?.stabilizationWindowSeconds === undefined ? fallback_ms : rules.stabilizationWindowSeconds * 1000;
   const highest = Math.max(proposed, ...since(window_ms(behavior?.scaleDown, downWindow_ms)));
   if (!behavior) return highest;
   const lowest = Math.min(proposed, ...since(window_ms(behavior.scaleUp, 0)));
@@ -138,8 +138,8 @@ function scaleLimit(
   const limits = (rules?.policies ?? []).map(({ type, value, periodSeconds }) => {
     const start = current - within(added, periodSeconds) + within(removed, periodSeconds);
     if (type === "Pods") return start + sign * value;
-    const share = start * (1 + (sign * value) / 100);
-    return direction === "up" ? Math.ceil(share) : Math.trunc(share);
+    const scaled = start * (1 + (sign * value) / 100);
+    return direction === "up" ? Math.ceil(scaled) : Math.trunc(scaled);
   });
   // The policy that allows the largest change has the highest limit when scaling up, but the lowest when scaling down.
   const highest = (rules?.selectPolicy === "Min") === (direction === "down");

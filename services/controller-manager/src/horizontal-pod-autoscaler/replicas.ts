@@ -167,13 +167,13 @@ export function proposeFromTotal(current: number, pods: Pod[], total: number, ta
   return Math.ceil(ratio * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length);
 }
 
-/** Computes the size for a metric whose `total` is divided among the pods, so that each pod gets `share`. */
+/** Computes the size for a metric whose `total` is divided among the pods, so that each pod gets `fraction`. */
 export function proposeFromShare(
   running: number,
   total: number,
-  share: number,
+  fraction: number,
   tolerance: Tolerance,
 ): { replicas: number; average: number } {
-  const replicas = isWithin(total / (share * running), tolerance) ? running : Math.ceil(total / share);
+  const replicas = isWithin(total / (fraction * running), tolerance) ? running : Math.ceil(total / fraction);
   return { replicas, average: running === 0 ? 0 : Math.ceil(total / running) };
 }

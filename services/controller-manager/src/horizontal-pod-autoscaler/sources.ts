@@ -70,8 +70,8 @@ export class AutoscalerSources {
     const pods = this.pods.lister.list({ namespace }).filter((pod) => matcher.matches(pod.metadata.labels));
     this.selectors.set(key, selector);
     const overlapping = [...this.selectors].filter(([other, text]) => {
-      const theirs = parseLabelSelector(text);
-      return splitKey(other).namespace === namespace && pods.some((pod) => theirs.matches(pod.metadata.labels));
+      const otherSelector = parseLabelSelector(text);
+      return splitKey(other).namespace === namespace && pods.some((pod) => otherSelector.matches(pod.metadata.labels));
     });
     if (overlapping.length > 1) return { kind: "ambiguous", selector, autoscalers: overlapping.map(([other]) => other) };
     const target: Measured = {
@@ -115,7 +115,7 @@ function asReading(error: unknown): MetricResult | MetricError {
 }
 
 /** Returns the tolerance for each direction. The behavior can set its own (KEP-4951). */
-function toleranceOf({ spec }: HorizontalPodAutoscaler, otherwise: number): Tolerance {
-  const of = (text: unknown) => (text === undefined ? otherwise : quantityMilliValue(String(text)) / 1000);
+function toleranceOf({ spec }: HorizontalPodAutoscaler, fallback: number): Tolerance {
+  const of = (text: unknown) => (text === undefined ? fallback : quantityMilliValue(String(text)) / 1000);
   return { up: of(spec?.behavior?.scaleUp?.tolerance), down: of(spec?.behavior?.scaleDown?.tolerance) };
 }

@@ -1,7 +1,7 @@
 import { isConditionTrue, type Job, Jobs, matchesLabelSelector, type Pod, Pods, type Stored } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
-import { claimantKeys, MutationCache, ownKey } from "@flotilla/controller";
+import { claimantKeys, MutationCache, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { claim } from "../shared/claim.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
@@ -61,8 +61,8 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
 
   jobs.subscribe({ delete: (job) => podControl.forget(objectKey(job.metadata)) });
   const isSameSpec = (job: Job, old: Job) => job.metadata.generation === old.metadata.generation;
-  controller.watch(jobs, ownKey, { changed: (job, old) => !isSameSpec(job, old) });
-  controller.watch(jobs, ownKey, { on: ["update"], changed: isSameSpec, debounce_ms: BATCH_MS });
+  controller.watch(jobs, selfKey, { changed: (job, old) => !isSameSpec(job, old) });
+  controller.watch(jobs, selfKey, { on: ["update"], changed: isSameSpec, debounce_ms: BATCH_MS });
   const adopts = (job: Job, pod: Pod) => !isFinished(job) && matchesLabelSelector(job.spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(Jobs, jobs.lister, adopts), { debounce_ms: BATCH_MS });
   startOrphanRelease(context, jobs, pods, work);

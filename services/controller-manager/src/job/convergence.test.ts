@@ -14,7 +14,7 @@ import { isTracked } from "./pods.ts";
  * - Safety: with one manager, there are never more pods than parallelism allows.
  * - Liveness, once faults stop: the Job completes, and each finished pod has been counted exactly once.
  */
-async function world(random: Random) {
+async function setUp(random: Random) {
   const c = startControllers([startJobController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const completionMode = pick("Indexed", "NonIndexed");
@@ -26,7 +26,7 @@ async function world(random: Random) {
   );
   /** Every pod that has finished on its own, and its result. The Job's status must match this. */
   const finished = new Map<string, { succeeded: boolean; index: string | undefined }>();
-  const refusals: (() => void)[] = [];
+  const rejections: (() => void)[] = [];
   let crowded = false;
   const job = () => c.api.all(Jobs)[0]!;
   const alive = () =>
@@ -60,7 +60,7 @@ async function world(random: Random) {
         stop();
         return undefined;
       });
-      refusals.push(stop);
+      rejections.push(stop);
     },
     /** Runs a second manager that has lost its lease but not noticed it yet. */
     double: async () => {
@@ -88,19 +88,19 @@ async function world(random: Random) {
   };
   /** If two managers both notice a missing pod, each creates one. */
   const most = () => (crowded ? 2 * parallelism : parallelism);
-  const stopFaults = () => refusals.forEach((stop) => void stop());
-  return { ...c, job, alive, change, step, end, ended: finished, completions, most, calm: stopFaults };
+  const stopFaults = () => rejections.forEach((stop) => void stop());
+  return { ...c, job, alive, change, step, end, ended: finished, completions, most, stopFaults };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
   test(`a job completes and counts each pod once, seed ${seed}`, async () => {
-    const w = await world(seededRandom(seed));
+    const w = await setUp(seededRandom(seed));
     await w.run(500);
     for (let i = 0; i < 40; i++) {
       await w.step();
       assert.ok(w.alive().length <= w.most(), `${w.alive().length} pods`);
     }
-    w.calm();
+    w.stopFaults();
     await w.run(5_000);
     const isOver = () => w.job().status?.conditions?.some(({ type }) => type === "Complete");
     if (!isOver()) await w.change({ suspend: false });

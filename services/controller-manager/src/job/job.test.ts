@@ -7,7 +7,7 @@ import { runPod, terminatePod } from "../testing/pods.ts";
 import { startJobController } from "./controller.ts";
 import { TRACKING_FINALIZER } from "./pods.ts";
 
-async function world(spec: object) {
+async function setUp(spec: object) {
   const c = startControllers([startJobController]);
   await c.api.create(Jobs, newJob(spec));
   await c.run(500);
@@ -29,7 +29,7 @@ async function world(spec: object) {
 }
 
 test("a job runs its pod, counts it, and reports that it is complete", async () => {
-  const w = await world({ completions: 1 });
+  const w = await setUp({ completions: 1 });
   const [pod] = w.alive();
   assert.deepEqual(pod!.metadata.finalizers, [TRACKING_FINALIZER]);
   await runPod(w, pod!);
@@ -46,7 +46,7 @@ test("a job runs its pod, counts it, and reports that it is complete", async () 
 });
 
 test("failed pods are replaced after 10, 20, … seconds until the limit", async () => {
-  const w = await world({ completions: 1, backoffLimit: 2 });
+  const w = await setUp({ completions: 1, backoffLimit: 2 });
   await w.end(1);
   await w.run(8_000);
   assert.equal(w.alive().length, 0, "still backing off");
@@ -64,7 +64,7 @@ test("failed pods are replaced after 10, 20, … seconds until the limit", async
 });
 
 test("an indexed job gives each pod its index, and counts each index once", async () => {
-  const w = await world({ completions: 3, parallelism: 2, completionMode: "Indexed" });
+  const w = await setUp({ completions: 3, parallelism: 2, completionMode: "Indexed" });
   const [pod] = w.alive().filter(w.index(0));
   const { labels, annotations, name } = pod!.metadata;
   assert.match(name!, /^work-0-\w{5}$/);
@@ -88,7 +88,7 @@ test("an indexed job gives each pod its index, and counts each index once", asyn
 });
 
 test("failures are counted per index, and one failing index does not stop the others", async () => {
-  const w = await world({ completions: 2, parallelism: 2, completionMode: "Indexed", backoffLimitPerIndex: 1, backoffLimit: 2 ** 31 - 1 });
+  const w = await setUp({ completions: 2, parallelism: 2, completionMode: "Indexed", backoffLimitPerIndex: 1, backoffLimit: 2 ** 31 - 1 });
   await w.end(1, w.index(0));
   await w.run(10_000);
   const again = w.alive().find(w.index(0))!;
@@ -106,7 +106,7 @@ test("a pod failure policy can ignore a failure or fail the job immediately", as
     { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
     { action: "FailJob", onExitCodes: { operator: "In", values: [42] } },
   ];
-  const w = await world({ completions: 2, parallelism: 2, backoffLimit: 0, podFailurePolicy: { rules } });
+  const w = await setUp({ completions: 2, parallelism: 2, backoffLimit: 0, podFailurePolicy: { rules } });
   await w.end(137, undefined, { conditions: [{ type: "DisruptionTarget", status: "True" }] });
   assert.equal(w.job().status?.failed ?? 0, 0);
   await w.run(10_000);
@@ -121,7 +121,7 @@ test("a pod failure policy can ignore a failure or fail the job immediately", as
 });
 
 test("a success policy completes a job as soon as its leader has succeeded", async () => {
-  const w = await world({
+  const w = await setUp({
     completions: 3,
     parallelism: 3,
     completionMode: "Indexed",
@@ -136,7 +136,7 @@ test("a success policy completes a job as soon as its leader has succeeded", asy
 });
 
 test("a deadline stops a job, but a suspended job has no deadline and no pods", async () => {
-  const w = await world({ completions: 2, parallelism: 2, activeDeadlineSeconds: 30 });
+  const w = await setUp({ completions: 2, parallelism: 2, activeDeadlineSeconds: 30 });
   await w.run(20_000);
   await w.edit({ suspend: true });
   assert.equal(w.api.all(Pods).length, 0);
@@ -159,7 +159,7 @@ test("terminating pods are replaced immediately, or only once they are terminal"
     ["TerminatingOrFailed", 1],
     ["Failed", 0],
   ] as const) {
-    const w = await world({ completions: 1, podReplacementPolicy });
+    const w = await setUp({ completions: 1, podReplacementPolicy });
     const [pod] = w.alive();
     await w.api.createSubresource(Pods, pod!.metadata.name!, "binding", { target: { name: "n" } }, { namespace: "default" });
     await w.api.delete(Pods, pod!.metadata.name!, { namespace: "default" });
@@ -171,13 +171,13 @@ test("terminating pods are replaced immediately, or only once they are terminal"
 });
 
 test("a job that another controller manages is ignored", async () => {
-  const w = await world({ completions: 1, managedBy: "example.com/queue" });
+  const w = await setUp({ completions: 1, managedBy: "example.com/queue" });
   assert.deepEqual([w.api.all(Pods).length, w.job().status], [0, {}]);
   w.stop.abort();
 });
 
 test("pods of a deleted job lose their finalizer", async () => {
-  const w = await world({ completions: 2, parallelism: 2 });
+  const w = await setUp({ completions: 2, parallelism: 2 });
   await w.api.delete(Jobs, "work", { namespace: "default" });
   await w.run(1_000);
   assert.deepEqual(
@@ -188,7 +188,7 @@ test("pods of a deleted job lose their finalizer", async () => {
 });
 
 test("a thousand pods that finish at once are counted in batches, each pod once", async () => {
-  const w = await world({ completions: 1_200, parallelism: 1_200, backoffLimit: 1_000 });
+  const w = await setUp({ completions: 1_200, parallelism: 1_200, backoffLimit: 1_000 });
   for (let i = 0; i < 20 && w.alive().length < 1_200; i++) await w.run(500);
   assert.equal(w.alive().length, 1_200);
   for (const [at, pod] of w.alive().entries()) await terminatePod(w, pod, at < 100 ? 1 : 0);
@@ -204,7 +204,7 @@ test("a thousand pods that finish at once are counted in batches, each pod once"
 });
 
 test("an index whose pod was deleted gets a new pod when the old one has failed", async () => {
-  const w = await world({ completions: 1, completionMode: "Indexed", backoffLimitPerIndex: 1, podReplacementPolicy: "Failed" });
+  const w = await setUp({ completions: 1, completionMode: "Indexed", backoffLimitPerIndex: 1, podReplacementPolicy: "Failed" });
   const [pod] = w.alive();
   await w.api.createSubresource(Pods, pod!.metadata.name!, "binding", { target: { name: "n" } }, { namespace: "default" });
   await w.api.delete(Pods, pod!.metadata.name!, { namespace: "default" });
@@ -215,7 +215,7 @@ test("an index whose pod was deleted gets a new pod when the old one has failed"
 });
 
 test("a job whose pods are rejected still fails at its deadline", async () => {
-  const w = await world({ completions: 1, activeDeadlineSeconds: 70, suspend: true });
+  const w = await setUp({ completions: 1, activeDeadlineSeconds: 70, suspend: true });
   w.api.react("create", "pods", () => {
     throw apiError("Forbidden", "exceeded quota");
   });
@@ -226,7 +226,7 @@ test("a job whose pods are rejected still fails at its deadline", async () => {
 });
 
 test("a job doesn't complete while the cache shows a success, but not the pod that was created a moment later", async () => {
-  const w = await world({ parallelism: 1 });
+  const w = await setUp({ parallelism: 1 });
   let deliver = () => {};
   w.api.react("create", "pods", () => {
     void terminatePod(w, w.alive()[0]!, 0);

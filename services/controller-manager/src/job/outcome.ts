@@ -70,9 +70,9 @@ export function deadlineLeft_ms({ job: { spec, status }, now_ms }: JobView): num
 
 function byFailedIndexes({ job, completions, failedIndexes, succeededIndexes }: JobView): Outcome | undefined {
   const failed = failedIndexes?.size ?? 0;
-  const most = job.spec?.maxFailedIndexes;
+  const maxFailed = job.spec?.maxFailedIndexes;
   if (failed === 0) return undefined;
-  if (most !== undefined && failed > most) {
+  if (maxFailed !== undefined && failed > maxFailed) {
     return failure("MaxFailedIndexesExceeded", "Job has exceeded the specified maximal number of failed indexes");
   }
   return completions !== undefined && failed + succeededIndexes.size >= completions
@@ -84,9 +84,9 @@ function bySuccessPolicy({ job, completions, succeededIndexes: done }: JobView):
   const rules = done.size === 0 ? [] : (job.spec?.successPolicy?.rules ?? []);
   const met = rules.findIndex(({ succeededIndexes, succeededCount: count = Number.POSITIVE_INFINITY }) => {
     if (succeededIndexes === undefined) return done.size >= count;
-    const wanted = IndexSet.parse(succeededIndexes, completions ?? 0);
-    const reached = wanted.shared(done);
-    return wanted.size > 0 && (reached === wanted.size || reached >= count);
+    const desired = IndexSet.parse(succeededIndexes, completions ?? 0);
+    const reached = desired.shared(done);
+    return desired.size > 0 && (reached === desired.size || reached >= count);
   });
   return met < 0 ? undefined : { success: true, reason: "SuccessPolicy", message: `Matched rules at index ${met}` };
 }

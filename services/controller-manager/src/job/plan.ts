@@ -18,10 +18,10 @@ export interface PodPlan {
 
 export function planPods(view: JobView): PodPlan {
   const { job, active, now_ms } = view;
-  const wanted = job.spec?.suspend ? 0 : wantedActive(view);
-  const remove = surplus(view, Math.max(0, active.length - wanted)).slice(0, job.spec?.suspend ? undefined : BURST_PODS);
+  const desired = job.spec?.suspend ? 0 : desiredActive(view);
+  const remove = surplus(view, Math.max(0, active.length - desired)).slice(0, job.spec?.suspend ? undefined : BURST_PODS);
   if (remove.length > 0) return { remove, create: [] };
-  const missing = Math.min(wanted - active.length - (replacesOnlyFailed(job) ? view.terminating : 0), BURST_PODS);
+  const missing = Math.min(desired - active.length - (replacesOnlyFailed(job) ? view.terminating : 0), BURST_PODS);
   if (missing <= 0) return { remove: [], create: [] };
   if (view.failedIndexes) return planByIndex(view, missing);
   const wait_ms = waitAfter_ms(view.streak, now_ms);
@@ -33,7 +33,7 @@ export function planPods(view: JobView): PodPlan {
  * Returns how many pods should be running: at most parallelism, and at most as many as there are completions left. Without a
  * number of completions, no more pods are needed after the first success.
  */
-function wantedActive({ job, completions, succeeded, active }: JobView): number {
+function desiredActive({ job, completions, succeeded, active }: JobView): number {
   const parallelism = job.spec.parallelism!;
   if (completions === undefined) return succeeded > 0 ? active.length : parallelism;
   return Math.min(parallelism, Math.max(0, completions - succeeded));

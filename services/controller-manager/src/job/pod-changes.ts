@@ -39,9 +39,9 @@ export async function changePods(work: PodWork, key: string, view: JobView, curr
   }
   const plan = planPods(view);
   const { deleted, error: kept } = await work.remove(key, job, plan.remove, "forgotten");
-  const { created: made, error = kept } = await work.create(key, view, plan.create);
+  const { created: createdCount, error = kept } = await work.create(key, view, plan.create);
   const left = without(counts, deleted);
-  const active = left.active + made;
+  const active = left.active + createdCount;
   const done = isDone(view, active);
   const next = done ? status : withSuspension(status, job.spec?.suspend === true, now_ms);
   return { ...left, active, outcome: done, status: next, wait_ms: plan.wait_ms, error };

@@ -27,7 +27,7 @@ const storageClass = (parameters: Record<string, string>): StorageClass => ({
   allowVolumeExpansion: true,
 });
 
-async function world(parameters: Record<string, string> = { nodePath: "/m/$(NODE_NAME)/volumes", helperImage: "i:1" }) {
+async function setUp(parameters: Record<string, string> = { nodePath: "/m/$(NODE_NAME)/volumes", helperImage: "i:1" }) {
   const c = startControllers([startPersistentVolumeController, startLocalVolumeProvisioner, startVolumeProtection]);
   c.api.seed(Nodes, { metadata: { name: "w1", labels: { "kubernetes.io/hostname": "w1" } } });
   c.api.seed(StorageClasses, storageClass(parameters));
@@ -36,19 +36,19 @@ async function world(parameters: Record<string, string> = { nodePath: "/m/$(NODE
     ...c,
     /** Creates a claim as the scheduler leaves it when a pod needs it. */
     async claim(name: string, spec: Partial<PersistentVolumeClaim["spec"]> = {}, node = "w1") {
-      const made = await c.api.create(PersistentVolumeClaims, {
+      const created = await c.api.create(PersistentVolumeClaims, {
         metadata: { name, namespace: "n", annotations: { "volume.kubernetes.io/selected-node": node } },
         spec: { storageClassName: "standard", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, ...spec },
       } as PersistentVolumeClaim);
       await c.run();
-      return made;
+      return created;
     },
     events: () => c.api.all(Events).map((e) => `${e.reason} ${e.message}`),
   };
 }
 
 test("a claim gets a directory on its node, and a helper pod removes it after the claim is deleted", async () => {
-  const w = await world();
+  const w = await setUp();
   const { metadata } = await w.claim("data");
   const name = `pvc-${metadata.uid}`;
   const [volume] = w.api.all(PersistentVolumes);
@@ -70,7 +70,7 @@ test("a claim gets a directory on its node, and a helper pod removes it after th
 });
 
 test("a failing helper pod is reported and retried, and a directory on a removed node counts as deleted", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.claim("data");
   await w.api.delete(PersistentVolumeClaims, "data", { namespace: "n" });
   await w.run();
@@ -88,7 +88,7 @@ test("a failing helper pod is reported and retried, and a directory on a removed
 });
 
 test("a volume with the policy Retain keeps its directory, and its object can be deleted", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.claim("data");
   const [volume] = w.api.all(PersistentVolumes);
   await w.api.update(PersistentVolumes, { ...volume!, spec: { ...volume!.spec, persistentVolumeReclaimPolicy: "Retain" } });
@@ -101,7 +101,7 @@ test("a volume with the policy Retain keeps its directory, and its object can be
 });
 
 test("a directory is kept if the reclaim policy has changed to Retain and the controller's cache is stale", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.claim("data");
   const refuse = (verb: "create" | "watch", resource: string) =>
     w.api.react(verb, resource, () => {
@@ -123,7 +123,7 @@ test("a directory is kept if the reclaim policy has changed to Retain and the co
 });
 
 test("requests that a directory cannot satisfy are rejected with the reason", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.claim("shared", { accessModes: ["ReadWriteMany"] });
   await w.claim("block", { volumeMode: "Block" });
   await w.claim("nowhere", {}, "w9");
@@ -143,7 +143,7 @@ test("requests that a directory cannot satisfy are rejected with the reason", as
 });
 
 test("a claim that requests more storage gets it at once", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.claim("data");
   const [claim] = w.api.all(PersistentVolumeClaims);
   await w.api.update(PersistentVolumeClaims, { ...claim!, spec: { ...claim!.spec, resources: { requests: { storage: "3Gi" } } } });
@@ -154,7 +154,7 @@ test("a claim that requests more storage gets it at once", async () => {
 });
 
 test("a claim gets its directory if its node reaches the cache after it", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.claim("data", {}, "w2");
   w.api.seed(Nodes, { metadata: { name: "w2", labels: { "kubernetes.io/hostname": "w2" } } });
   await w.run();
@@ -163,7 +163,7 @@ test("a claim gets its directory if its node reaches the cache after it", async 
 });
 
 test("a pod that only has a helper pod's name is not deleted", async () => {
-  const w = await world();
+  const w = await setUp();
   await w.api.create(Pods, {
     metadata: { name: "helper-pod-delete-logs", namespace: "kube-system" },
     spec: { containers: [{ name: "c", image: "i" }] },
@@ -186,7 +186,7 @@ test("the directory of a volume that only claims to be ours is not deleted", () 
 });
 
 test("the kubelet's expansion of variables doesn't change the directory that is deleted", async () => {
-  const w = await world({ nodePath: "/a$$b", helperImage: "i:1" });
+  const w = await setUp({ nodePath: "/a$$b", helperImage: "i:1" });
   const { metadata } = await w.claim("data");
   await w.api.delete(PersistentVolumeClaims, "data", { namespace: "n" });
   await w.run();

@@ -10,7 +10,7 @@ import {
   storageClassOf,
 } from "@flotilla/api";
 import { type EventRecorder, type Informer, objectKey, splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { planExpansion } from "./expansion.ts";
 import { planProvision } from "./provision.ts";
@@ -59,7 +59,7 @@ export function startProvisioning(context: Needs<"client" | "informers">, { reco
     recorder.event(claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
   }
 
-  loop.watch(claims, ownKey);
+  loop.watch(claims, selfKey);
   // A claim may reach the cache before its class or its node.
   const unbound = () => claims.lister.list().flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
   loop.watch(classes, unbound, { on: ["add"] });

@@ -10,7 +10,7 @@ import {
   type Stored,
 } from "@flotilla/api";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound, tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 import { FINALIZER } from "./provision.ts";
@@ -46,7 +46,7 @@ export function startRemoval(context: Needs<"client" | "informers">, { recorder,
     },
   });
 
-  loop.watch(volumes, ownKey);
+  loop.watch(volumes, selfKey);
   const prefix = helperName("");
   const isHelper = ({ metadata }: Stored<Pod>) => metadata.namespace === HELPER_NAMESPACE && metadata.name.startsWith(prefix);
   loop.watch(pods, (pod) => (isHelper(pod) ? pod.metadata.name.slice(prefix.length) : undefined));

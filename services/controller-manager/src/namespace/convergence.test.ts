@@ -43,7 +43,7 @@ const apiService = (available: boolean) => ({
  * - Safety: only terminating namespaces are emptied, pods first, and none is removed before it is empty.
  * - Liveness, once faults stop: deleted namespaces are gone, and everything else still exists.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startNamespaceController]);
   // The extension server reports that it has no resources.
   c.extensionServer.read = async () => ({ resources: [] });
@@ -80,13 +80,13 @@ function world(random: Random) {
   };
   /** Names of the objects that must still exist at the end. */
   const kept = new Set<string>();
-  let made = 0;
+  let createdCount = 0;
   const fill = () =>
     asUser(async () => {
       // As the real API server does, create nothing in a namespace that is being deleted.
       const namespace = pick(...NAMES);
       if (!isLiving(namespace)) return;
-      const name = `o${made++}`;
+      const name = `o${createdCount++}`;
       const finalizers = pick([], [], ["example.com/hold"]);
       const type = pick(...TYPES);
       const spec = { containers: [{ name: "c", image: "i" }] };
@@ -119,7 +119,7 @@ function world(random: Random) {
   };
   const kubelets = () => asUser(() => serve(c.api, c.clock));
   const extension = (available: boolean) => asUser(() => c.api.updateStatus<any>(APIServices, apiService(available)));
-  const refusals: (() => void)[] = [];
+  const rejections: (() => void)[] = [];
   const refuse = (verb: "list" | "update" | "deletecollection" | "watch", resource: string, times: number) => {
     let left = times;
     const stop = c.api.react(verb, resource, () => {
@@ -127,7 +127,7 @@ function world(random: Random) {
       stop();
       return undefined;
     });
-    refusals.push(stop);
+    rejections.push(stop);
   };
   const steps: Record<string, () => unknown> = {
     begin: () => NAMES.forEach(begin),
@@ -164,20 +164,20 @@ function world(random: Random) {
     await steps[pick(...Object.keys(steps))]!();
     await c.run(pick(10, 1_000, 3_000));
   };
-  const stopFaults = () => refusals.forEach((stop) => void stop());
+  const stopFaults = () => rejections.forEach((stop) => void stop());
   const left = () => new Set(NAMES.flatMap(content).map(({ object }) => object.metadata.uid!));
-  return { ...c, find, isLiving, faults, step, end, letGo, kubelets, extension, calm: stopFaults, kept, left };
+  return { ...c, find, isLiving, faults, step, end, letGo, kubelets, extension, stopFaults, kept, left };
 }
 
 for (let seed = 1; seed <= 8; seed++) {
   test(`deleted namespaces disappear with all their content, and others lose nothing, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     await w.run(500);
     for (let i = 0; i < 60; i++) {
       await w.step();
       assert.deepEqual(w.faults, [], `step ${i}`);
     }
-    w.calm();
+    w.stopFaults();
     await w.extension(true);
     await w.end("a");
     for (let i = 0; i < 5; i++) {

@@ -1,6 +1,6 @@
 import { Nodes, type Pod, Pods, type Taint } from "@flotilla/api";
 import { objectKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import type { Needs } from "../context.ts";
 import { nodeIndex } from "../shared/indexes.ts";
 import { startEvictions } from "../shared/taint-eviction.ts";
@@ -29,7 +29,7 @@ export function startTaintEvictionController(context: Needs<"client" | "informer
     },
   });
 
-  const scheduledKey = (pod: Pod) => (pod.spec?.nodeName ? ownKey(pod) : undefined);
+  const scheduledKey = (pod: Pod) => (pod.spec?.nodeName ? selfKey(pod) : undefined);
   controller.watch(pods, scheduledKey, {
     on: ["add", "update"],
     changed: ({ spec }, old) =>

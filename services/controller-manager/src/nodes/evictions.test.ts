@@ -42,9 +42,9 @@ test("only the first toleration that matches a taint counts", () => {
 test("a pod is evicted if its toleration gets a limit later", async () => {
   const c = startControllers([startTaintEvictionController]);
   c.api.seed(Nodes, { ...node("True"), spec: { taints: [taint] } });
-  const [made] = c.api.seed(Pods, pod(forever));
+  const [created] = c.api.seed(Pods, pod(forever));
   await c.run();
-  await c.api.update(Pods, { ...made!, spec: pod({ ...forever, tolerationSeconds: 3 }).spec });
+  await c.api.update(Pods, { ...created!, spec: pod({ ...forever, tolerationSeconds: 3 }).spec });
   await c.run(5_000);
   assert.ok(c.api.all(Pods)[0]!.metadata.deletionTimestamp);
   c.stop.abort();

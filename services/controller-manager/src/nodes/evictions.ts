@@ -23,19 +23,19 @@ export function decideEviction(
   settings: ZoneSettings,
 ): EvictionDecision {
   const now = (taint: EvictionDecision["taint"]) => ({ taint, wait_ms: Number.POSITIVE_INFINITY });
-  const wanted = evictionTaint(readiness);
+  const desired = evictionTaint(readiness);
   // A new node runs no pods yet.
   if (!findCondition(node.status?.conditions, "Ready")) return now("keep");
-  if (!wanted) return now(undefined);
+  if (!desired) return now(undefined);
   const counted = all.filter(({ metadata }) => metadata.labels?.[EXCLUDED] === undefined);
   // If no node is ready, this controller is probably partitioned from them, so it evicts no pods (upstream's master disruption mode).
   if (counted.length > 0 && !counted.some(({ status }) => isConditionTrue(status?.conditions, "Ready"))) return now(undefined);
   // A node that changes from not-ready to unreachable doesn't count towards the eviction rate again.
-  if (TAINTS.some((taint) => hasNoExecuteTaint(node, taint))) return now(wanted);
+  if (TAINTS.some((taint) => hasNoExecuteTaint(node, taint))) return now(desired);
   const zone = zoneOf(node);
   const peers = counted.filter((each) => zoneOf(each) === zone);
   const token = budget.take(zone, evictionRate(zoneState(peers, settings.unhealthyZoneThreshold), peers.length, settings));
-  return token === true ? now(wanted) : { taint: "keep", wait_ms: token };
+  return token === true ? now(desired) : { taint: "keep", wait_ms: token };
 }
 
 const hasNoExecuteTaint = (node: Node, key: string): boolean =>

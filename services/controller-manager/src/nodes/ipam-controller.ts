@@ -1,6 +1,6 @@
 import { type Node, Nodes, type Stored } from "@flotilla/api";
 import { familyOf, formatCidr, type IpRange } from "@flotilla/base";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { CidrSet, rangeOf } from "./cidr-set.ts";
 
@@ -56,7 +56,7 @@ export function startNodeIpamController(
     subnets.forEach(occupy);
     assumed.delete(node.metadata.name);
   };
-  controller.watch(nodes, (node) => (node.spec?.podCIDR ? undefined : ownKey(node)));
+  controller.watch(nodes, (node) => (node.spec?.podCIDR ? undefined : selfKey(node)));
   nodes.subscribe({
     add: known,
     update: known,

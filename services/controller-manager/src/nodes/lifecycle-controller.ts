@@ -1,5 +1,5 @@
 import { findCondition, isConditionTrue, type Lease, Leases, type Node, Nodes, Pods, type Stored, type Taint } from "@flotilla/api";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import type { ManagerConfig } from "../config.ts";
 import { type Needs, startReconciler } from "../context.ts";
 import { nodeIndex } from "../shared/indexes.ts";
@@ -67,7 +67,7 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
     await client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
   }
 
-  controller.watch(nodes, ownKey);
+  controller.watch(nodes, selfKey);
   // Heartbeats only trigger a check if the node is considered dead.
   const notReadyNodeKey = ({ metadata }: Stored<Lease>) => {
     const node = metadata.namespace === LEASE_NAMESPACE ? nodes.lister.get(metadata.name) : undefined;

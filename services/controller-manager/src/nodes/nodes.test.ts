@@ -166,11 +166,11 @@ test("a taint without timeAdded evicts pods, too", async () => {
   const tolerations = [{ key: "mine", operator: "Exists", tolerationSeconds: 3 }];
   c.api.seed(Nodes, { ...node("n1"), spec: { taints: [{ key: "mine", effect: "NoExecute" }] } });
   c.api.seed(Pods, pod("p", "n1", tolerations));
-  const isLeaving = () => c.api.all(Pods)[0]!.metadata.deletionTimestamp !== undefined;
+  const isTerminating = () => c.api.all(Pods)[0]!.metadata.deletionTimestamp !== undefined;
   await c.run(2_900);
-  assert.equal(isLeaving(), false);
+  assert.equal(isTerminating(), false);
   await c.run(500);
-  assert.equal(isLeaving(), true);
+  assert.equal(isTerminating(), true);
   c.stop.abort();
 });
 

@@ -15,21 +15,21 @@ const OF_CONDITION: Record<string, Record<string, string>> = {
   NetworkUnavailable: { True: `${PREFIX}network-unavailable` },
 };
 const UNSCHEDULABLE = `${PREFIX}unschedulable`;
-const OURS_NO_SCHEDULE = new Set([...Object.values(OF_CONDITION).flatMap((m) => Object.values(m)), UNSCHEDULABLE]);
-const OURS_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
+const MANAGED_NO_SCHEDULE = new Set([...Object.values(OF_CONDITION).flatMap((m) => Object.values(m)), UNSCHEDULABLE]);
+const MANAGED_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 
 /**
  * Returns the NoSchedule taints that the node's conditions require. A new node has been tainted as not ready by the API server. It
  * stays so until it reports for the first time whether it is ready.
  */
-function wantedNoSchedule(node: Node): string[] {
-  const wanted = Object.entries(OF_CONDITION).flatMap(([type, taints]) => {
+function desiredNoSchedule(node: Node): string[] {
+  const desired = Object.entries(OF_CONDITION).flatMap(([type, taints]) => {
     const status = findCondition(node.status?.conditions, type)?.status;
     return status && taints[status] ? [taints[status]] : [];
   });
   const isTainted = (node.spec?.taints ?? []).some(({ key, effect }) => key === NOT_READY && effect === "NoSchedule");
   const isNew = isTainted && !findCondition(node.status?.conditions, "Ready");
-  return [...wanted, ...(isNew ? [NOT_READY] : []), ...(node.spec?.unschedulable ? [UNSCHEDULABLE] : [])];
+  return [...desired, ...(isNew ? [NOT_READY] : []), ...(node.spec?.unschedulable ? [UNSCHEDULABLE] : [])];
 }
 
 /** Returns the NoExecute taint for a node's readiness, or undefined if it is ready. */
@@ -43,19 +43,19 @@ export function evictionTaint(readiness: Readiness): string | undefined {
  * outages)
  */
 export function planTaints(node: Node, evict: string | undefined | "keep", now_ms: number): Taint[] | undefined {
-  const present = (node.spec?.taints ?? []) as Taint[];
-  const noSchedule = wantedNoSchedule(node);
-  const isWanted = (t: Taint): boolean => {
-    if (t.effect === "NoSchedule" && OURS_NO_SCHEDULE.has(t.key)) return noSchedule.includes(t.key);
-    if (t.effect === "NoExecute" && OURS_NO_EXECUTE.has(t.key)) return evict === "keep" || t.key === evict;
+  const current = (node.spec?.taints ?? []) as Taint[];
+  const noSchedule = desiredNoSchedule(node);
+  const isInOrdinalRange = (t: Taint): boolean => {
+    if (t.effect === "NoSchedule" && MANAGED_NO_SCHEDULE.has(t.key)) return noSchedule.includes(t.key);
+    if (t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key)) return evict === "keep" || t.key === evict;
     return true;
   };
-  const has = (key: string, effect: string) => present.some((t) => t.key === key && t.effect === effect);
+  const has = (key: string, effect: string) => current.some((t) => t.key === key && t.effect === effect);
   const timeAdded = rfc3339(now_ms);
   const added: Taint[] = noSchedule.filter((key) => !has(key, "NoSchedule")).map((key) => ({ key, effect: "NoSchedule", timeAdded }));
   // Tolerations count from timeAdded. If it were reset, a node that flaps between the two taints would never have its pods evicted.
-  const since = present.find((t) => t.effect === "NoExecute" && OURS_NO_EXECUTE.has(t.key))?.timeAdded ?? timeAdded;
+  const since = current.find((t) => t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key))?.timeAdded ?? timeAdded;
   if (evict && evict !== "keep" && !has(evict, "NoExecute")) added.push({ key: evict, effect: "NoExecute", timeAdded: since });
-  const kept = present.filter(isWanted);
-  return added.length === 0 && kept.length === present.length ? undefined : [...kept, ...added];
+  const kept = current.filter(isInOrdinalRange);
+  return added.length === 0 && kept.length === current.length ? undefined : [...kept, ...added];
 }

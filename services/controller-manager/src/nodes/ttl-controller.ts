@@ -1,5 +1,5 @@
 import { Nodes } from "@flotilla/api";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 const ANNOTATION = "node.alpha.kubernetes.io/ttl";
@@ -26,5 +26,5 @@ export function startTtlController(context: Needs<"client" | "informers">): void
       await client.patch(Nodes, name, { type: "merge", body: { metadata: { annotations: { [ANNOTATION]: ttl } } } });
     },
   });
-  controller.watch(nodes, ownKey, { changed: ({ metadata }) => metadata.annotations?.[ANNOTATION] === undefined });
+  controller.watch(nodes, selfKey, { changed: ({ metadata }) => metadata.annotations?.[ANNOTATION] === undefined });
 }

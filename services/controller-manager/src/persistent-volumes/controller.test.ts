@@ -32,7 +32,7 @@ const claim = (name: string, storage: string, spec: Partial<ClaimSpec> = {}): Pe
   spec: { accessModes: ["ReadWriteOnce"], storageClassName: "manual", resources: { requests: { storage } }, ...spec },
 });
 
-async function world(objects: { volumes?: PersistentVolume[]; claims?: PersistentVolumeClaim[]; classes?: StorageClass[] }) {
+async function setUp(objects: { volumes?: PersistentVolume[]; claims?: PersistentVolumeClaim[]; classes?: StorageClass[] }) {
   const c = startControllers([startPersistentVolumeController]);
   c.api.seed(StorageClasses, ...(objects.classes ?? []));
   c.api.seed(PersistentVolumes, ...(objects.volumes ?? []));
@@ -58,7 +58,7 @@ async function world(objects: { volumes?: PersistentVolume[]; claims?: Persisten
 }
 
 test("a claim gets the smallest matching volume, and both objects refer to each other", async () => {
-  const w = await world({
+  const w = await setUp({
     volumes: [volume("big", "9Gi"), volume("fits", "2Gi"), volume("small", "500Mi"), volume("other", "1Gi", { storageClassName: "x" })],
     claims: [claim("a", "1Gi")],
   });
@@ -74,7 +74,7 @@ test("a claim gets the smallest matching volume, and both objects refer to each 
 });
 
 test("a claim without a volume waits with upstream's message, and is bound to a matching volume as soon as there is one", async () => {
-  const w = await world({ claims: [claim("a", "1Gi", { storageClassName: "" })] });
+  const w = await setUp({ claims: [claim("a", "1Gi", { storageClassName: "" })] });
   assert.deepEqual(w.claims(), { a: "Pending" });
   assert.deepEqual(w.events(), ["Normal FailedBinding no persistent volumes available for this claim and no storage class is set"]);
   w.api.seed(PersistentVolumes, volume("late", "1Gi", { storageClassName: undefined }));
@@ -85,7 +85,7 @@ test("a claim without a volume waits with upstream's message, and is bound to a 
 
 test("a claim can request a volume by name, and a volume can be reserved for a claim", async () => {
   const reserved = volume("reserved", "9Gi", { claimRef: { namespace: "n", name: "b" } });
-  const w = await world({
+  const w = await setUp({
     volumes: [volume("named", "5Gi"), volume("cheap", "1Gi"), reserved],
     claims: [claim("a", "1Gi", { volumeName: "named" }), claim("b", "1Gi"), claim("c", "1Gi", { volumeName: "named" })],
   });
@@ -97,7 +97,7 @@ test("a claim can request a volume by name, and a volume can be reserved for a c
 });
 
 test("a requested volume that does not match is rejected with the reason", async () => {
-  const w = await world({ volumes: [volume("v", "1Gi")], claims: [claim("a", "2Gi", { volumeName: "v" })] });
+  const w = await setUp({ volumes: [volume("v", "1Gi")], claims: [claim("a", "2Gi", { volumeName: "v" })] });
   assert.deepEqual(w.events(), ['Warning VolumeMismatch Cannot bind to requested volume "v": requested PV is too small']);
   w.stop.abort();
 });
@@ -105,7 +105,7 @@ test("a requested volume that does not match is rejected with the reason", async
 test("a volume whose claim is deleted is kept, left to its provisioner, or marked as failed", async () => {
   const provisioned = volume("p", "2Gi", { persistentVolumeReclaimPolicy: "Delete", storageClassName: "p" });
   provisioned.metadata.annotations = { "pv.kubernetes.io/provisioned-by": "example.com/disks" };
-  const w = await world({
+  const w = await setUp({
     volumes: [volume("k", "1Gi"), provisioned, volume("d", "3Gi", { persistentVolumeReclaimPolicy: "Delete", storageClassName: "d" })],
     claims: [claim("k", "1Gi"), claim("p", "1Gi", { storageClassName: "p" }), claim("d", "1Gi", { storageClassName: "d" })],
   });
@@ -124,7 +124,7 @@ test("a volume whose claim is deleted is kept, left to its provisioner, or marke
 });
 
 test("a claim whose volume was deleted becomes Lost", async () => {
-  const w = await world({ volumes: [volume("v", "1Gi")], claims: [claim("a", "1Gi")] });
+  const w = await setUp({ volumes: [volume("v", "1Gi")], claims: [claim("a", "1Gi")] });
   await w.api.delete(PersistentVolumes, "v");
   await w.run();
   assert.deepEqual(w.claims(), { a: "Lost v" });
@@ -133,7 +133,7 @@ test("a claim whose volume was deleted becomes Lost", async () => {
 });
 
 test("a lost claim is bound again when its volume is restored", async () => {
-  const w = await world({ volumes: [volume("v", "1Gi")], claims: [claim("a", "1Gi")] });
+  const w = await setUp({ volumes: [volume("v", "1Gi")], claims: [claim("a", "1Gi")] });
   await w.api.delete(PersistentVolumes, "v");
   await w.run();
   await w.api.create(PersistentVolumes, volume("v", "1Gi"));
@@ -145,7 +145,7 @@ test("a lost claim is bound again when its volume is restored", async () => {
 test("a claim gets the size of the file system if that has not grown with the volume yet", async () => {
   const grown = volume("v", "2Gi");
   grown.metadata.annotations = { "volume.alpha.kubernetes.io/pre-resize-capacity": "1Gi" };
-  const w = await world({ volumes: [grown], claims: [claim("a", "2Gi")] });
+  const w = await setUp({ volumes: [grown], claims: [claim("a", "2Gi")] });
   assert.deepEqual(w.api.all(PersistentVolumeClaims)[0]!.status?.capacity, { storage: "1Gi" });
   w.stop.abort();
 });
@@ -158,7 +158,7 @@ const defaultClass = (binding: string, extra: Partial<StorageClass> = {}): Stora
 });
 
 test("a claim without a class gets the default class when there is one, and its provisioner is notified", async () => {
-  const w = await world({ claims: [claim("a", "1Gi", { storageClassName: undefined }), claim("none", "1Gi", { storageClassName: "" })] });
+  const w = await setUp({ claims: [claim("a", "1Gi", { storageClassName: undefined }), claim("none", "1Gi", { storageClassName: "" })] });
   w.api.seed(StorageClasses, defaultClass("Immediate"));
   await w.run();
   const [a, none] = w.api.all(PersistentVolumeClaims);
@@ -170,7 +170,7 @@ test("a claim without a class gets the default class when there is one, and its 
 });
 
 test("with WaitForFirstConsumer, the scheduler chooses the node first", async () => {
-  const w = await world({
+  const w = await setUp({
     classes: [defaultClass("WaitForFirstConsumer")],
     volumes: [volume("v", "1Gi", { storageClassName: "standard" })],
     claims: [claim("a", "1Gi", { storageClassName: "standard" })],

@@ -1,4 +1,4 @@
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { executeClaimStep, executeVolumeStep } from "./actions.ts";
 import { planClaim } from "./claim-plan.ts";
@@ -33,9 +33,9 @@ export function startPersistentVolumeController(context: Needs<"client" | "infor
     },
   });
 
-  claimLoop.watch(sources.claims, ownKey);
+  claimLoop.watch(sources.claims, selfKey);
   claimLoop.watch(sources.volumes, (volume) => sources.claimsFor(volume));
   claimLoop.watch(sources.classes, (storageClass) => sources.claimsOfClass(storageClass));
-  volumeLoop.watch(sources.volumes, ownKey);
+  volumeLoop.watch(sources.volumes, selfKey);
   volumeLoop.watch(sources.claims, (claim) => sources.volumesOf(claim));
 }

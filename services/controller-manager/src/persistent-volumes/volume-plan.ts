@@ -47,10 +47,10 @@ export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClai
  * it stays reserved by name.
  */
 export function withoutClaim(volume: PersistentVolume): PersistentVolume {
-  const { [BOUND_BY_CONTROLLER]: ours, ...annotations } = volume.metadata.annotations ?? {};
+  const { [BOUND_BY_CONTROLLER]: boundByController, ...annotations } = volume.metadata.annotations ?? {};
   const metadata = { ...volume.metadata, annotations };
   const { claimRef, ...spec } = volume.spec;
-  if (ours !== undefined) return { ...volume, metadata, spec };
+  if (boundByController !== undefined) return { ...volume, metadata, spec };
   return { ...volume, metadata, spec: { ...spec, claimRef: { ...claimRef, uid: undefined, resourceVersion: undefined } } };
 }
 

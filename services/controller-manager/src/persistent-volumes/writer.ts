@@ -80,8 +80,8 @@ export class BindingWriter {
   }
 
   async nameProvisioner(claim: PersistentVolumeClaim, provisioner: string): Promise<void> {
-    const wanted = Object.fromEntries(STORAGE_PROVISIONER.map((name) => [name, provisioner]));
-    await this.annotate(claim, wanted);
+    const desired = Object.fromEntries(STORAGE_PROVISIONER.map((name) => [name, provisioner]));
+    await this.annotate(claim, desired);
   }
 
   private async nameVolume(claim: PersistentVolumeClaim, volumeName: string): Promise<PersistentVolumeClaim> {
@@ -90,10 +90,10 @@ export class BindingWriter {
     return this.annotate({ ...claim, spec: { ...claim.spec, volumeName } }, annotations, true);
   }
 
-  private annotate(claim: PersistentVolumeClaim, wanted: Record<string, string>, dirty = false): Promise<PersistentVolumeClaim> {
+  private annotate(claim: PersistentVolumeClaim, desired: Record<string, string>, dirty = false): Promise<PersistentVolumeClaim> {
     const { annotations } = claim.metadata;
-    if (!dirty && Object.entries(wanted).every(([name, value]) => annotations?.[name] === value)) return Promise.resolve(claim);
-    return this.updateClaim({ ...claim, metadata: { ...claim.metadata, annotations: { ...annotations, ...wanted } } });
+    if (!dirty && Object.entries(desired).every(([name, value]) => annotations?.[name] === value)) return Promise.resolve(claim);
+    return this.updateClaim({ ...claim, metadata: { ...claim.metadata, annotations: { ...annotations, ...desired } } });
   }
 
   private async updateClaim(claim: PersistentVolumeClaim): Promise<PersistentVolumeClaim> {

@@ -15,8 +15,8 @@ export function planRules(role: ClusterRole, all: Stored<ClusterRole>[]): Rules 
       for (const rule of other.rules ?? []) rules.set(canonical(rule), rule);
     }
   }
-  const present = new Set((role.rules ?? []).map(canonical));
-  const same = present.size === rules.size && [...rules.keys()].every((key) => present.has(key));
+  const existing = new Set((role.rules ?? []).map(canonical));
+  const same = existing.size === rules.size && [...rules.keys()].every((key) => existing.has(key));
   return same ? undefined : [...rules.values()];
 }
 

@@ -11,7 +11,7 @@ import {
   type Stored,
 } from "@flotilla/api";
 import { type Lister, objectKey, splitKey } from "@flotilla/client";
-import { claimantKeys, controllerRef, ownKey, semanticEqual } from "@flotilla/controller";
+import { claimantKeys, controllerRef, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
@@ -80,7 +80,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
   });
 
   sets.subscribe({ delete: (set) => podControl.forget(objectKey(set.metadata)) });
-  controller.watch(sets, ownKey);
+  controller.watch(sets, selfKey);
   const adopts = (set: Stored<T>, pod: Pod) => matchesLabelSelector(view(set).spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(type, sets.lister, adopts));
 }

@@ -32,7 +32,7 @@ const KINDS = [
  *   are too many, and an available pod is only deleted if all pods are available.
  * - Liveness, once faults stop: the number of pods is right.
  */
-function world(random: Random, { type, start, selector }: (typeof KINDS)[number]) {
+function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]) {
   const c = startControllers([start]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } };
@@ -79,7 +79,7 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
   const one = (act: (pod: Pod) => unknown) => asUser(() => members().length > 0 && act(pick(...members())));
   const size = (replicas: number) => asUser(() => patch(type, set(), { spec: { replicas } }));
   const kubelets = (works?: (pod: Pod) => boolean) => asUser(() => serve(c.api, c.clock, works));
-  const refusals: (() => void)[] = [];
+  const rejections: (() => void)[] = [];
   const refuse = (verb: "create" | "update" | "patch" | "delete", resource: string, times: number) => {
     let left = times;
     const stop = c.api.react(verb, resource, () => {
@@ -89,7 +89,7 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
       stop();
       return undefined;
     });
-    refusals.push(stop);
+    rejections.push(stop);
   };
   const steps: Record<string, () => unknown> = {
     size: () => size(pick(0, 1, 2, 5, 9)),
@@ -132,20 +132,20 @@ function world(random: Random, { type, start, selector }: (typeof KINDS)[number]
     await c.run(2_000);
     informed = true;
   };
-  const stopFaults = () => refusals.forEach((stop) => void stop());
-  return { ...c, set, members, faults, size, step, kubelets, refuse, calm: stopFaults };
+  const stopFaults = () => rejections.forEach((stop) => void stop());
+  return { ...c, set, members, faults, size, step, kubelets, refuse, stopFaults };
 }
 
 for (const [first, kind] of KINDS.entries()) {
   for (let seed = 1 + first; seed <= 12; seed += KINDS.length) {
     test(`a ${kind.type.kind} reaches the right number of pods, seed ${seed}`, async () => {
-      const w = world(seededRandom(seed), kind);
+      const w = setUp(seededRandom(seed), kind);
       await w.run(500);
       for (let i = 0; i < 40; i++) {
         await w.step();
         assert.deepEqual(w.faults, [], `step ${i}`);
       }
-      w.calm();
+      w.stopFaults();
       await w.size(0);
       await w.run(5_000);
       // The first creation fails, so the others are not attempted. The controller must not wait for those pods.

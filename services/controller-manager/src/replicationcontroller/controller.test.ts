@@ -72,13 +72,13 @@ test("without an owner, the youngest pod is deleted even if older ones share a n
 test("a pod that another client has just deleted causes no warning", async () => {
   const c = startControllers([startReplicationController]);
   c.api.seed(Pods, running("a", "n1", rfc3339(c.clock.now())));
-  let asked = false;
+  let requested = false;
   c.api.react("delete", "pods", () => {
-    asked = true;
+    requested = true;
     throw apiError("NotFound", 'pods "a" not found');
   });
   await c.api.create(ReplicationControllers, controller(0));
   await c.run();
-  assert.deepEqual([asked, c.api.all(Events)], [true, []]);
+  assert.deepEqual([requested, c.api.all(Events)], [true, []]);
   c.stop.abort();
 });

@@ -1,10 +1,10 @@
 import { ignoreNotFound, type Pod, Pods, type ResourceClaim, ResourceClaims } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound, tolerateNotFoundOrConflict } from "../shared/tolerate-errors.ts";
 import { planResourceClaim, withoutProtection, withUser } from "./plan.ts";
-import { type ClaimSources, concernedClaims, usesClaims } from "./sources.ts";
+import { type ClaimSources, claimKeysForPod, usesClaims } from "./sources.ts";
 
 /**
  * Releases claims whose pods are terminal, and deletes those that were created for such a pod. Reserves claims for pods that have bypassed
@@ -55,6 +55,6 @@ export function startClaimLoop(context: Needs<"client">, sources: ClaimSources):
     return users;
   }
 
-  loop.watch(claims, ownKey);
-  loop.watch(pods, (pod) => (usesClaims(pod) ? concernedClaims(sources, pod) : undefined));
+  loop.watch(claims, selfKey);
+  loop.watch(pods, (pod) => (usesClaims(pod) ? claimKeysForPod(sources, pod) : undefined));
 }

@@ -37,10 +37,10 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
 
   /** Returns the name of the new claim. */
   async function create(key: string, pod: Pod, entry: GeneratedClaim["entry"]): Promise<string> {
-    const { name, resourceClaimTemplateName: wanted } = entry;
-    const template = wanted && templates.lister.get(wanted, pod.metadata.namespace);
+    const { name, resourceClaimTemplateName: desired } = entry;
+    const template = desired && templates.lister.get(desired, pod.metadata.namespace);
     if (!template) {
-      const why = `resource claim template "${wanted}": resourceclaimtemplate.resource.k8s.io "${wanted}" not found`;
+      const why = `resource claim template "${desired}": resourceclaimtemplate.resource.k8s.io "${desired}" not found`;
       recorder.event(pod, "Warning", "FailedResourceClaimCreation", `PodResourceClaim ${name}: ${why}`);
       throw new Error(why);
     }

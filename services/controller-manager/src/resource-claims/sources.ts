@@ -23,11 +23,11 @@ export const ownersOf = ({ metadata }: ResourceClaim): string[] =>
 export const namedClaims = (pod: Pod): string[] => claimNamesOf(pod).map((name) => `${pod.metadata.namespace}/${name}`);
 
 /** Returns the keys of the claims that a pod uses or that were created for it. */
-export function concernedClaims({ claims }: ClaimSources, pod: Pod): string[] {
+export function claimKeysForPod({ claims }: ClaimSources, pod: Pod): string[] {
   const { namespace, uid } = pod.metadata;
-  const concerned = claims.lister.list({ namespace }).filter(({ metadata, status }) => {
+  const related = claims.lister.list({ namespace }).filter(({ metadata, status }) => {
     const uses = status?.reservedFor?.some((user) => user.uid === uid);
     return uses || metadata.ownerReferences?.some((owner) => owner.uid === uid);
   });
-  return [...concerned.map(({ metadata }) => objectKey(metadata)), ...namedClaims(pod)];
+  return [...related.map(({ metadata }) => objectKey(metadata)), ...namedClaims(pod)];
 }

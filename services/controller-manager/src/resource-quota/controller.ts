@@ -12,7 +12,7 @@ import {
   Services,
 } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { Charges } from "./charges.ts";
 import { compareStatus, concerns, grew, planStatus } from "./plan.ts";
@@ -62,7 +62,7 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
       if (grew(quota, old)) charges.add(objectKey(quota.metadata));
     },
   });
-  controller.watch(quotas, ownKey, { changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec) });
+  controller.watch(quotas, selfKey, { changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec) });
   /** Returns the keys of the quotas that limit this kind, in one namespace or in all. */
   const limiting = (target: QuotaTarget, namespace?: string) =>
     quotas.lister

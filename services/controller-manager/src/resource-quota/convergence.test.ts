@@ -24,7 +24,7 @@ import { startResourceQuotaController } from "./controller.ts";
  * - Safety: the status never shows less than what is used and charged, so that nothing is admitted beyond the limits.
  * - Liveness, once faults stop: the status is exact.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startResourceQuotaController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const limits = (pods: number) => ({ pods: String(pods), "requests.cpu": pick("1", "3"), "count/configmaps": "4" });
@@ -35,7 +35,7 @@ function world(random: Random) {
   /** Objects that have been charged but not written yet. */
   const promised = new Set<KubeObject>();
   /** Counts the real usage: pods, thousandths of a CPU, and ConfigMaps. */
-  const truth = () => {
+  const actualUsage = () => {
     const coming = [...promised];
     const pods = [...running(), ...(coming.filter(({ kind }) => kind === "Pod") as Pod[])];
     const cpu = pods.map((pod) => Number.parseInt(String(pod.spec!.containers[0]!.resources!.requests!["cpu"]), 10));
@@ -53,7 +53,7 @@ function world(random: Random) {
   let byUser = false;
   c.api.react("update", "resourcequotas", ({ subresource, body }) => {
     if (byUser || subresource !== "status" || body.metadata.resourceVersion !== quota().metadata.resourceVersion) return undefined;
-    const real = truth();
+    const real = actualUsage();
     if (reported(body).some((count, i) => count < real[i]!)) faults.push(`said ${reported(body)} where ${real} is used`);
     return undefined;
   });
@@ -71,7 +71,7 @@ function world(random: Random) {
     }
   };
 
-  let made = 0;
+  let createdCount = 0;
   /** Acts like the API server: it charges the quota, then writes the object. */
   const admit = async (
     type: typeof Pods | typeof ConfigMaps,
@@ -80,7 +80,7 @@ function world(random: Random) {
   ) => {
     const requests = { cpu: pick("100m", "250m", "700m") };
     const spec = type === Pods ? { containers: [{ name: "c", image: "i", resources: { requests } }] } : undefined;
-    const object = { kind: type.kind, metadata: { name: `o${made++}`, namespace: "n" }, spec } as KubeObject;
+    const object = { kind: type.kind, metadata: { name: `o${createdCount++}`, namespace: "n" }, spec } as KubeObject;
     const { metadata, status } = quota();
     const usage = quotaUsage(type, object, c.clock.now(), { deviceClass: () => undefined, pod: () => undefined, claims: () => [] });
     const delta = Object.fromEntries(Object.entries(usage).filter(([name]) => status?.used?.[name] !== undefined));
@@ -106,7 +106,7 @@ function world(random: Random) {
     const pod = pick(...running());
     if (pod) await call(() => c.api.updateStatus(Pods, { ...pod, status: { phase: pick("Succeeded", "Failed") } }));
   };
-  const refusals: (() => void)[] = [];
+  const rejections: (() => void)[] = [];
   const refuse = (verb: "update" | "watch", resource: string) => {
     let left = pick(1, 2);
     const stop = c.api.react(verb, resource, () => {
@@ -114,7 +114,7 @@ function world(random: Random) {
       stop();
       return undefined;
     });
-    refusals.push(stop);
+    rejections.push(stop);
   };
   /** A second manager that works until the end of the step. */
   let other: ReturnType<typeof startControllers> | undefined;
@@ -141,28 +141,28 @@ function world(random: Random) {
     await c.run(1_500);
     other?.stop.abort();
   };
-  const stopFaults = () => refusals.forEach((stop) => void stop());
-  return { ...c, quota, truth, said: reported, faults, step, admit, remove, calm: stopFaults };
+  const stopFaults = () => rejections.forEach((stop) => void stop());
+  return { ...c, quota, actualUsage, reported, faults, step, admit, remove, stopFaults };
 }
 
 for (let seed = 1; seed <= 8; seed++) {
   test(`a quota's status never shows too little, and is exact in the end, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     await w.run(500);
     for (let i = 0; i < 60; i++) {
       await w.step();
       assert.deepEqual(w.faults, [], `step ${i}`);
     }
-    w.calm();
+    w.stopFaults();
     await w.run(5_000);
     await w.admit(ConfigMaps, undefined, true);
     await w.remove();
     await w.run(5_000);
-    assert.deepEqual(w.said(w.quota()), w.truth());
+    assert.deepEqual(w.reported(w.quota()), w.actualUsage());
     // A charge that remains after a server's crash is only corrected when everything is counted again.
     await w.admit(ConfigMaps, undefined, false);
     await w.run(310_000);
-    assert.deepEqual(w.said(w.quota()), w.truth());
+    assert.deepEqual(w.reported(w.quota()), w.actualUsage());
     assert.deepEqual(w.faults, []);
     assert.deepEqual(w.quota().status!.hard, w.quota().spec!.hard);
     w.stop.abort();

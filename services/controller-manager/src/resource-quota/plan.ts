@@ -59,15 +59,15 @@ export type Change = "none" | "less" | "other";
  * Compares the status with the wanted one. "less" means that only the usage decreases, which may be wrong if the count misses
  * objects that admission has just accepted.
  */
-export function compareStatus({ status }: ResourceQuota, wanted: QuotaStatus): Change {
+export function compareStatus({ status }: ResourceQuota, desired: QuotaStatus): Change {
   const same = (a: ResourceList = {}, b: ResourceList = {}) => {
     const names = Object.keys({ ...a, ...b });
     return names.every((name) => a[name] !== undefined && b[name] !== undefined && nanos(a[name]) === nanos(b[name]));
   };
-  if (!same(status?.hard, wanted.hard)) return "other";
-  if (same(status?.used, wanted.used)) return "none";
+  if (!same(status?.hard, desired.hard)) return "other";
+  if (same(status?.used, desired.used)) return "none";
   const before = status?.used ?? {};
-  const less = Object.entries(wanted.used).every(([name, used]) => before[name] !== undefined && nanos(used) <= nanos(before[name]));
+  const less = Object.entries(desired.used).every(([name, used]) => before[name] !== undefined && nanos(used) <= nanos(before[name]));
   return less ? "less" : "other";
 }
 

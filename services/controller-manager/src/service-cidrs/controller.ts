@@ -70,13 +70,13 @@ const withFinalizers = (range: ServiceCIDR, finalizers: string[]): ServiceCIDR =
 
 /** Whether a Service has an address from this ServiceCIDR that is in no other one. */
 function isNeeded(range: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly Stored<IPAddress>[]): boolean {
-  const own = rangesOf([range]);
+  const cidrRanges = rangesOf([range]);
   const others = rangesOf(all.filter((other) => other.metadata.name !== range.metadata.name));
   return addresses.some(({ metadata }) => {
     if (metadata.labels?.["ipaddress.kubernetes.io/managed-by"] !== "ipallocator.k8s.io") return false;
     const address = parseIp(metadata.name);
     if (!address) return false;
-    return own.some((one) => rangeIncludes(one, address)) && !others.some((one) => rangeIncludes(one, address));
+    return cidrRanges.some((one) => rangeIncludes(one, address)) && !others.some((one) => rangeIncludes(one, address));
   });
 }
 

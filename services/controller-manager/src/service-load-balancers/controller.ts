@@ -1,6 +1,6 @@
 import { CustomResourceDefinitions, type Service, Services } from "@flotilla/api";
 import { type ApiClient, objectKey, splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { addressesOf, FINALIZER, planLoadBalancer } from "./plan.ts";
@@ -72,7 +72,7 @@ export function startServiceLoadBalancerController(context: Needs<"client" | "in
   const enqueueAll = () => {
     for (const service of services.lister.list()) controller.queue.add(objectKey(service.metadata));
   };
-  controller.watch(services, ownKey);
+  controller.watch(services, selfKey);
   // Another Service may be waiting for an address that becomes free.
   services.subscribe({
     update: (service, old) => addressesOf(old).length > 0 && addressesOf(service).join() !== addressesOf(old).join() && enqueueAll(),

@@ -27,15 +27,15 @@ export function planLoadBalancer(service: Service, { pool, taken, hasOtherProvid
   const { metadata, spec = {} } = service;
   const finalized = metadata.finalizers?.includes(FINALIZER) ?? false;
   // Services with a class belong to the load balancer that implements it.
-  const wanted = spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined && !metadata.deletionTimestamp && !hasOtherProvider;
-  if (!wanted) return finalized ? { kind: "release" } : { kind: "nothing" };
+  const desired = spec.type === "LoadBalancer" && spec.loadBalancerClass === undefined && !metadata.deletionTimestamp && !hasOtherProvider;
+  if (!desired) return finalized ? { kind: "release" } : { kind: "nothing" };
   const why = problemOf(spec);
   if (why) return { kind: "refuse", why };
   const families = spec.ipFamilies ?? ["IPv4"];
   const ranges = families.flatMap((family) => pool.filter((range) => familyOfRange(range) === family));
   if (ranges.length === 0) {
-    const ours = pool.map(familyOfRange).join(" and ");
-    return { kind: "refuse", why: `the load balancer only has ${ours} addresses, and the Service only ${families.join(" and ")}` };
+    const poolFamilies = pool.map(familyOfRange).join(" and ");
+    return { kind: "refuse", why: `the load balancer only has ${poolFamilies} addresses, and the Service only ${families.join(" and ")}` };
   }
   const before = addressesOf(service);
   const requested = spec.loadBalancerIP || undefined;
@@ -58,8 +58,8 @@ export function planLoadBalancer(service: Service, { pool, taken, hasOtherProvid
 export const addressesOf = ({ status }: Service): string[] => (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
 
 /** Returns what the load balancer can't do, or undefined if it can serve the Service. */
-function problemOf({ ports: deps = [] }: NonNullable<Service["spec"]>): string | undefined {
-  if (deps.some(({ protocol }) => protocol === "SCTP")) return "the load balancer forwards TCP and UDP, but not SCTP";
-  if (deps.every(({ nodePort }) => nodePort)) return undefined;
+function problemOf({ ports = [] }: NonNullable<Service["spec"]>): string | undefined {
+  if (ports.some(({ protocol }) => protocol === "SCTP")) return "the load balancer forwards TCP and UDP, but not SCTP";
+  if (ports.every(({ nodePort }) => nodePort)) return undefined;
   return "the load balancer forwards to node ports, so each port needs one: set allocateLoadBalancerNodePorts to true";
 }

@@ -1,5 +1,5 @@
 import { isAlreadyExists, Namespaces, type ServiceAccount, ServiceAccounts } from "@flotilla/api";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 const NAME = "default";
@@ -19,6 +19,6 @@ export function startServiceAccountController(context: Needs<"client" | "informe
       });
     },
   });
-  controller.watch(namespaces, ownKey);
+  controller.watch(namespaces, selfKey);
   controller.watch(accounts, ({ metadata }) => metadata.namespace, { on: ["delete"] });
 }

@@ -1,5 +1,5 @@
 import { type ConfigMap, ConfigMaps, isAlreadyExists, isNotFound, Namespaces } from "@flotilla/api";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 const NAME = "kube-root-ca.crt";
@@ -19,21 +19,21 @@ export function startRootCaPublisher(context: Needs<"client" | "informers", "roo
     reconcile: async (name) => {
       const namespace = namespaces.lister.get(name);
       if (!namespace || namespace.metadata.deletionTimestamp) return;
-      const present = maps.lister.get(NAME, name);
+      const existing = maps.lister.get(NAME, name);
       const data = { "ca.crt": ca };
       const annotations = { [DESCRIBED]: DESCRIPTION };
-      if (!present) {
+      if (!existing) {
         await client.create(ConfigMaps, { metadata: { name: NAME, namespace: name, annotations }, data } as ConfigMap).catch((error) => {
           if (!isAlreadyExists(error)) throw error;
         });
-      } else if (JSON.stringify(present.data) !== JSON.stringify(data) || !present.metadata.annotations?.[DESCRIBED]) {
-        const metadata = { ...present.metadata, annotations: { ...present.metadata.annotations, ...annotations } };
-        await client.update(ConfigMaps, { ...present, metadata, data }).catch((error) => {
+      } else if (JSON.stringify(existing.data) !== JSON.stringify(data) || !existing.metadata.annotations?.[DESCRIBED]) {
+        const metadata = { ...existing.metadata, annotations: { ...existing.metadata.annotations, ...annotations } };
+        await client.update(ConfigMaps, { ...existing, metadata, data }).catch((error) => {
           if (!isNotFound(error)) throw error;
         });
       }
     },
   });
-  controller.watch(namespaces, ownKey);
+  controller.watch(namespaces, selfKey);
   controller.watch(maps, ({ metadata }) => (metadata.name === NAME ? metadata.namespace : undefined), { on: ["update", "delete"] });
 }

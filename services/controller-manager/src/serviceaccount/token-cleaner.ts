@@ -1,6 +1,6 @@
 import { isNotFound, Secrets } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { expiresIn_ms, TOKEN_NAMESPACE, TOKEN_TYPE } from "./bootstrap-tokens.ts";
 
@@ -24,6 +24,6 @@ export function startTokenCleaner(context: Needs<"client" | "informers">): void 
     },
   });
   controller.watch(secrets, (secret) =>
-    secret.type === TOKEN_TYPE && secret.metadata.namespace === TOKEN_NAMESPACE ? ownKey(secret) : undefined,
+    secret.type === TOKEN_TYPE && secret.metadata.namespace === TOKEN_NAMESPACE ? selfKey(secret) : undefined,
   );
 }

@@ -1,6 +1,6 @@
 import { ignoreNotFound, type Secret, Secrets, type ServiceAccount, ServiceAccounts, type Stored } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
-import { keysInNamespace, ownKey } from "@flotilla/controller";
+import { keysInNamespace, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { signLegacyToken } from "./legacy-token.ts";
@@ -65,7 +65,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
       if (secret.type === TYPE) deleted.set(objectKey(secret.metadata), secret);
     },
   });
-  controller.watch(secrets, (secret) => (secret.type === TYPE ? ownKey(secret) : undefined));
+  controller.watch(secrets, (secret) => (secret.type === TYPE ? selfKey(secret) : undefined));
   const tokensOf = keysInNamespace(
     secrets.lister,
     ({ type, metadata }, account: ServiceAccount) => type === TYPE && metadata.annotations?.[NAME] === account.metadata.name,

@@ -7,13 +7,13 @@ import { startEndpointsController } from "./endpoints-controller.ts";
 import { startEndpointSliceController } from "./slice-controller.ts";
 
 const SLICE_MAX = 100;
-const here = { namespace: "default" };
+const inNamespace = { namespace: "default" };
 
 /**
  * Simulates pods that are created in large numbers, become ready or unready, and are deleted, a service that changes its port, and closed
  * watches. At any time, a service must have at least one slice, and no slice may have too many endpoints.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startEndpointsController, startEndpointSliceController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const spec = (targetPort: string | number) => ({
@@ -22,7 +22,7 @@ function world(random: Random) {
     clusterIPs: ["10.96.0.5"],
     ports: [{ port: 80, targetPort, protocol: "TCP" }],
   });
-  c.api.seed(Services, { metadata: { name: "web", ...here }, spec: spec("http") } as any);
+  c.api.seed(Services, { metadata: { name: "web", ...inNamespace }, spec: spec("http") } as any);
   c.api.seed(Nodes, { metadata: { name: "n1" } });
   let count = 0;
   const create = () => {
@@ -31,7 +31,7 @@ function world(random: Random) {
     const containers = [{ name: "c", ports: [{ name: "http", containerPort: pick(8080, 9090) }] }];
     const status = { phase: "Running", podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status: pick("True", "False") }] };
     c.api.seed(Pods, {
-      metadata: { name: `p-${count++}`, ...here, labels: { app: "web" } },
+      metadata: { name: `p-${count++}`, ...inNamespace, labels: { app: "web" } },
       spec: { nodeName: "n1", containers },
       status,
     } as any);
@@ -48,7 +48,7 @@ function world(random: Random) {
       }
     },
     async () => {
-      for (const pod of some(pick(10, 80, 100))) await c.api.delete(Pods, pod.metadata.name!, { ...here, gracePeriodSeconds: 0 });
+      for (const pod of some(pick(10, 80, 100))) await c.api.delete(Pods, pod.metadata.name!, { ...inNamespace, gracePeriodSeconds: 0 });
     },
     async () => {
       const service = c.api.all(Services)[0]!;
@@ -61,7 +61,7 @@ function world(random: Random) {
 
 for (let seed = 1; seed <= 8; seed++) {
   test(`endpoints match their pods, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     await w.run();
     for (let i = 0; i < 25; i++) {
       await w.step();

@@ -1,6 +1,6 @@
 import { EndpointsResource, isNotFound, Pods, Services } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { isManaged, planEndpoints } from "./endpoints-plan.ts";
 import { isSelecting } from "./pod-endpoints.ts";
@@ -21,20 +21,20 @@ export function startEndpointsController(context: Needs<"client" | "informers", 
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const service = services.lister.get(name, namespace);
-      const present = endpoints.lister.get(name, namespace);
+      const existing = endpoints.lister.get(name, namespace);
       if (!service) {
         triggers.forget(key);
         // Endpoints that a user has created without a service stay, unless a service of this name existed and was deleted.
-        if (deleted.delete(key) || (present && isManaged(present)))
+        if (deleted.delete(key) || (existing && isManaged(existing)))
           await client.delete(EndpointsResource, name, { namespace }).catch(ignoreNotFound);
         return;
       }
       if (!isSelecting(service)) return;
       const selected = selectedPods(service, pods);
-      const next = planEndpoints(service, selected, present);
+      const next = planEndpoints(service, selected, existing);
       if (next) {
         next.metadata.annotations = withLastChange(next.metadata.annotations, triggers.since(key, service, selected));
-        if (present) await client.update(EndpointsResource, next);
+        if (existing) await client.update(EndpointsResource, next);
         else await client.create(EndpointsResource, next);
       }
       triggers.written(key, service, selected);
@@ -45,9 +45,9 @@ export function startEndpointsController(context: Needs<"client" | "informers", 
   services.subscribe({ delete: (service) => deleted.add(`${service.metadata.namespace}/${service.metadata.name}`) });
   watchServices(controller, services, pods);
   // Restores Endpoints that a user has deleted or changed.
-  controller.watch(endpoints, ownKey, { on: ["update", "delete"] });
+  controller.watch(endpoints, selfKey, { on: ["update", "delete"] });
   // Finds Endpoints whose service was deleted while no controller was running.
-  controller.watch(endpoints, (each) => (isManaged(each) ? ownKey(each) : undefined), { on: ["add"] });
+  controller.watch(endpoints, (each) => (isManaged(each) ? selfKey(each) : undefined), { on: ["add"] });
 }
 
 function ignoreNotFound(error: unknown): void {

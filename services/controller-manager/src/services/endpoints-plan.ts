@@ -15,21 +15,21 @@ const MANAGER = "endpoint-controller";
 export const isManaged = ({ metadata }: Endpoints): boolean => metadata.labels?.[MANAGED_BY] === MANAGER;
 
 /** Returns the Endpoints of a service, or undefined if the existing ones are up to date. */
-export function planEndpoints(service: Service, pods: Pod[], present: Endpoints | undefined): Endpoints | undefined {
+export function planEndpoints(service: Service, pods: Pod[], existing: Endpoints | undefined): Endpoints | undefined {
   const { name, namespace } = service.metadata;
   const all = subsetsOf(service, pods);
   const count = all.reduce((n, s) => n + (s.addresses?.length ?? 0) + (s.notReadyAddresses?.length ?? 0), 0);
   const labels: Record<string, string> = { ...service.metadata.labels, [MANAGED_BY]: MANAGER };
   if (isHeadless(service)) labels["service.kubernetes.io/headless"] = "";
   else delete labels["service.kubernetes.io/headless"];
-  const annotations = { ...present?.metadata.annotations };
+  const annotations = { ...existing?.metadata.annotations };
   if (count > ADDRESSES_MAX) annotations[OVER_CAPACITY] = "truncated";
   else delete annotations[OVER_CAPACITY];
   const subsets = truncate(all, ADDRESSES_MAX);
   const sameLabelsAndAnnotations =
-    present && sameStrings(present.metadata.labels, labels) && sameStrings(present.metadata.annotations, annotations);
-  if (sameLabelsAndAnnotations && semanticEqual(present.subsets, subsets)) return undefined;
-  return { metadata: { ...present?.metadata, name, namespace, labels, annotations }, subsets };
+    existing && sameStrings(existing.metadata.labels, labels) && sameStrings(existing.metadata.annotations, annotations);
+  if (sameLabelsAndAnnotations && semanticEqual(existing.subsets, subsets)) return undefined;
+  return { metadata: { ...existing?.metadata, name, namespace, labels, annotations }, subsets };
 }
 
 /** Returns one subset for each combination of ports that pods have in common. */
@@ -40,18 +40,18 @@ function subsetsOf(service: Service, pods: Pod[]): Subset[] {
   for (const pod of pods) {
     const ip = family && addressOf(pod, family);
     if (!ip || !hasAddress(pod, publishAll)) continue;
-    const deps = podPorts(service, pod).map(({ name, ...port }) => ({ ...(name ? { name } : {}), ...port }));
-    if (deps.length === 0 && (service.spec?.ports ?? []).length > 0) continue;
-    const key = JSON.stringify(deps);
-    const group = groups.get(key) ?? { addresses: [], notReadyAddresses: [], ports: deps };
+    const ports = podPorts(service, pod).map(({ name, ...port }) => ({ ...(name ? { name } : {}), ...port }));
+    if (ports.length === 0 && (service.spec?.ports ?? []).length > 0) continue;
+    const key = JSON.stringify(ports);
+    const group = groups.get(key) ?? { addresses: [], notReadyAddresses: [], ports };
     groups.set(key, group);
     (publishAll || isPodReady(pod) ? group.addresses : group.notReadyAddresses).push(endpointOf(service, pod, ip));
   }
   const sorted = [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group);
-  return sorted.map(({ addresses, notReadyAddresses, ports: deps }) => ({
+  return sorted.map(({ addresses, notReadyAddresses, ports }) => ({
     ...(addresses.length > 0 ? { addresses: addresses.sort(byIp) } : {}),
     ...(notReadyAddresses.length > 0 ? { notReadyAddresses: notReadyAddresses.sort(byIp) } : {}),
-    ...(deps.length > 0 ? { ports: deps } : {}),
+    ...(ports.length > 0 ? { ports } : {}),
   }));
 }
 

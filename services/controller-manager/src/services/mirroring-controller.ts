@@ -1,6 +1,6 @@
 import { type EndpointSlice, EndpointSlices, type Endpoints, EndpointsResource, type Service, Services } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { ControllerExpectations, controllerRef, ownKey } from "@flotilla/controller";
+import { ControllerExpectations, controllerRef, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { limitSubsets, MIRRORED_PER_SUBSET } from "./mirroring-limit.ts";
 import { allowedFor, sliceOwner, writeSlices } from "./slice-controller.ts";
@@ -35,12 +35,12 @@ export function startMirroringController(context: Needs<"client" | "informers" |
       const { name, namespace } = splitKey(key);
       const object = endpoints.lister.get(name, namespace);
       const mirrored = object && isMirrored(object, services.lister.get(name, namespace));
-      const present = slices.lister.byIndex("service", key).filter((s) => s.metadata.labels?.[MANAGED_BY] === MIRROR_MANAGER);
+      const existing = slices.lister.byIndex("service", key).filter((s) => s.metadata.labels?.[MANAGED_BY] === MIRROR_MANAGER);
       const groups = mirrored ? groupsWithinLimit(object) : [];
       const labels = { ...object?.metadata.labels, [SERVICE_NAME]: name, [MANAGED_BY]: MIRROR_MANAGER };
       const ownerReferences = object ? [controllerRef(EndpointsResource, object)] : [];
       const { [LAST_CHANGE]: _changed, [LAST_APPLIED]: _applied, ...annotations } = object?.metadata.annotations ?? {};
-      const writes = planSlices(groups, present, { generateName: `${name}-`, namespace, labels, annotations, ownerReferences });
+      const writes = planSlices(groups, existing, { generateName: `${name}-`, namespace, labels, annotations, ownerReferences });
       await writeSlices(client, allowedFor(object, writes), key, expectations);
     },
   });
@@ -51,8 +51,8 @@ export function startMirroringController(context: Needs<"client" | "informers" |
       for (const key of mirrored(slice)) expectations.creationObserved(key);
     },
   });
-  controller.watch(services, ownKey);
-  controller.watch(endpoints, ownKey);
+  controller.watch(services, selfKey);
+  controller.watch(endpoints, selfKey);
   controller.watch(slices, mirrored);
 }
 

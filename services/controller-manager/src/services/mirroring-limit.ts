@@ -24,8 +24,8 @@ export function limitSubsets(all: readonly Subset[]): { subsets: Subset[]; skipp
   return { subsets, skipped };
 }
 
-const portsKey = ({ ports: deps = [] }: Subset): string =>
-  JSON.stringify(deps.map(({ name = "", port, protocol = "TCP", appProtocol = "" }) => [name, port, protocol, appProtocol]).sort());
+const portsKey = ({ ports = [] }: Subset): string =>
+  JSON.stringify(ports.map(({ name = "", port, protocol = "TCP", appProtocol = "" }) => [name, port, protocol, appProtocol]).sort());
 
 /** The addresses are sorted, so that the same ones are mirrored in whatever order they are written. */
 const first = <T extends { ip: string }>(addresses: T[], count: number): T[] =>

@@ -1,12 +1,12 @@
 import { matchesLabels, type Pod, type Service, type Stored } from "@flotilla/api";
 import type { Informer } from "@flotilla/client";
-import { keysInNamespace, ownKey, type Reconciler } from "@flotilla/controller";
+import { keysInNamespace, type Reconciler, selfKey } from "@flotilla/controller";
 import { isSelecting } from "./pod-endpoints.ts";
 
 /** Queues each service that a change of a service or pod may affect. */
 export function watchServices(controller: Reconciler, services: Informer<Service>, pods: Informer<Pod>): void {
   const selects = (service: Service, pod: Pod) => isSelecting(service) && matchesSelector(service, pod);
-  controller.watch(services, ownKey);
+  controller.watch(services, selfKey);
   controller.watch(pods, keysInNamespace(services.lister, selects), { changed: affectsEndpoints });
 }
 

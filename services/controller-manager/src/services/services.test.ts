@@ -85,12 +85,12 @@ test("Endpoints have a managed-by label, and are deleted with their service even
   const c = setup();
   c.api.seed(Services, service());
   await c.run();
-  const [made] = c.api.all(EndpointsResource);
-  assert.equal(made!.metadata.labels?.["endpoints.kubernetes.io/managed-by"], "endpoint-controller");
+  const [created] = c.api.all(EndpointsResource);
+  assert.equal(created!.metadata.labels?.["endpoints.kubernetes.io/managed-by"], "endpoint-controller");
   c.stop.abort();
 
   const later = setup();
-  const { labels } = made!.metadata;
+  const { labels } = created!.metadata;
   later.api.seed(
     EndpointsResource,
     { metadata: { name: "left-over", namespace: "default", labels } },
@@ -118,11 +118,11 @@ test("headless services give pods their hostnames, and publishNotReadyAddresses 
 
 test("a traffic distribution adds hints to ready endpoints, and its removal removes them", async () => {
   const c = setup();
-  const [made] = c.api.seed(Services, service({ trafficDistribution: "PreferSameNode" }));
+  const [created] = c.api.seed(Services, service({ trafficDistribution: "PreferSameNode" }));
   c.api.seed(Pods, pod("a", "10.0.0.1", true), pod("b", "10.0.0.2", false), pod("c", "10.0.0.3", true, { nodeName: "n2" }));
   const hints = async (trafficDistribution?: string) => {
     const current = await c.api.get(Services, "web", { namespace: "default" });
-    await c.api.update(Services, { ...current, spec: { ...made!.spec, trafficDistribution } });
+    await c.api.update(Services, { ...current, spec: { ...created!.spec, trafficDistribution } });
     await c.run();
     return c.api.all(EndpointSlices).flatMap((s) => (s.endpoints ?? []).map((e) => e.hints));
   };
@@ -158,12 +158,12 @@ test("slices are filled up to a hundred endpoints, with as few writes as possibl
   const sizes = (writes: { kind: string; slice: EndpointSlice }[]) => writes.map((w) => `${w.kind} ${w.slice.endpoints?.length}`);
   const first = planSlices([group(250)], [], base);
   assert.deepEqual(sizes(first), ["create 100", "create 100", "create 50"]);
-  const present = first.map((w, i) => asStored({ ...w.slice, metadata: { name: `s${i}`, labels: base.labels } }));
-  assert.deepEqual(sizes(planSlices([group(250)], present, base)), []);
-  assert.deepEqual(sizes(planSlices([group(260)], present, base)), ["update 60"]);
-  assert.deepEqual(sizes(planSlices([group(100)], present, base)), ["delete 100", "delete 50"]);
-  assert.deepEqual(sizes(planSlices([], present, base)), ["delete 100", "delete 100", "delete 50"]);
-  const [other] = planSlices([{ ...group(3), ports: [{ name: "", port: 2, protocol: "TCP" }] }], present.slice(0, 1), base);
+  const existing = first.map((w, i) => asStored({ ...w.slice, metadata: { name: `s${i}`, labels: base.labels } }));
+  assert.deepEqual(sizes(planSlices([group(250)], existing, base)), []);
+  assert.deepEqual(sizes(planSlices([group(260)], existing, base)), ["update 60"]);
+  assert.deepEqual(sizes(planSlices([group(100)], existing, base)), ["delete 100", "delete 50"]);
+  assert.deepEqual(sizes(planSlices([], existing, base)), ["delete 100", "delete 100", "delete 50"]);
+  const [other] = planSlices([{ ...group(3), ports: [{ name: "", port: 2, protocol: "TCP" }] }], existing.slice(0, 1), base);
   assert.deepEqual(
     [other!.kind, other!.slice.metadata.name, other!.slice.ports![0]!.port],
     ["update", "s0", 2],
@@ -175,9 +175,9 @@ test("endpoints contain the time of their last change", async () => {
   const c = setup();
   const at = (second: number) => `2026-01-01T00:00:0${second}Z`;
   const ready = (name: string, second: number, is = true): Pod => {
-    const made = pod(name, `10.0.0.${second}`, is);
-    made.status!.conditions![0]!.lastTransitionTime = at(second);
-    return made;
+    const created = pod(name, `10.0.0.${second}`, is);
+    created.status!.conditions![0]!.lastTransitionTime = at(second);
+    return created;
   };
   const since = () =>
     [...c.api.all(EndpointsResource), ...c.api.all(EndpointSlices)].map(
@@ -210,20 +210,20 @@ test("a service that is recreated gets slices of its own", async () => {
 test("a slice that is being deleted is replaced, unless its service is being deleted, too", async () => {
   const c = setup();
   const held = <T extends { metadata: object }>(object: T): T => ({ ...object, metadata: { ...object.metadata, finalizers: ["a/b"] } });
-  const staying = () => c.api.all(EndpointSlices).filter(({ metadata }) => !metadata.deletionTimestamp);
+  const remaining = () => c.api.all(EndpointSlices).filter(({ metadata }) => !metadata.deletionTimestamp);
   const deleteSlice = async () => {
-    const { metadata } = await c.api.update(EndpointSlices, held(staying()[0]!));
+    const { metadata } = await c.api.update(EndpointSlices, held(remaining()[0]!));
     await c.api.delete(EndpointSlices, metadata.name!, { namespace: "default" });
     await c.run();
   };
   c.api.seed(Services, held(service()));
   await c.run();
   await deleteSlice();
-  assert.equal(staying().length, 1);
+  assert.equal(remaining().length, 1);
   await c.api.delete(Services, "web", { namespace: "default" });
   await c.run();
   await deleteSlice();
-  assert.equal(staying().length, 0);
+  assert.equal(remaining().length, 0);
   c.stop.abort();
 });
 

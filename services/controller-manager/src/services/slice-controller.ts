@@ -48,8 +48,8 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
       } else awaitingNodes.delete(key);
       const placed = selected.filter((pod) => !stranded.includes(pod));
       const groups = groupsOfService(service, placed, nodeOf);
-      const present = slices.lister.byIndex("service", key).filter((s) => s.metadata.labels?.[MANAGED_BY] === SLICE_MANAGER);
-      const writes = planSlices(groups, present, sliceMetadata(service)).map(({ kind, slice }) => {
+      const existing = slices.lister.byIndex("service", key).filter((s) => s.metadata.labels?.[MANAGED_BY] === SLICE_MANAGER);
+      const writes = planSlices(groups, existing, sliceMetadata(service)).map(({ kind, slice }) => {
         const annotations = withLastChange(slice.metadata.annotations, changedAt);
         return { kind, slice: { ...slice, metadata: { ...slice.metadata, annotations } } };
       });

@@ -23,9 +23,9 @@ export function groupsOfService(service: Service, pods: Pod[], nodeOf: (name: st
     for (const pod of pods) {
       const ip = addressOf(pod, addressType);
       if (!ip || !hasAddress(pod, true)) continue;
-      const deps = podPorts(service, pod);
-      const key = JSON.stringify(deps);
-      const group = groups.get(key) ?? { addressType, ports: deps, endpoints: [] };
+      const ports = podPorts(service, pod);
+      const key = JSON.stringify(ports);
+      const group = groups.get(key) ?? { addressType, ports, endpoints: [] };
       groups.set(key, group);
       group.endpoints.push(endpointOf(service, pod, ip, nodeOf));
     }
@@ -85,12 +85,12 @@ export function sliceMetadata(service: Stored<Service>): EndpointSlice["metadata
 export function groupsOfEndpoints(endpoints: Endpoints): EndpointGroup[] {
   const groups = new Map<string, EndpointGroup>();
   for (const subset of endpoints.subsets ?? []) {
-    const deps: PortView[] = (subset.ports ?? []).map((p) => ({ ...p, name: p.name ?? "", protocol: p.protocol ?? "TCP" }));
+    const ports: PortView[] = (subset.ports ?? []).map((p) => ({ ...p, name: p.name ?? "", protocol: p.protocol ?? "TCP" }));
     const add = (addresses: typeof subset.addresses, ready: boolean) => {
       for (const { ip, hostname, nodeName, targetRef } of addresses ?? []) {
         const addressType = familyOf(ip);
-        const key = addressType + JSON.stringify(deps);
-        const group = groups.get(key) ?? { addressType, ports: deps, endpoints: [] };
+        const key = addressType + JSON.stringify(ports);
+        const group = groups.get(key) ?? { addressType, ports, endpoints: [] };
         groups.set(key, group);
         const more = { ...(hostname ? { hostname } : {}), ...(nodeName ? { nodeName } : {}), ...(targetRef ? { targetRef } : {}) };
         group.endpoints.push({ addresses: [canonical(ip)], conditions: { ready }, ...more });

@@ -23,14 +23,14 @@ const ENDPOINTS_PER_SLICE = 100;
  * @param base metadata for new slices. If it has annotations, the existing slices get them, too.
  */
 export function planSlices(groups: EndpointGroup[], all: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {
-  const staying = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const active = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   // The slices of an earlier owner with the same name are replaced, since the garbage collector may delete them at any moment.
-  const present = staying.filter((slice) => controllerOf(slice)?.uid === controllerOf({ metadata: base })?.uid);
-  const foreign = staying.filter((slice) => !present.includes(slice));
+  const existing = active.filter((slice) => controllerOf(slice)?.uid === controllerOf({ metadata: base })?.uid);
+  const foreign = active.filter((slice) => !existing.includes(slice));
   const writes: SliceWrite[] = [];
-  const left = new Set(present);
+  const left = new Set(existing);
   for (const group of groups) {
-    const same = present.filter((s) => s.addressType === group.addressType && semanticEqual(s.ports, group.ports));
+    const same = existing.filter((s) => s.addressType === group.addressType && semanticEqual(s.ports, group.ports));
     for (const slice of same) left.delete(slice);
     writes.push(...planGroup(group, same, base));
   }
@@ -52,18 +52,18 @@ function reuse(writes: SliceWrite[]): SliceWrite[] {
   return kept.filter((write) => !used.has(write));
 }
 
-function planGroup(group: EndpointGroup, present: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {
-  const wanted = new Map(group.endpoints.map((e) => [identity(e), e]));
-  const kept = present.map((slice) => {
+function planGroup(group: EndpointGroup, existing: EndpointSlice[], base: EndpointSlice["metadata"]): SliceWrite[] {
+  const desired = new Map(group.endpoints.map((e) => [identity(e), e]));
+  const kept = existing.map((slice) => {
     const endpoints: SliceEndpoint[] = [];
     for (const old of slice.endpoints ?? []) {
-      const next = wanted.get(identity(old));
+      const next = desired.get(identity(old));
       if (next) endpoints.push(next);
-      wanted.delete(identity(old));
+      desired.delete(identity(old));
     }
     return { slice, endpoints, changed: !semanticEqual(endpoints, slice.endpoints) || !sameLabelsAndAnnotations(slice, base) };
   });
-  const rest = [...wanted.values()];
+  const rest = [...desired.values()];
   for (const candidate of [...kept].sort((a, b) => Number(b.changed) - Number(a.changed))) {
     const capacity = ENDPOINTS_PER_SLICE - candidate.endpoints.length;
     if (rest.length === 0 || capacity <= 0) continue;

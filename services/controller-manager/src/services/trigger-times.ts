@@ -6,7 +6,7 @@ import { findCondition, type Pod, type Service, type Stored } from "@flotilla/ap
  */
 export const LAST_CHANGE = "endpoints.kubernetes.io/last-change-trigger-time";
 
-interface Seen {
+interface ServiceState {
   created: string;
   /** For each pod, the time at which it last became ready or unready. */
   pods: Map<string, string>;
@@ -14,14 +14,14 @@ interface Seen {
 
 /** Remembers the state from which each service's endpoints were last written, and finds the earliest change since then. */
 export class TriggerTimeTracker {
-  private readonly seen = new Map<string, Seen>();
+  private readonly records = new Map<string, ServiceState>();
 
   /**
    * Returns the time of the earliest change, or undefined if the only changes have no time, such as a deleted pod or a changed
    * label.
    */
   since(key: string, service: Service, pods: readonly Stored<Pod>[]): string | undefined {
-    const before = this.seen.get(key);
+    const before = this.records.get(key);
     const now = timesOf(service, pods);
     if (!before) return now.created || undefined;
     const changed = [...now.pods].filter(([name, time]) => time > (before.pods.get(name) ?? "")).map(([, time]) => time);
@@ -31,15 +31,15 @@ export class TriggerTimeTracker {
 
   /** Must be called after the endpoints have been written. If the write fails, the next attempt still reports the same change. */
   written(key: string, service: Service, pods: readonly Stored<Pod>[]): void {
-    this.seen.set(key, timesOf(service, pods));
+    this.records.set(key, timesOf(service, pods));
   }
 
   forget(key: string): void {
-    this.seen.delete(key);
+    this.records.delete(key);
   }
 }
 
-function timesOf(service: Service, pods: readonly Stored<Pod>[]): Seen {
+function timesOf(service: Service, pods: readonly Stored<Pod>[]): ServiceState {
   const readyAt = (pod: Pod) => findCondition(pod.status?.conditions, "Ready")?.lastTransitionTime ?? "";
   return { created: service.metadata.creationTimestamp ?? "", pods: new Map(pods.map((pod) => [pod.metadata.name, readyAt(pod)])) };
 }

@@ -8,23 +8,23 @@ test("a write is visible before the cache shows it, and an old copy never replac
   const c = startControllers([]);
   const informer = c.context.informers.informer(Pods);
   informer.start(c.stop.signal);
-  const own = new MutationCache(informer);
+  const mutationCache = new MutationCache(informer);
   const [pod] = c.api.seed(Pods, {
     metadata: { name: "a", namespace: "default", finalizers: ["x/y"] },
     spec: { containers: [{ name: "c", image: "i" }] },
   });
   await c.run();
   const before = informer.lister.get("a", "default")!;
-  own.mutation(await c.api.patch(Pods, "a", { type: "merge", body: { metadata: { finalizers: [] } } }, { namespace: "default" }));
+  mutationCache.mutation(await c.api.patch(Pods, "a", { type: "merge", body: { metadata: { finalizers: [] } } }, { namespace: "default" }));
   assert.deepEqual(informer.lister.get("a", "default")!.metadata.finalizers, ["x/y"], "the cache is behind");
-  assert.deepEqual(own.latest(before).metadata.finalizers, undefined);
+  assert.deepEqual(mutationCache.latest(before).metadata.finalizers, undefined);
   await c.run();
   assert.deepEqual(
-    own.current([before, pod!]).map(({ metadata }) => metadata.finalizers),
+    mutationCache.current([before, pod!]).map(({ metadata }) => metadata.finalizers),
     [undefined, undefined],
   );
   await c.api.delete(Pods, "a", { namespace: "default" });
   await c.run();
-  assert.deepEqual(own.current([before]), []);
+  assert.deepEqual(mutationCache.current([before]), []);
   c.stop.abort();
 });

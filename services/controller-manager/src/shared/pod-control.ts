@@ -113,8 +113,8 @@ export class PodControl {
 
   private async createOne(owner: Owner, pod: Pod): Promise<void> {
     try {
-      const made = await this.client.create(Pods, pod);
-      this.recorder.event(owner, "Normal", "SuccessfulCreate", `Created pod: ${made.metadata.name}`);
+      const createdObject = await this.client.create(Pods, pod);
+      this.recorder.event(owner, "Normal", "SuccessfulCreate", `Created pod: ${createdObject.metadata.name}`);
     } catch (error) {
       this.recorder.event(owner, "Warning", "FailedCreate", `Error creating: ${(error as Error).message}`);
       throw error;

@@ -86,7 +86,7 @@ export const byRevision = (a: Stored<ControllerRevision>, b: Stored<ControllerRe
   a.metadata.name.localeCompare(b.metadata.name);
 
 /** Returns the revisions of an owner, oldest first. Matching ones without an owner are adopted. */
-export async function ownRevisions<O extends Owner>(
+export async function ownedRevisions<O extends Owner>(
   client: ApiClient,
   revisions: Informer<ControllerRevision>,
   type: ResourceType<O>,

@@ -9,7 +9,7 @@ import {
   StatefulSets,
 } from "@flotilla/api";
 import { controllerRef, semanticEqual } from "@flotilla/controller";
-import { claimName, isWanted, ordinalOf } from "./identity.ts";
+import { claimName, isInOrdinalRange, ordinalOf } from "./identity.ts";
 
 type NamedClaim = PersistentVolumeClaim & { metadata: { name: string } };
 
@@ -35,19 +35,19 @@ const owners = (ownerReferences: OwnerReference[] | undefined) => (ownerReferenc
  * must not be changed. A claim is deleted with its owner, which is either the StatefulSet or a surplus pod.
  */
 export function planClaimOwners(set: StatefulSet, pod: Pod, claim: PersistentVolumeClaim): OwnerReference[] | undefined {
-  const present = claim.metadata.ownerReferences ?? [];
+  const existing = claim.metadata.ownerReferences ?? [];
   if (isStale(claim, StatefulSets, set) || isStale(claim, Pods, pod)) return undefined;
-  const others = present.filter((ref) => ref.uid !== set.metadata.uid && ref.uid !== pod.metadata.uid);
+  const others = existing.filter((ref) => ref.uid !== set.metadata.uid && ref.uid !== pod.metadata.uid);
   const owner = hasForeignController(set, pod, claim) ? undefined : ownerByPolicy(set, pod);
-  const wanted = owner ? [owner] : [];
+  const expected = owner ? [owner] : [];
   // The order of the references doesn't matter, so an owner that another client has appended causes no write.
-  const own = present.filter((ref) => !others.includes(ref));
-  return semanticEqual(own, wanted) ? undefined : [...others, ...wanted];
+  const owned = existing.filter((ref) => !others.includes(ref));
+  return semanticEqual(owned, expected) ? undefined : [...others, ...expected];
 }
 
 function ownerByPolicy(set: StatefulSet, pod: Pod): OwnerReference | undefined {
   const { whenDeleted = "Retain", whenScaled = "Retain" } = set.spec?.persistentVolumeClaimRetentionPolicy ?? {};
-  if (whenScaled === "Delete" && !isWanted(set, ordinalOf(pod))) return controllerRef(Pods, pod);
+  if (whenScaled === "Delete" && !isInOrdinalRange(set, ordinalOf(pod))) return controllerRef(Pods, pod);
   return whenDeleted === "Delete" ? controllerRef(StatefulSets, set) : undefined;
 }
 

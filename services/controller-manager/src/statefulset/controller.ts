@@ -10,12 +10,12 @@ import {
   type Stored,
 } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { claimantKeys, ownKey, semanticEqual } from "@flotilla/controller";
+import { claimantKeys, selfKey, semanticEqual } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
-import { ownRevisions } from "../shared/revisions.ts";
+import { ownedRevisions } from "../shared/revisions.ts";
 import { findRevisions, truncateHistory } from "./history.ts";
 import { isMember, revisionOf } from "./identity.ts";
 import { planStatefulSet } from "./plan.ts";
@@ -45,7 +45,7 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
         podControl.forget(key);
         return undefined;
       }
-      const past = await ownRevisions(client, revisions, StatefulSets, set);
+      const past = await ownedRevisions(client, revisions, StatefulSets, set);
       const isCurrent = podControl.isCurrent(key);
       const candidates = ownedOrOrphaned(pods.lister, set.metadata).filter((pod) => isMember(set, pod));
       const owned = await claim(context, StatefulSets, set, set.spec?.selector, Pods, candidates);
@@ -67,7 +67,7 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
     },
   });
 
-  controller.watch(sets, ownKey);
+  controller.watch(sets, selfKey);
   const adopts = (set: StatefulSet, pod: Stored<Pod>) =>
     isMember(set, pod) && matchesLabelSelector(set.spec?.selector, pod.metadata.labels);
   controller.watch(pods, claimantKeys(StatefulSets, sets.lister, adopts));

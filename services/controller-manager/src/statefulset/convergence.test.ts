@@ -15,7 +15,7 @@ import { type Random, randomInt, seededRandom } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { serve } from "../testing/kubelet.ts";
 import { startStatefulSetController } from "./controller.ts";
-import { isWanted, ordinalOf } from "./identity.ts";
+import { isInOrdinalRange, ordinalOf } from "./identity.ts";
 
 /**
  * Simulates random events for a StatefulSet: new images (some bad), replica counts and partitions, pods that fail, are evicted or whose
@@ -23,7 +23,7 @@ import { isWanted, ordinalOf } from "./identity.ts";
  * - Safety: an available pod is only deleted for an update while all others are available.
  * - Liveness, once faults stop: the update completes.
  */
-function world(random: Random) {
+function setUp(random: Random) {
   const c = startControllers([startStatefulSetController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   const labels = { app: "db" };
@@ -57,10 +57,10 @@ function world(random: Random) {
   /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
   const faults: string[] = [];
   c.api.react("delete", "pods", ({ name }) => {
-    const wanted = c.api.all(Pods).filter((pod) => isWanted(db(), ordinalOf(pod)));
-    const victim = wanted.find((pod) => pod.metadata.name === name);
+    const expected = c.api.all(Pods).filter((pod) => isInOrdinalRange(db(), ordinalOf(pod)));
+    const victim = expected.find((pod) => pod.metadata.name === name);
     if (ours || !informed || !victim || !runs(victim)) return undefined;
-    const down = db().spec!.replicas! - wanted.filter(runs).length;
+    const down = db().spec!.replicas! - expected.filter(runs).length;
     if (down > 0) faults.push(`${name} is taken away while ${down} are down`);
     return undefined;
   });
@@ -111,7 +111,7 @@ function world(random: Random) {
 
 for (let seed = 1; seed <= 16; seed++) {
   test(`a stateful set completes its update, seed ${seed}`, async () => {
-    const w = world(seededRandom(seed));
+    const w = setUp(seededRandom(seed));
     await w.run(500);
     for (let i = 0; i < 40; i++) {
       await w.step();

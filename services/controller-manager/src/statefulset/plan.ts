@@ -13,7 +13,7 @@ import {
 import { isNonEmpty } from "@flotilla/base";
 import { omitEmpty } from "@flotilla/controller";
 import { claimsOf, isStale, planClaimOwners } from "./claims.ts";
-import { isWanted, ordinalOf, revisionOf, startOrdinal, statefulPod, withIdentity } from "./identity.ts";
+import { isInOrdinalRange, ordinalOf, revisionOf, startOrdinal, statefulPod, withIdentity } from "./identity.ts";
 
 export interface Revision {
   name: string;
@@ -65,7 +65,7 @@ export function planStatefulSet(view: StatefulSetView): StatefulSetPlan {
   if (set.metadata.deletionTimestamp !== undefined) return plan;
   const ordered = set.spec?.podManagementPolicy !== "Parallel";
   const replicas = Array.from({ length: set.spec?.replicas ?? 1 }, (_, i) => slot(view, startOrdinal(set) + i));
-  const condemned = pods.filter((pod) => !isWanted(set, ordinalOf(pod))).sort((a, b) => ordinalOf(b) - ordinalOf(a));
+  const condemned = pods.filter((pod) => !isInOrdinalRange(set, ordinalOf(pod))).sort((a, b) => ordinalOf(b) - ordinalOf(a));
 
   const replicaSteps: Step[] = [];
   plan.phases.push(replicaSteps);
@@ -118,25 +118,25 @@ function processReplica(
   if (exists && isPodTerminal(pod)) return { steps: isPodTerminating(pod) ? [] : [{ kind: "delete", pod }], blocked: true };
   const missing = claimsOf(set, pod).filter((claim) => !view.claim(claim.metadata.name));
   if (!exists) {
-    const present = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name) ?? []);
-    const stale = present.some((claim) => isStale(claim, Pods, pod));
+    const existing = claimsOf(set, pod).flatMap((claim) => view.claim(claim.metadata.name) ?? []);
+    const stale = existing.some((claim) => isStale(claim, Pods, pod));
     if (stale) plan.waitsForClaim = true;
-    const terminating = present.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
+    const terminating = existing.filter(({ metadata }) => metadata.deletionTimestamp).map(({ metadata }) => metadata.name);
     return { steps: stale ? [] : [{ kind: "create", pod, claims: missing, terminating }], blocked: true };
   }
   const steps: Step[] = [];
   if ((pod.status?.phase ?? "Pending") === "Pending" && missing.length > 0) steps.push({ kind: "claims", pod, claims: missing });
   if (ordered && isUnavailable(view, pod)) return { steps, blocked: true };
   const corrected = withIdentity(set, pod);
-  const own = claimOwnerSteps(view, pod);
+  const ownerSteps = claimOwnerSteps(view, pod);
   // Upstream also writes the pod when its claims get other owners, and so the StatefulSet has an event about it.
-  if (corrected !== pod || own.length > 0) own.push({ kind: "update", pod: corrected });
-  return { steps: [...steps, ...own], blocked: false };
+  if (corrected !== pod || ownerSteps.length > 0) ownerSteps.push({ kind: "update", pod: corrected });
+  return { steps: [...steps, ...ownerSteps], blocked: false };
 }
 
 function claimOwnerSteps(view: StatefulSetView, pod: Pod): Step[] {
-  return claimsOf(view.set, pod).flatMap((wanted): Step[] => {
-    const claim = view.claim(wanted.metadata.name);
+  return claimsOf(view.set, pod).flatMap((desired): Step[] => {
+    const claim = view.claim(desired.metadata.name);
     const ownerReferences = claim && planClaimOwners(view.set, pod, claim);
     return ownerReferences ? [{ kind: "claim-owners", pod, claim: { ...claim, metadata: { ...claim.metadata, ownerReferences } } }] : [];
   });
@@ -170,9 +170,9 @@ function statusOf(view: StatefulSetView): StatefulSetStatus {
     currentReplicas: count((pod) => isAlive(pod) && revisionOf(pod) === current.name),
     updatedReplicas: count((pod) => isAlive(pod) && revisionOf(pod) === update.name),
   };
-  const wanted = set.spec?.replicas ?? 1;
+  const desired = set.spec?.replicas ?? 1;
   const { type = "RollingUpdate" } = set.spec?.updateStrategy ?? {};
-  const complete = type === "RollingUpdate" && [counts.replicas, counts.readyReplicas, counts.updatedReplicas].every((n) => n === wanted);
+  const complete = type === "RollingUpdate" && [counts.replicas, counts.readyReplicas, counts.updatedReplicas].every((n) => n === desired);
   return {
     replicas: counts.replicas,
     availableReplicas: count((pod) => isAvailable(view, pod)),

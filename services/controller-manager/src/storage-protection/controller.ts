@@ -8,7 +8,7 @@ import {
   Pods,
   VolumeAttributesClasses,
 } from "@flotilla/api";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { ATTRIBUTES_FINALIZER, attributesOf, claimsOf, planFinalizers, usesClaim, VOLUME_FINALIZER } from "./protection.ts";
@@ -81,5 +81,5 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
 
 function deletedOrWithout(finalizer: string) {
   return (object: Pick<KubeObject, "metadata">) =>
-    object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? ownKey(object) : undefined;
+    object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? selfKey(object) : undefined;
 }

@@ -32,7 +32,7 @@ export const attributesOf = (object: PersistentVolumeClaim | PersistentVolume): 
  * and an update may drop it.
  */
 export function planFinalizers({ metadata }: { metadata: ObjectMeta }, finalizer: string, inUse: boolean): string[] | undefined {
-  const present = metadata.finalizers ?? [];
-  if (!present.includes(finalizer)) return metadata.deletionTimestamp ? undefined : [...present, finalizer];
-  return metadata.deletionTimestamp && !inUse ? present.filter((one) => one !== finalizer) : undefined;
+  const current = metadata.finalizers ?? [];
+  if (!current.includes(finalizer)) return metadata.deletionTimestamp ? undefined : [...current, finalizer];
+  return metadata.deletionTimestamp && !inUse ? current.filter((one) => one !== finalizer) : undefined;
 }

@@ -8,15 +8,15 @@ import type { ControllerContext, ControllerDefinition } from "../context.ts";
 
 /**
  * Starts controllers with virtual time and an in-memory API server, for unit tests.
- * @param beside clock and API server of a first manager, to start a second one for the same cluster
+ * @param shared clock and API server of a first manager, to start a second one for the same cluster
  */
 export function startControllers(
   start: ControllerDefinition["start"][],
   config: Partial<ManagerConfig> = {},
-  beside?: { clock: FakeClock; api: FakeApiClient },
+  shared?: { clock: FakeClock; api: FakeApiClient },
 ) {
-  const clock = beside?.clock ?? new FakeClock();
-  const api = beside?.api ?? new FakeApiClient(clock);
+  const clock = shared?.clock ?? new FakeClock();
+  const api = shared?.api ?? new FakeApiClient(clock);
   const random = seededRandom(7);
   const stop = new AbortController();
   const informers = createInformerFactory({ client: api, clock, random, log: silentLogger });

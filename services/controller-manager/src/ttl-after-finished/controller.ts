@@ -1,6 +1,6 @@
 import { Jobs } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { expiry_ms } from "./expiry.ts";
 
@@ -29,5 +29,5 @@ export function startTtlAfterFinishedController(context: Needs<"client" | "infor
     },
   });
 
-  controller.watch(jobs, (job) => (expiry_ms(job) === undefined ? undefined : ownKey(job)));
+  controller.watch(jobs, (job) => (expiry_ms(job) === undefined ? undefined : selfKey(job)));
 }

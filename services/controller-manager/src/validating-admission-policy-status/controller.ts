@@ -1,5 +1,5 @@
 import { CustomResourceDefinitions, ValidatingAdmissionPolicies } from "@flotilla/api";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { typeCheck } from "@flotilla/kube-cel";
 import { type Needs, startReconciler } from "../context.ts";
 import { kindsOf } from "./kinds.ts";
@@ -28,5 +28,5 @@ export function startPolicyStatusController(context: Needs<"client" | "informers
       await client.updateStatus(ValidatingAdmissionPolicies, { ...policy, status }, { fieldManager: MANAGER });
     },
   });
-  controller.watch(policies, ownKey);
+  controller.watch(policies, selfKey);
 }

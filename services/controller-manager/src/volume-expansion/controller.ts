@@ -1,6 +1,6 @@
 import { compareQuantity, type PersistentVolumeClaim, PersistentVolumeClaims, parseQuantity, storageRequest } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { ownKey } from "@flotilla/controller";
+import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 /**
@@ -20,7 +20,7 @@ export function startVolumeExpander(context: Needs<"informers" | "recorder">): v
       recorder.event(claim, "Normal", "ExternalExpanding", "waiting for an external controller to expand this PVC");
     },
   });
-  controller.watch(claims, ownKey, { on: ["update"], changed: (claim, old) => storageRequest(claim) !== storageRequest(old) });
+  controller.watch(claims, selfKey, { on: ["update"], changed: (claim, old) => storageRequest(claim) !== storageRequest(old) });
 }
 
 function wantsMore(claim: PersistentVolumeClaim): boolean {

@@ -14,7 +14,7 @@ function behind(token: string) {
   const access = new Access({ stateMachine: stateMachine as StateMachine, clock, tokens, passwords: undefined as never, certAuth: false });
   const users: string[] = [];
   const fail = (error: unknown) => users.push(String(error));
-  access.run({ headers: { token }, session: undefined, canceled: false, fail }, (who) => users.push(who.user));
+  access.run({ headers: { token }, session: undefined, canceled: false, fail }, (authInfo) => users.push(authInfo.user));
   return { clock, tokens, stateMachine, users };
 }
 
@@ -44,7 +44,7 @@ test("requests that wait for the verification of a JWT keep their order, and lat
   const log: string[] = [];
   const run = (name: string, token: string, canceled = false) => {
     const fail = (error: unknown) => log.push(`${name} ${error}`);
-    access.run({ headers: { token }, session: undefined, canceled, fail }, (who) => log.push(`${name} ${who.user}`));
+    access.run({ headers: { token }, session: undefined, canceled, fail }, (authInfo) => log.push(`${name} ${authInfo.user}`));
   };
   const verified = (token: string) => tokens.verify(token).then(() => setImmediate());
   const token = await tokens.issue({ user: "alice", revision: 3 });

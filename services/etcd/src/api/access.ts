@@ -41,7 +41,7 @@ export class Access {
   }
 
   /** Runs `action` for the caller, synchronously if the user is known already. An error that `action` throws fails the call. */
-  run(call: Caller, action: (who: AuthInfo) => void): void {
+  run(call: Caller, action: (authInfo: AuthInfo) => void): void {
     const { stateMachine, tokens, certAuth } = this.options;
     const token = call.headers["token"] ?? call.headers["authorization"];
     if (!stateMachine.auth.enabled) {
@@ -52,8 +52,8 @@ export class Access {
     }
     if (token === undefined) return action(certAuth ? this.byCertificate(call.session) : ANONYMOUS);
     if (tokens instanceof JwtTokens) return this.runWithJwt(call, tokens, token, action);
-    const who = tokens.verify(token, stateMachine.auth.revision);
-    if (who) return action(who);
+    const authInfo = tokens.verify(token, stateMachine.auth.revision);
+    if (authInfo) return action(authInfo);
     if (this.isAhead(token)) return this.retryLater(call, token, action, 0);
     throw rpcError("invalidAuthToken");
   }
@@ -64,20 +64,20 @@ export class Access {
   }
 
   /** Returns an authorizer for the current permissions, or undefined while authentication is disabled. */
-  authorizer(who: AuthInfo): Authorizer | undefined {
+  authorizer(authInfo: AuthInfo): Authorizer | undefined {
     const { stateMachine } = this.options;
-    return stateMachine.auth.enabled ? new Authorizer(stateMachine.auth, stateMachine.lessor, who) : undefined;
+    return stateMachine.auth.enabled ? new Authorizer(stateMachine.auth, stateMachine.lessor, authInfo) : undefined;
   }
 
-  private runWithJwt(call: Caller, tokens: JwtTokens, token: string, action: (who: AuthInfo) => void): void {
+  private runWithJwt(call: Caller, tokens: JwtTokens, token: string, action: (authInfo: AuthInfo) => void): void {
     const cached = tokens.cached(token);
     if (cached) return action(cached);
     tokens
       .verify(token)
-      .then((who) => {
-        if (!who) throw rpcError("invalidAuthToken");
+      .then((authInfo) => {
+        if (!authInfo) throw rpcError("invalidAuthToken");
         // Nothing would clean up the watch or lock of a call that has closed in the meantime.
-        if (!call.canceled) action(who);
+        if (!call.canceled) action(authInfo);
       })
       .catch((error) => call.fail(toRpcError(error)));
   }
@@ -89,7 +89,7 @@ export class Access {
   }
 
   /** Retries shortly, because another member issued the token and its log entry has not been applied here yet. */
-  private retryLater(call: Caller, token: string, action: (who: AuthInfo) => void, waited_ms: number): void {
+  private retryLater(call: Caller, token: string, action: (authInfo: AuthInfo) => void, waited_ms: number): void {
     const { stateMachine, clock } = this.options;
     clock.setTimeout(() => {
       if (call.canceled) return;

@@ -18,24 +18,24 @@ type Response = MessageFns<any>;
 export function serveAuth(router: Router, c: ApiContext): void {
   const { stateMachine } = c.replica;
   const { passwords } = c.access.options;
-  const method = (name: string, run: (request: Buffer, call: UnaryCall, who: AuthInfo) => Promise<void>) =>
+  const method = (name: string, run: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>) =>
     router.unary(`/etcdserverpb.Auth/${name}`, authenticated(c, run));
 
   /** Defines a method that changes something: `commandOf` turns its request into the command for the log. */
   const change = (name: string, response: Response, commandOf: (request: Buffer) => AuthCommand | Promise<AuthCommand>) =>
-    method(name, async (request, call, who) => {
-      await proposed(c, who, "auth", Buffer.from(JSON.stringify(await commandOf(request))));
+    method(name, async (request, call, authInfo) => {
+      await proposed(c, authInfo, "auth", Buffer.from(JSON.stringify(await commandOf(request))));
       reply(c, call, response, {});
     });
   /** Defines a method that only reads. */
-  const query = (name: string, response: Response, respond: (request: Buffer, auth: AuthStore, who: AuthInfo) => object) =>
-    method(name, async (request, call, who) => {
+  const query = (name: string, response: Response, respond: (request: Buffer, auth: AuthStore, authInfo: AuthInfo) => object) =>
+    method(name, async (request, call, authInfo) => {
       await linearizable(c);
-      reply(c, call, response, respond(request, stateMachine.auth, who));
+      reply(c, call, response, respond(request, stateMachine.auth, authInfo));
     });
   const asAdmin = (name: string, response: Response, respond: (request: Buffer, auth: AuthStore) => object) =>
-    query(name, response, (request, auth, who) => {
-      auth.requireAdmin(who);
+    query(name, response, (request, auth, authInfo) => {
+      auth.requireAdmin(authInfo);
       return respond(request, auth);
     });
 
@@ -68,10 +68,10 @@ export function serveAuth(router: Router, c: ApiContext): void {
     const { name, role } = decode(pb.AuthUserRevokeRoleRequest, request);
     return { op: "user-revoke", name, role };
   });
-  query("UserGet", pb.AuthUserGetResponse, (request, auth, who) => {
+  query("UserGet", pb.AuthUserGetResponse, (request, auth, authInfo) => {
     const { name } = decode(pb.AuthUserGetRequest, request);
     // Users may get themselves without being an admin.
-    if (who.user !== name || name === "") auth.requireAdmin(who);
+    if (authInfo.user !== name || name === "") auth.requireAdmin(authInfo);
     return { roles: auth.user(name).roles };
   });
   asAdmin("UserList", pb.AuthUserListResponse, (_request, auth) => ({ users: auth.userNames() }));
@@ -86,10 +86,10 @@ export function serveAuth(router: Router, c: ApiContext): void {
     const { role, key, rangeEnd } = decode(pb.AuthRoleRevokePermissionRequest, request);
     return { op: "role-revoke", role, ...rangeOf(key, rangeEnd) };
   });
-  query("RoleGet", pb.AuthRoleGetResponse, (request, auth, who) => {
+  query("RoleGet", pb.AuthRoleGetResponse, (request, auth, authInfo) => {
     const { role } = decode(pb.AuthRoleGetRequest, request);
     // Users may get the roles that they have.
-    if (!auth.findUser(who.user)?.roles.includes(role)) auth.requireAdmin(who);
+    if (!auth.findUser(authInfo.user)?.roles.includes(role)) auth.requireAdmin(authInfo);
     return { perm: auth.role(role).permissions.map(toWire) };
   });
   asAdmin("RoleList", pb.AuthRoleListResponse, (_request, auth) => ({ roles: auth.roleNames() }));

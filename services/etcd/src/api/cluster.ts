@@ -27,8 +27,8 @@ export function serveCluster(router: Router, c: ApiContext): void {
   const change = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
     router.unary(
       `/etcdserverpb.Cluster/${name}`,
-      authenticated(c, async (request, call, who) => {
-        stateMachine.auth.requireAdmin(who);
+      authenticated(c, async (request, call, authInfo) => {
+        stateMachine.auth.requireAdmin(authInfo);
         await run(request, call);
       }),
     );
@@ -149,10 +149,10 @@ function mayAdd(replica: Replica, voter: boolean): void {
  * The remaining members must have a running quorum. A member that is down may always be removed.
  * @throws RpcError
  */
-function mayRemove(replica: Replica, leaving: number): void {
-  const left = replica.node.conf.voters.filter((id) => id !== leaving);
+function mayRemove(replica: Replica, removedId: number): void {
+  const left = replica.node.conf.voters.filter((id) => id !== removedId);
   if (left.filter((id) => isStarted(replica, id)).length < quorum(left.length)) throw rpcError("memberNotEnoughStarted");
-  if (isActive(replica, leaving) && left.filter((id) => isActive(replica, id)).length < quorum(left.length)) throw rpcError("unhealthy");
+  if (isActive(replica, removedId) && left.filter((id) => isActive(replica, id)).length < quorum(left.length)) throw rpcError("unhealthy");
 }
 
 const quorum = (count: number) => (count === 0 ? 0 : Math.floor(count / 2) + 1);

@@ -42,29 +42,29 @@ export const linearizable = (c: ApiContext): Promise<void> =>
 /** Replicates a command on behalf of a user. Permissions are checked when the command is applied. */
 export function propose(
   c: ApiContext,
-  who: AuthInfo,
+  authInfo: AuthInfo,
   kind: CommandKind,
   payload: Buffer,
   decoded: unknown,
   done: (result: Result | Error) => void,
 ): void {
-  if (who.user === "") c.replica.propose(kind, payload, decoded, done);
-  else c.replica.propose("signed", sign(who, kind, payload), decoded, done);
+  if (authInfo.user === "") c.replica.propose(kind, payload, decoded, done);
+  else c.replica.propose("signed", sign(authInfo, kind, payload), decoded, done);
 }
 
 /**
  * Does the same as `propose`, but returns a promise.
  * @throws RpcError
  */
-export const proposed = (c: ApiContext, who: AuthInfo, kind: CommandKind, payload: Buffer): Promise<Result> =>
-  new Promise((resolve, reject) => propose(c, who, kind, payload, undefined, (r) => (r instanceof Error ? reject(r) : resolve(r))));
+export const proposed = (c: ApiContext, authInfo: AuthInfo, kind: CommandKind, payload: Buffer): Promise<Result> =>
+  new Promise((resolve, reject) => propose(c, authInfo, kind, payload, undefined, (r) => (r instanceof Error ? reject(r) : resolve(r))));
 
 /** Turns an async function into a handler that knows its caller. An error that the function throws fails the call. */
 export const authenticated =
-  (c: ApiContext, handler: (request: Buffer, call: UnaryCall, who: AuthInfo) => Promise<void>) =>
+  (c: ApiContext, handler: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>) =>
   (request: Buffer, call: UnaryCall): void => {
     c.access
       .identify(call)
-      .then((who) => handler(request, call, who))
+      .then((authInfo) => handler(request, call, authInfo))
       .catch((error) => call.fail(error));
   };

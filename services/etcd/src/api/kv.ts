@@ -16,8 +16,8 @@ export function serveKv(router: Router, c: ApiContext): void {
   const write = (call: UnaryCall, kind: CommandKind, request: Buffer, decoded: unknown, respond: (r: Result) => void) => {
     if (request.length > c.limits.request_bytes_max) throw rpcError("requestTooLarge");
     // The log keeps the payload in memory, so the payload must not share the connection's buffer.
-    c.access.run(call, (who) =>
-      propose(c, who, kind, request, decoded, (result) => {
+    c.access.run(call, (authInfo) =>
+      propose(c, authInfo, kind, request, decoded, (result) => {
         if (result instanceof Error) call.fail(result);
         else respond(result);
       }),
@@ -28,7 +28,7 @@ export function serveKv(router: Router, c: ApiContext): void {
    * Authorizes the caller after this member has caught up with the leader. Otherwise a permission change that is applied in between would
    * fail the read with "revision of auth store is old".
    */
-  const read = (call: UnaryCall, serializable: boolean, respond: (who: AuthInfo) => void) => {
+  const read = (call: UnaryCall, serializable: boolean, respond: (authInfo: AuthInfo) => void) => {
     const run = () => {
       try {
         c.access.run(call, respond);
@@ -43,7 +43,7 @@ export function serveKv(router: Router, c: ApiContext): void {
   router.unary("/etcdserverpb.KV/Range", (request, call) => {
     const q = rangeOf(request);
     checkRange(q);
-    read(call, q.serializable, (who) => sendRange(c, call, who, q));
+    read(call, q.serializable, (authInfo) => sendRange(c, call, authInfo, q));
   });
 
   router.unary("/etcdserverpb.KV/Put", (request, call) => {
@@ -78,8 +78,8 @@ export function serveKv(router: Router, c: ApiContext): void {
     const op = txnOf(request, txnSizeMax(c.limits.txnOps_max));
     checkTxn(op, c.limits.txnOps_max);
     if (isReadOnly(op)) {
-      return read(call, isSerializable(op), (who) => {
-        c.access.authorizer(who)?.txn(op);
+      return read(call, isSerializable(op), (authInfo) => {
+        c.access.authorizer(authInfo)?.txn(op);
         sendTxn(c, call, txn(stateMachine, op));
       });
     }
@@ -90,8 +90,8 @@ export function serveKv(router: Router, c: ApiContext): void {
   });
 
   router.unary("/etcdserverpb.KV/Compact", (request, call) => {
-    c.access.run(call, (who) => {
-      stateMachine.auth.requireUser(who);
+    c.access.run(call, (authInfo) => {
+      stateMachine.auth.requireUser(authInfo);
       write(call, "compact", request, compactOf(request), () => {
         call.replyFramed(framed(48, (w) => c.header.write(w, stateMachine.store.revision, c.replica.node.term)));
       });
@@ -99,11 +99,11 @@ export function serveKv(router: Router, c: ApiContext): void {
   });
 }
 
-function sendRange(c: ApiContext, call: UnaryCall, who: AuthInfo, q: RangeRequest): void {
+function sendRange(c: ApiContext, call: UnaryCall, authInfo: AuthInfo, q: RangeRequest): void {
   const { store, auth, counts } = c.replica.stateMachine;
   counts.ranges++;
   try {
-    auth.requireRead(who, q);
+    auth.requireRead(authInfo, q);
     const result = range(store, q);
     let size = 64;
     for (const v of result.kvs) size += v.key.length + (q.keysOnly ? 0 : v.size) + 48;

@@ -23,9 +23,9 @@ export function serveLease(router: Router, c: ApiContext): void {
     const grant = decode(rpc.LeaseGrantRequest, request);
     const ID = grant.ID === "0" ? newLeaseId(c) : grant.ID;
     const payload = encode(rpc.LeaseGrantRequest, { TTL: grant.TTL, ID });
-    c.access.run(call, (who) => {
-      stateMachine.auth.requireUser(who);
-      propose(c, who, "lease-grant", payload, undefined, (result) => {
+    c.access.run(call, (authInfo) => {
+      stateMachine.auth.requireUser(authInfo);
+      propose(c, authInfo, "lease-grant", payload, undefined, (result) => {
         if (result instanceof Error) call.fail(result);
         else if (result.kind === "lease-grant") reply(c, call, rpc.LeaseGrantResponse, { ID: result.id, TTL: result.ttl_s });
       });
@@ -33,8 +33,8 @@ export function serveLease(router: Router, c: ApiContext): void {
   });
 
   const revoke: Parameters<Router["unary"]>[1] = (request, call) => {
-    c.access.run(call, (who) =>
-      propose(c, who, "lease-revoke", request, undefined, (result) => {
+    c.access.run(call, (authInfo) =>
+      propose(c, authInfo, "lease-revoke", request, undefined, (result) => {
         if (result instanceof Error) call.fail(result);
         else reply(c, call, rpc.LeaseRevokeResponse, {});
       }),
@@ -69,11 +69,11 @@ export function serveLease(router: Router, c: ApiContext): void {
     };
   });
 
-  const remaining = async (request: Buffer, call: UnaryCall, who: AuthInfo) => {
+  const remaining = async (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => {
     const { ID, keys } = decode(rpc.LeaseTimeToLiveRequest, request);
     await linearizable(c);
     // Listing the attached keys requires read permission on them.
-    if (keys) c.access.authorizer(who)?.leaseKeys(ID);
+    if (keys) c.access.authorizer(authInfo)?.leaseKeys(ID);
     const { ttl_s, granted_s } = await onLeader(c, "LeaseTimeToLive", ID, leaseTimes);
     const attached = keys && ttl_s >= 0 ? [...(stateMachine.lessor.get(ID)?.keys ?? [])].sort() : [];
     reply(c, call, rpc.LeaseTimeToLiveResponse, {

@@ -17,11 +17,11 @@ const TRANSFER_TIMEOUT_MS = 3000;
 export function serveMaintenance(router: Router, c: ApiContext): void {
   const { replica } = c;
   const { stateMachine } = replica;
-  const method = (name: string, run: (request: Buffer, call: UnaryCall, who: AuthInfo) => Promise<void>) =>
+  const method = (name: string, run: (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => Promise<void>) =>
     router.unary(`/etcdserverpb.Maintenance/${name}`, authenticated(c, run));
   const admin = (name: string, run: (request: Buffer, call: UnaryCall) => Promise<void>) =>
-    method(name, async (request, call, who) => {
-      stateMachine.auth.requireAdmin(who);
+    method(name, async (request, call, authInfo) => {
+      stateMachine.auth.requireAdmin(authInfo);
       await run(request, call);
     });
 
@@ -44,10 +44,10 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
     });
   });
 
-  method("Alarm", async (request, call, who) => {
+  method("Alarm", async (request, call, authInfo) => {
     const { action, memberID, alarm } = decode(rpc.AlarmRequest, request);
     if (action === 0) return reply(c, call, rpc.AlarmResponse, { alarms: alarms() });
-    stateMachine.auth.requireAdmin(who);
+    stateMachine.auth.requireAdmin(authInfo);
     const targets = memberID === "0" ? alarms().filter((a) => alarm === 0 || a.alarm === alarm) : [{ memberID, alarm }];
     for (const target of targets) {
       const entry = { memberId: Number(target.memberID), alarm: target.alarm, on: action === 1 };
@@ -86,7 +86,7 @@ export function serveMaintenance(router: Router, c: ApiContext): void {
 
   router.unary(
     "/etcdserverpb.Maintenance/Downgrade",
-    authenticated(c, (request, call, who) => downgrade(c, request, call, who)),
+    authenticated(c, (request, call, authInfo) => downgrade(c, request, call, authInfo)),
   );
   serveSnapshot(router, c);
 }

@@ -21,8 +21,8 @@ export function serveSnapshot(router: Router, c: ApiContext): void {
         client.wake();
       };
       call.onMessage = () =>
-        c.access.run(call, (who) => {
-          c.replica.stateMachine.auth.requireAdmin(who);
+        c.access.run(call, (authInfo) => {
+          c.replica.stateMachine.auth.requireAdmin(authInfo);
           stream(c, call, client).catch((error) => call.fail(error));
         });
     },

@@ -125,9 +125,9 @@ class WatchSession implements WatchSink {
       fail: reject,
     };
     try {
-      this.c.access.run(caller, (who) => {
+      this.c.access.run(caller, (authInfo) => {
         const range = rangeOf(request);
-        this.c.replica.stateMachine.auth.requireRead(who, range);
+        this.c.replica.stateMachine.auth.requireRead(authInfo, range);
         this.create(request, range);
       });
     } catch (error) {

@@ -9,30 +9,30 @@ import type { AuthInfo } from "./types.ts";
 export class Authorizer {
   private readonly auth: AuthStore;
   private readonly lessor: Lessor;
-  private readonly who: AuthInfo;
+  private readonly authInfo: AuthInfo;
 
-  constructor(auth: AuthStore, lessor: Lessor, who: AuthInfo) {
+  constructor(auth: AuthStore, lessor: Lessor, authInfo: AuthInfo) {
     this.auth = auth;
     this.lessor = lessor;
-    this.who = who;
+    this.authInfo = authInfo;
   }
 
   put(op: PutOp): void {
     const key = { key: op.key, end: undefined };
-    this.auth.requireWrite(this.who, key);
+    this.auth.requireWrite(this.authInfo, key);
     // Attaching a key to a lease requires the same permission as revoking the lease: write access to all of its keys.
     this.lease(op.lease);
-    if (op.prevKv) this.auth.requireRead(this.who, key);
+    if (op.prevKv) this.auth.requireRead(this.authInfo, key);
   }
 
   delete(op: DeleteOp): void {
-    this.auth.requireWrite(this.who, op);
-    if (op.prevKv) this.auth.requireRead(this.who, op);
+    this.auth.requireWrite(this.authInfo, op);
+    if (op.prevKv) this.auth.requireRead(this.authInfo, op);
   }
 
   /** Checks both branches, whichever will run. Otherwise the response could reveal keys that the user may not read. */
   txn(op: TxnOp): void {
-    for (const c of op.compare) this.auth.requireRead(this.who, c);
+    for (const c of op.compare) this.auth.requireRead(this.authInfo, c);
     for (const o of op.success) this.op(o);
     for (const o of op.failure) this.op(o);
   }
@@ -40,17 +40,17 @@ export class Authorizer {
   /** Requires write permission on every key that is attached to the lease. */
   lease(id: string): void {
     if (id === "0") return;
-    for (const key of this.lessor.get(id)?.keys ?? []) this.auth.requireWrite(this.who, { key, end: undefined });
+    for (const key of this.lessor.get(id)?.keys ?? []) this.auth.requireWrite(this.authInfo, { key, end: undefined });
   }
 
   /** Requires read permission on every key that is attached to the lease. */
   leaseKeys(id: string): void {
-    for (const key of this.lessor.get(id)?.keys ?? []) this.auth.requireRead(this.who, { key, end: undefined });
+    for (const key of this.lessor.get(id)?.keys ?? []) this.auth.requireRead(this.authInfo, { key, end: undefined });
   }
 
   private op(o: Op): void {
     if (o.kind === "put") this.put(o.put);
-    else if (o.kind === "range") this.auth.requireRead(this.who, o.range);
+    else if (o.kind === "range") this.auth.requireRead(this.authInfo, o.range);
     else if (o.kind === "delete") this.delete(o.delete);
     else this.txn(o.txn);
   }

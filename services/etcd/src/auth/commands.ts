@@ -31,14 +31,14 @@ export interface TokenSink {
  * Applies the command of log entry `index`. Returns the new token for "authenticate", otherwise "".
  * @throws RpcError
  */
-export function applyAuth(store: AuthStore, c: AuthCommand, who: AuthInfo, index: number, tokens: TokenSink | undefined): string {
+export function applyAuth(store: AuthStore, c: AuthCommand, authInfo: AuthInfo, index: number, tokens: TokenSink | undefined): string {
   if (c.op === "authenticate") {
     // The token contains its log index, so that a member that is behind knows to wait until it has applied that entry.
     const token = `${c.prefix}.${index}`;
     tokens?.assign(token, c.name);
     return token;
   }
-  store.requireAdmin(who);
+  store.requireAdmin(authInfo);
   switch (c.op) {
     case "enable":
       store.enable();

@@ -37,7 +37,7 @@ export class JwtTokens {
   private readonly method: string;
   private readonly ttl_ms: number;
   private readonly keys: Keys;
-  private readonly valid = new Map<string, { who: AuthInfo; expires_ms: number }>();
+  private readonly valid = new Map<string, { authInfo: AuthInfo; expires_ms: number }>();
   private readonly pending = new Map<string, Promise<AuthInfo | undefined>>();
 
   /** @throws Error if the method is unknown, or its key is missing or of the wrong type */
@@ -60,7 +60,7 @@ export class JwtTokens {
   /** Returns the user of a token that `verify` has accepted and that has not expired since. */
   cached(token: string): AuthInfo | undefined {
     const entry = this.valid.get(token);
-    return entry && entry.expires_ms > this.clock.now() ? entry.who : undefined;
+    return entry && entry.expires_ms > this.clock.now() ? entry.authInfo : undefined;
   }
 
   /**
@@ -82,11 +82,11 @@ export class JwtTokens {
       const options = { algorithms: [this.method], currentDate: new Date(this.clock.now()) };
       const { username, revision, exp } = (await jwtVerify(token, this.keys.verifying, options)).payload;
       if (typeof username !== "string" || typeof revision !== "number" || exp === undefined) return undefined;
-      const who = { user: username, revision };
+      const authInfo = { user: username, revision };
       const [oldest] = this.valid.keys();
       if (oldest !== undefined && this.valid.size >= CACHED_MAX) this.valid.delete(oldest);
-      this.valid.set(token, { who, expires_ms: exp * 1000 });
-      return who;
+      this.valid.set(token, { authInfo, expires_ms: exp * 1000 });
+      return authInfo;
     } catch (error) {
       if (error instanceof JOSEError) return undefined;
       throw error;

@@ -11,15 +11,15 @@ const HEADER_BYTES = 11;
 
 export interface Signed {
   readonly kind: CommandKind;
-  readonly who: AuthInfo;
+  readonly authInfo: AuthInfo;
   readonly payload: Buffer;
 }
 
-export function sign(who: AuthInfo, kind: CommandKind, payload: Uint8Array): Buffer {
-  const user = Buffer.from(who.user, "utf8");
+export function sign(authInfo: AuthInfo, kind: CommandKind, payload: Uint8Array): Buffer {
+  const user = Buffer.from(authInfo.user, "utf8");
   const out = Buffer.allocUnsafe(HEADER_BYTES + user.length + payload.length);
   out[0] = COMMANDS[kind];
-  out.writeDoubleLE(who.revision, 1);
+  out.writeDoubleLE(authInfo.revision, 1);
   out.writeUInt16LE(user.length, 9);
   out.set(user, HEADER_BYTES);
   out.set(payload, HEADER_BYTES + user.length);
@@ -30,5 +30,5 @@ export function readSigned(bytes: Buffer): Signed {
   const kind = kindOf(bytes[0]!);
   const end = HEADER_BYTES + bytes.readUInt16LE(9);
   const user = bytes.toString("utf8", HEADER_BYTES, end);
-  return { kind, who: { user, revision: bytes.readDoubleLE(1) }, payload: bytes.subarray(end) };
+  return { kind, authInfo: { user, revision: bytes.readDoubleLE(1) }, payload: bytes.subarray(end) };
 }

@@ -53,11 +53,11 @@ test("users may do what their permissions allow", () => {
     [{ user: "carol", revision: alice.revision }, "requireRead", { key: "a", end: undefined }, "permission denied"],
     [root(store), "requireWrite", { key: "\0", end: "\0" }, "ok"],
   ];
-  for (const [who, what, range, expected] of cases) {
+  for (const [authInfo, what, range, expected] of cases) {
     assert.equal(
-      outcome(() => store[what](who, range)),
+      outcome(() => store[what](authInfo, range)),
       expected,
-      JSON.stringify([who, what, range]),
+      JSON.stringify([authInfo, what, range]),
     );
   }
   assert.equal(

@@ -28,23 +28,23 @@ export class AuthStore {
   private readonly permissionCache = new Map<string, RangePermissions>();
 
   /** @throws RpcError: permission denied, user name is empty, or revision of auth store is old */
-  requireRead(who: AuthInfo, range: KeyRange): void {
-    this.require(who, range, "read");
+  requireRead(authInfo: AuthInfo, range: KeyRange): void {
+    this.require(authInfo, range, "read");
   }
 
-  requireWrite(who: AuthInfo, range: KeyRange): void {
-    this.require(who, range, "write");
+  requireWrite(authInfo: AuthInfo, range: KeyRange): void {
+    this.require(authInfo, range, "write");
   }
 
-  requireAdmin(who: AuthInfo): void {
+  requireAdmin(authInfo: AuthInfo): void {
     if (!this.enabled) return;
-    this.requireUser(who);
-    if (!this.isRoot(who.user)) throw rpcError("permissionDenied");
+    this.requireUser(authInfo);
+    if (!this.isRoot(authInfo.user)) throw rpcError("permissionDenied");
   }
 
   /** Requires that the caller is logged in as any user. */
-  requireUser(who: AuthInfo): void {
-    if (this.enabled && who.user === "") throw rpcError("userEmpty");
+  requireUser(authInfo: AuthInfo): void {
+    if (this.enabled && authInfo.user === "") throw rpcError("userEmpty");
   }
 
   enable(): void {
@@ -167,12 +167,12 @@ export class AuthStore {
     return store;
   }
 
-  private require(who: AuthInfo, range: KeyRange, what: keyof RangePermissions): void {
+  private require(authInfo: AuthInfo, range: KeyRange, what: keyof RangePermissions): void {
     if (!this.enabled) return;
-    if (who.revision === 0) throw rpcError("userEmpty");
-    if (who.revision < this.revision) throw rpcError("authOldRevision");
-    if (this.isRoot(who.user)) return;
-    if (!covers(this.permissionsOf(who.user)[what], range)) throw rpcError("permissionDenied");
+    if (authInfo.revision === 0) throw rpcError("userEmpty");
+    if (authInfo.revision < this.revision) throw rpcError("authOldRevision");
+    if (this.isRoot(authInfo.user)) return;
+    if (!covers(this.permissionsOf(authInfo.user)[what], range)) throw rpcError("permissionDenied");
   }
 
   private isRoot(name: string): boolean {

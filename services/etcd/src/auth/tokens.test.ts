@@ -96,6 +96,6 @@ test("--auth-token is parsed as in etcd", () => {
 });
 
 test("a signed command keeps its user, its kind and its payload", () => {
-  const who = { user: "ällice", revision: 2 ** 40 };
-  assert.deepEqual(readSigned(sign(who, "put", Buffer.from([1, 2, 3]))), { kind: "put", who, payload: Buffer.from([1, 2, 3]) });
+  const authInfo = { user: "ällice", revision: 2 ** 40 };
+  assert.deepEqual(readSigned(sign(authInfo, "put", Buffer.from([1, 2, 3]))), { kind: "put", authInfo, payload: Buffer.from([1, 2, 3]) });
 });

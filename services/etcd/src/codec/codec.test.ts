@@ -103,8 +103,8 @@ test("the entries of a message don't keep the rest of what was read from the con
   const read = Buffer.alloc(64 << 10);
   read.set(message, 100);
   assert.notEqual(memoryOf(read.subarray(100, 100 + message.length)), read.buffer);
-  const own = Buffer.from(new Uint8Array(message).buffer);
-  assert.equal(memoryOf(own), own.buffer, "a message with its own memory isn't copied");
+  const standalone = Buffer.from(new Uint8Array(message).buffer);
+  assert.equal(memoryOf(standalone), standalone.buffer, "a message with its own memory isn't copied");
 });
 
 test("no bytes make a decoder crash, hang or read too far", () => {

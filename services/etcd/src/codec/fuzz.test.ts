@@ -12,7 +12,7 @@ import { compactOf, deleteOf, putOf, rangeOf, txnOf } from "./kv-requests.ts";
 // Fuzz tests: arbitrary data from the network is either decoded or rejected, without crashes, infinite loops or huge results.
 const WIRE = { errors: ["WireError"] };
 const bytes = (text: string) => Buffer.from(text, "latin1");
-const made = (writer: { finish(): Uint8Array }) => Buffer.from(writer.finish());
+const finished = (writer: { finish(): Uint8Array }) => Buffer.from(writer.finish());
 
 const put = rpc.PutRequest.create({ key: bytes("key"), value: bytes("v".repeat(200)), lease: "-5", prevKv: true });
 const range = rpc.RangeRequest.create({ key: bytes("a"), rangeEnd: bytes("\0"), limit: 500, revision: 77, sortOrder: 2, sortTarget: 4 });
@@ -26,17 +26,17 @@ const flat = rpc.TxnRequest.create({
 const nested = rpc.TxnRequest.create({ success: [{ request: { $case: "requestTxn", value: flat } }], failure: [] });
 
 test("malformed KV requests are rejected", () => {
-  fuzz(putOf, [made(rpc.PutRequest.encode(put))], WIRE);
-  fuzz(rangeOf, [made(rpc.RangeRequest.encode(range))], WIRE);
-  fuzz(deleteOf, [made(rpc.DeleteRangeRequest.encode(remove))], WIRE);
-  fuzz(compactOf, [made(rpc.CompactionRequest.encode({ revision: 5, physical: true }))], WIRE);
-  fuzz(txnOf, [made(rpc.TxnRequest.encode(flat)), made(rpc.TxnRequest.encode(nested))], WIRE);
+  fuzz(putOf, [finished(rpc.PutRequest.encode(put))], WIRE);
+  fuzz(rangeOf, [finished(rpc.RangeRequest.encode(range))], WIRE);
+  fuzz(deleteOf, [finished(rpc.DeleteRangeRequest.encode(remove))], WIRE);
+  fuzz(compactOf, [finished(rpc.CompactionRequest.encode({ revision: 5, physical: true }))], WIRE);
+  fuzz(txnOf, [finished(rpc.TxnRequest.encode(flat)), finished(rpc.TxnRequest.encode(nested))], WIRE);
 });
 
 test("deeply nested transactions do not exhaust the stack", () => {
   let deep = Buffer.alloc(0);
-  for (let i = 0; i < 20_000; i++) deep = made(new Writer(deep.length + 32).bytes(0x22, deep));
-  const txn = made(new Writer(deep.length + 16).bytes(0x12, deep));
+  for (let i = 0; i < 20_000; i++) deep = finished(new Writer(deep.length + 32).bytes(0x22, deep));
+  const txn = finished(new Writer(deep.length + 16).bytes(0x12, deep));
   fuzz(txnOf, [], WIRE);
   try {
     txnOf(txn);
@@ -55,14 +55,14 @@ test("malformed peer messages are rejected", () => {
     { type: "snapshot", ...envelope, snapshot: { index: 5, term: 2, conf } },
     { type: "vote", ...envelope, lastIndex: 4, lastTerm: 2, transfer: true },
   ]);
-  fuzz(readBatch, [made(w)], WIRE);
+  fuzz(readBatch, [finished(w)], WIRE);
   const members = [{ id: 1, name: "m1", peerURLs: ["http://a:1"], clientURLs: ["http://b:2"], isLearner: true }];
   fuzz(decodeMembers, [encodeMembers("18446744073709551615", members)], WIRE);
   fuzz(decodeSetRequest, [encodeSetRequest({})], WIRE);
 });
 
 test("malformed log entries are rejected", () => {
-  const command = encodeCommand("put", 7, 8, made(rpc.PutRequest.encode(put)));
+  const command = encodeCommand("put", 7, 8, finished(rpc.PutRequest.encode(put)));
   fuzz(decodeCommand, [command], { errors: ["Error", "RangeError"] });
   fuzz(readSigned, [sign({ user: "root", revision: 3 }, "put", bytes("x"))], {
     errors: ["RangeError", "Error"],

@@ -27,7 +27,7 @@ export interface Injection {
   /** Passes received messages on to `step`, unless a fault drops or delays them. */
   receive(from: NodeId, messages: readonly Message[], step: Step): void;
   /** Returns whether calls from this member get through. */
-  hears(from: NodeId): boolean;
+  acceptsFrom(from: NodeId): boolean;
   serve(router: Router): void;
 }
 
@@ -36,7 +36,7 @@ export const noFaults = ({ clock, disk }: MemberIoDeps): Injection => ({
   disk,
   transport: (inner) => inner,
   receive: (_from, messages, step) => step(messages),
-  hears: () => true,
+  acceptsFrom: () => true,
   serve() {},
 });
 
@@ -51,7 +51,7 @@ export function withFaults(deps: MemberIoDeps, faults = new Faults()): Injection
       return faultyTransport(inner, network);
     },
     receive: (from, messages, step) => (network ? network.pass("in", from, messages, step) : step(messages)),
-    hears: (from) => !network?.isCut("in", from),
+    acceptsFrom: (from) => !network?.isCut("in", from),
     serve: (router) => serveFaults(router, faults, deps.log),
   };
 }

@@ -117,7 +117,7 @@ export function faultyTransport(inner: PeerTransport, network: NetworkFaults): P
       }
       return unreachable;
     },
-    heardFrom: (id, urls) => inner.heardFrom(id, urls),
+    markActive: (id, urls) => inner.markActive(id, urls),
     close: () => inner.close(),
   };
 }

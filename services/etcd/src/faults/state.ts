@@ -80,10 +80,10 @@ export class Faults {
   }
 
   /** Returns how many of these bytes the disk can still take, and subtracts them from its free space. */
-  takeSpace(wanted_bytes: number): number {
+  takeSpace(requested_bytes: number): number {
     const { disk } = this.now;
-    if (!disk.full) return wanted_bytes;
-    const got_bytes = Math.min(wanted_bytes, disk.fullAfter_bytes);
+    if (!disk.full) return requested_bytes;
+    const got_bytes = Math.min(requested_bytes, disk.fullAfter_bytes);
     this.set({ disk: { ...disk, fullAfter_bytes: disk.fullAfter_bytes - got_bytes } });
     return got_bytes;
   }

@@ -12,7 +12,7 @@ export interface GatewayOptions {
   /** The longest request in protobuf form. Its JSON may be longer, because of base64 and the names of fields. */
   readonly request_bytes_max: number;
   /** Handles the requests whose path doesn't belong to the gateway. */
-  readonly otherwise: RequestListener;
+  readonly fallback: RequestListener;
 }
 
 const JSON_GROWTH = 2;
@@ -21,13 +21,13 @@ const JSON_GROWTH = 2;
  * Serves etcd's v3 API as JSON over HTTP (`POST /v3/kv/range`), which Patroni, APISIX and shell scripts use. A stream such as `/v3/watch`
  * sends one line, or one WebSocket message, per response.
  */
-export function gateway({ router, request_bytes_max, otherwise }: GatewayOptions): HttpHandlers {
+export function gateway({ router, request_bytes_max, fallback }: GatewayOptions): HttpHandlers {
   const chars_max = request_bytes_max * JSON_GROWTH;
   const webSockets = new WebSocketServer({ noServer: true, autoPong: false, maxPayload: chars_max });
 
   const request = async (request: IncomingMessage, response: ServerResponse) => {
     const path = pathOf(request);
-    if (!isGatewayPath(path)) return otherwise(request, response);
+    if (!isGatewayPath(path)) return fallback(request, response);
     if (request.method === "OPTIONS") return void response.writeHead(200, CORS).end();
     const method = await methodAt(path);
     if (response.destroyed) return;

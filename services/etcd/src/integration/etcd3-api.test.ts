@@ -15,9 +15,9 @@ let clients: Clients;
 
 before(async () => {
   cluster = await EtcdCluster.start("source", 1);
-  const store = new EtcdClient(cluster.members[0]!.clientUrl);
-  await waitForLeader([store]);
-  store.close();
+  const etcd = new EtcdClient(cluster.members[0]!.clientUrl);
+  await waitForLeader([etcd]);
+  etcd.close();
   clients = new Clients(cluster.members[0]!.clientUrl);
 });
 
@@ -119,36 +119,36 @@ test("an election has one leader, which proclaims values and resigns, and observ
     });
   const leader = () => callUnary(elections, elections.leader as Method<election.LeaderRequest, election.LeaderResponse>, { name: b("e") });
   await assert.rejects(leader(), /election: no leader/);
-  const heard: string[] = [];
+  const received: string[] = [];
   const observer = elections.observe({ name: b("e") });
-  observer.on("data", (r: election.LeaderResponse) => heard.push(r.kv!.value.toString()));
+  observer.on("data", (r: election.LeaderResponse) => received.push(r.kv!.value.toString()));
   observer.on("error", () => {});
   const one = await grant();
   const two = await grant();
   const first = (await campaign(one, "alice")).leader!;
   assert.equal((await leader()).kv!.value.toString(), "alice");
   const second = campaign(two, "bob");
-  const proclaim = (who: election.LeaderKey, value: string) =>
+  const proclaim = (authInfo: election.LeaderKey, value: string) =>
     callUnary(elections, elections.proclaim as Method<election.ProclaimRequest, election.ProclaimResponse>, {
-      leader: who,
+      leader: authInfo,
       value: b(value),
     });
-  const resign = (who: election.LeaderKey) =>
-    callUnary(elections, elections.resign as Method<election.ResignRequest, election.ResignResponse>, { leader: who });
-  await until(() => heard.includes("alice"));
+  const resign = (authInfo: election.LeaderKey) =>
+    callUnary(elections, elections.resign as Method<election.ResignRequest, election.ResignResponse>, { leader: authInfo });
+  await until(() => received.includes("alice"));
   await proclaim(first, "alice says");
-  await until(() => heard.includes("alice says"));
+  await until(() => received.includes("alice says"));
   assert.deepEqual((await campaign(one, "alice again")).leader, first, "the same candidate, another value");
-  await until(() => heard.includes("alice again"));
+  await until(() => received.includes("alice again"));
   await resign(first);
   const bob = (await second).leader!;
-  await until(() => heard.at(-1) === "bob");
+  await until(() => received.at(-1) === "bob");
   await assert.rejects(proclaim(first, "too late"), /election: not leader/);
   await resign(first);
   assert.equal((await leader()).kv!.value.toString(), "bob", "one can resign for oneself only");
   await resign(bob);
   observer.cancel();
-  assert.deepEqual(heard, ["alice", "alice says", "alice again", "bob"]);
+  assert.deepEqual(received, ["alice", "alice says", "alice again", "bob"]);
 });
 
 test("watches can have filters, their own ids and fragments", async () => {

@@ -15,9 +15,9 @@ let clients: Clients;
 
 before(async () => {
   cluster = await EtcdCluster.start("source", 1);
-  const store = new EtcdClient(cluster.members[0]!.clientUrl);
-  await waitForLeader([store]);
-  store.close();
+  const etcd = new EtcdClient(cluster.members[0]!.clientUrl);
+  await waitForLeader([etcd]);
+  etcd.close();
   clients = new Clients(cluster.members[0]!.clientUrl);
 });
 

@@ -165,9 +165,9 @@ export class Nemesis {
     await this.disk([m], disk);
     return async () => {
       // The disk only fails when something is written, so this writes even if the clients have finished.
-      const poke = setInterval(() => void this.poke(), 200);
+      const writeUnrecorded = setInterval(() => void this.writeUnrecorded(), 200);
       const code = await within(exited, 45_000).catch(() => "none");
-      clearInterval(poke);
+      clearInterval(writeUnrecorded);
       this.recorder.mark(`${m.name} exited with code ${code}`);
       if (code !== 1) throw new Error(`${m.name} kept running with a failed disk`);
       this.restart(m);
@@ -182,7 +182,7 @@ export class Nemesis {
   }
 
   /** Writes something that isn't part of the recorded history. */
-  private async poke(): Promise<void> {
+  private async writeUnrecorded(): Promise<void> {
     await within(this.of(this.any()).store.put("poke", "x".repeat(1000)), CALL_MS_MAX).catch(() => {});
   }
 

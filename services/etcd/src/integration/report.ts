@@ -52,10 +52,10 @@ function timeline({ options, recorder, violations }: HistoryOutcome): string[] {
   const writes = Array.from({ length: seconds }, () => 0);
   for (const at_ms of writesOf(recorder)) writes[Math.floor(at_ms / 1000)]!++;
   const last = Math.max(...recorder.marks.map((m) => m.at_ms), options.length_ms);
-  const most = Math.max(...writes, 1);
+  const max = Math.max(...writes, 1);
   const rows = writes.slice(0, Math.ceil(last / 1000) + 1).map((count, second) => {
     const marks = recorder.marks.filter((m) => Math.floor(m.at_ms / 1000) === second).map((m) => m.what);
-    return `${String(second).padStart(4)} s ${String(count).padStart(5)} ${"█".repeat(Math.ceil((count / most) * BAR)).padEnd(BAR)} ${marks.join("; ")}`.trimEnd();
+    return `${String(second).padStart(4)} s ${String(count).padStart(5)} ${"█".repeat(Math.ceil((count / max) * BAR)).padEnd(BAR)} ${marks.join("; ")}`.trimEnd();
   });
   return [
     `### Seed ${options.seed}, ${options.members} members`,

@@ -70,7 +70,7 @@ export async function runHistory(options: HistoryOptions): Promise<HistoryOutcom
     recorder.mark("all faults cleared");
     const last = await finalWrite(memberClients, recorder);
     recorder.mark("writes succeed");
-    await Promise.all(watchers.map((w) => w.reach(last, RECOVERY_TIMEOUT_MS)));
+    await Promise.all(watchers.map((w) => w.waitForRevision(last, RECOVERY_TIMEOUT_MS)));
     await Promise.all(watching);
     violations.push(...(await sameState(memberClients)));
     violations.push(...nemesis.unexpected);

@@ -101,14 +101,14 @@ export async function check(path: string, etcdIsHere: boolean): Promise<void> {
   if (etcdIsHere && transcript.ours === undefined) compare("real etcd", ours, await play(transcript, "etcd"), path);
 }
 
-function compare(who: string, expected: string, actual: string, path: string): void {
+function compare(authInfo: string, expected: string, actual: string, path: string): void {
   const a = expected.split("\n");
   const b = actual.split("\n");
   const at = a.findIndex((line, i) => line !== b[i]);
   if (at < 0 && a.length === b.length) return;
   const from = Math.max(0, at - 4);
   throw new Error(
-    `${path}:${at + 1}: ${who} responds differently\n--- expected\n${a.slice(from, at + 6).join("\n")}\n--- got\n${b.slice(from, at + 6).join("\n")}`,
+    `${path}:${at + 1}: ${authInfo} responds differently\n--- expected\n${a.slice(from, at + 6).join("\n")}\n--- got\n${b.slice(from, at + 6).join("\n")}`,
   );
 }
 

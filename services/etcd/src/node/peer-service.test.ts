@@ -16,7 +16,7 @@ test("a removed member that sends nothing learns of its removal", async () => {
     replica: { stateMachine: { removed } },
     clusterId: "5",
     dataIdOf: () => undefined,
-    heardFrom() {},
+    markActive() {},
   } as unknown as PeerServiceDeps);
   const listener = new Listener(router, { request: (_q, r) => r.end() }, undefined);
   await listener.listen(0, "127.0.0.1");

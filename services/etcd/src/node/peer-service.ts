@@ -15,10 +15,10 @@ export interface PeerServiceDeps {
   readonly clusterId: string;
   /** Returns the data directory id that a member has published, or undefined if it isn't known. */
   readonly dataIdOf: (member: NodeId) => string | undefined;
-  readonly heardFrom: (member: NodeId, peerURLs: readonly string[]) => void;
+  readonly markActive: (member: NodeId, peerURLs: readonly string[]) => void;
   readonly receive: (from: NodeId, messages: readonly Message[]) => void;
   /** Whether calls from this member get through. Injected faults may partition it. */
-  readonly hears: (member: NodeId) => boolean;
+  readonly acceptsFrom: (member: NodeId) => boolean;
   readonly receiveSnapshot: (call: StreamCall) => void;
   readonly clock: Clock;
   /** Called with the size of each batch of messages from another member. */
@@ -46,7 +46,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
   const exchanges = new Map<StreamCall, NodeId>();
   const checkReachable = ({ session }: { session: Session | undefined }) => {
     const from = session && memberOn.get(session);
-    if (from !== undefined && !deps.hears(from)) throw rpcError("timeout");
+    if (from !== undefined && !deps.acceptsFrom(from)) throw rpcError("timeout");
   };
   router.streaming(`${PEER_PATH}/Exchange`, (call) => {
     checkCluster(call.headers);
@@ -64,7 +64,7 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
     exchanges.set(call, from);
     call.onClose = () => exchanges.delete(call);
     const urls = call.headers[PEER_HEADERS.urls];
-    deps.heardFrom(from, typeof urls === "string" ? urls.split(",") : []);
+    deps.markActive(from, typeof urls === "string" ? urls.split(",") : []);
     call.onMessage = (bytes) => {
       deps.received?.(from, bytes.length);
       // A removed member may not have learned of its removal. Without this error it would keep requesting votes.

@@ -137,9 +137,9 @@ export class Proposals {
    * Takes proposals out of the queue, so that they can fail. Their callbacks may submit new proposals, so the queue must be
    * complete before the first callback runs.
    */
-  private takeQueued(isWanted: (p: Pending) => boolean): Pending[] {
-    const taken = this.queue.filter(isWanted);
-    if (taken.length > 0) this.queue = this.queue.filter((p) => !isWanted(p));
+  private takeQueued(isSelected: (p: Pending) => boolean): Pending[] {
+    const taken = this.queue.filter(isSelected);
+    if (taken.length > 0) this.queue = this.queue.filter((p) => !isSelected(p));
     return taken;
   }
 

@@ -122,13 +122,13 @@ export class StateMachine {
    */
   apply(command: Command, decoded: unknown, now_ms: number): Result {
     if (command.kind !== "signed") return this.run(command.kind, command.payload, decoded, now_ms, ANONYMOUS);
-    const { kind, payload, who } = readSigned(command.payload);
-    return this.run(kind, payload, decoded, now_ms, who);
+    const { kind, payload, authInfo } = readSigned(command.payload);
+    return this.run(kind, payload, decoded, now_ms, authInfo);
   }
 
-  private run(kind: CommandKind, payload: Buffer, decoded: unknown, now_ms: number, who: AuthInfo): Result {
+  private run(kind: CommandKind, payload: Buffer, decoded: unknown, now_ms: number, authInfo: AuthInfo): Result {
     if (this.alarms.size > 0 && REJECTED_WHEN_CORRUPT.has(kind) && this.hasAlarm(CORRUPT)) throw rpcError("corrupt");
-    const authorizer = this.auth.enabled ? new Authorizer(this.auth, this.lessor, who) : undefined;
+    const authorizer = this.auth.enabled ? new Authorizer(this.auth, this.lessor, authInfo) : undefined;
     switch (kind) {
       case "put": {
         const op = (decoded as PutOp) ?? putOf(payload);
@@ -175,11 +175,11 @@ export class StateMachine {
         this.setAlarm(JSON.parse(payload.toString()) as AlarmEntry);
         return { kind: "done" };
       case "auth": {
-        const token = applyAuth(this.auth, JSON.parse(payload.toString()) as AuthCommand, who, this.applied, this.tokens);
+        const token = applyAuth(this.auth, JSON.parse(payload.toString()) as AuthCommand, authInfo, this.applied, this.tokens);
         return token === "" ? { kind: "done" } : { kind: "token", token };
       }
       case "downgrade":
-        this.auth.requireAdmin(who);
+        this.auth.requireAdmin(authInfo);
         this.downgrade = (JSON.parse(payload.toString()) as { target: string }).target;
         return { kind: "done" };
       case "signed":

@@ -11,11 +11,11 @@ import { PEER_PATH, Peer } from "./peer.ts";
 
 const message = { type: "timeout-now", from: 1, to: 2, term: 3 } as const;
 
-function open(port: number, happened: string[]): Peer {
+function open(port: number, calls: string[]): Peer {
   const events = {
-    up: () => void happened.push("up"),
-    down: (refused: boolean) => void happened.push(refused ? "refused" : "down"),
-    removed: () => void happened.push("removed"),
+    up: () => void calls.push("up"),
+    down: (refused: boolean) => void calls.push(refused ? "refused" : "down"),
+    removed: () => void calls.push("removed"),
   };
   return new Peer([`http://127.0.0.1:${port}`], { clock: systemClock, log: silentLogger, tls: () => undefined, headers: {}, events });
 }
@@ -29,8 +29,8 @@ test("messages are delivered, and a peer's exit is distinguished from a lost con
   });
   const listener = new Listener(router, { request: (_q, r) => r.end() }, undefined);
   await listener.listen(0, "127.0.0.1");
-  const happened: string[] = [];
-  const peer = open(listener.port, happened);
+  const calls: string[] = [];
+  const peer = open(listener.port, calls);
   try {
     await until(() => peer.isUp);
     assert.equal(peer.send([message]), true);
@@ -38,8 +38,8 @@ test("messages are delivered, and a peer's exit is distinguished from a lost con
     assert.deepEqual(got, [message]);
     await pause(250);
     await listener.close();
-    await until(() => happened.includes("refused"));
-    assert.deepEqual(happened.slice(0, 3), ["up", "down", "refused"]);
+    await until(() => calls.includes("refused"));
+    assert.deepEqual(calls.slice(0, 3), ["up", "down", "refused"]);
     assert.equal(peer.send([message]), false);
   } finally {
     peer.close();
@@ -56,12 +56,12 @@ test("a member that missed its removal learns of it from another member", async 
   });
   const listener = new Listener(router, { request: (_q, r) => r.end() }, undefined);
   await listener.listen(0, "127.0.0.1");
-  const happened: string[] = [];
-  const peer = open(listener.port, happened);
+  const calls: string[] = [];
+  const peer = open(listener.port, calls);
   try {
     await until(() => peer.isUp);
     peer.send([message]);
-    await until(() => happened.includes("removed"));
+    await until(() => calls.includes("removed"));
   } finally {
     peer.close();
     await listener.close();
@@ -72,11 +72,11 @@ test("a connection to an unresponsive peer is closed", async () => {
   const sockets: Socket[] = [];
   const mute = createServer((socket) => void sockets.push(socket.on("error", () => {})));
   await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));
-  const happened: string[] = [];
-  const peer = open((mute.address() as { port: number }).port, happened);
+  const calls: string[] = [];
+  const peer = open((mute.address() as { port: number }).port, calls);
   try {
-    await until(() => happened.includes("down"));
-    assert.ok(!happened.includes("refused"));
+    await until(() => calls.includes("down"));
+    assert.ok(!calls.includes("refused"));
   } finally {
     peer.close();
     for (const s of sockets) s.destroy();

@@ -45,7 +45,7 @@ export interface PeerEvents {
 
 type State =
   | { kind: "connecting"; connection: Connection; since_ms: number }
-  | { kind: "up"; connection: Connection; stream: OpenStream; since_ms: number; heard_ms: number }
+  | { kind: "up"; connection: Connection; stream: OpenStream; since_ms: number; lastActive_ms: number }
   | { kind: "waiting"; timer: Timer }
   | { kind: "closed" };
 
@@ -113,7 +113,7 @@ export class Peer {
     } else if (state.kind === "connecting" && now_ms - state.since_ms > PENDING_MS) {
       this.retry_ms = 1;
       state.connection.close();
-    } else if (state.kind === "up" && now_ms - state.heard_ms > STALE_MS) state.connection.close();
+    } else if (state.kind === "up" && now_ms - state.lastActive_ms > STALE_MS) state.connection.close();
   }
 
   private checkIn(delay_ms: number): void {
@@ -127,10 +127,10 @@ export class Peer {
     if (state.kind === "connecting") return state.connection.close();
     if (state.kind !== "up") return;
     this.checkIn(PING_INTERVAL_MS);
-    if (now_ms - state.heard_ms > KEEPALIVE_TIMEOUT_MS) return state.connection.close();
+    if (now_ms - state.lastActive_ms > KEEPALIVE_TIMEOUT_MS) return state.connection.close();
     state.connection.ping(() => {
-      state.heard_ms = this.options.clock.monotonic();
-      this.traffic.roundTrip.observe((state.heard_ms - now_ms) / 1000);
+      state.lastActive_ms = this.options.clock.monotonic();
+      this.traffic.roundTrip.observe((state.lastActive_ms - now_ms) / 1000);
     });
   }
 
@@ -161,7 +161,7 @@ export class Peer {
       },
     );
     const now_ms = this.options.clock.monotonic();
-    this.state = { kind: "up", connection, stream, since_ms: now_ms, heard_ms: now_ms };
+    this.state = { kind: "up", connection, stream, since_ms: now_ms, lastActive_ms: now_ms };
     this.checkIn(PING_INTERVAL_MS);
     this.options.events.up();
   }

@@ -28,14 +28,14 @@ export class Peers implements PeerTransport {
   }
 
   sync(members: Iterable<Member>): void {
-    const wanted = new Map<NodeId, Member>();
-    for (const m of members) if (m.id !== this.options.self) wanted.set(m.id, m);
+    const requested = new Map<NodeId, Member>();
+    for (const m of members) if (m.id !== this.options.self) requested.set(m.id, m);
     for (const [id, { peer, urls }] of this.peers) {
-      if (wanted.get(id)?.peerURLs.join() === urls) continue;
+      if (requested.get(id)?.peerURLs.join() === urls) continue;
       peer.close();
       this.peers.delete(id);
     }
-    for (const [id, m] of wanted) {
+    for (const [id, m] of requested) {
       if (this.peers.has(id) || m.peerURLs.length === 0) continue;
       const { self, urls, clusterId, dataId = "", clock, log, tls } = this.options;
       const headers = {
@@ -55,7 +55,7 @@ export class Peers implements PeerTransport {
   }
 
   /** Called when a member has connected to this one. */
-  heardFrom(id: NodeId): void {
+  markActive(id: NodeId): void {
     this.peers.get(id)?.peer.reconnectNow();
   }
 

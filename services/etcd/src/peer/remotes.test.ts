@@ -23,7 +23,7 @@ function recording(): PeerTransport & { linked: string[] } {
     isUp: () => true,
     connection: () => undefined,
     send: () => [],
-    heardFrom() {},
+    markActive() {},
     close() {},
   };
   return transport;
@@ -35,7 +35,7 @@ test("a member can respond to a leader that its own log doesn't name yet", () =>
   const inner = recording();
   const peers = withRemotes(inner, 1);
   peers.sync([member(1), member(2)]);
-  peers.heardFrom(7, ["http://new:2380"]);
+  peers.markActive(7, ["http://new:2380"]);
   assert.deepEqual(inner.linked, ["1 http://m1:2380", "2 http://m2:2380", "7 http://new:2380"]);
   peers.sync([member(1), member(2), member(3)]);
   assert.ok(inner.linked.includes("7 http://new:2380"), "entries before its own joining leave it there");
@@ -45,7 +45,7 @@ test("once the log names a member, only the address in the log counts", () => {
   const inner = recording();
   const peers = withRemotes(inner, 1);
   peers.sync([member(1)]);
-  peers.heardFrom(7, ["http://old:2380"]);
+  peers.markActive(7, ["http://old:2380"]);
   peers.sync([member(1), member(7, "http://right:2380")]);
   assert.deepEqual(inner.linked, ["1 http://m1:2380", "7 http://right:2380"]);
   peers.sync([member(1)]);
@@ -56,8 +56,8 @@ test("known members, the member itself and callers without an address change not
   const inner = recording();
   const peers = withRemotes(inner, 1);
   peers.sync([member(1), member(2)]);
-  peers.heardFrom(2, ["http://elsewhere:2380"]);
-  peers.heardFrom(1, ["http://m1:2380"]);
-  peers.heardFrom(9, []);
+  peers.markActive(2, ["http://elsewhere:2380"]);
+  peers.markActive(1, ["http://m1:2380"]);
+  peers.markActive(9, []);
   assert.deepEqual(inner.linked, ["1 http://m1:2380", "2 http://m2:2380"]);
 });

@@ -25,8 +25,8 @@ export function withRemotes(inner: PeerTransport, self: NodeId): PeerTransport {
     isUp: (id) => inner.isUp(id),
     connection: (id) => inner.connection(id),
     send: (messages) => inner.send(messages),
-    heardFrom(id, peerURLs) {
-      inner.heardFrom(id, peerURLs);
+    markActive(id, peerURLs) {
+      inner.markActive(id, peerURLs);
       if (id === self || peerURLs.length === 0 || members.some((m) => m.id === id)) return;
       remotes.set(id, { id, name: "", peerURLs, clientURLs: [], isLearner: false });
       inner.sync([...members, ...remotes.values()]);

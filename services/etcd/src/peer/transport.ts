@@ -24,6 +24,6 @@ export interface PeerTransport {
   /** Sends each member its messages. Returns the members that could not be reached, whose messages are dropped. */
   send(messages: readonly Message[]): NodeId[];
   /** Called when a member has connected to this one. The member can be reached at `peerURLs`. */
-  heardFrom(id: NodeId, peerURLs: readonly string[]): void;
+  markActive(id: NodeId, peerURLs: readonly string[]): void;
   close(): void;
 }

@@ -60,11 +60,11 @@ export class Administrator {
   /** Changes the membership, one change at a time. It removes a member, or adds a voter or a learner, which it promotes later. */
   async changeMembers(via: SimMember): Promise<void> {
     const { simulator, members } = this.deps;
-    const present = members.filter((m) => m.kind !== "removed");
+    const activeMembers = members.filter((m) => m.kind !== "removed");
     if (this.changing) return;
     this.changing = true;
-    if (present.length < MEMBERS_MAX && simulator.chance(0.6)) await this.join(via, simulator.chance(0.7));
-    else if (present.length > 1) await this.remove(via, simulator.pick(present));
+    if (activeMembers.length < MEMBERS_MAX && simulator.chance(0.6)) await this.join(via, simulator.chance(0.7));
+    else if (activeMembers.length > 1) await this.remove(via, simulator.pick(activeMembers));
     this.changing = false;
   }
 

@@ -6,10 +6,10 @@ import { type BugName, INJECTED_BUGS, type InjectedBug } from "./injected-bugs.t
 const SEEDS_MAX = 200;
 
 // Mutation tests of the checkers: each injects one bug, which must be found.
-for (const [plant, { seed: first = 1, found }] of Object.entries(INJECTED_BUGS) as [BugName, InjectedBug][]) {
-  test(`the checkers find an injected bug: ${plant}`, async () => {
+for (const [bug, { seed: first = 1, found }] of Object.entries(INJECTED_BUGS) as [BugName, InjectedBug][]) {
+  test(`the checkers find an injected bug: ${bug}`, async () => {
     for (let seed = first; seed < first + SEEDS_MAX; seed++) {
-      const violation = await simulateEtcd({ seed, plant }).then(
+      const violation = await simulateEtcd({ seed, bug }).then(
         () => undefined,
         (error: Error) => error.message.split("\n")[0]!,
       );

@@ -49,7 +49,7 @@ export class SimClient {
   private serial = 0;
   private stopped = false;
   /** The last known value of each key, which compare-and-swap operations use. */
-  private readonly seen = new Map<string, { value: string | null; mod: number }>();
+  private readonly lastKnown = new Map<string, { value: string | null; mod: number }>();
   answered = 0;
   /** A multiplier for the client's think time between two operations. */
   thinkFactor = 1;
@@ -92,7 +92,7 @@ export class SimClient {
       return;
     }
     this.answered++;
-    if (input.kind === "get" && output.kind === "get") this.seen.set(input.key, { value: output.value, mod: output.mod ?? 0 });
+    if (input.kind === "get" && output.kind === "get") this.lastKnown.set(input.key, { value: output.value, mod: output.mod ?? 0 });
   }
 
   private choose(): KvInput {
@@ -106,7 +106,7 @@ export class SimClient {
     if (dice < 0.35) return { kind: "get", key };
     if (dice < 0.75) return { kind: "put", key, value: value() };
     if (dice < 0.8) return { kind: "delete", key };
-    const last = this.seen.get(key);
+    const last = this.lastKnown.get(key);
     const compare = [{ key, target: "mod" as const, operand: last?.mod ?? 0 }];
     // Sometimes the transaction writes a second key, so that the checkers can tell whether a revision is atomic.
     const second = simulator.pick(KEYS.filter((k) => k !== key));

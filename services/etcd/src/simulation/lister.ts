@@ -10,7 +10,7 @@ const PAGE = 3;
 
 /** A page of a list, as a member returned it. */
 interface Page {
-  readonly who: string;
+  readonly name: string;
   /** The revision at which the keys were read. */
   readonly revision: number;
   readonly from: string;
@@ -82,7 +82,7 @@ export class Lister {
     if (!response) return undefined;
     const { kvs, more, count, header } = rpc.RangeResponse.decode(response);
     const found = kvs.map((kv) => entry(kv.key.toString("latin1"), kv.value.toString("latin1"), kv.modRevision));
-    return { who: this.name, revision: revision || header!.revision, from, found, more, count };
+    return { name: this.name, revision: revision || header!.revision, from, found, more, count };
   }
 }
 
@@ -103,7 +103,7 @@ export function checkPages(pages: readonly Page[], history: readonly WatchedEven
     const right = expected.join("\n") === page.found.join("\n") && page.count === all.length && page.more === all.length > PAGE;
     if (right) continue;
     const shown = ({ found, count }: { found: readonly string[]; count: number }) => `${count} keys: ${found.map((f) => f.slice(0, 60))}`;
-    return `${page.who} lists ${shown(page)} at revision ${page.revision}, not ${shown({ found: expected, count: all.length })}`;
+    return `${page.name} lists ${shown(page)} at revision ${page.revision}, not ${shown({ found: expected, count: all.length })}`;
   }
   return undefined;
 }

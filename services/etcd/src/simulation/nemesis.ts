@@ -27,7 +27,7 @@ const STORM = [0, 1, 6, 6] as const;
 
 interface Fault {
   /** The probability per tick (EVERY_MS). */
-  readonly share: number;
+  readonly probability: number;
   readonly inject: (any: SimMember, leader: SimMember | undefined) => void;
 }
 
@@ -44,7 +44,7 @@ export class Nemesis {
     const { simulator, storm } = deps;
     this.administrator = new Administrator(deps);
     this.heal = simulator.pick(HEAL);
-    this.faults = this.kinds().map((fault) => ({ ...fault, share: fault.share * (storm ? simulator.pick(STORM) : 1) }));
+    this.faults = this.kinds().map((fault) => ({ ...fault, probability: fault.probability * (storm ? simulator.pick(STORM) : 1) }));
   }
 
   private kinds(): Fault[] {
@@ -53,51 +53,51 @@ export class Nemesis {
     // Short pauses are as likely as long ones.
     const pause_ms = () => PAUSE_MS[0] * (PAUSE_MS[1] / PAUSE_MS[0]) ** simulator.random.next();
     return [
-      { share: 0.012, inject: (any) => any.stop("killed", false) },
-      { share: 0.008, inject: (any) => any.stop("power failure", true) },
-      { share: 0.006, inject: (_, leader) => leader?.stop("killed as leader", simulator.chance(0.5)) },
+      { probability: 0.012, inject: (any) => any.stop("killed", false) },
+      { probability: 0.008, inject: (any) => any.stop("power failure", true) },
+      { probability: 0.006, inject: (_, leader) => leader?.stop("killed as leader", simulator.chance(0.5)) },
       {
-        share: 0.003,
+        probability: 0.003,
         inject() {
           for (const m of members) m.stop("power failure of all", true);
         },
       },
-      { share: 0.012, inject: (any, leader) => this.cut(often(leader) ?? any) },
-      { share: 0.01, inject: (any) => network.reset(any.url, simulator.pick(members).url) },
-      { share: 0.008, inject: (any, leader) => (often(leader) ?? any).pause(pause_ms()) },
-      { share: 0.008, inject: (any, leader) => (often(leader) ?? any).beBusy(simulator.between(...TURN_MS), pause_ms()) },
-      { share: 0.02, inject: () => this.changeNetworkFaults() },
+      { probability: 0.012, inject: (any, leader) => this.cut(often(leader) ?? any) },
+      { probability: 0.01, inject: (any) => network.reset(any.url, simulator.pick(members).url) },
+      { probability: 0.008, inject: (any, leader) => (often(leader) ?? any).pause(pause_ms()) },
+      { probability: 0.008, inject: (any, leader) => (often(leader) ?? any).beBusy(simulator.between(...TURN_MS), pause_ms()) },
+      { probability: 0.02, inject: () => this.changeNetworkFaults() },
       {
-        share: 0.01,
+        probability: 0.01,
         inject(any) {
           any.disk.slowness = simulator.pick([1, 1, 20, 200]);
         },
       },
       {
-        share: 0.002,
+        probability: 0.002,
         inject(any) {
           any.disk.broken = true;
         },
       },
       {
-        share: 0.004,
+        probability: 0.004,
         inject(any) {
           any.disk.free_bytes = Math.floor(simulator.between(0, FREE_BYTES_MAX));
           simulator.note(any.name, `has ${any.disk.free_bytes} bytes free on its disk`);
         },
       },
       {
-        share: 0.01,
+        probability: 0.01,
         inject(any) {
           const rate = sameClocks ? 1 : simulator.between(CLOCK_RATE_MIN, CLOCK_RATE_MAX);
           any.clock?.drift({ rate, offset_ms: simulator.between(-60_000, 60_000) });
         },
       },
-      { share: 0.01, inject: (any) => void this.administrator.compact(any) },
-      { share: 0.01, inject: (any) => void this.administrator.moveLeader(any) },
-      { share: 0.01, inject: () => simulator.pick(watchers).move() },
-      { share: 0.02, inject: (any) => void this.administrator.changeMembers(any) },
-      { share: 0.01, inject: (any) => void this.administrator.loseDisk(any) },
+      { probability: 0.01, inject: (any) => void this.administrator.compact(any) },
+      { probability: 0.01, inject: (any) => void this.administrator.moveLeader(any) },
+      { probability: 0.01, inject: () => simulator.pick(watchers).move() },
+      { probability: 0.02, inject: (any) => void this.administrator.changeMembers(any) },
+      { probability: 0.01, inject: (any) => void this.administrator.loseDisk(any) },
     ];
   }
 
@@ -126,7 +126,7 @@ export class Nemesis {
     simulator.after(EVERY_MS, () => this.tick());
     const any = simulator.pick(this.deps.members.filter((m) => m.kind !== "removed"));
     const leader = this.deps.members.find((m) => m.node?.role === "leader");
-    for (const { share, inject } of this.faults) if (simulator.chance(share)) inject(any, leader);
+    for (const { probability, inject } of this.faults) if (simulator.chance(probability)) inject(any, leader);
     if (simulator.chance(this.heal)) network.heal();
     if (simulator.chance(this.heal)) any.disk.free_bytes = Infinity;
   }
@@ -136,8 +136,8 @@ export class Nemesis {
     const { simulator, members } = this.deps;
     simulator.after(EVERY_MS, () => this.supervise());
     for (const m of members) {
-      const share = (this.stopped ? 1 : 0.06) / 2 ** Math.min(m.failedStarts, 5);
-      if (m.kind === "down" && simulator.chance(share)) m.start();
+      const probability = (this.stopped ? 1 : 0.06) / 2 ** Math.min(m.failedStarts, 5);
+      if (m.kind === "down" && simulator.chance(probability)) m.start();
     }
   }
 

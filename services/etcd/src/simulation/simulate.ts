@@ -18,7 +18,7 @@ export interface EtcdSimOptions {
   /** How long faults are injected, in virtual time. */
   readonly faults_ms?: number;
   /** A bug to inject, to prove that the checkers find it. */
-  readonly plant?: BugName;
+  readonly bug?: BugName;
   /** Receives every line of the trace. */
   readonly print?: (line: string) => void;
 }
@@ -80,7 +80,7 @@ class EtcdSimulation {
     this.simulator = simulator;
     this.oracle = new Oracle(simulator);
     this.network = new SimNetwork(simulator);
-    this.rules = (options.plant && INJECTED_BUGS[options.plant].rules) ?? {};
+    this.rules = (options.bug && INJECTED_BUGS[options.bug].rules) ?? {};
     this.leaseReads = simulator.chance(0.2);
     const size = simulator.pick([1, 3, 3, 3, 3, 3, 5]);
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`);
@@ -104,7 +104,7 @@ class EtcdSimulation {
       join: (name) => this.add(name, [...this.members.filter((m) => m.kind !== "removed").map((m) => m.name), name], "existing"),
       revision: () => this.oracle.revision,
       sameClocks: this.leaseReads,
-      storm: options.plant !== undefined || simulator.chance(0.3),
+      storm: options.bug !== undefined || simulator.chance(0.3),
     });
   }
 
@@ -143,19 +143,19 @@ class EtcdSimulation {
   }
 
   private add(name: string, all: readonly string[], state: "new" | "existing"): SimMember {
-    const plant = this.options.plant && INJECTED_BUGS[this.options.plant];
+    const bug = this.options.bug && INJECTED_BUGS[this.options.bug];
     const member = new SimMember(this.simulator, this.network, {
       name,
       initialCluster: all.map((n) => `${n}=http://${n}:2380`).join(","),
       state,
       rules: this.rules,
       leaseReads: this.leaseReads,
-      plant: (m) => plant?.member?.(m, this.simulator),
+      injectBug: (m) => bug?.member?.(m, this.simulator),
       onViolation: (what) => {
         this.violation ??= what;
       },
     });
-    if (plant?.disk) plant.disk(member.disk);
+    if (bug?.disk) bug.disk(member.disk);
     this.members.push(member);
     return member;
   }

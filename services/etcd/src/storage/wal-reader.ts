@@ -97,14 +97,14 @@ export async function openWal(options: Omit<WalOptions, "meta">, after: number):
  */
 function readSegment(data: Buffer, file: string, isLast: boolean, after: number, state: ReplayState): number {
   let offset = 0;
-  let begun = false;
+  let hasStarted = false;
   for (;;) {
     const record = readRecord(data, offset);
     if (record === "end") return offset;
-    if (record === "torn" && isLast && !hasSyncedRecordAfter(data, offset)) return begun ? offset : 0;
+    if (record === "torn" && isLast && !hasSyncedRecordAfter(data, offset)) return hasStarted ? offset : 0;
     if (record === "torn") throw new CorruptLogError(file, offset, "an incomplete record before the end of the log");
     if (record === "corrupt") throw new CorruptLogError(file, offset, "a record whose checksum does not match");
-    begun ||= record.type !== WAL.meta;
+    hasStarted ||= record.type !== WAL.meta;
     replayRecord(state, record, after, file, offset);
     offset = record.end;
   }

@@ -34,7 +34,7 @@ export interface MemberOptions {
   readonly state: "new" | "existing";
   readonly rules: Partial<Rules>;
   /** Called for each process that starts, so that a bug can be injected into it. */
-  readonly plant: (member: Member) => void;
+  readonly injectBug: (member: Member) => void;
   /** Called on a failure that no injected fault explains. */
   readonly onViolation: (what: string) => void;
   /** Whether leaders serve lease-based reads. All clocks must then run at the same rate. */
@@ -230,14 +230,14 @@ export class SimMember {
         defer,
         exit,
         receive: (_from, messages, step) => step(messages),
-        hears: () => true,
+        acceptsFrom: () => true,
         leaderChanged: (leader) => simulator.note(this.name, `follows ${this.nameOf(leader)} in term ${member.replica.node.term}`),
         tuning: { rules: options.rules, logEntries_max: this.limits.logEntries_max },
       },
       config,
       start,
     );
-    options.plant(member);
+    options.injectBug(member);
     this.state = { kind: "up", clock, gate, member, transport };
     this.failedStarts = 0;
     network.listen({

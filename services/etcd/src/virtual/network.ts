@@ -153,7 +153,7 @@ export class SimNetwork {
    */
   wire(from: string, to: string, onBroken: () => void, caller = runInline, callee = runInline): Wire {
     let broken = false;
-    const way = (a: string, b: string, enter: Enter) => {
+    const direction = (a: string, b: string, enter: Enter) => {
       let free_us = 0;
       let stuck = false;
       return (deliver: () => void) => {
@@ -169,6 +169,6 @@ export class SimNetwork {
         });
       };
     };
-    return { forth: way(from, to, callee), back: way(to, from, caller), caller, callee };
+    return { forth: direction(from, to, callee), back: direction(to, from, caller), caller, callee };
   }
 }

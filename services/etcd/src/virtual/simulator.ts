@@ -50,8 +50,8 @@ export class Simulator {
     return this.now_us / 1000;
   }
 
-  chance(share: number): boolean {
-    return this.random.next() < share;
+  chance(probability: number): boolean {
+    return this.random.next() < probability;
   }
 
   /** Returns a uniformly distributed number in [from, to). */
@@ -79,8 +79,8 @@ export class Simulator {
   }
 
   /** Adds a line to the trace. */
-  note(who: string, what: string): void {
-    const line = `${(this.now_us / 1000).toFixed(3).padStart(10)} ${who.padEnd(4)} ${what}`;
+  note(authInfo: string, what: string): void {
+    const line = `${(this.now_us / 1000).toFixed(3).padStart(10)} ${authInfo.padEnd(4)} ${what}`;
     this.digest[0] = mixed(this.digest[0], line, 2654435761);
     this.digest[1] = mixed(this.digest[1], line, 1597334677);
     this.trace.push(line);

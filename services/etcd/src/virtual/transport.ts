@@ -51,14 +51,14 @@ export class SimTransport implements PeerTransport {
   }
 
   sync(members: Iterable<Member>): void {
-    const wanted = new Map<NodeId, string>();
-    for (const m of members) if (m.id !== this.self) wanted.set(m.id, m.peerURLs[0]!);
+    const requested = new Map<NodeId, string>();
+    for (const m of members) if (m.id !== this.self) requested.set(m.id, m.peerURLs[0]!);
     for (const [id, link] of this.links) {
-      if (wanted.get(id) === link.url) continue;
+      if (requested.get(id) === link.url) continue;
       this.disconnect(link);
       this.links.delete(id);
     }
-    for (const [id, url] of wanted) {
+    for (const [id, url] of requested) {
       if (this.links.has(id)) continue;
       const link: SimLink = { url, state: "connecting", connection: undefined, host: undefined, waiting: undefined };
       this.links.set(id, link);
@@ -101,7 +101,7 @@ export class SimTransport implements PeerTransport {
     return [...unreachable];
   }
 
-  heardFrom(): void {}
+  markActive(): void {}
 
   close(): void {
     for (const link of this.links.values()) this.disconnect(link);

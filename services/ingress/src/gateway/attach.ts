@@ -7,10 +7,10 @@ const ROUTE_KINDS = ["HTTPRoute", "GRPCRoute"];
 
 /** Returns the supported route kinds that a listener allows, and whether it also lists unsupported ones. */
 export function routeKinds({ allowedRoutes }: GatewayListener): { kinds: string[]; hasOthers: boolean } {
-  const wanted = allowedRoutes?.kinds;
-  if (!wanted?.length) return { kinds: ROUTE_KINDS, hasOthers: false };
-  const kinds = wanted.filter(({ group = GROUP, kind }) => group === GROUP && ROUTE_KINDS.includes(kind)).map(({ kind }) => kind);
-  return { kinds, hasOthers: kinds.length < wanted.length };
+  const desired = allowedRoutes?.kinds;
+  if (!desired?.length) return { kinds: ROUTE_KINDS, hasOthers: false };
+  const kinds = desired.filter(({ group = GROUP, kind }) => group === GROUP && ROUTE_KINDS.includes(kind)).map(({ kind }) => kind);
+  return { kinds, hasOthers: kinds.length < desired.length };
 }
 
 /** A listener to which a route is attached, with those of its hosts that the listener serves. "" means all. */

@@ -75,7 +75,7 @@ export class GatewayController {
     const { informers, sources, checkCertificate } = this.deps;
     const all = <T>(type: ResourceType<T>) => informers.informer(type).lister.list();
     this.compiled = compileGateways({
-      gateways: all(Gateways).filter((gateway) => this.isOurs(gateway)),
+      gateways: all(Gateways).filter((gateway) => this.isManaged(gateway)),
       httpRoutes: all(HttpRoutes),
       grpcRoutes: all(GrpcRoutes),
       grants: all(ReferenceGrants),
@@ -101,7 +101,7 @@ export class GatewayController {
     changed();
   }
 
-  private isOurs({ spec }: Gateway): boolean {
+  private isManaged({ spec }: Gateway): boolean {
     const found = this.deps.informers.informer(GatewayClasses).lister.get(spec.gatewayClassName);
     return found?.spec.controllerName === BUILTIN_GATEWAY_CONTROLLER;
   }

@@ -72,7 +72,7 @@ function compileRule(owner: string, rule: RouteRule<unknown>, resolve: Resolve, 
       const target = requestMirror && resolve(requestMirror.backendRef);
       if (!target) return [];
       const { percent = 100, fraction } = requestMirror;
-      return [{ target, share: fraction ? fraction.numerator / (fraction.denominator ?? 100) : percent / 100 }];
+      return [{ target, probability: fraction ? fraction.numerator / (fraction.denominator ?? 100) : percent / 100 }];
     }),
     backends,
     noTargetCode: 500,

@@ -40,13 +40,15 @@ export function planService(
     taken.add(next);
     return next;
   };
-  const wanted = [...new Set(gateway.spec.listeners.map(({ port }) => port))];
+  const expected = [...new Set(gateway.spec.listeners.map(({ port }) => port))];
   const before = existing?.spec?.ports ?? [];
   const { labels, annotations } = gateway.spec.infrastructure ?? {};
   const has = (current: object | undefined, desired: object = {}) => jsonEqual({ ...current, ...desired }, current ?? {});
   const isMarked = has(existing?.metadata.labels, labels) && has(existing?.metadata.annotations, annotations);
-  if (existing && isMarked && before.length === wanted.length && before.every(({ port }) => wanted.includes(port))) return undefined;
-  const ports = wanted.map((port) => before.find((one) => one.port === port) ?? { name: `port-${port}`, port, targetPort: allocatePort() });
+  if (existing && isMarked && before.length === expected.length && before.every(({ port }) => expected.includes(port))) return undefined;
+  const ports = expected.map(
+    (port) => before.find((one) => one.port === port) ?? { name: `port-${port}`, port, targetPort: allocatePort() },
+  );
   const key = `${gateway.metadata.namespace}/${gateway.metadata.name}`;
   return {
     ...existing,

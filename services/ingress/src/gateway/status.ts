@@ -32,13 +32,13 @@ export function gatewayStatus(
   const accepted = { type: "Accepted", status: "True", reason: broken ? "ListenersNotValid" : "Accepted", message: "" };
   const unassigned = { reason: "AddressNotAssigned", message: "the Gateway's service has no address yet" };
   const missing = rejected ? { reason: "Invalid", message: rejected.message } : addresses.length === 0 ? unassigned : undefined;
-  const ours: DesiredCondition[] = [
+  const managedConditions: DesiredCondition[] = [
     rejected ? { ...accepted, status: "False", ...rejected } : accepted,
     { type: "Programmed", status: missing ? "False" : "True", reason: "Programmed", message: "", ...missing },
   ];
   return {
     addresses: addresses.map(({ ip, hostname }) => (ip ? { type: "IPAddress", value: ip } : { type: "Hostname", value: hostname! })),
-    conditions: mergeConditions(gateway.status?.conditions, ours, generation, now_ms),
+    conditions: mergeConditions(gateway.status?.conditions, managedConditions, generation, now_ms),
     listeners: listeners.map((listener) => {
       const old = gateway.status?.listeners?.find(({ name }) => name === listener.name);
       return { ...listener, conditions: mergeConditions(old?.conditions, listener.conditions, generation, now_ms) };
@@ -51,9 +51,9 @@ export function routeStatus(route: AnyRoute, desiredList: readonly DesiredParent
   const before = route.status?.parents ?? [];
   const key = ({ parentRef: { group, kind, namespace, name, sectionName, port } }: Pick<ParentStatus, "parentRef">) =>
     [group, kind, namespace, name, sectionName, port].join(" ");
-  const ours = desiredList.map((desired) => {
+  const managedConditions = desiredList.map((desired) => {
     const old = before.find((one) => one.controllerName === BUILTIN_GATEWAY_CONTROLLER && key(one) === key(desired));
     return { ...desired, conditions: mergeConditions(old?.conditions, desired.conditions, route.metadata.generation, now_ms) };
   });
-  return { parents: [...before.filter(({ controllerName }) => controllerName !== BUILTIN_GATEWAY_CONTROLLER), ...ours] };
+  return { parents: [...before.filter(({ controllerName }) => controllerName !== BUILTIN_GATEWAY_CONTROLLER), ...managedConditions] };
 }

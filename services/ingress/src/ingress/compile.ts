@@ -145,7 +145,7 @@ function addCanary(ingress: Ingress, settings: Settings, rules: RuleBuilder, rou
     for (const { path = "/", backend } of http?.paths ?? []) {
       const main = routes.at(host, () => []).filter(({ match }) => match.path.value === (path || "/"));
       if (main.length === 0) warn(`canary: no other Ingress has the path "${path}" of the host "${host}"`);
-      const canary = { header, cookie, share: weight / total, backend: rules.backend(backend) };
+      const canary = { header, cookie, probability: weight / total, backend: rules.backend(backend) };
       for (const route of main) route.rule = { ...route.rule, canaries: [...(route.rule.canaries ?? []), canary] };
     }
   }

@@ -6,7 +6,7 @@ import { type Call, cookieOf, headerOf } from "./call.ts";
 /** Picks a matching canary, or else one of the backends by weight. */
 export function chooseBackend(call: Call, random: Random): Backend | undefined {
   for (const canary of call.rule.canaries ?? []) {
-    if (canaryPreference(canary, call) ?? random.next() < canary.share) return canary.backend;
+    if (canaryPreference(canary, call) ?? random.next() < canary.probability) return canary.backend;
   }
   return byWeight(call.rule, random);
 }

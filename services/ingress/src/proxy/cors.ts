@@ -17,7 +17,7 @@ export function handleCors(call: Call): LocalResponse | undefined {
   }
   if (call.request.method !== "OPTIONS" || headerOf(call.request, "access-control-request-method") === undefined) return undefined;
   if (allowed) {
-    const expandWildcard = (wanted: string, header: string) => (wanted === "*" ? (headerOf(call.request, header) ?? "*") : wanted);
+    const expandWildcard = (desired: string, header: string) => (desired === "*" ? (headerOf(call.request, header) ?? "*") : desired);
     call.extraHeaders.push("Access-Control-Allow-Methods", expandWildcard(cors.methods, "access-control-request-method"));
     const headers = expandWildcard(cors.headers, "access-control-request-headers");
     if (headers) call.extraHeaders.push("Access-Control-Allow-Headers", headers);

@@ -142,9 +142,9 @@ export class Forwarder {
   /** Sends copies of a request to the rule's mirrors and discards their responses. */
   private mirror(call: Call, common: Omit<Outbound, "address" | "signal">): void {
     const { random, balancer, transports } = this.deps;
-    for (const { target, share } of call.rule.mirrors ?? []) {
+    for (const { target, probability } of call.rule.mirrors ?? []) {
       const [address] = balancer.order(target);
-      if (address === undefined || random.next() >= share) continue;
+      if (address === undefined || random.next() >= probability) continue;
       const body = common.body && copyOf(common.body);
       const outbound = { ...common, protocol: target.protocol, address, body, upgrade: undefined, signal: new AbortController().signal };
       transports[target.protocol].send(outbound).then(

@@ -39,9 +39,9 @@ export class PortServers {
 
   /** Resolves when every port in the table is listening, or its error has been logged. */
   async update({ entries }: RoutingTable): Promise<void> {
-    const wanted = new Map(entries.map((entry) => [entry.port, entry]));
+    const desired = new Map(entries.map((entry) => [entry.port, entry]));
     for (const [port, listening] of this.open) {
-      const entry = wanted.get(port);
+      const entry = desired.get(port);
       if (entry && (entry.certificates === undefined) === (listening.entry.certificates === undefined)) {
         listening.entry = entry;
         // The default certificate, for clients without SNI.

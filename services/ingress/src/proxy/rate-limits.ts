@@ -5,7 +5,7 @@ import { isWithin } from "./networks.ts";
 /** Maximum number of tracked clients. The least recently seen one is evicted. */
 const CLIENTS_MAX = 20_000;
 
-interface Seen {
+interface ClientState {
   /** Requests in excess of the rate (a leaky bucket). */
   excess: number;
   at_ms: number;
@@ -14,7 +14,7 @@ interface Seen {
 /** Limits each client's request rate, like nginx's `limit_req` with `nodelay`. */
 export class RateLimits {
   private readonly clock: Clock;
-  private readonly seen = new Map<string, Seen>();
+  private readonly records = new Map<string, ClientState>();
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -25,12 +25,12 @@ export class RateLimits {
     if (exempt && isWithin(exempt, client)) return true;
     const key = `${owner} ${perSecond} ${client}`;
     const now_ms = this.clock.monotonic();
-    const before = this.seen.get(key);
+    const before = this.records.get(key);
     const excess = before ? Math.max(0, before.excess - (perSecond * (now_ms - before.at_ms)) / 1000 + 1) : 0;
     if (excess > burst) return false;
-    this.seen.delete(key);
-    this.seen.set(key, { excess, at_ms: now_ms });
-    if (this.seen.size > CLIENTS_MAX) deleteOldest(this.seen);
+    this.records.delete(key);
+    this.records.set(key, { excess, at_ms: now_ms });
+    if (this.records.size > CLIENTS_MAX) deleteOldest(this.records);
     return true;
   }
 }

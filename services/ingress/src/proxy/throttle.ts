@@ -6,7 +6,7 @@ import type { BandwidthLimit } from "../routing/route.ts";
 export class ThrottledBody extends Transform {
   private readonly clock: Clock;
   private readonly bandwidth: BandwidthLimit;
-  private readonly begun_ms: number;
+  private readonly started_ms: number;
   private sent_bytes = 0;
   private timer: Timer | undefined;
 
@@ -14,7 +14,7 @@ export class ThrottledBody extends Transform {
     super();
     this.clock = clock;
     this.bandwidth = bandwidth;
-    this.begun_ms = clock.monotonic();
+    this.started_ms = clock.monotonic();
   }
 
   override _transform(chunk: Buffer, _encoding: string, done: () => void): void {
@@ -23,7 +23,7 @@ export class ThrottledBody extends Transform {
     const send = () => {
       while (rest.length > 0) {
         const free_bytes = after_bytes - this.sent_bytes;
-        const due_ms = this.begun_ms + (Math.max(0, -free_bytes) / perSecond_bytes) * 1000;
+        const due_ms = this.started_ms + (Math.max(0, -free_bytes) / perSecond_bytes) * 1000;
         const wait_ms = due_ms - this.clock.monotonic();
         if (wait_ms > 0) {
           this.timer = this.clock.setTimeout(send, wait_ms);

@@ -19,9 +19,9 @@ export class HostTable<T> {
   at(host: string, make: () => T): T {
     const known = this.values.get(host);
     if (known !== undefined) return known;
-    const made = make();
-    this.values.set(host, made);
-    return made;
+    const created = make();
+    this.values.set(host, created);
+    return created;
   }
 
   find(host: string): T | undefined {

@@ -92,14 +92,14 @@ export interface Canary {
   header?: { name: string; value?: string; pattern?: Pattern };
   cookie?: string;
   /** Share of the remaining requests, from 0 to 1. */
-  share: number;
+  probability: number;
   backend: Backend;
 }
 
 export interface Mirror {
   target: Target;
   /** Share of requests that are copied, from 0 to 1. */
-  share: number;
+  probability: number;
 }
 
 /** User names and their password hashes, as in an htpasswd file. */

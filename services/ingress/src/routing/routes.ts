@@ -42,10 +42,10 @@ export const findRoute = (routes: readonly Route[], request: RequestAttributes):
 function matches({ path, method, headers, query }: Match, request: RequestAttributes): boolean {
   if (method !== undefined && method !== request.method) return false;
   if (!matchesPath(path, request.path)) return false;
-  if (headers && !headers.every((wanted) => matchesValue(wanted, request.header(wanted.name)))) return false;
+  if (headers && !headers.every((desired) => matchesValue(desired, request.header(desired.name)))) return false;
   if (!query || query.length === 0) return true;
   const parameters = new URLSearchParams(request.query);
-  return query.every((wanted) => matchesValue(wanted, parameters.get(wanted.name) ?? undefined));
+  return query.every((desired) => matchesValue(desired, parameters.get(desired.name) ?? undefined));
 }
 
 const matchesValue = ({ value }: ValueMatch, found: string | undefined): boolean =>

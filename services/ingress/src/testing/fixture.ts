@@ -16,7 +16,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { until } from "@flotilla/testing";
 import { realClock } from "@flotilla/testing/real-clock.ts";
-import { createIngress } from "../assemble.ts";
+import { createIngress } from "../app.ts";
 import { createMetrics } from "../metrics.ts";
 
 /** The request that a pod received, which it echoes as JSON. */

@@ -22,9 +22,11 @@ export const gateway = (name: string, listeners: (Partial<GatewayListener> | str
 export type Rule = RouteRule<HttpMatch>;
 export const to = (name: string, ...matches: HttpMatch[]): Rule => ({ matches, backendRefs: [{ name, port: 8080 }] });
 export const path = (value: string, type = "PathPrefix") => ({ path: { type, value } });
-export const headers = (wanted: Record<string, string>) => ({ headers: Object.entries(wanted).map(([name, value]) => ({ name, value })) });
-export const query = (wanted: Record<string, string>) => ({
-  queryParams: Object.entries(wanted).map(([name, value]) => ({ name, value })),
+export const headers = (desired: Record<string, string>) => ({
+  headers: Object.entries(desired).map(([name, value]) => ({ name, value })),
+});
+export const query = (desired: Record<string, string>) => ({
+  queryParams: Object.entries(desired).map(([name, value]) => ({ name, value })),
 });
 
 export const route = (rules: Rule[], spec: Partial<HttpRoute["spec"]> = {}, name = "route"): HttpRoute => ({

@@ -28,7 +28,7 @@ const RETRY_MS = 1_000;
 export class KernelForwarder {
   private readonly deps: KernelForwarderDeps;
   private readonly numbers = new EndpointNumbers();
-  private wanted: ReadonlyMap<string, Rule> | undefined;
+  private desired: ReadonlyMap<string, Rule> | undefined;
   /** The current kernel state, or undefined if it is unknown. */
   private applied: { rules: ReadonlyMap<string, Rule>; ruleset: Ruleset } | undefined;
   /** The last rules written successfully. UDP conntrack entries still reflect them after a later write has failed. */
@@ -54,7 +54,7 @@ export class KernelForwarder {
   }
 
   sync(rules: ReadonlyMap<string, Rule>): void {
-    this.wanted = rules;
+    this.desired = rules;
     this.waitingSince_ms ??= this.deps.clock.monotonic();
     this.retry?.cancel();
     this.running ??= this.write().finally(() => {
@@ -68,9 +68,9 @@ export class KernelForwarder {
 
   private async write(): Promise<void> {
     const { clock, log, nft, families, networkConfig } = this.deps;
-    while (this.wanted) {
-      const rules = this.wanted;
-      this.wanted = undefined;
+    while (this.desired) {
+      const rules = this.desired;
+      this.desired = undefined;
       const ruleset = render(rules.values(), this.numbers, { families: families(), ...networkConfig() });
       const script = change(this.applied?.ruleset, ruleset);
       const before = this.written;
@@ -80,13 +80,13 @@ export class KernelForwarder {
         this.written = rules;
         this.lastUpdated_ms = clock.now();
         // Each success counts, since a busy node may always have newer rules pending.
-        this.waitingSince_ms = this.wanted ? clock.monotonic() : undefined;
+        this.waitingSince_ms = this.desired ? clock.monotonic() : undefined;
         this.numbers.keep(new Set([...rules.values()].flatMap((rule) => allBackends(rule).map((backend) => endpointId(rule, backend)))));
         for (const [key, rule] of before ?? []) await this.clearStaleFlows(rule, rules.get(key));
       } catch (error) {
         log.error("could not write the rules for Services, will retry", { error: (error as Error).message });
         this.applied = undefined;
-        const latest = this.wanted ?? rules;
+        const latest = this.desired ?? rules;
         this.retry = clock.setTimeout(() => this.sync(latest), RETRY_MS);
         return;
       }
@@ -96,8 +96,8 @@ export class KernelForwarder {
   /** A UDP conntrack entry lives as long as its client keeps sending, so stale ones must be deleted. */
   private async clearStaleFlows(rule: Rule, next: Rule | undefined): Promise<void> {
     if (rule.protocol !== "UDP" || rule === next) return;
-    const present = next ? mayHaveClients(next) : [];
-    const stale = mayHaveClients(rule).filter((backend) => !present.includes(backend));
+    const existing = next ? mayHaveClients(next) : [];
+    const stale = mayHaveClients(rule).filter((backend) => !existing.includes(backend));
     if (stale.length > 0) await this.deps.clearConntrackEntries(rule, stale);
   }
 }

@@ -64,7 +64,7 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
   const service = `${address} . inet_proto . inet_service`;
   const found = {
     services: new Set<string>(),
-    insiders: new Set<string>(),
+    internalSources: new Set<string>(),
     sticky: new Set<string>(),
     restricted: new Set<string>(),
     closed: new Set<string>(),
@@ -92,12 +92,12 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
     const snatMark = !preserveSource ? MASQUERADE_MARK : preserveSource.includes("0.0.0.0/0") ? PRESERVE_SOURCE_MARK : 0;
     if (backends.length === 0) found.closed.add(key);
     else found.services.add(`${key} : jump pick_${choose(backends, 0, snatMark)}`);
-    if (internal?.backends.length) found.insiders.add(`${key} : jump inside_${choose(internal.backends, INTERNAL_OFFSET, 0)}`);
+    if (internal?.backends.length) found.internalSources.add(`${key} : jump inside_${choose(internal.backends, INTERNAL_OFFSET, 0)}`);
     if (affinity_ms !== undefined && allBackends(rule).length > 0) found.sticky.add(`${key} : goto sticky_${secondsOf(affinity_ms)}`);
   }
   return new Map<string, NftSet>([
     ["services", { type: `${service} : verdict`, elements: found.services }],
-    ["insiders", { type: `${service} : verdict`, elements: found.insiders }],
+    ["insiders", { type: `${service} : verdict`, elements: found.internalSources }],
     ["sticky", { type: `${service} : verdict`, elements: found.sticky }],
     ["restricted", { type: `${service} : verdict`, elements: found.restricted }],
     ["closed", { type: service, elements: found.closed }],

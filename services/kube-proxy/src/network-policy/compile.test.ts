@@ -64,9 +64,9 @@ test("the compiled rules agree with the model for random policies", () => {
     const model = new PolicyModel(inputs);
     for (const node of ["n1", "n2"]) {
       const compiled = compile(inputs, { node, nodes: [], services });
-      const own = inputs.pods.filter((pod) => pod.node === node).map((pod) => pod.ips[0]!);
+      const localIps = inputs.pods.filter((pod) => pod.node === node).map((pod) => pod.ips[0]!);
       const others = [...inputs.pods.map((pod) => pod.ips[0]!), ...OUTSIDE];
-      for (const here of own) {
+      for (const here of localIps) {
         for (const there of others) {
           for (const protocol of PROTOCOLS) {
             for (const port of [80, 81, 85]) {

@@ -21,7 +21,7 @@ interface ServiceNamespaceDeps {
   /** Whether an address belongs to a range that `add` has made reachable. */
   isService(address: string): boolean;
   /** The node's addresses. Sockets for these are opened in the root namespace. */
-  ownAddresses(): readonly string[];
+  localAddresses(): readonly string[];
   /** The node's primary addresses, which its own processes use as the source when connecting to Services. */
   mainAddresses: Partial<Record<IpFamily, string>>;
 }
@@ -90,21 +90,21 @@ export class ServiceNamespace {
 
   /** Binds the node's own addresses as usual, and all others in the service namespace. */
   readonly bind: Bind = async (protocol, address, port) =>
-    this.isOwn(address) ? { host: address, address, port, exclusive: true } : this.opener.open(protocol, address, port);
+    this.isLocal(address) ? { host: address, address, port, exclusive: true } : this.opener.open(protocol, address, port);
 
   /** Opens the sockets of external addresses in the service namespace, and routes their traffic there. */
   withExternalAddresses(sockets: Sockets): Sockets {
     return {
       listen: (protocol, address, port, balancer) => {
         const listen = () => sockets.listen(protocol, address, port, balancer);
-        return this.deps.isService(address) || this.isOwn(address) ? listen() : this.external.open(protocol, address, port, listen);
+        return this.deps.isService(address) || this.isLocal(address) ? listen() : this.external.open(protocol, address, port, listen);
       },
     };
   }
 
-  private isOwn(address: string): boolean {
+  private isLocal(address: string): boolean {
     // Fast path: almost all addresses are Service IPs, and listing the node's addresses is slower.
-    return !this.deps.isService(address) && this.deps.ownAddresses().includes(address);
+    return !this.deps.isService(address) && this.deps.localAddresses().includes(address);
   }
 
   /** Creates the veth pair. Commands are batched, because spawning `ip` costs much more than running them. */

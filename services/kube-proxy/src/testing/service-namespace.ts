@@ -12,12 +12,12 @@ import { ServiceNamespace } from "../service-network/namespace.ts";
 
 const NODE_IP = "10.9.9.1";
 const NODE_IPV6 = "fd00:9::1";
-const ownAddresses = () => Object.values(os.networkInterfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
+const localAddresses = () => Object.values(os.networkInterfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
 const namespace = await ServiceNamespace.create({
   clock: systemClock,
   log: silentLogger,
   isService: (address) => address.startsWith("10.96.") || address.startsWith("fd00:96:"),
-  ownAddresses,
+  localAddresses,
   mainAddresses: { IPv4: NODE_IP, IPv6: NODE_IPV6 },
 });
 await namespace.add("10.96.0.0/12");

@@ -38,7 +38,7 @@ test("an experiment can suspend the delays for a while, and its restarts don't c
   const left_ms = () => delays.remaining_ms("k", clock.now(), clock.now());
   delays.next("k", clock.now());
   assert.equal(left_ms(), 10_000);
-  writeFileSync(join(directory, "restart-at-once"), String(clock.now() + 5000));
+  writeFileSync(join(directory, "no-backoff-until"), String(clock.now() + 5000));
   assert.equal(left_ms(), 0);
   delays.next("k", clock.now());
   clock.advance(5000);

@@ -11,7 +11,7 @@ import type { RestartFaults } from "./restart-delays.ts";
 const HOLD_PREFIX = "keep-stopped.";
 
 /** Contains the Unix time in milliseconds until which containers restart without backoff. */
-const NO_BACKOFF_FILE = "restart-at-once";
+const NO_BACKOFF_FILE = "no-backoff-until";
 
 /** Reads the faults from files in the kubelet's root directory. */
 export const restartFaultsIn = (directory: string): RestartFaults => ({

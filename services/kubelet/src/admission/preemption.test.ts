@@ -16,9 +16,9 @@ function pod(name: string, amounts: string, priority = 0): Pod {
 }
 const CRITICAL = 2_000_000_000;
 
-const check = (what: string, wanted: string, others: Pod[], expected: string[] | undefined) =>
+const check = (what: string, desired: string, others: Pod[], expected: string[] | undefined) =>
   test(what, () => {
-    const by = pod("by", wanted, CRITICAL);
+    const by = pod("by", desired, CRITICAL);
     const shortages = shortagesOf(by, others, { allocatable: { cpu: "2", memory: "2Gi" } });
     assert.deepEqual(
       getPodsToPreempt(by, others, shortages)?.map(({ metadata }) => metadata.name),

@@ -48,7 +48,7 @@ class RuntimeGroup {
 
 const runtimeCalls = ({ main, all }: RuntimeGroup): Pick<Runtime, "version" | "status" | "ownProcess" | "watchContainers" | "close"> => ({
   version: () => main.version(),
-  ownProcess: () => main.ownProcess(),
+  daemonProcess: () => main.daemonProcess(),
   status: async () => {
     const replies = await Promise.all(all.map((runtime) => runtime.status()));
     const conditions = worst(replies.flatMap(({ status }) => status?.conditions ?? []));

@@ -9,9 +9,9 @@ import type { Runtime } from "./runtime.ts";
 function lateRuntime(exitCode = 137) {
   const clock = new FakeClock();
   const ended_ms = clock.now();
-  let asked = 0;
+  let requested = 0;
   const containerStatus = async (id: string) => {
-    asked++;
+    requested++;
     return cri.ContainerStatus.create({
       id,
       state: cri.ContainerState.CONTAINER_EXITED,
@@ -21,7 +21,7 @@ function lateRuntime(exitCode = 137) {
     });
   };
   const runtime = withOomKillDetection({ containerStatus, stopContainer: async () => {} } as unknown as Runtime, clock);
-  return { runtime, clock, asked: () => asked };
+  return { runtime, clock, requested: () => requested };
 }
 
 test("a killed container's status waits for a late OOM event", async () => {
@@ -33,9 +33,9 @@ test("a killed container's status waits for a late OOM event", async () => {
 });
 
 test("there is no wait for containers that the kubelet stopped or that exited on their own", async () => {
-  const { runtime, asked } = lateRuntime();
+  const { runtime, requested } = lateRuntime();
   await runtime.stopContainer("c", 0);
-  assert.deepEqual([(await runtime.containerStatus("c")).reason, asked()], ["Error", 1]);
+  assert.deepEqual([(await runtime.containerStatus("c")).reason, requested()], ["Error", 1]);
   const failed = lateRuntime(1);
-  assert.deepEqual([(await failed.runtime.containerStatus("c")).reason, failed.asked()], ["Error", 1]);
+  assert.deepEqual([(await failed.runtime.containerStatus("c")).reason, failed.requested()], ["Error", 1]);
 });

@@ -29,14 +29,14 @@ export class Owners<R> {
     // IDs created during the call may be missing from the responses.
     const before = isComplete ? [...this.byId.keys()] : [];
     const lists = await Promise.all(runtimes.map(list));
-    const present = new Set<string>();
+    const existing = new Set<string>();
     for (const [at, items] of lists.entries()) {
       for (const { id } of items) {
         this.byId.set(id, runtimes[at]!);
-        present.add(id);
+        existing.add(id);
       }
     }
-    for (const id of before) if (!present.has(id)) this.byId.delete(id);
+    for (const id of before) if (!existing.has(id)) this.byId.delete(id);
     return lists.flat();
   }
 }

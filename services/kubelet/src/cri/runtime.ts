@@ -8,7 +8,7 @@ export interface Runtime {
   version(): Promise<cri.VersionResponse>;
   status(): Promise<cri.StatusResponse>;
   /** Returns the runtime daemon's process. Only Flotilla's runtimes report it. */
-  ownProcess(): Promise<ProcessId | undefined>;
+  daemonProcess(): Promise<ProcessId | undefined>;
   /**
    * RunPodSandbox, CreateContainer and StartContainer have no timeout. The runtime would continue working on them, so they must not be
    * retried while in flight.
@@ -72,7 +72,7 @@ export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number)
   return {
     version: () => call(runtime.version, { version: "v1" }, 5_000),
     status: () => call(runtime.status, { verbose: false }, 5_000),
-    ownProcess: async () => {
+    daemonProcess: async () => {
       const { info } = await call(runtime.status, { verbose: true }, 5_000);
       return info.process === undefined ? undefined : (JSON.parse(info.process) as ProcessId);
     },

@@ -13,7 +13,7 @@ import { attachmentName } from "./requests.ts";
 
 const NAME = "toy.example.com";
 
-async function world(t: TestContext, attachRequired: boolean, config: Partial<KubeletConfig> = {}, volumeMode = "Filesystem") {
+async function setUp(t: TestContext, attachRequired: boolean, config: Partial<KubeletConfig> = {}, volumeMode = "Filesystem") {
   const k = await startHarness({ config: { podCIDRs: ["10.244.3.0/24"], ...config } });
   t.after(() => k.stop());
   await eventually("the node", () => k.node());
@@ -45,7 +45,7 @@ async function world(t: TestContext, attachRequired: boolean, config: Partial<Ku
 // Each test has a separate kubelet and mostly waits for it.
 describe("storage drivers", { concurrency: true }, () => {
   test("a driver registers, and its volume is staged once for two pods and unstaged after the last one", async (t) => {
-    const k = await world(t, false);
+    const k = await setUp(t, false);
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { maxVolumes: 5, topology: { "toy.example.com/rack": "r1" } });
     t.after(() => driver.stop());
     const entry = await eventually("the driver in CSINode", () => k.api.all(CSINodes)[0]?.spec?.drivers?.[0]);
@@ -78,7 +78,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a Node object that replaces a deleted one gets the volumes in use", async (t) => {
-    const k = await world(t, false);
+    const k = await setUp(t, false);
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
     await eventually("the driver", () => driver.statuses[0]?.pluginRegistered);
@@ -90,7 +90,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a volume that definitely wasn't staged is not unstaged, but one that may have been is", async (t) => {
-    const k = await world(t, false);
+    const k = await setUp(t, false);
     let code: Code = Code.INVALID_ARGUMENT;
     const requested: string[] = [];
     const before = (call: string) => {
@@ -114,7 +114,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a pod is removed even if its volume can't be unstaged, which is retried later", async (t) => {
-    const k = await world(t, false);
+    const k = await setUp(t, false);
     let broken = true;
     const before = (call: string) => {
       if (call === "unstage" && broken) throw new Error("busy");
@@ -133,7 +133,7 @@ describe("storage drivers", { concurrency: true }, () => {
 
   test("paths are translated for a driver that mounts the kubelet's directory at /var/lib/kubelet", async (t) => {
     const mounts: Record<string, string> = {};
-    const k = await world(t, false, { hostPathMounts: mounts });
+    const k = await setUp(t, false, { hostPathMounts: mounts });
     mounts["/var/lib/kubelet"] = k.kubeletRoot;
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { kubeletDirectory: "/var/lib/kubelet" });
     t.after(() => driver.stop());
@@ -147,7 +147,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a driver with tokenRequests receives service account tokens as secrets", async (t) => {
-    const k = await world(t, false);
+    const k = await setUp(t, false);
     const spec = { attachRequired: false, tokenRequests: [{ audience: "vault" }], serviceAccountTokenInSecrets: true };
     await k.api.patch(CSIDrivers, NAME, { type: "merge", body: { spec } });
     const token = `header.${Buffer.from(JSON.stringify({ exp: 2_000_000_000 })).toString("base64url")}.signature`;
@@ -162,7 +162,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a pod waits for its driver, then until the volume is attached, and its events report it", async (t) => {
-    const k = await world(t, true);
+    const k = await setUp(t, true);
     await k.api.create(Pods, k.usesIt("a"));
     const csiDriver = (text: string) => eventually(text, () => k.events("FailedMount").some((e) => e.message?.includes(text)));
     await csiDriver(`driver name ${NAME} not found in the list of registered CSI drivers`);
@@ -179,7 +179,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a terminated pod's resources are released even if its volume can't be unmounted yet", async (t) => {
-    const k = await world(t, false, { nodeCapacity: { cpu: "1", memory: "1Gi" } });
+    const k = await setUp(t, false, { nodeCapacity: { cpu: "1", memory: "1Gi" } });
     const before = (call: string) => {
       if (call === "unpublish") throw { code: 13, message: "busy" };
     };
@@ -199,7 +199,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a pod fails if its node has reached a mutable volume limit", async (t) => {
-    const k = await world(t, true);
+    const k = await setUp(t, true);
     await k.api.patch(CSIDrivers, NAME, { type: "merge", body: { spec: { nodeAllocatableUpdatePeriodSeconds: 600 } } });
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
@@ -214,7 +214,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a larger volume is expanded while a pod uses it, or at the next mount if the driver needs this", async (t) => {
-    const k = await world(t, false, { syncFrequency_ms: 100 });
+    const k = await setUp(t, false, { syncFrequency_ms: 100 });
     let rejection: object | undefined;
     const before = (call: string) => {
       if (call === "expand" && rejection) throw rejection;
@@ -263,7 +263,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a claim reports that the driver can't expand its volume to this size", async (t) => {
-    const k = await world(t, false, { syncFrequency_ms: 100 });
+    const k = await setUp(t, false, { syncFrequency_ms: 100 });
     const before = (call: string) => {
       if (call === "expand") throw { code: 11, message: "too large" };
     };
@@ -280,7 +280,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a driver provides a raw volume as a device", async (t) => {
-    const k = await world(t, false, {}, "Block");
+    const k = await setUp(t, false, {}, "Block");
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
     const pod = k.usesIt("a");
@@ -293,7 +293,7 @@ describe("storage drivers", { concurrency: true }, () => {
   });
 
   test("a driver that only supports an old version is rejected with the reason", async (t) => {
-    const k = await world(t, false);
+    const k = await setUp(t, false);
     const driver = await startCsiDriver(k.kubeletRoot, NAME, { versions: ["0.3.0"] });
     t.after(() => driver.stop());
     const status = await eventually("the rejection", () => driver.statuses[0]);

@@ -12,7 +12,7 @@ import {
 } from "@flotilla/rpc/csi";
 
 /** Upstream's timeout for one call. A driver that needs longer is called again and resumes its work. */
-const CALL_LIMIT_MS = 120_000;
+const CALL_TIMEOUT_MS = 120_000;
 
 /** The fields of requests that contain paths. */
 const PATHS = new Set(["stagingTargetPath", "targetPath", "volumePath"]);
@@ -49,7 +49,7 @@ export class CsiDriver {
   /** Whether the driver itself sets the group of the files to that of the pod. */
   setsGroup = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
   /** Whether the driver supports the SINGLE_NODE_SINGLE_WRITER and SINGLE_NODE_MULTI_WRITER access modes. */
-  countsWriters = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);
+  supportsMultiWriter = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);
 
   close(): void {
     this.channel.close();
@@ -71,6 +71,6 @@ export class CsiDriver {
   private call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
     const paths = Object.entries(request as Record<string, unknown>).filter(([field, path]) => PATHS.has(field) && path !== "");
     const named = Object.fromEntries(paths.map(([field, path]) => [field, this.nameFor(path as string)]));
-    return this.channel.call(method, { ...request, ...named }, { timeout_ms: CALL_LIMIT_MS });
+    return this.channel.call(method, { ...request, ...named }, { timeout_ms: CALL_TIMEOUT_MS });
   }
 }

@@ -65,14 +65,14 @@ export function csiVolumeSpec(
       claim: persistent.spec?.claimRef,
     };
   }
-  const { driver, fsType = "", volumeAttributes = {}, nodePublishSecretRef, readOnly: own } = volume.csi!;
+  const { driver, fsType = "", volumeAttributes = {}, nodePublishSecretRef, readOnly: sourceReadOnly } = volume.csi!;
   return {
     name: volume.name,
     driver,
     handle: `csi-${sha256(`${volume.name}${pod.metadata.namespace}${pod.metadata.name}${pod.metadata.uid}`)}`,
     inline: true,
     block: false,
-    readOnly: own === true,
+    readOnly: sourceReadOnly === true,
     fsType,
     attributes: volumeAttributes,
     accessModes: ["ReadWriteOnce"],
@@ -97,10 +97,10 @@ const MODES_BY_WRITERS: Record<string, Mode> = {
 /**
  * A request carries one access mode. Like upstream, we send the volume's first.
  * @param group the pod's fsGroup, if the driver applies it itself
- * @param countsWriters whether the driver has the SINGLE_NODE_MULTI_WRITER capability
+ * @param supportsMultiWriter whether the driver has the SINGLE_NODE_MULTI_WRITER capability
  */
-export function capabilityOf(use: CsiVolumeSpec, group: number | undefined, countsWriters: boolean): VolumeCapability {
-  const accessMode = { mode: (countsWriters ? MODES_BY_WRITERS : MODES)[use.accessModes[0] ?? "ReadWriteOnce"]! };
+export function capabilityOf(use: CsiVolumeSpec, group: number | undefined, supportsMultiWriter: boolean): VolumeCapability {
+  const accessMode = { mode: (supportsMultiWriter ? MODES_BY_WRITERS : MODES)[use.accessModes[0] ?? "ReadWriteOnce"]! };
   if (use.block) return { accessType: { $case: "block", value: {} }, accessMode };
   const mount = { fsType: use.fsType, mountFlags: [...use.mountOptions], volumeMountGroup: group === undefined ? "" : String(group) };
   return { accessType: { $case: "mount", value: mount }, accessMode };
@@ -118,7 +118,7 @@ export function podInfo(pod: Pod, inline: boolean): Record<string, string> {
 }
 
 /** Whether the kubelet has to set the group of the volume's files to the pod's fsGroup. */
-export function takesGroup(use: CsiVolumeSpec, driver: CSIDriver | undefined): boolean {
+export function needsFsGroup(use: CsiVolumeSpec, driver: CSIDriver | undefined): boolean {
   const policy = driver?.spec?.fsGroupPolicy ?? "ReadWriteOnceWithFSType";
   if (use.block || use.readOnly || policy === "None") return false;
   return policy === "File" || (use.fsType !== "" && use.accessModes.some((mode) => mode.startsWith("ReadWriteOnce")));

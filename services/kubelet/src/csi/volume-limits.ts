@@ -19,7 +19,7 @@ interface Deps {
  * Keeps the node's volume limits up to date (KEP-4876). They change when other devices are attached to the node. A driver is polled every
  * nodeAllocatableUpdatePeriodSeconds, if its CSIDriver sets that.
  */
-export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateLimit: tell }: Deps, signal: AbortSignal): Promise<void> {
+export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateLimit: report }: Deps, signal: AbortSignal): Promise<void> {
   const queried_ms = new Map<string, number>();
   while (!signal.aborted) {
     await sleep(clock, POLL_INTERVAL_MS, signal);
@@ -29,7 +29,7 @@ export async function syncVolumeLimits({ clock, log, drivers, csiDriver, updateL
         const now_ms = clock.monotonic();
         if (!period_seconds || now_ms - (queried_ms.get(name) ?? Number.NEGATIVE_INFINITY) < Number(period_seconds) * 1_000) continue;
         queried_ms.set(name, now_ms);
-        await tell(name, driver);
+        await report(name, driver);
       } catch (error) {
         log.debug("could not update the node's volume limit", { driver: name, why: messageOf(error) });
       }

@@ -11,15 +11,22 @@ import { csiVolumeSpec, stagingDirName } from "./requests.ts";
 import { CsiVolumes } from "./volumes.ts";
 
 /** A node with a fake driver and API server. Each pod has a volume named after it. */
-function world(t: TestContext) {
+function setUp(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), "kubelet-csi-"));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   const attachment: VolumeAttachment = { metadata: {}, status: { attached: true } } as VolumeAttachment;
-  const state = { listed: [] as string[], modes: [] as unknown[], stages: false, countsWriters: false, stuck: "", answer: async () => {} };
+  const state = {
+    listed: [] as string[],
+    modes: [] as unknown[],
+    stages: false,
+    supportsMultiWriter: false,
+    stuck: "",
+    answer: async () => {},
+  };
   const nothing = async () => {};
   const driver = {
     stages: async () => state.stages,
-    countsWriters: async () => state.countsWriters,
+    supportsMultiWriter: async () => state.supportsMultiWriter,
     stage: nothing,
     unstage: async () => assert.notEqual(state.stuck, "unstage"),
     publish: async ({ volumeCapability }: NodePublishVolumeRequest) => state.modes.push(volumeCapability?.accessMode?.mode),
@@ -48,7 +55,7 @@ function world(t: TestContext) {
 
 test("a failed report of the last unmount is retried, even after a restart", async (t) => {
   for (const restarts of [false, true]) {
-    const w = world(t);
+    const w = setUp(t);
     await w.mount("a");
     await w.offline(() => w.volumes.unmount("a"));
     assert.deepEqual(w.state.listed, ["a"]);
@@ -59,7 +66,7 @@ test("a failed report of the last unmount is retried, even after a restart", asy
 
 test("a failed report of a late unstage is retried, even after a restart", async (t) => {
   for (const restarts of [false, true]) {
-    const w = world(t);
+    const w = setUp(t);
     Object.assign(w.state, { stages: true, stuck: "unstage" });
     await w.mount("a");
     await w.volumes.unmount("a");
@@ -71,7 +78,7 @@ test("a failed report of a late unstage is retried, even after a restart", async
 });
 
 test("a volume is reported as free although another one of its pod can't be unmounted", async (t) => {
-  const w = world(t);
+  const w = setUp(t);
   for (const name of ["a", "b"]) await w.mount(name, undefined, "pod");
   w.state.stuck = "b";
   await assert.rejects(w.volumes.unmount("pod"));
@@ -80,7 +87,7 @@ test("a volume is reported as free although another one of its pod can't be unmo
 });
 
 test("a slow report doesn't replace a newer one", async (t) => {
-  const w = world(t);
+  const w = setUp(t);
   await w.mount("a");
   let second: Promise<unknown> | undefined;
   w.state.answer = async () => {
@@ -94,15 +101,15 @@ test("a slow report doesn't replace a newer one", async (t) => {
 });
 
 test("a volume that is being detached isn't mounted for a new pod", async (t) => {
-  const w = world(t);
+  const w = setUp(t);
   w.attachment.metadata.deletionTimestamp = "2026-01-01T00:00:00Z";
   await assert.rejects(w.mount("a"), /volume attachment is being deleted/);
 });
 
 test("a driver gets the first access mode, and single- or multi-writer if it supports that", async (t) => {
-  const w = world(t);
+  const w = setUp(t);
   await w.mount("a", ["ReadWriteOnce", "ReadOnlyMany"]);
-  w.state.countsWriters = true;
+  w.state.supportsMultiWriter = true;
   await w.mount("b", ["ReadWriteOnce"]);
   await w.mount("c", ["ReadWriteOncePod"]);
   assert.deepEqual(w.state.modes, [Mode.SINGLE_NODE_WRITER, Mode.SINGLE_NODE_MULTI_WRITER, Mode.SINGLE_NODE_SINGLE_WRITER]);
@@ -110,7 +117,7 @@ test("a driver gets the first access mode, and single- or multi-writer if it sup
 
 test("an I/O error doesn't make a volume count as unmounted or unused", async (t) => {
   for (const broken of ["pods/a/volumes/kubernetes.io~csi", "pods/a/volumes/kubernetes.io~csi/a/vol_data.json"]) {
-    const w = world(t);
+    const w = setUp(t);
     await w.mount("a");
     const path = join(w.root, broken);
     renameSync(path, join(w.root, "away"));
@@ -125,7 +132,7 @@ const skip = process.getuid?.() !== 0 && "needs root";
 
 test("a volume keeps its data if the driver reports success but leaves it mounted", { skip }, async (t) => {
   for (const left of ["pods/a/volumes/kubernetes.io~csi/a/mount", `plugins/kubernetes.io/csi/toy/${stagingDirName("a")}/globalmount`]) {
-    const w = world(t);
+    const w = setUp(t);
     w.state.stages = true;
     await w.mount("a");
     const disk = join(w.root, "disk");

@@ -13,7 +13,15 @@ import { PodRejectionError } from "../errors.ts";
 import type { Pod } from "../pods/pod.ts";
 import { type CsiDriver, isFinal } from "./driver.ts";
 import { type Expander, type ExpansionDeps, VolumeExpansion } from "./expansion.ts";
-import { attachmentName, type CsiVolumeSpec, capabilityOf, type NamespacedName, podInfo, stagingDirName, takesGroup } from "./requests.ts";
+import {
+  attachmentName,
+  type CsiVolumeSpec,
+  capabilityOf,
+  type NamespacedName,
+  needsFsGroup,
+  podInfo,
+  stagingDirName,
+} from "./requests.ts";
 
 /** Reads the API objects that describe drivers, attached volumes and claims. */
 export interface CsiSource {
@@ -86,7 +94,7 @@ export class CsiVolumes {
    * Mounts a volume for a pod. Returns its path, and whether the kubelet still has to set the group of its files. @throws Error
    * if this isn't possible yet
    */
-  mount(pod: Pod, use: CsiVolumeSpec, sources: CsiSources & { objects: CsiSource }): Promise<{ path: string; takesGroup: boolean }> {
+  mount(pod: Pod, use: CsiVolumeSpec, sources: CsiSources & { objects: CsiSource }): Promise<{ path: string; needsFsGroup: boolean }> {
     return this.withVolumeLock(use, async () => {
       const driver = this.driver(use.driver, "mounter.SetUpAt failed to get CSI client: ");
       const csiDriver = await sources.objects.csiDriver(use.driver);
@@ -94,13 +102,13 @@ export class CsiVolumes {
       const key = `${pod.metadata.uid}/${use.name}`;
       const group = pod.spec?.securityContext?.fsGroup;
       const delegated = group !== undefined && (await driver.setsGroup());
-      const result = { path, takesGroup: !delegated && takesGroup(use, csiDriver) };
+      const result = { path, needsFsGroup: !delegated && needsFsGroup(use, csiDriver) };
       const mounted = this.ready.has(key);
       const claim = use.claim && (await sources.objects.claim(use.claim.namespace ?? "", use.claim.name ?? ""));
       if (mounted && !csiDriver?.spec?.requiresRepublish && !this.expansion.isDue(use, claim)) return result;
       const staged = !use.inline && (await driver.stages());
       const data: VolumeData = { driverName: use.driver, volumeHandle: use.handle, inline: use.inline, staged };
-      const volumeCapability = capabilityOf(use, delegated ? group : undefined, await driver.countsWriters());
+      const volumeCapability = capabilityOf(use, delegated ? group : undefined, await driver.supportsMultiWriter());
       const stagingTargetPath = staged ? this.staging(data) : "";
       const at = { volumeId: use.handle, stagingTargetPath, volumeCapability };
       const expand = (volumePath: string) =>

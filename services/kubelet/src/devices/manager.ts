@@ -24,7 +24,7 @@ interface Resource {
   /** The NUMA topology of each device, if the plugin reports it. */
   topology?: ReadonlyMap<string, TopologyInfo | undefined>;
   /** When the plugin disconnected (monotonic). */
-  gone_ms?: number;
+  disconnected_ms?: number;
 }
 
 /** The public methods of the device manager. */
@@ -51,7 +51,7 @@ export class DeviceManager {
     this.allocations = new Allocations(new Checkpoint(join(dir, CHECKPOINT)));
     const stopped_ms = deps.clock.monotonic();
     for (const name of this.allocations.resources)
-      this.resources.set(name, { healthy: new Set(), unhealthy: new Set(), gone_ms: stopped_ms });
+      this.resources.set(name, { healthy: new Set(), unhealthy: new Set(), disconnected_ms: stopped_ms });
   }
 
   /**
@@ -86,7 +86,7 @@ export class DeviceManager {
     const resource: Resource = this.resources.get(resourceName) ?? { healthy: new Set(), unhealthy: new Set() };
     resource.plugin?.close();
     const plugin = new DevicePlugin(this.deps.clock, join(this.dir, endpoint), options);
-    Object.assign(resource, { plugin, gone_ms: undefined });
+    Object.assign(resource, { plugin, disconnected_ms: undefined });
     this.resources.set(resourceName, resource);
     this.allocations.resources.add(resourceName);
     this.allocations.save();
@@ -103,7 +103,7 @@ export class DeviceManager {
       if (resource.plugin !== plugin) return; // a new plugin has replaced this one
       this.deps.log.warn("device plugin disconnected", { resource: resourceName });
       const unhealthy = new Set([...resource.unhealthy, ...resource.healthy]);
-      Object.assign(resource, { plugin: undefined, healthy: new Set(), unhealthy, gone_ms: this.deps.clock.monotonic() });
+      Object.assign(resource, { plugin: undefined, healthy: new Set(), unhealthy, disconnected_ms: this.deps.clock.monotonic() });
       this.deps.changed();
     });
   }
@@ -112,7 +112,7 @@ export class DeviceManager {
   report(): { capacity: ResourceList; allocatable: ResourceList } {
     const capacity: ResourceList = {};
     const allocatable: ResourceList = {};
-    for (const [name, { healthy, unhealthy, gone_ms: stopped_ms }] of this.resources) {
+    for (const [name, { healthy, unhealthy, disconnected_ms: stopped_ms }] of this.resources) {
       const absent = stopped_ms !== undefined && this.deps.clock.monotonic() - stopped_ms > ENDPOINT_STOP_GRACE_MS;
       capacity[name] = absent ? "0" : String(healthy.size + unhealthy.size);
       allocatable[name] = String(healthy.size);
@@ -152,7 +152,7 @@ export class DeviceManager {
       const reusable = new Map<string, Set<string>>();
       for (const container of [...initContainers(pod), ...mainContainers(pod)]) {
         const passedOn = initContainers(pod).includes(container) && !isSidecar(container);
-        for (const [resource, count] of this.wanted(pod, container)) {
+        for (const [resource, count] of this.expected(pod, container)) {
           const free = reusable.get(resource) ?? new Set();
           const ids = await this.allocateDevices(pod, container, resource, count, free);
           for (const id of ids) passedOn ? free.add(id) : free.delete(id);
@@ -163,7 +163,7 @@ export class DeviceManager {
     return this.mutex.runExclusive(run);
   }
 
-  private wanted(pod: Pod, container: Container): [string, number][] {
+  private expected(pod: Pod, container: Container): [string, number][] {
     const claimed = claimedResources(pod);
     return Object.entries(container.resources?.limits ?? {})
       .filter(([name]) => this.allocations.knows(name) && !claimed.has(name))
@@ -196,7 +196,7 @@ export class DeviceManager {
    * them
    */
   async prepare(pod: Pod, container: Container): Promise<Allocation["response"][]> {
-    const requested = this.wanted(pod, container);
+    const requested = this.expected(pod, container);
     const missing = requested.some(([name]) => !this.allocations.of(pod.metadata.uid, container.name).some((a) => a.resource === name));
     if (missing) await this.allocate(pod, undefined);
     const allocated = this.allocations.of(pod.metadata.uid, container.name);

@@ -20,7 +20,7 @@ const memory = (available: number): Observations => new Map([["memory.available"
 test("flag values are parsed into thresholds", () => {
   assert.deepEqual(flags({ hard: ["memory.available<100Mi", "nodefs.available<10%", "imagefs.available<0%"] }), [
     { signal: "memory.available", least: { value: 100 * 2 ** 20 }, grace_ms: 0 },
-    { signal: "nodefs.available", least: { share: 0.1 }, grace_ms: 0 },
+    { signal: "nodefs.available", least: { fraction: 0.1 }, grace_ms: 0 },
   ]);
   assert.throws(() => flags({ hard: ["luck<1"] }), /unsupported eviction signal luck/);
   assert.throws(

@@ -8,10 +8,10 @@ export interface PressureState {
   /** Thresholds whose grace period is over. They count as crossed until the minimum reclaim is free as well. */
   acted: ReadonlySet<Threshold>;
   /** When the cause of each condition was last observed. */
-  seen: ReadonlyMap<Pressure, number>;
+  lastObserved: ReadonlyMap<Pressure, number>;
 }
 
-export const NO_PRESSURE: PressureState = { crossed: new Map(), acted: new Set(), seen: new Map() };
+export const NO_PRESSURE: PressureState = { crossed: new Map(), acted: new Set(), lastObserved: new Map() };
 
 export interface ThresholdEvaluation {
   state: PressureState;
@@ -33,19 +33,19 @@ export function evaluateThresholds(
   transition_ms: number,
 ): ThresholdEvaluation {
   const isCrossed = (t: Threshold): boolean => {
-    const seen = observations.get(t.signal);
-    if (!seen) return false;
-    const more = before.acted.has(t) && t.reclaim ? amountIn(t.reclaim, seen.capacity) : 0;
-    return seen.available < amountIn(t.least, seen.capacity) + more;
+    const lastObserved = observations.get(t.signal);
+    if (!lastObserved) return false;
+    const more = before.acted.has(t) && t.reclaim ? amountIn(t.reclaim, lastObserved.capacity) : 0;
+    return lastObserved.available < amountIn(t.least, lastObserved.capacity) + more;
   };
   const crossed = new Map(thresholds.filter(isCrossed).map((t) => [t, before.crossed.get(t) ?? now_ms]));
-  const seen = new Map(before.seen);
-  for (const t of crossed.keys()) seen.set(SIGNALS[t.signal].condition, now_ms);
-  for (const [condition, at_ms] of seen) if (at_ms !== now_ms && now_ms - at_ms >= transition_ms) seen.delete(condition);
+  const lastObserved = new Map(before.lastObserved);
+  for (const t of crossed.keys()) lastObserved.set(SIGNALS[t.signal].condition, now_ms);
+  for (const [condition, at_ms] of lastObserved) if (at_ms !== now_ms && now_ms - at_ms >= transition_ms) lastObserved.delete(condition);
   const due = [...crossed].filter(([t, since_ms]) => now_ms - since_ms >= t.grace_ms).map(([t]) => t);
   return {
-    state: { crossed, acted: new Set(due), seen },
-    pressures: [...seen.keys()],
+    state: { crossed, acted: new Set(due), lastObserved },
+    pressures: [...lastObserved.keys()],
     due: due.sort((a, b) => rank(a.signal) - rank(b.signal)),
   };
 }

@@ -15,7 +15,7 @@ export type Signal = keyof typeof SIGNALS;
 export type Pressure = (typeof SIGNALS)[Signal]["condition"];
 
 /** An absolute quantity (bytes or a count), or a fraction of the capacity between 0 and 1. */
-export type Amount = { value: number } | { share: number };
+export type Amount = { value: number } | { fraction: number };
 
 export interface Threshold {
   signal: Signal;
@@ -43,7 +43,7 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
     if (amount === undefined) throw new Error(`invalid eviction threshold syntax ${text}, expected <signal><operator><value>`);
     const signal = signalOf(name);
     const least = amountOf(name, amount);
-    if (("share" in least ? least.share : least.value) === 0) return []; // "0%" disables a threshold
+    if (("share" in least ? least.fraction : least.value) === 0) return []; // "0%" disables a threshold
     const reclaim = reclaims.get(signal);
     return [{ signal, least, grace_ms: grace(signal), ...(reclaim ? { reclaim } : {}) }];
   };
@@ -67,8 +67,8 @@ function durationOf(name: string, text: string): number {
 }
 
 function amountOf(name: string, text: string): Amount {
-  const share = /^(\d+(?:\.\d+)?)%$/.exec(text);
-  if (share) return { share: Number(share[1]) / 100 };
+  const fraction = /^(\d+(?:\.\d+)?)%$/.exec(text);
+  if (fraction) return { fraction: Number(fraction[1]) / 100 };
   try {
     return { value: quantityValue(text) };
   } catch (cause) {
@@ -77,7 +77,7 @@ function amountOf(name: string, text: string): Amount {
 }
 
 export const amountIn = (amount: Amount, capacity: number): number =>
-  "share" in amount ? Math.floor(amount.share * capacity) : amount.value;
+  "share" in amount ? Math.floor(amount.fraction * capacity) : amount.value;
 
 /** Returns the resources that pods can't request, because they would be evicted before they could use them. */
 export function evictionReserve(thresholds: readonly Threshold[], capacity: ResourceList): ResourceList {

@@ -33,9 +33,9 @@ export interface LinuxDeps extends BaseDeps {
 /** Returns the Linux node on which this process runs. */
 export function createLinuxHost({ clock, random, log, runtime, exec, bindMount }: LinuxDeps, config: KubeletConfig): Host {
   const { nodeName, rootDirectory } = config;
-  const machine = readMachineInfo(nodeName);
+  const machineInfo = readMachineInfo(nodeName);
   return {
-    machine,
+    machineInfo,
     resources: readResources("/"),
     oomScoreAdjMin: lowestOomScoreAdj(),
     files: linuxFiles(rootDirectory, bindMount),
@@ -55,7 +55,7 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount }
           exec,
           csi: plugins?.volumes,
           localExpansion: plugins?.localExpansion,
-          keepsSecretsInMemory: (pod) => config.secretsInMemory && canUseTmpfs(pod, machine.kernelVersion),
+          keepsSecretsInMemory: (pod) => config.secretsInMemory && canUseTmpfs(pod, machineInfo.kernelVersion),
         },
         rootDirectory,
         config.hostPathMounts,

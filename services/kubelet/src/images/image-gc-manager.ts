@@ -39,7 +39,7 @@ interface Deps {
 export class ImageGCManager {
   private readonly deps: Deps;
   private readonly settings: ImageGCPolicy;
-  private readonly seen = new Map<string, ImageRecord>();
+  private readonly records = new Map<string, ImageRecord>();
 
   constructor(deps: Deps, settings: ImageGCPolicy) {
     this.deps = deps;
@@ -67,12 +67,12 @@ export class ImageGCManager {
     const { high_percent, low_percent, minAge_ms, maxAge_ms } = this.settings;
     const now_ms = this.deps.clock.now();
     const unused = await this.unused();
-    const old = unused.filter(({ seen }) => maxAge_ms > 0 && now_ms - seen.used_ms > maxAge_ms);
+    const old = unused.filter(({ record }) => maxAge_ms > 0 && now_ms - record.used_ms > maxAge_ms);
     await this.remove(old, Number.POSITIVE_INFINITY);
     const used_percent = 100 - Math.floor((available_bytes * 100) / capacity_bytes);
     if (!this.enabled || used_percent < high_percent) return;
     const toFree_bytes = (capacity_bytes * (100 - low_percent)) / 100 - available_bytes;
-    const eligible = unused.filter((image) => !old.includes(image) && now_ms - image.seen.first_ms >= minAge_ms);
+    const eligible = unused.filter((image) => !old.includes(image) && now_ms - image.record.first_ms >= minAge_ms);
     const freed_bytes = await this.remove(eligible, toFree_bytes);
     if (freed_bytes >= toFree_bytes) return;
     const why = `Attempted to free ${Math.ceil(toFree_bytes)} bytes, but only found ${freed_bytes} bytes eligible to free.`;
@@ -84,28 +84,28 @@ export class ImageGCManager {
     return this.enabled ? this.remove(await this.unused(), Number.POSITIVE_INFINITY) : 0;
   }
 
-  private async unused(): Promise<{ image: Image; seen: ImageRecord }[]> {
+  private async unused(): Promise<{ image: Image; record: ImageRecord }[]> {
     const { runtime, clock } = this.deps;
     const images = await runtime.listImages();
     const needed = new Set((await runtime.listContainers()).flatMap(({ image, imageRef }) => [image?.image ?? "", imageRef]));
-    const present = new Set(images.map(({ id }) => id));
+    const existing = new Set(images.map(({ id }) => id));
     // Several runtime handlers may list the same ID, and removing it would affect all of them.
     const pinned = new Set(images.filter((image) => image.pinned).map(({ id }) => id));
-    for (const id of this.seen.keys()) if (!present.has(id)) this.seen.delete(id);
+    for (const id of this.records.keys()) if (!existing.has(id)) this.records.delete(id);
     return images.flatMap((image) => {
-      const seen = this.seen.get(image.id) ?? { first_ms: clock.now(), used_ms: clock.now() };
-      this.seen.set(image.id, seen);
+      const record = this.records.get(image.id) ?? { first_ms: clock.now(), used_ms: clock.now() };
+      this.records.set(image.id, record);
       if (![image.id, ...image.repoTags, ...image.repoDigests].some((name) => needed.has(name)))
-        return pinned.has(image.id) ? [] : [{ image, seen }];
-      seen.used_ms = clock.now();
+        return pinned.has(image.id) ? [] : [{ image, record }];
+      record.used_ms = clock.now();
       return [];
     });
   }
 
   /** Removes images until `toFree_bytes` are freed. Returns the size of the removed images. */
-  private async remove(images: readonly { image: Image; seen: ImageRecord }[], toFree_bytes: number): Promise<number> {
+  private async remove(images: readonly { image: Image; record: ImageRecord }[], toFree_bytes: number): Promise<number> {
     let freed_bytes = 0;
-    for (const { image } of images.toSorted((a, b) => a.seen.used_ms - b.seen.used_ms || a.seen.first_ms - b.seen.first_ms)) {
+    for (const { image } of images.toSorted((a, b) => a.record.used_ms - b.record.used_ms || a.record.first_ms - b.record.first_ms)) {
       if (freed_bytes >= toFree_bytes) break;
       await this.deps.runtime.removeImage(image.id);
       this.deps.log.info("removed an unused image", { image: image.repoTags[0] ?? image.id, bytes: image.size });

@@ -49,11 +49,11 @@ export class PullRecords {
 
   /**
    * Records a successful pull.
-   * @param present the IDs of all images on this node; records of other images are removed. If they are unknown, all records
+   * @param existing the IDs of all images on this node; records of other images are removed. If they are unknown, all records
    * stay, because any pod may use a private image that has none.
    */
-  pulled(id: string, repository: string, auth: AuthConfig | undefined, present: ReadonlySet<string> | undefined): void {
-    for (const other of this.images.keys()) if (present && !present.has(other)) this.images.delete(other);
+  pulled(id: string, repository: string, auth: AuthConfig | undefined, existing: ReadonlySet<string> | undefined): void {
+    for (const other of this.images.keys()) if (existing && !existing.has(other)) this.images.delete(other);
     const access = this.images.get(id) ?? {};
     const known = access[repository] ?? [];
     if (!auth) access[repository] = "everyone";

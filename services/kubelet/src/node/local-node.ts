@@ -23,13 +23,13 @@ type Settings = Pick<
 >;
 
 export interface NodeHardware {
-  readonly machine: MachineInfo & { appArmor: boolean };
+  readonly machineInfo: MachineInfo & { appArmor: boolean };
   readonly resources: HostResources;
 }
 
 /** The node on which this kubelet runs: its hardware, its resources, and its Node object. */
 export class LocalNode {
-  readonly machine;
+  readonly machineInfo;
   readonly memory_bytes: number;
   readonly identity: NodeIdentity;
   readonly capacity: ResourceList;
@@ -38,17 +38,17 @@ export class LocalNode {
   /** The latest Node object. Undefined until it has been read from the API server. */
   object: Node | undefined;
 
-  constructor({ machine, resources }: NodeHardware, settings: Settings) {
+  constructor({ machineInfo, resources }: NodeHardware, settings: Settings) {
     this.settings = settings;
     const { nodeName, maxPods, nodeCapacity } = settings;
-    this.machine = machine;
+    this.machineInfo = machineInfo;
     this.memory_bytes = resources.memory_bytes;
     this.capacity = machineCapacity(resources, { maxPods, override: nodeCapacity });
     this.reserved = [settings.systemReserved, settings.kubeReserved, evictionReserve(settings.eviction.thresholds, this.capacity)];
     this.identity = {
       name: nodeName,
       hostname: nodeName,
-      architecture: this.machine.architecture,
+      architecture: this.machineInfo.architecture,
       labels: settings.nodeLabels,
       taints: settings.registerTaints,
       providerID: settings.providerID,

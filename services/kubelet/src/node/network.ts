@@ -49,15 +49,15 @@ export class PodNetwork {
   }
 
   /** Whether the network is already configured for this node's pod CIDRs, or the node has none yet. */
-  serves(own: Node): boolean {
-    const podCIDRs = podCIDRsOf(own);
+  serves(localNode: Node): boolean {
+    const podCIDRs = podCIDRsOf(localNode);
     return podCIDRs.length === 0 || !this.settings.cniDirectory || (this.missing === undefined && this.podCIDRs.join() === podCIDRs.join());
   }
 
   /** Changes the network. Resolves when this is done. Errors are logged and don't reject. */
-  update(change: { nodes?: readonly Node[]; own?: Node; podCIDRs?: readonly string[]; hostPorts?: boolean }): Promise<void> {
+  update(change: { nodes?: readonly Node[]; localNode?: Node; podCIDRs?: readonly string[]; hostPorts?: boolean }): Promise<void> {
     this.nodes = change.nodes ?? this.nodes;
-    this.podCIDRs = change.own ? podCIDRsOf(change.own) : (change.podCIDRs ?? this.podCIDRs);
+    this.podCIDRs = change.localNode ? podCIDRsOf(change.localNode) : (change.podCIDRs ?? this.podCIDRs);
     this.hostPorts = change.hostPorts ?? this.hostPorts;
     if (this.running) {
       this.again = true;
@@ -95,7 +95,7 @@ export class PodNetwork {
   private async route(): Promise<void> {
     const desired = desiredRoutes(this.nodes, this.settings.nodeName);
     const families = new Set(["IPv4" as const, ...desired.map(({ cidr }) => familyOf(cidr))]);
-    const installed = this.routes ?? (await this.present(families));
+    const installed = this.routes ?? (await this.listRoutes(families));
     this.routes = undefined; // if one of the next steps fails, the routes have to be read again
     const kernel = [
       ...parseKernelRoutes(await readFile("/proc/self/net/route", "utf8")),
@@ -110,7 +110,7 @@ export class PodNetwork {
   }
 
   /** Reads the routes that an earlier kubelet has set. */
-  private async present(families: ReadonlySet<IpFamily>): Promise<PodRoute[]> {
+  private async listRoutes(families: ReadonlySet<IpFamily>): Promise<PodRoute[]> {
     const outputs = [...families].map((family) =>
       this.deps.exec("ip", [family === "IPv6" ? "-6" : "-4", "route", "show", "proto", ROUTE_PROTOCOL]),
     );

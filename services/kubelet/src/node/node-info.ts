@@ -13,13 +13,16 @@ interface NodeInfoHost {
 }
 
 /** Provides the node information that pod workers need. */
-export function createNodeInfo(config: KubeletConfig, from: { own: LocalNode; host: NodeInfoHost; runtimeWatch: RuntimeWatch }): NodeInfo {
+export function createNodeInfo(
+  config: KubeletConfig,
+  from: { localNode: LocalNode; host: NodeInfoHost; runtimeWatch: RuntimeWatch },
+): NodeInfo {
   const cluster = { dns: config.clusterDNS, domain: config.clusterDomain };
   return {
     name: config.nodeName,
-    hostIPs: () => from.own.addresses(),
-    allocatable: () => from.own.allocatable(),
-    memory_bytes: from.own.memory_bytes,
+    hostIPs: () => from.localNode.addresses(),
+    allocatable: () => from.localNode.allocatable(),
+    memory_bytes: from.localNode.memory_bytes,
     oomScoreAdjMin: from.host.oomScoreAdjMin,
     runtimeName: () => from.runtimeWatch.state.name,
     hasFeature: (handler, feature) => from.runtimeWatch.state.handlers.find(({ name }) => name === handler)?.features?.[feature] ?? false,

@@ -17,15 +17,15 @@ test("routes to the pods of other nodes change with the nodes", () => {
     node("new"),
     node("b", "10.244.2.0/24", "172.30.0.23"),
   ];
-  const wanted = desiredRoutes(nodes, "me");
+  const expected = desiredRoutes(nodes, "me");
   const present = parseRoutes(
     "10.244.1.0/24 via 172.30.0.22 dev eth0 \n10.244.2.0/24 via 172.30.0.99 dev eth0\n10.244.7.0/24 via 172.30.0.27 dev eth0\n",
   );
   assert.deepEqual(
-    routeChanges(wanted, present).map((args) => args.join(" ")),
+    routeChanges(expected, present).map((args) => args.join(" ")),
     ["replace 10.244.2.0/24 172.30.0.23", "del 10.244.7.0/24 172.30.0.27"],
   );
-  assert.deepEqual(routeChanges(wanted, wanted), []);
+  assert.deepEqual(routeChanges(expected, expected), []);
 });
 
 test("existing routes are read from the kernel's routing table", () => {
@@ -56,7 +56,7 @@ test("capacity can be overridden, and reserved amounts of any resource aren't al
 });
 
 const report = (problems: string[], now_ms: number): NodeReport => ({
-  machine: { hostname: "n1" } as never,
+  machineInfo: { hostname: "n1" } as never,
   supplementalGroupsPolicy: false,
   handlers: [],
   nodeIPs: ["1.2.3.4"],

@@ -7,7 +7,7 @@ import type { NodeReport } from "./status.ts";
 /** The default of upstream's --node-status-max-images. */
 const IMAGES_MAX = 50;
 
-type Fixed = Pick<NodeReport, "machine" | "nodeIPs" | "port" | "capacity" | "reserved" | "devices" | "pressures"> & {
+type Fixed = Pick<NodeReport, "machineInfo" | "nodeIPs" | "port" | "capacity" | "reserved" | "devices" | "pressures"> & {
   /** Why the node isn't ready, apart from its runtime and network. */
   problem?: string | undefined;
 };

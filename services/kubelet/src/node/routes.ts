@@ -63,9 +63,9 @@ export function parseKernelIPv6Routes(text: string): PodRoute[] {
 export const equalRoutes = (a: PodRoute, b: PodRoute): boolean => a.cidr === b.cidr && a.via === b.via;
 
 /** Returns the diff between the current and the desired routes, as arguments for `SET_ROUTES`. */
-export function routeChanges(desired: readonly PodRoute[], present: readonly PodRoute[]): [action: string, cidr: string, via: string][] {
-  const add = desired.filter((w) => !present.some((p) => equalRoutes(w, p)));
-  const remove = present.filter((p) => !desired.some((w) => w.cidr === p.cidr));
+export function routeChanges(desired: readonly PodRoute[], existing: readonly PodRoute[]): [action: string, cidr: string, via: string][] {
+  const add = desired.filter((w) => !existing.some((p) => equalRoutes(w, p)));
+  const remove = existing.filter((p) => !desired.some((w) => w.cidr === p.cidr));
   return [
     ...add.map((r): [string, string, string] => ["replace", r.cidr, r.via]),
     ...remove.map((r): [string, string, string] => ["del", r.cidr, r.via]),

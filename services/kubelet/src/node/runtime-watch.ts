@@ -36,7 +36,7 @@ export class RuntimeWatch {
   }
 
   /** Checks the runtime immediately, for instance because the network's configuration was just written. */
-  poke(): void {
+  checkNow(): void {
     this.wakeUp.abort();
   }
 

@@ -13,7 +13,7 @@ test("a node that was marked unreachable reports Ready at its next status update
   const clock = new FakeClock();
   const client = new FakeApiClient(clock);
   const report = async (): Promise<NodeReport> => ({
-    machine: { hostname: "n1" } as never,
+    machineInfo: { hostname: "n1" } as never,
     supplementalGroupsPolicy: false,
     handlers: [],
     nodeIPs: ["1.2.3.4"],
@@ -27,7 +27,7 @@ test("a node that was marked unreachable reports Ready at its next status update
     problems: [],
     now_ms: clock.now(),
   });
-  const deps = { clock, log: silentLogger, client, report, event: () => {}, seen: () => {} };
+  const deps = { clock, log: silentLogger, client, report, event: () => {}, onNode: () => {} };
   const agent = new NodeStatusUpdater(deps, { name: "n1", hostname: "n1", architecture: "amd64", labels: {}, taints: [] }, true);
   const stop = new AbortController();
   const running = agent.run(10_000, stop.signal);

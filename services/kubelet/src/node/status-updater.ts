@@ -24,7 +24,7 @@ export interface NodeStatusUpdaterDeps {
   report(): Promise<NodeReport>;
   event(reason: string, message: string): void;
   /** Called with the node's object whenever this agent has read or written it. */
-  seen(node: Node): void;
+  onNode(node: Node): void;
 }
 
 /** Registers this node as a Node object and keeps its status up to date. */
@@ -138,6 +138,6 @@ export class NodeStatusUpdater {
 
   private setNode(node: Node): void {
     this.node = node;
-    this.deps.seen(node);
+    this.deps.onNode(node);
   }
 }

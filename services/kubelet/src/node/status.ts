@@ -24,7 +24,7 @@ export interface MachineInfo {
 }
 
 export interface NodeReport {
-  machine: MachineInfo;
+  machineInfo: MachineInfo;
   nodeIPs: readonly string[];
   port: number;
   /** The resources of the node itself. */
@@ -78,12 +78,12 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
       : condition(before, "Ready", "False", "KubeletNotReady", problemText(report.problems), report.now_ms),
   ];
   const kubeletTypes = new Set(conditions.map((c) => c.type));
-  const { machine } = report;
+  const { machineInfo } = report;
   // Extended resources that other clients have added to the node stay, and pods can request them.
   const added = Object.entries(before?.capacity ?? {}).filter(([name]) => isExtendedResource(name));
   const capacity = { ...Object.fromEntries(added), ...report.capacity, ...report.devices.capacity };
   return {
-    addresses: [...report.nodeIPs.map((address) => ({ type: "InternalIP", address })), { type: "Hostname", address: machine.hostname }],
+    addresses: [...report.nodeIPs.map((address) => ({ type: "InternalIP", address })), { type: "Hostname", address: machineInfo.hostname }],
     capacity,
     allocatable: { ...allocatableOf(capacity, report.reserved), ...report.devices.allocatable },
     conditions: [...(before?.conditions ?? []).filter((c) => !kubeletTypes.has(c.type)), ...conditions],
@@ -93,17 +93,17 @@ export function nodeStatus(before: Node["status"], report: NodeReport): NonNulla
     runtimeHandlers: report.handlers.map(({ name, features }) => ({ name, ...(features ? { features: { ...features } } : {}) })),
     declaredFeatures: DECLARED_FEATURES,
     nodeInfo: {
-      machineID: machine.machineID,
-      systemUUID: machine.systemUUID,
-      bootID: machine.bootID,
-      kernelVersion: machine.kernelVersion,
-      osImage: machine.osImage,
+      machineID: machineInfo.machineID,
+      systemUUID: machineInfo.systemUUID,
+      bootID: machineInfo.bootID,
+      kernelVersion: machineInfo.kernelVersion,
+      osImage: machineInfo.osImage,
       containerRuntimeVersion: report.containerRuntimeVersion,
       kubeletVersion: GIT_VERSION,
       kubeProxyVersion: "",
-      operatingSystem: machine.operatingSystem,
-      architecture: machine.architecture,
-      ...(machine.swap_bytes > 0 ? { swap: { capacity: machine.swap_bytes } } : {}),
+      operatingSystem: machineInfo.operatingSystem,
+      architecture: machineInfo.architecture,
+      ...(machineInfo.swap_bytes > 0 ? { swap: { capacity: machineInfo.swap_bytes } } : {}),
     },
   };
 }

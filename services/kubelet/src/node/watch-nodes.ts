@@ -7,7 +7,7 @@ import { sameRoute } from "./routes.ts";
 const ROUTE_CHECK_MS = 30_000;
 
 export interface NodeWatcher {
-  own(node: Node): void;
+  localNode(node: Node): void;
   /** Called when the nodes or their addresses have changed, and also periodically. */
   routes(nodes: Node[]): void;
 }
@@ -16,7 +16,7 @@ export interface NodeWatcher {
 export function watchNodes(clock: Clock, nodes: Informer<Node>, self: string, watcher: NodeWatcher, signal: AbortSignal): void {
   const routes = () => watcher.routes(nodes.lister.list());
   const changed = (node: Node, old?: Node) => {
-    if (node.metadata.name === self) watcher.own(node);
+    if (node.metadata.name === self) watcher.localNode(node);
     else if (!old || !sameRoute(node, old)) routes();
   };
   nodes.subscribe({ add: changed, update: changed, delete: routes });

@@ -3,7 +3,7 @@ import { Channel, type UnaryMethod } from "@flotilla/rpc";
 import { type Claim, DRAPluginService as V1 } from "@flotilla/rpc/dra";
 import { type DeviceHealth, DRAResourceHealthService } from "@flotilla/rpc/dra-health";
 
-const LIMIT_MS = 45_000; // upstream's limit for each call
+const TIMEOUT_MS = 45_000; // upstream's limit for each call
 
 /** The supported API versions, in order of preference. Their messages are identical. */
 const VERSIONS = ["v1", "v1beta1"] as const;
@@ -31,11 +31,11 @@ export class ClaimDriver {
   }
 
   async prepare(claims: Claim[]) {
-    return (await this.channel.call(this.method(V1.nodePrepareResources), { claims }, { timeout_ms: LIMIT_MS })).claims;
+    return (await this.channel.call(this.method(V1.nodePrepareResources), { claims }, { timeout_ms: TIMEOUT_MS })).claims;
   }
 
   async unprepare(claims: Claim[]) {
-    return (await this.channel.call(this.method(V1.nodeUnprepareResources), { claims }, { timeout_ms: LIMIT_MS })).claims;
+    return (await this.channel.call(this.method(V1.nodeUnprepareResources), { claims }, { timeout_ms: TIMEOUT_MS })).claims;
   }
 
   /** Calls `onUpdate` with each device list from the driver, and with undefined when the stream breaks. */

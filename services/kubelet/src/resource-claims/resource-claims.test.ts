@@ -18,7 +18,7 @@ import { DraManager } from "./manager.ts";
 
 const DRIVER = "toy.example.com";
 
-async function world(t: TestContext, fails?: (call: string) => string) {
+async function setUp(t: TestContext, fails?: (call: string) => string) {
   const k = await startHarness({ config: { podCIDRs: ["10.244.3.0/24"] } });
   t.after(() => k.stop());
   const driver = await startClaimDriver(join(k.root, "kubelet"), DRIVER, fails);
@@ -48,7 +48,7 @@ async function world(t: TestContext, fails?: (call: string) => string) {
 // Each test has a separate kubelet and mostly waits for it.
 describe("DRA resource claims", { concurrency: true }, () => {
   test("the driver prepares a claim for its first pod, and unprepares it after the last one has stopped", async (t) => {
-    const w = await world(t);
+    const w = await setUp(t);
     for (const name of ["a", "b"]) {
       w.api.seed(Pods, w.pod(name));
       await eventually(`${name} to run`, () => w.api.all(Pods).find((p) => p.metadata.name === name)?.status?.phase === "Running");
@@ -78,7 +78,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
   });
 
   test("a pod's status has the health of its devices, as their driver reports it", async (t) => {
-    const w = await world(t);
+    const w = await setUp(t);
     w.api.seed(Pods, w.pod("a"));
     const status = () => w.api.all(Pods)[0]?.status?.containerStatuses?.find(({ name }) => name === "a-main")?.allocatedResourcesStatus;
     const known = { name: "claim:device/one", resources: [{ resourceID: `${DRIVER}/gpu=gpu-0`, health: "Unknown" }] };
@@ -91,7 +91,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
 
   test("a pod starts when its devices can be prepared, and a pod that isn't a user of the claim never does", async (t) => {
     let problem = "the device is asleep";
-    const w = await world(t, () => problem);
+    const w = await setUp(t, () => problem);
     w.api.seed(Pods, w.pod("a"));
     w.api.seed(Pods, w.pod("stranger"));
     const failures = () => w.events("FailedPrepareDynamicResources").map(({ message }) => message);
@@ -104,7 +104,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
   });
 
   test("a container gets the devices that the scheduler has claimed for its extended resources", async (t) => {
-    const w = await world(t);
+    const w = await setUp(t);
     const GPU = "example.com/gpu";
     const resources = { requests: { [GPU]: "1" }, limits: { [GPU]: "1" } };
     const containers = ["main", "side"].map((name) => ({ name, image: "app:v1", imagePullPolicy: "IfNotPresent" }));
@@ -123,7 +123,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
   });
 
   test("a pod whose driver never registered can be deleted", async (t) => {
-    const w = await world(t);
+    const w = await setUp(t);
     await w.driver.stop();
     w.api.seed(Pods, w.pod("a"));
     await eventually("the reason", () =>
@@ -134,7 +134,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
   });
 
   test("if a driver's new instance exits, the previous one is used again", async (t) => {
-    const w = await world(t);
+    const w = await setUp(t);
     const root = join(w.root, "kubelet");
     await eventually("the driver", () => w.driver.registered());
     const next = await startClaimDriver(root, DRIVER, undefined, "-2");

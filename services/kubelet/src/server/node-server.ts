@@ -21,7 +21,7 @@ export interface NodeServer {
 const HEAD_MS_MAX = 60_000;
 
 type Deps = BaseDeps & { client: ApiClient | undefined; metrics: Pick<KubeletMetrics, "requested"> };
-type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) => Promise<{ page: HandlerRequest; route: Route }>;
+type Dispatch = (request: IncomingMessage, connection: Duplex | ServerResponse) => Promise<{ call: HandlerRequest; route: Route }>;
 
 /**
  * Serves the kubelet's HTTPS port. Each request goes through the same steps:
@@ -86,16 +86,16 @@ function createDispatcher(
     const name = route.path.split("/:")[0]!.replace(/^\/|\/\*$/g, "");
     const isLong = route.upgrade !== undefined || query.has("follow");
     connection.on("close", () => metrics.requested(request.method ?? "GET", name, isLong, clock.monotonic() - started_ms));
-    return { page: { request, params, path, query, signal: closed.signal }, route };
+    return { call: { request, params, path, query, signal: closed.signal }, route };
   };
 }
 
 async function serveRequest(dispatch: Dispatch, request: IncomingMessage, response: ServerResponse): Promise<void> {
   response.on("error", () => {});
   try {
-    const { page, route } = await dispatch(request, response);
+    const { call, route } = await dispatch(request, response);
     if (!route.handler) throw new HttpError(400, "Upgrade request required");
-    await route.handler(page, response);
+    await route.handler(call, response);
   } catch (error) {
     if (response.headersSent) return void response.destroy();
     const { code, text } = errorResponse(error);
@@ -106,9 +106,9 @@ async function serveRequest(dispatch: Dispatch, request: IncomingMessage, respon
 async function serveUpgrade(dispatch: Dispatch, request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
   socket.on("error", () => {});
   try {
-    const { page, route } = await dispatch(request, socket);
+    const { call, route } = await dispatch(request, socket);
     if (!route.upgrade) throw new HttpError(400, "this path does not take an upgrade");
-    await route.upgrade(page, socket, head);
+    await route.upgrade(call, socket, head);
   } catch (error) {
     const { code, text } = errorResponse(error);
     const fields = ["Connection: close", `Content-Type: ${TEXT}`, `Content-Length: ${Buffer.byteLength(text)}`];

@@ -17,15 +17,15 @@ import { WebSocket, WebSocketServer } from "ws";
 import { makePodWithClaim, NODE, startHarness } from "../testing/harness.ts";
 
 const env = { now_ms: Date.now(), random: seededRandom(3) };
-const authority = createCa("kubernetes", env);
-const serving = issue(authority, { subject: { commonName: NODE }, altNames: ["localhost"], usages: ["server"] }, env);
+const issuer = createCa("kubernetes", env);
+const serving = issue(issuer, { subject: { commonName: NODE }, altNames: ["localhost"], usages: ["server"] }, env);
 const stranger = createCa("somebody else", env);
 
 let h: Awaited<ReturnType<typeof startHarness>>;
 /** All requests for authorization that the API server got, as "verb subresource". */
 const reviews: string[] = [];
 
-const certificate = (commonName: string, organizations: string[], by = authority) => {
+const certificate = (commonName: string, organizations: string[], by = issuer) => {
   const { cert, key } = issue(by, { subject: { commonName, organizations }, usages: ["client"] }, env);
   return { cert, key };
 };
@@ -35,7 +35,7 @@ const bearer = (token: string): RequestOptions => ({ headers: { authorization: `
 before(async () => {
   const authentication = { anonymous: false, webhook: { enabled: true, cacheTTL_ms: 60_000 } };
   const authorization = { mode: "Webhook" as const, authorizedTTL_ms: 60_000, unauthorizedTTL_ms: 0 };
-  const tls = { ...serving, clientCA: authority.cert };
+  const tls = { ...serving, clientCA: issuer.cert };
   const server = { address: "127.0.0.1", port: 0, healthzAddress: "127.0.0.1", healthzPort: 0, authentication, authorization, tls };
   h = await startHarness({ config: { server, enableSystemLogQuery: true } });
   h.api.react("create", "tokenreviews", ({ body }: { body?: TokenReview }) => {
@@ -63,7 +63,7 @@ before(async () => {
 after(() => h.stop());
 
 async function get(path: string, options: RequestOptions = ADMIN): Promise<[code: number, body: string]> {
-  const request = httpsRequest({ host: "localhost", port: h.kubelet.port, path, ca: authority.cert, agent: false, ...options });
+  const request = httpsRequest({ host: "localhost", port: h.kubelet.port, path, ca: issuer.cert, agent: false, ...options });
   request.end();
   const [response] = (await once(request, "response")) as [IncomingMessage];
   let body = "";
@@ -204,7 +204,7 @@ test("exec, attach and port-forward are passed on to the runtime, also on the ol
   const { uid } = h.pod("web")!.metadata;
   const paths = ["exec/default/web/app?command=cat&input=1", `attach/default/web/${uid}/app?output=1`, "portForward/default/web?port=80"];
   for (const path of paths) {
-    const socket = new WebSocket(`wss://localhost:${h.kubelet.port}/${path}`, ["v4.channel.k8s.io"], { ca: authority.cert, ...ADMIN });
+    const socket = new WebSocket(`wss://localhost:${h.kubelet.port}/${path}`, ["v4.channel.k8s.io"], { ca: issuer.cert, ...ADMIN });
     await once(socket, "open");
     socket.send("hello");
     const [respond] = await once(socket, "message");
@@ -212,7 +212,7 @@ test("exec, attach and port-forward are passed on to the runtime, also on the ol
     await once(socket, "close");
   }
   const refused = async (path: string): Promise<string> => {
-    const socket = new WebSocket(`wss://localhost:${h.kubelet.port}/${path}`, { ca: authority.cert, ...ADMIN });
+    const socket = new WebSocket(`wss://localhost:${h.kubelet.port}/${path}`, { ca: issuer.cert, ...ADMIN });
     socket.on("error", () => {});
     const [, response] = (await once(socket, "unexpected-response")) as [unknown, IncomingMessage];
     let text = "";

@@ -99,10 +99,10 @@ export class ManifestDirectory {
       if (text === before?.text) return before;
       return { text, pods: parseManifest(text, file, this.nodeName, this.deps.clock.now()) };
     } catch (error) {
-      const meanwhile = before?.pods.length ? "; its pod keeps running unchanged" : "";
+      const suffix = before?.pods.length ? "; its pod keeps running unchanged" : "";
       // Only the first line of a YAML error is used. The others are an excerpt of the file.
       const [why] = (error as Error).message.split("\n");
-      problems.push(`manifest ${basename(file)} cannot be used: ${why}${meanwhile}`);
+      problems.push(`manifest ${basename(file)} cannot be used: ${why}${suffix}`);
       return before ?? { text: undefined, pods: [] };
     }
   }

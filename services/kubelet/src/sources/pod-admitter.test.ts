@@ -8,12 +8,12 @@ import { PodAdmitter, type PodAdmitterDeps } from "./pod-admitter.ts";
 /** Admits a pod that selects a node label which the kubelet hasn't observed yet. Returns what happens to the pod. */
 async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
   const pod: Pod = { metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], nodeSelector: { disk: "ssd" } } };
-  const happened: string[] = [];
-  const worker = { terminate: (_grace_s: number, { reason }: { reason: string }) => happened.push(reason) };
+  const calls: string[] = [];
+  const worker = { terminate: (_grace_s: number, { reason }: { reason: string }) => calls.push(reason) };
   const deps = {
     clock: new FakeClock(),
     podCache: { peek() {} },
-    workers: { otherActivePods: () => [], update: () => happened.push("admitted"), get: () => (happened.length > 0 ? worker : undefined) },
+    workers: { otherActivePods: () => [], update: () => calls.push("admitted"), get: () => (calls.length > 0 ? worker : undefined) },
     events: { emit() {} },
     host: () => ({ node: { metadata: {} }, allocatable: {}, pressures: [], allowedUnsafeSysctls: [] }),
     newest: () => pod,
@@ -23,7 +23,7 @@ async function outcome(readNode: () => Promise<Node>): Promise<string[]> {
   admitter.admit(pod);
   admitter.admit(pod);
   await new Promise(setImmediate);
-  return happened;
+  return calls;
 }
 
 test("the node is read again before a pod is rejected because of its labels", async () => {

@@ -53,13 +53,13 @@ export class PodConfig {
 
   subscribe(): void {
     this.deps.podManager.api?.subscribe({
-      add: (pod) => this.seen(pod),
+      add: (pod) => this.markSeen(pod),
       update: (pod, old) => {
         this.deps.onReconcile((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid, pod);
         if (pod.metadata.uid !== old.metadata.uid) {
           this.deps.workers.remove(old.metadata.uid);
-          this.seen(pod);
-        } else if (podChanged(pod, old)) this.seen(pod);
+          this.markSeen(pod);
+        } else if (podChanged(pod, old)) this.markSeen(pod);
       },
       delete: (pod) => {
         if (isMirrorPod(pod)) this.deps.mirrorChanged();
@@ -68,7 +68,7 @@ export class PodConfig {
     });
   }
 
-  private seen(pod: Pod): void {
+  private markSeen(pod: Pod): void {
     if (isMirrorPod(pod)) {
       this.deps.mirrorChanged();
       return;

@@ -9,10 +9,10 @@ import { makePod, startHarness } from "../testing/harness.ts";
 /** A runtime that is so busy that a sandbox takes longer than the kubelet waits for it. */
 class SlowRuntime extends FakeRuntime {
   private readonly slow = Promise.withResolvers<void>();
-  begun = 0;
+  started = 0;
   finish = () => this.slow.resolve();
   override async runPodSandbox(config: PodSandboxConfig, handler: string): Promise<string> {
-    this.begun++;
+    this.started++;
     await this.slow.promise;
     return super.runPodSandbox(config, handler);
   }
@@ -26,10 +26,10 @@ test("a sandbox that times out isn't created twice, and the pod eventually runs 
   await eventually("the event", () => h.events("FailedCreatePodSandBox").length > 0);
   assert.match(h.events("FailedCreatePodSandBox")[0]!.message!, /code = DeadlineExceeded desc = context deadline exceeded$/);
   await new Promise((resolve) => setTimeout(resolve, 1_500)); // the backoff after the first failure is shorter
-  assert.equal(runtime.begun, 1);
+  assert.equal(runtime.started, 1);
   runtime.finish();
   await eventually("Running", () => h.pod("web")?.status?.phase === "Running");
-  assert.deepEqual([runtime.begun, runtime.sandboxes.size], [1, 1]);
+  assert.deepEqual([runtime.started, runtime.sandboxes.size], [1, 1]);
 });
 
 test("a pod whose sandbox hangs can be deleted", async (t) => {

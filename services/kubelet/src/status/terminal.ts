@@ -15,17 +15,17 @@ export const UNKNOWN_TERMINATION = {
  */
 export function terminalStatus(pod: Pod, status: PodStatus, previous: PodStatus): PodStatus {
   const { initContainerStatuses: init, containerStatuses: main = [] } = status;
-  const hasBegun = ({ state, lastState }: ContainerStatus) => !state?.waiting || lastState?.terminated !== undefined;
+  const hasStarted = ({ state, lastState }: ContainerStatus) => !state?.waiting || lastState?.terminated !== undefined;
   // An init container may exit with 0 because it was stopped. So only the previous status indicates whether the pod was initialized.
   const isInitialized = !init || isConditionTrue(previous.conditions, "Initialized");
   const killed = (one: ContainerStatus): ContainerStatus =>
     one.state?.terminated ? one : { ...one, state: { terminated: UNKNOWN_TERMINATION } };
-  const begun = Math.max(0, init?.findLastIndex(hasBegun) ?? 0);
+  const lastStarted = Math.max(0, init?.findLastIndex(hasStarted) ?? 0);
   return {
     ...status,
     // A static pod restarts with the same UID if its manifest reappears.
     phase: isTerminalPhase(status.phase) || isStaticPod(pod) ? status.phase : "Failed",
-    ...(init && { initContainerStatuses: init.map((one, at) => (at <= begun ? killed(one) : one)) }),
+    ...(init && { initContainerStatuses: init.map((one, at) => (at <= lastStarted ? killed(one) : one)) }),
     containerStatuses: isInitialized ? main.map(killed) : main,
   };
 }

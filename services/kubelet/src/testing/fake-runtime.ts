@@ -41,11 +41,11 @@ export class FakeRuntime implements Runtime {
   private serial = 0;
   /** Whether the runtime reports events of containers, as newer ones do. */
   hasEvents = false;
-  private readonly watchers = new Set<{ happened: (event: cri.ContainerEventResponse) => void; fail: (error: RpcError) => void }>();
+  private readonly watchers = new Set<{ onEvent: (event: cri.ContainerEventResponse) => void; fail: (error: RpcError) => void }>();
 
-  watchContainers(happened: (event: cri.ContainerEventResponse) => void): Promise<never> {
+  watchContainers(onEvent: (event: cri.ContainerEventResponse) => void): Promise<never> {
     if (!this.hasEvents) return Promise.reject(new RpcError(Code.UNIMPLEMENTED, "unknown method GetContainerEvents"));
-    return new Promise((_, fail) => this.watchers.add({ happened, fail }));
+    return new Promise((_, fail) => this.watchers.add({ onEvent, fail }));
   }
 
   /** Breaks all event streams, as a runtime restart does. */
@@ -147,7 +147,7 @@ export class FakeRuntime implements Runtime {
     if (c.state !== cri.ContainerState.CONTAINER_RUNNING) return;
     Object.assign(c, { state: cri.ContainerState.CONTAINER_EXITED, exitCode: code, finishedAt_ms: Date.now() });
     const containerEventType = cri.ContainerEventType.CONTAINER_STOPPED_EVENT;
-    for (const { happened } of this.watchers) happened(cri.ContainerEventResponse.create({ containerId: id, containerEventType }));
+    for (const { onEvent } of this.watchers) onEvent(cri.ContainerEventResponse.create({ containerId: id, containerEventType }));
   }
 
   byName(name: string): FakeContainer | undefined {
@@ -222,7 +222,7 @@ export class FakeRuntime implements Runtime {
   mainProcess = async () => undefined;
   /** The daemon process that the runtime reports. */
   process: ProcessId | undefined;
-  ownProcess = async () => this.process;
+  daemonProcess = async () => this.process;
   /** The working set and the writable layer of each container in bytes, by container name. */
   readonly memory = new Map<string, number>();
   readonly layers = new Map<string, number>();

@@ -6,7 +6,7 @@ import { type Logger, seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/fake-client.ts";
 import { systemClock, ZPages } from "@flotilla/process";
-import { createKubelet } from "../assemble.ts";
+import { createKubelet } from "../app.ts";
 import type { KubeletConfig } from "../config.ts";
 import type { Exec } from "../exec.ts";
 import type { Pod } from "../pods/pod.ts";

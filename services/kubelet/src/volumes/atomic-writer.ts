@@ -68,9 +68,9 @@ async function writeEntry(path: string, entry: FileEntry, gid: number | undefine
 
 async function linkNames(directory: string, names: Set<string>, gid: number | undefined): Promise<void> {
   const entries = (await readdir(directory, { withFileTypes: true })).filter(({ name }) => !name.startsWith(".."));
-  const present = new Set(entries.map(({ name }) => name));
+  const existing = new Set(entries.map(({ name }) => name));
   for (const name of names) {
-    if (present.has(name)) continue;
+    if (existing.has(name)) continue;
     await symlink(join(DATA, name), join(directory, name));
     if (gid !== undefined) await lchown(join(directory, name), 0, gid);
   }
@@ -79,8 +79,8 @@ async function linkNames(directory: string, names: Set<string>, gid: number | un
 }
 
 async function same(directory: string, files: ReadonlyMap<string, FileEntry>): Promise<boolean> {
-  const present = (await readdir(directory, { recursive: true, withFileTypes: true }).catch(undefinedIfMissing)) ?? [];
-  if (present.filter((e) => e.isFile()).length !== files.size) return false;
+  const existing = (await readdir(directory, { recursive: true, withFileTypes: true }).catch(undefinedIfMissing)) ?? [];
+  if (existing.filter((e) => e.isFile()).length !== files.size) return false;
   for (const [path, entry] of files) {
     const data = await readFile(join(directory, path)).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "EISDIR", "EACCES"));
     if (!data?.equals(entry.data)) return false;

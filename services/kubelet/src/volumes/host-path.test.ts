@@ -16,7 +16,7 @@ test("the innermost mount decides where a path is on the host", () => {
 });
 
 test("a host path is translated back to the node's path", () => {
-  const mounts = { "/var/lib/kubelet": "/home/me/machines/w1/kubelet" };
-  assert.equal(onNode(mounts, "/home/me/machines/w1/kubelet/pods/1"), "/var/lib/kubelet/pods/1");
+  const mounts = { "/var/lib/kubelet": "/home/me/nodes/w1/kubelet" };
+  assert.equal(onNode(mounts, "/home/me/nodes/w1/kubelet/pods/1"), "/var/lib/kubelet/pods/1");
   assert.equal(onNode(mounts, "/home/me"), "/home/me");
 });

@@ -83,8 +83,8 @@ export class LinuxMounter implements VolumeMounter {
         return plan.path;
       case "csi": {
         if (!this.deps.csi) throw new Error("CSI volumes require an API server");
-        const { path, takesGroup } = await this.deps.csi.mount(pod, csiVolumeSpec(pod, volume, persistent, readOnly, block), sources);
-        if (takesGroup) await this.applyFsGroup(pod, volume.name, path);
+        const { path, needsFsGroup } = await this.deps.csi.mount(pod, csiVolumeSpec(pod, volume, persistent, readOnly, block), sources);
+        if (needsFsGroup) await this.applyFsGroup(pod, volume.name, path);
         return path;
       }
       case "image":

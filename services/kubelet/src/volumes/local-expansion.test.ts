@@ -15,7 +15,7 @@ import { VolumeManager, type VolumeSources } from "./manager.ts";
 const device = readdirSync("/dev")
   .map((name) => join("/dev", name))
   .find((path) => statSync(path, { throwIfNoEntry: false })?.isBlockDevice());
-const skip = device === undefined && "this machine shows no block device";
+const skip = device === undefined && "this host shows no block device";
 
 /** A pod with a local volume of 1Gi. `sync` sets the volume's size, mounts it, and returns what was done for its expansion. */
 function podWith(t: TestContext, path: string, { block = false, readOnly = false, refuses = false } = {}) {

@@ -3,6 +3,6 @@ import { dirname } from "node:path";
 
 /** Whether another file system begins at this directory. This is cheaper than reading the mount table, but misses bind mounts. */
 export async function isMountPoint(path: string): Promise<boolean> {
-  const [own, parent] = await Promise.all([stat(path), stat(dirname(path))]);
-  return own.dev !== parent.dev;
+  const [self, parent] = await Promise.all([stat(path), stat(dirname(path))]);
+  return self.dev !== parent.dev;
 }

@@ -76,17 +76,17 @@ test("a pod waits for a claim that can't be used yet, and the event reports why"
   const message = `${start}: error processing PVC n/data: PVC is not bound`;
   await assert.rejects(mounting(claim("Pending"), {}).mount(usesClaim()), { reason: "FailedMount", message });
   await assert.rejects(mounting(undefined, {}).mount(usesClaim()), /persistentvolumeclaims "data" not found/);
-  const leaving = claim();
-  leaving.metadata.deletionTimestamp = "2026-01-01T00:00:00Z";
-  const { mount } = mounting(leaving, { hostPath: { path: dir } });
+  const terminating = claim();
+  terminating.metadata.deletionTimestamp = "2026-01-01T00:00:00Z";
+  const { mount } = mounting(terminating, { hostPath: { path: dir } });
   await assert.rejects(mount(usesClaim()), /PVC is being deleted/);
   assert.ok(await mount({ ...usesClaim(), status: { phase: "Running" } }), "a pod that runs keeps its volume");
 });
 
 test("a deleted claim that waits for its pods can still be mounted", async () => {
-  const leaving = claim();
-  Object.assign(leaving.metadata, { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: ["kubernetes.io/pvc-protection"] });
-  assert.ok(await mounting(leaving, { hostPath: { path: dir } }).mount(usesClaim()));
+  const terminating = claim();
+  Object.assign(terminating.metadata, { deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: ["kubernetes.io/pvc-protection"] });
+  assert.ok(await mounting(terminating, { hostPath: { path: dir } }).mount(usesClaim()));
 });
 
 test("fsGroup isn't applied to a read-only local volume", async () => {

@@ -75,7 +75,7 @@ test("a token belongs to the user of the pod's containers if it is known, and no
     allocatable: {},
   };
   const volume = { name: "v", projected: { defaultMode: 0o644, sources: [{ serviceAccountToken: { path: "token" } }] } };
-  for (const [securityContext, users, wanted] of [
+  for (const [securityContext, users, expected] of [
     [{}, [], "644 undefined"],
     [{ runAsUser: 5 }, [], "600 5"],
     [{ runAsUser: 5 }, [5, 6], "644 undefined"],
@@ -85,7 +85,7 @@ test("a token belongs to the user of the pod's containers if it is known, and no
     const containers = users.length === 0 ? [{}] : users.map((runAsUser) => ({ securityContext: { runAsUser } }));
     const files = await volumeFiles({ ...pod, spec: { containers, securityContext } } as never, volume as never, sources);
     const { mode, uid } = files.get("token")!;
-    assert.equal(`${mode.toString(8)} ${uid}`, wanted);
+    assert.equal(`${mode.toString(8)} ${uid}`, expected);
   }
 });
 

@@ -9,7 +9,7 @@ import { httpGet } from "../probes/network.ts";
 import { type Hook, runHook } from "./hooks.ts";
 
 /** A container whose server only has HTTP. */
-async function world(t: TestContext) {
+async function setUp(t: TestContext) {
   const requests: IncomingHttpHeaders[] = [];
   const server = createServer(({ headers }, response) => {
     requests.push(headers);
@@ -28,7 +28,7 @@ async function world(t: TestContext) {
 }
 
 test("an HTTPS hook falls back to HTTP, without credentials, if the server has no TLS", async (t) => {
-  const { port, requests, reasons, run } = await world(t);
+  const { port, requests, reasons, run } = await setUp(t);
   const httpHeaders = ["authorization", "Authorization", "x-other"].map((name) => ({ name, value: "1" }));
   await run({ httpGet: { scheme: "HTTPS", port, httpHeaders } });
   assert.deepEqual([requests.length, requests[0]!.authorization, requests[0]!["x-other"]], [1, undefined, "1"]);
@@ -36,7 +36,7 @@ test("an HTTPS hook falls back to HTTP, without credentials, if the server has n
 });
 
 test("a hook with tcpSocket fails although the port is open", async (t) => {
-  const { port, run } = await world(t);
+  const { port, run } = await setUp(t);
   await assert.rejects(run({ tcpSocket: { port } }), /invalid handler/);
 });
 

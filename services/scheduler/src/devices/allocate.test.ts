@@ -193,11 +193,11 @@ test("the allocation has the node selector for the devices, and the configuratio
 test("a pool offers no devices while it is incomplete or invalid", () => {
   const spec = { pool: { name: "n1", generation: 1, resourceSliceCount: 2 } };
   const half = slice([{ name: "a" }], spec);
-  const beside = (other: object) => devicesFor([half, slice([other], spec, "t")], [claim([exactly("x")])]);
+  const withSibling = (other: object) => devicesFor([half, slice([other], spec, "t")], [claim([exactly("x")])]);
   assert.deepEqual(devicesFor([half], [claim([exactly("x")])]), ["none"]);
-  assert.deepEqual(beside({ name: "b" }), ["x=a"]);
-  assert.deepEqual(beside({ name: "a" }), ["none"]);
-  assert.deepEqual(beside({ name: "b", consumesCounters: [{ counterSet: "lost", counters: { memory: { value: "1" } } }] }), ["none"]);
+  assert.deepEqual(withSibling({ name: "b" }), ["x=a"]);
+  assert.deepEqual(withSibling({ name: "a" }), ["none"]);
+  assert.deepEqual(withSibling({ name: "b", consumesCounters: [{ counterSet: "lost", counters: { memory: { value: "1" } } }] }), ["none"]);
 });
 
 test("a selector that fails for a device only matters if the search gets as far as that device", () => {

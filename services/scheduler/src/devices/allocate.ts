@@ -1,5 +1,5 @@
 import type { DeviceClass, Node, ResourceClaim } from "@flotilla/api";
-import { type Candidate, everyOf, someOf } from "./candidates.ts";
+import { type Candidate, candidatesForAll, candidatesForCount } from "./candidates.ts";
 import { allows, type Chosen } from "./constraints.ts";
 import { commonNodes, type Pool, type PooledDevice, poolsOn } from "./pools.ts";
 import { type Option, optionsOf, ownerName, requestError, toleratesDevice, wantsAll } from "./request.ts";
@@ -105,7 +105,8 @@ class Search {
   }
 
   private candidates(option: Option): Candidate[] {
-    const known = this.suitable.get(option) ?? (wantsAll(option) ? everyOf : someOf)(this.pools, option, this.snapshot.usage);
+    const known =
+      this.suitable.get(option) ?? (wantsAll(option) ? candidatesForAll : candidatesForCount)(this.pools, option, this.snapshot.usage);
     this.suitable.set(option, known);
     return known;
   }
@@ -179,6 +180,6 @@ function configOf(claim: ResourceClaim, taken: readonly Taken[]) {
     return (deviceClass.spec.config ?? []).map((config) => ({ source: "FromClass", requests, ...config }));
   });
   const concerns = (name: string) => used.has(name) || [...used.keys()].some((one) => one.startsWith(`${name}/`));
-  const own = (claim.spec.devices?.config ?? []).filter(({ requests = [] }) => requests.length === 0 || requests.some(concerns));
-  return [...fromClasses, ...own.map((config) => ({ source: "FromClaim", ...config }))];
+  const claimConfig = (claim.spec.devices?.config ?? []).filter(({ requests = [] }) => requests.length === 0 || requests.some(concerns));
+  return [...fromClasses, ...claimConfig.map((config) => ({ source: "FromClaim", ...config }))];
 }

@@ -10,7 +10,7 @@ export interface Candidate {
 }
 
 /** Returns the devices among which a request for a certain number chooses. Incomplete and invalid pools offer none. */
-export function someOf(pools: readonly Pool[], option: Option): Candidate[] {
+export function candidatesForCount(pools: readonly Pool[], option: Option): Candidate[] {
   const devices = pools.flatMap((pool) => (pool.complete && pool.valid ? pool.devices : []));
   return devices.flatMap((pooled): Candidate[] => {
     try {
@@ -26,7 +26,7 @@ export function someOf(pools: readonly Pool[], option: Option): Candidate[] {
  * to another claim do, so the request can't be satisfied then.
  * @throws Error if a selector fails, or if a pool is incomplete or invalid
  */
-export function everyOf(pools: readonly Pool[], option: Option, usage: DeviceUsage): Candidate[] {
+export function candidatesForAll(pools: readonly Pool[], option: Option, usage: DeviceUsage): Candidate[] {
   const unusable = pools.find(({ complete, valid }) => !complete || !valid);
   if (unusable) {
     const state = unusable.complete ? "invalid" : "being updated";

@@ -112,14 +112,14 @@ export class DraManager {
   snapshot(pod: Pod): DeviceSnapshot {
     const pools = poolsOf(this.listers.slices.list());
     const claims = this.listers.claims.list();
-    const unseen = this.unseen(new Set(claims.map(({ metadata }) => metadata.uid)));
+    const unobserved = this.unobserved(new Set(claims.map(({ metadata }) => metadata.uid)));
     const others = claims.filter((claim) => !isExtendedClaimOf(claim, pod));
-    const usage = new DeviceUsage(pools, [...others.flatMap((claim) => this.allocationOf(claim) ?? []), ...unseen]);
+    const usage = new DeviceUsage(pools, [...others.flatMap((claim) => this.allocationOf(claim) ?? []), ...unobserved]);
     return { pools, usage, deviceClass: this.deviceClass, newShareId: () => uuid(this.deps.random) };
   }
 
   /** Returns the allocations of claims that are being created, and forgets those of deleted claims. */
-  private unseen(known: ReadonlySet<string>): Allocation[] {
+  private unobserved(known: ReadonlySet<string>): Allocation[] {
     const now_ms = this.deps.clock.monotonic();
     for (const [uid, entry] of this.assumed) {
       if (known.has(uid)) entry.unseenUntil_ms = undefined;

@@ -70,9 +70,9 @@ export const isExtendedClaimOf = ({ metadata }: ResourceClaim, pod: Pod): boolea
 interface ContainerNeed {
   container: Container;
   index: number;
-  wanted: number;
+  requested: number;
   /** Whether the container exits before the next one starts. */
-  brief: boolean;
+  isShortLived: boolean;
 }
 
 /**
@@ -96,17 +96,19 @@ export function deviceNeeds(spec: PodSpec, classes: ReadonlyMap<string, DeviceCl
     };
     const map = ({ container }: ContainerNeed, { name }: Request) =>
       needs.mappings.push({ containerName: container.name, resourceName: resource, requestName: name });
-    const longRunning = containerNeeds.filter(({ brief }) => !brief).map((need) => ({ need, request: requestOf(need, need.wanted) }));
+    const longRunning = containerNeeds
+      .filter(({ isShortLived }) => !isShortLived)
+      .map((need) => ({ need, request: requestOf(need, need.requested) }));
     for (const { need, request } of longRunning) map(need, request);
     const uses: [ContainerNeed, Request | "shared"][] = [];
     let shared: Request | undefined;
     let sharedCount = 0;
-    for (const need of containerNeeds.filter(({ brief }) => brief)) {
-      let missing = need.wanted;
+    for (const need of containerNeeds.filter(({ isShortLived }) => isShortLived)) {
+      let missing = need.requested;
       for (const { need: covering, request } of longRunning.filter((one) => one.need.index > need.index)) {
         if (missing <= 0) break;
         uses.push([need, request]);
-        missing -= covering.wanted;
+        missing -= covering.requested;
       }
       if (missing <= 0) continue;
       uses.push([need, "shared"]);
@@ -129,8 +131,8 @@ function containerNeedsOf({ initContainers = [], containers }: PodSpec, resource
     .map((container, index) => ({
       container,
       index,
-      wanted: quantityValue(container.resources?.requests?.[resource] ?? "0"),
-      brief: index < initContainers.length && container.restartPolicy !== "Always",
+      requested: quantityValue(container.resources?.requests?.[resource] ?? "0"),
+      isShortLived: index < initContainers.length && container.restartPolicy !== "Always",
     }))
-    .filter(({ wanted }) => wanted > 0);
+    .filter(({ requested }) => requested > 0);
 }

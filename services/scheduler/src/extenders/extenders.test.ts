@@ -29,7 +29,7 @@ async function withExtender(t: TestContext, extender: string, verbs: Verbs) {
   const s = setUp(t, { profiles, extenders: document.extenders!.map((each) => createExtender(each, post)) });
   for (const name of ["w1", "w2", "w3"]) s.node(name);
   await s.start();
-  return { ...s, asked: queried };
+  return { ...s, queried };
 }
 
 test("an extender can reject nodes and prefer others", async (t) => {
@@ -40,7 +40,7 @@ test("an extender can reject nodes and prefer others", async (t) => {
   for (const name of ["a", "b"]) await s.pod(name);
   await s.pass();
   assert.deepEqual(s.where(), { a: "w3", b: "w3" });
-  assert.deepEqual(s.asked, ["filter a", "rank a", "filter b", "rank b"], "one pod after the other");
+  assert.deepEqual(s.queried, ["filter a", "rank a", "filter b", "rank b"], "one pod after the other");
 });
 
 test("the event shows an extender's reasons, and without the extender no pod is placed unless it is ignorable", async (t) => {
@@ -103,9 +103,9 @@ test("an extender can remove nodes from a preemption and choose other victims", 
   await s.pod("boss", { ...full(""), nodeName: "", priority: 9 });
   await s.pass();
   assert.deepEqual(Object.keys(offered).sort(), ["w1", "w2", "w3"]);
-  const leaving = s.api.all(Pods).filter(({ metadata }) => metadata.deletionTimestamp);
+  const terminating = s.api.all(Pods).filter(({ metadata }) => metadata.deletionTimestamp);
   assert.deepEqual(
-    leaving.map(({ spec, metadata }) => [spec!.nodeName, metadata.uid === offered["w2"]!.Pods[0]!.UID]),
+    terminating.map(({ spec, metadata }) => [spec!.nodeName, metadata.uid === offered["w2"]!.Pods[0]!.UID]),
     [["w2", false]],
   );
 });

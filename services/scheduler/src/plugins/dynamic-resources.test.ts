@@ -113,11 +113,11 @@ test("no event is written for a pod while its claim has not been created from th
   const s = setUp(t);
   s.node("w1");
   await s.start();
-  const made = await s.pod("train", { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }] });
+  const created = await s.pod("train", { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }] });
   await s.pass(5_000);
   assert.deepEqual(s.events(), []);
   const resourceClaimStatuses = [{ name: "gpu", resourceClaimName: "train-gpu-x" }];
-  await s.api.updateStatus(Pods, { ...made, status: { ...made.status, resourceClaimStatuses } });
+  await s.api.updateStatus(Pods, { ...created, status: { ...created.status, resourceClaimStatuses } });
   await s.pass();
   assert.match(s.events()[0]!, /"train-gpu-x" not found/);
 });

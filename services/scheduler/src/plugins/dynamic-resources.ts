@@ -15,8 +15,8 @@ import { FilterError, normalizeByMax, type Plugin, type Rejection, reject } from
  */
 function claimNames({ spec, status }: Pod): (string | undefined)[] {
   return (spec?.resourceClaims ?? []).flatMap(({ name, resourceClaimName }) => {
-    const made = status?.resourceClaimStatuses?.find((one) => one.name === name);
-    return made && !made.resourceClaimName ? [] : [resourceClaimName ?? made?.resourceClaimName];
+    const generated = status?.resourceClaimStatuses?.find((one) => one.name === name);
+    return generated && !generated.resourceClaimName ? [] : [resourceClaimName ?? generated?.resourceClaimName];
   });
 }
 
@@ -102,21 +102,21 @@ export const dynamicResources: Plugin = {
     const waiting = claims.filter((claim) => !dra.allocationOf(claim));
     const snapshot = waiting.length > 0 || offered.size > 0 ? dra.snapshot(pod) : undefined;
     const choose = ({ node, allocatable }: NodeInfo): Choice | Rejection => {
-      const present = claims.map((claim) => dra.allocationOf(claim));
+      const existing = claims.map((claim) => dra.allocationOf(claim));
       const missing = new Map([...offered].filter(([name]) => !allocatable.get(name)));
       const needs = missing.size > 0 ? deviceNeeds(pod.spec, missing) : undefined;
-      const wanted = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
+      const requested = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
       try {
         let fresh: Allocation[] = [];
         if (snapshot) {
-          const allocated = dra.allocate(wanted, node, snapshot);
+          const allocated = dra.allocate(requested, node, snapshot);
           if (!allocated) return allocationFailure(snapshot, node);
           fresh = allocated;
         }
-        const elsewhere = claims.filter((_, index) => present[index] && !dra.isAvailableOn(node, present[index]));
+        const elsewhere = claims.filter((_, index) => existing[index] && !dra.isAvailableOn(node, existing[index]));
         for (const claim of elsewhere) unavailableClaims.add(claim);
         if (elsewhere.length > 0) return reject("resourceclaim not available on the node", true);
-        const allocations = present.map((allocation) => allocation ?? fresh.shift()!);
+        const allocations = existing.map((allocation) => allocation ?? fresh.shift()!);
         return { allocations, extended: needs && { needs, allocation: fresh.shift()! } };
       } catch (error) {
         throw new FilterError((error as Error).message, { cause: error });
@@ -138,9 +138,11 @@ export const dynamicResources: Plugin = {
         const choice = choose(node);
         if ("reasons" in choice) return undefined;
         const { allocations, extended } = choice;
-        const own = extended ? dra.reserveExtended(pod, node.name, extended.needs, extended.allocation) : dra.dropExtended(pod);
+        const extendedReservation = extended
+          ? dra.reserveExtended(pod, node.name, extended.needs, extended.allocation)
+          : dra.dropExtended(pod);
         const allocated = zip(claims, allocations).map(([claim, allocation]) => ({ claim, allocation }));
-        const reservations: Reservation[] = [...(own ? [own] : []), dra.reserve(pod, node.name, allocated)];
+        const reservations: Reservation[] = [...(extendedReservation ? [extendedReservation] : []), dra.reserve(pod, node.name, allocated)];
         return allOf(reservations);
       },
     };

@@ -15,16 +15,16 @@ export const imageLocality: Plugin = {
     const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
     const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
     const uses = [...containers.map((c) => c.image ?? ""), ...mounted].map(normalized);
-    const wanted = new Set(uses);
+    const requested = new Set(uses);
     const holders = new Map<string, number>();
     const held = new Map<string, Map<string, number>>();
     for (const { name, node } of nodes) {
-      const mine = new Map<string, number>();
+      const imageSizes = new Map<string, number>();
       for (const image of node.status?.images ?? []) {
-        for (const text of image.names ?? []) if (wanted.has(text)) mine.set(text, Number(image.sizeBytes ?? 0));
+        for (const text of image.names ?? []) if (requested.has(text)) imageSizes.set(text, Number(image.sizeBytes ?? 0));
       }
-      for (const text of mine.keys()) holders.set(text, (holders.get(text) ?? 0) + 1);
-      held.set(name, mine);
+      for (const text of imageSizes.keys()) holders.set(text, (holders.get(text) ?? 0) + 1);
+      held.set(name, imageSizes);
     }
     if (holders.size === 0) return {};
     const max = MAX_BYTES_PER_CONTAINER * containers.length;

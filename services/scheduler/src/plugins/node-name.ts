@@ -4,8 +4,8 @@ export const nodeName: Plugin = {
   name: "NodeName",
   retryOn: ["node-added"],
   begin({ pod }) {
-    const wanted = pod.spec.nodeName;
-    if (!wanted) return {};
-    return { filter: ({ name }) => (name === wanted ? undefined : reject("node(s) didn't match the requested node name", true)) };
+    const requested = pod.spec.nodeName;
+    if (!requested) return {};
+    return { filter: ({ name }) => (name === requested ? undefined : reject("node(s) didn't match the requested node name", true)) };
   },
 };

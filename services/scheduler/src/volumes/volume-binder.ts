@@ -47,8 +47,8 @@ export class VolumeBinder extends VolumeCatalog {
   /** Returns the volumes that the claim may get. If another pod with this claim has reserved one, it is the only one. */
   override volumesFor(claim: PersistentVolumeClaim): PersistentVolume[] {
     const all = super.volumesFor(claim);
-    const own = all.find(({ metadata }) => this.taken.get(metadata.name) === claimKey(claim));
-    return own ? [own] : all.filter(({ metadata }) => !this.taken.has(metadata.name));
+    const assumed = all.find(({ metadata }) => this.taken.get(metadata.name) === claimKey(claim));
+    return assumed ? [assumed] : all.filter(({ metadata }) => !this.taken.has(metadata.name));
   }
 
   /** Returns the node for which the claim's volume is being created. */

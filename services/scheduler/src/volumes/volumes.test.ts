@@ -19,7 +19,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { createEventRecorder, createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
-import { createScheduler } from "../assemble.ts";
+import { createScheduler } from "../app.ts";
 import { plainProfile } from "../configuration/read.ts";
 import { DEFAULT_PLUGINS } from "../plugins/index.ts";
 

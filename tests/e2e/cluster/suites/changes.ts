@@ -30,7 +30,7 @@ export function changesSuite(cluster: TestCluster): void {
   });
 
   test("an edited manifest takes effect, and stays through stop and start", async () => {
-    const file = join(cluster.home, "state", cluster.name, "machines/cp1/etc/kubernetes/manifests/kube-scheduler.yaml");
+    const file = join(cluster.home, "state", cluster.name, "nodes/cp1/etc/kubernetes/manifests/kube-scheduler.yaml");
     const text = readFileSync(file, "utf8");
     await cluster.flotilla(["stop", "cp1"]);
     writeFileSync(file, text.replace("--v=1", "--v=0"));
@@ -45,7 +45,7 @@ export function changesSuite(cluster: TestCluster): void {
   test("a killed worker stays dead after up, and removed workers leave nothing behind", async () => {
     await cluster.flotilla(["kill", "worker2"]);
     await cluster.flotilla(["up"]);
-    assert.equal((await cluster.status()).machines.find(({ name }) => name === "worker2")?.state, "dead");
+    assert.equal((await cluster.status()).nodes.find(({ name }) => name === "worker2")?.state, "dead");
     await cluster.flotilla(["up", "--workers", "1"]);
     assert.equal(await cluster.kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}"), "cp1 worker1");
   });

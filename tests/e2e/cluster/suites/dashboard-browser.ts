@@ -49,12 +49,12 @@ export function killLeaderFromDashboard(cluster: DashboardCluster): void {
       await page.getByRole("button", { name: "Kill the etcd leader" }).click();
       assert.match(await (await answer).text(), /killed etcd-cp\d/);
       const summary = /^etcd on cp\d was killed\. cp\d was (re)?elected after /;
-      await shows(page, ".told", summary);
+      await shows(page, ".summary", summary);
       // On a busy host, etcd may hold further elections. The dashboard and the CLI eventually agree.
       await eventually("the page names the leader that the command names", async () => {
         const { components } = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
         const leader = components.find(({ name, leader }) => leader && name.startsWith("etcd"));
-        return leader !== undefined && (await reads(page, "h1")).startsWith(`etcd leader: ${leader.machine}.`);
+        return leader !== undefined && (await reads(page, "h1")).startsWith(`etcd leader: ${leader.node}.`);
       });
 
       const saved = page.waitForEvent("download");
@@ -62,7 +62,7 @@ export function killLeaderFromDashboard(cluster: DashboardCluster): void {
       const file = join(cluster.home, "saved.html");
       await (await saved).saveAs(file);
       await page.goto(`file://${file}`);
-      await shows(page, ".told", summary);
+      await shows(page, ".summary", summary);
     }));
 }
 
@@ -70,7 +70,7 @@ export function labInDashboard(cluster: DashboardCluster): void {
   test("a lab is completed in the dashboard and its terminal, and shares its state with the CLI", () =>
     visit(cluster, async (page) => {
       const typeCommand = async (output: RegExp) => {
-        await page.locator(".present").getByRole("button", { name: "Type it" }).click();
+        await page.locator(".current-step").getByRole("button", { name: "Type it" }).click();
         await shows(page, ".xterm-rows", /flotilla \w/);
         await page.keyboard.press("Enter");
         await shows(page, ".xterm-rows", output);
@@ -81,16 +81,16 @@ export function labInDashboard(cluster: DashboardCluster): void {
       };
       await page.getByRole("button", { name: "Labs", exact: true }).click();
       await page.getByRole("button", { name: "Start: etcd leader election" }).click();
-      await shows(page, ".present", /^Step 1 of 4: Find the leader/, PREPARED_MS);
+      await shows(page, ".current-step", /^Step 1 of 4: Find the leader/, PREPARED_MS);
       await typeCommand(/container-runtime@worker\d/); // the last line, since the terminal is only a few rows high
       await shows(page, "h1", LEADS); // on a busy host, an etcd election may be in progress
       const leader = LEADS.exec(await reads(page, "h1"))![1]!;
       await answer({ "On which node is the leader?": leader });
-      await shows(page, ".present", /^Step 2 of 4/);
+      await shows(page, ".current-step", /^Step 2 of 4/);
       await answer({ "Which node will lead next?": leader, "For how many seconds": "99" });
-      await shows(page, ".present", /^Step 3 of 4/);
+      await shows(page, ".current-step", /^Step 3 of 4/);
       await typeCommand(/killed/);
-      await shows(page, ".present", /^Step 4 of 4/);
+      await shows(page, ".current-step", /^Step 4 of 4/);
       const shown = await page.locator(".done[open]").last().textContent();
       assert.match(shown!, /You predicted 99In your run it was [.\d]+ different/);
       assert.match(shown!, new RegExp(`The leader was ${leader}, and now it is cp\\d`));

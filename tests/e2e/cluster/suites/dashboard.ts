@@ -54,22 +54,21 @@ export function dashboardSuite(cluster: TestCluster): void {
   test("the dashboard shows the election after the etcd leader is killed, and the exit of an API server", async () => {
     const leader = await cluster.leaderOf("etcd");
     const { components } = await cluster.status();
-    const server = components.find(({ name, machine }) => name.startsWith("kube-apiserver-") && machine !== leader.machine)!;
+    const server = components.find(({ name, node }) => name.startsWith("kube-apiserver-") && node !== leader.node)!;
     const reply = await post("act", { action: "kill", target: "etcd-leader" });
     assert.equal(reply.command, `flotilla kill etcd-leader --name ${cluster.name}`);
     process.kill(server.pid, "SIGKILL");
     const seen = (type: string, key: string) => events.some((event) => event.type === type && Object.values(event).includes(key));
     await eventually(
       "both ends are seen",
-      () => seen("process-exited", `process/${leader.machine}/etcd`) && seen("process-exited", `process/${server.machine}/kube-apiserver`),
+      () => seen("process-exited", `process/${leader.node}/etcd`) && seen("process-exited", `process/${server.node}/kube-apiserver`),
     );
     await eventually("another member leads", () =>
-      events.some((event) => event.type === "role-changed" && event.role === "leader" && event.member !== `member/${leader.machine}`),
+      events.some((event) => event.type === "role-changed" && event.role === "leader" && event.member !== `member/${leader.node}`),
     );
     await eventually(
       "both run again",
-      () =>
-        seen("process-started", `process/${leader.machine}/etcd`) && seen("process-started", `process/${server.machine}/kube-apiserver`),
+      () => seen("process-started", `process/${leader.node}/etcd`) && seen("process-started", `process/${server.node}/kube-apiserver`),
     );
   });
 
@@ -90,10 +89,10 @@ export function dashboardSuite(cluster: TestCluster): void {
   });
 
   test("objects are created and edited in the dashboard, subject to API validation", async () => {
-    const made = await post<Outcome<ActionReply>>("apply", {
+    const created = await post<Outcome<ActionReply>>("apply", {
       text: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: page}\ndata: {a: b}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: page}\nstringData: {a: b}\n",
     });
-    assert.deepEqual(made, {
+    assert.deepEqual(created, {
       done: { command: "kubectl apply --server-side -f FILE", message: "configmap/page applied, secret/page applied" },
     });
     const yaml = async (type: string) => {
@@ -133,8 +132,8 @@ export function dashboardSuite(cluster: TestCluster): void {
   });
 
   test("replayed history matches what was streamed live", async () => {
-    for (const share of [0.1, 0.4, 0.7, 0.95]) {
-      const { at, table } = moments[Math.floor(moments.length * share)]!;
+    for (const fraction of [0.1, 0.4, 0.7, 0.95]) {
+      const { at, table } = moments[Math.floor(moments.length * fraction)]!;
       const { entries } = await get<Frame>(`table?at=${at}`);
       assert.deepEqual(entries, Object.fromEntries(table), `the table at ${at}`);
     }

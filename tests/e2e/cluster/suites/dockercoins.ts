@@ -120,7 +120,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
     const events = await cluster.kubectl("get", "events", "--sort-by=.lastTimestamp");
     for (const reason of ["Scheduled", "Pulled", "Created", "Started", "SuccessfulCreate", "ScalingReplicaSet"])
       assert.match(events, new RegExp(`\\b${reason}\\b`));
-    const rows = (printed: string, wanted: RegExp) => printed.split("\n").filter((row) => wanted.test(row)).length;
+    const rows = (printed: string, expected: RegExp) => printed.split("\n").filter((row) => expected.test(row)).length;
     const hasStarted = (printed: string) => rows(printed, /Pending|ContainerCreating/) > 0 && rows(printed, /Running/) >= 2;
     const scale = () => cluster.kubectl("scale", "deploy/rng", "--replicas=2");
     await cluster.follow(["get", "pods", "-w", "-l", "app=rng"], hasStarted, scale);

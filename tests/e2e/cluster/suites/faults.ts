@@ -94,10 +94,10 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
   test("StressChaos allocates memory within a container's limit, or is rejected without cgroups", async () => {
     const spec = { mode: "all", selector: asker, stressors: { memory: { workers: 1, size: "40MB" } } };
     await cluster.apply(JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind: "StressChaos", metadata: { name: "fault" }, spec }));
-    const wanted = cluster.uid === undefined ? /holds 4\d MB of memory/ : /has no cgroup of its own/;
+    const expected = cluster.uid === undefined ? /holds 4\d MB of memory/ : /has no cgroup of its own/;
     await eventually("the fault tells what it did", async () => {
       const { message } = (await cluster.json("get", "stresschaos", "fault")).status?.experiment.containerRecords?.[0].events.at(-1) ?? {};
-      return wanted.test(`${message} ${await cluster.flotilla(["chaos", "ls"])}`);
+      return expected.test(`${message} ${await cluster.flotilla(["chaos", "ls"])}`);
     });
     await cluster.quick("delete", "stresschaos", "fault");
     await cluster.quick("delete", "service/server", "pod/server", "pod/asker", "--now");

@@ -44,7 +44,7 @@ export function killsSuite(cluster: TestCluster): void {
       });
       await eventually("the page counts on", async () => (await hashes(url)) > before + 2);
       await eventually(`${target.name} is back`, async () => {
-        const now = (await cluster.status()).components.find((c) => c.name === target.name && c.machine === target.machine);
+        const now = (await cluster.status()).components.find((c) => c.name === target.name && c.node === target.node);
         return now !== undefined && now.pid !== target.pid && now.state === "running";
       });
       if (acknowledged.length > 0) await cluster.quick("get", "configmap", ...acknowledged);
@@ -101,7 +101,7 @@ export function killsSuite(cluster: TestCluster): void {
 
   test("pause and resume of the etcd leader", async () => {
     const leader = await cluster.leaderOf("etcd");
-    await cluster.flotilla(["pause", `etcd-${leader.machine}`]);
+    await cluster.flotilla(["pause", `etcd-${leader.node}`]);
     try {
       // A request that timed out may still have created the object.
       await eventually("kubectl writes again", async () => {
@@ -112,7 +112,7 @@ export function killsSuite(cluster: TestCluster): void {
     } catch (error) {
       throw new Error(`${(error as Error).message}\n${await cluster.flotilla(["status"])}`);
     } finally {
-      await cluster.flotilla(["resume", `etcd-${leader.machine}`]);
+      await cluster.flotilla(["resume", `etcd-${leader.node}`]);
     }
     await cluster.kubectl("get", "configmap", "paused");
   });

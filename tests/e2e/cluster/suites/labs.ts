@@ -52,14 +52,14 @@ export function labsSuite(cluster: TestCluster): void {
 
   test("a learner uses the CLI: start, answer, hint, check, results, stop", async () => {
     const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args, "--student", "ana", "--language", "es"], { env });
-    const begun = await lab("start", "leader-election");
-    assert.equal(begun.code, 0, begun.stdout + begun.stderr);
-    assert.match(begun.stdout, /Elección de líder en etcd[\s\S]*Paso 1 de 4: Encuentra al líder/);
+    const started = await lab("start", "leader-election");
+    assert.equal(started.code, 0, started.stdout + started.stderr);
+    assert.match(started.stdout, /Elección de líder en etcd[\s\S]*Paso 1 de 4: Encuentra al líder/);
     assert.match((await lab("hint")).stdout, /Pista 1 de 1/);
     assert.match((await lab("check")).stdout, /Queda una pregunta por responder/);
     assert.equal((await lab("answer", "leader=cp9")).code, 1);
     const leader = await cluster.leaderOf("etcd");
-    assert.equal((await lab("answer", `leader=${leader.machine}`)).code, 0);
+    assert.equal((await lab("answer", `leader=${leader.node}`)).code, 0);
     assert.match((await lab("check")).stdout, /✓ Encuentra al líder[\s\S]*Paso 2 de 4: Predice/);
     const file = join(cluster.home, "ana.json");
     assert.equal((await lab("results", "--file", file)).code, 0);
@@ -74,9 +74,9 @@ export function labsSuite(cluster: TestCluster): void {
     const namespace = () => cluster.kubectl("config", "view", "--minify", "-o", "jsonpath={..namespace}");
     const before = await namespace();
     const lab = (...args: string[]) => cluster.tryFlotilla(["lab", ...args], { env });
-    const begun = await Promise.all([lab("start", "leader-election"), lab("start", "two-leaders")]);
+    const started = await Promise.all([lab("start", "leader-election"), lab("start", "two-leaders")]);
     assert.deepEqual(
-      begun.map(({ code }) => code),
+      started.map(({ code }) => code),
       [0, 0],
     );
     assert.match(await namespace(), /^lab-(leader-election|two-leaders)$/);

@@ -55,18 +55,18 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
     // On a busy host, an etcd election may be in progress.
     until(async () => {
       const status = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
-      assert.equal(status.machines.length, 6);
+      assert.equal(status.nodes.length, 6);
       const members = status.components.filter((c) => c.name.startsWith("etcd"));
       assert.equal(members.length, 3);
       assert.equal(members.filter((c) => c.leader).length, 1);
-      for (const component of status.components) assert.ok(component.pid > 1, `${component.name} on ${component.machine} has no pid`);
+      for (const component of status.components) assert.ok(component.pid > 1, `${component.name} on ${component.node} has no pid`);
     }));
 
   test("flotilla up is idempotent", async () => {
     const before = await cluster.status();
     await cluster.flotilla(["up"]);
     const after = await cluster.status();
-    const pids = (s: typeof before) => s.components.map((c) => `${c.name}@${c.machine}:${c.pid}`).sort();
+    const pids = (s: typeof before) => s.components.map((c) => `${c.name}@${c.node}:${c.pid}`).sort();
     assert.deepEqual(pids(after), pids(before));
   });
 }

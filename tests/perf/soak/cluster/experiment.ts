@@ -1,5 +1,5 @@
 import { type Random, randomInt, seededRandom } from "@flotilla/base";
-import { type FaultStep, type Machines, randomFaults } from "./faults.ts";
+import { type FaultStep, type NodeNames, randomFaults } from "./faults.ts";
 
 const FAULTS_MAX = 3;
 const DELAYS_S_MAX = 8;
@@ -13,11 +13,11 @@ const STEADY_STATE = [
 ];
 
 /** Composes an experiment of one to three faults, which begin within a few seconds. The same seed leads to the same faults. */
-export function randomExperiment(seed: number, machines: Machines): object {
+export function randomExperiment(seed: number, nodes: NodeNames): object {
   const random = seededRandom(seed);
   const count = 1 + randomInt(random, FAULTS_MAX);
   const chosen = Array.from({ length: count }, () => {
-    const faults = randomFaults(random, machines);
+    const faults = randomFaults(random, nodes);
     return faults[randomInt(random, faults.length)]!;
   });
   const templates = chosen.flatMap((fault, i) => (i === 0 ? [{ name: "fault-0", ...fault }] : later(`fault-${i}`, fault, random)));

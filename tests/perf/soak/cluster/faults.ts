@@ -1,7 +1,7 @@
 import { type Random, randomInt } from "@flotilla/base";
 
 /** The nodes that the soak test targets. */
-export interface Machines {
+export interface NodeNames {
   controlPlanes: readonly string[];
   workers: readonly string[];
 }
@@ -17,10 +17,10 @@ export interface FaultStep {
 const COMPONENTS = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"];
 const APPLICATION = ["redis", "rng", "hasher", "worker", "webui", "ledger"];
 /** Long enough for Kubernetes to mark a node as lost, and short enough for many faults per hour. */
-const LASTING_S = [5, 10, 20, 40];
+const DURATION_S = [5, 10, 20, 40];
 
 /** Returns all kinds of faults that can hit the cluster, each with its details chosen at random. */
-export function randomFaults(random: Random, { controlPlanes, workers }: Machines): FaultStep[] {
+export function randomFaults(random: Random, { controlPlanes, workers }: NodeNames): FaultStep[] {
   const pick = <T>(list: readonly T[]): T => list[randomInt(random, list.length)]!;
   const component = (names = COMPONENTS) => ({
     mode: "one",
@@ -32,11 +32,11 @@ export function randomFaults(random: Random, { controlPlanes, workers }: Machine
   });
   const lasting = (templateType: string, field: string, spec: object): FaultStep => ({
     templateType,
-    deadline: `${pick(LASTING_S)}s`,
+    deadline: `${pick(DURATION_S)}s`,
     [field]: spec,
   });
   const once = (templateType: string, field: string, spec: object): FaultStep => ({ templateType, [field]: spec });
-  const machine = (action: string, address: readonly string[], more: object = {}) =>
+  const nodeFault = (action: string, address: readonly string[], more: object = {}) =>
     lasting("PhysicalMachineChaos", "physicalmachineChaos", { action, mode: "one", address, ...more });
   const network = (spec: object) => lasting("NetworkChaos", "networkChaos", spec);
   const all = [...controlPlanes, ...workers];
@@ -60,11 +60,11 @@ export function randomFaults(random: Random, { controlPlanes, workers }: Machine
     network({ ...packets, direction: pick(["to", "from", "both"]), ...component(["etcd"]), target: membersOf("etcd") }),
     network({ ...packets, direction: "both", ...component(["kube-apiserver"]), target: membersOf("etcd") }),
     network({ ...packets, direction: "both", ...pod() }),
-    machine("power-off", all),
-    machine("pause", all),
-    machine("network-down", all),
-    machine("stale-reads", controlPlanes),
-    machine("certificate-expired", controlPlanes, { "certificate-expired": expired }),
+    nodeFault("power-off", all),
+    nodeFault("pause", all),
+    nodeFault("network-down", all),
+    nodeFault("stale-reads", controlPlanes),
+    nodeFault("certificate-expired", controlPlanes, { "certificate-expired": expired }),
     lasting("IOChaos", "ioChaos", { ...pick(DISKS), volumePath: "/var/lib/etcd", ...component(["etcd"]) }),
     lasting("TimeChaos", "timeChaos", { timeOffset: pick(["10m", "-10m"]), ...component() }),
     lasting("TimeChaos", "timeChaos", { timeOffset: pick(["10m", "-10m"]), ...pod() }),

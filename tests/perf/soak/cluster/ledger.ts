@@ -28,7 +28,7 @@ metadata: {name: ledger}
 spec: {type: NodePort, selector: {app: ledger}, ports: [{port: 6379}]}
 `;
 
-const PAUSE_MS = 50;
+const POLL_INTERVAL_MS = 50;
 const KEYS_AT_ONCE = 500;
 
 /** Writes numbered keys into Redis, one after another, and remembers which of them were acknowledged. */
@@ -70,7 +70,7 @@ export class LedgerClient {
       } catch {
         this.failures += 1; // the write may have taken effect or not
       }
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
   }
 }

@@ -7,7 +7,7 @@ import type { Reading, Unit } from "./growth.ts";
 import { type ClusterProcess, processesOf } from "./processes.ts";
 
 const HEAP_CHILD = fileURLToPath(new URL("heap-child.ts", import.meta.url));
-/** Directories up to this depth are counted separately, such as `machines/worker1/var/lib/kubelet/pods`. */
+/** Directories up to this depth are counted separately, such as `nodes/worker1/var/lib/kubelet/pods`. */
 const DEPTH_MAX = 6;
 const BLOCK_BYTES = 512;
 
@@ -48,10 +48,10 @@ export async function takeCensus(home: string, dirs: Set<string>, withCollection
   );
   note("cluster", "processes", all.length);
   note("cluster", "network namespaces", new Set(all.map(({ network }) => network)).size);
-  for (const [machine, one] of byNamespace(all, "network")) {
-    for (const [unit, count] of await kernelObjects(one.pid)) note(machine, unit, count);
+  for (const [node, one] of byNamespace(all, "network")) {
+    for (const [unit, count] of await kernelObjects(one.pid)) note(node, unit, count);
   }
-  for (const [machine, one] of byNamespace(all, "mounts")) note(machine, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
+  for (const [node, one] of byNamespace(all, "mounts")) note(node, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
   note("cluster", "cgroups", countDirs("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
   for (const [dir, { files, bytes }] of filesOf(home, dirs)) {
     note(dir, "files", files);

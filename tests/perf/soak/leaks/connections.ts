@@ -6,11 +6,11 @@ const TIMEOUT_MS = 10_000;
 
 /** Makes connections to a Service, each for one request. Returns how many of them failed. */
 export async function makeConnections(host: string, port: number, count: number): Promise<number> {
-  let begun = 0;
+  let started = 0;
   let failed = 0;
   const worker = async () => {
-    while (begun < count) {
-      begun += 1;
+    while (started < count) {
+      started += 1;
       if (!(await request(host, port))) failed += 1;
     }
   };

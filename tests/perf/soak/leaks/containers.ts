@@ -3,7 +3,7 @@ import { BUSYBOX } from "../../../support/images.ts";
 import type { ApiAccess } from "../../bench/api-access.ts";
 import { send } from "./simulated-nodes.ts";
 
-const LIMIT_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 200;
 
 /** Half of the pods run to completion. The others serve HTTP until they are deleted. */
@@ -49,7 +49,7 @@ export async function runContainers(api: ApiAccess, namespace: string, prefix: s
     if (failed) console.error(`${failed.metadata.name} has failed: ${JSON.stringify(failed.status.containerStatuses)}`);
     return all.every((pod) => isDone(pod) || pod === failed);
   };
-  await eventually(`${count} pods with containers run`, started, LIMIT_MS, POLL_INTERVAL_MS);
+  await eventually(`${count} pods with containers run`, started, TIMEOUT_MS, POLL_INTERVAL_MS);
   await send(api, "DELETE", `${pods}?labelSelector=soak%3Dcontainer`);
-  await eventually(`${count} pods with containers are gone`, async () => (await list()).length === 0, LIMIT_MS, POLL_INTERVAL_MS);
+  await eventually(`${count} pods with containers are gone`, async () => (await list()).length === 0, TIMEOUT_MS, POLL_INTERVAL_MS);
 }

@@ -13,7 +13,7 @@ export class EtcdLeaders {
 
   /** @param dir the cluster's state directory, with the certificates of the first control plane node */
   constructor(dir: string, addresses: readonly string[]) {
-    const pki = (file: string) => readFileSync(join(dir, "machines/cp1/etc/kubernetes/pki/etcd", file), "utf8");
+    const pki = (file: string) => readFileSync(join(dir, "nodes/cp1/etc/kubernetes/pki/etcd", file), "utf8");
     const tls = { ca: pki("ca.crt"), cert: pki("healthcheck-client.crt"), key: pki("healthcheck-client.key") };
     this.members = addresses.map((address) => new Channel(`https://${address}:2379`, { clock: systemClock, dial: hotPathDial, tls }));
   }

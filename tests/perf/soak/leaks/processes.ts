@@ -40,12 +40,12 @@ function readProcess(pid: number, home: string): Found | undefined {
     const field = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
     const bundle = basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
     const isOurs = argv.some((arg) => arg.includes(home));
-    const machine = /\/machines\/([^/]+)\//.exec(argv.join(" "))?.[1];
+    const node = /\/nodes\/([^/]+)\//.exec(argv.join(" "))?.[1];
     return {
       pid,
       parent: field("PPid"),
       isOurs,
-      name: bundle && isOurs ? `${basename(bundle, ".mjs")}${machine ? `@${machine}` : ""}` : undefined,
+      name: bundle && isOurs ? `${basename(bundle, ".mjs")}${node ? `@${node}` : ""}` : undefined,
       threads: field("Threads"),
       descriptors: readdirSync(`${dir}/fd`).length,
       resident_bytes: field("VmRSS") * 1024,

@@ -6,7 +6,7 @@ const NODES = 4;
 /** Upstream's kubelets renew their lease this often. */
 const HEARTBEAT_MS = 10_000;
 const POLL_INTERVAL_MS = 100;
-const LIMIT_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 /**
  * Fake nodes. Their pods have no containers but are real to the control plane: the scheduler binds them, and this class reports their
@@ -56,7 +56,7 @@ export class SimulatedNodes {
       await Promise.all(placed.map((pod) => this.start(pod, eventsPerPod)));
       return all.length === count && all.every(({ status }) => status.phase === "Running");
     };
-    await eventually(`${count} simulated pods run`, started, LIMIT_MS, POLL_INTERVAL_MS);
+    await eventually(`${count} simulated pods run`, started, TIMEOUT_MS, POLL_INTERVAL_MS);
     await send(this.api, "DELETE", `${deployments}/${name}?propagationPolicy=Background`);
     const allDeleted = async () => {
       const all = await list();
@@ -64,7 +64,7 @@ export class SimulatedNodes {
       await Promise.all(terminating.map(({ metadata }) => this.api.call("DELETE", `${pods}/${metadata.name}?gracePeriodSeconds=0`)));
       return all.length === 0;
     };
-    await eventually(`${count} simulated pods are gone`, allDeleted, LIMIT_MS, POLL_INTERVAL_MS);
+    await eventually(`${count} simulated pods are gone`, allDeleted, TIMEOUT_MS, POLL_INTERVAL_MS);
   }
 
   close(): void {

@@ -7,13 +7,13 @@ import { NODE_OF, Nodes } from "./nodes.ts";
 import { CHANGES } from "./pods/changes.ts";
 import { PODS, PRESENT } from "./pods/index.ts";
 
-type Maker = keyof typeof NODE_OF;
-const MAKERS: readonly Maker[] = ["upstream", "ours"];
+type Side = keyof typeof NODE_OF;
+const IMPLEMENTATIONS: readonly Side[] = ["upstream", "ours"];
 
 /** Number of pods that exist at the same time on each node. */
 const AT_ONCE = 50;
 /** The same when pods that seemed to differ are compared again. */
-const AT_ONCE_AGAIN = 15;
+const RECHECK_CONCURRENCY = 15;
 /** The status of a crashing pod keeps changing, so a difference counts only if it persists for this many polls. */
 const POLLS = 10;
 const POLL_INTERVAL_MS = 2_000;
@@ -30,7 +30,7 @@ class Comparison {
 
   async prepare(): Promise<void> {
     const metadata = { name: "present" };
-    for (const namespace of MAKERS) {
+    for (const namespace of IMPLEMENTATIONS) {
       await this.nodes.cluster.kubectl("create", "namespace", namespace);
       const secret = { apiVersion: "v1", kind: "Secret", metadata: { ...metadata, namespace }, stringData: PRESENT };
       const configMap = { apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, namespace }, data: PRESENT };
@@ -50,7 +50,7 @@ class Comparison {
   /** Creates these pods on both nodes. Returns the differences between them, and between their ends. */
   private async run(names: readonly string[]): Promise<string[]> {
     // Upstream's kubelet starts all pods at once, which would starve ours of CPU, so they take turns.
-    for (const namespace of MAKERS.toReversed()) {
+    for (const namespace of IMPLEMENTATIONS.toReversed()) {
       const items = names.map((name) => ({
         apiVersion: "v1",
         kind: "Pod",
@@ -81,7 +81,7 @@ class Comparison {
   }
 
   private async onAll(names: readonly string[], verb: string, ...flags: string[]): Promise<void> {
-    await Promise.all(MAKERS.map((namespace) => this.nodes.cluster.kubectl(verb, "pod", ...names, "-n", namespace, ...flags)));
+    await Promise.all(IMPLEMENTATIONS.map((namespace) => this.nodes.cluster.kubectl(verb, "pod", ...names, "-n", namespace, ...flags)));
   }
 
   private async waitUntilStable(): Promise<void> {
@@ -89,7 +89,8 @@ class Comparison {
     for (let stablePolls = 0; stablePolls < STABLE_POLLS; ) {
       await pause(POLL_INTERVAL_MS);
       const before = seen.size;
-      for (const maker of MAKERS) for (const line of await this.poll(maker)) if (/: (event|phase)/.test(line)) seen.add(`${maker} ${line}`);
+      for (const implementation of IMPLEMENTATIONS)
+        for (const line of await this.poll(implementation)) if (/: (event|phase)/.test(line)) seen.add(`${implementation} ${line}`);
       stablePolls = seen.size > before ? 0 : stablePolls + 1;
     }
   }
@@ -100,14 +101,17 @@ class Comparison {
     let found: string[] | undefined;
     for (let i = 0; i < POLLS && found?.length !== 0; i++) {
       if (found) await pause(POLL_INTERVAL_MS);
-      const [theirs, ours] = (await Promise.all(MAKERS.map((maker) => this.poll(maker)))) as [string[], string[]];
-      const now = difference(theirs, ours);
+      const [expected, actual] = (await Promise.all(IMPLEMENTATIONS.map((implementation) => this.poll(implementation)))) as [
+        string[],
+        string[],
+      ];
+      const now = difference(expected, actual);
       found = found?.filter((line) => now.includes(line)) ?? now;
     }
     return found!;
   }
 
-  private async poll(namespace: Maker): Promise<string[]> {
+  private async poll(namespace: Side): Promise<string[]> {
     const list = async (resource: string): Promise<Json[]> => (await this.nodes.cluster.json("get", resource, "-n", namespace)).items;
     const [pods, events] = await Promise.all([list("pods"), list("events")]);
     const present = new Set(pods.map(({ metadata }) => metadata.uid));
@@ -130,13 +134,13 @@ export async function compareKubelets(words: readonly string[]): Promise<number>
   try {
     const comparison = new Comparison(nodes);
     await comparison.prepare();
-    const doubtful: string[] = [];
+    const suspected: string[] = [];
     for await (const [name, lines] of comparison.inBatches(names, AT_ONCE)) {
       if (lines.length === 0) console.log(`same      ${name}`);
-      else doubtful.push(name);
+      else suspected.push(name);
     }
     // With many pods at once, a kubelet may only have been late.
-    for await (const [name, lines] of comparison.inBatches(doubtful, AT_ONCE_AGAIN)) {
+    for await (const [name, lines] of comparison.inBatches(suspected, RECHECK_CONCURRENCY)) {
       if (lines.length > 0) different.add(name);
       console.log([`${lines.length > 0 ? "DIFFERENT" : "same     "} ${name}`, ...lines.map((line) => `    ${line}`)].join("\n"));
     }

@@ -49,18 +49,18 @@ export class Nodes {
   }
 
   /** Pauses a node's kubelet and starts upstream's instead, with the same settings and credentials. */
-  private async replace(machine: string, program: string): Promise<void> {
+  private async replace(node: string, program: string): Promise<void> {
     const { cluster } = this;
-    const pidOf = async (name: string) => (await cluster.status()).components.find((each) => each.name === `${name}-${machine}`)!.pid;
+    const pidOf = async (name: string) => (await cluster.status()).components.find((each) => each.name === `${name}-${node}`)!.pid;
     const words = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
     const flag = (name: string) => words.find((word) => word.startsWith(`--${name}=`))!.slice(name.length + 3);
     const dir = join(cluster.home, "upstream-kubelet");
     mkdirSync(dir);
     const config = join(dir, "config.json");
     writeFileSync(config, JSON.stringify(configuration(dir, flag)));
-    await cluster.flotilla(["pause", `kubelet@${machine}`]);
+    await cluster.flotilla(["pause", `kubelet@${node}`]);
     // containerd hangs when an event subscriber stops reading. A restart drops the paused kubelet's subscription.
-    await cluster.flotilla(["restart", `containerd@${machine}`]);
+    await cluster.flotilla(["restart", `containerd@${node}`]);
     const containerd = await eventually("the new containerd", () => pidOf("containerd"));
     const log = openSync(join(dir, "log"), "a");
     const flags = ["kubeconfig", "hostname-override", "node-ip"].map((name) => `--${name}=${flag(name)}`);
@@ -73,7 +73,7 @@ export class Nodes {
       async () => {
         if (this.kubelet!.exitCode !== null)
           throw new Error(`upstream's kubelet ended:\n${readFileSync(join(dir, "log"), "utf8").slice(-3_000)}`);
-        const { status } = await cluster.json("get", "node", machine);
+        const { status } = await cluster.json("get", "node", node);
         const ready = status.conditions.find(({ type }: { type: string }) => type === "Ready");
         return status.daemonEndpoints.kubeletEndpoint.Port === PORT && ready.status === "True";
       },

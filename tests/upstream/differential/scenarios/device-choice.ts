@@ -1,6 +1,6 @@
 // Which devices the scheduler chooses, and what it says if it finds none. Each case has a driver and a class with its own name.
 import type { Json } from "../api.ts";
-import type { Scenario, Stage } from "../scenario.ts";
+import type { Scenario, ScenarioContext } from "../scenario.ts";
 import { on, podOf } from "./pods.ts";
 
 interface Case {
@@ -75,21 +75,21 @@ const CASES: Record<string, Case> = {
   admin: { slices: [{ devices: named("a", "b") }], claims: [{ requests: [{ adminAccess: true }, {}] }] },
 };
 
-async function offer(stage: Stage, name: string, { node = "n1", slices }: Case): Promise<void> {
+async function offer(ctx: ScenarioContext, name: string, { node = "n1", slices }: Case): Promise<void> {
   const driver = `${name}.example.com`;
-  await stage.create("deviceclasses", name, { spec: { selectors: [{ cel: { expression: `device.driver == "${driver}"` } }] } });
+  await ctx.create("deviceclasses", name, { spec: { selectors: [{ cel: { expression: `device.driver == "${driver}"` } }] } });
   for (const [index, spec] of slices.entries()) {
-    await stage.create("resourceslices", `${name}-${index}`, { spec: { driver, nodeName: node, pool: pool("p"), ...spec } });
+    await ctx.create("resourceslices", `${name}-${index}`, { spec: { driver, nodeName: node, pool: pool("p"), ...spec } });
   }
 }
 
-const create = (stage: Stage, name: string, claim: string, node = "n1") =>
-  stage.create("pods", name, podOf({ ...on(node), resourceClaims: [{ name: "d", resourceClaimName: claim }] }));
+const create = (ctx: ScenarioContext, name: string, claim: string, node = "n1") =>
+  ctx.create("pods", name, podOf({ ...on(node), resourceClaims: [{ name: "d", resourceClaimName: claim }] }));
 
 /** Creates a pod, and waits until the scheduler has placed or refused it. */
-async function decided(stage: Stage, name: string, claim: string, node?: string): Promise<void> {
-  await create(stage, name, claim, node);
-  await stage.until(`${name} is decided`, async () => (await stage.get("pods", name)).status.conditions !== undefined);
+async function decided(ctx: ScenarioContext, name: string, claim: string, node?: string): Promise<void> {
+  await create(ctx, name, claim, node);
+  await ctx.until(`${name} is decided`, async () => (await ctx.get("pods", name)).status.conditions !== undefined);
 }
 
 const CLAIMS = Object.entries(CASES).flatMap(([deviceClassName, { node, claims }]) =>
@@ -107,47 +107,47 @@ export const DEVICE_CHOICE: Scenario[] = [
     serial: true,
     comparesNodes: true,
     steps: {
-      async "drivers and claims"(stage) {
-        await stage.patch("namespaces", stage.namespace, { metadata: { labels: { "resource.kubernetes.io/admin-access": "true" } } });
-        for (const [name, each] of Object.entries({ ...CASES, failing: FAILING })) await offer(stage, name, each);
-        for (const { name, devices } of CLAIMS) await stage.create("resourceclaims", name, { spec: { devices } });
+      async "drivers and claims"(ctx) {
+        await ctx.patch("namespaces", ctx.namespace, { metadata: { labels: { "resource.kubernetes.io/admin-access": "true" } } });
+        for (const [name, each] of Object.entries({ ...CASES, failing: FAILING })) await offer(ctx, name, each);
+        for (const { name, devices } of CLAIMS) await ctx.create("resourceclaims", name, { spec: { devices } });
         const spec = (request: Json) => ({ spec: { devices: { requests: [{ name: "r", ...request }] } } });
-        await stage.create("resourceclaims", "classless", spec({ firstAvailable: [{ name: "s", deviceClassName: "nowhere" }] }));
-        await stage.create("resourceclaims", "failing", spec({ exactly: { deviceClassName: "failing" } }));
+        await ctx.create("resourceclaims", "classless", spec({ firstAvailable: [{ name: "s", deviceClassName: "nowhere" }] }));
+        await ctx.create("resourceclaims", "failing", spec({ exactly: { deviceClassName: "failing" } }));
       },
-      async "a pod for each claim"(stage) {
-        for (const { name, node } of CLAIMS) await decided(stage, name, name, node);
-        await decided(stage, "classless", "classless");
+      async "a pod for each claim"(ctx) {
+        for (const { name, node } of CLAIMS) await decided(ctx, name, name, node);
+        await decided(ctx, "classless", "classless");
       },
-      async "the class of an allocated claim is deleted"(stage) {
-        await stage.remove("deviceclasses", "near");
+      async "the class of an allocated claim is deleted"(ctx) {
+        await ctx.remove("deviceclasses", "near");
       },
-      async "another pod uses that claim"(stage) {
-        await decided(stage, "latecomer", "near-0");
+      async "another pod uses that claim"(ctx) {
+        await decided(ctx, "latecomer", "near-0");
       },
-      async "a driver can't prepare its device"(stage) {
-        await create(stage, "failing", "failing");
-        await stage.untilEvent("BindingConditionsPending");
+      async "a driver can't prepare its device"(ctx) {
+        await create(ctx, "failing", "failing");
+        await ctx.untilEvent("BindingConditionsPending");
         const conditions = [
           { type: "Failed", status: "True", reason: "LinkDown", message: "dark", lastTransitionTime: "2026-01-01T00:00:00Z" },
         ];
-        await stage.patch("resourceclaims/status", "failing", {
+        await ctx.patch("resourceclaims/status", "failing", {
           status: { devices: [{ driver: "failing.example.com", pool: "p", device: "a", conditions }] },
         });
-        await stage.until("the failure is reported", async () =>
-          (await stage.list("events")).some(({ message }) => message.includes("LinkDown")),
+        await ctx.until("the failure is reported", async () =>
+          (await ctx.list("events")).some(({ message }) => message.includes("LinkDown")),
         );
         // What follows depends on whether the scheduler or the controller frees the claim first.
-        await stage.remove("pods", "failing");
-        await stage.remove("resourceclaims", "failing");
-        for (const { metadata, involvedObject, message } of await stage.list("events")) {
-          if (involvedObject.name === "failing" && !message.includes("LinkDown")) await stage.remove("events", metadata.name);
+        await ctx.remove("pods", "failing");
+        await ctx.remove("resourceclaims", "failing");
+        for (const { metadata, involvedObject, message } of await ctx.list("events")) {
+          if (involvedObject.name === "failing" && !message.includes("LinkDown")) await ctx.remove("events", metadata.name);
         }
       },
-      async "the drivers are removed"(stage) {
-        for (const { metadata } of await stage.list("pods")) await stage.remove("pods", metadata.name);
-        await stage.untilCount("pods", 0);
-        for (const resource of ["resourceslices", "deviceclasses"]) await stage.api.remove(stage.path(resource));
+      async "the drivers are removed"(ctx) {
+        for (const { metadata } of await ctx.list("pods")) await ctx.remove("pods", metadata.name);
+        await ctx.untilCount("pods", 0);
+        for (const resource of ["resourceslices", "deviceclasses"]) await ctx.api.remove(ctx.path(resource));
       },
     },
   },

@@ -18,35 +18,35 @@ export const EXTENDED_RESOURCES: Scenario[] = [
     serial: true,
     comparesNodes: true,
     steps: {
-      async "a class, devices and a quota"(stage) {
+      async "a class, devices and a quota"(ctx) {
         const driver = "card.example.com";
         const selectors = [{ cel: { expression: `device.driver == "${driver}"` } }];
-        await stage.create("deviceclasses", "card", { spec: { extendedResourceName: CARD, selectors } });
+        await ctx.create("deviceclasses", "card", { spec: { extendedResourceName: CARD, selectors } });
         const devices = [..."abcdef"].map((name) => ({ name }));
         const pool = { name: "p", generation: 1, resourceSliceCount: 1 };
-        await stage.create("resourceslices", "cards", { spec: { driver, nodeName: "n1", pool, devices } });
-        await stage.create("resourcequotas", "cards", { spec: { hard: { [`requests.${CARD}`]: "20", [`requests.${IMPLICIT}`]: "20" } } });
-        await stage.until("the quota is counted", async () => (await stage.get("resourcequotas", "cards")).status?.used !== undefined);
+        await ctx.create("resourceslices", "cards", { spec: { driver, nodeName: "n1", pool, devices } });
+        await ctx.create("resourcequotas", "cards", { spec: { hard: { [`requests.${CARD}`]: "20", [`requests.${IMPLICIT}`]: "20" } } });
+        await ctx.until("the quota is counted", async () => (await ctx.get("resourcequotas", "cards")).status?.used !== undefined);
       },
-      async "init containers share devices with later containers"(stage) {
+      async "init containers share devices with later containers"(ctx) {
         const initContainers = [wanting("three", { [CARD]: 3 }), wanting("one", { [CARD]: 1 })];
         const containers = [wanting("named", { [CARD]: 2 }), wanting("implicit", { [IMPLICIT]: 1 })];
-        await stage.create("pods", "many", podOf({ initContainers, containers }));
-        await waitUntilRunning(stage, "many");
+        await ctx.create("pods", "many", podOf({ initContainers, containers }));
+        await waitUntilRunning(ctx, "many");
       },
-      async "too few devices are left"(stage) {
-        await stage.create("pods", "late", podOf({ containers: [wanting("c", { [CARD]: 3 })] }));
-        await waitUntilUnschedulable(stage, "late");
+      async "too few devices are left"(ctx) {
+        await ctx.create("pods", "late", podOf({ containers: [wanting("c", { [CARD]: 3 })] }));
+        await waitUntilUnschedulable(ctx, "late");
       },
-      async "the first pod is deleted"(stage) {
-        await stage.remove("pods", "many");
-        await waitUntilRunning(stage, "late");
+      async "the first pod is deleted"(ctx) {
+        await ctx.remove("pods", "many");
+        await waitUntilRunning(ctx, "late");
       },
-      async "everything is deleted"(stage) {
-        await stage.remove("pods", "late");
-        await stage.untilCount("resourceclaims", 0);
-        await stage.remove("resourceslices", "cards");
-        await stage.remove("deviceclasses", "card");
+      async "everything is deleted"(ctx) {
+        await ctx.remove("pods", "late");
+        await ctx.untilCount("resourceclaims", 0);
+        await ctx.remove("resourceslices", "cards");
+        await ctx.remove("deviceclasses", "card");
       },
     },
   },

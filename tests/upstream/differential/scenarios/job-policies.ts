@@ -1,5 +1,5 @@
 import type { Json } from "../api.ts";
-import type { Scenario, Stage } from "../scenario.ts";
+import type { Scenario, ScenarioContext } from "../scenario.ts";
 import { template } from "./templates.ts";
 
 const J = "jobs";
@@ -14,106 +14,105 @@ const indexed = (completions: number, more: object = {}) => ({
 });
 
 /** Ends the pod with this index. */
-async function endIndex(stage: Stage, index: number, phase: "Succeeded" | "Failed"): Promise<void> {
+async function endIndex(ctx: ScenarioContext, index: number, phase: "Succeeded" | "Failed"): Promise<void> {
   const selector = `labelSelector=batch.kubernetes.io%2Fjob-completion-index%3D${index}`;
-  const pods = async () =>
-    (await stage.api.list(`${stage.path("pods")}?${selector}`)).filter(({ status }: Json) => status.phase === "Running");
-  await stage.until(`a pod with index ${index} runs`, async () => (await pods()).length > 0);
-  for (const { metadata } of await pods()) await stage.patch("pods/status", metadata.name, { status: { phase } });
+  const pods = async () => (await ctx.api.list(`${ctx.path("pods")}?${selector}`)).filter(({ status }: Json) => status.phase === "Running");
+  await ctx.until(`a pod with index ${index} runs`, async () => (await pods()).length > 0);
+  for (const { metadata } of await pods()) await ctx.patch("pods/status", metadata.name, { status: { phase } });
 }
 
 export const JOB_POLICIES: Scenario[] = [
   {
     name: "job: which success is enough",
     steps: {
-      async "one of some indexes"(stage) {
+      async "one of some indexes"(ctx) {
         const successPolicy = { rules: [{ succeededIndexes: "0,2", succeededCount: 1 }] };
-        await stage.create(J, "leader", job("leader", "run", indexed(3, { successPolicy })));
-        await endIndex(stage, 1, "Succeeded");
-        await stage.untilStatus(J, "leader", { succeeded: 1 });
+        await ctx.create(J, "leader", job("leader", "run", indexed(3, { successPolicy })));
+        await endIndex(ctx, 1, "Succeeded");
+        await ctx.untilStatus(J, "leader", { succeeded: 1 });
       },
-      async "it succeeds"(stage) {
-        await endIndex(stage, 2, "Succeeded");
-        await stage.untilCondition(J, "leader", "Complete");
+      async "it succeeds"(ctx) {
+        await endIndex(ctx, 2, "Succeeded");
+        await ctx.untilCondition(J, "leader", "Complete");
       },
     },
   },
   {
     name: "job: which failures count",
     steps: {
-      async "an exit code that fails the job"(stage) {
+      async "an exit code that fails the job"(ctx) {
         const onExitCodes = { containerName: "c", operator: "In", values: [42] };
         const podFailurePolicy = { rules: [{ action: "FailJob", onExitCodes }] };
-        await stage.create(J, "fatal", job("fatal", "exit-42", { podFailurePolicy, parallelism: 1 }));
-        await stage.untilCondition(J, "fatal", "Failed");
+        await ctx.create(J, "fatal", job("fatal", "exit-42", { podFailurePolicy, parallelism: 1 }));
+        await ctx.untilCondition(J, "fatal", "Failed");
       },
-      async "an eviction that doesn't count"(stage) {
+      async "an eviction that doesn't count"(ctx) {
         const podFailurePolicy = { rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }] };
-        await stage.create(J, "driven", job("driven", "run", { podFailurePolicy, backoffLimit: 0 }));
-        const ofJob = () => stage.api.list(`${stage.path("pods")}?labelSelector=app%3Ddriven`);
-        await stage.until("it runs", async () => (await ofJob())[0]?.status.phase === "Running");
+        await ctx.create(J, "driven", job("driven", "run", { podFailurePolicy, backoffLimit: 0 }));
+        const ofJob = () => ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3Ddriven`);
+        await ctx.until("it runs", async () => (await ofJob())[0]?.status.phase === "Running");
         const [{ metadata }] = await ofJob();
         const condition = { type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" };
-        await stage.patch("pods/status", metadata.name, { status: { phase: "Failed", conditions: [condition] } });
-        await stage.until("another one", async () =>
+        await ctx.patch("pods/status", metadata.name, { status: { phase: "Failed", conditions: [condition] } });
+        await ctx.until("another one", async () =>
           (await ofJob()).some((pod: Json) => pod.metadata.uid !== metadata.uid && pod.status.phase === "Running"),
         );
       },
-      async "a limit for each index"(stage) {
-        await stage.create(J, "each", job("each", "run", indexed(3, { backoffLimitPerIndex: 0, maxFailedIndexes: 2 })));
-        await endIndex(stage, 1, "Failed");
-        await stage.untilStatus(J, "each", { failedIndexes: "1" });
-        await endIndex(stage, 0, "Succeeded");
-        await endIndex(stage, 2, "Succeeded");
-        await stage.untilCondition(J, "each", "Failed");
+      async "a limit for each index"(ctx) {
+        await ctx.create(J, "each", job("each", "run", indexed(3, { backoffLimitPerIndex: 0, maxFailedIndexes: 2 })));
+        await endIndex(ctx, 1, "Failed");
+        await ctx.untilStatus(J, "each", { failedIndexes: "1" });
+        await endIndex(ctx, 0, "Succeeded");
+        await endIndex(ctx, 2, "Succeeded");
+        await ctx.untilCondition(J, "each", "Failed");
       },
-      async "an exit code that fails an index"(stage) {
+      async "an exit code that fails an index"(ctx) {
         const onExitCodes = { operator: "NotIn", values: [0, 1] };
         const podFailurePolicy = { rules: [{ action: "FailIndex", onExitCodes }] };
-        await stage.create(
+        await ctx.create(
           J,
           "index",
           job("index", "exit-7", indexed(2, { backoffLimitPerIndex: 3, maxFailedIndexes: 1, podFailurePolicy })),
         );
-        await stage.untilCondition(J, "index", "Failed");
+        await ctx.untilCondition(J, "index", "Failed");
       },
     },
   },
   {
     name: "job: suspended, replaced, managed by another controller",
     steps: {
-      async suspended(stage) {
-        await stage.create(J, "later", job("later", "run", { suspend: true }));
-        await stage.untilCondition(J, "later", "Suspended");
+      async suspended(ctx) {
+        await ctx.create(J, "later", job("later", "run", { suspend: true }));
+        await ctx.untilCondition(J, "later", "Suspended");
       },
-      async resumed(stage) {
-        await stage.patch(J, "later", { spec: { suspend: false } });
-        await stage.untilStatus(J, "later", { ready: 1 });
+      async resumed(ctx) {
+        await ctx.patch(J, "later", { spec: { suspend: false } });
+        await ctx.untilStatus(J, "later", { ready: 1 });
       },
-      async "suspended again"(stage) {
-        await stage.patch(J, "later", { spec: { suspend: true } });
-        await stage.untilCondition(J, "later", "Suspended");
-        await stage.untilCount("pods", 0);
+      async "suspended again"(ctx) {
+        await ctx.patch(J, "later", { spec: { suspend: true } });
+        await ctx.untilCondition(J, "later", "Suspended");
+        await ctx.untilCount("pods", 0);
       },
-      async "a replacement as soon as the pod is terminating"(stage) {
+      async "a replacement as soon as the pod is terminating"(ctx) {
         for (const [name, podReplacementPolicy] of Object.entries({ soon: "TerminatingOrFailed", late: "Failed" })) {
-          await stage.create(J, name, job(name, "linger", { podReplacementPolicy }));
-          await stage.untilStatus(J, name, { ready: 1 });
-          const [{ metadata }] = await stage.api.list(`${stage.path("pods")}?labelSelector=app%3D${name}`);
-          await stage.remove("pods", metadata.name);
+          await ctx.create(J, name, job(name, "linger", { podReplacementPolicy }));
+          await ctx.untilStatus(J, name, { ready: 1 });
+          const [{ metadata }] = await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3D${name}`);
+          await ctx.remove("pods", metadata.name);
         }
-        await stage.untilStatus(J, "soon", { terminating: 1, ready: 1 });
-        await stage.untilStatus(J, "late", { terminating: 1 });
+        await ctx.untilStatus(J, "soon", { terminating: 1, ready: 1 });
+        await ctx.untilStatus(J, "late", { terminating: 1 });
       },
-      async "or when it has terminated"(stage) {
-        for (const { metadata } of await stage.list("pods")) {
-          if (metadata.deletionTimestamp) await stage.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
+      async "or when it has terminated"(ctx) {
+        for (const { metadata } of await ctx.list("pods")) {
+          if (metadata.deletionTimestamp) await ctx.patch("pods", metadata.name, { metadata: { annotations: { end: "now" } } });
         }
-        await stage.untilStatus(J, "soon", { terminating: 0, ready: 1 });
-        await stage.untilStatus(J, "late", { terminating: 0, ready: 1 });
+        await ctx.untilStatus(J, "soon", { terminating: 0, ready: 1 });
+        await ctx.untilStatus(J, "late", { terminating: 0, ready: 1 });
       },
-      async "managed by another controller"(stage) {
-        await stage.create(J, "foreign", job("foreign", "run", { managedBy: "example.com/queue" }));
+      async "managed by another controller"(ctx) {
+        await ctx.create(J, "foreign", job("foreign", "run", { managedBy: "example.com/queue" }));
       },
     },
   },

@@ -12,17 +12,17 @@ export const PLACEMENT: Scenario[] = [
   {
     name: "scheduler: gates",
     steps: {
-      async "gated: no scheduling attempt"(stage) {
+      async "gated: no scheduling attempt"(ctx) {
         const schedulingGates = [{ name: "example.com/one" }, { name: "example.com/two" }];
-        await stage.create("pods", "p", podOf({ schedulingGates }));
-        await stage.untilCondition("pods", "p", "PodScheduled", "False");
+        await ctx.create("pods", "p", podOf({ schedulingGates }));
+        await ctx.untilCondition("pods", "p", "PodScheduled", "False");
       },
-      async "one of two opens"(stage) {
-        await stage.patch("pods", "p", { spec: { schedulingGates: [{ name: "example.com/two" }] } });
+      async "one of two opens"(ctx) {
+        await ctx.patch("pods", "p", { spec: { schedulingGates: [{ name: "example.com/two" }] } });
       },
-      async "all open"(stage) {
-        await stage.patch("pods", "p", { spec: { schedulingGates: null } });
-        await waitUntilRunning(stage, "p");
+      async "all open"(ctx) {
+        await ctx.patch("pods", "p", { spec: { schedulingGates: null } });
+        await waitUntilRunning(ctx, "p");
       },
     },
   },
@@ -31,40 +31,40 @@ export const PLACEMENT: Scenario[] = [
     serial: true,
     comparesNodes: true,
     steps: {
-      async "a tainted node counts, so there is no room"(stage) {
-        await stage.patch("nodes", "n3", { spec: { taints: [{ key: "a", value: "b", effect: "NoSchedule" }] } });
+      async "a tainted node counts, so there is no room"(ctx) {
+        await ctx.patch("nodes", "n3", { spec: { taints: [{ key: "a", value: "b", effect: "NoSchedule" }] } });
         // The second node is fuller, so that there is only one best node for the next pods.
         for (const [node, cpu] of [
           ["n1", "1"],
           ["n2", "2"],
         ] as const) {
-          await stage.create("pods", `first-${node}`, podOf(requesting(cpu, on(node)), { app: "s" }));
-          await waitUntilRunning(stage, `first-${node}`);
+          await ctx.create("pods", `first-${node}`, podOf(requesting(cpu, on(node)), { app: "s" }));
+          await waitUntilRunning(ctx, `first-${node}`);
         }
-        await stage.create("pods", "strict", podOf(spread("s", {}), { app: "s" }));
-        await waitUntilUnschedulable(stage, "strict");
+        await ctx.create("pods", "strict", podOf(spread("s", {}), { app: "s" }));
+        await waitUntilUnschedulable(ctx, "strict");
       },
-      async "it doesn't count"(stage) {
-        await stage.create("pods", "honors", podOf({ ...requesting("1"), ...spread("s", { nodeTaintsPolicy: "Honor" }) }, { app: "s" }));
-        await waitUntilRunning(stage, "honors");
+      async "it doesn't count"(ctx) {
+        await ctx.create("pods", "honors", podOf({ ...requesting("1"), ...spread("s", { nodeTaintsPolicy: "Honor" }) }, { app: "s" }));
+        await waitUntilRunning(ctx, "honors");
       },
-      async "nodes that the selector excludes do count"(stage) {
+      async "nodes that the selector excludes do count"(ctx) {
         const policy = { nodeAffinityPolicy: "Ignore" };
-        await stage.create("pods", "ignores", podOf({ ...on("n1"), ...spread("s", policy) }, { app: "s" }));
-        await waitUntilUnschedulable(stage, "ignores");
+        await ctx.create("pods", "ignores", podOf({ ...on("n1"), ...spread("s", policy) }, { app: "s" }));
+        await waitUntilUnschedulable(ctx, "ignores");
       },
-      async "fewer domains than minDomains"(stage) {
-        await stage.create("pods", "m1", podOf({ ...on("n1"), ...spread("m", { minDomains: 2 }) }, { app: "m" }));
-        await waitUntilRunning(stage, "m1");
-        await stage.create("pods", "m2", podOf({ ...on("n1"), ...spread("m", { minDomains: 2 }) }, { app: "m" }));
-        await waitUntilUnschedulable(stage, "m2");
-        await stage.patch("nodes", "n3", { spec: { taints: null } });
+      async "fewer domains than minDomains"(ctx) {
+        await ctx.create("pods", "m1", podOf({ ...on("n1"), ...spread("m", { minDomains: 2 }) }, { app: "m" }));
+        await waitUntilRunning(ctx, "m1");
+        await ctx.create("pods", "m2", podOf({ ...on("n1"), ...spread("m", { minDomains: 2 }) }, { app: "m" }));
+        await waitUntilUnschedulable(ctx, "m2");
+        await ctx.patch("nodes", "n3", { spec: { taints: null } });
       },
-      async matchLabelKeys(stage) {
+      async matchLabelKeys(ctx) {
         const body = replicated("t", 3);
         Object.assign(body.spec.template.spec, spread("t", { matchLabelKeys: ["pod-template-hash"] }));
-        await stage.create("deployments", "t", body);
-        await waitForStatus(stage, "deployments", "t", { readyReplicas: 3 });
+        await ctx.create("deployments", "t", body);
+        await waitForStatus(ctx, "deployments", "t", { readyReplicas: 3 });
       },
     },
   },

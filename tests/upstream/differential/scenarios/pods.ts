@@ -1,6 +1,6 @@
 // Pods for scenarios about the scheduler, and waiting for what it decides.
 import type { Json } from "../api.ts";
-import type { Stage } from "../scenario.ts";
+import type { ScenarioContext } from "../scenario.ts";
 
 export const HOST = "kubernetes.io/hostname";
 
@@ -14,9 +14,9 @@ export const requesting = (cpu: string, more: object = {}) => ({
 });
 export const on = (node: string) => ({ nodeSelector: { [HOST]: node } });
 
-export const waitUntilRunning = (stage: Stage, name: string) => stage.untilStatus("pods", name, { phase: "Running" });
-export async function waitUntilUnschedulable(stage: Stage, name: string): Promise<void> {
+export const waitUntilRunning = (ctx: ScenarioContext, name: string) => ctx.untilStatus("pods", name, { phase: "Running" });
+export async function waitUntilUnschedulable(ctx: ScenarioContext, name: string): Promise<void> {
   const hasEvent = async () =>
-    (await stage.list("events")).some(({ reason, involvedObject }) => reason === "FailedScheduling" && involvedObject.name === name);
-  await stage.until(`${name} is refused`, hasEvent);
+    (await ctx.list("events")).some(({ reason, involvedObject }) => reason === "FailedScheduling" && involvedObject.name === name);
+  await ctx.until(`${name} is refused`, hasEvent);
 }

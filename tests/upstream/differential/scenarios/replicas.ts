@@ -5,74 +5,74 @@ import { replicated, template, waitForStatus } from "./templates.ts";
 const RS = "replicasets";
 const RC = "replicationcontrollers";
 const ready = (replicas: number) => ({ replicas, readyReplicas: replicas, availableReplicas: replicas });
-const lone = (app: string) => ({ ...template(app), metadata: { labels: { app } } });
+const barePod = (app: string) => ({ ...template(app), metadata: { labels: { app } } });
 
 export const REPLICAS: Scenario[] = [
   {
     name: "replica set: adopts, releases, scales, orphans",
     steps: {
-      async "adopts a pod that was there"(stage) {
-        await stage.create("pods", "early", lone("r"));
-        await stage.untilStatus("pods", "early", { phase: "Running" });
-        await stage.create(RS, "r", replicated("r", 3));
-        await waitForStatus(stage, RS, "r", ready(3));
+      async "adopts a pod that was there"(ctx) {
+        await ctx.create("pods", "early", barePod("r"));
+        await ctx.untilStatus("pods", "early", { phase: "Running" });
+        await ctx.create(RS, "r", replicated("r", 3));
+        await waitForStatus(ctx, RS, "r", ready(3));
       },
-      async "a pod that loses its label"(stage) {
-        await stage.patch("pods", "early", { metadata: { labels: { app: "free" } } });
-        await stage.untilCount("pods", 4);
-        await waitForStatus(stage, RS, "r", ready(3));
+      async "a pod that loses its label"(ctx) {
+        await ctx.patch("pods", "early", { metadata: { labels: { app: "free" } } });
+        await ctx.untilCount("pods", 4);
+        await waitForStatus(ctx, RS, "r", ready(3));
       },
-      async "a pod too many"(stage) {
-        await stage.create("pods", "extra", { ...lone("r"), spec: { ...lone("r").spec, schedulerName: "none" } });
-        await stage.untilGone("pods", "extra");
+      async "a pod too many"(ctx) {
+        await ctx.create("pods", "extra", { ...barePod("r"), spec: { ...barePod("r").spec, schedulerName: "none" } });
+        await ctx.waitForDeletion("pods", "extra");
       },
-      async "scaled down"(stage) {
-        await stage.patch(RS, "r", { spec: { replicas: 1 } });
-        await waitForStatus(stage, RS, "r", ready(1));
+      async "scaled down"(ctx) {
+        await ctx.patch(RS, "r", { spec: { replicas: 1 } });
+        await waitForStatus(ctx, RS, "r", ready(1));
       },
-      async "deleted, orphaning its pods"(stage) {
-        await stage.remove(RS, "r", { propagationPolicy: "Orphan" });
-        await stage.untilGone(RS, "r");
+      async "deleted, orphaning its pods"(ctx) {
+        await ctx.remove(RS, "r", { propagationPolicy: "Orphan" });
+        await ctx.waitForDeletion(RS, "r");
       },
-      async "adopted by the next"(stage) {
-        await stage.create(RS, "r2", replicated("r", 1));
-        await waitForStatus(stage, RS, "r2", ready(1));
+      async "adopted by the next"(ctx) {
+        await ctx.create(RS, "r2", replicated("r", 1));
+        await waitForStatus(ctx, RS, "r2", ready(1));
       },
     },
   },
   {
     name: "replica set: pods that a quota or a policy refuses",
     steps: {
-      async "the quota is exceeded"(stage) {
-        await stage.create("resourcequotas", "q", { spec: { hard: { pods: "1" } } });
-        await stage.until("the quota is counted", async () => (await stage.get("resourcequotas", "q")).status?.used?.pods === "0");
-        await stage.create(RS, "r", replicated("r", 2));
-        await stage.untilCondition(RS, "r", "ReplicaFailure");
+      async "the quota is exceeded"(ctx) {
+        await ctx.create("resourcequotas", "q", { spec: { hard: { pods: "1" } } });
+        await ctx.until("the quota is counted", async () => (await ctx.get("resourcequotas", "q")).status?.used?.pods === "0");
+        await ctx.create(RS, "r", replicated("r", 2));
+        await ctx.untilCondition(RS, "r", "ReplicaFailure");
       },
-      async "scaled down to fit the quota"(stage) {
-        await stage.patch(RS, "r", { spec: { replicas: 1 } });
-        await waitForStatus(stage, RS, "r", ready(1));
+      async "scaled down to fit the quota"(ctx) {
+        await ctx.patch(RS, "r", { spec: { replicas: 1 } });
+        await waitForStatus(ctx, RS, "r", ready(1));
       },
     },
   },
   {
     name: "replication controller",
     steps: {
-      async create(stage) {
-        await stage.create(RC, "c", { spec: { replicas: 2, template: template("c") } });
-        await waitForStatus(stage, RC, "c", ready(2));
+      async create(ctx) {
+        await ctx.create(RC, "c", { spec: { replicas: 2, template: template("c") } });
+        await waitForStatus(ctx, RC, "c", ready(2));
       },
-      async "a pod that fails is replaced"(stage) {
-        const before = await stage.list("pods");
+      async "a pod that fails is replaced"(ctx) {
+        const before = await ctx.list("pods");
         const [pod] = before;
         const isNew = (each: Json) => before.every((old) => old.metadata.uid !== each.metadata.uid);
-        await stage.patch("pods/status", pod.metadata.name, { status: { phase: "Failed" } });
-        await stage.until("another pod", async () => (await stage.list("pods")).some((each) => isNew(each)));
-        await waitForStatus(stage, RC, "c", ready(2));
+        await ctx.patch("pods/status", pod.metadata.name, { status: { phase: "Failed" } });
+        await ctx.until("another pod", async () => (await ctx.list("pods")).some((each) => isNew(each)));
+        await waitForStatus(ctx, RC, "c", ready(2));
       },
-      async "deleted in the foreground"(stage) {
-        await stage.remove(RC, "c", { propagationPolicy: "Foreground" });
-        await stage.untilGone(RC, "c");
+      async "deleted in the foreground"(ctx) {
+        await ctx.remove(RC, "c", { propagationPolicy: "Foreground" });
+        await ctx.waitForDeletion(RC, "c");
       },
     },
   },

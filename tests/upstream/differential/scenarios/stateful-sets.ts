@@ -1,5 +1,5 @@
 import type { Scenario } from "../scenario.ts";
-import { newImage, replicated, stamped, waitForStatus } from "./templates.ts";
+import { newImage, replicated, templateChange, waitForStatus } from "./templates.ts";
 
 const S = "statefulsets";
 const ready = (replicas: number) => ({ replicas, readyReplicas: replicas });
@@ -16,103 +16,103 @@ export const STATEFUL_SETS: Scenario[] = [
   {
     name: "stateful set: in order, partition, a broken update",
     steps: {
-      async create(stage) {
-        await stage.create(S, "s", set("s", 3));
-        await waitForStatus(stage, S, "s", ready(3));
+      async create(ctx) {
+        await ctx.create(S, "s", set("s", 3));
+        await waitForStatus(ctx, S, "s", ready(3));
       },
-      async "an update of the last pod alone"(stage) {
-        await stage.patch(S, "s", {
-          spec: { updateStrategy: { rollingUpdate: { partition: 2 } }, ...(stamped("2") as { spec: object }).spec },
+      async "an update of the last pod alone"(ctx) {
+        await ctx.patch(S, "s", {
+          spec: { updateStrategy: { rollingUpdate: { partition: 2 } }, ...(templateChange("2") as { spec: object }).spec },
         });
-        await waitForStatus(stage, S, "s", { ...ready(3), updatedReplicas: 1 });
+        await waitForStatus(ctx, S, "s", { ...ready(3), updatedReplicas: 1 });
       },
-      async "of all"(stage) {
-        await stage.patch(S, "s", { spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } });
-        await waitForStatus(stage, S, "s", { ...ready(3), updatedReplicas: 3, currentReplicas: 3 });
+      async "of all"(ctx) {
+        await ctx.patch(S, "s", { spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } });
+        await waitForStatus(ctx, S, "s", { ...ready(3), updatedReplicas: 3, currentReplicas: 3 });
       },
-      async "an update that never gets ready"(stage) {
-        await stage.patch(S, "s", newImage("unready"));
-        await waitForStatus(stage, S, "s", { replicas: 3, readyReplicas: 2, updatedReplicas: 1 });
+      async "an update that never gets ready"(ctx) {
+        await ctx.patch(S, "s", newImage("unready"));
+        await waitForStatus(ctx, S, "s", { replicas: 3, readyReplicas: 2, updatedReplicas: 1 });
       },
-      async "rolled back: the broken pod stays until it is deleted"(stage) {
-        await stage.patch(S, "s", newImage("run"));
-        await waitForStatus(stage, S, "s", { replicas: 3, readyReplicas: 2 });
+      async "rolled back: the broken pod stays until it is deleted"(ctx) {
+        await ctx.patch(S, "s", newImage("run"));
+        await waitForStatus(ctx, S, "s", { replicas: 3, readyReplicas: 2 });
       },
-      async "deleted by hand"(stage) {
-        await stage.remove("pods", "s-2");
-        await waitForStatus(stage, S, "s", { ...ready(3), updatedReplicas: 3 });
+      async "deleted by hand"(ctx) {
+        await ctx.remove("pods", "s-2");
+        await waitForStatus(ctx, S, "s", { ...ready(3), updatedReplicas: 3 });
       },
-      async "scaled down"(stage) {
-        await stage.patch(S, "s", { spec: { replicas: 1 } });
-        await waitForStatus(stage, S, "s", ready(1));
+      async "scaled down"(ctx) {
+        await ctx.patch(S, "s", { spec: { replicas: 1 } });
+        await waitForStatus(ctx, S, "s", ready(1));
       },
     },
   },
   {
     name: "stateful set: in parallel, OnDelete, claims",
     steps: {
-      async "in parallel"(stage) {
-        await stage.create(S, "p", set("p", 3, "run", { podManagementPolicy: "Parallel", updateStrategy: { type: "OnDelete" } }));
-        await waitForStatus(stage, S, "p", ready(3));
+      async "in parallel"(ctx) {
+        await ctx.create(S, "p", set("p", 3, "run", { podManagementPolicy: "Parallel", updateStrategy: { type: "OnDelete" } }));
+        await waitForStatus(ctx, S, "p", ready(3));
       },
-      async "another template waits"(stage) {
-        await stage.patch(S, "p", stamped("2"));
-        await waitForStatus(stage, S, "p", { ...ready(3), updatedReplicas: 0 });
+      async "another template waits"(ctx) {
+        await ctx.patch(S, "p", templateChange("2"));
+        await waitForStatus(ctx, S, "p", { ...ready(3), updatedReplicas: 0 });
       },
-      async "for the deletion of a pod"(stage) {
-        await stage.remove("pods", "p-1");
-        await waitForStatus(stage, S, "p", { ...ready(3), updatedReplicas: 1 });
+      async "for the deletion of a pod"(ctx) {
+        await ctx.remove("pods", "p-1");
+        await waitForStatus(ctx, S, "p", { ...ready(3), updatedReplicas: 1 });
       },
-      async "claims without a provisioner"(stage) {
-        await stage.create(S, "v", set("v", 2, "run", { volumeClaimTemplates: claims }));
-        await stage.untilCount("persistentvolumeclaims", 1);
-        await stage.untilEvent("FailedScheduling");
+      async "claims without a provisioner"(ctx) {
+        await ctx.create(S, "v", set("v", 2, "run", { volumeClaimTemplates: claims }));
+        await ctx.untilCount("persistentvolumeclaims", 1);
+        await ctx.untilEvent("FailedScheduling");
       },
-      async "claims outlive their set"(stage) {
-        await stage.remove(S, "v");
-        await stage.untilGone("pods", "v-0");
+      async "claims outlive their set"(ctx) {
+        await ctx.remove(S, "v");
+        await ctx.waitForDeletion("pods", "v-0");
       },
     },
   },
   {
     name: "stateful set: first number, claims that go with their pods",
     steps: {
-      async "from 3 on"(stage) {
-        await stage.create(S, "n", set("n", 2, "run", { ordinals: { start: 3 }, minReadySeconds: 1 }));
-        await waitForStatus(stage, S, "n", { ...ready(2), availableReplicas: 2 });
+      async "from 3 on"(ctx) {
+        await ctx.create(S, "n", set("n", 2, "run", { ordinals: { start: 3 }, minReadySeconds: 1 }));
+        await waitForStatus(ctx, S, "n", { ...ready(2), availableReplicas: 2 });
       },
-      async "from 2 on"(stage) {
-        await stage.patch(S, "n", { spec: { ordinals: { start: 2 } } });
-        await stage.untilGone("pods", "n-4");
-        await waitForStatus(stage, S, "n", { ...ready(2), availableReplicas: 2 });
+      async "from 2 on"(ctx) {
+        await ctx.patch(S, "n", { spec: { ordinals: { start: 2 } } });
+        await ctx.waitForDeletion("pods", "n-4");
+        await waitForStatus(ctx, S, "n", { ...ready(2), availableReplicas: 2 });
       },
-      async "claims are deleted when the set shrinks"(stage) {
+      async "claims are deleted when the set shrinks"(ctx) {
         for (const ordinal of [0, 1]) {
-          await stage.create("persistentvolumes", `${stage.namespace}-${ordinal}`, {
-            metadata: { labels: { scenario: stage.namespace } },
+          await ctx.create("persistentvolumes", `${ctx.namespace}-${ordinal}`, {
+            metadata: { labels: { scenario: ctx.namespace } },
             spec: {
               capacity: { storage: "1Gi" },
               accessModes: ["ReadWriteOnce"],
               storageClassName: "none",
               hostPath: { path: "/tmp/x" },
-              claimRef: { namespace: stage.namespace, name: `data-c-${ordinal}` },
+              claimRef: { namespace: ctx.namespace, name: `data-c-${ordinal}` },
             },
           });
         }
         const persistentVolumeClaimRetentionPolicy = { whenScaled: "Delete", whenDeleted: "Retain" };
-        await stage.create(S, "c", set("c", 2, "run", { volumeClaimTemplates: claims, persistentVolumeClaimRetentionPolicy }));
-        await waitForStatus(stage, S, "c", ready(2));
-        await stage.patch(S, "c", { spec: { replicas: 1 } });
-        await stage.untilGone("persistentvolumeclaims", "data-c-1");
+        await ctx.create(S, "c", set("c", 2, "run", { volumeClaimTemplates: claims, persistentVolumeClaimRetentionPolicy }));
+        await waitForStatus(ctx, S, "c", ready(2));
+        await ctx.patch(S, "c", { spec: { replicas: 1 } });
+        await ctx.waitForDeletion("persistentvolumeclaims", "data-c-1");
       },
-      async "or when it is deleted"(stage) {
-        await stage.patch(S, "c", { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: "Retain", whenDeleted: "Delete" } } });
-        await stage.until(
+      async "or when it is deleted"(ctx) {
+        await ctx.patch(S, "c", { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: "Retain", whenDeleted: "Delete" } } });
+        await ctx.until(
           "the claim belongs to the set",
-          async () => (await stage.get("persistentvolumeclaims", "data-c-0")).metadata.ownerReferences?.[0].kind === "StatefulSet",
+          async () => (await ctx.get("persistentvolumeclaims", "data-c-0")).metadata.ownerReferences?.[0].kind === "StatefulSet",
         );
-        await stage.remove(S, "c");
-        await stage.untilGone("persistentvolumeclaims", "data-c-0");
+        await ctx.remove(S, "c");
+        await ctx.waitForDeletion("persistentvolumeclaims", "data-c-0");
       },
     },
   },

@@ -1,5 +1,5 @@
 import type { Json } from "../api.ts";
-import type { Stage } from "../scenario.ts";
+import type { ScenarioContext } from "../scenario.ts";
 
 /** Returns a pod template. The image decides what happens to the pod (see kubelet.ts). */
 export const template = (app: string, image = "run", spec: object = {}): Json => ({
@@ -18,12 +18,12 @@ export const replicated = (app: string, replicas: number, image = "run", more: o
 export const newImage = (image: string): object => ({ spec: { template: { spec: { containers: [{ name: "c", image }] } } } });
 
 /** Returns a patch that changes the template but not how its pods behave. */
-export const stamped = (stamp: string): object => ({ spec: { template: { metadata: { annotations: { stamp } } } } });
+export const templateChange = (stamp: string): object => ({ spec: { template: { metadata: { annotations: { stamp } } } } });
 
 /** Waits until the controller has handled the last change and the status has these values. */
-export async function waitForStatus(stage: Stage, resource: string, name: string, status: Record<string, number>): Promise<void> {
-  await stage.until(`${resource} ${name} comes to ${JSON.stringify(status)}`, async () => {
-    const found = await stage.get(resource, name);
+export async function waitForStatus(ctx: ScenarioContext, resource: string, name: string, status: Record<string, number>): Promise<void> {
+  await ctx.until(`${resource} ${name} comes to ${JSON.stringify(status)}`, async () => {
+    const found = await ctx.get(resource, name);
     const current = found.status ?? {};
     const isSeen = current.observedGeneration === undefined || current.observedGeneration === found.metadata.generation;
     return isSeen && Object.entries(status).every(([key, value]) => (current[key] ?? 0) === value);

@@ -1,145 +1,145 @@
-import type { Scenario, Stage } from "../scenario.ts";
+import type { Scenario, ScenarioContext } from "../scenario.ts";
 
 const PV = "persistentvolumes";
 const PVC = "persistentvolumeclaims";
 
 /** Creates a PersistentVolume. Volumes are cluster-scoped, so the name, label and class contain the scenario. */
-function volume(stage: Stage, name: string, storage: string, more: { labels?: object; spec?: object } = {}): Promise<unknown> {
-  const labels = { scenario: stage.namespace, ...more.labels };
+function volume(ctx: ScenarioContext, name: string, storage: string, more: { labels?: object; spec?: object } = {}): Promise<unknown> {
+  const labels = { scenario: ctx.namespace, ...more.labels };
   const spec = {
     capacity: { storage },
     accessModes: ["ReadWriteOnce"],
-    storageClassName: stage.namespace,
+    storageClassName: ctx.namespace,
     hostPath: { path: "/tmp/x" },
     ...more.spec,
   };
-  return stage.create(PV, `${stage.namespace}-${name}`, { metadata: { labels }, spec });
+  return ctx.create(PV, `${ctx.namespace}-${name}`, { metadata: { labels }, spec });
 }
 
-const claim = (stage: Stage, name: string, storage: string, more: object = {}) =>
-  stage.create(PVC, name, {
-    spec: { accessModes: ["ReadWriteOnce"], storageClassName: stage.namespace, resources: { requests: { storage } }, ...more },
+const claim = (ctx: ScenarioContext, name: string, storage: string, more: object = {}) =>
+  ctx.create(PVC, name, {
+    spec: { accessModes: ["ReadWriteOnce"], storageClassName: ctx.namespace, resources: { requests: { storage } }, ...more },
   });
-const bound = (stage: Stage, name: string) => stage.untilStatus(PVC, name, { phase: "Bound" });
-const phase = (stage: Stage, name: string, value: string) => stage.untilStatus(PV, `${stage.namespace}-${name}`, { phase: value });
+const bound = (ctx: ScenarioContext, name: string) => ctx.untilStatus(PVC, name, { phase: "Bound" });
+const phase = (ctx: ScenarioContext, name: string, value: string) => ctx.untilStatus(PV, `${ctx.namespace}-${name}`, { phase: value });
 
 export const VOLUMES: Scenario[] = [
   {
     name: "volumes: which claim gets which",
     steps: {
-      async "the smallest that is large enough"(stage) {
-        await volume(stage, "large", "10Gi");
-        await volume(stage, "small", "1Gi");
-        await volume(stage, "middle", "5Gi");
-        await phase(stage, "middle", "Available");
-        await claim(stage, "a", "2Gi");
-        await bound(stage, "a");
+      async "the smallest that is large enough"(ctx) {
+        await volume(ctx, "large", "10Gi");
+        await volume(ctx, "small", "1Gi");
+        await volume(ctx, "middle", "5Gi");
+        await phase(ctx, "middle", "Available");
+        await claim(ctx, "a", "2Gi");
+        await bound(ctx, "a");
       },
-      async "by selector"(stage) {
-        await volume(stage, "fast", "20Gi", { labels: { kind: "fast" } });
-        await phase(stage, "fast", "Available");
-        await claim(stage, "b", "1Gi", { selector: { matchLabels: { kind: "fast" } } });
-        await bound(stage, "b");
+      async "by selector"(ctx) {
+        await volume(ctx, "fast", "20Gi", { labels: { kind: "fast" } });
+        await phase(ctx, "fast", "Available");
+        await claim(ctx, "b", "1Gi", { selector: { matchLabels: { kind: "fast" } } });
+        await bound(ctx, "b");
       },
-      async "by access mode"(stage) {
-        await volume(stage, "many", "1Gi", { spec: { accessModes: ["ReadWriteMany", "ReadWriteOnce"] } });
-        await phase(stage, "many", "Available");
-        await claim(stage, "c", "1Gi", { accessModes: ["ReadWriteMany"] });
-        await bound(stage, "c");
+      async "by access mode"(ctx) {
+        await volume(ctx, "many", "1Gi", { spec: { accessModes: ["ReadWriteMany", "ReadWriteOnce"] } });
+        await phase(ctx, "many", "Available");
+        await claim(ctx, "c", "1Gi", { accessModes: ["ReadWriteMany"] });
+        await bound(ctx, "c");
       },
-      async "the one that names the claim, the one that the claim names"(stage) {
-        await volume(stage, "kept", "30Gi", { spec: { claimRef: { namespace: stage.namespace, name: "d" } } });
-        await claim(stage, "d", "1Gi");
-        await bound(stage, "d");
-        await claim(stage, "e", "1Gi", { volumeName: `${stage.namespace}-large` });
-        await bound(stage, "e");
+      async "the one that names the claim, the one that the claim names"(ctx) {
+        await volume(ctx, "kept", "30Gi", { spec: { claimRef: { namespace: ctx.namespace, name: "d" } } });
+        await claim(ctx, "d", "1Gi");
+        await bound(ctx, "d");
+        await claim(ctx, "e", "1Gi", { volumeName: `${ctx.namespace}-large` });
+        await bound(ctx, "e");
       },
-      async "none: too large, no such class"(stage) {
-        await claim(stage, "huge", "100Gi");
-        await claim(stage, "classless", "1Gi", { storageClassName: "no-such-class" });
-        await stage.until(
+      async "none: too large, no such class"(ctx) {
+        await claim(ctx, "huge", "100Gi");
+        await claim(ctx, "classless", "1Gi", { storageClassName: "no-such-class" });
+        await ctx.until(
           "both wait",
-          async () => (await stage.list("events")).filter(({ reason }) => reason === "ProvisioningFailed").length >= 2,
+          async () => (await ctx.list("events")).filter(({ reason }) => reason === "ProvisioningFailed").length >= 2,
         );
       },
-      async "a large enough volume is created"(stage) {
-        await volume(stage, "huge", "100Gi");
-        await bound(stage, "huge");
+      async "a large enough volume is created"(ctx) {
+        await volume(ctx, "huge", "100Gi");
+        await bound(ctx, "huge");
       },
     },
   },
   {
     name: "volumes: that live as long as their pod",
     steps: {
-      async "a claim for the pod"(stage) {
-        await volume(stage, "one", "1Gi");
-        await phase(stage, "one", "Available");
-        const spec = { accessModes: ["ReadWriteOnce"], storageClassName: stage.namespace, resources: { requests: { storage: "1Gi" } } };
+      async "a claim for the pod"(ctx) {
+        await volume(ctx, "one", "1Gi");
+        await phase(ctx, "one", "Available");
+        const spec = { accessModes: ["ReadWriteOnce"], storageClassName: ctx.namespace, resources: { requests: { storage: "1Gi" } } };
         const volumes = [{ name: "v", ephemeral: { volumeClaimTemplate: { metadata: { labels: { of: "pod" } }, spec } } }];
         // The gate makes the scheduler wait, so that its first attempt already finds the claim.
         const schedulingGates = [{ name: "example.com/claim" }];
-        await stage.create("pods", "p", { spec: { schedulingGates, containers: [{ name: "c", image: "run" }], volumes } });
-        await bound(stage, "p-v");
-        await stage.patch("pods", "p", { spec: { schedulingGates: null } });
-        await stage.untilStatus("pods", "p", { phase: "Running" });
-        await claim(stage, "taken-v", "1Gi");
-        await stage.create("pods", "taken", { spec: { containers: [{ name: "c", image: "run" }], volumes } });
-        await stage.untilEvent("FailedScheduling");
+        await ctx.create("pods", "p", { spec: { schedulingGates, containers: [{ name: "c", image: "run" }], volumes } });
+        await bound(ctx, "p-v");
+        await ctx.patch("pods", "p", { spec: { schedulingGates: null } });
+        await ctx.untilStatus("pods", "p", { phase: "Running" });
+        await claim(ctx, "taken-v", "1Gi");
+        await ctx.create("pods", "taken", { spec: { containers: [{ name: "c", image: "run" }], volumes } });
+        await ctx.untilEvent("FailedScheduling");
       },
-      async "both are deleted"(stage) {
-        await stage.remove("pods", "p");
-        await stage.untilGone(PVC, "p-v");
-        await stage.remove(PV, `${stage.namespace}-one`);
+      async "both are deleted"(ctx) {
+        await ctx.remove("pods", "p");
+        await ctx.waitForDeletion(PVC, "p-v");
+        await ctx.remove(PV, `${ctx.namespace}-one`);
       },
     },
   },
   {
     name: "volumes: after their claim",
     steps: {
-      async "kept, and not deletable without a plugin"(stage) {
+      async "kept, and not deletable without a plugin"(ctx) {
         for (const [name, policy] of Object.entries({ retain: "Retain", delete: "Delete" })) {
-          await volume(stage, name, "1Gi", {
+          await volume(ctx, name, "1Gi", {
             spec: { persistentVolumeReclaimPolicy: policy, hostPath: undefined, nfs: { server: "s", path: "/" } },
           });
-          await claim(stage, name, "1Gi", { volumeName: `${stage.namespace}-${name}` });
-          await bound(stage, name);
+          await claim(ctx, name, "1Gi", { volumeName: `${ctx.namespace}-${name}` });
+          await bound(ctx, name);
         }
-        await stage.remove(PVC, "retain");
-        await stage.remove(PVC, "delete");
-        await phase(stage, "retain", "Released");
-        await phase(stage, "delete", "Failed");
+        await ctx.remove(PVC, "retain");
+        await ctx.remove(PVC, "delete");
+        await phase(ctx, "retain", "Released");
+        await phase(ctx, "delete", "Failed");
       },
-      async "a volume is deleted before its claim"(stage) {
-        await volume(stage, "lost", "1Gi");
-        await claim(stage, "lost", "1Gi", { volumeName: `${stage.namespace}-lost` });
-        await bound(stage, "lost");
-        await stage.patch(PV, `${stage.namespace}-lost`, { metadata: { finalizers: null } });
-        await stage.remove(PV, `${stage.namespace}-lost`);
-        await stage.patch(PV, `${stage.namespace}-lost`, { metadata: { finalizers: null } }).catch(() => undefined);
-        await stage.untilStatus(PVC, "lost", { phase: "Lost" });
+      async "a volume is deleted before its claim"(ctx) {
+        await volume(ctx, "lost", "1Gi");
+        await claim(ctx, "lost", "1Gi", { volumeName: `${ctx.namespace}-lost` });
+        await bound(ctx, "lost");
+        await ctx.patch(PV, `${ctx.namespace}-lost`, { metadata: { finalizers: null } });
+        await ctx.remove(PV, `${ctx.namespace}-lost`);
+        await ctx.patch(PV, `${ctx.namespace}-lost`, { metadata: { finalizers: null } }).catch(() => undefined);
+        await ctx.untilStatus(PVC, "lost", { phase: "Lost" });
       },
-      async "claims wait for a pod"(stage) {
+      async "claims wait for a pod"(ctx) {
         const body = { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" };
-        await stage.create("storageclasses", stage.namespace, body);
-        await volume(stage, "later", "1Gi");
-        await phase(stage, "later", "Available");
-        await claim(stage, "later", "1Gi");
-        await stage.untilEvent("WaitForFirstConsumer");
+        await ctx.create("storageclasses", ctx.namespace, body);
+        await volume(ctx, "later", "1Gi");
+        await phase(ctx, "later", "Available");
+        await claim(ctx, "later", "1Gi");
+        await ctx.untilEvent("WaitForFirstConsumer");
       },
-      async "a consumer is created"(stage) {
+      async "a consumer is created"(ctx) {
         const volumes = [{ name: "v", persistentVolumeClaim: { claimName: "later" } }];
-        await stage.create("pods", "user", { spec: { containers: [{ name: "c", image: "run" }], volumes } });
-        await bound(stage, "later");
-        await stage.untilStatus("pods", "user", { phase: "Running" });
+        await ctx.create("pods", "user", { spec: { containers: [{ name: "c", image: "run" }], volumes } });
+        await bound(ctx, "later");
+        await ctx.untilStatus("pods", "user", { phase: "Running" });
       },
-      async "a claim in use stays"(stage) {
-        await stage.remove(PVC, "later");
-        await stage.remove("storageclasses", stage.namespace);
+      async "a claim in use stays"(ctx) {
+        await ctx.remove(PVC, "later");
+        await ctx.remove("storageclasses", ctx.namespace);
       },
-      async "until its pod is gone"(stage) {
-        await stage.remove("pods", "user");
-        await stage.untilGone(PVC, "later");
-        await phase(stage, "later", "Released");
+      async "until its pod is gone"(ctx) {
+        await ctx.remove("pods", "user");
+        await ctx.waitForDeletion(PVC, "later");
+        await phase(ctx, "later", "Released");
       },
     },
   },

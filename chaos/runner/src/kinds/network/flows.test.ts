@@ -13,10 +13,10 @@ const pod = (name: string, nodeName: string, podIP: string, more: object = {}): 
     spec: { nodeName, containers: [], ...more },
     status: { phase: "Running", podIPs: [{ ip: podIP }] },
   } as unknown as Pod);
-const component = (name: string, machine: string) => ({
-  name: `${name}-${machine}`,
+const component = (name: string, node: string) => ({
+  name: `${name}-${node}`,
   component: name,
-  machine,
+  node,
   pid: 1,
   state: "running",
   restarts: 0,
@@ -55,7 +55,7 @@ const WORLD: FaultContext = {
       endpoints: [0, 1].map((i) => ({ address: `10.244.7.${i}`, port: 0, hostname: `set-${i}` })),
     },
   ],
-  machines: ["cp1", "cp2"].map((name, i) => ({ name, role: "", address: `172.30.0.${11 + i}`, state: "running", runtime: "" })),
+  nodeStatuses: ["cp1", "cp2"].map((name, i) => ({ name, role: "", address: `172.30.0.${11 + i}`, state: "running", runtime: "" })),
   components: [component("etcd", "cp1"), component("kube-scheduler", "cp1"), component("etcd", "cp2")],
   kill: never,
   injectOnce: never,
@@ -84,7 +84,7 @@ function flows(
     ...(externalTargets ? { externalTargets } : {}),
   };
   return networkChaos.injections(spec, WORLD).flatMap((injection) => {
-    assert.ok(injection.kind === "lasting" && injection.fault.kind?.$case === "network");
+    assert.ok(injection.kind === "sustained" && injection.fault.kind?.$case === "network");
     const { flows, podFlows } = injection.fault.kind.value;
     return [
       ...flows.map((flow) => `${flow.from}:${flow.fromPorts} > ${flow.to}:${flow.toPorts}`),

@@ -53,8 +53,8 @@ export function podFlows({ podRef }: PodPeer, other: Pick<PodFlow, "addresses" |
 }
 
 function nodeFlows(source: ComponentPeer, target: ComponentPeer | undefined, direction: Direction): Flow[] {
-  const from = source.component.machine;
-  const to = target?.component.machine ?? "";
+  const from = source.component.node;
+  const to = target?.component.node ?? "";
   if (from === to) return [];
   // Without a target, the component's outgoing connections can't be distinguished from others on its node.
   const [sourcePorts, other] = target ? [[...source.ports], [...target.ports]] : [[], []];

@@ -53,7 +53,7 @@ export const LATENCY_RULE: Rule = {
   message: "must be zero or at least a millisecond",
   fieldPath: ".latency",
 };
-export const shareRule = (field: string): Rule => ({
+export const percentRule = (field: string): Rule => ({
   rule: `double(self.${field}) == 0.0 || double(self.${field}) >= 0.1`,
   message: "must be zero or at least 0.1 percent",
   fieldPath: `.${field}`,
@@ -87,9 +87,9 @@ export const PACKET_FIELDS: Record<string, JsonSchema> = {
       [LATENCY_RULE],
     ),
   ),
-  loss: described("Drops packets.", object({ loss: percent, correlation }, ["loss"], [shareRule("loss")])),
-  duplicate: described("Duplicates packets.", object({ duplicate: percent, correlation }, ["duplicate"], [shareRule("duplicate")])),
-  corrupt: described("Corrupts packets.", object({ corrupt: percent, correlation }, ["corrupt"], [shareRule("corrupt")])),
+  loss: described("Drops packets.", object({ loss: percent, correlation }, ["loss"], [percentRule("loss")])),
+  duplicate: described("Duplicates packets.", object({ duplicate: percent, correlation }, ["duplicate"], [percentRule("duplicate")])),
+  corrupt: described("Corrupts packets.", object({ corrupt: percent, correlation }, ["corrupt"], [percentRule("corrupt")])),
   rate: described("Limits the rate, for `netem`.", object({ rate }, ["rate"])),
   bandwidth: described(
     "Limits the bandwidth with a token bucket.",

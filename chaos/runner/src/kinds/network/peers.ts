@@ -18,13 +18,13 @@ const PORTS: Record<string, number[]> = {
 };
 
 /** @throws NoTargetError if the pod has no network namespace of its own, or no IP address */
-export function peerOf({ pod, component }: PodTarget, { machines }: FaultContext): Peer {
+export function peerOf({ pod, component }: PodTarget, { nodeStatuses }: FaultContext): Peer {
   const id = idOf(pod);
   const { name = "" } = pod.metadata;
   const { nodeName = "", hostNetwork = false } = pod.spec ?? {};
   if (component) {
-    const address = machines.find((machine) => machine.name === component.machine)?.address;
-    if (address === undefined) throw new NoTargetError(`${id} runs on the unknown node ${component.machine}`);
+    const address = nodeStatuses.find((node) => node.name === component.node)?.address;
+    if (address === undefined) throw new NoTargetError(`${id} runs on the unknown node ${component.node}`);
     return { kind: "component", id, name, component, addresses: [address], ports: PORTS[component.component] ?? [] };
   }
   if (hostNetwork) throw new NoTargetError(`${id} uses the host network; target ${nodeName} with a PhysicalMachineChaos instead`);

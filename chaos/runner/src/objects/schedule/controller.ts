@@ -1,7 +1,7 @@
 import { controllerOf, FieldErrors, isAlreadyExists, isNotFound, type KubeObject, type ResourceType, type Stored } from "@flotilla/api";
 import { isNonEmpty, rfc3339 } from "@flotilla/base";
 import { splitKey } from "@flotilla/client";
-import { controllerKey, controllerRef, MutationCache, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
+import { controllerKey, controllerRef, MutationCache, Reconciler, type Result, selfKey, semanticEqual } from "@flotilla/controller";
 import { planSchedule, type SchedulePlan } from "../../flow/plan-schedule.ts";
 import { shortHash } from "../../flow/short-hash.ts";
 import { validateSchedule } from "../../flow/validate.ts";
@@ -30,13 +30,13 @@ type Child = ChaosObject | WorkflowObject;
 /** Creates faults and workflows on a cron schedule. */
 export class ScheduleController {
   private readonly deps: ControllerDeps;
-  private readonly own: MutationCache<ScheduleObject>;
+  private readonly mutationCache: MutationCache<ScheduleObject>;
   /** The start time of the last warning, by Schedule UID and reason, to deduplicate events. */
   private readonly warned = new Map<string, Map<string, number>>();
 
   constructor(deps: ControllerDeps) {
     this.deps = deps;
-    this.own = new MutationCache(deps.informers.informer(Schedules));
+    this.mutationCache = new MutationCache(deps.informers.informer(Schedules));
   }
 
   start(signal: AbortSignal): Reconciler {
@@ -50,10 +50,10 @@ export class ScheduleController {
       reconcile: async (key) => {
         const { name, namespace } = splitKey(key);
         const schedule = schedules.lister.get(name, namespace);
-        return schedule && !schedule.metadata.deletionTimestamp ? this.reconcile(this.own.latest(schedule)) : undefined;
+        return schedule && !schedule.metadata.deletionTimestamp ? this.reconcile(this.mutationCache.latest(schedule)) : undefined;
       },
     });
-    reconciler.watch(schedules, ownKey);
+    reconciler.watch(schedules, selfKey);
     schedules.subscribe({ delete: ({ metadata }) => this.warned.delete(metadata.uid) });
     for (const child of children) reconciler.watch(child, controllerKey(Schedules));
     reconciler.start(signal);
@@ -183,7 +183,7 @@ export class ScheduleController {
     const status = { active, ...(time ? { time } : {}) };
     if (semanticEqual(status, schedule.status ?? { active: [] })) return undefined;
     const { name, namespace } = schedule.metadata;
-    this.own.mutation(await this.deps.api.patch(Schedules, name, { type: "merge", body: { status } }, { namespace }));
+    this.mutationCache.mutation(await this.deps.api.patch(Schedules, name, { type: "merge", body: { status } }, { namespace }));
     return undefined;
   }
 

@@ -1,6 +1,6 @@
 import { isNotFound, type Stored } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
-import { MutationCache, ownKey, Reconciler, type Result } from "@flotilla/controller";
+import { MutationCache, Reconciler, type Result, selfKey } from "@flotilla/controller";
 import { advance, durationEnd_ms, initialStatus, nextCheck_ms, type StatusCheckStatus } from "../../flow/status-check.ts";
 import { checkHttp } from "../../watch/check-http.ts";
 import type { ControllerDeps } from "../deps.ts";
@@ -51,7 +51,7 @@ export function startStatusChecks(deps: ControllerDeps, signal: AbortSignal): Re
       return check ? reconcile(mutationCache.latest(check)) : Promise.resolve(undefined);
     },
   });
-  reconciler.watch(checks, ownKey);
+  reconciler.watch(checks, selfKey);
   reconciler.start(signal);
   return reconciler;
 }

@@ -11,7 +11,7 @@ import {
 } from "@flotilla/api";
 import { assert, errorMessage, rfc3339 } from "@flotilla/base";
 import { objectKey, splitKey } from "@flotilla/client";
-import { controllerRef, MutationCache, ownKey, Reconciler, type Result, semanticEqual } from "@flotilla/controller";
+import { controllerRef, MutationCache, Reconciler, type Result, selfKey, semanticEqual } from "@flotilla/controller";
 import type { TaskResult } from "../../flow/branches.ts";
 import { planWorkflow, type Step, type WorkflowPlan } from "../../flow/plan.ts";
 import { taskPodSpec } from "../../flow/task-pod.ts";
@@ -72,7 +72,7 @@ export class WorkflowController {
     });
     const byLabel = ({ metadata: { labels, namespace } }: Pick<KubeObject, "metadata">) =>
       labels?.[WORKFLOW_LABEL] ? objectKey({ name: labels[WORKFLOW_LABEL], namespace }) : undefined;
-    reconciler.watch(workflows, ownKey);
+    reconciler.watch(workflows, selfKey);
     informers.informer(WorkflowNodes).subscribe({ delete: ({ metadata }) => this.results.delete(metadata.name) });
     for (const state of states) reconciler.watch(state, byLabel);
     reconciler.watch(pods, byLabel);

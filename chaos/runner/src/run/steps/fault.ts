@@ -4,11 +4,11 @@ import { durationToMs } from "../../kinds/duration.ts";
 import { type FaultKind, type Injection, NoTargetError } from "../../kinds/fault-kind.ts";
 import { faultKind } from "../../kinds/index.ts";
 import type { RunResult } from "../../measure/verdict.ts";
-import { HeldFault } from "../held-fault.ts";
+import { LeasedFault } from "../leased-fault.ts";
 import type { StepDeps } from "./deps.ts";
 
 const SEARCH_MS = 5000;
-const SEARCH_PAUSE_MS = 200;
+const SEARCH_INTERVAL_MS = 200;
 
 /** Hits the targets of a fault, waits for its deadline, and heals it. Resolves to the proofs that it took effect. */
 export async function runFault(template: Template, deps: StepDeps): Promise<RunResult["proofs"]> {
@@ -29,7 +29,7 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
 
 /** Retries briefly if there is no target, since a leader election may be in progress. @throws NoTargetError */
 async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, context, signal }: StepDeps): Promise<Injection[]> {
-  for (const end_ms = clock.monotonic() + SEARCH_MS; ; await sleep(clock, SEARCH_PAUSE_MS, signal)) {
+  for (const end_ms = clock.monotonic() + SEARCH_MS; ; await sleep(clock, SEARCH_INTERVAL_MS, signal)) {
     try {
       return kind.injections(spec, await context());
     } catch (error) {
@@ -54,19 +54,19 @@ async function inject(injection: Injection, start_ms: number, deps: StepDeps): P
     const { message: effect, atMs } = await injection.run();
     const at_ms = watched.injected(atMs);
     progress(`${effect}${what.endsWith(", the leader") ? ", the leader" : ""}`, at_ms);
-    return { end: async () => ({ what, effect, struck: true, delay_ms: at_ms - start_ms }) };
+    return { end: async () => ({ what, effect, tookEffect: true, delay_ms: at_ms - start_ms }) };
   }
-  const fault = await HeldFault.begin(control, clock, injection.fault, owner);
+  const fault = await LeasedFault.begin(control, clock, injection.fault, owner);
   const at_ms = watched.injected(fault.since_ms);
   progress(fault.tookEffect ? `${what}: ${fault.effect}` : what, at_ms);
   const end = async () => {
     const end_ms = clock.monotonic();
-    const { effect, tookEffect: struck, lostBecause } = await fault.release();
+    const { effect, tookEffect, lostBecause } = await fault.release();
     if (lostBecause) deps.report({ kind: "unproven", reason: `the fault on ${what} ended early: ${lostBecause}` });
     const heal_ms = clock.monotonic() - end_ms;
     watched.healed();
     progress(`healed ${what}: ${effect}`);
-    return { what, effect, struck, delay_ms: at_ms - start_ms, heal_ms };
+    return { what, effect, tookEffect, delay_ms: at_ms - start_ms, heal_ms };
   };
   return { end, stopped: fault.stopped };
 }

@@ -19,14 +19,14 @@ const nodes = [
   node("hidden", "172.30.0.23", { labels: { "node.kubernetes.io/exclude-from-external-load-balancers": "" } }),
   node("leaving", "172.30.0.24", {}, { taints: [{ key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" }] }),
 ];
-const ours = new Set(["172.30.0.200"]);
+const pool = new Set(["172.30.0.200"]);
 
 test("each port is forwarded to its node port on every node that takes traffic", () => {
   const ports = [
     { name: "dns", port: 53, protocol: "UDP", nodePort: 30053 },
     { name: "web", port: 80, nodePort: 30080 },
   ];
-  const rules = planLoadBalancers([service("172.30.0.200", { ports })], nodes, ours, "172.30.0.254");
+  const rules = planLoadBalancers([service("172.30.0.200", { ports })], nodes, pool, "172.30.0.254");
   assert.deepEqual(
     rules.map(({ key, backends, healthPort }) => [key, backends, healthPort]),
     [
@@ -44,18 +44,18 @@ test("affinity, source ranges and the health check port are those of the service
     externalTrafficPolicy: "Local",
     healthCheckNodePort: 31000,
   };
-  const [rule] = planLoadBalancers([service("172.30.0.200", spec)], nodes, ours, "172.30.0.254");
+  const [rule] = planLoadBalancers([service("172.30.0.200", spec)], nodes, pool, "172.30.0.254");
   assert.deepEqual([rule!.affinity_ms, rule!.sources, rule!.healthPort], [60_000, ["10.0.0.0/8"], 31000]);
 });
 
 test("endpoints see the host's address with externalTrafficPolicy: Local", () => {
   const visible = (externalTrafficPolicy: string) =>
-    planLoadBalancers([service("172.30.0.200", { externalTrafficPolicy })], nodes, ours, "172.30.0.254")[0]!.preserveSource;
+    planLoadBalancers([service("172.30.0.200", { externalTrafficPolicy })], nodes, pool, "172.30.0.254")[0]!.preserveSource;
   assert.deepEqual([visible("Local"), visible("Cluster")], [["172.30.0.254/32"], undefined]);
 });
 
 test("addresses assigned by another load balancer are ignored", () => {
-  assert.deepEqual(planLoadBalancers([service("172.30.0.100")], nodes, ours, "172.30.0.254"), []);
+  assert.deepEqual(planLoadBalancers([service("172.30.0.100")], nodes, pool, "172.30.0.254"), []);
 });
 
 test("IPv6 addresses are forwarded to the nodes' IPv6 addresses", () => {

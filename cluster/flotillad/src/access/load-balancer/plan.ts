@@ -1,4 +1,4 @@
-import { KUBE_PROXY_HEALTH_PORT, type Node, type Service, sourceRangesOf, takesExternalTraffic } from "@flotilla/api";
+import { isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, type Node, type Service, sourceRangesOf } from "@flotilla/api";
 import { familyOf, type IpFamily, joinHostPort } from "@flotilla/base";
 import { ipv6Of } from "@flotilla/cluster-spec";
 import type { LoadBalancerRule } from "@flotilla/forwarding";
@@ -16,7 +16,7 @@ export function planLoadBalancers(
 ): LoadBalancerRule[] {
   const targets = (family: IpFamily) =>
     nodes
-      .filter(takesExternalTraffic)
+      .filter(isExternallyAccessible)
       .flatMap((node) => node.status?.addresses?.find((a) => a.type === "InternalIP" && familyOf(a.address) === family)?.address ?? [])
       .sort();
   const rules = services.flatMap((service) =>

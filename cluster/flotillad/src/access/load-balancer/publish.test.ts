@@ -42,7 +42,7 @@ test("the relay gets the rules after each change, and again after it was restart
   api.seed(Nodes, { metadata: { name: "a" }, status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }] } });
   const publisher = publishLoadBalancers({ clock: systemClock, random: systemRandom, log: silentLogger }, api, path, {
     ...DEFAULT_NETWORK,
-    machineSubnet: "172.30.0.0/24",
+    nodeSubnet: "172.30.0.0/24",
   });
   t.after(() => publisher.stop());
   const lastIs = (what: string, matches: RegExp, count: number) =>

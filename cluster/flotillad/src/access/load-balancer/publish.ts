@@ -24,10 +24,10 @@ export function publishLoadBalancers(
   const informers = createInformerFactory({ client, clock, random, log });
   const services = informers.informer(Services, { fieldSelector: "spec.type=LoadBalancer" });
   const nodes = informers.informer(Nodes);
-  const ours = new Set(loadBalancerAddresses(network));
+  const pool = new Set(loadBalancerAddresses(network));
   const relay = new RuleChannel({ clock, log }, relaySocket);
 
-  const send = () => relay.send(planLoadBalancers(services.lister.list(), nodes.lister.list(), ours, hostAddressOf(network, "IPv4")));
+  const send = () => relay.send(planLoadBalancers(services.lister.list(), nodes.lister.list(), pool, hostAddressOf(network, "IPv4")));
   informers.start(stopped.signal);
   // Wait for the informers to sync: incomplete rules would make the relay close ports that are in use.
   void informers.synced().then(() => {

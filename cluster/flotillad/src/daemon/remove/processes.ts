@@ -20,7 +20,7 @@ const POLL_INTERVAL_MS = 50;
 const EXIT_TIMEOUT_MS = 120_000;
 
 export const entriesIn = (directory: string): string[] => inspect(() => readdirSync(directory)) ?? [];
-export const nodeNames = (layout: Layout): string[] => entriesIn(join(layout.state, "machines"));
+export const nodeNames = (layout: Layout): string[] => entriesIn(join(layout.state, "nodes"));
 
 /**
  * Kills the processes that `find` returns until none remain, since a process may fork before it is killed. @throws Error if one survives
@@ -60,7 +60,7 @@ function isDaemon(pid: number, state: string): boolean {
 /** Finds the processes that flotillad started, by their record files or their owner labels. */
 export function findSupervised(layout: Layout, log: Logger): ProcessId[] {
   const initDirectory = join(layout.namespaces, "processes");
-  const directories = [layout.run, layout.namespaces, initDirectory, ...nodeNames(layout).map((name) => layout.machine(name).run)];
+  const directories = [layout.run, layout.namespaces, initDirectory, ...nodeNames(layout).map((name) => layout.node(name).run)];
   const files = directories.flatMap((directory) =>
     entriesIn(directory)
       .filter((name) => name.endsWith(".json"))
@@ -87,7 +87,7 @@ function recorded(files: readonly string[], log: Logger): ProcessId[] {
  * is killed, because a pod's namespace can only be identified while its pause process runs. The result finds them again later.
  */
 export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[]): () => ProcessId[] {
-  const pods = nodeNames(layout).flatMap((name) => nodeProcesses(undefined, layout.machine(name).cri));
+  const pods = nodeNames(layout).flatMap((name) => nodeProcesses(undefined, layout.node(name).cri));
   // Without root, the namespaces are only mounted in the mount namespace of the cluster's own processes.
   const roots = ["", ...supervised.filter(isAlive).map(({ pid }) => `/proc/${pid}/root`)];
   const files = entriesIn(layout.namespaces).filter((name) => name.endsWith(".net"));
@@ -98,7 +98,7 @@ export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[
   const found = [...pods, ...inNetworks()];
   return () => [
     ...found,
-    ...nodeNames(layout).flatMap((name) => nodeProcesses(networkAt(join(layout.namespaces, `${name}.net`)), layout.machine(name).cri)),
+    ...nodeNames(layout).flatMap((name) => nodeProcesses(networkAt(join(layout.namespaces, `${name}.net`)), layout.node(name).cri)),
     ...cgroupProcesses(layout.cgroup),
   ];
 }

@@ -53,7 +53,7 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
   await killAll(clock, () => [...supervised(), ...inNamespaces()]);
   await deps.hostLink?.close(spec?.network ?? ANY_NETWORK);
   await unmountForRemoval(layout.state, log);
-  for (const name of nodeNames(layout)) removeContainerdLeftovers(layout.machine(name));
+  for (const name of nodeNames(layout)) removeContainerdLeftovers(layout.node(name));
   await removeCgroups(clock, layout.cgroup);
   await removeSharedImages(layout, log, docker);
   await removeOwnedDirectory(layout.state, CLUSTER_DIRECTORY);

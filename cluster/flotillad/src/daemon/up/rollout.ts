@@ -2,7 +2,7 @@ import { type Clock, sleep } from "@flotilla/base";
 import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
-import { ComponentFailedError, type Machine } from "../../nodes/index.ts";
+import { ComponentFailedError, type NodeHandle } from "../../nodes/index.ts";
 import { pollUntil, readyzOnNode } from "./wait.ts";
 
 const KUBELET_GRACE_MS = 5000;
@@ -17,7 +17,7 @@ const KUBELET_MIN_UPTIME_MS = 1500;
 export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec, steps: Steps, timeout_ms: number): Promise<void> {
   const before = cluster.spec;
   const running = cluster.all().filter((node) => node.state === "running");
-  const commandOf = (node: Machine) => node.find("kubelet")!.spec.argv().join(" ");
+  const commandOf = (node: NodeHandle) => node.find("kubelet")!.spec.argv().join(" ");
   const commands = new Map(running.map((node) => [node, commandOf(node)]));
   cluster.change(spec);
   const touched: string[] = [];
@@ -42,12 +42,12 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
 }
 
 /** Writes a control plane node's manifests and waits until the changed components have restarted. */
-async function restartPods(cluster: Cluster, clock: Clock, node: Machine, steps: Steps, timeout_ms: number): Promise<void> {
+async function restartPods(cluster: Cluster, clock: Clock, node: NodeHandle, steps: Steps, timeout_ms: number): Promise<void> {
   const pids = new Map((await node.components()).map(({ component, pid }) => [component, pid]));
   const checkAbort = cluster.watchFailures();
   const { written } = cluster.prepare(node.name, false);
   if (written.length === 0) return;
-  const { address } = node.context.machine;
+  const { address } = node.context.node;
   const attempt = async () => {
     const now = (await node.components()).filter(({ component }) => written.includes(component));
     const pending = now.find(({ component, pid, state }) => state !== "running" || pid === pids.get(component));
@@ -59,7 +59,7 @@ async function restartPods(cluster: Cluster, clock: Clock, node: Machine, steps:
   );
 }
 
-async function restartKubelet(cluster: Cluster, clock: Clock, node: Machine): Promise<void> {
+async function restartKubelet(cluster: Cluster, clock: Clock, node: NodeHandle): Promise<void> {
   const kubelet = node.find("kubelet")!;
   await kubelet.restart(KUBELET_GRACE_MS);
   const restarts = kubelet.restartCount;

@@ -9,7 +9,7 @@ import { waitForNode } from "./wait-ready.ts";
 test("waiting for a node is canceled when the cluster is stopped", async () => {
   const clock = new FakeClock();
   const cluster = {
-    spec: { machines: withNode(withNode([], "control-plane"), "worker") },
+    spec: { nodes: withNode(withNode([], "control-plane"), "worker") },
     state: { down: [] },
     watchFailures: () => async () => {},
     apiClient: () => ({ list: async () => ({ items: [] }) }),

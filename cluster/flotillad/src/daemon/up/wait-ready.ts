@@ -54,7 +54,7 @@ export async function waitUntilReady(
   deps: WaitDeps,
   steps: Steps,
   timeout_ms: number,
-  leaving: readonly string[] = [],
+  toRemove: readonly string[] = [],
 ): Promise<void> {
   const { clock, install, signal } = deps;
   const { spec, layout, state } = cluster;
@@ -78,7 +78,7 @@ export async function waitUntilReady(
   );
   for (const message of kept) steps.info(message);
   if (kept.length > 0) steps.info(`To restore the defaults: kubectl -n kube-system delete configmap ${ADDON_RECORD}, then flotilla up`);
-  for (const name of leaving) {
+  for (const name of toRemove) {
     await steps.step("leave", `Draining and removing ${name}`, async () => {
       if (!isDown(name)) await drain(client, clock, name, deadline_ms);
       await removeNode(client, name);

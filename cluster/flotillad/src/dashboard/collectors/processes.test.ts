@@ -15,10 +15,10 @@ test("a process exit is reported even if it happens while the node's components 
   const live = { table: new Map(), get() {}, set() {}, report: (event: ClusterEvent) => events.push(event) };
   const collector = processes({ clock, live, nodes: new Map(), isWatched: () => true, since_ms: 0 } as never);
   let respond = () => {};
-  const status = { machine: "cp1", component: "etcd", pid: child.pid, restarts: 0, state: "running" };
+  const status = { node: "cp1", component: "etcd", pid: child.pid, restarts: 0, state: "running" };
   const components = () => new Promise((resolve) => (respond = () => resolve([status])));
-  const machine = { name: "cp1", state: "running", context: { machine: {} }, components };
-  const cluster = { all: () => [machine], machine: () => machine } as never;
+  const node = { name: "cp1", state: "running", context: { node: {} }, components };
+  const cluster = { all: () => [node], node: () => node } as never;
 
   collector.poll(cluster);
   respond();

@@ -3,7 +3,7 @@ import { type Collector, PerTargetRunner, type Sources } from "@flotilla/dashboa
 import { type ProcessId, readStat, startTime_ms } from "@flotilla/process/proc.ts";
 import type { Key, ProcessEntry } from "@flotilla/recording";
 import type { Cluster } from "../../cluster/index.ts";
-import type { ComponentStatus, Machine } from "../../nodes/index.ts";
+import type { ComponentStatus, NodeHandle } from "../../nodes/index.ts";
 import { recordNodes } from "./nodes.ts";
 
 /** Interval at which a node's container runtime is relisted when nothing has changed. */
@@ -62,7 +62,7 @@ class ProcessTable {
     const missing = new Set<string>();
     for (const [key, process] of this.known) {
       const node = key.split("/")[1]!;
-      if (!cluster.machine(node)) {
+      if (!cluster.node(node)) {
         this.forget(key);
         continue;
       }
@@ -83,7 +83,7 @@ class ProcessTable {
     live.set(key, process.entry);
   }
 
-  private async relist(node: Machine): Promise<void> {
+  private async relist(node: NodeHandle): Promise<void> {
     const isFirst = !this.listed_ms.has(node.name);
     this.listed_ms.set(node.name, this.sources.clock.monotonic());
     // Components that run in regular pods, such as kube-proxy, are shown as pods.
@@ -93,13 +93,13 @@ class ProcessTable {
     const earlier = [...this.known].filter(([key]) => key.startsWith(`process/${node.name}/`));
     for (const [key, process] of earlier) this.update(key, process);
     for (const status of found) this.record(status, isFirst);
-    const present = new Set(found.map(({ component }) => `process/${node.name}/${component}`));
-    for (const [key] of earlier) if (!present.has(key)) this.forget(key);
+    const existing = new Set(found.map(({ component }) => `process/${node.name}/${component}`));
+    for (const [key] of earlier) if (!existing.has(key)) this.forget(key);
   }
 
   private record(status: ComponentStatus, isFirst: boolean): void {
     const { clock, live, since_ms } = this.sources;
-    const key: Key<"process"> = `process/${status.machine}/${status.component}`;
+    const key: Key<"process"> = `process/${status.node}/${status.component}`;
     const before = this.known.get(key);
     const { pid, restarts, state } = status;
     const id = pid > 0 ? readStat(pid) : undefined;

@@ -18,7 +18,7 @@ export function requests({ live }: Sources): Collector<Cluster> {
     idle_ms: 2000,
     poll({ spec, layout }) {
       for (const { name } of controlPlanesOf(spec)) {
-        const path = auditLogOf(spec.flags["kube-apiserver"], layout.machine(name));
+        const path = auditLogOf(spec.flags["kube-apiserver"], layout.node(name));
         if (!path) continue;
         const log = logs.get(path) ?? new Tail(path, !isFirst);
         logs.set(path, log);

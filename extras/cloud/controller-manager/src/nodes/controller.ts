@@ -1,6 +1,6 @@
 import { type Node, Nodes } from "@flotilla/api";
 import type { Instance } from "@flotilla/cloud-api";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { instanceOf, isUninitialized, planAddresses, planInitialization } from "./plan.ts";
 
@@ -35,6 +35,6 @@ export function startNodeController(context: CloudContext): Reconciler {
       }
     },
   });
-  controller.watch(nodes, ownKey, { changed: isUninitialized });
+  controller.watch(nodes, selfKey, { changed: isUninitialized });
   return controller;
 }

@@ -1,5 +1,5 @@
 import { findCondition, type Node, Nodes } from "@flotilla/api";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { instanceOf, isUninitialized, planLifecycle, SHUTDOWN } from "./plan.ts";
@@ -33,7 +33,7 @@ export function startNodeLifecycleController(context: CloudContext): Reconciler 
       return requeue;
     },
   });
-  controller.watch(nodes, ownKey, { changed: needsCheck });
+  controller.watch(nodes, selfKey, { changed: needsCheck });
   return controller;
 }
 

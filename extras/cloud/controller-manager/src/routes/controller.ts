@@ -17,8 +17,8 @@ export function startRouteController(context: CloudContext): Reconciler {
     name: "node-route-controller",
     reads: [nodes],
     reconcile: async () => {
-      const present = nodes.lister.list();
-      const { create, remove } = planRoutes(present, await cloud.list("routes"));
+      const existing = nodes.lister.list();
+      const { create, remove } = planRoutes(existing, await cloud.list("routes"));
       for (const id of remove) await cloud.delete("routes", id); // first, because the CIDR may have been reassigned to another node
       const failed = new Map<string, string>();
       for (const { node, instance, destination } of create) {
@@ -29,7 +29,7 @@ export function startRouteController(context: CloudContext): Reconciler {
           if (object) recorder.event(object, "Warning", "FailedToCreateRoute", message);
         });
       }
-      for (const node of withoutCondition(present)) await report(node, failed.get(node.metadata.name));
+      for (const node of withoutCondition(existing)) await report(node, failed.get(node.metadata.name));
       return { requeueAfter_ms: config.routeReconciliationPeriod_ms };
     },
   });

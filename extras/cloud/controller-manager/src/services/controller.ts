@@ -1,7 +1,7 @@
-import { jsonEqual, type Node, Nodes, type Service, Services, type Stored, takesExternalTraffic } from "@flotilla/api";
+import { isExternallyAccessible, jsonEqual, type Node, Nodes, type Service, Services, type Stored } from "@flotilla/api";
 import { type EventRecorder, objectKey, splitKey } from "@flotilla/client";
 import type { LoadBalancerSpec } from "@flotilla/cloud-api";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { balancerIdOf, balancerSpecOf, FINALIZER, wantsLoadBalancer } from "./plan.ts";
@@ -25,7 +25,7 @@ export function startServiceController(context: CloudContext): Reconciler {
       if (service.metadata.finalizers?.includes(FINALIZER)) await balancers.release(service);
     },
   });
-  controller.watch(services, ownKey);
+  controller.watch(services, selfKey);
   const loadBalancerServiceKeys = () =>
     services.lister
       .list()
@@ -34,7 +34,7 @@ export function startServiceController(context: CloudContext): Reconciler {
   // All nodes are backends, except those that a user or an autoscaler has excluded.
   controller.watch(nodes, loadBalancerServiceKeys, {
     changed: (node: Node, old: Node) =>
-      node.spec?.providerID !== old.spec?.providerID || takesExternalTraffic(node) !== takesExternalTraffic(old),
+      node.spec?.providerID !== old.spec?.providerID || isExternallyAccessible(node) !== isExternallyAccessible(old),
   });
   return controller;
 }

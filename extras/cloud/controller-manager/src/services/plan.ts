@@ -1,4 +1,4 @@
-import { KUBE_PROXY_HEALTH_PORT, type Node, type Service, type Stored, sourceRangesOf, takesExternalTraffic } from "@flotilla/api";
+import { isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, type Node, type Service, type Stored, sourceRangesOf } from "@flotilla/api";
 import { instanceIdOf, type LoadBalancerSpec } from "@flotilla/cloud-api";
 
 export const FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
@@ -23,14 +23,14 @@ export function balancerSpecOf(service: Service, nodes: readonly Node[]): LoadBa
   return {
     listeners,
     instances: nodes
-      .filter(takesExternalTraffic)
+      .filter(isExternallyAccessible)
       .flatMap((node) => instanceIdOf(node.spec?.providerID) ?? [])
       .sort(),
     // With externalTrafficPolicy Local, only nodes with local endpoints pass this health check.
     healthPort: (isLocal && spec.healthCheckNodePort) || KUBE_PROXY_HEALTH_PORT,
     sourceRanges: sourceRangesOf(service),
     affinity_s: spec.sessionAffinity === "ClientIP" ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800) : 0,
-    keepsClientAddress: isLocal,
+    preserveClientIp: isLocal,
     ipFamilies: (spec.ipFamilies ?? ["IPv4"]) as LoadBalancerSpec["ipFamilies"],
     ...(spec.loadBalancerIP ? { address: spec.loadBalancerIP } : {}),
   };

@@ -1,7 +1,7 @@
 import { Nodes, PersistentVolumes, type Stored, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import { rfc3339 } from "@flotilla/base";
 import { DISK_DRIVER, instanceIdOf } from "@flotilla/cloud-api";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
 
@@ -32,7 +32,7 @@ export function startDiskAttacher(context: CloudContext): Reconciler {
       return undefined;
     },
   });
-  controller.watch(attachments, ownKey);
+  controller.watch(attachments, selfKey);
   return controller;
 }
 

@@ -10,7 +10,7 @@ import {
   storageClassOf,
 } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import type { CloudContext } from "../context.ts";
 import { tolerateNotFound } from "../tolerate-not-found.ts";
 import { FINALIZER, planProvision, planRemoval, volumeFor } from "./provision-plan.ts";
@@ -51,7 +51,7 @@ export function startDiskProvisioner(context: CloudContext): Reconciler {
       }
     },
   });
-  controller.watch(claims, ownKey);
+  controller.watch(claims, selfKey);
   // A claim may reach the cache before its class or its node.
   const unbound = () => claims.lister.list().flatMap(({ metadata, spec }) => (spec?.volumeName ? [] : objectKey(metadata)));
   controller.watch(classes, unbound, { on: ["add"] });
@@ -91,6 +91,6 @@ export function startDiskRemover(context: CloudContext): Reconciler {
       await tolerateNotFound(client.delete(PersistentVolumes, name, { preconditions: { uid: volume.metadata.uid } }));
     },
   });
-  controller.watch(volumes, ownKey);
+  controller.watch(volumes, selfKey);
   return controller;
 }

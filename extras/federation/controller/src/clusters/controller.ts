@@ -10,7 +10,7 @@ import {
   replaceCondition,
   type Stored,
 } from "@flotilla/api";
-import { ownKey, Reconciler, type Result } from "@flotilla/controller";
+import { Reconciler, type Result, selfKey } from "@flotilla/controller";
 import { type Cluster, type ClusterStatus, Clusters, ClusterTaintPolicies, Works } from "@flotilla/federation-api";
 import type { FederationContext } from "../context.ts";
 import type { Member } from "../members/members.ts";
@@ -82,7 +82,7 @@ export function startClusterController(context: FederationContext): Reconciler {
       return undefined;
     },
   });
-  controller.watch(clusters, ownKey, { changed: (cluster, old) => !jsonEqual(cluster.metadata.generation, old.metadata.generation) });
+  controller.watch(clusters, selfKey, { changed: (cluster, old) => !jsonEqual(cluster.metadata.generation, old.metadata.generation) });
   controller.watch(policies, () => clusters.lister.list().map(({ metadata }) => metadata.name));
   controller.watch(works, ({ metadata }) => clusterOfWorks(metadata.namespace), { on: ["delete"] });
   return controller;

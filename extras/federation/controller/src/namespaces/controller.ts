@@ -21,16 +21,16 @@ export function startNamespaceController(context: FederationContext): Reconciler
       const found = namespaces.lister.get(name);
       for (const { metadata } of clusters.lister.list()) {
         const at = { name: work, namespace: worksNamespace(metadata.name) };
-        const present = works.lister.get(at.name, at.namespace);
+        const existing = works.lister.get(at.name, at.namespace);
         const isDesired = found && !metadata.deletionTimestamp;
-        if (isDesired && !present) {
+        if (isDesired && !existing) {
           const object: KubeObject = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels: labelsOf(found) } };
           const manifest = manifestFor(object, { resource }, metadata.name, at);
           await client.create(Works, {
             metadata: { ...at, finalizers: [WORK_FINALIZER] },
             spec: { workload: { manifests: [manifest] } },
           } as Work);
-        } else if (!isDesired && present && !present.metadata.deletionTimestamp) {
+        } else if (!isDesired && existing && !existing.metadata.deletionTimestamp) {
           await client.delete(Works, at.name, { namespace: at.namespace }).catch(ignoreNotFound);
         }
       }

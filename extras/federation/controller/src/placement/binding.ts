@@ -63,8 +63,8 @@ export interface BindingInput {
 /** Schedules an object to clusters. Pure. */
 export function planBinding({ object, policy, binding, clusters, now_ms }: BindingInput): BindingPlan {
   const desired = desiredSpec(object, policy, binding?.spec);
-  const staying = new Set(clusters.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ metadata }) => metadata.name));
-  const known = (desired.clusters ?? []).filter(({ name }) => staying.has(name));
+  const active = new Set(clusters.filter(({ metadata }) => !metadata.deletionTimestamp).map(({ metadata }) => metadata.name));
+  const known = (desired.clusters ?? []).filter(({ name }) => active.has(name));
   const evicted = withEvictions({ ...desired, ...(desired.clusters ? { clusters: known } : {}) }, clusters, now_ms);
   const isCurrent = binding?.status?.schedulerObservedGeneration === binding?.metadata.generation;
   const pruned = withoutDoneTasks(evicted.spec, binding?.status?.aggregatedStatus ?? [], isCurrent, now_ms);

@@ -118,7 +118,7 @@ function addEventHandlers(
 /** The cluster fields that affect scheduling. */
 const schedulingFields = ({ metadata, spec, status }: Cluster) => ({
   labels: metadata.labels,
-  isLeaving: metadata.deletionTimestamp !== undefined,
+  isTerminating: metadata.deletionTimestamp !== undefined,
   spec,
   apis: status?.apiEnablements,
   resources: status?.resourceSummary,

@@ -33,10 +33,10 @@ export function withEvictions(spec: Spec, clusters: readonly Cluster[], now_ms: 
     const cluster = clusters.find(({ metadata }) => metadata.name === target.name);
     return { target, at_ms: cluster ? evictionTime(cluster, spec.placement) : Infinity };
   });
-  const leaving = due.filter(({ at_ms }) => at_ms <= now_ms).map(({ target }) => target.name);
+  const evicted = due.filter(({ at_ms }) => at_ms <= now_ms).map(({ target }) => target.name);
   const next_ms = Math.min(Infinity, ...due.filter(({ at_ms }) => at_ms > now_ms).map(({ at_ms }) => at_ms));
-  if (leaving.length === 0) return { spec, next_ms };
-  const tasks = leaving.map(
+  if (evicted.length === 0) return { spec, next_ms };
+  const tasks = evicted.map(
     (fromCluster): EvictionTask => ({
       fromCluster,
       purgeMode: spec.failover?.cluster?.purgeMode ?? "Gracefully",
@@ -48,7 +48,7 @@ export function withEvictions(spec: Spec, clusters: readonly Cluster[], now_ms: 
   return {
     spec: {
       ...spec,
-      clusters: targets.filter(({ name }) => !leaving.includes(name)),
+      clusters: targets.filter(({ name }) => !evicted.includes(name)),
       gracefulEvictionTasks: [...(spec.gracefulEvictionTasks ?? []), ...tasks],
     },
     next_ms,

@@ -85,14 +85,14 @@ function divideByCapacity(spec: Spec, fitting: readonly Stored<Cluster>[], fromS
   const { replicas = 0, placement, replicaRequirements } = spec;
   const names = new Set(fitting.map(({ metadata }) => metadata.name));
   const before = (spec.clusters ?? []).filter(({ name }) => names.has(name));
-  const present = fromScratch ? [] : before;
-  const placed = present.reduce((sum, target) => sum + (target.replicas ?? 0), 0);
-  if (placed === replicas) return scheduled(present);
+  const existing = fromScratch ? [] : before;
+  const placed = existing.reduce((sum, target) => sum + (target.replicas ?? 0), 0);
+  if (placed === replicas) return scheduled(existing);
   if (placed > replicas)
     return scheduled(
       divideByWeight(
         replicas,
-        present.map(({ name, replicas: weight = 0 }) => ({ name, weight })),
+        existing.map(({ name, replicas: weight = 0 }) => ({ name, weight })),
       ),
     );
   const missing = replicas - placed;
@@ -107,9 +107,9 @@ function divideByCapacity(spec: Spec, fitting: readonly Stored<Cluster>[], fromS
   const total = capacities.reduce((sum, { weight }) => sum + weight, 0);
   if (total < missing) return { kind: "no-capacity", message: `Clusters available replicas ${total} are not enough to schedule.` };
   if (placement?.replicaScheduling?.replicaDivisionPreference === "Aggregated")
-    capacities = fewest(capacities, missing, (name) => countIn(present, name) > 0);
+    capacities = fewest(capacities, missing, (name) => countIn(existing, name) > 0);
   const added = divideByWeight(missing, capacities);
-  return scheduled([...names].map((name) => ({ name, replicas: countIn(present, name) + countIn(added, name) })));
+  return scheduled([...names].map((name) => ({ name, replicas: countIn(existing, name) + countIn(added, name) })));
 }
 
 /** Returns the shortest prefix of clusters with enough capacity. Those that already have replicas come first. */

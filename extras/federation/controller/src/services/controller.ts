@@ -13,7 +13,7 @@ import {
   type Stored,
 } from "@flotilla/api";
 import { type ApiClient, type Informer, objectKey, splitKey } from "@flotilla/client";
-import { type KeysOf, ownKey, Reconciler, type Result } from "@flotilla/controller";
+import { type KeysOf, Reconciler, type Result, selfKey } from "@flotilla/controller";
 import { Clusters, type ServiceExport, ServiceExports, type ServiceImport, ServiceImports } from "@flotilla/federation-api";
 import type { FederationContext } from "../context.ts";
 import type { Member } from "../members/members.ts";
@@ -49,9 +49,9 @@ export function startServiceExportController(context: FederationContext): Reconc
   const isReady = (name: string) => isConditionTrue(clusters.lister.get(name)?.status?.conditions, "Ready");
   /** The members whose caches have synced. */
   const prepared = new WeakSet<Member>();
-  const isStaying = (name: string) => clusters.lister.get(name)?.metadata.deletionTimestamp === undefined;
-  const current = () => members.all().filter((member) => prepared.has(member) && isStaying(member.name));
-  const isUnsynced = (name: string) => clusters.lister.get(name) && isStaying(name) && !current().some((member) => member.name === name);
+  const isActive = (name: string) => clusters.lister.get(name)?.metadata.deletionTimestamp === undefined;
+  const current = () => members.all().filter((member) => prepared.has(member) && isActive(member.name));
+  const isUnsynced = (name: string) => clusters.lister.get(name) && isActive(name) && !current().some((member) => member.name === name);
   /** Returns the clusters that a Service's imports list as exporters and whose caches haven't synced, such as after a restart. */
   const unsyncedExporters = (name: string, namespace: string) =>
     current()
@@ -123,8 +123,8 @@ function watchMember(member: Member, { queue }: Reconciler): void {
   const exported = (key: string) => (exports.lister.get(splitKey(key).name, splitKey(key).namespace) ? key : undefined);
   const importedKey = ({ metadata }: Stored) =>
     metadata.labels?.[IMPORTED_NAME] && objectKey({ name: metadata.labels[IMPORTED_NAME], namespace: metadata.namespace });
-  watch(exports, ownKey);
-  watch(imports, ownKey);
+  watch(exports, selfKey);
+  watch(imports, selfKey);
   watch(services, (service) => importedKey(service) || exported(objectKey(service.metadata)));
   watch(slices, (slice) => importedKey(slice) || exported(serviceKeyOf(slice)));
 }
@@ -182,9 +182,9 @@ async function syncMember(
     const status = { conditions: conditions.get(member.name) ?? [] };
     if (exported && conditions.has(member.name) && !jsonEqual(exported.status, status))
       await client.updateStatus(ServiceExports, { ...exported, status });
-    const present = slices.lister.byIndex("service", `${namespace}/${derivedName(name)}`);
+    const existingSlices = slices.lister.byIndex("service", `${namespace}/${derivedName(name)}`);
     const kept = new Set(imported?.slices.map(({ metadata }) => metadata.name));
-    for (const slice of present) if (!kept.has(slice.metadata.name)) await deleteImported(client, EndpointSlices, slice);
+    for (const slice of existingSlices) if (!kept.has(slice.metadata.name)) await deleteImported(client, EndpointSlices, slice);
     if (!imported) {
       if (keepsImport) return "done";
       await deleteImported(client, ServiceImports, imports.lister.get(name, namespace));

@@ -27,7 +27,7 @@ import {
   ServiceImports,
 } from "@flotilla/federation-api";
 import { FakeClock } from "@flotilla/testing";
-import { createFederation } from "../assemble.ts";
+import { createFederation } from "../app.ts";
 import { defaultConfig } from "../context.ts";
 import type { ApiAccess } from "../members/access.ts";
 

@@ -1,6 +1,6 @@
 import { ignoreNotFound, JsonPatchError, jsonEqual, type KubeObject } from "@flotilla/api";
 import { objectKey } from "@flotilla/client";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import { ClusterOverridePolicies, Clusters, OverridePolicies, type Work, Works } from "@flotilla/federation-api";
 import { bindingCaches } from "../bindings.ts";
 import type { FederationContext } from "../context.ts";
@@ -37,9 +37,9 @@ export function startWorkController(context: FederationContext): Reconciler {
     reads: [...bindings.informers, clusters, works, ...overrides],
     reconcile: async (key) => {
       const binding = bindings.byKey(key);
-      const present = works.lister.byIndex("binding", key);
+      const existing = works.lister.byIndex("binding", key);
       if (!binding || binding.metadata.deletionTimestamp) {
-        const left = present.filter(({ metadata }) => !metadata.deletionTimestamp);
+        const left = existing.filter(({ metadata }) => !metadata.deletionTimestamp);
         for (const work of left) await act({ kind: "delete", work });
         return;
       }
@@ -47,7 +47,7 @@ export function startWorkController(context: FederationContext): Reconciler {
       if (!object) return; // the binding is deleted with its object
       const policies = overrides.flatMap(({ lister }) => lister.list());
       try {
-        const input = { binding, object, clusters: clusters.lister.list(), overrides: policies, works: present };
+        const input = { binding, object, clusters: clusters.lister.list(), overrides: policies, works: existing };
         for (const action of planWorks(input)) await act(action);
       } catch (error) {
         if (!(error instanceof JsonPatchError || error instanceof OverrideError)) throw error;
@@ -56,7 +56,7 @@ export function startWorkController(context: FederationContext): Reconciler {
       }
     },
   });
-  for (const informer of bindings.informers) controller.watch(informer, ownKey);
+  for (const informer of bindings.informers) controller.watch(informer, selfKey);
   controller.watch(works, bindingKeyOf, { changed: (work, old) => !jsonEqual(work.spec, old.spec) });
   templates.onChange((key) => {
     const { ref, meta } = parseKey(key);

@@ -9,7 +9,7 @@ import {
   replaceCondition,
 } from "@flotilla/api";
 import { objectKey, splitKey } from "@flotilla/client";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import { Clusters, type ManifestStatus, type Work, Works } from "@flotilla/federation-api";
 import type { FederationContext } from "../context.ts";
 import { type AnyObject, rulesFor } from "../interpreter/index.ts";
@@ -40,7 +40,8 @@ export function startExecutionController(context: FederationContext): Reconciler
       const cluster = clusterOfWorks(namespace);
       if (!work || !cluster) return executor.forget(key);
       const isReady = isConditionTrue(clusters.lister.get(cluster)?.status?.conditions, "Ready");
-      if (work.metadata.deletionTimestamp) return executor.remove(work, members.get(cluster), { isReady, isLeaving: isLeaving(cluster) });
+      if (work.metadata.deletionTimestamp)
+        return executor.remove(work, members.get(cluster), { isReady, isTerminating: isTerminating(cluster) });
       const member = members.get(cluster);
       if (!member) return undefined; // requeued when it connects
       try {
@@ -53,9 +54,9 @@ export function startExecutionController(context: FederationContext): Reconciler
       }
     },
   });
-  const isLeaving = (name: string): boolean =>
+  const isTerminating = (name: string): boolean =>
     clusters.lister.get(name)?.metadata.deletionTimestamp !== undefined || !clusters.lister.get(name);
-  controller.watch(works, ownKey);
+  controller.watch(works, selfKey);
   const worksOf = (cluster: string) =>
     works.lister.list().flatMap(({ metadata }) => (clusterOfWorks(metadata.namespace) === cluster ? [objectKey(metadata)] : []));
   controller.watch(clusters, ({ metadata }) => worksOf(metadata.name), {
@@ -166,14 +167,14 @@ class Executor {
   async remove(
     work: Work,
     member: Member | undefined,
-    { isReady, isLeaving }: { isReady: boolean; isLeaving: boolean },
+    { isReady, isTerminating }: { isReady: boolean; isTerminating: boolean },
   ): Promise<{ requeueAfter_ms: number } | undefined> {
     const { name = "", namespace = "", finalizers = [] } = work.metadata;
     if (!finalizers.includes(WORK_FINALIZER)) return undefined;
-    if (isReady || !isLeaving) {
+    if (isReady || !isTerminating) {
       if (!member) return { requeueAfter_ms: RETRY_MS };
       try {
-        for (const manifest of work.spec.workload.manifests) await removeFrom(member, manifest, objectKey(work.metadata), isLeaving);
+        for (const manifest of work.spec.workload.manifests) await removeFrom(member, manifest, objectKey(work.metadata), isTerminating);
       } catch (error) {
         if (isApiError(error, "ServiceUnavailable")) return { requeueAfter_ms: RETRY_MS };
         throw error;
@@ -188,14 +189,14 @@ class Executor {
 }
 
 /** Deletes or releases an object in a cluster, unless this Work doesn't own it. */
-async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work: string, isLeaving: boolean): Promise<void> {
+async function removeFrom({ access, kinds }: Member, manifest: KubeObject, work: string, isTerminating: boolean): Promise<void> {
   const type = await kinds.find(manifest);
   if (!type) return;
   const { name = "", namespace } = manifest.metadata;
   const at = namespace ? { namespace } : {};
   const live = await access.client.get(type, name, at).catch(ignoreNotFound);
   if (!live || !belongsTo(live, work)) return;
-  if (isDeletedWithWork(manifest, live, isLeaving)) {
+  if (isDeletedWithWork(manifest, live, isTerminating)) {
     const preconditions = { uid: live.metadata.uid };
     await access.client.delete(type, name, { ...at, preconditions, propagationPolicy: "Background" }).catch(ignoreNotFound);
   } else {

@@ -22,9 +22,9 @@ export function withOrigin(manifest: KubeObject, existing: KubeObject | undefine
  * Whether an object is deleted with its Work. Otherwise it is released and stays in the cluster.
  * A cluster that leaves keeps what it had before, and all namespaces, because they may contain its own objects.
  */
-export function isDeletedWithWork(manifest: KubeObject, live: KubeObject, isLeaving: boolean): boolean {
-  if (isNamespace(manifest)) return wasCreated(live) && !isLeaving;
-  return wasCreated(live) || !isLeaving;
+export function isDeletedWithWork(manifest: KubeObject, live: KubeObject, isTerminating: boolean): boolean {
+  if (isNamespace(manifest)) return wasCreated(live) && !isTerminating;
+  return wasCreated(live) || !isTerminating;
 }
 
 /** Returns a merge patch that removes the federation's labels and annotations. */

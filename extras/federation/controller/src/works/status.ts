@@ -1,5 +1,5 @@
 import { ignoreNotFound, jsonEqual, type KubeObject, replaceCondition } from "@flotilla/api";
-import { ownKey, Reconciler } from "@flotilla/controller";
+import { Reconciler, selfKey } from "@flotilla/controller";
 import { type AggregatedStatusItem, type ResourceBinding, type Work, Works } from "@flotilla/federation-api";
 import { bindingCaches, bindingType } from "../bindings.ts";
 import type { FederationContext } from "../context.ts";
@@ -83,7 +83,7 @@ export function startStatusController(context: FederationContext): Reconciler {
       if (type) await client.updateStatus(type, { ...object, status: desired }).catch(ignoreNotFound);
     },
   });
-  for (const informer of bindings.informers) controller.watch(informer, ownKey);
+  for (const informer of bindings.informers) controller.watch(informer, selfKey);
   controller.watch(works, bindingKeyOf, { changed: (work, old) => !jsonEqual(work.status, old.status) });
   return controller;
 }

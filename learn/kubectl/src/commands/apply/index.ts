@@ -6,7 +6,7 @@ import { applyOnServer } from "../../apply/server-side.ts";
 import { type Call, command } from "../../command.ts";
 import { CommandError, throwAll, usageError } from "../../errors.ts";
 import { bool, text } from "../../flags/flag.ts";
-import { FILE_FLAGS, isGivenFiles, readFiles } from "../../objects/files.ts";
+import { FILE_FLAGS, hasFileArguments, readFiles } from "../../objects/files.ts";
 import { printsObjects, resultPrinter, VALIDATE, writeFlags, writeQuery } from "../../objects/write.ts";
 import { printerOf } from "../../print/output.ts";
 import { viewLastApplied } from "./view-last-applied.ts";
@@ -37,7 +37,7 @@ export const apply = command({
   async run(call) {
     const { args, path, flags, env, kinds, context } = call;
     if (args.length > 0) throw usageError(path, `Unexpected args: [${args.join(" ")}]`);
-    if (!isGivenFiles(flags)) throw new CommandError("must specify one of -f and -k");
+    if (!hasFileArguments(flags)) throw new CommandError("must specify one of -f and -k");
     check(call);
     const pruned = flags.prune ? await prunedKinds(call) : [];
     const { found, errors } = await readFiles(env, kinds, flags, context, flags.selector);

@@ -27,9 +27,9 @@ export function generator<const F extends Flags>({ failure, global = false, make
       const named = call.dash < 0 ? call.args.length : call.dash;
       const [name, ...command] = call.args;
       if (named !== 1 || name === undefined) throw usageError(call.path, `exactly one NAME is required, got ${named}`);
-      const made = await make(call, name, command);
+      const generated = await make(call, name, command);
       const { explicitNamespace } = call.context;
-      const object = explicitNamespace && !global ? inNamespace(made, call.namespace) : made;
+      const object = explicitNamespace && !global ? inNamespace(generated, call.namespace) : generated;
       const report = await resultPrinter(call as Call<CreateFlags>, "given");
       report(await send(call as Call<CreateFlags>, call.flags["save-config"] ? lastApplied(object) : object, global, failure), "created");
     },

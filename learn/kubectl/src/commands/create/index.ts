@@ -1,7 +1,7 @@
 import { command } from "../../command.ts";
 import { CommandError, throwAll, usageError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
-import { FILE_FLAGS, isGivenFiles, readFiles, textsOf } from "../../objects/files.ts";
+import { FILE_FLAGS, hasFileArguments, readFiles, textsOf } from "../../objects/files.ts";
 import { LAST_APPLIED, lastApplied } from "../../objects/last-applied.ts";
 import { createFlags, createObject, resultPrinter, withSource, writeQuery } from "../../objects/write.ts";
 import { clusterRoleBinding, roleBinding } from "./bindings.ts";
@@ -41,7 +41,7 @@ export const create = command({
   async run(call) {
     const { args, path, flags, env, kinds, context, server } = call;
     if (args.length > 0) throw usageError(path, `Unexpected args: [${args.join(" ")}]`);
-    if (!isGivenFiles(flags)) throw new CommandError("must specify one of -f and -k");
+    if (!hasFileArguments(flags)) throw new CommandError("must specify one of -f and -k");
     if (flags.raw !== "") {
       if (flags.filename.length !== 1) throw new CommandError("--raw can only use a single local file or stdin");
       const [file] = await textsOf(env, flags);

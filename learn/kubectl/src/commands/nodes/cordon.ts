@@ -2,7 +2,7 @@ import type { Node } from "@flotilla/api";
 import { type Call, type Command, command } from "../../command.ts";
 import { messageOf, throwAll, usageError } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
-import type { Found } from "../../objects/found.ts";
+import type { ResourceInfo } from "../../objects/found.ts";
 import { findTargets } from "../../objects/targets.ts";
 import { patchObject, resultPrinter, writeFlags } from "../../objects/write.ts";
 
@@ -18,7 +18,7 @@ export const reportOf = (call: NodeCall) => {
 };
 
 /** @throws CommandError unless nodes are given either by name or by selector */
-export async function nodesOf(call: NodeCall, usage: string): Promise<readonly Found[]> {
+export async function nodesOf(call: NodeCall, usage: string): Promise<readonly ResourceInfo[]> {
   const { args, flags, path } = call;
   if (args.length === 0 && !call.given("selector")) throw usageError(path, `USAGE: ${usage} [flags]`);
   if (args.length > 0 && flags.selector !== "") throw usageError(path, "error: cannot specify both a node name and a --selector option");
@@ -33,7 +33,7 @@ export async function nodesOf(call: NodeCall, usage: string): Promise<readonly F
 }
 
 /** Marks the nodes as unschedulable or schedulable. */
-export async function setCordon(call: NodeCall, nodes: readonly Found[], cordoned: boolean): Promise<void> {
+export async function setCordon(call: NodeCall, nodes: readonly ResourceInfo[], cordoned: boolean): Promise<void> {
   const { flags, server, printErr } = call;
   const report = await reportOf(call);
   const verb = cordoned ? "cordon" : "uncordon";

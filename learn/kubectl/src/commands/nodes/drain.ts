@@ -3,7 +3,7 @@ import { sleep } from "@flotilla/base";
 import { type Call, command } from "../../command.ts";
 import { AggregateCommandError, CommandError, messageOf, PlainError, throwAll } from "../../errors.ts";
 import { bool, duration, int, text } from "../../flags/flag.ts";
-import type { Found } from "../../objects/found.ts";
+import type { ResourceInfo } from "../../objects/found.ts";
 import { deadline } from "../../wait/deadline.ts";
 import { NODE_FLAGS, nodesOf, reportOf, setCordon } from "./cordon.ts";
 import { podsForDeletion } from "./drained-pods.ts";
@@ -50,7 +50,7 @@ export const drain = command({
   },
 });
 
-async function drainNode(call: DrainCall, node: Found): Promise<void> {
+async function drainNode(call: DrainCall, node: ResourceInfo): Promise<void> {
   const { flags, print, printErr } = call;
   const { pods, warnings, errors } = await podsForDeletion(call, node.name);
   if (errors.length > 0) throw new AggregateCommandError(errors.map((error) => new CommandError(error)));

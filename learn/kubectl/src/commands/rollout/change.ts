@@ -3,8 +3,8 @@ import type { KubeObject } from "@flotilla/api";
 import type { Call, Command } from "../../command.ts";
 import { CommandError, messageOf, throwAll } from "../../errors.ts";
 import { text } from "../../flags/flag.ts";
-import { FILE_FLAGS, isGivenFiles } from "../../objects/files.ts";
-import type { Found } from "../../objects/found.ts";
+import { FILE_FLAGS, hasFileArguments } from "../../objects/files.ts";
+import type { ResourceInfo } from "../../objects/found.ts";
 import { findTargets } from "../../objects/targets.ts";
 import { patchObject, resultPrinter } from "../../objects/write.ts";
 import { OUTPUT_FLAGS } from "../../print/output.ts";
@@ -27,7 +27,7 @@ export const changeCommand = ({ done, already, patch, ...definition }: Change): 
   flags: FLAGS,
   async run(call) {
     const { args, flags, server, namespace } = call;
-    if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
+    if (args.length === 0 && !hasFileArguments(flags)) throw new CommandError("required resource not specified");
     const { found, errors } = await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true });
     if (found.length === 0 && errors.length === 0) return call.printErr(`No resources found in ${namespace} namespace.\n`);
     // As upstream, -o is only validated after the object has been patched.
@@ -48,7 +48,7 @@ export const changeCommand = ({ done, already, patch, ...definition }: Change): 
 });
 
 /** Names the object in errors about it. */
-function patchFor({ kind, name, object }: Found, make: (object: KubeObject) => object | undefined): object | undefined {
+function patchFor({ kind, name, object }: ResourceInfo, make: (object: KubeObject) => object | undefined): object | undefined {
   try {
     return make(object);
   } catch (error) {

@@ -2,7 +2,7 @@ import { command } from "../../command.ts";
 import { Description, describePodTemplate, reader } from "../../describe/index.ts";
 import { CommandError } from "../../errors.ts";
 import { int, text } from "../../flags/flag.ts";
-import { FILE_FLAGS, isGivenFiles } from "../../objects/files.ts";
+import { FILE_FLAGS, hasFileArguments } from "../../objects/files.ts";
 import { findTargets, forEach } from "../../objects/targets.ts";
 import { nameOf, OUTPUT_FLAGS, printerOf } from "../../print/output.ts";
 import { aligned } from "../../print/tab-writer.ts";
@@ -24,7 +24,7 @@ export const history = command({
   },
   async run(call) {
     const { args, flags, env, server } = call;
-    if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
+    if (args.length === 0 && !hasFileArguments(flags)) throw new CommandError("required resource not specified");
     if (flags.revision < 0) throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
     const print = flags.output === "" ? undefined : await printerOf(flags, env.files, [], "declared");
     await forEach(await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }), async (found) => {

@@ -1,7 +1,7 @@
 import { command } from "../../command.ts";
 import { CommandError, throwAll } from "../../errors.ts";
 import { bool, duration, int, text } from "../../flags/flag.ts";
-import { FILE_FLAGS, isGivenFiles } from "../../objects/files.ts";
+import { FILE_FLAGS, hasFileArguments } from "../../objects/files.ts";
 import { findTargets } from "../../objects/targets.ts";
 import { checkKind } from "../../rollout/kinds.ts";
 import { rolloutStatus } from "../../rollout/status.ts";
@@ -21,7 +21,7 @@ export const status = command({
   },
   async run(call) {
     const { args, flags, namespace } = call;
-    if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
+    if (args.length === 0 && !hasFileArguments(flags)) throw new CommandError("required resource not specified");
     if (flags.revision < 0) throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
     const { found, errors } = await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true });
     throwAll(errors);

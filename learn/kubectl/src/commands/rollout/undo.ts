@@ -3,8 +3,8 @@ import { type Call, command } from "../../command.ts";
 import { Description, describePodTemplate, reader } from "../../describe/index.ts";
 import { CommandError, messageOf } from "../../errors.ts";
 import { int, text } from "../../flags/flag.ts";
-import { FILE_FLAGS, isGivenFiles } from "../../objects/files.ts";
-import type { Found } from "../../objects/found.ts";
+import { FILE_FLAGS, hasFileArguments } from "../../objects/files.ts";
+import type { ResourceInfo } from "../../objects/found.ts";
 import { LAST_APPLIED } from "../../objects/last-applied.ts";
 import { REVISION, withoutHash } from "../../objects/replica-sets.ts";
 import { findTargets, forEach } from "../../objects/targets.ts";
@@ -31,7 +31,7 @@ export const undo = command({
   flags: FLAGS,
   async run(call) {
     const { args, flags } = call;
-    if (args.length === 0 && !isGivenFiles(flags)) throw new CommandError("required resource not specified");
+    if (args.length === 0 && !hasFileArguments(flags)) throw new CommandError("required resource not specified");
     await forEach(await findTargets(call, args, { selector: flags.selector, selectAllByDefault: true }), async (found) => {
       if (found.object.metadata.annotations?.[LAST_APPLIED] !== undefined)
         call.printErr(
@@ -44,13 +44,13 @@ export const undo = command({
 });
 
 /** @returns the operation to report */
-async function rollBack(call: UndoCall, found: Found): Promise<string> {
+async function rollBack(call: UndoCall, found: ResourceInfo): Promise<string> {
   const { flags, server, env } = call;
-  const wanted = flags["to-revision"];
+  const requested = flags["to-revision"];
   const revisions = await revisionsOf(reader(server), found);
-  const target = wanted === 0 ? revisions.at(-2) : revisions.find(({ number }) => number === wanted);
+  const target = requested === 0 ? revisions.at(-2) : revisions.find(({ number }) => number === requested);
   if (!target) {
-    if (wanted !== 0) throw new CommandError(`unable to find specified revision ${wanted} in history`);
+    if (requested !== 0) throw new CommandError(`unable to find specified revision ${requested} in history`);
     const isDeployment = found.kind.kind === "Deployment";
     throw new CommandError(
       isDeployment ? `no rollout history found for deployment ${JSON.stringify(found.name)}` : "no last revision to roll back to",
@@ -63,9 +63,9 @@ async function rollBack(call: UndoCall, found: Found): Promise<string> {
   }
   if ((found.object as Deployment).spec?.paused)
     throw new CommandError("you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume' and try again");
-  if (target.current) return `skipped rollback (current template already matches revision ${wanted})`;
+  if (target.current) return `skipped rollback (current template already matches revision ${requested})`;
   await restore(call, found, target).catch((error) => {
-    throw new CommandError(`failed restoring revision ${wanted}: ${messageOf(error)}`, 1, { cause: error });
+    throw new CommandError(`failed restoring revision ${requested}: ${messageOf(error)}`, 1, { cause: error });
   });
   return "rolled back";
 }
@@ -76,12 +76,12 @@ const OWN_ANNOTATIONS = [
   ...["deployment.kubernetes.io/max-replicas", "deprecated.deployment.rollback.to"],
 ];
 
-async function restore({ flags, server }: UndoCall, found: Found, { source }: Revision): Promise<void> {
+async function restore({ flags, server }: UndoCall, found: ResourceInfo, { source }: Revision): Promise<void> {
   const query = flags["dry-run"] === "server" ? { dryRun: "All" } : {};
   if (found.kind.kind !== "Deployment") return void (await patchObject(server, found, "strategic", source["data"], query));
   const { spec, metadata } = source as Deployment;
-  const pick = (annotations: Record<string, string> | undefined, own: boolean) =>
-    Object.entries(annotations ?? {}).filter(([key]) => OWN_ANNOTATIONS.includes(key) === own);
+  const pick = (annotations: Record<string, string> | undefined, keepOwned: boolean) =>
+    Object.entries(annotations ?? {}).filter(([key]) => OWN_ANNOTATIONS.includes(key) === keepOwned);
   const annotations = Object.fromEntries([...pick(found.object.metadata.annotations, true), ...pick(metadata.annotations, false)]);
   const operations = [
     { op: "replace", path: "/spec/template", value: withoutHash(spec?.template) },

@@ -5,7 +5,7 @@ import type { Call } from "../../command.ts";
 import { CommandError, messageOf, PlainError, throwAll } from "../../errors.ts";
 import { bool, text, type Values } from "../../flags/flag.ts";
 import { FILE_FLAGS, readFiles } from "../../objects/files.ts";
-import type { Found } from "../../objects/found.ts";
+import type { ResourceInfo } from "../../objects/found.ts";
 import { findTargets } from "../../objects/targets.ts";
 import { patchObject, resultPrinter, writeFlags, writeQuery } from "../../objects/write.ts";
 
@@ -25,7 +25,7 @@ export function checkLocal({ flags }: SetCall): void {
     throw new CommandError("cannot specify --local and --dry-run=server - did you mean --dry-run=client?");
 }
 
-export async function targetsOf(call: SetCall, resources: readonly string[]): Promise<readonly Found[]> {
+export async function targetsOf(call: SetCall, resources: readonly string[]): Promise<readonly ResourceInfo[]> {
   const { env, kinds, flags, context } = call;
   const { found, errors } = flags.local
     ? await readFiles(env, kinds, flags, context)
@@ -42,11 +42,11 @@ export interface Change {
   /** Whether objects that don't change are written and reported, too. */
   readonly always?: boolean;
   /** Changes a copy of the object. @throws CommandError */
-  change(object: KubeObject, found: Found): void;
+  change(object: KubeObject, found: ResourceInfo): void;
 }
 
 /** Patches each object, and reports those that changed. */
-export async function changeAll(call: SetCall, targets: readonly Found[], { done, failure, always, change }: Change): Promise<void> {
+export async function changeAll(call: SetCall, targets: readonly ResourceInfo[], { done, failure, always, change }: Change): Promise<void> {
   const { flags, server } = call;
   const report = await resultPrinter(call, "declared");
   const errors: unknown[] = [];

@@ -3,7 +3,7 @@ import { envVarNameErrors } from "@flotilla/api/names.ts";
 import { type Call, command } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
 import { bool, list, repeated, text } from "../../flags/flag.ts";
-import { isGivenFiles } from "../../objects/files.ts";
+import { hasFileArguments } from "../../objects/files.ts";
 import { findTargets } from "../../objects/targets.ts";
 import { changeAll, checkLocal, matching, ONE_RESOURCE, podSpecOf, SET_FLAGS, targetsOf } from "./change.ts";
 
@@ -42,7 +42,7 @@ export const env = command({
     const stray = changes.find((arg) => !isVariable(arg));
     if (stray !== undefined) throw new CommandError(`all resources must be specified before environment changes: ${stray}`);
     checkLocal(call);
-    if (!isGivenFiles(flags) && resources.length === 0) throw new CommandError(ONE_RESOURCE);
+    if (!hasFileArguments(flags) && resources.length === 0) throw new CommandError(ONE_RESOURCE);
     if (flags.list && flags.output !== "") throw new CommandError("--list and --output may not be specified together");
     if (flags.keys.length > 0 && flags.from === "")
       throw new CommandError("when specifying --keys, a configmap or secret must be provided with --from");
@@ -59,7 +59,7 @@ export const env = command({
         if (chosen.length === 0)
           call.printErr(`Warning: ${id} does not have any containers matching ${JSON.stringify(flags.containers)}\n`);
         for (const container of chosen) {
-          if (!flags.overwrite) refuseTaken(container, added);
+          if (!flags.overwrite) rejectDuplicates(container, added);
           const variables = changed(container.env ?? [], added, removed);
           if (flags.list) print(`# ${object.kind} ${object.metadata.name}, container ${container.name}\n${listed(variables)}`);
           else if (variables.length > 0) container.env = variables;
@@ -104,7 +104,7 @@ async function variablesFrom(call: EnvCall): Promise<EnvVar[]> {
   });
 }
 
-function refuseTaken({ env = [] }: Container, added: readonly EnvVar[]): void {
+function rejectDuplicates({ env = [] }: Container, added: readonly EnvVar[]): void {
   const taken = env.find(({ name, value }) => added.some((each) => each.name === name && each.value !== value));
   if (taken) throw new CommandError(`'${taken.name}' already has a value (${taken.value ?? ""}), and --overwrite is false`);
 }

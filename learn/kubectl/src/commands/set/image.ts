@@ -1,6 +1,6 @@
 import { command } from "../../command.ts";
 import { CommandError, throwAll } from "../../errors.ts";
-import { isGivenFiles } from "../../objects/files.ts";
+import { hasFileArguments } from "../../objects/files.ts";
 import { splitPairs } from "../../objects/pairs.ts";
 import { changeAll, checkLocal, ONE_RESOURCE, PartialUpdateError, podSpecOf, SET_FLAGS, targetsOf } from "./change.ts";
 
@@ -17,10 +17,10 @@ export const image = command({
     const { args, flags } = call;
     const { resources, pairs } = splitPairs(args, "image");
     const images = pairs.map(imageOf);
-    const targets = resources.length === 0 && !isGivenFiles(flags) ? [] : await targetsOf(call, resources);
+    const targets = resources.length === 0 && !hasFileArguments(flags) ? [] : await targetsOf(call, resources);
     const problems = [
       flags.all && flags.selector !== "" && "cannot set --all and --selector at the same time",
-      resources.length === 0 && !isGivenFiles(flags) && ONE_RESOURCE,
+      resources.length === 0 && !hasFileArguments(flags) && ONE_RESOURCE,
       images.length === 0 && "at least one image update is required",
       images.length > 1 &&
         images.some(([name]) => name === "*") &&

@@ -20,7 +20,7 @@ export interface Value {
   readonly isMember: boolean;
 }
 
-const own = (data: unknown): Value => ({ data, isMember: false });
+const rootValue = (data: unknown): Value => ({ data, isMember: false });
 const member = (data: unknown): Value => ({ data, isMember: data !== undefined });
 
 interface Variable {
@@ -42,7 +42,7 @@ class TemplateError extends Error {
 export function executeGoTemplate(template: Template, root: unknown, strict: boolean): Printed {
   const run = new Run(template, strict);
   try {
-    run.nodes(template.nodes, own(root), [{ name: "$", value: own(root) }]);
+    run.nodes(template.nodes, rootValue(root), [{ name: "$", value: rootValue(root) }]);
     return { text: run.text };
   } catch (error) {
     if (error instanceof TemplateError) return { text: run.text, failure: error.message };
@@ -91,7 +91,7 @@ class Run {
         const inner = [...variables];
         const value = this.pipe(node.pipe, dot, inner);
         if (isTrue(value.data)) return this.nodes(node.list, node.type === "with" ? value : dot, inner);
-        return this.nodes(node.otherwise, dot, inner);
+        return this.nodes(node.fallback, dot, inner);
       }
       case "range":
         return this.range(node, dot, variables);
@@ -99,7 +99,7 @@ class Run {
         this.errorNode = node;
         const nodes = this.template.defined.get(node.name);
         if (!nodes) throw this.error(`template ${quoted(node.name)} not defined`);
-        const value = node.pipe ? this.pipe(node.pipe, dot, variables) : own(undefined);
+        const value = node.pipe ? this.pipe(node.pipe, dot, variables) : rootValue(undefined);
         const { current } = this;
         this.current = node.name;
         this.nodes(nodes, value, [{ name: "$", value }]);
@@ -112,11 +112,11 @@ class Run {
   }
 
   private range(node: Extract<Node, { type: "range" }>, dot: Value, outer: readonly Variable[]): "break" | "continue" | undefined {
-    const { pipe, list, otherwise } = node;
+    const { pipe, list, fallback } = node;
     const variables = [...outer];
     const { data } = this.pipe(pipe, dot, variables);
     const entries = this.entriesOf(data, pipe.variables.length);
-    if (entries.length === 0) return this.nodes(otherwise, dot, variables);
+    if (entries.length === 0) return this.nodes(fallback, dot, variables);
     for (const [key, value] of entries) {
       const values = pipe.variables.length > 1 ? [key, value] : [value];
       for (const [name, item] of zip(pipe.variables, values)) this.assign(variables, name, item);
@@ -127,16 +127,19 @@ class Run {
 
   private entriesOf(data: unknown, variables: number): [Value, Value][] {
     if (data === undefined) return [];
-    if (Array.isArray(data)) return data.map((item, at) => [own(new GoNumber(at, "int")), member(item)]);
+    if (Array.isArray(data)) return data.map((item, at) => [rootValue(new GoNumber(at, "int")), member(item)]);
     const number = numberOf(data);
     if (number && number.type !== "float64") {
       if (variables > 1) throw this.error(`can't use ${printed([data])} to iterate over more than one variable`);
-      return Array.from({ length: Math.max(0, Number(number.value)) }, (_, at) => [own(undefined), own(new GoNumber(at, number.type))]);
+      return Array.from({ length: Math.max(0, Number(number.value)) }, (_, at) => [
+        rootValue(undefined),
+        rootValue(new GoNumber(at, number.type)),
+      ]);
     }
     if (!isObject(data) || number) throw this.error(`range can't iterate over ${printed([data])}`);
     return Object.keys(data)
       .sort()
-      .map((key) => [own(key), member(data[key])]);
+      .map((key) => [rootValue(key), member(data[key])]);
   }
 
   private assign(variables: readonly Variable[], name: string, value: Value): void {
@@ -146,7 +149,7 @@ class Run {
   private pipe(pipe: Pipe, dot: Value, variables: Variable[]): Value {
     this.errorNode = pipe;
     let last: Value | undefined;
-    for (const command of pipe.commands) last = own(this.command(command, dot, variables, last).data ?? undefined);
+    for (const command of pipe.commands) last = rootValue(this.command(command, dot, variables, last).data ?? undefined);
     for (const name of pipe.variables) {
       if (pipe.assigns) this.assign(variables, name, last!);
       else variables.push({ name, value: last! });
@@ -178,9 +181,9 @@ class Run {
       case "dot":
         return dot;
       case "nil":
-        return own(undefined);
+        return rootValue(undefined);
       case "constant":
-        return own(operand.value);
+        return rootValue(operand.value);
       case "function":
         return this.call(operand.name, operand, operand, [], dot, variables, undefined);
       case "field":
@@ -203,7 +206,7 @@ class Run {
   private field({ data, isMember }: Value, name: string, hasArguments: boolean): Value {
     if (data === undefined) {
       if (this.strict) throw this.error(`nil data; no entry for key ${quoted(name)}`);
-      return own(undefined);
+      return rootValue(undefined);
     }
     const type = isMember ? "interface {}" : typeOf(data);
     if (data === null) throw this.error(`nil pointer evaluating ${type}.${name}`);
@@ -211,7 +214,7 @@ class Run {
     if (hasArguments) throw this.error(`${name} is not a method but has arguments`);
     if (Object.hasOwn(data, name)) return member(data[name]);
     if (this.strict) throw this.error(`map has no entry for key ${quoted(name)}`);
-    return own(undefined);
+    return rootValue(undefined);
   }
 
   private call(

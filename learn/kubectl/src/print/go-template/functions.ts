@@ -69,8 +69,8 @@ export function callFunction(name: string, given: readonly Argument[], last: Val
   const { parameters, more, run } = FUNCTIONS[name]!; // the parser rejects unknown functions
   const count = given.length + (last ? 1 : 0);
   if (more ? count < parameters.length : count !== parameters.length) {
-    const wanted = more ? `at least ${parameters.length} got ${given.length}` : `${parameters.length} got ${count}`;
-    throw errors.error(`wrong number of args for ${name}: want ${wanted}`);
+    const requested = more ? `at least ${parameters.length} got ${given.length}` : `${parameters.length} got ${count}`;
+    throw errors.error(`wrong number of args for ${name}: want ${requested}`);
   }
   const typeAt = (at: number): Parameter => parameters[at] ?? more!;
   if (name === "and" || name === "or") return firstThat(name === "or", given, last);
@@ -86,11 +86,11 @@ export function callFunction(name: string, given: readonly Argument[], last: Val
 }
 
 /** `and` returns the first value that is false, `or` the first that is true, and both the last one if there is none. */
-function firstThat(wanted: boolean, given: readonly Argument[], last: Value | undefined): Value {
+function firstThat(requested: boolean, given: readonly Argument[], last: Value | undefined): Value {
   let value: Value = { data: undefined, isMember: false };
   for (const argument of given) {
     value = argument.read();
-    if (isTrue(value.data) === wanted) return value;
+    if (isTrue(value.data) === requested) return value;
   }
   return last ?? value;
 }

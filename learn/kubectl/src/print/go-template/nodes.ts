@@ -14,7 +14,7 @@ interface Control<Type> {
   readonly pipe: Pipe;
   readonly list: readonly Node[];
   /** The `else` branch. */
-  readonly otherwise: readonly Node[];
+  readonly fallback: readonly Node[];
 }
 
 /** `$a, $b := first | second` */

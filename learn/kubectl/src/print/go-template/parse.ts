@@ -135,17 +135,17 @@ class Parser {
     this.ranges += inside;
     const { nodes: list, end } = this.list();
     this.ranges -= inside;
-    let otherwise: readonly Node[] = [];
+    let fallback: readonly Node[] = [];
     if (end === "else" && type !== "range" && this.isKeyword(type, this.peekWord())) {
       this.takeWord();
-      otherwise = [this.control(type)];
+      fallback = [this.control(type)];
     } else if (end === "else") {
       const rest = this.list();
       if (rest.end !== "end") throw this.error(`expected end; found {{${rest.end}}}`);
-      otherwise = rest.nodes;
+      fallback = rest.nodes;
     }
     this.variables.length = variables;
-    return { type, pipe, list, otherwise };
+    return { type, pipe, list, fallback };
   }
 
   private call(): Node {

@@ -17,7 +17,7 @@ const RESOURCES = { cpus: 4, memory_bytes: 8 * GIB, disk_bytes: 100 * GIB };
 
 /** A node whose disk is in memory. It has no static pods, devices, CSI or DRA plugins, and its pod network is always ready. */
 export const simulatedHost = ({ node, disk, mounter, reach, runtime }: SimulatedHostDeps): Host => ({
-  machine: {
+  machineInfo: {
     hostname: node,
     machineID: node,
     systemUUID: node,

@@ -53,7 +53,7 @@ const server: ContainerProgram = {
       initialCluster,
       state: "new",
       rules: {},
-      plant() {},
+      injectBug() {},
       onViolation,
       limits: LIMITS,
     });

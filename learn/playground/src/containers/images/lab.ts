@@ -21,4 +21,4 @@ export const LAB_WEB: readonly Image[] = ["v1", "v2"].map((version) => ({
 }));
 
 /** The image for labs that run their own etcd. */
-export const LAB_ETCD: Image = { ...ETCD, names: ["lab/store"], tags: /^v1$/ };
+export const LAB_ETCD: Image = { ...ETCD, names: ["lab/etcd"], tags: /^v1$/ };

@@ -20,7 +20,7 @@ export function controlBackend(playground: Playground): ControlBackend {
   };
   const nodeNamed = (name: string, verb: string) => {
     if (!name) throw needsRealCluster(`${verb} a whole cluster`);
-    const node = cluster.machine(name);
+    const node = cluster.node(name);
     if (!node) throw new UsageError(`there is no node "${name}"; see them with: flotilla status`);
     return node;
   };
@@ -32,11 +32,11 @@ export function controlBackend(playground: Playground): ControlBackend {
     leader: (component) => leaderOf(playground, component),
     stop(name, steps) {
       const node = nodeNamed(name, "Stopping");
-      return steps.step("machine", `Stopping ${name}`, async () => node.powerOff());
+      return steps.step("node", `Stopping ${name}`, async () => node.powerOff());
     },
     start(name, _timeout_ms, steps) {
       const node = nodeNamed(name, "Starting");
-      return steps.step("machine", `Starting ${name}`, async () => {
+      return steps.step("node", `Starting ${name}`, async () => {
         node.powerOn();
         while (node.components.some(({ state }) => state === "exited")) await simulator.sleep(50);
       });
@@ -45,9 +45,9 @@ export function controlBackend(playground: Playground): ControlBackend {
       if (previous) throw new UsageError("here a component's log has all earlier runs; omit --previous");
       const target = findTarget(cluster, live, text);
       if (target.kind !== "components") throw new UsageError(`specify a component, such as kubelet@${text}`);
-      const lines = target.components.flatMap(({ component, machine }) =>
+      const lines = target.components.flatMap(({ component, node }) =>
         // etcd members log under the names of their nodes.
-        simulator.linesOf(component === "etcd" ? machine : `${component}-${machine}`),
+        simulator.linesOf(component === "etcd" ? node : `${component}-${node}`),
       );
       const tail = tailLines < 0 ? lines : lines.slice(Math.max(0, lines.length - tailLines));
       yield Buffer.from(tail.map((line) => `${line.text}\n`).join(""));
@@ -62,8 +62,8 @@ export function controlBackend(playground: Playground): ControlBackend {
 /** Identifies a component's leader by its node and a suffix that changes with each term, such as "cp1_7". */
 async function leaderOf(playground: Playground, component: string): Promise<string | undefined> {
   if (component !== "etcd") return leaseHolder(playground.clock, playground.apiClient(), component);
-  const machine = etcdLeader(playground.cluster);
-  return machine && `${machine}_${playground.cluster.members.get(machine)?.node?.status().term}`;
+  const node = etcdLeader(playground.cluster);
+  return node && `${node}_${playground.cluster.members.get(node)?.node?.status().term}`;
 }
 
 async function statusOfCluster(playground: Playground): Promise<StatusReply> {
@@ -76,7 +76,7 @@ async function statusOfCluster(playground: Playground): Promise<StatusReply> {
     config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "simulated" }),
     state: "running",
     server: `https://${spec.name}:${spec.apiPort}`,
-    machines: cluster.machines.map(({ facts, state }) => ({ ...facts, state, runtime: "simulated" })),
+    nodes: cluster.nodes.map(({ facts, state }) => ({ ...facts, state, runtime: "simulated" })),
     components: componentsOf(cluster)
       .map(statusOf)
       .map((status) => ({ ...status, leader: isLeader(status) })),

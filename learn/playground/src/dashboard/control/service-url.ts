@@ -13,7 +13,7 @@ export const OUTSIDE: PodEndpoint = { address: "172.30.0.1", node: "outside", en
 export async function urlOfService(playground: Playground, namespace: string, name: string): Promise<string> {
   const { spec } = await playground.apiClient().get(Services, name, { namespace });
   const port = spec?.ports?.find(({ nodePort }) => nodePort)?.nodePort;
-  const node = playground.cluster.machines.find(({ facts, state }) => facts.role === "worker" && state === "running");
+  const node = playground.cluster.nodes.find(({ facts, state }) => facts.role === "worker" && state === "running");
   if (!port || !node) throw new UsageError(`${name} is only reachable from outside with type NodePort and a running worker node`);
   return `http://${node.facts.address}:${port}/`;
 }

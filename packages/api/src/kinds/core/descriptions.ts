@@ -6,7 +6,7 @@ NamespaceSpec: Finalizers of a namespace.
 NamespaceStatus: Observed state.
   phase: Active, or Terminating during deletion.
 NamespaceCondition: A condition of namespace deletion.
-Node: A machine that runs pods.
+Node: A physical or virtual machine that runs pods.
 NodeSpec: Desired state of a node.
   podCIDR: CIDR for its pod IPs.
   podCIDRs: CIDRs for its pod IPs, at most one per IP family.

@@ -40,20 +40,28 @@ export function validateStatus(claim: ResourceClaim, old: ResourceClaim, errors:
     for (const name of ["resource", "name", "uid"] as const) if (!one[name]) errors.required(`${at}.${name}`);
   };
   validateList(reservedFor, "status.reservedFor", CONSUMERS_MAX, errors, consumer, ({ uid }) => uid);
-  const present = allocated(claim);
-  validateList(devices, "status.devices", Infinity, errors, (one, at) => validateDeviceStatus(one, present, at, errors), keyOf, shownKey);
+  const allocatedDevices = allocated(claim);
+  validateList(
+    devices,
+    "status.devices",
+    Infinity,
+    errors,
+    (one, at) => validateDeviceStatus(one, allocatedDevices, at, errors),
+    keyOf,
+    shownKey,
+  );
   validateConsumers(claim, old, errors);
   const before = old.status?.allocation;
   if (before && allocation) immutableStruct("resource/v1.AllocationResult", "status.allocation", allocation, before, errors);
   else if (allocation) validateAllocation(allocation, requestNames(spec?.devices ?? {}), "status.allocation", errors);
 }
 
-function validateDeviceStatus(one: DeviceStatus, present: ReadonlySet<string>, at: string, errors: FieldErrors): void {
+function validateDeviceStatus(one: DeviceStatus, allocatedDevices: ReadonlySet<string>, at: string, errors: FieldErrors): void {
   driverName(one.driver, `${at}.driver`, errors);
   poolName(one.pool, `${at}.pool`, errors);
   dnsLabel(one.device, `${at}.device`, errors);
   if (one.shareID !== undefined) validateShareId(one.shareID, `${at}.shareID`, errors);
-  if (!present.has(keyOf(one))) errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
+  if (!allocatedDevices.has(keyOf(one))) errors.invalid(at, shownKey(one), "must be an allocated device in the claim");
   const { conditions = [], data, networkData } = one;
   if (conditions.length > CONDITIONS_MAX) errors.tooMany(`${at}.conditions`, conditions.length, CONDITIONS_MAX);
   validateConditions(conditions, `${at}.conditions`, errors);

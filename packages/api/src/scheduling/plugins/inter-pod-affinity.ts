@@ -129,12 +129,12 @@ function preferredDomains({ pod, nodes, listers }: Cycle, args: Args): Domains {
     const domain = domainOf(node, key);
     if (domain !== undefined) domains.set(domain, (domains.get(domain) ?? 0) + weight);
   };
-  const own = preferredTerms(pod, listers);
+  const podTerms = preferredTerms(pod, listers);
   // The setting only skips the work for pods without preferred terms of their own.
-  if (args.ignorePreferredTermsOfExistingPods && own.length === 0) return domains;
+  if (args.ignorePreferredTermsOfExistingPods && podTerms.length === 0) return domains;
   for (const node of nodes) {
     for (const { pod: other } of node.pods.values()) {
-      for (const { term, weight } of own) if (term.matches(other)) add(node, term.key, weight);
+      for (const { term, weight } of podTerms) if (term.matches(other)) add(node, term.key, weight);
       if (!other.spec.affinity) continue;
       for (const { term, weight } of preferredTerms(other, listers)) if (term.matches(pod)) add(node, term.key, weight);
       const hard = terms(other.spec.affinity.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);

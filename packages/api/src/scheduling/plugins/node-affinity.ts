@@ -26,12 +26,12 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
   const added = addedAffinity && { containers: [], affinity: { nodeAffinity: addedAffinity } };
   return ({ pod }) => {
     const spec = pod.spec;
-    const own = spec.affinity?.nodeAffinity;
-    const preferred = [own, addedAffinity].flatMap((each) => each?.preferredDuringSchedulingIgnoredDuringExecution ?? []);
-    const nodeNames = namedNodes(own);
+    const podAffinity = spec.affinity?.nodeAffinity;
+    const preferred = [podAffinity, addedAffinity].flatMap((each) => each?.preferredDuringSchedulingIgnoredDuringExecution ?? []);
+    const nodeNames = namedNodes(podAffinity);
     if (nodeNames?.size === 0) return { preFilterRejection: "pod affinity terms conflict" };
     const instance: Instance = { nodeNames };
-    if (added || spec.nodeSelector || own?.requiredDuringSchedulingIgnoredDuringExecution) {
+    if (added || spec.nodeSelector || podAffinity?.requiredDuringSchedulingIgnoredDuringExecution) {
       instance.filter = ({ node }) => {
         if (added && !matchesNodeAffinity(added, node)) return reject("node(s) didn't match scheduler-enforced node affinity", true);
         return matchesNodeAffinity(spec, node) ? undefined : reject("node(s) didn't match Pod's node affinity/selector", true);
@@ -47,8 +47,8 @@ function affinity({ addedAffinity }: AffinityArgs): Plugin["begin"] {
 }
 
 /** Returns the nodes that the required terms name, as in the pods of a DaemonSet, or undefined if a term allows any name. */
-function namedNodes(own: Affinity | undefined): Set<string> | undefined {
-  const terms = own?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+function namedNodes(podAffinity: Affinity | undefined): Set<string> | undefined {
+  const terms = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   if (terms.length === 0) return undefined;
   const names = new Set<string>();
   for (const { matchFields = [] } of terms) {

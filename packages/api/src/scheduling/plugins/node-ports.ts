@@ -5,12 +5,12 @@ export const nodePorts: Plugin = {
   name: "NodePorts",
   retryOn: ["node-added", "pod-removed"],
   begin({ pod }) {
-    const wanted = hostPortsOf(pod);
-    if (wanted.length === 0) return {};
+    const requested = hostPortsOf(pod);
+    if (requested.length === 0) return {};
     return {
       filter(node) {
         for (const placed of node.pods.values()) {
-          if (hostPortsOf(placed.pod).some((used) => wanted.some((w) => conflict(used, w)))) {
+          if (hostPortsOf(placed.pod).some((used) => requested.some((w) => conflict(used, w)))) {
             return reject("node(s) didn't have free ports for the requested pod ports");
           }
         }

@@ -10,20 +10,20 @@ export const nodeVolumeLimits: Plugin = {
   name: "NodeVolumeLimits",
   retryOn: ["node-added", "node-changed", "pod-removed", "volumes-changed"],
   begin({ pod, listers: { volumes: catalog } }) {
-    const wanted = volumesByDriver([pod], catalog);
-    if (wanted.size === 0) return {};
+    const requested = volumesByDriver([pod], catalog);
+    if (requested.size === 0) return {};
     const attached = attachedByNode(catalog);
     return {
       filter(node) {
         const limits = (catalog.csiNode(node.name)?.spec?.drivers ?? []).flatMap(({ name, allocatable }) => {
-          const volumes = wanted.get(name);
+          const volumes = requested.get(name);
           return volumes && allocatable?.count !== undefined ? [{ name, volumes, limit: allocatable.count }] : [];
         });
         if (limits.length === 0) return undefined;
-        const present = volumesByDriver(podsOn(node), catalog);
+        const existing = volumesByDriver(podsOn(node), catalog);
         const over = limits.some(({ name, volumes, limit }) => {
           const held = (attached.get(node.name) ?? []).filter(({ driver }) => driver === name).map(({ handle }) => handle);
-          const before = new Set([...(present.get(name) ?? []), ...held]);
+          const before = new Set([...(existing.get(name) ?? []), ...held]);
           const after = new Set([...before, ...volumes]);
           return after.size > before.size && after.size > limit;
         });

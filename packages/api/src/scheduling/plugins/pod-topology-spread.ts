@@ -77,8 +77,9 @@ function spread(args: Args): Plugin["begin"] {
 }
 
 function constraintsOf({ pod, listers }: Cycle, { defaultingType, defaultConstraints = [] }: Args): Constraint[] {
-  const own = pod.spec.topologySpreadConstraints ?? [];
-  if (own.length > 0) return own.map((c) => toConstraint(c, withLabelKeys(c.labelSelector, c.matchLabelKeys ?? [], pod)));
+  const podConstraints = pod.spec.topologySpreadConstraints ?? [];
+  if (podConstraints.length > 0)
+    return podConstraints.map((c) => toConstraint(c, withLabelKeys(c.labelSelector, c.matchLabelKeys ?? [], pod)));
   const matcher = defaultMatcher(pod, listers);
   if (!matcher) return [];
   if (defaultingType === "List") return defaultConstraints.map((c) => toConstraint(c, matcher));
@@ -181,12 +182,12 @@ function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullab
 /** Gives domains with fewer matching pods a higher score. */
 function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "beforeScores" | "score" | "normalize"> {
   const ignored = (node: NodeInfo) => constraints.some((c) => !c.system && !(c.key in node.labels));
-  let crowdings: Crowding[] = [];
+  let crowdings: DomainScore[] = [];
   return {
     beforeScores(feasible) {
       const counted = cycle.nodes.filter((node) => !ignored(node));
       const scored = feasible.filter((node) => !ignored(node));
-      crowdings = constraints.map((constraint) => crowdingOf(constraint, cycle.pod, counted, scored));
+      crowdings = constraints.map((constraint) => domainScorer(constraint, cycle.pod, counted, scored));
     },
     score: (node) => Math.round(crowdings.reduce((sum, crowding) => sum + crowding(node), 0)),
     normalize(scores) {
@@ -202,14 +203,14 @@ function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "bef
 }
 
 /** Scores how crowded a node's domain is under one constraint. */
-type Crowding = (node: NodeInfo) => number;
+type DomainScore = (node: NodeInfo) => number;
 
 /**
  * The weight of each matching pod grows with the logarithm of the number of domains in which the pod could run.
  * @param counted the nodes whose pods count
  * @param scored the nodes on which the pod could run
  */
-function crowdingOf(constraint: Constraint, pod: Pod, counted: readonly NodeInfo[], scored: readonly NodeInfo[]): Crowding {
+function domainScorer(constraint: Constraint, pod: Pod, counted: readonly NodeInfo[], scored: readonly NodeInfo[]): DomainScore {
   const { key, matcher, maxSkew } = constraint;
   const crowding = (count: number, domains: number) => count * Math.log(domains + 2) + (maxSkew - 1);
   if (key === HOSTNAME) return (node) => (key in node.labels ? crowding(countOn(node, pod, matcher), scored.length) : 0);

@@ -23,16 +23,16 @@ export const volumeZone: Plugin = {
     // As in upstream, the missing volume of an ephemeral claim is reported by the VolumeBinding plugin instead.
     const missing = volumes.find(({ volume, ephemeral }) => !volume && !ephemeral);
     if (missing) return { preFilterRejection: `persistentvolume "${missing.volumeName}" not found` };
-    const wanted = volumes.flatMap(({ volume }) => {
+    const requested = volumes.flatMap(({ volume }) => {
       const labels = volume?.metadata.labels ?? {};
       return LABELS.flatMap((label) => (labels[label] ? [{ label, zones: new Set(labels[label].split("__")) }] : []));
     });
-    if (wanted.length === 0) return {};
+    if (requested.length === 0) return {};
     return {
       filter(node) {
         // Nodes without these labels belong to a cluster with a single zone.
         if (!LABELS.some((label) => label in node.labels)) return undefined;
-        const zoneConflict = wanted.some(({ label, zones }) => !zones.has(node.labels[label] ?? node.labels[successorOf(label)] ?? ""));
+        const zoneConflict = requested.some(({ label, zones }) => !zones.has(node.labels[label] ?? node.labels[successorOf(label)] ?? ""));
         return zoneConflict ? reject("node(s) had no available volume zone", true) : undefined;
       },
     };

@@ -34,7 +34,7 @@ export const gatewayClass: Record<string, Schema> = {
       parametersRef: object({ "group!": group, "kind!": kind, "name!": name, namespace }),
       description: text(64),
     },
-    { description: "Who serves the Gateways of this class, and how." },
+    { description: "The controller of this class, and its parameters." },
   ),
   status: object({
     conditions: pending("Accepted"),
@@ -50,7 +50,7 @@ const listener = rules(
     "name!": { ...sectionName, description: "Name by which routes can choose this listener." },
     hostname: { ...hostname, description: "Host that the listener serves, such as *.example.com. Without it, all hosts." },
     "port!": port,
-    "protocol!": text(255, { minLength: 1, description: "HTTP or HTTPS. Other controllers may know more." }),
+    "protocol!": text(255, { minLength: 1, description: "HTTP or HTTPS. Other controllers may support more." }),
     tls: object({
       mode: withDefault(oneOf(["Terminate", "Passthrough"]), "Terminate"),
       certificateRefs: list(secret, 64),
@@ -87,7 +87,7 @@ export const gateway: Record<string, Schema> = {
       "gatewayClassName!": { ...name, description: "The GatewayClass whose controller serves this Gateway." },
       "listeners!": {
         ...keyed("name", listener, 64, { minItems: 1 }),
-        description: "The ports on which the Gateway takes requests, and for which hosts.",
+        description: "The ports and hostnames on which the Gateway accepts requests.",
       },
       addresses: list(address("value"), 16),
       infrastructure: object({ labels: map(text(63), 8), annotations: map(text(4096), 16), parametersRef: parameters }),

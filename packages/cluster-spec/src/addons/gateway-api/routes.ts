@@ -72,7 +72,7 @@ const COMMON: Record<string, readonly [field: string, schema: Schema]> = {
   RequestMirror: ["requestMirror", mirror],
   ExtensionRef: ["extensionRef", object({ "group!": group, "kind!": kind, "name!": name })],
 };
-const OF_HTTP: typeof COMMON = {
+const HTTP_FILTERS: typeof COMMON = {
   ...COMMON,
   RequestRedirect: [
     "requestRedirect",
@@ -165,8 +165,8 @@ export const httpRoute = route(
     object({
       name: sectionName,
       matches: list(httpMatch, 64, { default: ALL_PATHS }),
-      filters: filters(OF_HTTP),
-      backendRefs: backends(OF_HTTP),
+      filters: filters(HTTP_FILTERS),
+      backendRefs: backends(HTTP_FILTERS),
       timeouts: rules(object({ request: duration, backendRequest: duration }), [
         "!(has(self.request) && has(self.backendRequest) && duration(self.request) != duration('0s') && duration(self.backendRequest) > duration(self.request))",
         "backendRequest can't be longer than request",

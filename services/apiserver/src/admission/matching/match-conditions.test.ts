@@ -12,7 +12,7 @@ const check = (...expressions: string[]) =>
 const EXPENSIVE = "object.list.all(a, object.list.all(b, b < 400 || a >= 0))";
 
 test("all conditions must be true; a false one decides even if others fail", () => {
-  for (const [expressions, wanted] of [
+  for (const [expressions, expected] of [
     [[], "match"],
     [["object.metadata.name == 'x'", "oldObject == null"], "match"],
     [["object.metadata.name == 'x'", "oldObject != null"], "no match"],
@@ -20,7 +20,7 @@ test("all conditions must be true; a false one decides even if others fail", () 
     [["object.nope == 1"], { error: "expression 'object.nope == 1' resulted in error: no such key: nope" }],
     [["object.nope"], { error: "expression 'object.nope' resulted in error: must evaluate to bool but got dyn" }],
   ] as const)
-    assert.deepEqual(check(...expressions), wanted, expressions.join());
+    assert.deepEqual(check(...expressions), expected, expressions.join());
 });
 
 test("conditions share a cost budget", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions, labelSelectorMatcher } from "@flotilla/api";
-import { attributesFor, type What } from "../testing/rig.ts";
+import { attributesFor, type What } from "../testing/fixture.ts";
 import { matchedView, namespaceMatches, objectMatches, type Rule, ruleMatches } from "./rules.ts";
 
 const rule = (text: string): Rule => {

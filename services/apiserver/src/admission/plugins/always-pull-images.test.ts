@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, filledPod, PODS, podOf } from "../testing/rig.ts";
+import { admit, filledPod, PODS, podOf } from "../testing/fixture.ts";
 import { alwaysPullImages } from "./always-pull-images.ts";
 
 test("container and volume images are always pulled, regardless of the pod's pull policy", async () => {

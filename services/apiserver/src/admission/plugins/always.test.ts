@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, PODS, podOf } from "../testing/rig.ts";
+import { admit, PODS, podOf } from "../testing/fixture.ts";
 import { alwaysAdmit, alwaysDeny } from "./always.ts";
 
 test("AlwaysAdmit admits every object, AlwaysDeny none", async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createCsr } from "@flotilla/pki";
 import type { Authorizer } from "../../authz/authorizer.ts";
-import { admit, type What } from "../testing/rig.ts";
+import { admit, type What } from "../testing/fixture.ts";
 import { certificateApproval, certificateSigning, certificateSubjectRestriction } from "./certificates.ts";
 
 const REQUESTS: What = { resource: "certificatesigningrequests", group: "certificates.k8s.io" };

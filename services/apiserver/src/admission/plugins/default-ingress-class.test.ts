@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, MemoryStore } from "../testing/rig.ts";
+import { admit, MemoryStore } from "../testing/fixture.ts";
 import { defaultIngressClass } from "./default-ingress-class.ts";
 
 const DEFAULT = "ingressclass.kubernetes.io/is-default-class";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, MemoryStore } from "../testing/rig.ts";
+import { admit, MemoryStore } from "../testing/fixture.ts";
 import { defaultStorageClass } from "./default-storage-class.ts";
 
 test("a PVC without a class gets the default one, and an empty class name is preserved", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { filledPod } from "../testing/rig.ts";
+import { filledPod } from "../testing/fixture.ts";
 import { defaultTolerationSeconds } from "./default-toleration-seconds.ts";
 
 test("a pod gets the configured tolerationSeconds for failed nodes, unless it has its own toleration", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit } from "../testing/rig.ts";
+import { admit } from "../testing/fixture.ts";
 import { denyServiceExternalIPs } from "./deny-service-external-ips.ts";
 
 test("a Service keeps its external IPs, but gets no new ones", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { filledPod } from "../testing/rig.ts";
+import { filledPod } from "../testing/fixture.ts";
 import { extendedResourceToleration } from "./extended-resource-toleration.ts";
 
 test("a pod that requests an extended resource tolerates its taint", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, PODS, podOf } from "../testing/rig.ts";
+import { admit, PODS, podOf } from "../testing/fixture.ts";
 import { limitPodHardAntiAffinityTopology } from "./limit-pod-hard-anti-affinity-topology.ts";
 
 test("required anti-affinity may only use the hostname topology key", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, MemoryStore, PODS, podOf } from "../testing/rig.ts";
+import { admit, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
 import { namespaceExists } from "./namespace-exists.ts";
 
 test("a request for a namespace that doesn't exist is rejected", async () => {

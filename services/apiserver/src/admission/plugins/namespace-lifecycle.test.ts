@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, MemoryStore, PODS, podOf } from "../testing/rig.ts";
+import { admit, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
 import { namespaceLifecycle } from "./namespace-lifecycle.ts";
 
 test("objects are only created in a namespace that exists and isn't being deleted", async () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { builtinDefinitions, type KubeObject } from "@flotilla/api";
 import { alwaysAllow, alwaysDeny } from "../../authz/authorizer.ts";
-import { admit, PODS } from "../testing/rig.ts";
+import { admit, PODS } from "../testing/fixture.ts";
 import { ownerReferencesPermission } from "./owner-references-permission.ts";
 
 test("setting ownerReferences requires delete permission; blockOwnerDeletion requires permission on finalizers", async () => {

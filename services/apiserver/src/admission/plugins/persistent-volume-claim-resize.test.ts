@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, MemoryStore } from "../testing/rig.ts";
+import { admit, MemoryStore } from "../testing/fixture.ts";
 import { persistentVolumeClaimResize } from "./persistent-volume-claim-resize.ts";
 
 test("a claim may only grow if it is bound and its class can expand volumes", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, MemoryStore } from "../testing/rig.ts";
+import { admit, MemoryStore } from "../testing/fixture.ts";
 import { nodeDeclaredFeatureValidator, podResizeValidator } from "./pod-node.ts";
 
 const store = new MemoryStore().seed("nodes", {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, filledPod, MemoryStore, PODS, podOf } from "../testing/rig.ts";
+import { admit, filledPod, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
 import { priority } from "./priority.ts";
 
 test("priority: a class must exist, even if it is called `constructor`; the lowest default class counts; pods can't deviate from it", async () => {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { KubeObject } from "@flotilla/api";
 import { createAuthorizer } from "../../authz/modes.ts";
 import { createAdmission } from "../admission.ts";
-import { admit, attributesFor, MemoryStore, type What } from "../testing/rig.ts";
+import { admit, attributesFor, MemoryStore, type What } from "../testing/fixture.ts";
 import { rbacEscalation } from "./rbac-escalation.ts";
 
 const GROUP = "rbac.authorization.k8s.io";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, filledPod, MemoryStore, PODS, podOf } from "../testing/rig.ts";
+import { admit, filledPod, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
 import { runtimeClass } from "./runtime-class.ts";
 
 test("a pod that is admitted twice gets the tolerations of its runtime class once", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { seededRandom } from "@flotilla/base";
-import { admit, attributesFor, filledPod, MemoryStore, PODS, podOf } from "../testing/rig.ts";
+import { admit, attributesFor, filledPod, MemoryStore, PODS, podOf } from "../testing/fixture.ts";
 import { serviceAccount } from "./service-account.ts";
 
 test("a container that was added later uses the existing token volume; a mirror pod can't refer to secrets", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit } from "../testing/rig.ts";
+import { admit } from "../testing/fixture.ts";
 import { storageObjectInUseProtection } from "./storage-object-in-use-protection.ts";
 
 test("a new claim gets the finalizer that protects it, but only once; other kinds get none", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit } from "../testing/rig.ts";
+import { admit } from "../testing/fixture.ts";
 import { taintNodesByCondition } from "./taint-nodes-by-condition.ts";
 
 test("a new node is tainted as not ready, but only once", async () => {

@@ -3,7 +3,7 @@ import {
   type Check,
   containersOf,
   containersWhere,
-  hasOwnUsers,
+  hasUserNamespace,
   naming,
   plural,
   quoted,
@@ -132,7 +132,7 @@ export const BASELINE: Check[] = [
   {
     id: "procMount",
     since: 0,
-    find: ({ spec }, minor) => (hasOwnUsers(spec, minor) ? undefined : unmaskedProc(spec)),
+    find: ({ spec }, minor) => (hasUserNamespace(spec, minor) ? undefined : unmaskedProc(spec)),
   },
   {
     id: "seLinuxOptions",

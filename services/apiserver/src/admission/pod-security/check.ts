@@ -53,7 +53,7 @@ export function setters(pod: boolean, containers: readonly Container[]): string 
 export const isWindows = ({ os }: PodSpec, minor: number): boolean => minor >= 25 && os?.name === "windows";
 
 /** Whether a pod runs in its own user namespace. Its root user is unprivileged on the host, so since version 1.35 fewer checks apply. */
-export const hasOwnUsers = ({ hostUsers }: PodSpec, minor: number): boolean => minor >= 35 && hostUsers === false;
+export const hasUserNamespace = ({ hostUsers }: PodSpec, minor: number): boolean => minor >= 35 && hostUsers === false;
 
 /** Finds containers whose procMount isn't the default. They would see parts of /proc that are normally masked. */
 export function unmaskedProc(spec: PodSpec): Finding | undefined {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { admit, MemoryStore } from "../testing/rig.ts";
+import { admit, MemoryStore } from "../testing/fixture.ts";
 import { podSecurity } from "./pod-security.ts";
 import { NO_SETTINGS } from "./settings.ts";
 

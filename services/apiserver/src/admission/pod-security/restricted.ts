@@ -2,7 +2,7 @@ import {
   type Check,
   containersOf,
   containersWhere,
-  hasOwnUsers,
+  hasUserNamespace,
   isWindows,
   naming,
   plural,
@@ -76,7 +76,7 @@ export const RESTRICTED: Check[] = [
     id: "runAsNonRoot",
     since: 0,
     find({ spec }, minor) {
-      if (hasOwnUsers(spec, minor)) return undefined;
+      if (hasUserNamespace(spec, minor)) return undefined;
       const pod = spec.securityContext?.runAsNonRoot;
       const who = setters(
         pod === false,
@@ -92,7 +92,7 @@ export const RESTRICTED: Check[] = [
     id: "runAsUser",
     since: 23,
     find({ spec }, minor) {
-      if (hasOwnUsers(spec, minor)) return undefined;
+      if (hasUserNamespace(spec, minor)) return undefined;
       const who = setters(
         spec.securityContext?.runAsUser === 0,
         containersWhere(spec, (context) => context?.runAsUser === 0),

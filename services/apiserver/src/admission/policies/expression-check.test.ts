@@ -29,7 +29,7 @@ const failed = (expression: string, at: string, issue: string) =>
   `${JSON.stringify(expression)}: compilation failed: ERROR: <input>:${at}: ${issue}`;
 
 test("a policy's expressions are checked when it is created", () => {
-  for (const [spec, ...wanted] of [
+  for (const [spec, ...expected] of [
     [one("object.spec.replicas <= 5 && request.operation == 'CREATE'")],
     [
       one("object.spec.replicas <="),
@@ -85,7 +85,7 @@ test("a policy's expressions are checked when it is created", () => {
     ],
     [one("authorizer.group('').resource('pods').namespace('x').fieldSelector('a=b').labelSelector('c').check('list').allowed()")],
   ] as [object, ...string[]][])
-    assert.deepEqual(problems("ValidatingAdmissionPolicy", policy(spec)), wanted, JSON.stringify(spec));
+    assert.deepEqual(problems("ValidatingAdmissionPolicy", policy(spec)), expected, JSON.stringify(spec));
 });
 
 test("an invalid expression that is stored already is only rejected when the spec changes", () => {

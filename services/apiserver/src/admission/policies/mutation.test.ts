@@ -5,7 +5,7 @@ import type { Authorizer } from "../../authz/authorizer.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { createAdmission } from "../admission.ts";
 import type { AdmissionPlugin } from "../plugin.ts";
-import { admit, attributesFor, MemoryStore } from "../testing/rig.ts";
+import { admit, attributesFor, MemoryStore } from "../testing/fixture.ts";
 import { mutatingAdmissionPolicies } from "./mutating-admission-policy.ts";
 
 type Spec = NonNullable<MutatingAdmissionPolicy["spec"]>;
@@ -18,7 +18,7 @@ const configuration = (expression: string) => ({ patchType: "ApplyConfiguration"
 const jsonPatch = (expression: string) => ({ patchType: "JSONPatch", jsonPatch: { expression } });
 
 /** Returns the plugin with one policy for each spec, called p0, p1 and so on, and a binding for each policy. */
-function rig(specs: Partial<Spec>[], binding: object = {}, store = new MemoryStore()): AdmissionPlugin {
+function fixture(specs: Partial<Spec>[], binding: object = {}, store = new MemoryStore()): AdmissionPlugin {
   for (const [index, spec] of specs.entries()) {
     const name = `p${index}`;
     const defaults = { matchConstraints: RULES, failurePolicy: "Fail", reinvocationPolicy: "Never" };
@@ -38,7 +38,7 @@ const pod = (metadata: object = {}): any => ({
 
 test("a policy adds a sidecar, which gets its defaults, and copies a label of the namespace", async () => {
   const object = pod({ annotations: { inject: "yes" } });
-  const plugin = rig([
+  const plugin = fixture([
     {
       matchConditions: [{ name: "wanted", expression: "object.metadata.annotations[?'inject'].orValue('') == 'yes'" }],
       variables: [{ name: "team", expression: "namespaceObject.metadata.labels['team']" }],
@@ -62,7 +62,7 @@ test("a policy adds a sidecar, which gets its defaults, and copies a label of th
 });
 
 test("a JSON patch whose test fails is a no-op; one that doesn't apply rejects the request", async () => {
-  const guarded = rig([
+  const guarded = fixture([
     {
       mutations: [
         jsonPatch(
@@ -74,12 +74,12 @@ test("a JSON patch whose test fails is a no-op; one that doesn't apply rejects t
   const object = pod();
   for (const _ of [1, 2]) assert.equal(await admit(guarded, PODS, object), "");
   assert.equal(object.spec.containers[0].image, "two");
-  const wrong = rig([{ mutations: [jsonPatch("[JSONPatch{op: 'add', path: '/spec/none/a', value: 1}]")] }]);
+  const wrong = fixture([{ mutations: [jsonPatch("[JSONPatch{op: 'add', path: '/spec/none/a', value: 1}]")] }]);
   assert.equal(
     await admit(wrong, PODS, pod()),
     "policy 'p0' with binding 'b0' denied request: JSON Patch: add operation does not apply: doc is missing path: \"/spec/none/a\": missing value",
   );
-  const unknown = rig([{ mutations: [jsonPatch("[JSONPatch{op: 'add', path: '/spec/none', value: 1}]")] }]);
+  const unknown = fixture([{ mutations: [jsonPatch("[JSONPatch{op: 'add', path: '/spec/none', value: 1}]")] }]);
   assert.equal(await admit(unknown, PODS, pod()), 'Internal error occurred: strict decoding error: unknown field "spec.none"');
 });
 
@@ -95,15 +95,15 @@ for (const [expression, problem] of REFUSED) {
   test(`refuses ${expression}, unless errors are ignored`, async () => {
     const mutations = [configuration(expression)];
     const object = pod();
-    const response = await admit(rig([{ mutations }]), PODS, object);
+    const response = await admit(fixture([{ mutations }]), PODS, object);
     assert.ok(response.startsWith(`policy 'p0' with binding 'b0' denied request: ${problem}`), response);
-    assert.equal(await admit(rig([{ mutations, failurePolicy: "Ignore" }]), PODS, object), "");
+    assert.equal(await admit(fixture([{ mutations, failurePolicy: "Ignore" }]), PODS, object), "");
     assert.deepEqual(object, pod());
   });
 }
 
 test("a rejection has the reason Invalid, and all problems as causes", async () => {
-  const plugin = rig([{ mutations: [configuration("Object{x: 1}")] }, { mutations: [configuration("Object{y: 1}")] }]);
+  const plugin = fixture([{ mutations: [configuration("Object{x: 1}")] }, { mutations: [configuration("Object{y: 1}")] }]);
   await assert.rejects(
     async () => plugin.mutate!(attributesFor(PODS), pod(), undefined),
     ({ status }: any) => {
@@ -124,7 +124,7 @@ test("a policy runs once for each parameter of its binding", async () => {
   const object = pod();
   assert.equal(
     await admit(
-      rig([spec], { paramRef: { selector: { matchLabels: { for: "p" } }, parameterNotFoundAction: "Deny" } }, store),
+      fixture([spec], { paramRef: { selector: { matchLabels: { for: "p" } }, parameterNotFoundAction: "Deny" } }, store),
       PODS,
       object,
     ),
@@ -151,7 +151,7 @@ test("a policy with IfNeeded runs once more if the object was patched", async ()
     await createAdmission(plugins).mutate(attributesFor(PODS), object, undefined);
     return object.metadata.annotations;
   };
-  assert.deepEqual(await run(rig([once, again])), { once: "1", again: "2" }, "its own patch counts, too");
-  assert.deepEqual(await run(rig([again, once])), { once: "1", again: "2" }, "another policy changed the object");
-  assert.deepEqual(await run(rig([once, again]), later), { once: "1", again: "2", later: "yes" }, "a plugin did");
+  assert.deepEqual(await run(fixture([once, again])), { once: "1", again: "2" }, "its own patch counts, too");
+  assert.deepEqual(await run(fixture([again, once])), { once: "1", again: "2" }, "another policy changed the object");
+  assert.deepEqual(await run(fixture([once, again]), later), { once: "1", again: "2", later: "yes" }, "a plugin did");
 });

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { builtinDefinitions, type ValidatingAdmissionPolicy } from "@flotilla/api";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
-import { admit, MemoryStore, type What } from "../testing/rig.ts";
+import { admit, MemoryStore, type What } from "../testing/fixture.ts";
 import { validatingAdmissionPolicies } from "./validating-admission-policy.ts";
 
 type Spec = NonNullable<ValidatingAdmissionPolicy["spec"]>;
@@ -16,7 +16,7 @@ const authorizer: Authorizer = {
   rulesFor: () => [],
 };
 
-function rig(spec: Spec, binding: object = {}, store = new MemoryStore()) {
+function fixture(spec: Spec, binding: object = {}, store = new MemoryStore()) {
   store.seed("validatingadmissionpolicies", { metadata: { name: "p" }, spec: { matchConstraints: RULES, failurePolicy: "Fail", ...spec } });
   store.seed("validatingadmissionpolicybindings", {
     metadata: { name: "b" },
@@ -30,7 +30,7 @@ const BY = "deployments.apps \"x\" is forbidden: ValidatingAdmissionPolicy 'p' w
 
 function check(name: string, spec: Spec, object: object, expected: string, what: What = DEPLOYMENTS): void {
   test(name, async () => {
-    assert.equal(await admit(rig(spec), what, object), expected && BY + expected);
+    assert.equal(await admit(fixture(spec), what, object), expected && BY + expected);
   });
 }
 
@@ -128,7 +128,7 @@ test("parameters are found by name or by selector; parameterNotFoundAction decid
     paramKind: { apiVersion: "v1", kind: "ConfigMap" },
     validations: [{ expression: "object.spec.replicas <= int(params.data.max)" }],
   };
-  const send = (paramRef: object) => admit(rig(spec, { paramRef }, store()), DEPLOYMENTS, deployment(4));
+  const send = (paramRef: object) => admit(fixture(spec, { paramRef }, store()), DEPLOYMENTS, deployment(4));
   const no = `${BY}failed expression: object.spec.replicas <= int(params.data.max)`;
   assert.equal(await send({ name: "limits", parameterNotFoundAction: "Deny" }), no);
   assert.equal(await send({ selector: { matchLabels: { for: "p" } }, parameterNotFoundAction: "Deny" }), no);
@@ -142,7 +142,7 @@ test("parameters are found by name or by selector; parameterNotFoundAction decid
 test("Warn and Audit admit the object, and report its failures", async () => {
   const [warnings, annotations]: [string[], Record<string, string>] = [[], {}];
   const spec: Spec = { ...SMALL, auditAnnotations: [{ key: "replicas", valueExpression: "string(object.spec.replicas)" }] };
-  const plugin = rig(spec, { validationActions: ["Warn", "Audit"] });
+  const plugin = fixture(spec, { validationActions: ["Warn", "Audit"] });
   assert.equal(await admit(plugin, { ...DEPLOYMENTS, warnings, annotations }, deployment(6)), "");
   assert.deepEqual(warnings, [
     "Validation failed for ValidatingAdmissionPolicy 'p' with binding 'b': failed expression: object.spec.replicas <= 5",
@@ -160,7 +160,7 @@ test("Warn and Audit admit the object, and report its failures", async () => {
 });
 
 test("updates see the old and the new object, deletions only the old one", async () => {
-  const plugin = rig({
+  const plugin = fixture({
     validations: [
       {
         expression:
@@ -175,7 +175,7 @@ test("updates see the old and the new object, deletions only the old one", async
 });
 
 test("errors in the configuration or in an audit annotation reject the request even if the binding only warns", async () => {
-  const send = (spec: Spec, binding = {}) => admit(rig(spec, { validationActions: ["Warn"], ...binding }), DEPLOYMENTS, deployment(1));
+  const send = (spec: Spec, binding = {}) => admit(fixture(spec, { validationActions: ["Warn"], ...binding }), DEPLOYMENTS, deployment(1));
   const unknown = { ...SMALL, paramKind: { apiVersion: "v1", kind: "Unknown" } };
   assert.match(await send(unknown), /Policy 'p' denied request: failed to configure policy: .* '\/v1, Kind=Unknown'/);
   assert.equal(await send({ ...unknown, failurePolicy: "Ignore" }), "");
@@ -190,11 +190,11 @@ test("an expression sees the options of the request, and a Namespace's name as i
     { expression: "false", messageExpression: "request.namespace + ' ' + string(request.options.fieldManager) + '\\n'" },
   ];
   const what = { resource: "namespaces", query: new URLSearchParams("fieldManager=m") };
-  assert.match(await admit(rig({ matchConstraints: { resourceRules }, validations }), what, { metadata: { name: "x" } }), /: x m$/);
+  assert.match(await admit(fixture({ matchConstraints: { resourceRules }, validations }), what, { metadata: { name: "x" } }), /: x m$/);
 });
 
 test("an expression sees the options of a deletion", async () => {
-  const plugin = rig({ validations: [{ expression: "request.options.?gracePeriodSeconds.orValue(30) > 0" }] });
+  const plugin = fixture({ validations: [{ expression: "request.options.?gracePeriodSeconds.orValue(30) > 0" }] });
   const remove = (deleteOptions: object) => admit(plugin, { ...DEPLOYMENTS, operation: "DELETE", deleteOptions }, undefined, deployment(1));
   assert.equal(await remove({}), "");
   assert.match(await remove({ gracePeriodSeconds: 0 }), /failed expression/);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FakeClock } from "@flotilla/testing";
 import { cachedObject } from "../../storage/cached.ts";
-import { admit, attributesFor, MemoryStore, type What } from "../testing/rig.ts";
+import { admit, attributesFor, MemoryStore, type What } from "../testing/fixture.ts";
 import { resourceQuota } from "./resource-quota.ts";
 
 const quota = (hard: Record<string, string>, used: Record<string, string>, name = "q") => ({
@@ -11,7 +11,7 @@ const quota = (hard: Record<string, string>, used: Record<string, string>, name 
   status: { hard, used },
 });
 
-function rig(...quotas: object[]) {
+function fixture(...quotas: object[]) {
   const store = new MemoryStore().seed("resourcequotas", ...quotas);
   const usedOf = (name: string) => cachedObject(store, "resourcequotas", "ns", name)!.status!.used;
   return { store, usedOf, plugin: resourceQuota({ store, clock: new FakeClock() }) };
@@ -24,7 +24,7 @@ const pod = (cpu?: string) => ({
 const PODS: What = { resource: "pods" };
 
 test("admitted pods are charged; those that don't fit are rejected", async () => {
-  const { plugin, usedOf } = rig(quota({ pods: "2", "requests.cpu": "1" }, { pods: "1", "requests.cpu": "0" }));
+  const { plugin, usedOf } = fixture(quota({ pods: "2", "requests.cpu": "1" }, { pods: "1", "requests.cpu": "0" }));
   assert.equal(await admit(plugin, PODS, pod("300m")), "");
   assert.deepEqual(usedOf("q"), { pods: "2", "requests.cpu": "300m" });
   assert.equal(
@@ -35,7 +35,7 @@ test("admitted pods are charged; those that don't fit are rejected", async () =>
 });
 
 test("a resource whose usage hasn't been counted yet can't be used", async () => {
-  const { plugin } = rig({ ...quota({ secrets: "1" }, {}), status: { hard: { secrets: "1" } } });
+  const { plugin } = fixture({ ...quota({ secrets: "1" }, {}), status: { hard: { secrets: "1" } } });
   assert.equal(
     await admit(plugin, { resource: "secrets" }, { metadata: {} }),
     'secrets "x" is forbidden: status unknown for quota: q, resources: secrets',
@@ -43,14 +43,14 @@ test("a resource whose usage hasn't been counted yet can't be used", async () =>
 });
 
 test("a dry run charges nothing", async () => {
-  const { plugin, store, usedOf } = rig(quota({ pods: "1" }, { pods: "0" }));
+  const { plugin, store, usedOf } = fixture(quota({ pods: "1" }, { pods: "0" }));
   assert.equal(await admit(plugin, { ...PODS, dryRun: true }, pod()), "");
   assert.deepEqual(usedOf("q"), { pods: "0" });
   assert.equal(store.writes, 0);
 });
 
 test("of many concurrent pods exactly as many as fit are admitted, with few writes", async () => {
-  const { plugin, store, usedOf } = rig(quota({ pods: "10" }, { pods: "3" }));
+  const { plugin, store, usedOf } = fixture(quota({ pods: "10" }, { pods: "3" }));
   const responses = await Promise.all(Array.from({ length: 40 }, () => admit(plugin, PODS, pod())));
   assert.equal(responses.filter((response) => response === "").length, 7);
   assert.deepEqual(usedOf("q"), { pods: "10" });
@@ -58,7 +58,7 @@ test("of many concurrent pods exactly as many as fit are admitted, with few writ
 });
 
 test("two servers together never admit more than the quota allows", async () => {
-  const { plugin, store, usedOf } = rig(quota({ "count/configmaps": "25" }, { "count/configmaps": "0" }));
+  const { plugin, store, usedOf } = fixture(quota({ "count/configmaps": "25" }, { "count/configmaps": "0" }));
   const other = resourceQuota({ store, clock: new FakeClock() });
   const responses = await Promise.all(
     Array.from({ length: 60 }, (_, i) => admit(i % 2 ? plugin : other, { resource: "configmaps" }, { metadata: {} })),
@@ -68,13 +68,13 @@ test("two servers together never admit more than the quota allows", async () => 
 });
 
 test("if the second quota rejects, the first one is refunded", async () => {
-  const { plugin, usedOf } = rig(quota({ pods: "5" }, { pods: "0" }, "a"), quota({ pods: "1" }, { pods: "1" }, "b"));
+  const { plugin, usedOf } = fixture(quota({ pods: "5" }, { pods: "0" }, "a"), quota({ pods: "1" }, { pods: "1" }, "b"));
   assert.match(await admit(plugin, PODS, pod()), /exceeded quota: b/);
   assert.deepEqual([usedOf("a"), usedOf("b")], [{ pods: "0" }, { pods: "1" }]);
 });
 
 test("if the write fails after admission, the quota is refunded", async () => {
-  const { plugin, usedOf } = rig(quota({ pods: "5" }, { pods: "1" }));
+  const { plugin, usedOf } = fixture(quota({ pods: "5" }, { pods: "1" }));
   const attributes = attributesFor(PODS);
   await plugin.validate!(attributes, pod() as never, undefined);
   assert.deepEqual(usedOf("q"), { pods: "2" });
@@ -83,7 +83,7 @@ test("if the write fails after admission, the quota is refunded", async () => {
 });
 
 test("an update is charged the difference", async () => {
-  const { plugin, usedOf } = rig(
+  const { plugin, usedOf } = fixture(
     quota(
       { "services.nodeports": "3", services: "1", "count/services": "1" },
       { "services.nodeports": "1", services: "1", "count/services": "1" },
@@ -100,7 +100,7 @@ test("a pod that gets a deadline is charged to the quota for terminating pods", 
     ...quota({ pods: "1" }, { pods }, name),
     spec: { hard: { pods: "1" }, scopes: [scope] },
   });
-  const { plugin, usedOf } = rig(scoped("ending", "Terminating", "0"), scoped("staying", "NotTerminating", "1"));
+  const { plugin, usedOf } = fixture(scoped("ending", "Terminating", "0"), scoped("staying", "NotTerminating", "1"));
   const ending = { ...pod(), spec: { ...pod().spec, activeDeadlineSeconds: 60 } };
   const UPDATE: What = { ...PODS, operation: "UPDATE" };
   assert.equal(await admit(plugin, UPDATE, pod(), pod()), "");
@@ -114,7 +114,7 @@ test("a claim that changes its class is charged to the quota of the new class", 
   const scopeSelector = { matchExpressions: [{ scopeName: "VolumeAttributesClass", operator: "In", values: ["gold"] }] };
   const hard = { persistentvolumeclaims: "1", "requests.storage": "5Gi" };
   const gold = quota(hard, { persistentvolumeclaims: "0", "requests.storage": "0" });
-  const { plugin, usedOf } = rig({ ...gold, spec: { hard, scopeSelector } });
+  const { plugin, usedOf } = fixture({ ...gold, spec: { hard, scopeSelector } });
   const claim = (volumeAttributesClassName: string, storage: string) => ({
     metadata: { name: "x", namespace: "ns" },
     spec: { volumeAttributesClassName, resources: { requests: { storage } } },
@@ -127,7 +127,7 @@ test("a claim that changes its class is charged to the quota of the new class", 
 });
 
 test("the status of a claim is charged even beyond the limit, because its volume has grown already", async () => {
-  const { plugin, usedOf } = rig(quota({ "requests.storage": "5Gi" }, { "requests.storage": "1Gi" }));
+  const { plugin, usedOf } = fixture(quota({ "requests.storage": "5Gi" }, { "requests.storage": "1Gi" }));
   const claim = { metadata: { name: "x", namespace: "ns" }, spec: { resources: { requests: { storage: "1Gi" } } } };
   const grown = { ...claim, status: { allocatedResources: { storage: "9Gi" } } };
   const what: What = { resource: "persistentvolumeclaims", operation: "UPDATE", subresource: "status" };

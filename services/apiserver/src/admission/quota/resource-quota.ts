@@ -88,7 +88,7 @@ function dueOf(
 ): Due[] {
   const { definition, name } = attributes;
   const target: QuotaTarget = { group: definition.group, resource: definition.resource };
-  const concerned: { quota: Stored<ResourceQuota>; names: string[] }[] = [];
+  const matching: { quota: Stored<ResourceQuota>; names: string[] }[] = [];
   for (const quota of quotas) {
     const names = quotaResources(quota, target, object);
     if (!names) continue;
@@ -96,14 +96,14 @@ function dueOf(
     if (missing) throw forbidden(definition, name, `failed quota: ${quota.metadata.name}: ${missing}`);
     if (names.some((one) => quota.status?.used?.[one] === undefined))
       throw forbidden(definition, name, `status unknown for quota: ${quota.metadata.name}, resources: ${names.join(",")}`);
-    concerned.push({ quota, names });
+    matching.push({ quota, names });
   }
-  if (concerned.length === 0) return [];
+  if (matching.length === 0) return [];
   const usage = quotaUsage(target, object, now_ms, devices);
   const negative = negativeNames(usage);
   if (negative.length > 0) throw forbidden(definition, name, `quota usage is negative for resource(s): ${negative.join(",")}`);
   const before = old ? quotaUsage(target, old, now_ms, devices) : {};
-  return concerned
+  return matching
     .map(({ quota, names }) => {
       // If the old object was outside of the quota's scope, it hasn't been charged to this quota yet.
       const charged = old && quotaResources(quota, target, old) !== undefined;

@@ -13,12 +13,12 @@ export function* fieldPaths(type: StructType, seen: Set<StructType>, path: Path 
   if (seen.has(type)) return;
   seen.add(type);
   for (const field of type.fields.values()) {
-    const here = [...path, field.json];
-    yield here;
+    const fieldPath = [...path, field.json];
+    yield fieldPath;
     const inner = field.ref ?? (isSchemaUnion(field.scalar) ? JSON_SCHEMA : undefined);
     if (inner === undefined) continue;
     const step: Path = { one: [], list: [0], map: ["k"], "map-of-lists": ["k", 0] }[field.container];
-    yield* fieldPaths(structOf(inner), seen, [...here, ...step]);
+    yield* fieldPaths(structOf(inner), seen, [...fieldPath, ...step]);
   }
 }
 

@@ -9,7 +9,7 @@ import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { MemoryStore } from "../../storage/testing/memory-store.ts";
 import { createAdmission } from "../admission.ts";
 import type { AdmissionAttributes } from "../plugin.ts";
-import { attributesFor } from "../testing/rig.ts";
+import { attributesFor } from "../testing/fixture.ts";
 import { WebhookMetrics } from "./metrics.ts";
 import { mutatingWebhooks } from "./mutating.ts";
 

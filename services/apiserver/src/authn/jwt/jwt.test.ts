@@ -16,8 +16,8 @@ const HEAD = "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfig
 /** Starts an OpenID issuer with one key, which `rotate` replaces. */
 async function startIssuer(t: TestContext) {
   const env = { now_ms: Date.now(), random: systemRandom };
-  const authority = createCa("issuers", env);
-  const { cert, key } = issue(authority, { subject: { commonName: "i" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
+  const signer = createCa("issuers", env);
+  const { cert, key } = issue(signer, { subject: { commonName: "i" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
   let current: { privateKey: KeyObject; publicKey: KeyObject };
   let count = 0;
   const rotate = () => {
@@ -42,20 +42,20 @@ async function startIssuer(t: TestContext) {
       .setProtectedHeader({ alg: "ES256", kid: `k${count}` })
       .setExpirationTime(until)
       .sign(current.privateKey);
-  return { url, ca: authority.cert, rotate, sign };
+  return { url, ca: signer.cert, rotate, sign };
 }
 
 function accepting(text: string, anonymous?: boolean) {
-  const refusals: string[] = [];
-  const log = { ...silentLogger, warn: (_: string, keys = {}) => void refusals.push(String((keys as { error?: string }).error)) };
+  const rejections: string[] = [];
+  const log = { ...silentLogger, warn: (_: string, keys = {}) => void rejections.push(String((keys as { error?: string }).error)) };
   const file = { path: "", text: HEAD + text };
   const tokens = new JwtAuthenticator({ clock: new FakeClock(Date.now()), log }, { file, oidc: undefined, anonymous }, ["https://own"]);
-  return { tokens, refusals };
+  return { tokens, rejections };
 }
 
 test("a token of a known issuer maps to a user by claims and expressions", async (t) => {
   const issuer = await startIssuer(t);
-  const { tokens, refusals } = accepting(
+  const { tokens, rejections } = accepting(
     `jwt: ${JSON.stringify([
       {
         issuer: { url: issuer.url, certificateAuthority: issuer.ca, audiences: ["kubernetes"] },
@@ -80,9 +80,9 @@ test("a token of a known issuer maps to a user by claims and expressions", async
     uid: "18",
     groups: [],
   });
-  assert.deepEqual(refusals, []);
+  assert.deepEqual(rejections, []);
 
-  const refused = async (token: string) => [await tokens.authenticate(token), refusals.splice(0).join()];
+  const refused = async (token: string) => [await tokens.authenticate(token), rejections.splice(0).join()];
   const firstError = async (more: object, until?: string) => refused(await issuer.sign({ ...claims, ...more }, until));
   assert.match((await refused(stale)).join(), /^,failed to verify signature/);
   assert.deepEqual(await firstError({}, "-1s"), [undefined, "token is expired"]);

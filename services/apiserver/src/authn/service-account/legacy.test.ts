@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { AuthenticationOutput } from "../authenticator.ts";
-import { signed, tokenRig } from "./testing/rig.ts";
+import { signed, tokenFixture } from "./testing/fixture.ts";
 
 const CLAIM = "kubernetes.io/serviceaccount";
 const CLAIMS = {
@@ -17,7 +17,7 @@ const CLAIMS = {
  * Authenticates with the token of the Secret `old`. Returns the user's name, the Secrets marked as used, and the annotations and warnings.
  */
 async function use(secret: object, { account = {}, claims = {} }: { account?: object; claims?: object } = {}) {
-  const { make, store, send, used } = tokenRig();
+  const { make, store, send, used } = tokenFixture();
   const token = signed({ ...CLAIMS, ...claims });
   const metadata = { name: "old", namespace: "ns", uid: "s2", ...secret };
   store.seed("secrets", { metadata, data: { token: Buffer.from(token).toString("base64") } });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { User } from "../../request/call.ts";
 import type { AuthenticationOutput } from "../authenticator.ts";
-import { tokenRig } from "./testing/rig.ts";
+import { tokenFixture } from "./testing/fixture.ts";
 
 const SPEC = { namespace: "ns", serviceAccount: { name: "default", uid: "a1" }, audiences: ["api"], expiration_seconds: 3600 };
 const POD = { name: "web", uid: "p1" };
@@ -11,7 +11,7 @@ const NODE = { name: "w1", uid: "n1" };
 const nameOf = (user: User | undefined) => user?.name;
 
 test("tokens of a former issuer are accepted while it is still configured; new tokens name the first issuer", async () => {
-  const { make } = tokenRig();
+  const { make } = tokenFixture();
   const { token } = await make("https://old").issue(SPEC);
   const knows = async (...issuers: string[]) =>
     nameOf((await make(...issuers).authenticate(token, ["api"], { annotations: {}, warnings: [] }))?.user);
@@ -27,7 +27,7 @@ test("a token is rejected as soon as a bound object is deleted or replaced", asy
     ["nodes", undefined, "w1", { node: NODE }],
     ["serviceaccounts", "ns", "default", {}],
   ] as const) {
-    const { make, store, send } = tokenRig();
+    const { make, store, send } = tokenFixture();
     const tokens = make();
     const { token } = await tokens.issue({ ...SPEC, ...binding });
     assert.equal(nameOf(await send(tokens, token)), "system:serviceaccount:ns:default", resource);
@@ -39,7 +39,7 @@ test("a token is rejected as soon as a bound object is deleted or replaced", asy
 });
 
 test("a pod keeps its token for a minute after its grace period, and the node of a pod need not exist", async () => {
-  const { make, store, send, clock } = tokenRig();
+  const { make, store, send, clock } = tokenFixture();
   const tokens = make();
   const { token } = await tokens.issue({ ...SPEC, pod: POD, node: NODE });
   store.unseed("nodes", "w1");
@@ -51,7 +51,7 @@ test("a pod keeps its token for a minute after its grace period, and the node of
 });
 
 test("the user of a token has its ID, its pod and its node as extra fields", async () => {
-  const { make, send } = tokenRig();
+  const { make, send } = tokenFixture();
   const tokens = make();
   const { token, id } = await tokens.issue({ ...SPEC, pod: POD, node: NODE });
   assert.deepEqual((await send(tokens, token))?.extra, {
@@ -64,7 +64,7 @@ test("the user of a token has its ID, its pod and its node as extra fields", asy
 });
 
 test("a stale token is accepted, annotated in the audit log and counted", async () => {
-  const { make, send, clock, registry } = tokenRig();
+  const { make, send, clock, registry } = tokenFixture();
   const tokens = make();
   const { token } = await tokens.issue({ ...SPEC, pod: POD, expiration_seconds: 100_000, warnAfter_seconds: 3607 });
   const counted = async () => {

@@ -99,8 +99,8 @@ function filler(random: Random, { field, path }: Site, strings: string): { name:
     return { name: `${path.join(".")} = ${JSON.stringify(unit)}…`, fill: (size) => `${pump(unit, size / Buffer.byteLength(unit[0]!))}!` };
   }
   const chosen = new Map<Field, boolean>();
-  const share = pick(random, [0, 0.1, 0.3]);
-  const include = (inner: Field) => chosen.get(inner) ?? chosen.set(inner, random.next() < share).get(inner)!;
+  const fraction = pick(random, [0, 0.1, 0.3]);
+  const include = (inner: Field) => chosen.get(inner) ?? chosen.set(inner, random.next() < fraction).get(inner)!;
   const item = (index: number) => itemOf(field, ITEM_STRINGS[strings]!(index), index, include);
   const item_bytes = JSON.stringify(item(50_000)).length + 1;
   const entry = (index: number) => (field.container === "map" ? item(index) : [item(index)]);
@@ -121,7 +121,7 @@ function objectInput(random: Random): Input {
   sites.sort((a, b) => a.path.length - b.path.length);
   const strings = pick(random, Object.keys(ITEM_STRINGS));
   const fillers = sites.map((site) => filler(random, site, strings));
-  const way = first.path[0] === "status" ? "status" : pick(random, ["create", "create", "protobuf", "update", "strategic", "apply"]);
+  const writeMode = first.path[0] === "status" ? "status" : pick(random, ["create", "create", "protobuf", "update", "strategic", "apply"]);
   const apiVersion = groupVersion(def.group, def.version);
   const sample = { metadata: { name: "x" }, ...SAMPLES.find(({ kind }) => kind === def.kind), apiVersion, kind: def.kind };
   const uri = `${def.group ? "/apis" : "/api"}/${apiVersion}${def.namespaced ? "/namespaces/ns" : ""}/${def.resource}`;
@@ -132,14 +132,14 @@ function objectInput(random: Random): Input {
     const create = { method: "POST", uri, body };
     const createSample = { ...create, body: JSON.stringify(sample) };
     const named = `${uri}/${sample.metadata.name}`;
-    if (way === "create") return [create];
-    if (way === "protobuf") return [{ ...create, contentType: MEDIA.protobuf, body: encodeProtobuf(def.schema, object as object) }];
-    if (way === "status")
+    if (writeMode === "create") return [create];
+    if (writeMode === "protobuf") return [{ ...create, contentType: MEDIA.protobuf, body: encodeProtobuf(def.schema, object as object) }];
+    if (writeMode === "status")
       return times(3, (i) => (i === 0 ? createSample : { method: "PATCH", uri: `${named}/status`, contentType: MEDIA.merge, body }));
     // If the large object is rejected, the sample is there to be updated.
-    if (way === "update") return [create, createSample, { method: "PUT", uri: named, body }];
-    const contentType = way === "apply" ? MEDIA.apply : MEDIA.strategic;
+    if (writeMode === "update") return [create, createSample, { method: "PUT", uri: named, body }];
+    const contentType = writeMode === "apply" ? MEDIA.apply : MEDIA.strategic;
     return [create, createSample, { method: "PATCH", uri: `${named}?fieldManager=m`, contentType, body }];
   };
-  return { name: `${way} ${def.kind} ${fillers.map(({ name }) => name).join(" and ")}`, build };
+  return { name: `${writeMode} ${def.kind} ${fillers.map(({ name }) => name).join(" and ")}`, build };
 }

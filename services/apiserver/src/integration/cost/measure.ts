@@ -12,7 +12,7 @@ import { render, renderStatus } from "../../http/render.ts";
 import { statusOf, warningHeaders } from "../../http/respond.ts";
 import type { ServerContext } from "../../registry/context.ts";
 import { dispatch } from "../../registry/dispatch.ts";
-import { serverRig } from "../../registry/testing/rig.ts";
+import { serverFixture } from "../../registry/testing/fixture.ts";
 import type { Call } from "../../request/call.ts";
 import { negotiate } from "../../request/negotiate.ts";
 import { parseRequestInfo } from "../../request/request-info.ts";
@@ -58,7 +58,7 @@ function cpuTime_ms(): number {
 }
 
 function createServerContext(): ServerContext {
-  const { ctx, store, clock } = serverRig();
+  const { ctx, store, clock } = serverFixture();
   store.seed("namespaces", { metadata: { name: "ns" }, status: { phase: "Active" } });
   store.seed("serviceaccounts", { metadata: { namespace: "ns", name: "default" } });
   const swap = store.swap.bind(store);

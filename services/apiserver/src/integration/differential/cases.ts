@@ -72,7 +72,7 @@ export interface Verdict {
  * Both arguments may be recorded responses, normalized by `normal` in compare.ts.
  * @param allowances the differences that are allowed
  */
-export function judge(upstream: ApiResponse, flotilla: ApiResponse, allowances = ALLOWED): Verdict {
+export function classify(upstream: ApiResponse, flotilla: ApiResponse, allowances = ALLOWED): Verdict {
   if (upstream.body === NO_RESPONSE) return { kind: undefined, allowed: [CRASHES], differences: [], upstream, flotilla };
   const left: string[] = [];
   const allowed = new Set<string>();
@@ -115,14 +115,14 @@ export function stepsOf({ create, changes, limited, dryRun }: Case, resource: Re
     return { ...rest, metadata: { ...known, name: own } };
   };
   const isWhole = ({ method, type }: Change) => method === "PUT" || method === "POST" || type?.includes("apply");
-  const change = (made: Change): Step => {
-    const { method, path, copy = "", collection, as, body, type, accept } = made;
+  const change = (mutation: Change): Step => {
+    const { method, path, copy = "", collection, as, body, type, accept } = mutation;
     const own = `${name}${copy}`;
     return {
       method,
       path: `${home.path}${collection ? "" : `/${own}`}${path.replaceAll("<name>", name)}`,
       ...(as === undefined ? {} : { as }),
-      ...(body === undefined ? {} : { body: withName(isWhole(made) ? named(body, own) : body, name) }),
+      ...(body === undefined ? {} : { body: withName(isWhole(mutation) ? named(body, own) : body, name) }),
       ...(type === undefined ? {} : { type }),
       ...(accept === undefined ? {} : { accept }),
     };

@@ -59,20 +59,21 @@ export function normal(value: unknown, key = ""): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, normal(inner, name)]));
 }
 
-/** Returns a line for each difference, such as `.spec.replicas: theirs=1 ours=2`. */
-export function differences(theirs: ApiResponse, ours: ApiResponse): string[] {
+/** Returns a line for each difference, such as `.spec.replicas: expected=1 actual=2`. */
+export function differences(expected: ApiResponse, actual: ApiResponse): string[] {
   const found: string[] = [];
-  walk(normal(theirs), normal(ours), "", found);
+  walk(normal(expected), normal(actual), "", found);
   return found;
 }
 
 const isMap = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null && !Array.isArray(value);
 
-function walk(theirs: unknown, ours: unknown, path: string, found: string[]): void {
-  if (JSON.stringify(theirs) === JSON.stringify(ours)) return;
-  if (isMap(theirs) && isMap(ours)) {
-    for (const name of new Set([...Object.keys(theirs), ...Object.keys(ours)])) walk(theirs[name], ours[name], `${path}.${name}`, found);
-  } else if (Array.isArray(theirs) && Array.isArray(ours) && theirs.length === ours.length) {
-    for (const [at, item] of theirs.entries()) walk(item, ours[at], `${path}[${at}]`, found);
-  } else found.push(`${path}: theirs=${JSON.stringify(theirs)} ours=${JSON.stringify(ours)}`);
+function walk(expected: unknown, actual: unknown, path: string, found: string[]): void {
+  if (JSON.stringify(expected) === JSON.stringify(actual)) return;
+  if (isMap(expected) && isMap(actual)) {
+    for (const name of new Set([...Object.keys(expected), ...Object.keys(actual)]))
+      walk(expected[name], actual[name], `${path}.${name}`, found);
+  } else if (Array.isArray(expected) && Array.isArray(actual) && expected.length === actual.length) {
+    for (const [at, item] of expected.entries()) walk(item, actual[at], `${path}[${at}]`, found);
+  } else found.push(`${path}: theirs=${JSON.stringify(expected)} ours=${JSON.stringify(actual)}`);
 }

@@ -42,9 +42,9 @@ function parse(text: string): Record<string, unknown> {
   const token = decodeJson(text) ?? {};
   if (goKind(token) !== "object") throw invalid(`json: cannot unmarshal ${goKind(token)} into Go value of type storage.continueToken`);
   const members = token as Record<string, unknown>;
-  for (const [name, wanted, goType] of MEMBERS) {
+  for (const [name, requested, goType] of MEMBERS) {
     const found = goKind(members[name] ?? undefined);
-    if (found !== wanted && found !== "undefined")
+    if (found !== requested && found !== "undefined")
       throw invalid(`json: cannot unmarshal ${found} into Go struct field continueToken.${name} of type ${goType}`);
   }
   return members;

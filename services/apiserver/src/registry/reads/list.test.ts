@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiRig, host, serveHosts } from "../testing/api.ts";
+import { apiFixture, host, serveHosts } from "../testing/api.ts";
 
 const MAPS = "/api/v1/namespaces/ns/configmaps";
 const HOSTS = "/apis/example.com/v2/namespaces/ns/hosts";
@@ -14,7 +14,7 @@ const map = (name: string, labels = {}, namespace = "ns") => ({
 const names = (list: { metadata: { name: string } }[]) => list.map(({ metadata }) => metadata.name).join(" ");
 
 test("a list has the objects of the namespace that match, sorted by name", async () => {
-  const { store, request: send } = apiRig();
+  const { store, request: send } = apiFixture();
   store.seed("configmaps", map("c", { app: "x" }), map("a", { app: "x" }), map("b"), map("a", { app: "x" }, "other"));
   assert.equal(names(await send("GET", MAPS)), "a b c");
   assert.equal(names(await send("GET", `${MAPS}?labelSelector=app%3Dx`)), "a c");
@@ -23,7 +23,7 @@ test("a list has the objects of the namespace that match, sorted by name", async
 });
 
 test("a page has a remainingItemCount, and its token continues after it", async () => {
-  const { store, send } = apiRig();
+  const { store, send } = apiFixture();
   store.seed("configmaps", ...["a", "b", "c", "d"].map((name) => map(name)));
   const page = async (query: string) => {
     const reply = await send("GET", `${MAPS}?${query}`);
@@ -37,7 +37,7 @@ test("a page has a remainingItemCount, and its token continues after it", async 
 });
 
 test("with a selector, a page is filled with matches, and has no remainingItemCount", async () => {
-  const { store, send } = apiRig();
+  const { store, send } = apiFixture();
   store.seed("configmaps", ...["a", "b", "c", "d", "e"].map((name, i) => map(name, i % 2 === 0 ? { app: "x" } : {})));
   const page = async (query: string) => {
     const reply = await send("GET", `${MAPS}?labelSelector=app%3Dx&limit=2${query}`);
@@ -51,7 +51,7 @@ test("with a selector, a page is filled with matches, and has no remainingItemCo
 });
 
 test("a list that accepts any version comes in one page, and a limit counts for all others", async () => {
-  const { store, request: send } = apiRig();
+  const { store, request: send } = apiFixture();
   store.seed("configmaps", ...["a", "b", "c"].map((name) => map(name)));
   assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=0`)), "a b c");
   assert.equal(names(await send("GET", `${MAPS}?limit=1&resourceVersion=${store.revision}`)), "a");
@@ -59,7 +59,7 @@ test("a list that accepts any version comes in one page, and a limit counts for 
 });
 
 test("options that contradict each other are rejected", async () => {
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   for (const [query, error] of [
     ["resourceVersionMatch=Exact", /resourceVersionMatch is forbidden unless resourceVersion is provided/],
     ["resourceVersionMatch=Exact&resourceVersion=0", /"exact" is forbidden for resourceVersion "0"/],
@@ -73,7 +73,7 @@ test("options that contradict each other are rejected", async () => {
 });
 
 test("a token expires with its revision, even if no object has changed, and the error has one for the latest revision", async () => {
-  const { store, send } = apiRig();
+  const { store, send } = apiFixture();
   store.seed("configmaps", ...["a", "b", "c"].map((name) => map(name)));
   const page = async (token: string) => {
     const reply = await send("GET", `${MAPS}?limit=1&continue=${token}`);
@@ -94,14 +94,14 @@ test("a token expires with its revision, even if no object has changed, and the 
 });
 
 test("an object that is written while a webhook converts a list keeps its spec", async () => {
-  const rig = apiRig();
-  const webhook = serveHosts(rig);
-  rig.store.seed(PREFIX, host("a"), host("b"));
+  const fixture = apiFixture();
+  const webhook = serveHosts(fixture);
+  fixture.store.seed(PREFIX, host("a"), host("b"));
   webhook.open = false;
-  const listing = rig.send("GET", HOSTS);
+  const listing = fixture.send("GET", HOSTS);
   await new Promise(setImmediate);
-  const revision = rig.store.revision;
-  rig.store.seed(PREFIX, host("a", 81), host("c"));
+  const revision = fixture.store.revision;
+  fixture.store.seed(PREFIX, host("a", 81), host("c"));
   webhook.respond();
   const reply = await listing;
   assert.ok(reply.type === "list");
@@ -112,30 +112,30 @@ test("an object that is written while a webhook converts a list keeps its spec",
   );
   assert.equal(reply.metadata.resourceVersion, String(revision));
   webhook.open = true;
-  assert.deepEqual((await rig.request("GET", `${HOSTS}/a`)).spec, { address: "a:81" });
+  assert.deepEqual((await fixture.request("GET", `${HOSTS}/a`)).spec, { address: "a:81" });
   assert.deepEqual(
-    (await rig.request("GET", HOSTS)).map(({ spec }: { spec: object }) => spec),
+    (await fixture.request("GET", HOSTS)).map(({ spec }: { spec: object }) => spec),
     [{ address: "a:81" }, { address: "b:80" }, { address: "c:80" }],
   );
 });
 
 test("only the objects of a page are converted, and only once", async () => {
-  const rig = apiRig();
-  const webhook = serveHosts(rig);
-  rig.store.seed(PREFIX, ...Array.from({ length: 20 }, (_, i) => host(`h${i}`)));
-  await rig.request("GET", `${HOSTS}?limit=5`);
-  await rig.request("GET", `${HOSTS}?limit=6`);
-  await rig.request("GET", "/apis/example.com/v1/namespaces/ns/hosts");
+  const fixture = apiFixture();
+  const webhook = serveHosts(fixture);
+  fixture.store.seed(PREFIX, ...Array.from({ length: 20 }, (_, i) => host(`h${i}`)));
+  await fixture.request("GET", `${HOSTS}?limit=5`);
+  await fixture.request("GET", `${HOSTS}?limit=6`);
+  await fixture.request("GET", "/apis/example.com/v1/namespaces/ns/hosts");
   assert.deepEqual(webhook.sizes, [5, 1]);
 });
 
 test("after a webhook failure, the next request retries the conversion", async () => {
-  const rig = apiRig();
-  const webhook = serveHosts(rig);
-  rig.store.seed(PREFIX, host("a"));
+  const fixture = apiFixture();
+  const webhook = serveHosts(fixture);
+  fixture.store.seed(PREFIX, host("a"));
   const { convert } = webhook;
   webhook.convert = () => Promise.reject(new Error("no answer"));
-  await assert.rejects(rig.send("GET", HOSTS), /no answer/);
+  await assert.rejects(fixture.send("GET", HOSTS), /no answer/);
   webhook.convert = convert;
-  assert.deepEqual((await rig.request("GET", `${HOSTS}/a`)).spec, { address: "a:80" });
+  assert.deepEqual((await fixture.request("GET", `${HOSTS}/a`)).spec, { address: "a:80" });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiRig, host, serveHosts } from "../testing/api.ts";
+import { apiFixture, host, serveHosts } from "../testing/api.ts";
 
 const MAPS = "/api/v1/namespaces/ns/configmaps?watch=true";
 const HOSTS = "/apis/example.com/v2/namespaces/ns/hosts?watch=true";
@@ -18,7 +18,7 @@ const flush = async () => {
 };
 
 test("a watch without a resourceVersion begins with the existing objects", async () => {
-  const { store, watch } = apiRig();
+  const { store, watch } = apiFixture();
   store.seed("configmaps", map("a"));
   const { seen, stop } = await watch(MAPS);
   store.seed("configmaps", map("b"), map("a"));
@@ -30,7 +30,7 @@ test("a watch without a resourceVersion begins with the existing objects", async
 });
 
 test("a watch from a revision gets only later changes", async () => {
-  const { store, watch } = apiRig();
+  const { store, watch } = apiFixture();
   store.seed("configmaps", map("a"));
   const { revision } = store;
   store.seed("configmaps", map("b"));
@@ -39,7 +39,7 @@ test("a watch from a revision gets only later changes", async () => {
 });
 
 test("a watch sees only its namespace, and with a name in its path only that object", async () => {
-  const { store, watch } = apiRig();
+  const { store, watch } = apiFixture();
   const all = await watch("/api/v1/configmaps?watch=true");
   const one = await watch("/api/v1/watch/namespaces/ns/configmaps/a");
   store.seed("configmaps", map("a"), map("b"), { ...map("a"), metadata: { name: "a", namespace: "other" } });
@@ -47,7 +47,7 @@ test("a watch sees only its namespace, and with a name in its path only that obj
 });
 
 test("a watch from an expired revision gets an error and is closed, so its client relists", async () => {
-  const { store, watch } = apiRig();
+  const { store, watch } = apiFixture();
   store.seed("configmaps", map("a"), map("b"));
   store.cache("configmaps").forgetHistory();
   const { seen, sink } = await watch(`${MAPS}&resourceVersion=2`);
@@ -55,7 +55,7 @@ test("a watch from an expired revision gets an error and is closed, so its clien
 });
 
 test("a streaming list ends with a bookmark, and then continues as a watch", async () => {
-  const { store, watch } = apiRig();
+  const { store, watch } = apiFixture();
   store.seed("configmaps", map("a"));
   const { revision } = store;
   const { seen } = await watch(`${MAPS}&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`);
@@ -64,7 +64,7 @@ test("a streaming list ends with a bookmark, and then continues as a watch", asy
 });
 
 test("a watch is closed after timeoutSeconds, with a final bookmark", async () => {
-  const { store, clock, watch } = apiRig();
+  const { store, clock, watch } = apiFixture();
   const { seen, sink } = await watch(`${MAPS}&timeoutSeconds=5&allowWatchBookmarks=true&resourceVersion=${store.revision}`);
   await clock.advanceAsync(4_999);
   assert.equal(sink.ended, false);
@@ -73,7 +73,7 @@ test("a watch is closed after timeoutSeconds, with a final bookmark", async () =
 });
 
 test("with a selector, an object that begins or ceases to match is added or deleted", async () => {
-  const { store, watch } = apiRig();
+  const { store, watch } = apiFixture();
   store.seed("configmaps", map("a", "other"));
   const { seen } = await watch(`${MAPS}&labelSelector=app%3Dx`);
   store.seed("configmaps", map("a"), map("a"), map("a", "other"), map("a", "other"));
@@ -81,13 +81,13 @@ test("with a selector, an object that begins or ceases to match is added or dele
 });
 
 test("while a webhook converts an object, later changes wait and keep their order", async () => {
-  const rig = apiRig();
-  const webhook = serveHosts(rig);
-  rig.store.seed(PREFIX, host("a"));
+  const fixture = apiFixture();
+  const webhook = serveHosts(fixture);
+  fixture.store.seed(PREFIX, host("a"));
   webhook.open = false;
-  const { seen } = await rig.watch(HOSTS, address);
-  rig.store.seed(PREFIX, host("b"), host("a", 81), host("c"));
-  rig.store.unseed(PREFIX, "b", "ns");
+  const { seen } = await fixture.watch(HOSTS, address);
+  fixture.store.seed(PREFIX, host("b"), host("a", 81), host("c"));
+  fixture.store.unseed(PREFIX, "b", "ns");
   assert.deepEqual(seen, []);
   for (let i = 0; i < 2; i++) {
     webhook.respond();
@@ -98,31 +98,34 @@ test("while a webhook converts an object, later changes wait and keep their orde
 });
 
 test("a bookmark never promises events that the client hasn't got yet", async () => {
-  const rig = apiRig();
-  const webhook = serveHosts(rig);
-  const { seen } = await rig.watch(`${HOSTS}&resourceVersion=${rig.store.revision}&allowWatchBookmarks=true&timeoutSeconds=600`, address);
+  const fixture = apiFixture();
+  const webhook = serveHosts(fixture);
+  const { seen } = await fixture.watch(
+    `${HOSTS}&resourceVersion=${fixture.store.revision}&allowWatchBookmarks=true&timeoutSeconds=600`,
+    address,
+  );
   webhook.open = false;
-  rig.store.seed(PREFIX, host("a"));
-  await rig.clock.advanceAsync(60_000);
+  fixture.store.seed(PREFIX, host("a"));
+  await fixture.clock.advanceAsync(60_000);
   assert.deepEqual(seen, []);
   webhook.respond();
   await flush();
-  await rig.clock.advanceAsync(60_000);
-  assert.deepEqual(seen, ["ADDED a:80", `BOOKMARK ${rig.store.revision}`]);
+  await fixture.clock.advanceAsync(60_000);
+  assert.deepEqual(seen, ["ADDED a:80", `BOOKMARK ${fixture.store.revision}`]);
 });
 
 test("a watch whose objects can't be converted is closed", async () => {
-  const rig = apiRig();
-  const webhook = serveHosts(rig);
-  const { seen, sink } = await rig.watch(HOSTS, address);
+  const fixture = apiFixture();
+  const webhook = serveHosts(fixture);
+  const { seen, sink } = await fixture.watch(HOSTS, address);
   webhook.convert = () => Promise.reject(new Error("no answer"));
-  rig.store.seed(PREFIX, host("a"), host("b"));
+  fixture.store.seed(PREFIX, host("a"), host("b"));
   await flush();
-  assert.deepEqual([seen, sink.ended, rig.store.cache(PREFIX).watchers], [[], true, 0]);
+  assert.deepEqual([seen, sink.ended, fixture.store.cache(PREFIX).watchers], [[], true, 0]);
 });
 
 test("a watch leaks nothing if its client is too slow while replaying missed changes", async () => {
-  const { store, watch } = apiRig();
+  const { store, watch } = apiFixture();
   store.seed("configmaps", map("a"));
   const { revision } = store;
   store.seed("configmaps", map("b"), map("c"));

@@ -3,12 +3,12 @@ import type { Call } from "../../request/call.ts";
 import type { EventType, Reply, StoredObject, WatchSink } from "../../request/reply.ts";
 import { parseRequestInfo } from "../../request/request-info.ts";
 import { dispatch, type SpecialOperations } from "../dispatch.ts";
-import { serverRig } from "./rig.ts";
+import { serverFixture } from "./fixture.ts";
 
 /** A server's registry without network, authentication and authorization. */
-export function apiRig(special: SpecialOperations = new Map()) {
-  const rig = serverRig();
-  const { ctx } = rig;
+export function apiFixture(special: SpecialOperations = new Map()) {
+  const fixture = serverFixture();
+  const { ctx } = fixture;
 
   const send = (method: string, uri: string, body?: object, contentType = "application/json"): Promise<Reply> => {
     const { pathname, searchParams } = new URL(uri, "http://server");
@@ -48,7 +48,7 @@ export function apiRig(special: SpecialOperations = new Map()) {
     return { seen, sink, stop };
   };
 
-  return { ...rig, send, request, watch };
+  return { ...fixture, send, request, watch };
 }
 
 class MemorySink implements WatchSink {
@@ -110,7 +110,7 @@ export class ConversionWebhook {
 }
 
 /** Serves the kind Host, whose objects are stored as v1. The webhook converts them into v2. */
-export function serveHosts({ ctx }: Pick<ReturnType<typeof serverRig>, "ctx">): ConversionWebhook {
+export function serveHosts({ ctx }: Pick<ReturnType<typeof serverFixture>, "ctx">): ConversionWebhook {
   const webhook = new ConversionWebhook();
   const version = (name: string, storage: boolean, properties: object) => ({
     name,

@@ -8,7 +8,7 @@ import { ServiceAddresses } from "../../network/service-addresses.ts";
 import { serviceHook } from "../../network/service-hook.ts";
 import { cachedObject } from "../../storage/cached.ts";
 import { resourcePrefix } from "../../storage/keys.ts";
-import { apiRig } from "./api.ts";
+import { apiFixture } from "./api.ts";
 
 export interface ServicesOptions {
   random: Random;
@@ -22,8 +22,8 @@ export interface ServicesOptions {
 }
 
 /** A server whose Services get addresses, node ports and quota. */
-export function servicesRig({ random, hard, cidr, ports, before = [], after = [] }: ServicesOptions) {
-  const api = apiRig();
+export function servicesFixture({ random, hard, cidr, ports, before = [], after = [] }: ServicesOptions) {
+  const api = apiFixture();
   const { ctx, store } = api;
   store.seed("servicecidrs", { metadata: { name: "kubernetes" }, spec: { cidrs: [cidr] } });
   const used = Object.fromEntries(Object.keys(hard).map((each) => [each, "0"]));

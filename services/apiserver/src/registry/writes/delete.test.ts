@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { resourcePrefix } from "../../storage/keys.ts";
-import { apiRig } from "../testing/api.ts";
+import { apiFixture } from "../testing/api.ts";
 
 const SECRETS = "/api/v1/namespaces/ns/secrets";
 const IGNORE = { ignoreStoreReadErrorWithClusterBreakingPotential: true };
 const secret = (name: string) => ({ kind: "Secret", apiVersion: "v1", metadata: { name, namespace: "ns", finalizers: ["example.com/a"] } });
 
 /** A namespace with two secrets, of which `bad` can't be decrypted. */
-function rig() {
-  const api = apiRig();
+function fixture() {
+  const api = apiFixture();
   const { store } = api;
   store.seed("secrets", secret("good"), secret("bad"));
   const cache = store.cache("secrets");
@@ -21,7 +21,7 @@ function rig() {
 }
 
 test("an administrator finds an object that can't be read in the error of the list, and can delete it", async () => {
-  const { request: send } = rig();
+  const { request: send } = fixture();
   assert.match(await send("GET", SECRETS), /^InternalError: .*unable to transform key "\/registry\/secrets\/ns\/bad"/);
   assert.match(await send("DELETE", `${SECRETS}/bad`), /^InternalError/);
   assert.equal((await send("DELETE", `${SECRETS}/bad`, IGNORE)).status, "Success");
@@ -29,7 +29,7 @@ test("an administrator finds an object that can't be read in the error of the li
 });
 
 test("the option that ignores read errors needs a separate permission, and never deletes other objects", async () => {
-  const { request: send, ctx } = rig();
+  const { request: send, ctx } = fixture();
   assert.match(await send("DELETE", `${SECRETS}/good`, IGNORE), /^Invalid: .*is exclusively used to delete corrupt object/);
   assert.match(await send("DELETE", SECRETS, IGNORE), /^Invalid: .*is not allowed with DELETECOLLECTION/);
   assert.match(
@@ -46,7 +46,7 @@ test("the option that ignores read errors needs a separate permission, and never
 });
 
 test("a collection is deleted in one namespace, never in all of them", async () => {
-  const { store, request: send } = apiRig();
+  const { store, request: send } = apiFixture();
   for (const namespace of ["ns", "other"]) store.seed("secrets", { ...secret("a"), metadata: { name: "a", namespace } });
   assert.match(await send("DELETE", "/api/v1/secrets"), /^MethodNotAllowed/);
   await send("DELETE", SECRETS);
@@ -57,7 +57,7 @@ test("a collection is deleted in one namespace, never in all of them", async () 
 });
 
 test("with a limit, only one page of a collection is deleted", async () => {
-  const { store, request: send } = apiRig();
+  const { store, request: send } = apiFixture();
   for (const name of ["a", "b", "c"]) store.seed("secrets", { ...secret(name), metadata: { name, namespace: "ns" } });
   assert.equal((await send("DELETE", `${SECRETS}?limit=2`)).length, 2);
   assert.deepEqual(

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { apiError } from "@flotilla/api";
 import { seededRandom } from "@flotilla/base";
-import { servicesRig } from "../testing/services.ts";
+import { servicesFixture } from "../testing/services.ts";
 
 const SERVICES = "/api/v1/namespaces/ns/services";
 const APPLY = "application/apply-patch+yaml";
@@ -23,16 +23,16 @@ async function setup() {
   const reject = () => {
     if (late.refuses) throw apiError("Forbidden", "a webhook refuses");
   };
-  const rig = servicesRig({
+  const fixture = servicesFixture({
     random: seededRandom(1),
     hard: { services: "9", "services.nodeports": "999" },
     cidr: "10.96.0.0/24",
     ports: { first: 30_000, last: 30_999, reserved: 0 },
     after: [{ name: late.name, validate: reject }],
   });
-  await rig.request("POST", SERVICES, service("one", { ports: [{ port: 1, nodePort: 30_001 }] }));
-  await rig.request("POST", SERVICES, service("two", { ports: portsOf(1) }));
-  return { ...rig, late };
+  await fixture.request("POST", SERVICES, service("one", { ports: [{ port: 1, nodePort: 30_001 }] }));
+  await fixture.request("POST", SERVICES, service("two", { ports: portsOf(1) }));
+  return { ...fixture, late };
 }
 
 type Setup = Awaited<ReturnType<typeof setup>>;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Code, RpcError } from "@flotilla/rpc";
-import { apiRig } from "../testing/api.ts";
+import { apiFixture } from "../testing/api.ts";
 
 const MAPS = "/api/v1/namespaces/ns/configmaps";
 const MERGE = "application/merge-patch+json";
@@ -14,7 +14,7 @@ const configMap = (keys: number) => ({
 
 /** Returns a server whose size limit fits a ConfigMap with 100 keys, but only without managedFields. */
 function withSmallStore() {
-  const api = apiRig();
+  const api = apiFixture();
   const swap = api.store.swap.bind(api.store);
   api.store.swap = async (key, revision, value, ...rest) => {
     if (value.length > 2000) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: request is too large");
@@ -41,7 +41,7 @@ test("very many field managers or owners don't keep the server busy", { timeout:
   const names = Array.from({ length: 22_000 }, (_, index) => `n${index}`);
   const managedFields = names.map((manager) => ({ manager, operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} }));
   const ownerReferences = names.map((uid) => ({ apiVersion: "v1", kind: "Pod", name: "a", uid }));
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   assert.equal((await send("POST", MAPS, { metadata: { name: "b", managedFields } })).metadata.name, "b");
   const created = await send("POST", MAPS, { metadata: { name: "a", ownerReferences } });
   assert.equal(created.metadata.ownerReferences.length, names.length);

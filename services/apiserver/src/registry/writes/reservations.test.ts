@@ -5,7 +5,7 @@ import { randomInt, seededRandom } from "@flotilla/base";
 import { addressesOf } from "../../network/service-addresses.ts";
 import { portsOf } from "../../network/service-hook.ts";
 import { cachedObjects } from "../../storage/cached.ts";
-import { servicesRig } from "../testing/services.ts";
+import { servicesFixture } from "../testing/services.ts";
 
 const SERVICES = "/api/v1/namespaces/ns/services";
 const NAMES = ["a", "b", "c", "d", "e"];
@@ -23,7 +23,7 @@ function setup(seed: number) {
       if (happens(0.1)) throw apiError("Forbidden", "a webhook refuses");
     },
   };
-  const api = servicesRig({
+  const api = servicesFixture({
     random,
     hard: { services: "1k", "services.nodeports": "10k" },
     cidr: "10.96.0.0/29",
@@ -69,16 +69,16 @@ function service({ happens, random, pick }: Setup) {
 
 async function client(w: Setup): Promise<void> {
   for (let i = 0; i < REQUESTS; i++) {
-    const wanted = service(w);
-    const uri = `${SERVICES}/${wanted.metadata.name}`;
+    const expected = service(w);
+    const uri = `${SERVICES}/${expected.metadata.name}`;
     const dryRun = w.happens(0.1) ? "?dryRun=All" : "";
-    const patch = { spec: { type: wanted.spec.type, ports: wanted.spec.ports } };
+    const patch = { spec: { type: expected.spec.type, ports: expected.spec.ports } };
     const [method, where, body, type] = w.pick([
-      ["POST", SERVICES + dryRun, wanted],
-      ["POST", SERVICES + dryRun, wanted],
-      ["PUT", uri + dryRun, wanted],
+      ["POST", SERVICES + dryRun, expected],
+      ["POST", SERVICES + dryRun, expected],
+      ["PUT", uri + dryRun, expected],
       ["PATCH", uri + dryRun, patch, "application/merge-patch+json"],
-      ["PATCH", `${uri}${dryRun || "?"}&fieldManager=me&force=true`, wanted, "application/apply-patch+yaml"],
+      ["PATCH", `${uri}${dryRun || "?"}&fieldManager=me&force=true`, expected, "application/apply-patch+yaml"],
       ["DELETE", uri + dryRun],
     ] as [string, string, object?, string?][]);
     // An etcd failure isn't an ApiError.

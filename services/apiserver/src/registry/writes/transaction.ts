@@ -2,14 +2,14 @@ import { apiError, type KubeObject, type ResourceDefinition } from "@flotilla/ap
 import { type Reservation, reserving } from "../../admission/reservation.ts";
 import type { Entry } from "../../storage/entry.ts";
 import { isOutcomeUnknown, isTooLarge } from "../../storage/etcd/client.ts";
-import type { CompanionWrite, EtcdStore, WriteResult } from "../../storage/etcd-store.ts";
+import type { AuxiliaryWrite, EtcdStore, WriteResult } from "../../storage/etcd-store.ts";
 import { type Draft, draftOf, hookOf } from "../../storage/hooks.ts";
 import { keyOf } from "../../storage/keys.ts";
 import { storedBytes } from "../../storage/views.ts";
 import type { ServerContext } from "../context.ts";
 
 /** etcd allows 128 changes in a transaction by default. Only Services with very many node ports need more. */
-const COMPANIONS_MAX = 100;
+const AUXILIARY_WRITES_MAX = 100;
 /** Maximum number of retries when other API servers allocate the chosen addresses or ports first. */
 const CONFLICT_RETRIES_MAX = 50;
 
@@ -41,11 +41,14 @@ export async function writeObject(
   const revision = stored?.revision ?? 0;
   const lease = stored ? stored.lease : await hook?.lease?.(object);
   const attempt = async () => {
-    const { object: complete, companions } = draft ?? (hook?.beforeWrite ? await draftOf(hook, object, old) : { object, companions: [] });
+    const { object: complete, auxiliaryWrites } =
+      draft ?? (hook?.beforeWrite ? await draftOf(hook, object, old) : { object, auxiliaryWrites: [] });
     draft = undefined;
     const bytes = await storedBytes(def, complete);
-    const write = (together: readonly CompanionWrite[]) => store.swap(key, revision, bytes, lease, together);
-    return withCompanions(store, companions, (together) => (reservation ? confirming(reservation, write(together)) : write(together)));
+    const write = (together: readonly AuxiliaryWrite[]) => store.swap(key, revision, bytes, lease, together);
+    return withAuxiliaryWrites(store, auxiliaryWrites, (together) =>
+      reservation ? confirming(reservation, write(together)) : write(together),
+    );
   };
   try {
     return await retryOnRecordConflict(store, revision, attempt);
@@ -69,8 +72,8 @@ export function removeObject(
 ): ReturnType<EtcdStore["remove"]> {
   const { store } = ctx;
   return retryOnRecordConflict(store, revision, async () => {
-    const companions = (await hookOf(ctx.hooks, def)?.beforeRemove?.(object)) ?? [];
-    return withCompanions(store, companions, (together) => store.remove(key, revision, together));
+    const auxiliaryWrites = (await hookOf(ctx.hooks, def)?.beforeRemove?.(object)) ?? [];
+    return withAuxiliaryWrites(store, auxiliaryWrites, (together) => store.remove(key, revision, together));
   });
 }
 
@@ -109,13 +112,13 @@ async function confirming<T extends Outcome>(reservation: Reservation, write: Pr
  * number is free while a Service has it. If this server is killed in between, ReservationRepair removes what is left.
  * @returns the result of `write`, or undefined if one of the other records has changed
  */
-async function withCompanions<T extends Outcome>(
+async function withAuxiliaryWrites<T extends Outcome>(
   store: EtcdStore,
-  companions: readonly CompanionWrite[],
-  write: (together: readonly CompanionWrite[]) => Promise<T>,
+  auxiliaryWrites: readonly AuxiliaryWrite[],
+  write: (together: readonly AuxiliaryWrite[]) => Promise<T>,
 ): Promise<T | undefined> {
-  if (companions.length <= COMPANIONS_MAX) return write(companions);
-  const others = companions.slice(COMPANIONS_MAX);
+  if (auxiliaryWrites.length <= AUXILIARY_WRITES_MAX) return write(auxiliaryWrites);
+  const others = auxiliaryWrites.slice(AUXILIARY_WRITES_MAX);
   return reserving(async (records) => {
     for (const { key, revision, value } of others) {
       if (!value) continue;
@@ -124,7 +127,7 @@ async function withCompanions<T extends Outcome>(
       // A preexisting record belongs to a Service of this name, for example if the Service is created twice.
       if (revision === 0) records.add(() => store.remove(key, swapped.entry.revision));
     }
-    const result = await confirming(records, write(companions.slice(0, COMPANIONS_MAX)));
+    const result = await confirming(records, write(auxiliaryWrites.slice(0, AUXILIARY_WRITES_MAX)));
     if (result.ok) for (const { key, revision, value } of others) if (!value) await store.remove(key, revision);
     return result;
   });

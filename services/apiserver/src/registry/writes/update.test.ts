@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiRig } from "../testing/api.ts";
+import { apiFixture } from "../testing/api.ts";
 
 const MAPS = "/api/v1/namespaces/ns/configmaps";
 const MERGE = "application/merge-patch+json";
@@ -12,7 +12,7 @@ const map = (data: object, metadata: object = {}) => ({
 });
 
 test("an update with an old resourceVersion is a conflict, and one without any replaces the object", async () => {
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   const first = await send("POST", MAPS, map({ n: "1" }));
   await send("PUT", `${MAPS}/a`, { ...first, data: { n: "2" } });
   assert.match(await send("PUT", `${MAPS}/a`, { ...first, data: { n: "3" } }), /^Conflict: .*the object has been modified/);
@@ -21,7 +21,7 @@ test("an update with an old resourceVersion is a conflict, and one without any r
 });
 
 test("an update with another UID is a conflict, because it targets a deleted object", async () => {
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   const { metadata } = await send("POST", MAPS, map({ n: "1" }));
   const response = await send("PUT", `${MAPS}/a`, map({ n: "2" }, { uid: "other" }));
   assert.match(response, /^Conflict: .*Precondition failed: UID in precondition: other, UID in object meta: /);
@@ -29,7 +29,7 @@ test("an update with another UID is a conflict, because it targets a deleted obj
 });
 
 test("some kinds can be created by an update, if the user may create them, and some reject updates without a resourceVersion", async () => {
-  const { request: send, ctx } = apiRig();
+  const { request: send, ctx } = apiFixture();
   const leases = "/apis/coordination.k8s.io/v1/namespaces/ns/leases";
   const lease = { kind: "Lease", apiVersion: "coordination.k8s.io/v1", metadata: { name: "l", namespace: "ns" }, spec: {} };
   const { authorize } = ctx.authorizer;
@@ -44,7 +44,7 @@ test("some kinds can be created by an update, if the user may create them, and s
 });
 
 test("a status update doesn't change the spec, and vice versa", async () => {
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   const pods = "/api/v1/namespaces/ns/pods";
   const pod = {
     kind: "Pod",
@@ -52,8 +52,8 @@ test("a status update doesn't change the spec, and vice versa", async () => {
     metadata: { name: "p", namespace: "ns" },
     spec: { containers: [{ name: "c", image: "i" }] },
   };
-  const made = await send("POST", pods, pod);
-  const changed = { ...made, spec: { ...made.spec, activeDeadlineSeconds: 9 }, status: { ...made.status, phase: "Running" } };
+  const created = await send("POST", pods, pod);
+  const changed = { ...created, spec: { ...created.spec, activeDeadlineSeconds: 9 }, status: { ...created.status, phase: "Running" } };
   const status = await send("PUT", `${pods}/p/status`, changed);
   assert.deepEqual([status.status.phase, status.spec.activeDeadlineSeconds], ["Running", undefined]);
   const spec = await send("PUT", `${pods}/p`, { ...status, spec: changed.spec, status: { phase: "Failed" } });
@@ -61,7 +61,7 @@ test("a status update doesn't change the spec, and vice versa", async () => {
 });
 
 test("concurrent patches all take effect", async () => {
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   await send("POST", MAPS, map({}));
   const keys = Array.from({ length: 10 }, (_, i) => `k${i}`);
   await Promise.all(keys.map((key) => send("PATCH", `${MAPS}/a`, { data: { [key]: "1" } }, MERGE)));
@@ -69,7 +69,7 @@ test("concurrent patches all take effect", async () => {
 });
 
 test("concurrent applies of a new object all succeed", async () => {
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   const apply = (key: string) => send("PATCH", `${MAPS}/a?fieldManager=${key}`, { ...map({ [key]: "1" }) }, "application/apply-patch+yaml");
   const responses = await Promise.all(["x", "y", "z"].map(apply));
   assert.deepEqual(
@@ -80,26 +80,26 @@ test("concurrent applies of a new object all succeed", async () => {
 });
 
 test("an update that changes nothing isn't written", async () => {
-  const { request: send, store } = apiRig();
-  const made = await send("POST", MAPS, map({ n: "1" }));
+  const { request: send, store } = apiFixture();
+  const created = await send("POST", MAPS, map({ n: "1" }));
   const { writes } = store;
-  assert.equal((await send("PUT", `${MAPS}/a`, made)).metadata.resourceVersion, made.metadata.resourceVersion);
+  assert.equal((await send("PUT", `${MAPS}/a`, created)).metadata.resourceVersion, created.metadata.resourceVersion);
   assert.equal(store.writes, writes);
 });
 
 test("the first update of a claim is written even if it changes nothing, as in upstream, but not the second", async () => {
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   const claims = "/api/v1/namespaces/ns/persistentvolumeclaims";
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  const made = await send("POST", claims, { ...map({}), kind: "PersistentVolumeClaim", data: undefined, spec });
-  const versions = [made.metadata.resourceVersion];
+  const created = await send("POST", claims, { ...map({}), kind: "PersistentVolumeClaim", data: undefined, spec });
+  const versions = [created.metadata.resourceVersion];
   for (let i = 0; i < 2; i++) versions.push((await send("PATCH", `${claims}/a`, {}, MERGE)).metadata.resourceVersion);
   assert.notEqual(versions[1], versions[0]);
   assert.equal(versions[2], versions[1]);
 });
 
 test("a dry run returns the result and writes nothing", async () => {
-  const { request: send, store } = apiRig();
+  const { request: send, store } = apiFixture();
   await send("POST", MAPS, map({ n: "1" }));
   const { writes } = store;
   assert.deepEqual((await send("PATCH", `${MAPS}/a?dryRun=All`, { data: { n: "2" } }, MERGE)).data, { n: "2" });
@@ -107,7 +107,7 @@ test("a dry run returns the result and writes nothing", async () => {
 });
 
 test("a terminating object is deleted when an update removes its last finalizer", async () => {
-  const { request: send } = apiRig();
+  const { request: send } = apiFixture();
   await send("POST", MAPS, map({}, { finalizers: ["example.com/a"] }));
   const marked = await send("DELETE", `${MAPS}/a`);
   assert.ok(marked.metadata.deletionTimestamp);

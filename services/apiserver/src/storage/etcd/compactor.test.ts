@@ -9,8 +9,8 @@ import { Compactor } from "./compactor.ts";
 function fakeStore() {
   const state = { version: 0, revision: 100, compacted: [] as number[] };
   const txn = async ({ compare }: TxnRequest) => {
-    const wanted = compare[0]!.targetUnion as { value: number };
-    const succeeded = wanted.value === state.version;
+    const expected = compare[0]!.targetUnion as { value: number };
+    const succeeded = expected.value === state.version;
     if (succeeded) state.version++;
     state.revision += 10;
     const range = { response: { $case: "responseRange", value: { kvs: [{ version: state.version }] } } };

@@ -254,7 +254,7 @@ export class Feed {
       idle = state === seen.state && revision === seen.revision ? idle + 1 : 0;
       seen = { state, revision };
       if (idle < idle_max || state.phase !== "watching") return;
-      this.log.warn("etcd watch is stalled, reopening it", { member: state.address, at: revision, wanted: targetRevision });
+      this.log.warn("etcd watch is stalled, reopening it", { member: state.address, at: revision, requested: targetRevision });
       idle_max *= 2;
       this.client.failOver(state.address);
       state.cancel();

@@ -1,7 +1,7 @@
 import { apiError, type KubeObject } from "@flotilla/api";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type Entry, encodeForStorage, entryOfStored } from "../entry.ts";
-import type { CompanionWrite, EtcdStore, WriteResult } from "../etcd-store.ts";
+import type { AuxiliaryWrite, EtcdStore, WriteResult } from "../etcd-store.ts";
 import { resourceOfKey, resourcePrefix } from "../keys.ts";
 import { WatchCache } from "../watch-cache.ts";
 
@@ -79,9 +79,9 @@ export class MemoryStore implements Used {
     revision: number,
     value: Buffer,
     lease?: string,
-    companions: readonly CompanionWrite[] = [],
+    auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<WriteResult> {
-    if (!(await this.change([{ key, revision, value }, ...companions], lease))) return { ok: false, current: this.current(key) };
+    if (!(await this.change([{ key, revision, value }, ...auxiliaryWrites], lease))) return { ok: false, current: this.current(key) };
     return { ok: true, entry: this.current(key)! };
   }
 
@@ -92,9 +92,9 @@ export class MemoryStore implements Used {
   async remove(
     key: string,
     revision = this.current(key)?.revision ?? 0,
-    companions: readonly CompanionWrite[] = [],
+    auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): ReturnType<EtcdStore["remove"]> {
-    if (!(await this.change([{ key, revision, value: undefined }, ...companions]))) return { ok: false, current: this.current(key) };
+    if (!(await this.change([{ key, revision, value: undefined }, ...auxiliaryWrites]))) return { ok: false, current: this.current(key) };
     return { ok: true, revision: this.revision };
   }
 
@@ -137,7 +137,7 @@ export class MemoryStore implements Used {
   }
 
   /** Makes all changes or none, like a transaction of etcd. */
-  private async change(changes: readonly CompanionWrite[], lease?: string): Promise<boolean> {
+  private async change(changes: readonly AuxiliaryWrite[], lease?: string): Promise<boolean> {
     await new Promise(setImmediate);
     const keys = new Set(changes.map(({ key }) => key));
     if (keys.size < changes.length) throw new RpcError(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request");
@@ -150,7 +150,7 @@ export class MemoryStore implements Used {
     return true;
   }
 
-  private apply(changes: readonly CompanionWrite[], lease?: string): void {
+  private apply(changes: readonly AuxiliaryWrite[], lease?: string): void {
     const revision = ++this.revision;
     for (const { key, value } of changes) {
       const cache = this.cache(resourceOfKey(key));

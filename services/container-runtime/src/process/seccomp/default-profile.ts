@@ -5,7 +5,7 @@ import { ALLOW, type Condition, errno, type FilterPlan, type Rule } from "./filt
  * System calls that a container may only use with one of these capabilities. The effect is that of Docker's default profile, which
  * lists the allowed calls instead (https://docs.docker.com/engine/security/seccomp).
  */
-const NEEDS: Record<string, string> = {
+const SYSCALLS_BY_CAPABILITY: Record<string, string> = {
   sys_admin:
     "bpf fanotify_init fsconfig fsmount fsopen fspick lookup_dcookie mount mount_setattr move_mount open_tree perf_event_open quotactl quotactl_fd setdomainname sethostname setns syslog umount2 unshare",
   bpf: "bpf",
@@ -39,8 +39,8 @@ const AF_VSOCK = 40n;
 /** Returns the profile RuntimeDefault for a container with these capabilities, named as in setpriv(1). */
 export function defaultProfile(arch: "x64" | "arm64", capabilities: readonly string[]): FilterPlan {
   const numbers = systemCalls(arch);
-  const allowed = new Set(capabilities.flatMap((name) => NEEDS[name]?.split(" ") ?? []));
-  const denied = new Set([...Object.values(NEEDS).flatMap((names) => names.split(" ")), ...NEVER.split(" ")]);
+  const allowed = new Set(capabilities.flatMap((name) => SYSCALLS_BY_CAPABILITY[name]?.split(" ") ?? []));
+  const denied = new Set([...Object.values(SYSCALLS_BY_CAPABILITY).flatMap((names) => names.split(" ")), ...NEVER.split(" ")]);
   const rule = (name: string, action: number, ...conditions: Condition[]): Rule[] => {
     const number = numbers.get(name);
     return number === undefined ? [] : [{ number, action, conditions }];
@@ -58,7 +58,7 @@ export function defaultProfile(arch: "x64" | "arm64", capabilities: readonly str
       ...rule("personality", errno(EPERM)),
       ...rule("socket", errno(EPERM), first("EQ", AF_VSOCK)),
     ],
-    otherwise: ALLOW,
+    defaultAction: ALLOW,
     highest: Math.max(...numbers.values()),
   };
 }

@@ -40,7 +40,7 @@ const ACTIONS: Record<string, (number: number) => number> = {
  * Parses a profile file. System calls that this architecture lacks are ignored, as in libseccomp.
  * @throws CriError if the profile can't be applied as written
  */
-export function fileProfile(machine: "x64" | "arm64", path: string, text: string, capabilities: readonly string[]): FilterPlan {
+export function fileProfile(hostArch: "x64" | "arm64", path: string, text: string, capabilities: readonly string[]): FilterPlan {
   const invalid = (why: string) => criErrors.invalid(`cannot load seccomp profile "${path}": ${why}`);
   let profile: Profile;
   try {
@@ -61,8 +61,8 @@ export function fileProfile(machine: "x64" | "arm64", path: string, text: string
     return { index, comparison: comparison as Comparison, value: BigInt(value), mask: ALL_BITS };
   };
   const has = (name: string) => capabilities.includes(name.toLowerCase().replace(/^cap_/, ""));
-  const isCurrent = (arch: string) => (ARCHES[machine] as readonly string[]).includes(arch);
-  const numbers = systemCalls(machine);
+  const isCurrent = (arch: string) => (ARCHES[hostArch] as readonly string[]).includes(arch);
+  const numbers = systemCalls(hostArch);
   const rules = (profile.syscalls ?? [])
     .filter(
       ({ includes }) => !includes || ((includes.caps ?? []).every(has) && (!includes.arches?.length || includes.arches.some(isCurrent))),
@@ -75,5 +75,5 @@ export function fileProfile(machine: "x64" | "arm64", path: string, text: string
         return number === undefined ? [] : [{ number, action: action(entry.action, entry.errnoRet), conditions }];
       }),
     );
-  return { rules, otherwise: action(profile.defaultAction, profile.defaultErrnoRet), highest: Math.max(...numbers.values()) };
+  return { rules, defaultAction: action(profile.defaultAction, profile.defaultErrnoRet), highest: Math.max(...numbers.values()) };
 }

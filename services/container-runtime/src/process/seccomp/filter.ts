@@ -22,7 +22,7 @@ export interface Rule {
 export interface FilterPlan {
   rules: readonly Rule[];
   /** The default action, if no rule matches. */
-  otherwise: number;
+  defaultAction: number;
   /** System calls with a higher number are newer than this code. They fail with ENOSYS, so that programs use older ones. */
   highest: number;
 }
@@ -65,7 +65,7 @@ export function compileFilter(arch: "x64" | "arm64", plan: FilterPlan): Buffer {
     if (conditions.length > 0) items.push({ label: `reload ${i}` }, { code: LOAD, k: 0 });
     items.push({ label: next });
   }
-  items.push({ code: RETURN, k: plan.otherwise });
+  items.push({ code: RETURN, k: plan.defaultAction });
   return encode(items);
 }
 

@@ -50,8 +50,8 @@ export function serveElection(router: Router, c: ApiContext): void {
       let session: Session | undefined;
       call.onClose = () => session?.close();
       call.onMessage = (request) =>
-        c.access.run(call, (who) => {
-          session = new Session(c, who);
+        c.access.run(call, (authInfo) => {
+          session = new Session(c, authInfo);
           const prefix = prefixOf(decode(pb.LeaderRequest, request).name);
           observe(session, prefix, call).catch((error) => {
             if (!(error instanceof CanceledError)) call.fail(error);
@@ -86,14 +86,14 @@ async function campaign(session: Session, name: Buffer, requested: string, value
 }
 
 async function proclaim(session: Session, { key, rev, lease }: pb.LeaderKey, value: string): Promise<void> {
-  const ownKey = key.toString("latin1");
-  const { succeeded } = await session.txn(ifCreatedAt(ownKey, rev, { yes: [{ put: ownKey, value, lease }] }));
+  const selfKey = key.toString("latin1");
+  const { succeeded } = await session.txn(ifCreatedAt(selfKey, rev, { yes: [{ put: selfKey, value, lease }] }));
   if (!succeeded) throw notLeader();
 }
 
 async function resign(session: Session, { key, rev }: pb.LeaderKey): Promise<void> {
-  const ownKey = key.toString("latin1");
-  await session.txn(ifCreatedAt(ownKey, rev, { yes: [{ delete: ownKey }] }));
+  const selfKey = key.toString("latin1");
+  await session.txn(ifCreatedAt(selfKey, rev, { yes: [{ delete: selfKey }] }));
 }
 
 /** Sends the current leader, then everything that it and its successors proclaim, until the call ends. */

@@ -40,8 +40,8 @@ async function acquire(session: Session, prefix: string, requested: string): Pro
       no: [{ get: key }, { first: prefix }],
     }),
   );
-  const [mine, first] = result.responses;
-  const created = result.succeeded || mine?.kind !== "range" ? result.revision : mine.range.kvs[0]!.create;
+  const [ownResult, first] = result.responses;
+  const created = result.succeeded || ownResult?.kind !== "range" ? result.revision : ownResult.range.kvs[0]!.create;
   if (first?.kind === "range" && first.range.kvs[0]?.create === created) return key;
   try {
     await waitForTurn(session, prefix, created);
@@ -55,5 +55,5 @@ async function acquire(session: Session, prefix: string, requested: string): Pro
   }
 }
 
-const release = ({ c, who }: Session, key: string) =>
-  proposed(c, who, "delete", encode(DeleteRangeRequest, { key: Buffer.from(key, "latin1") }));
+const release = ({ c, authInfo }: Session, key: string) =>
+  proposed(c, authInfo, "delete", encode(DeleteRangeRequest, { key: Buffer.from(key, "latin1") }));

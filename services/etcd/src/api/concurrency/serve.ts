@@ -7,8 +7,8 @@ export const serveCalls =
   (router: Router, c: ApiContext, service: string) =>
   (name: string, run: (request: Buffer, call: UnaryCall, session: Session) => Promise<void>): void =>
     router.unary(`/${service}/${name}`, (request, call) =>
-      c.access.run(call, (who) => {
-        const session = new Session(c, who);
+      c.access.run(call, (authInfo) => {
+        const session = new Session(c, authInfo);
         call.onClose(() => session.close());
         run(request, call, session).catch((error) => call.fail(error));
       }),

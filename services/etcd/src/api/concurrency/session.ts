@@ -21,13 +21,13 @@ export class CanceledError extends RpcError {
 /** Reads and writes keys on behalf of one call, for the lifetime of that call. */
 export class Session {
   readonly c: ApiContext;
-  readonly who: AuthInfo;
+  readonly authInfo: AuthInfo;
   private readonly watching = new Set<() => void>();
   private closed = false;
 
-  constructor(c: ApiContext, who: AuthInfo) {
+  constructor(c: ApiContext, authInfo: AuthInfo) {
     this.c = c;
-    this.who = who;
+    this.authInfo = authInfo;
   }
 
   /** Cancels everything that still waits, because the call is over. */
@@ -40,13 +40,13 @@ export class Session {
   async lease(requested: string): Promise<string> {
     if (requested !== "0") return requested;
     const ID = newLeaseId(this.c);
-    await proposed(this.c, this.who, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_S, ID }));
+    await proposed(this.c, this.authInfo, "lease-grant", encode(rpc.LeaseGrantRequest, { TTL: SESSION_TTL_S, ID }));
     return ID;
   }
 
   async txn(request: Buffer): Promise<TxnResult> {
     txnOf(request);
-    const result = await proposed(this.c, this.who, "txn", request);
+    const result = await proposed(this.c, this.authInfo, "txn", request);
     if (result.kind !== "txn") throw new Error("unexpected result type for a transaction");
     return result.txn;
   }
@@ -69,7 +69,7 @@ export class Session {
    * Returns the first event on these keys from revision `start` on.
    * @throws CanceledError if the call closes first
    */
-  next(keys: { key: Bytes; end: Bytes | undefined }, start: number, wanted: "put" | "delete" | "any"): Promise<Version | "compacted"> {
+  next(keys: { key: Bytes; end: Bytes | undefined }, start: number, expected: "put" | "delete" | "any"): Promise<Version | "compacted"> {
     const { watch } = this.c.replica.stateMachine;
     return new Promise((resolve, reject) => {
       if (this.closed) return reject(new CanceledError());
@@ -81,7 +81,7 @@ export class Session {
       };
       const cancel = () => done(undefined);
       const watcher = watch.watch(
-        { ...keys, start, noPut: wanted === "delete", noDelete: wanted === "put" },
+        { ...keys, start, noPut: expected === "delete", noDelete: expected === "put" },
         { writable: () => true, events: (_w, versions) => done(versions[0]!), compacted: () => done("compacted") },
       );
       this.watching.add(cancel);
@@ -92,7 +92,7 @@ export class Session {
   private async range(keys: { key: Bytes; end: Bytes | undefined }, createRevision_max: number, descending: boolean): Promise<Version[]> {
     await linearizable(this.c);
     const { store, auth } = this.c.replica.stateMachine;
-    auth.requireRead(this.who, keys);
+    auth.requireRead(this.authInfo, keys);
     try {
       return range(store, {
         ...keys,

@@ -27,8 +27,8 @@ const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/;
  * @throws HttpError 400 with upstream's messages
  */
 export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery | undefined> {
-  const present = OPTIONS.filter((name) => params.get(name));
-  if (!params.has("query") && present.length === 0) return undefined;
+  const specified = OPTIONS.filter((name) => params.get(name));
+  if (!params.has("query") && specified.length === 0) return undefined;
   const errors = new FieldErrors();
   const names = params.getAll("query").filter((name) => name.trim() !== "");
   const files = names.filter((name) => /[/\\]/.test(name));
@@ -41,7 +41,7 @@ export async function parseLogQuery(params: URLSearchParams): Promise<LogQuery |
   if (services.length > SERVICES_MAX) errors.tooMany("query", services.length, SERVICES_MAX);
   if (files.length > 0 && services.length > 0) errors.invalid("query", names.join(", "), "cannot specify a file and service");
   else if (files.length > 1) errors.invalid("query", files, "cannot specify more than one file");
-  else if (files.length === 1 && present.length > 0) errors.invalid("query", files, "cannot specify file with options");
+  else if (files.length === 1 && specified.length > 0) errors.invalid("query", files, "cannot specify file with options");
   const query = { services, file: files[0], ...optionsOf(params, errors), pattern: await patternOf(params, errors) };
   if (!errors.empty) {
     const texts = errors.list.map(({ field, message }) => `${field}: ${message}`);

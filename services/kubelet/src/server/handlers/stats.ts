@@ -22,7 +22,7 @@ export function statsRoutes(
   const processes = new ProcessMeter(deps.clock, deps.runtime);
   const volumes = new VolumeMetrics(deps.clock);
   const { cpus, memory_bytes } = readResources("/");
-  const machine = { ...readMachineInfo(config.nodeName), cpus, memory_bytes };
+  const machineInfo = { ...readMachineInfo(config.nodeName), cpus, memory_bytes };
   const input = { nodeName: config.nodeName, startedAt_ms: deps.clock.now(), memory_bytes, rootDirectory: config.rootDirectory };
   const methods = ["GET", "HEAD"];
   return [
@@ -46,7 +46,7 @@ export function statsRoutes(
     {
       methods,
       path: "/metrics/cadvisor",
-      handler: async (_, response) => respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machine)),
+      handler: async (_, response) => respond(response, EXPOSITION, cadvisorMetrics(await usage.read(), machineInfo)),
     },
     {
       methods,

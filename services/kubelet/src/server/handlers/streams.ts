@@ -8,8 +8,8 @@ import { type HandlerRequest, HttpError, type UpgradeHandler } from "../http.ts"
 /** /exec and /attach: proxy the client to the runtime's streaming server. The kubelet doesn't inspect the data. */
 export const commandHandler =
   (components: RuntimeHandlerDeps, kind: "exec" | "attach"): UpgradeHandler =>
-  async (page, socket, head) => {
-    const { params, query } = page;
+  async (call, socket, head) => {
+    const { params, query } = call;
     const requested = (name: string) => query.get(name) === "1";
     const tty = requested("tty");
     // A terminal combines stdout and stderr into one output.
@@ -21,17 +21,17 @@ export const commandHandler =
     const url = await (kind === "exec"
       ? runtime.exec({ containerId: id, cmd: query.getAll("command"), ...streams })
       : runtime.attach({ containerId: id, ...streams }));
-    await toRuntime(url, page, socket, head);
+    await toRuntime(url, call, socket, head);
   };
 
 /** /portForward: connects the client to ports of a pod, including those that only listen on its loopback address. */
 export const portForwardHandler =
   (components: RuntimeHandlerDeps): UpgradeHandler =>
-  async (page, socket, head) => {
-    const isWebSocket = page.request.headers.upgrade?.toLowerCase() === "websocket";
-    const ports = isWebSocket ? portsOf(page.query) : [];
-    const { id } = await findSandbox(components, page.params);
-    await toRuntime(await components.workerDeps.runtime.portForward(id, ports), page, socket, head);
+  async (call, socket, head) => {
+    const isWebSocket = call.request.headers.upgrade?.toLowerCase() === "websocket";
+    const ports = isWebSocket ? portsOf(call.query) : [];
+    const { id } = await findSandbox(components, call.params);
+    await toRuntime(await components.workerDeps.runtime.portForward(id, ports), call, socket, head);
   };
 
 /** Returns the port numbers from the query. WebSocket clients have to send them there, because their channels contain none. */

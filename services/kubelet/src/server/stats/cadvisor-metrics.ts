@@ -95,7 +95,7 @@ const NETWORK: [name: string, help: string, value: (counters: InterfaceCounters)
 const SANDBOX_IMAGE = "pause";
 
 /** /metrics/cadvisor: returns metrics with cAdvisor's names and labels, which dashboards and alerts expect. */
-export function cadvisorMetrics(usage: NodeUsage, machine: MachineSize): string {
+export function cadvisorMetrics(usage: NodeUsage, machineInfo: MachineSize): string {
   const { at_ms, pods } = usage;
   const containers = pods.flatMap((pod) => pod.containers.map((container) => ({ container, labels: containerLabels(pod, container) })));
   const root = { container: "", id: "/", image: "", name: "", namespace: "", pod: "" };
@@ -146,7 +146,7 @@ export function cadvisorMetrics(usage: NodeUsage, machine: MachineSize): string 
     );
     families.push({ name, type: "counter", help, samples });
   }
-  families.push(...machineFamilies(machine));
+  families.push(...machineFamilies(machineInfo));
   return exposition(families);
 }
 

@@ -28,7 +28,7 @@ export class ProcessMeter {
   }
 
   async read(): Promise<ProcessUsage[]> {
-    const named = await this.runtime.ownProcess().catch(() => undefined); // the kubelet is still reported
+    const named = await this.runtime.daemonProcess().catch(() => undefined); // the kubelet is still reported
     const kubelet = readStat("self");
     const runtime = named && readStat(named.pid);
     // If the runtime is in another PID namespace than the kubelet, its PID refers to another process here.

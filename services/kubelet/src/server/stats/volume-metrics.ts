@@ -5,7 +5,7 @@ import type { MountedClaim } from "../../volumes/manager.ts";
 import type { Family } from "./exposition.ts";
 
 /** The timeout for a volume's statfs. A network volume whose server doesn't respond is omitted. */
-const LIMIT_MS = 1_000;
+const TIMEOUT_MS = 1_000;
 
 const FIGURES: [name: string, help: string, of: (stats: StatsFs) => number][] = [
   ["available_bytes", "Number of available bytes in the volume", (fs) => fs.bavail * fs.bsize],
@@ -47,6 +47,6 @@ export class VolumeMetrics {
         .finally(() => this.inFlight.delete(path));
       this.inFlight.set(path, pending);
     }
-    return raceTimeout(this.clock, LIMIT_MS, pending);
+    return raceTimeout(this.clock, TIMEOUT_MS, pending);
   }
 }

@@ -8,9 +8,9 @@ import type { ResizeRejection } from "./allocation.ts";
  * pods have terminated.
  */
 export function checkResize(pod: Pod, others: readonly Pod[], allocatable: ResourceList): ResizeRejection | undefined {
-  const wanted = podRequests(pod.spec);
+  const expected = podRequests(pod.spec);
   for (const [name, amount] of [["memory", quantityValue] as const, ["cpu", quantityMilliValue] as const]) {
-    const requested = amount(wanted[name]);
+    const requested = amount(expected[name]);
     const capacity = amount(allocatable[name]);
     if (requested <= capacity) continue;
     const message = `Node didn't have enough capacity: ${name}, requested: ${requested}, capacity: ${capacity}`;

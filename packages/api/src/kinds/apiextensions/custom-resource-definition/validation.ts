@@ -65,12 +65,12 @@ export function validateCrd(crd: CustomResourceDefinition, errors: FieldErrors):
 
 /** The name rule also applies to generateName, even if the CRD has an explicit name. */
 export function validateNewCrd({ metadata, spec }: CustomResourceDefinition, errors: FieldErrors): void {
-  const wanted = `${spec?.names?.plural ?? ""}.${spec?.group ?? ""}`;
+  const requested = `${spec?.names?.plural ?? ""}.${spec?.group ?? ""}`;
   const checked: string[] = [];
   for (const name of ["generateName", "name"] as const) {
     checked.push(`metadata.${name}`);
     const found = new FieldErrors();
-    if (metadata[name] && metadata[name] !== wanted) found.invalid(`metadata.${name}`, metadata[name], WRONG_NAME);
+    if (metadata[name] && metadata[name] !== requested) found.invalid(`metadata.${name}`, metadata[name], WRONG_NAME);
     errors.insert(found, ({ field }) => !checked.includes(field));
   }
 }
@@ -135,9 +135,9 @@ const PARTS = ["schema", "subresources", "additionalPrinterColumns", "selectable
 /** @param given the versions as the client sent them */
 function validateVersions(versions: Spec["versions"], given: Spec["versions"] | undefined, errors: FieldErrors): void {
   // What all versions have in common belongs to the definition itself in its internal form.
-  const own = PARTS.filter((name) => given?.some((version) => !jsonEqual(version[name], given[0]?.[name])));
+  const perVersion = PARTS.filter((name) => given?.some((version) => !jsonEqual(version[name], given[0]?.[name])));
   const badValue = given?.map(({ name, served, storage, deprecated, deprecationWarning, ...parts }) => {
-    const different = Object.fromEntries(own.map((part) => [part, parts[part]]));
+    const different = Object.fromEntries(perVersion.map((part) => [part, parts[part]]));
     const version = { name, served, storage, deprecated, deprecationWarning, ...different };
     return internalForm("apiextensions/v1.CustomResourceDefinitionVersion", version);
   });

@@ -47,9 +47,9 @@ function templateOfPods({ template, volumeClaimTemplates }: Partial<Spec>): Spec
   const { hostname: _, subdomain: __, ...spec } = template.spec;
   const claims = new Set((volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? ""));
   if (claims.size === 0) return { ...template, spec };
-  const own = (template.spec.volumes ?? []).filter(({ name }) => !claims.has(name));
+  const templateVolumes = (template.spec.volumes ?? []).filter(({ name }) => !claims.has(name));
   const claimed = [...claims].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  return { ...template, spec: { ...spec, volumes: [...claimed, ...own] } };
+  return { ...template, spec: { ...spec, volumes: [...claimed, ...templateVolumes] } };
 }
 
 function validateManagement(policy: string | undefined, errors: FieldErrors): void {

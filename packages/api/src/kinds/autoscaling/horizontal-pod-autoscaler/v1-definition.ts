@@ -17,9 +17,9 @@ const OF_STATUS = [ANNOTATIONS.currentMetrics, ANNOTATIONS.conditions];
 
 /** Some annotations are parts of the spec or of the status. A request that can't change such a part keeps them as they are in `old`. */
 function keepAnnotations(keys: readonly string[], { metadata }: HorizontalPodAutoscalerV1, old?: HorizontalPodAutoscalerV1): void {
-  const own = Object.entries(metadata.annotations ?? {}).filter(([key]) => !keys.includes(key));
+  const userAnnotations = Object.entries(metadata.annotations ?? {}).filter(([key]) => !keys.includes(key));
   const kept = Object.entries(old?.metadata.annotations ?? {}).filter(([key]) => keys.includes(key));
-  if (own.length + kept.length > 0) metadata.annotations = Object.fromEntries([...own, ...kept]);
+  if (userAnnotations.length + kept.length > 0) metadata.annotations = Object.fromEntries([...userAnnotations, ...kept]);
   else delete metadata.annotations;
 }
 

@@ -85,11 +85,11 @@ function validateMetric(metric: MetricSpec, field: string, errors: FieldErrors):
   const source = SOURCES[metric.type];
   if (!metric.type) errors.required(`${field}.type`, "must specify a metric source type");
   if (!source) errors.notSupported(`${field}.type`, metric.type ?? "", Object.keys(SOURCES));
-  const present = CHECKED.filter((name) => metric[name] !== undefined);
-  if (isNonEmpty(present)) validateSource(metric, present[0], `${field}.${present[0]}`, errors);
-  if (source && !present.includes(source)) errors.required(`${field}.${source}`, "must populate information for the given metric source");
-  if (present.length > 1) {
-    for (const name of present) if (name !== source) errors.forbidden(`${field}.${name}`, "must populate the given metric source only");
+  const specified = CHECKED.filter((name) => metric[name] !== undefined);
+  if (isNonEmpty(specified)) validateSource(metric, specified[0], `${field}.${specified[0]}`, errors);
+  if (source && !specified.includes(source)) errors.required(`${field}.${source}`, "must populate information for the given metric source");
+  if (specified.length > 1) {
+    for (const name of specified) if (name !== source) errors.forbidden(`${field}.${name}`, "must populate the given metric source only");
   }
 }
 

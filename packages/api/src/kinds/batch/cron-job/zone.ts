@@ -55,12 +55,12 @@ export class Zone {
    * roll over.
    */
   startOfDay_ms(year: number, month: number, day: number): number {
-    const wanted_ms = Date.UTC(year, month - 1, day);
+    const target_ms = Date.UTC(year, month - 1, day);
     const offset_ms = (at_ms: number) => this.shifted_ms(at_ms) - at_ms;
     const HALF_DAY_MS = 12 * 3_600_000;
-    const offsets = [offset_ms(wanted_ms - 2 * HALF_DAY_MS), offset_ms(wanted_ms + 2 * HALF_DAY_MS)];
-    const starts = offsets.map((offset) => wanted_ms - offset).sort((a, b) => a - b);
-    return starts.find((start_ms) => this.shifted_ms(start_ms) >= wanted_ms) ?? Math.max(...starts);
+    const offsets = [offset_ms(target_ms - 2 * HALF_DAY_MS), offset_ms(target_ms + 2 * HALF_DAY_MS)];
+    const starts = offsets.map((offset) => target_ms - offset).sort((a, b) => a - b);
+    return starts.find((start_ms) => this.shifted_ms(start_ms) >= target_ms) ?? Math.max(...starts);
   }
 
   /** Formats a time such as "2026-01-02T03:04:05+01:00". */

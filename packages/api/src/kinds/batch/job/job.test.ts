@@ -19,10 +19,10 @@ test("some template fields are mutable, and only while the job is suspended and 
 });
 
 test("a job gets generated labels and a selector", () => {
-  const made = make("Job", job({})) as any;
-  beforeCreate(defOf("Job"), made, context);
-  assert.deepEqual(made.spec.selector, { matchLabels: { "batch.kubernetes.io/controller-uid": "uid-1" } });
-  assert.deepEqual(made.spec.template.metadata.labels, {
+  const created = make("Job", job({})) as any;
+  beforeCreate(defOf("Job"), created, context);
+  assert.deepEqual(created.spec.selector, { matchLabels: { "batch.kubernetes.io/controller-uid": "uid-1" } });
+  assert.deepEqual(created.spec.template.metadata.labels, {
     a: "b",
     "job-name": "x",
     "controller-uid": "uid-1",

@@ -209,10 +209,10 @@ const expressionsOf = (affinity: Affinity | undefined) =>
 /** Returns the old affinity with the new names of those beta labels that the update renames. It needn't rename all of them. */
 function withRenamedLabels(old: Affinity, updated: Affinity | undefined): Affinity {
   const copy = cloneJson(old);
-  const wanted = expressionsOf(updated);
+  const requested = expressionsOf(updated);
   expressionsOf(copy).forEach((expression, index) => {
     const renamed = BETA_LABELS.get(expression.key);
-    if (renamed !== undefined && renamed === wanted[index]?.key) expression.key = renamed;
+    if (renamed !== undefined && renamed === requested[index]?.key) expression.key = renamed;
   });
   return copy;
 }

@@ -4,11 +4,11 @@ import { beforeCreate } from "../../../lifecycle.ts";
 import { context, defOf, make, rejects, type Tree, update } from "../../testing/causes.ts";
 
 const KEY = "container.apparmor.security.beta.kubernetes.io/c";
-const pod = (value: string, own?: Tree, ofPod?: Tree, key = KEY): Tree => ({
+const pod = (value: string, containerContext?: Tree, ofPod?: Tree, key = KEY): Tree => ({
   metadata: { annotations: { [key]: value } },
   spec: {
     securityContext: { appArmorProfile: ofPod },
-    containers: [{ name: "c", image: "i", securityContext: { appArmorProfile: own } }],
+    containers: [{ name: "c", image: "i", securityContext: { appArmorProfile: containerContext } }],
   },
 });
 const PROFILE = "spec.containers[0].securityContext.appArmorProfile";

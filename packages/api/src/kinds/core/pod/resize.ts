@@ -24,7 +24,7 @@ export function keepAllButResources(pod: Pod, old: Pod): void {
     const before = old.spec?.[list] ?? [];
     if (!haveSameNames(requested, before)) spec[list] = requested;
     else if (before.length > 0)
-      spec[list] = zip(requested, before).map(([wanted, c]) => withMembersOf(wanted, c, ["resources", "resizePolicy"]));
+      spec[list] = zip(requested, before).map(([expected, c]) => withMembersOf(expected, c, ["resources", "resizePolicy"]));
   }
   pod.spec = withMembersOf(pod.spec, spec, ["resources"]);
   keepMetadata(pod, old);

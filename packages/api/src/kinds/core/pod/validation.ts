@@ -128,8 +128,8 @@ function restoreImages(containers: readonly Container[], before: readonly Contai
 }
 
 function validateTolerationsUpdate(spec: PodSpec, before: PodSpec, errors: FieldErrors): void {
-  const present = new Set(spec.tolerations?.map(withoutSeconds));
-  const kept = (before.tolerations ?? []).every((known) => present.has(withoutSeconds(known)));
+  const existing = new Set(spec.tolerations?.map(withoutSeconds));
+  const kept = (before.tolerations ?? []).every((known) => existing.has(withoutSeconds(known)));
   if (!kept) errors.forbidden("spec.tolerations", "existing toleration can not be modified except its tolerationSeconds");
 }
 

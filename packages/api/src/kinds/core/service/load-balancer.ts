@@ -22,7 +22,7 @@ const TO_BE_DELETED_TAINT = "ToBeDeletedByClusterAutoscaler";
  * Whether load balancers send traffic to a node. Nodes that aren't ready are included, as in upstream's service controller, because health
  * checks determine which nodes are serving.
  */
-export const takesExternalTraffic = ({ metadata, spec }: Node): boolean =>
+export const isExternallyAccessible = ({ metadata, spec }: Node): boolean =>
   metadata.labels?.[EXCLUDED_LABEL] === undefined && !spec?.taints?.some(({ key }) => key === TO_BE_DELETED_TAINT);
 
 /** The port of kube-proxy's health check, which reports whether the node can serve Service traffic. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod } from "@flotilla/api";
-import { admit, MemoryStore } from "../../testing/rig.ts";
+import { admit, MemoryStore } from "../../testing/fixture.ts";
 import { limitRanger } from "./limit-ranger.ts";
 import { claimViolations } from "./violations.ts";
 

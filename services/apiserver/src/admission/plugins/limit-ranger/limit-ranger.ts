@@ -56,9 +56,9 @@ function applyContainerDefaults(range: LimitRange, pod: Pod): void {
 /** Fills in missing requests and limits. Returns a description of them for the annotation. */
 function fill(container: Container, what: string, requests: Record<string, string>, limits: Record<string, string>): string[] {
   const { resources = {} } = container;
-  const missing = (defaults: Record<string, string>, present: Record<string, string> = {}) =>
+  const missing = (defaults: Record<string, string>, current: Record<string, string> = {}) =>
     Object.keys(defaults)
-      .filter((name) => present[name] === undefined)
+      .filter((name) => current[name] === undefined)
       .sort();
   const limited = missing(limits, resources.limits);
   const requested = missing(requests, resources.requests);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createCsr } from "@flotilla/pki";
 import type { Authorizer } from "../../../authz/authorizer.ts";
-import { admit, MemoryStore, type What } from "../../testing/rig.ts";
+import { admit, MemoryStore, type What } from "../../testing/fixture.ts";
 import { nodeRestriction } from "./node-restriction.ts";
 
 /** The pod gets tokens for the API, for `db`, and for `store`, which the CSI driver of its PVC requests. */

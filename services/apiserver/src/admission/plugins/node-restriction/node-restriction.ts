@@ -86,11 +86,11 @@ function checkClaim({ attributes, object, old, node, reject }: NodeWrite): void 
   const { operation, subresource } = attributes;
   if (subresource !== "status") reject("may only update PVC status");
   if (operation !== "UPDATE") reject(`unexpected operation ${JSON.stringify(operation)}`);
-  if (jsonEqual(besidesSize(object as PersistentVolumeClaim), besidesSize(old as PersistentVolumeClaim))) return;
+  if (jsonEqual(withoutSize(object as PersistentVolumeClaim), withoutSize(old as PersistentVolumeClaim))) return;
   reject(`node ${JSON.stringify(node)} is not allowed to update fields other than status.quantity and status.conditions`);
 }
 
-function besidesSize(claim: PersistentVolumeClaim): object {
+function withoutSize(claim: PersistentVolumeClaim): object {
   const { resourceVersion: _1, managedFields: _2, ...metadata } = claim.metadata;
   const { capacity: _3, conditions: _4, allocatedResourceStatuses: _5, allocatedResources: _6, ...status } = claim.status ?? {};
   return { ...claim, metadata, status };

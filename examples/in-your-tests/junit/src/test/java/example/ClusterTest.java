@@ -21,7 +21,7 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 class ClusterTest {
   @Container
   static final GenericContainer<?> CLUSTER =
-      new GenericContainer<>("flotilla/machine:dev")
+      new GenericContainer<>("flotilla/node:dev")
           .withCommand("up", "--control-planes=1", "--workers=2")
           .withExposedPorts(6443)
           .withCreateContainerCmdModifier(
@@ -48,7 +48,7 @@ class ClusterTest {
   }
 
   static String kubectl(String... arguments) throws Exception {
-    // Docker may be on another machine, for whose name the cluster's certificate isn't valid.
+    // Docker may be on another host, for whose name the cluster's certificate isn't valid.
     Stream<String> kubectl = Stream.of("kubectl", "--kubeconfig=" + kubeconfig(), "--tls-server-name=localhost");
     String[] command = Stream.concat(kubectl, Stream.of(arguments)).toArray(String[]::new);
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

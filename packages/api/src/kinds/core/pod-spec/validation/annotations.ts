@@ -42,15 +42,19 @@ const isDeletionCost = (text: string): boolean => /^(0|-\d+|[1-9]\d*)$/.test(tex
  */
 export function validateProfilesAgree(annotations: Annotations, spec: PodSpec, field: string, errors: FieldErrors): void {
   const contexts = (["initContainers", "containers", "ephemeralContainers"] as const).flatMap((list) =>
-    (spec[list] ?? []).map(({ name, securityContext: own }, index) => ({ name, own, at: `${field}.${list}[${index}].securityContext` })),
+    (spec[list] ?? []).map(({ name, securityContext: containerContext }, index) => ({
+      name,
+      containerContext,
+      at: `${field}.${list}[${index}].securityContext`,
+    })),
   );
   const ofPod = spec.securityContext;
   compare("seccomp", annotations[SECCOMP_OF_POD], ofPod?.seccompProfile, `${field}.securityContext.seccompProfile`, errors);
-  for (const { name, own, at } of contexts)
-    compare("seccomp", annotations[SECCOMP_CONTAINER_PREFIX + name], own?.seccompProfile, `${at}.seccompProfile`, errors);
+  for (const { name, containerContext, at } of contexts)
+    compare("seccomp", annotations[SECCOMP_CONTAINER_PREFIX + name], containerContext?.seccompProfile, `${at}.seccompProfile`, errors);
   if (spec.os?.name === "windows") return;
-  for (const { name, own, at } of contexts) {
-    const profile = own?.appArmorProfile ?? ofPod?.appArmorProfile;
+  for (const { name, containerContext, at } of contexts) {
+    const profile = containerContext?.appArmorProfile ?? ofPod?.appArmorProfile;
     compare("apparmor", annotations[APP_ARMOR_PREFIX + name], profile, `${at}.appArmorProfile`, errors);
   }
 }

@@ -10,6 +10,17 @@ export const protobufPackage = "flotilla.control.v1";
 
 export const protobufFileName = "flotilla/control/v1/control.proto";
 
+export const LifecycleAction = { KILL: 0, PAUSE: 1, RESUME: 2, RESTART: 3 } as const;
+
+export type LifecycleAction = typeof LifecycleAction[keyof typeof LifecycleAction];
+
+export namespace LifecycleAction {
+  export type KILL = typeof LifecycleAction.KILL;
+  export type PAUSE = typeof LifecycleAction.PAUSE;
+  export type RESUME = typeof LifecycleAction.RESUME;
+  export type RESTART = typeof LifecycleAction.RESTART;
+}
+
 export interface CloudAccessRequest {
 }
 
@@ -18,14 +29,14 @@ export interface CloudAccessReply {
   token: string;
 }
 
-export interface ListMachinesRequest {
+export interface ListNodesRequest {
 }
 
-export interface ListMachinesReply {
-  machines: CloudMachine[];
+export interface ListNodesReply {
+  nodes: CloudNode[];
 }
 
-export interface CloudMachine {
+export interface CloudNode {
   name: string;
   role: string;
   addresses: string[];
@@ -33,29 +44,29 @@ export interface CloudMachine {
   labels: { [key: string]: string };
 }
 
-export interface CloudMachine_LabelsEntry {
+export interface CloudNode_LabelsEntry {
   key: string;
   value: string;
 }
 
-export interface AddMachineRequest {
+export interface AddNodeRequest {
   name: string;
   capacity: { [key: string]: string };
 }
 
-export interface AddMachineRequest_CapacityEntry {
+export interface AddNodeRequest_CapacityEntry {
   key: string;
   value: string;
 }
 
-export interface AddMachineReply {
+export interface AddNodeReply {
 }
 
-export interface RemoveMachineRequest {
+export interface RemoveNodeRequest {
   name: string;
 }
 
-export interface RemoveMachineReply {
+export interface RemoveNodeReply {
 }
 
 export interface ClusterConfig {
@@ -69,7 +80,7 @@ export interface ClusterConfig {
   configFile: string;
   configDir: string;
   flags: FlagChange[];
-  etcdProgram: string;
+  etcdBinary: string;
   servicesPort: number;
   cloudZones: string[];
   federation: boolean;
@@ -89,11 +100,11 @@ export interface UpRequest {
 }
 
 export interface StopRequest {
-  machine: string;
+  node: string;
 }
 
 export interface StartRequest {
-  machine: string;
+  node: string;
   timeoutMs: number;
 }
 
@@ -118,7 +129,7 @@ export namespace Progress_State {
 export interface StatusRequest {
 }
 
-export interface Machine {
+export interface NodeStatus {
   name: string;
   role: string;
   address: string;
@@ -129,7 +140,7 @@ export interface Machine {
 export interface Component {
   name: string;
   component: string;
-  machine: string;
+  node: string;
   pid: number;
   state: string;
   restarts: number;
@@ -140,28 +151,17 @@ export interface StatusReply {
   config: ClusterConfig | undefined;
   state: string;
   server: string;
-  machines: Machine[];
+  nodes: NodeStatus[];
   components: Component[];
   warnings: string[];
 }
 
-export interface ActRequest {
-  action: ActRequest_Action;
+export interface RunActionRequest {
+  action: LifecycleAction;
   target: string;
 }
 
-export const ActRequest_Action = { KILL: 0, PAUSE: 1, RESUME: 2, RESTART: 3 } as const;
-
-export type ActRequest_Action = typeof ActRequest_Action[keyof typeof ActRequest_Action];
-
-export namespace ActRequest_Action {
-  export type KILL = typeof ActRequest_Action.KILL;
-  export type PAUSE = typeof ActRequest_Action.PAUSE;
-  export type RESUME = typeof ActRequest_Action.RESUME;
-  export type RESTART = typeof ActRequest_Action.RESTART;
-}
-
-export interface ActReply {
+export interface RunActionReply {
   components: Component[];
   message: string;
   atMs: number;
@@ -200,15 +200,15 @@ export namespace CloudFault_Kind {
 }
 
 export interface StaleReadsFault {
-  machine: string;
+  node: string;
 }
 
 export interface RestartFault {
-  machine: string;
+  node: string;
 }
 
 export interface ContainerFault {
-  machine: string;
+  node: string;
   podUid: string;
   containers: string[];
   state: ProcessFault_State;
@@ -270,7 +270,7 @@ export interface PodFlow {
 }
 
 export interface PodRef {
-  machine: string;
+  node: string;
   uid: string;
 }
 
@@ -349,12 +349,12 @@ export interface ClockFault {
 }
 
 export interface CertificateFault {
-  machine: string;
+  node: string;
   component: string;
 }
 
 export interface EtcdFault {
-  machine: string;
+  node: string;
   faults: FaultSet | undefined;
 }
 
@@ -378,7 +378,7 @@ export interface ActiveFaults {
   faults: ActiveFault[];
 }
 
-export interface BreakRequest {
+export interface InjectSimpleRequest {
   action: string;
   targets: string[];
   oneWay: boolean;
@@ -426,11 +426,11 @@ export interface LeaderReply {
   identity: string;
 }
 
-export interface ReachRequest {
+export interface OpenTunnelRequest {
   address: string;
 }
 
-export interface ReachReply {
+export interface OpenTunnelReply {
   socket: string;
 }
 
@@ -438,7 +438,7 @@ export interface EtcdAccessRequest {
 }
 
 export interface EtcdMember {
-  machine: string;
+  node: string;
   address: string;
 }
 
@@ -478,18 +478,18 @@ export interface DashboardReply {
   servicesUrl: string;
 }
 
-export interface EnterRequest {
-  machine: string;
+export interface NodeShellRequest {
+  node: string;
 }
 
-export interface EnterReply {
+export interface NodeShellReply {
   argv: string[];
   shell: string;
   env: { [key: string]: string };
   workdir: string;
 }
 
-export interface EnterReply_EnvEntry {
+export interface NodeShellReply_EnvEntry {
   key: string;
   value: string;
 }
@@ -684,16 +684,16 @@ export const CloudAccessReply: MessageFns<CloudAccessReply> = {
   },
 };
 
-function createBaseListMachinesRequest(): ListMachinesRequest {
+function createBaseListNodesRequest(): ListNodesRequest {
   return {};
 }
 
-export const ListMachinesRequest: MessageFns<ListMachinesRequest> = {
-  encode(_: ListMachinesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const ListNodesRequest: MessageFns<ListNodesRequest> = {
+  encode(_: ListNodesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): ListMachinesRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): ListNodesRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -702,7 +702,7 @@ export const ListMachinesRequest: MessageFns<ListMachinesRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseListMachinesRequest();
+      const message = createBaseListNodesRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -718,28 +718,28 @@ export const ListMachinesRequest: MessageFns<ListMachinesRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ListMachinesRequest>): ListMachinesRequest {
-    return ListMachinesRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<ListNodesRequest>): ListNodesRequest {
+    return ListNodesRequest.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<ListMachinesRequest>): ListMachinesRequest {
-    const message = createBaseListMachinesRequest();
+  fromPartial(_: DeepPartial<ListNodesRequest>): ListNodesRequest {
+    const message = createBaseListNodesRequest();
     return message;
   },
 };
 
-function createBaseListMachinesReply(): ListMachinesReply {
-  return { machines: [] };
+function createBaseListNodesReply(): ListNodesReply {
+  return { nodes: [] };
 }
 
-export const ListMachinesReply: MessageFns<ListMachinesReply> = {
-  encode(message: ListMachinesReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    for (const v of message.machines) {
-      CloudMachine.encode(v!, writer.uint32(10).fork()).join();
+export const ListNodesReply: MessageFns<ListNodesReply> = {
+  encode(message: ListNodesReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.nodes) {
+      CloudNode.encode(v!, writer.uint32(10).fork()).join();
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): ListMachinesReply {
+  decode(input: BinaryReader | Uint8Array, length?: number): ListNodesReply {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -748,7 +748,7 @@ export const ListMachinesReply: MessageFns<ListMachinesReply> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseListMachinesReply();
+      const message = createBaseListNodesReply();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -757,7 +757,7 @@ export const ListMachinesReply: MessageFns<ListMachinesReply> = {
               break;
             }
 
-            message.machines.push(CloudMachine.decode(reader, reader.uint32()));
+            message.nodes.push(CloudNode.decode(reader, reader.uint32()));
             continue;
           }
         }
@@ -772,22 +772,22 @@ export const ListMachinesReply: MessageFns<ListMachinesReply> = {
     }
   },
 
-  create(base?: DeepPartial<ListMachinesReply>): ListMachinesReply {
-    return ListMachinesReply.fromPartial(base ?? {});
+  create(base?: DeepPartial<ListNodesReply>): ListNodesReply {
+    return ListNodesReply.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ListMachinesReply>): ListMachinesReply {
-    const message = createBaseListMachinesReply();
-    message.machines = object.machines?.map((e) => CloudMachine.fromPartial(e)) || [];
+  fromPartial(object: DeepPartial<ListNodesReply>): ListNodesReply {
+    const message = createBaseListNodesReply();
+    message.nodes = object.nodes?.map((e) => CloudNode.fromPartial(e)) || [];
     return message;
   },
 };
 
-function createBaseCloudMachine(): CloudMachine {
+function createBaseCloudNode(): CloudNode {
   return { name: "", role: "", addresses: [], state: "", labels: {} };
 }
 
-export const CloudMachine: MessageFns<CloudMachine> = {
-  encode(message: CloudMachine, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const CloudNode: MessageFns<CloudNode> = {
+  encode(message: CloudNode, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -801,12 +801,12 @@ export const CloudMachine: MessageFns<CloudMachine> = {
       writer.uint32(34).string(message.state);
     }
     globalThis.Object.entries(message.labels).forEach(([key, value]: [string, string]) => {
-      CloudMachine_LabelsEntry.encode({ key: key as any, value }, writer.uint32(42).fork()).join();
+      CloudNode_LabelsEntry.encode({ key: key as any, value }, writer.uint32(42).fork()).join();
     });
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): CloudMachine {
+  decode(input: BinaryReader | Uint8Array, length?: number): CloudNode {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -815,7 +815,7 @@ export const CloudMachine: MessageFns<CloudMachine> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseCloudMachine();
+      const message = createBaseCloudNode();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -856,7 +856,7 @@ export const CloudMachine: MessageFns<CloudMachine> = {
               break;
             }
 
-            const entry5 = CloudMachine_LabelsEntry.decode(reader, reader.uint32());
+            const entry5 = CloudNode_LabelsEntry.decode(reader, reader.uint32());
             if (entry5.value !== undefined) {
               message.labels[entry5.key] = entry5.value;
             }
@@ -874,11 +874,11 @@ export const CloudMachine: MessageFns<CloudMachine> = {
     }
   },
 
-  create(base?: DeepPartial<CloudMachine>): CloudMachine {
-    return CloudMachine.fromPartial(base ?? {});
+  create(base?: DeepPartial<CloudNode>): CloudNode {
+    return CloudNode.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<CloudMachine>): CloudMachine {
-    const message = createBaseCloudMachine();
+  fromPartial(object: DeepPartial<CloudNode>): CloudNode {
+    const message = createBaseCloudNode();
     message.name = object.name ?? "";
     message.role = object.role ?? "";
     message.addresses = object.addresses?.map((e) => e) || [];
@@ -896,12 +896,12 @@ export const CloudMachine: MessageFns<CloudMachine> = {
   },
 };
 
-function createBaseCloudMachine_LabelsEntry(): CloudMachine_LabelsEntry {
+function createBaseCloudNode_LabelsEntry(): CloudNode_LabelsEntry {
   return { key: "", value: "" };
 }
 
-export const CloudMachine_LabelsEntry: MessageFns<CloudMachine_LabelsEntry> = {
-  encode(message: CloudMachine_LabelsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const CloudNode_LabelsEntry: MessageFns<CloudNode_LabelsEntry> = {
+  encode(message: CloudNode_LabelsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
@@ -911,7 +911,7 @@ export const CloudMachine_LabelsEntry: MessageFns<CloudMachine_LabelsEntry> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): CloudMachine_LabelsEntry {
+  decode(input: BinaryReader | Uint8Array, length?: number): CloudNode_LabelsEntry {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -920,7 +920,7 @@ export const CloudMachine_LabelsEntry: MessageFns<CloudMachine_LabelsEntry> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseCloudMachine_LabelsEntry();
+      const message = createBaseCloudNode_LabelsEntry();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -952,33 +952,33 @@ export const CloudMachine_LabelsEntry: MessageFns<CloudMachine_LabelsEntry> = {
     }
   },
 
-  create(base?: DeepPartial<CloudMachine_LabelsEntry>): CloudMachine_LabelsEntry {
-    return CloudMachine_LabelsEntry.fromPartial(base ?? {});
+  create(base?: DeepPartial<CloudNode_LabelsEntry>): CloudNode_LabelsEntry {
+    return CloudNode_LabelsEntry.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<CloudMachine_LabelsEntry>): CloudMachine_LabelsEntry {
-    const message = createBaseCloudMachine_LabelsEntry();
+  fromPartial(object: DeepPartial<CloudNode_LabelsEntry>): CloudNode_LabelsEntry {
+    const message = createBaseCloudNode_LabelsEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
     return message;
   },
 };
 
-function createBaseAddMachineRequest(): AddMachineRequest {
+function createBaseAddNodeRequest(): AddNodeRequest {
   return { name: "", capacity: {} };
 }
 
-export const AddMachineRequest: MessageFns<AddMachineRequest> = {
-  encode(message: AddMachineRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const AddNodeRequest: MessageFns<AddNodeRequest> = {
+  encode(message: AddNodeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
     globalThis.Object.entries(message.capacity).forEach(([key, value]: [string, string]) => {
-      AddMachineRequest_CapacityEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
+      AddNodeRequest_CapacityEntry.encode({ key: key as any, value }, writer.uint32(18).fork()).join();
     });
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): AddMachineRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): AddNodeRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -987,7 +987,7 @@ export const AddMachineRequest: MessageFns<AddMachineRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseAddMachineRequest();
+      const message = createBaseAddNodeRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1004,7 +1004,7 @@ export const AddMachineRequest: MessageFns<AddMachineRequest> = {
               break;
             }
 
-            const entry2 = AddMachineRequest_CapacityEntry.decode(reader, reader.uint32());
+            const entry2 = AddNodeRequest_CapacityEntry.decode(reader, reader.uint32());
             if (entry2.value !== undefined) {
               message.capacity[entry2.key] = entry2.value;
             }
@@ -1022,11 +1022,11 @@ export const AddMachineRequest: MessageFns<AddMachineRequest> = {
     }
   },
 
-  create(base?: DeepPartial<AddMachineRequest>): AddMachineRequest {
-    return AddMachineRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<AddNodeRequest>): AddNodeRequest {
+    return AddNodeRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<AddMachineRequest>): AddMachineRequest {
-    const message = createBaseAddMachineRequest();
+  fromPartial(object: DeepPartial<AddNodeRequest>): AddNodeRequest {
+    const message = createBaseAddNodeRequest();
     message.name = object.name ?? "";
     message.capacity = (globalThis.Object.entries(object.capacity ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
@@ -1041,12 +1041,12 @@ export const AddMachineRequest: MessageFns<AddMachineRequest> = {
   },
 };
 
-function createBaseAddMachineRequest_CapacityEntry(): AddMachineRequest_CapacityEntry {
+function createBaseAddNodeRequest_CapacityEntry(): AddNodeRequest_CapacityEntry {
   return { key: "", value: "" };
 }
 
-export const AddMachineRequest_CapacityEntry: MessageFns<AddMachineRequest_CapacityEntry> = {
-  encode(message: AddMachineRequest_CapacityEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const AddNodeRequest_CapacityEntry: MessageFns<AddNodeRequest_CapacityEntry> = {
+  encode(message: AddNodeRequest_CapacityEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
@@ -1056,7 +1056,7 @@ export const AddMachineRequest_CapacityEntry: MessageFns<AddMachineRequest_Capac
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): AddMachineRequest_CapacityEntry {
+  decode(input: BinaryReader | Uint8Array, length?: number): AddNodeRequest_CapacityEntry {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -1065,7 +1065,7 @@ export const AddMachineRequest_CapacityEntry: MessageFns<AddMachineRequest_Capac
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseAddMachineRequest_CapacityEntry();
+      const message = createBaseAddNodeRequest_CapacityEntry();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1097,27 +1097,27 @@ export const AddMachineRequest_CapacityEntry: MessageFns<AddMachineRequest_Capac
     }
   },
 
-  create(base?: DeepPartial<AddMachineRequest_CapacityEntry>): AddMachineRequest_CapacityEntry {
-    return AddMachineRequest_CapacityEntry.fromPartial(base ?? {});
+  create(base?: DeepPartial<AddNodeRequest_CapacityEntry>): AddNodeRequest_CapacityEntry {
+    return AddNodeRequest_CapacityEntry.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<AddMachineRequest_CapacityEntry>): AddMachineRequest_CapacityEntry {
-    const message = createBaseAddMachineRequest_CapacityEntry();
+  fromPartial(object: DeepPartial<AddNodeRequest_CapacityEntry>): AddNodeRequest_CapacityEntry {
+    const message = createBaseAddNodeRequest_CapacityEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
     return message;
   },
 };
 
-function createBaseAddMachineReply(): AddMachineReply {
+function createBaseAddNodeReply(): AddNodeReply {
   return {};
 }
 
-export const AddMachineReply: MessageFns<AddMachineReply> = {
-  encode(_: AddMachineReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const AddNodeReply: MessageFns<AddNodeReply> = {
+  encode(_: AddNodeReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): AddMachineReply {
+  decode(input: BinaryReader | Uint8Array, length?: number): AddNodeReply {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -1126,7 +1126,7 @@ export const AddMachineReply: MessageFns<AddMachineReply> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseAddMachineReply();
+      const message = createBaseAddNodeReply();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1142,28 +1142,28 @@ export const AddMachineReply: MessageFns<AddMachineReply> = {
     }
   },
 
-  create(base?: DeepPartial<AddMachineReply>): AddMachineReply {
-    return AddMachineReply.fromPartial(base ?? {});
+  create(base?: DeepPartial<AddNodeReply>): AddNodeReply {
+    return AddNodeReply.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<AddMachineReply>): AddMachineReply {
-    const message = createBaseAddMachineReply();
+  fromPartial(_: DeepPartial<AddNodeReply>): AddNodeReply {
+    const message = createBaseAddNodeReply();
     return message;
   },
 };
 
-function createBaseRemoveMachineRequest(): RemoveMachineRequest {
+function createBaseRemoveNodeRequest(): RemoveNodeRequest {
   return { name: "" };
 }
 
-export const RemoveMachineRequest: MessageFns<RemoveMachineRequest> = {
-  encode(message: RemoveMachineRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const RemoveNodeRequest: MessageFns<RemoveNodeRequest> = {
+  encode(message: RemoveNodeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): RemoveMachineRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): RemoveNodeRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -1172,7 +1172,7 @@ export const RemoveMachineRequest: MessageFns<RemoveMachineRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseRemoveMachineRequest();
+      const message = createBaseRemoveNodeRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1196,26 +1196,26 @@ export const RemoveMachineRequest: MessageFns<RemoveMachineRequest> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveMachineRequest>): RemoveMachineRequest {
-    return RemoveMachineRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<RemoveNodeRequest>): RemoveNodeRequest {
+    return RemoveNodeRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<RemoveMachineRequest>): RemoveMachineRequest {
-    const message = createBaseRemoveMachineRequest();
+  fromPartial(object: DeepPartial<RemoveNodeRequest>): RemoveNodeRequest {
+    const message = createBaseRemoveNodeRequest();
     message.name = object.name ?? "";
     return message;
   },
 };
 
-function createBaseRemoveMachineReply(): RemoveMachineReply {
+function createBaseRemoveNodeReply(): RemoveNodeReply {
   return {};
 }
 
-export const RemoveMachineReply: MessageFns<RemoveMachineReply> = {
-  encode(_: RemoveMachineReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const RemoveNodeReply: MessageFns<RemoveNodeReply> = {
+  encode(_: RemoveNodeReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): RemoveMachineReply {
+  decode(input: BinaryReader | Uint8Array, length?: number): RemoveNodeReply {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -1224,7 +1224,7 @@ export const RemoveMachineReply: MessageFns<RemoveMachineReply> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseRemoveMachineReply();
+      const message = createBaseRemoveNodeReply();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1240,11 +1240,11 @@ export const RemoveMachineReply: MessageFns<RemoveMachineReply> = {
     }
   },
 
-  create(base?: DeepPartial<RemoveMachineReply>): RemoveMachineReply {
-    return RemoveMachineReply.fromPartial(base ?? {});
+  create(base?: DeepPartial<RemoveNodeReply>): RemoveNodeReply {
+    return RemoveNodeReply.fromPartial(base ?? {});
   },
-  fromPartial(_: DeepPartial<RemoveMachineReply>): RemoveMachineReply {
-    const message = createBaseRemoveMachineReply();
+  fromPartial(_: DeepPartial<RemoveNodeReply>): RemoveNodeReply {
+    const message = createBaseRemoveNodeReply();
     return message;
   },
 };
@@ -1261,7 +1261,7 @@ function createBaseClusterConfig(): ClusterConfig {
     configFile: "",
     configDir: "",
     flags: [],
-    etcdProgram: "",
+    etcdBinary: "",
     servicesPort: 0,
     cloudZones: [],
     federation: false,
@@ -1301,8 +1301,8 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     for (const v of message.flags) {
       FlagChange.encode(v!, writer.uint32(82).fork()).join();
     }
-    if (message.etcdProgram !== "") {
-      writer.uint32(90).string(message.etcdProgram);
+    if (message.etcdBinary !== "") {
+      writer.uint32(90).string(message.etcdBinary);
     }
     if (message.servicesPort !== 0) {
       writer.uint32(96).int32(message.servicesPort);
@@ -1417,7 +1417,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
               break;
             }
 
-            message.etcdProgram = reader.string();
+            message.etcdBinary = reader.string();
             continue;
           }
           case 12: {
@@ -1479,7 +1479,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     message.configFile = object.configFile ?? "";
     message.configDir = object.configDir ?? "";
     message.flags = object.flags?.map((e) => FlagChange.fromPartial(e)) || [];
-    message.etcdProgram = object.etcdProgram ?? "";
+    message.etcdBinary = object.etcdBinary ?? "";
     message.servicesPort = object.servicesPort ?? 0;
     message.cloudZones = object.cloudZones?.map((e) => e) || [];
     message.federation = object.federation ?? false;
@@ -1649,13 +1649,13 @@ export const UpRequest: MessageFns<UpRequest> = {
 };
 
 function createBaseStopRequest(): StopRequest {
-  return { machine: "" };
+  return { node: "" };
 }
 
 export const StopRequest: MessageFns<StopRequest> = {
   encode(message: StopRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     return writer;
   },
@@ -1678,7 +1678,7 @@ export const StopRequest: MessageFns<StopRequest> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
         }
@@ -1698,19 +1698,19 @@ export const StopRequest: MessageFns<StopRequest> = {
   },
   fromPartial(object: DeepPartial<StopRequest>): StopRequest {
     const message = createBaseStopRequest();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     return message;
   },
 };
 
 function createBaseStartRequest(): StartRequest {
-  return { machine: "", timeoutMs: 0 };
+  return { node: "", timeoutMs: 0 };
 }
 
 export const StartRequest: MessageFns<StartRequest> = {
   encode(message: StartRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     if (message.timeoutMs !== 0) {
       writer.uint32(16).int64(message.timeoutMs);
@@ -1736,7 +1736,7 @@ export const StartRequest: MessageFns<StartRequest> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
           case 2: {
@@ -1764,7 +1764,7 @@ export const StartRequest: MessageFns<StartRequest> = {
   },
   fromPartial(object: DeepPartial<StartRequest>): StartRequest {
     const message = createBaseStartRequest();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     message.timeoutMs = object.timeoutMs ?? 0;
     return message;
   },
@@ -1904,12 +1904,12 @@ export const StatusRequest: MessageFns<StatusRequest> = {
   },
 };
 
-function createBaseMachine(): Machine {
+function createBaseNodeStatus(): NodeStatus {
   return { name: "", role: "", address: "", state: "", runtime: "" };
 }
 
-export const Machine: MessageFns<Machine> = {
-  encode(message: Machine, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const NodeStatus: MessageFns<NodeStatus> = {
+  encode(message: NodeStatus, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.name !== "") {
       writer.uint32(10).string(message.name);
     }
@@ -1928,7 +1928,7 @@ export const Machine: MessageFns<Machine> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): Machine {
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeStatus {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -1937,7 +1937,7 @@ export const Machine: MessageFns<Machine> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseMachine();
+      const message = createBaseNodeStatus();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1993,11 +1993,11 @@ export const Machine: MessageFns<Machine> = {
     }
   },
 
-  create(base?: DeepPartial<Machine>): Machine {
-    return Machine.fromPartial(base ?? {});
+  create(base?: DeepPartial<NodeStatus>): NodeStatus {
+    return NodeStatus.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<Machine>): Machine {
-    const message = createBaseMachine();
+  fromPartial(object: DeepPartial<NodeStatus>): NodeStatus {
+    const message = createBaseNodeStatus();
     message.name = object.name ?? "";
     message.role = object.role ?? "";
     message.address = object.address ?? "";
@@ -2008,7 +2008,7 @@ export const Machine: MessageFns<Machine> = {
 };
 
 function createBaseComponent(): Component {
-  return { name: "", component: "", machine: "", pid: 0, state: "", restarts: 0, leader: false };
+  return { name: "", component: "", node: "", pid: 0, state: "", restarts: 0, leader: false };
 }
 
 export const Component: MessageFns<Component> = {
@@ -2019,8 +2019,8 @@ export const Component: MessageFns<Component> = {
     if (message.component !== "") {
       writer.uint32(18).string(message.component);
     }
-    if (message.machine !== "") {
-      writer.uint32(26).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(26).string(message.node);
     }
     if (message.pid !== 0) {
       writer.uint32(32).int64(message.pid);
@@ -2071,7 +2071,7 @@ export const Component: MessageFns<Component> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
           case 4: {
@@ -2125,7 +2125,7 @@ export const Component: MessageFns<Component> = {
     const message = createBaseComponent();
     message.name = object.name ?? "";
     message.component = object.component ?? "";
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     message.pid = object.pid ?? 0;
     message.state = object.state ?? "";
     message.restarts = object.restarts ?? 0;
@@ -2135,7 +2135,7 @@ export const Component: MessageFns<Component> = {
 };
 
 function createBaseStatusReply(): StatusReply {
-  return { config: undefined, state: "", server: "", machines: [], components: [], warnings: [] };
+  return { config: undefined, state: "", server: "", nodes: [], components: [], warnings: [] };
 }
 
 export const StatusReply: MessageFns<StatusReply> = {
@@ -2149,8 +2149,8 @@ export const StatusReply: MessageFns<StatusReply> = {
     if (message.server !== "") {
       writer.uint32(26).string(message.server);
     }
-    for (const v of message.machines) {
-      Machine.encode(v!, writer.uint32(34).fork()).join();
+    for (const v of message.nodes) {
+      NodeStatus.encode(v!, writer.uint32(34).fork()).join();
     }
     for (const v of message.components) {
       Component.encode(v!, writer.uint32(42).fork()).join();
@@ -2203,7 +2203,7 @@ export const StatusReply: MessageFns<StatusReply> = {
               break;
             }
 
-            message.machines.push(Machine.decode(reader, reader.uint32()));
+            message.nodes.push(NodeStatus.decode(reader, reader.uint32()));
             continue;
           }
           case 5: {
@@ -2244,19 +2244,19 @@ export const StatusReply: MessageFns<StatusReply> = {
       : undefined;
     message.state = object.state ?? "";
     message.server = object.server ?? "";
-    message.machines = object.machines?.map((e) => Machine.fromPartial(e)) || [];
+    message.nodes = object.nodes?.map((e) => NodeStatus.fromPartial(e)) || [];
     message.components = object.components?.map((e) => Component.fromPartial(e)) || [];
     message.warnings = object.warnings?.map((e) => e) || [];
     return message;
   },
 };
 
-function createBaseActRequest(): ActRequest {
+function createBaseRunActionRequest(): RunActionRequest {
   return { action: 0, target: "" };
 }
 
-export const ActRequest: MessageFns<ActRequest> = {
-  encode(message: ActRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const RunActionRequest: MessageFns<RunActionRequest> = {
+  encode(message: RunActionRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.action !== 0) {
       writer.uint32(8).int32(message.action);
     }
@@ -2266,7 +2266,7 @@ export const ActRequest: MessageFns<ActRequest> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): ActRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): RunActionRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -2275,7 +2275,7 @@ export const ActRequest: MessageFns<ActRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseActRequest();
+      const message = createBaseRunActionRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -2307,23 +2307,23 @@ export const ActRequest: MessageFns<ActRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ActRequest>): ActRequest {
-    return ActRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<RunActionRequest>): RunActionRequest {
+    return RunActionRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ActRequest>): ActRequest {
-    const message = createBaseActRequest();
+  fromPartial(object: DeepPartial<RunActionRequest>): RunActionRequest {
+    const message = createBaseRunActionRequest();
     message.action = object.action ?? 0;
     message.target = object.target ?? "";
     return message;
   },
 };
 
-function createBaseActReply(): ActReply {
+function createBaseRunActionReply(): RunActionReply {
   return { components: [], message: "", atMs: 0 };
 }
 
-export const ActReply: MessageFns<ActReply> = {
-  encode(message: ActReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const RunActionReply: MessageFns<RunActionReply> = {
+  encode(message: RunActionReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.components) {
       Component.encode(v!, writer.uint32(10).fork()).join();
     }
@@ -2336,7 +2336,7 @@ export const ActReply: MessageFns<ActReply> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): ActReply {
+  decode(input: BinaryReader | Uint8Array, length?: number): RunActionReply {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -2345,7 +2345,7 @@ export const ActReply: MessageFns<ActReply> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseActReply();
+      const message = createBaseRunActionReply();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -2385,11 +2385,11 @@ export const ActReply: MessageFns<ActReply> = {
     }
   },
 
-  create(base?: DeepPartial<ActReply>): ActReply {
-    return ActReply.fromPartial(base ?? {});
+  create(base?: DeepPartial<RunActionReply>): RunActionReply {
+    return RunActionReply.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ActReply>): ActReply {
-    const message = createBaseActReply();
+  fromPartial(object: DeepPartial<RunActionReply>): RunActionReply {
+    const message = createBaseRunActionReply();
     message.components = object.components?.map((e) => Component.fromPartial(e)) || [];
     message.message = object.message ?? "";
     message.atMs = object.atMs ?? 0;
@@ -2728,13 +2728,13 @@ export const CloudFault: MessageFns<CloudFault> = {
 };
 
 function createBaseStaleReadsFault(): StaleReadsFault {
-  return { machine: "" };
+  return { node: "" };
 }
 
 export const StaleReadsFault: MessageFns<StaleReadsFault> = {
   encode(message: StaleReadsFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     return writer;
   },
@@ -2757,7 +2757,7 @@ export const StaleReadsFault: MessageFns<StaleReadsFault> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
         }
@@ -2777,19 +2777,19 @@ export const StaleReadsFault: MessageFns<StaleReadsFault> = {
   },
   fromPartial(object: DeepPartial<StaleReadsFault>): StaleReadsFault {
     const message = createBaseStaleReadsFault();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     return message;
   },
 };
 
 function createBaseRestartFault(): RestartFault {
-  return { machine: "" };
+  return { node: "" };
 }
 
 export const RestartFault: MessageFns<RestartFault> = {
   encode(message: RestartFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     return writer;
   },
@@ -2812,7 +2812,7 @@ export const RestartFault: MessageFns<RestartFault> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
         }
@@ -2832,19 +2832,19 @@ export const RestartFault: MessageFns<RestartFault> = {
   },
   fromPartial(object: DeepPartial<RestartFault>): RestartFault {
     const message = createBaseRestartFault();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     return message;
   },
 };
 
 function createBaseContainerFault(): ContainerFault {
-  return { machine: "", podUid: "", containers: [], state: 0, keepStopped: false };
+  return { node: "", podUid: "", containers: [], state: 0, keepStopped: false };
 }
 
 export const ContainerFault: MessageFns<ContainerFault> = {
   encode(message: ContainerFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     if (message.podUid !== "") {
       writer.uint32(18).string(message.podUid);
@@ -2879,7 +2879,7 @@ export const ContainerFault: MessageFns<ContainerFault> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
           case 2: {
@@ -2931,7 +2931,7 @@ export const ContainerFault: MessageFns<ContainerFault> = {
   },
   fromPartial(object: DeepPartial<ContainerFault>): ContainerFault {
     const message = createBaseContainerFault();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     message.podUid = object.podUid ?? "";
     message.containers = object.containers?.map((e) => e) || [];
     message.state = object.state ?? 0;
@@ -3574,13 +3574,13 @@ export const PodFlow: MessageFns<PodFlow> = {
 };
 
 function createBasePodRef(): PodRef {
-  return { machine: "", uid: "" };
+  return { node: "", uid: "" };
 }
 
 export const PodRef: MessageFns<PodRef> = {
   encode(message: PodRef, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     if (message.uid !== "") {
       writer.uint32(18).string(message.uid);
@@ -3606,7 +3606,7 @@ export const PodRef: MessageFns<PodRef> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
           case 2: {
@@ -3634,7 +3634,7 @@ export const PodRef: MessageFns<PodRef> = {
   },
   fromPartial(object: DeepPartial<PodRef>): PodRef {
     const message = createBasePodRef();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     message.uid = object.uid ?? "";
     return message;
   },
@@ -4642,13 +4642,13 @@ export const ClockFault: MessageFns<ClockFault> = {
 };
 
 function createBaseCertificateFault(): CertificateFault {
-  return { machine: "", component: "" };
+  return { node: "", component: "" };
 }
 
 export const CertificateFault: MessageFns<CertificateFault> = {
   encode(message: CertificateFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     if (message.component !== "") {
       writer.uint32(18).string(message.component);
@@ -4674,7 +4674,7 @@ export const CertificateFault: MessageFns<CertificateFault> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
           case 2: {
@@ -4702,20 +4702,20 @@ export const CertificateFault: MessageFns<CertificateFault> = {
   },
   fromPartial(object: DeepPartial<CertificateFault>): CertificateFault {
     const message = createBaseCertificateFault();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     message.component = object.component ?? "";
     return message;
   },
 };
 
 function createBaseEtcdFault(): EtcdFault {
-  return { machine: "", faults: undefined };
+  return { node: "", faults: undefined };
 }
 
 export const EtcdFault: MessageFns<EtcdFault> = {
   encode(message: EtcdFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     if (message.faults !== undefined) {
       FaultSet.encode(message.faults, writer.uint32(18).fork()).join();
@@ -4741,7 +4741,7 @@ export const EtcdFault: MessageFns<EtcdFault> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
           case 2: {
@@ -4769,7 +4769,7 @@ export const EtcdFault: MessageFns<EtcdFault> = {
   },
   fromPartial(object: DeepPartial<EtcdFault>): EtcdFault {
     const message = createBaseEtcdFault();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     message.faults = (object.faults !== undefined && object.faults !== null)
       ? FaultSet.fromPartial(object.faults)
       : undefined;
@@ -5038,12 +5038,12 @@ export const ActiveFaults: MessageFns<ActiveFaults> = {
   },
 };
 
-function createBaseBreakRequest(): BreakRequest {
+function createBaseInjectSimpleRequest(): InjectSimpleRequest {
   return { action: "", targets: [], oneWay: false, lossPercent: 0, durationMs: 0, owner: "", delayMs: 0 };
 }
 
-export const BreakRequest: MessageFns<BreakRequest> = {
-  encode(message: BreakRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const InjectSimpleRequest: MessageFns<InjectSimpleRequest> = {
+  encode(message: InjectSimpleRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.action !== "") {
       writer.uint32(10).string(message.action);
     }
@@ -5068,7 +5068,7 @@ export const BreakRequest: MessageFns<BreakRequest> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): BreakRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): InjectSimpleRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -5077,7 +5077,7 @@ export const BreakRequest: MessageFns<BreakRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseBreakRequest();
+      const message = createBaseInjectSimpleRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -5149,11 +5149,11 @@ export const BreakRequest: MessageFns<BreakRequest> = {
     }
   },
 
-  create(base?: DeepPartial<BreakRequest>): BreakRequest {
-    return BreakRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<InjectSimpleRequest>): InjectSimpleRequest {
+    return InjectSimpleRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<BreakRequest>): BreakRequest {
-    const message = createBaseBreakRequest();
+  fromPartial(object: DeepPartial<InjectSimpleRequest>): InjectSimpleRequest {
+    const message = createBaseInjectSimpleRequest();
     message.action = object.action ?? "";
     message.targets = object.targets?.map((e) => e) || [];
     message.oneWay = object.oneWay ?? false;
@@ -5691,19 +5691,19 @@ export const LeaderReply: MessageFns<LeaderReply> = {
   },
 };
 
-function createBaseReachRequest(): ReachRequest {
+function createBaseOpenTunnelRequest(): OpenTunnelRequest {
   return { address: "" };
 }
 
-export const ReachRequest: MessageFns<ReachRequest> = {
-  encode(message: ReachRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const OpenTunnelRequest: MessageFns<OpenTunnelRequest> = {
+  encode(message: OpenTunnelRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.address !== "") {
       writer.uint32(10).string(message.address);
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): ReachRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): OpenTunnelRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -5712,7 +5712,7 @@ export const ReachRequest: MessageFns<ReachRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseReachRequest();
+      const message = createBaseOpenTunnelRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -5736,29 +5736,29 @@ export const ReachRequest: MessageFns<ReachRequest> = {
     }
   },
 
-  create(base?: DeepPartial<ReachRequest>): ReachRequest {
-    return ReachRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<OpenTunnelRequest>): OpenTunnelRequest {
+    return OpenTunnelRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ReachRequest>): ReachRequest {
-    const message = createBaseReachRequest();
+  fromPartial(object: DeepPartial<OpenTunnelRequest>): OpenTunnelRequest {
+    const message = createBaseOpenTunnelRequest();
     message.address = object.address ?? "";
     return message;
   },
 };
 
-function createBaseReachReply(): ReachReply {
+function createBaseOpenTunnelReply(): OpenTunnelReply {
   return { socket: "" };
 }
 
-export const ReachReply: MessageFns<ReachReply> = {
-  encode(message: ReachReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const OpenTunnelReply: MessageFns<OpenTunnelReply> = {
+  encode(message: OpenTunnelReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.socket !== "") {
       writer.uint32(10).string(message.socket);
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): ReachReply {
+  decode(input: BinaryReader | Uint8Array, length?: number): OpenTunnelReply {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -5767,7 +5767,7 @@ export const ReachReply: MessageFns<ReachReply> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseReachReply();
+      const message = createBaseOpenTunnelReply();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -5791,11 +5791,11 @@ export const ReachReply: MessageFns<ReachReply> = {
     }
   },
 
-  create(base?: DeepPartial<ReachReply>): ReachReply {
-    return ReachReply.fromPartial(base ?? {});
+  create(base?: DeepPartial<OpenTunnelReply>): OpenTunnelReply {
+    return OpenTunnelReply.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<ReachReply>): ReachReply {
-    const message = createBaseReachReply();
+  fromPartial(object: DeepPartial<OpenTunnelReply>): OpenTunnelReply {
+    const message = createBaseOpenTunnelReply();
     message.socket = object.socket ?? "";
     return message;
   },
@@ -5845,13 +5845,13 @@ export const EtcdAccessRequest: MessageFns<EtcdAccessRequest> = {
 };
 
 function createBaseEtcdMember(): EtcdMember {
-  return { machine: "", address: "" };
+  return { node: "", address: "" };
 }
 
 export const EtcdMember: MessageFns<EtcdMember> = {
   encode(message: EtcdMember, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     if (message.address !== "") {
       writer.uint32(18).string(message.address);
@@ -5877,7 +5877,7 @@ export const EtcdMember: MessageFns<EtcdMember> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
           case 2: {
@@ -5905,7 +5905,7 @@ export const EtcdMember: MessageFns<EtcdMember> = {
   },
   fromPartial(object: DeepPartial<EtcdMember>): EtcdMember {
     const message = createBaseEtcdMember();
-    message.machine = object.machine ?? "";
+    message.node = object.node ?? "";
     message.address = object.address ?? "";
     return message;
   },
@@ -6392,19 +6392,19 @@ export const DashboardReply: MessageFns<DashboardReply> = {
   },
 };
 
-function createBaseEnterRequest(): EnterRequest {
-  return { machine: "" };
+function createBaseNodeShellRequest(): NodeShellRequest {
+  return { node: "" };
 }
 
-export const EnterRequest: MessageFns<EnterRequest> = {
-  encode(message: EnterRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.machine !== "") {
-      writer.uint32(10).string(message.machine);
+export const NodeShellRequest: MessageFns<NodeShellRequest> = {
+  encode(message: NodeShellRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
     }
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): EnterRequest {
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeShellRequest {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -6413,7 +6413,7 @@ export const EnterRequest: MessageFns<EnterRequest> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseEnterRequest();
+      const message = createBaseNodeShellRequest();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -6422,7 +6422,7 @@ export const EnterRequest: MessageFns<EnterRequest> = {
               break;
             }
 
-            message.machine = reader.string();
+            message.node = reader.string();
             continue;
           }
         }
@@ -6437,22 +6437,22 @@ export const EnterRequest: MessageFns<EnterRequest> = {
     }
   },
 
-  create(base?: DeepPartial<EnterRequest>): EnterRequest {
-    return EnterRequest.fromPartial(base ?? {});
+  create(base?: DeepPartial<NodeShellRequest>): NodeShellRequest {
+    return NodeShellRequest.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<EnterRequest>): EnterRequest {
-    const message = createBaseEnterRequest();
-    message.machine = object.machine ?? "";
+  fromPartial(object: DeepPartial<NodeShellRequest>): NodeShellRequest {
+    const message = createBaseNodeShellRequest();
+    message.node = object.node ?? "";
     return message;
   },
 };
 
-function createBaseEnterReply(): EnterReply {
+function createBaseNodeShellReply(): NodeShellReply {
   return { argv: [], shell: "", env: {}, workdir: "" };
 }
 
-export const EnterReply: MessageFns<EnterReply> = {
-  encode(message: EnterReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const NodeShellReply: MessageFns<NodeShellReply> = {
+  encode(message: NodeShellReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.argv) {
       writer.uint32(10).string(v!);
     }
@@ -6460,7 +6460,7 @@ export const EnterReply: MessageFns<EnterReply> = {
       writer.uint32(18).string(message.shell);
     }
     globalThis.Object.entries(message.env).forEach(([key, value]: [string, string]) => {
-      EnterReply_EnvEntry.encode({ key: key as any, value }, writer.uint32(26).fork()).join();
+      NodeShellReply_EnvEntry.encode({ key: key as any, value }, writer.uint32(26).fork()).join();
     });
     if (message.workdir !== "") {
       writer.uint32(34).string(message.workdir);
@@ -6468,7 +6468,7 @@ export const EnterReply: MessageFns<EnterReply> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): EnterReply {
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeShellReply {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -6477,7 +6477,7 @@ export const EnterReply: MessageFns<EnterReply> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseEnterReply();
+      const message = createBaseNodeShellReply();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -6502,7 +6502,7 @@ export const EnterReply: MessageFns<EnterReply> = {
               break;
             }
 
-            const entry3 = EnterReply_EnvEntry.decode(reader, reader.uint32());
+            const entry3 = NodeShellReply_EnvEntry.decode(reader, reader.uint32());
             if (entry3.value !== undefined) {
               message.env[entry3.key] = entry3.value;
             }
@@ -6528,11 +6528,11 @@ export const EnterReply: MessageFns<EnterReply> = {
     }
   },
 
-  create(base?: DeepPartial<EnterReply>): EnterReply {
-    return EnterReply.fromPartial(base ?? {});
+  create(base?: DeepPartial<NodeShellReply>): NodeShellReply {
+    return NodeShellReply.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<EnterReply>): EnterReply {
-    const message = createBaseEnterReply();
+  fromPartial(object: DeepPartial<NodeShellReply>): NodeShellReply {
+    const message = createBaseNodeShellReply();
     message.argv = object.argv?.map((e) => e) || [];
     message.shell = object.shell ?? "";
     message.env = (globalThis.Object.entries(object.env ?? {}) as [string, string][]).reduce(
@@ -6549,12 +6549,12 @@ export const EnterReply: MessageFns<EnterReply> = {
   },
 };
 
-function createBaseEnterReply_EnvEntry(): EnterReply_EnvEntry {
+function createBaseNodeShellReply_EnvEntry(): NodeShellReply_EnvEntry {
   return { key: "", value: "" };
 }
 
-export const EnterReply_EnvEntry: MessageFns<EnterReply_EnvEntry> = {
-  encode(message: EnterReply_EnvEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const NodeShellReply_EnvEntry: MessageFns<NodeShellReply_EnvEntry> = {
+  encode(message: NodeShellReply_EnvEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.key !== "") {
       writer.uint32(10).string(message.key);
     }
@@ -6564,7 +6564,7 @@ export const EnterReply_EnvEntry: MessageFns<EnterReply_EnvEntry> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): EnterReply_EnvEntry {
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeShellReply_EnvEntry {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -6573,7 +6573,7 @@ export const EnterReply_EnvEntry: MessageFns<EnterReply_EnvEntry> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseEnterReply_EnvEntry();
+      const message = createBaseNodeShellReply_EnvEntry();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -6605,11 +6605,11 @@ export const EnterReply_EnvEntry: MessageFns<EnterReply_EnvEntry> = {
     }
   },
 
-  create(base?: DeepPartial<EnterReply_EnvEntry>): EnterReply_EnvEntry {
-    return EnterReply_EnvEntry.fromPartial(base ?? {});
+  create(base?: DeepPartial<NodeShellReply_EnvEntry>): NodeShellReply_EnvEntry {
+    return NodeShellReply_EnvEntry.fromPartial(base ?? {});
   },
-  fromPartial(object: DeepPartial<EnterReply_EnvEntry>): EnterReply_EnvEntry {
-    const message = createBaseEnterReply_EnvEntry();
+  fromPartial(object: DeepPartial<NodeShellReply_EnvEntry>): NodeShellReply_EnvEntry {
+    const message = createBaseNodeShellReply_EnvEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
     return message;
@@ -7744,14 +7744,14 @@ export const ControlService = {
     responseSerialize: (value: StatusReply): Buffer => Buffer.from(StatusReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): StatusReply => StatusReply.decode(value),
   },
-  act: {
-    path: "/flotilla.control.v1.Control/Act" as const,
+  runAction: {
+    path: "/flotilla.control.v1.Control/RunAction" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ActRequest): Buffer => Buffer.from(ActRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ActRequest => ActRequest.decode(value),
-    responseSerialize: (value: ActReply): Buffer => Buffer.from(ActReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ActReply => ActReply.decode(value),
+    requestSerialize: (value: RunActionRequest): Buffer => Buffer.from(RunActionRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RunActionRequest => RunActionRequest.decode(value),
+    responseSerialize: (value: RunActionReply): Buffer => Buffer.from(RunActionReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RunActionReply => RunActionReply.decode(value),
   },
   inject: {
     path: "/flotilla.control.v1.Control/Inject" as const,
@@ -7762,12 +7762,12 @@ export const ControlService = {
     responseSerialize: (value: ActiveFault): Buffer => Buffer.from(ActiveFault.encode(value).finish()),
     responseDeserialize: (value: Buffer): ActiveFault => ActiveFault.decode(value),
   },
-  break: {
-    path: "/flotilla.control.v1.Control/Break" as const,
+  injectSimple: {
+    path: "/flotilla.control.v1.Control/InjectSimple" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: BreakRequest): Buffer => Buffer.from(BreakRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): BreakRequest => BreakRequest.decode(value),
+    requestSerialize: (value: InjectSimpleRequest): Buffer => Buffer.from(InjectSimpleRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): InjectSimpleRequest => InjectSimpleRequest.decode(value),
     responseSerialize: (value: ActiveFault): Buffer => Buffer.from(ActiveFault.encode(value).finish()),
     responseDeserialize: (value: Buffer): ActiveFault => ActiveFault.decode(value),
   },
@@ -7825,14 +7825,14 @@ export const ControlService = {
     responseSerialize: (value: LeaderReply): Buffer => Buffer.from(LeaderReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): LeaderReply => LeaderReply.decode(value),
   },
-  reach: {
-    path: "/flotilla.control.v1.Control/Reach" as const,
+  openTunnel: {
+    path: "/flotilla.control.v1.Control/OpenTunnel" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ReachRequest): Buffer => Buffer.from(ReachRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ReachRequest => ReachRequest.decode(value),
-    responseSerialize: (value: ReachReply): Buffer => Buffer.from(ReachReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ReachReply => ReachReply.decode(value),
+    requestSerialize: (value: OpenTunnelRequest): Buffer => Buffer.from(OpenTunnelRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): OpenTunnelRequest => OpenTunnelRequest.decode(value),
+    responseSerialize: (value: OpenTunnelReply): Buffer => Buffer.from(OpenTunnelReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): OpenTunnelReply => OpenTunnelReply.decode(value),
   },
   etcdAccess: {
     path: "/flotilla.control.v1.Control/EtcdAccess" as const,
@@ -7870,14 +7870,14 @@ export const ControlService = {
     responseSerialize: (value: DashboardReply): Buffer => Buffer.from(DashboardReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): DashboardReply => DashboardReply.decode(value),
   },
-  enter: {
-    path: "/flotilla.control.v1.Control/Enter" as const,
+  nodeShell: {
+    path: "/flotilla.control.v1.Control/NodeShell" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: EnterRequest): Buffer => Buffer.from(EnterRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): EnterRequest => EnterRequest.decode(value),
-    responseSerialize: (value: EnterReply): Buffer => Buffer.from(EnterReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): EnterReply => EnterReply.decode(value),
+    requestSerialize: (value: NodeShellRequest): Buffer => Buffer.from(NodeShellRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NodeShellRequest => NodeShellRequest.decode(value),
+    responseSerialize: (value: NodeShellReply): Buffer => Buffer.from(NodeShellReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NodeShellReply => NodeShellReply.decode(value),
   },
   serviceUrl: {
     path: "/flotilla.control.v1.Control/ServiceUrl" as const,
@@ -7960,32 +7960,32 @@ export const ControlService = {
     responseSerialize: (value: CloudAccessReply): Buffer => Buffer.from(CloudAccessReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): CloudAccessReply => CloudAccessReply.decode(value),
   },
-  listMachines: {
-    path: "/flotilla.control.v1.Control/ListMachines" as const,
+  listNodes: {
+    path: "/flotilla.control.v1.Control/ListNodes" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: ListMachinesRequest): Buffer => Buffer.from(ListMachinesRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): ListMachinesRequest => ListMachinesRequest.decode(value),
-    responseSerialize: (value: ListMachinesReply): Buffer => Buffer.from(ListMachinesReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): ListMachinesReply => ListMachinesReply.decode(value),
+    requestSerialize: (value: ListNodesRequest): Buffer => Buffer.from(ListNodesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ListNodesRequest => ListNodesRequest.decode(value),
+    responseSerialize: (value: ListNodesReply): Buffer => Buffer.from(ListNodesReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ListNodesReply => ListNodesReply.decode(value),
   },
-  addMachine: {
-    path: "/flotilla.control.v1.Control/AddMachine" as const,
+  addNode: {
+    path: "/flotilla.control.v1.Control/AddNode" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: AddMachineRequest): Buffer => Buffer.from(AddMachineRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): AddMachineRequest => AddMachineRequest.decode(value),
-    responseSerialize: (value: AddMachineReply): Buffer => Buffer.from(AddMachineReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): AddMachineReply => AddMachineReply.decode(value),
+    requestSerialize: (value: AddNodeRequest): Buffer => Buffer.from(AddNodeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): AddNodeRequest => AddNodeRequest.decode(value),
+    responseSerialize: (value: AddNodeReply): Buffer => Buffer.from(AddNodeReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): AddNodeReply => AddNodeReply.decode(value),
   },
-  removeMachine: {
-    path: "/flotilla.control.v1.Control/RemoveMachine" as const,
+  removeNode: {
+    path: "/flotilla.control.v1.Control/RemoveNode" as const,
     requestStream: false as const,
     responseStream: false as const,
-    requestSerialize: (value: RemoveMachineRequest): Buffer => Buffer.from(RemoveMachineRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): RemoveMachineRequest => RemoveMachineRequest.decode(value),
-    responseSerialize: (value: RemoveMachineReply): Buffer => Buffer.from(RemoveMachineReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): RemoveMachineReply => RemoveMachineReply.decode(value),
+    requestSerialize: (value: RemoveNodeRequest): Buffer => Buffer.from(RemoveNodeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): RemoveNodeRequest => RemoveNodeRequest.decode(value),
+    responseSerialize: (value: RemoveNodeReply): Buffer => Buffer.from(RemoveNodeReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): RemoveNodeReply => RemoveNodeReply.decode(value),
   },
 } as const;
 
@@ -7994,21 +7994,21 @@ export interface ControlServer extends UntypedServiceImplementation {
   stop: handleServerStreamingCall<StopRequest, Progress>;
   start: handleServerStreamingCall<StartRequest, Progress>;
   status: handleUnaryCall<StatusRequest, StatusReply>;
-  act: handleUnaryCall<ActRequest, ActReply>;
+  runAction: handleUnaryCall<RunActionRequest, RunActionReply>;
   inject: handleUnaryCall<InjectRequest, ActiveFault>;
-  break: handleUnaryCall<BreakRequest, ActiveFault>;
+  injectSimple: handleUnaryCall<InjectSimpleRequest, ActiveFault>;
   renew: handleUnaryCall<RenewRequest, ActiveFaults>;
   heal: handleUnaryCall<HealRequest, HealReply>;
   prepareFaults: handleUnaryCall<PrepareFaultsRequest, PrepareFaultsReply>;
   listFaults: handleUnaryCall<ListFaultsRequest, ActiveFaults>;
   installChaos: handleUnaryCall<InstallChaosRequest, InstallChaosReply>;
   leader: handleUnaryCall<LeaderRequest, LeaderReply>;
-  reach: handleUnaryCall<ReachRequest, ReachReply>;
+  openTunnel: handleUnaryCall<OpenTunnelRequest, OpenTunnelReply>;
   etcdAccess: handleUnaryCall<EtcdAccessRequest, EtcdAccessReply>;
   kubeconfig: handleUnaryCall<KubeconfigRequest, KubeconfigReply>;
   logs: handleServerStreamingCall<LogsRequest, LogsReply>;
   dashboard: handleUnaryCall<DashboardRequest, DashboardReply>;
-  enter: handleUnaryCall<EnterRequest, EnterReply>;
+  nodeShell: handleUnaryCall<NodeShellRequest, NodeShellReply>;
   serviceUrl: handleUnaryCall<ServiceUrlRequest, ServiceUrlReply>;
   listening: handleUnaryCall<ListeningRequest, ListeningReply>;
   addImage: handleUnaryCall<AddImageRequest, Image>;
@@ -8018,9 +8018,9 @@ export interface ControlServer extends UntypedServiceImplementation {
   loadImages: handleUnaryCall<LoadImagesRequest, ListImagesReply>;
   pruneImages: handleUnaryCall<PruneImagesRequest, PruneImagesReply>;
   cloudAccess: handleUnaryCall<CloudAccessRequest, CloudAccessReply>;
-  listMachines: handleUnaryCall<ListMachinesRequest, ListMachinesReply>;
-  addMachine: handleUnaryCall<AddMachineRequest, AddMachineReply>;
-  removeMachine: handleUnaryCall<RemoveMachineRequest, RemoveMachineReply>;
+  listNodes: handleUnaryCall<ListNodesRequest, ListNodesReply>;
+  addNode: handleUnaryCall<AddNodeRequest, AddNodeReply>;
+  removeNode: handleUnaryCall<RemoveNodeRequest, RemoveNodeReply>;
 }
 
 type Builtin = Date | Function | Uint8Array | string | number | boolean | undefined;

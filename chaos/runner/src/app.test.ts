@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { seededRandom, silentLogger } from "@flotilla/base";
+import { FakeClock } from "@flotilla/testing/sim/clock.ts";
+import { createChaos } from "./app.ts";
+
+const KUBECONFIG = `
+current-context: a
+contexts: [{name: a, context: {cluster: a, user: a}}]
+clusters: [{name: a, cluster: {server: "http://127.0.0.1:1"}}]
+users: [{name: a, user: {}}]`;
+
+test("an interrupted experiment is reported as aborted, even if the cluster never responds", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "chaos-"));
+  const sockets: Socket[] = [];
+  const silent = createServer((socket) => void sockets.push(socket.on("error", () => {})));
+  const connected = new Promise((resolve) => silent.once("connection", resolve));
+  silent.listen(join(dir, "control.sock"));
+  writeFileSync(join(dir, "kubeconfig"), KUBECONFIG);
+  const clock = new FakeClock();
+  const codes: number[] = [];
+  let printed = "";
+  const print = (text: string) => {
+    printed += text;
+  };
+  const deps = { clock, random: seededRandom(1), log: silentLogger, print, exit: (code: number) => void codes.push(code) };
+  const files = [join(import.meta.dirname, "../../../examples/chaos/etcd-leader.yaml")];
+  const access = { controlSocket: join(dir, "control.sock"), kubeconfig: join(dir, "kubeconfig") };
+  const more = { reports: dir, running: dir, runs: 1, seed: 1, command: "run", env: {} };
+  const component = await createChaos(deps, { files, ...access, ...more });
+  await connected;
+  const stopped = component.stop();
+  assert.match(printed, /\nInterrupted: healing the injected faults before exiting\.\n$/);
+  assert.equal(readFileSync(join(dir, "last.log"), "utf8"), printed);
+  await clock.advanceAsync(9000);
+  await stopped;
+  assert.match(printed, /No report was written because the cluster did not respond/);
+  assert.deepEqual(codes, [3]);
+  for (const socket of sockets) socket.destroy();
+  silent.close();
+  rmSync(dir, { recursive: true });
+});

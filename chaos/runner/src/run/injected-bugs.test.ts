@@ -1,0 +1,404 @@
+// Tests the verdicts: for each kind of expectation, an application with an injected bug must fail, and the same application without it must
+// pass. tests/e2e/chaos/verdicts.test.ts does the same for cases that need real processes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { apiError, ConfigMaps, EndpointSlices, Pods } from "@flotilla/api";
+import { METRICS } from "../measure/metrics.ts";
+import { toHtml } from "../report/html.ts";
+import { toJson, toJUnit } from "../report/machine-readable.ts";
+import { summary } from "../report/text.ts";
+import { SimulatedCluster } from "../testing/simulated-cluster.ts";
+
+const http = { url: "http://app/" };
+const probe = (more: object = {}) => ({ name: "checker", http, ...more });
+const customers = { name: "customers", perSecond: 5, clients: 1, http };
+const writes = { name: "writes", perSecond: 5, clients: 1, api: { verb: "write" } };
+
+const pause = (node: string, deadline = "5s") => ({
+  name: "pause",
+  templateType: "PhysicalMachineChaos",
+  deadline,
+  physicalmachineChaos: { action: "pause", mode: "one", address: [node] },
+});
+const kill = {
+  name: "kill",
+  templateType: "PodChaos",
+  podChaos: { action: "pod-kill", mode: "one", selector: { labelSelectors: { app: "web" } } },
+};
+const wait = { name: "wait", templateType: "Suspend", deadline: "3s" };
+const task = (more: object = {}) => ({
+  name: "verify",
+  templateType: "Task",
+  task: { container: { name: "check", image: "check" } },
+  ...more,
+});
+const statusCheck = (mode: string, more: object = {}) => ({
+  name: "health",
+  templateType: "StatusCheck",
+  statusCheck: { mode, type: "HTTP", intervalSeconds: 1, http: { ...http, criteria: { statusCode: "200" } } },
+  ...more,
+});
+
+type Step = { name: string };
+const steps = (templateType: string, children: Step[], more: object = {}, others: Step[] = []) => ({
+  entry: "all",
+  templates: [{ name: "all", templateType, children: children.map(({ name }) => name), ...more }, ...new Set(children), ...others],
+});
+const serial = (...children: Step[]) => steps("Serial", children);
+
+/** By default, worker1 is paused for 5 s, and the nodes must be ready. */
+const run = (cluster: SimulatedCluster, spec: object, expect: object = {}) =>
+  cluster.run({ load: [], faults: serial(pause("worker1")), expect: { recovery: "10s", ...expect }, ...spec });
+
+/** Returns a function that reports whether the outage that starts with the fault is ongoing. */
+function outage(cluster: SimulatedCluster, length_ms: number): () => boolean {
+  let end_ms = 0;
+  cluster.onFault = () => {
+    end_ms = cluster.clock.monotonic() + length_ms;
+  };
+  return () => cluster.clock.monotonic() < end_ms;
+}
+
+function httpOutage(cluster: SimulatedCluster, length_ms: number): void {
+  const isDown = outage(cluster, length_ms);
+  cluster.serve = () => (isDown() ? { status: 503, body: "no backend" } : { status: 200 });
+}
+
+function replacePods(cluster: SimulatedCluster, ...delays_ms: number[]): void {
+  cluster.onFault = () => {
+    const delay_ms = delays_ms.shift();
+    if (delay_ms !== undefined) cluster.later(delay_ms, () => cluster.addPod(`web-at-${cluster.clock.monotonic()}`));
+  };
+}
+
+function losesData(cluster: SimulatedCluster, isBroken: boolean, delay_ms = 1): void {
+  cluster.serve = () => {
+    const isLost = isBroken && cluster.state === "healed";
+    return isLost
+      ? { status: 500, body: "lost 443 of 570 <acknowledged> writes\nPASSED\n\u0000\u001b[31m", delay_ms }
+      : { status: 200, delay_ms };
+  };
+}
+
+interface BugName {
+  spec?: object;
+  expect?: Record<string, unknown>;
+  /** Sets up the application, with or without its bug. */
+  injectBug: (cluster: SimulatedCluster, isBroken: boolean) => void;
+  reason: RegExp;
+}
+
+const INJECTED_BUGS: Record<string, BugName> = {
+  "detection: the loss of a node is noticed late": {
+    expect: { detection: "2s" },
+    injectBug(cluster, isBroken) {
+      cluster.onFault = () => {
+        cluster.later(isBroken ? 4000 : 1000, () => cluster.setNodeReady("worker1", "Unknown"));
+        cluster.later(5000, () => cluster.setNodeReady("worker1", "True"));
+      };
+    },
+    reason: /failure detected: 4\.0 s/,
+  },
+  "election: no new leader is elected while the old one hangs": {
+    spec: { faults: serial(pause("cp1")) },
+    expect: { election: "2s" },
+    injectBug(cluster, isBroken) {
+      cluster.onFault = () => cluster.later(500, () => Object.assign(cluster, { etcdLeader: isBroken ? "" : "cp2" }));
+    },
+    reason: /leader elected: not within the 5\.0 s of the fault/,
+  },
+  "endpoints: a lost pod stays in its Service": {
+    expect: { endpoints: "2s" },
+    injectBug(cluster, isBroken) {
+      const endpoints = [{ addresses: ["10.0.0.1"], targetRef: { uid: cluster.api.all(Pods)[0]!.metadata.uid } }];
+      cluster.seed(EndpointSlices, { metadata: { name: "web", namespace: "default" }, addressType: "IPv4", endpoints });
+      cluster.onFault = () => cluster.later(500, () => isBroken || cluster.api.delete(EndpointSlices, "web", { namespace: "default" }));
+    },
+    reason: /endpoints updated: not within/,
+  },
+  "rescheduling: a pod is replaced late": {
+    spec: { faults: serial(kill) },
+    expect: { rescheduling: "2s" },
+    injectBug: (cluster, isBroken) => replacePods(cluster, isBroken ? 4000 : 1000),
+    reason: /pods replaced: 4\.0 s/,
+  },
+  "rescheduling: only the first of two killed pods is replaced": {
+    spec: { faults: serial(kill, wait, kill) },
+    expect: { rescheduling: "8s" },
+    injectBug: (cluster, isBroken) => replacePods(cluster, ...(isBroken ? [1000] : [1000, 1000])),
+    reason: /pods replaced: never/,
+  },
+  "no limit: a pod is never replaced": {
+    spec: { faults: serial(kill) },
+    injectBug: (cluster, isBroken) => replacePods(cluster, ...(isBroken ? [] : [1000])),
+    reason: /pods without a ready replacement/,
+  },
+  "firstWrite: writes are unavailable for too long": {
+    spec: { load: [writes] },
+    expect: { firstWrite: "2s" },
+    injectBug(cluster, isBroken) {
+      const isDown = outage(cluster, isBroken ? 4000 : 1000);
+      cluster.api.react("patch", ConfigMaps.resource, () => {
+        if (isDown()) throw apiError("ServiceUnavailable", "no leader");
+      });
+    },
+    reason: /first write: 4\.\d s/,
+  },
+  "failedRequests: one client's request hangs until after the others have recovered": {
+    spec: { load: [{ ...customers, clients: 2, timeout: "30s" }] },
+    expect: { failedRequests: 0 },
+    injectBug(cluster, isBroken) {
+      let hangs = 0;
+      cluster.onFault = () => {
+        hangs = isBroken ? 1 : 0;
+      };
+      cluster.serve = () => ({ status: 200, delay_ms: hangs-- > 0 ? 60_000 : 1 });
+    },
+    reason: /failed requests: 1,/,
+  },
+  "no limit: acknowledged writes are dropped": {
+    spec: { load: [writes] },
+    injectBug: (cluster, isBroken) =>
+      void cluster.api.react("patch", ConfigMaps.resource, () => (isBroken && cluster.state !== "untouched" ? {} : undefined)),
+    reason: /an acknowledged write was lost/,
+  },
+  "staleness: reads are stale": {
+    spec: { load: [{ ...writes, api: { verb: "read", resourceVersion: "0" } }] },
+    expect: { staleness: "2s" },
+    injectBug: (cluster, isBroken) =>
+      void cluster.api.react("patch", ConfigMaps.resource, () => (isBroken && cluster.state === "faulty" ? {} : undefined)),
+    reason: /staleness: 4\.\d s/,
+  },
+  "firstGoodRequest: the failover is slow": {
+    spec: { load: [customers] },
+    expect: { firstGoodRequest: "2s" },
+    injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 4000 : 1000),
+    reason: /first successful request: 4\.\d s/,
+  },
+  "longestGap: the failover is slow": {
+    spec: { load: [customers] },
+    expect: { longestGap: "2s" },
+    injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 4000 : 1000),
+    reason: /longest gap: 4\.\d s/,
+  },
+  "failedRequests: requests fail during the failover": {
+    spec: { load: [customers] },
+    expect: { failedRequests: 0 },
+    injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 500 : 0),
+    reason: /failed requests: \d, and the limit is 0/,
+  },
+  "recovery: the application comes back late": {
+    spec: { steadyState: [probe()] },
+    injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 12_000 : 7000),
+    reason: /probe checker needed 12\.\d s to recover from: HTTP 503/,
+  },
+  "recovery: a load never works again": {
+    spec: { load: [customers] },
+    injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? Number.POSITIVE_INFINITY : 7000),
+    reason: /load customers still fails after the faults: HTTP 503/,
+  },
+  "recovery: every other request keeps failing": {
+    spec: { load: [customers] },
+    injectBug(cluster, isBroken) {
+      let count = 0;
+      cluster.serve = () => ({ status: isBroken && cluster.state !== "untouched" && count++ % 2 === 0 ? 502 : 200 });
+    },
+    reason: /load customers still fails/,
+  },
+  "after: a slow checker has read the data before it was lost": {
+    spec: { steadyState: [probe({ timeout: "30s" })] },
+    injectBug: (cluster, isBroken) => losesData(cluster, isBroken, 20_000),
+    reason: /probe checker still fails after the faults: HTTP 500/,
+  },
+  "after: a checker with a long interval has only run before the fault": {
+    spec: { steadyState: [probe({ interval: "1h" })] },
+    injectBug: losesData,
+    reason: /probe checker still fails/,
+  },
+  "after: the application hangs soon after the fault, for less than the probe's timeout at first": {
+    spec: { steadyState: [probe({ timeout: "20s" })] },
+    injectBug(cluster, isBroken) {
+      const isAlive = outage(cluster, 6000);
+      cluster.serve = () => ({ status: 200, delay_ms: isBroken && cluster.state === "healed" && !isAlive() ? 60_000 : 1 });
+    },
+    reason: /probe checker still fails after the faults: no response within 20000 ms/,
+  },
+  "after: a load has the name of a probe that only counts before the fault": {
+    spec: { steadyState: [{ name: "nodes", ready: { kind: "Node" } }, probe({ name: "customers", when: ["before"] })], load: [customers] },
+    injectBug: losesData,
+    reason: /load customers still fails/,
+  },
+  "continuous: the application is down for a moment": {
+    spec: { steadyState: [probe({ when: ["continuous"] })] },
+    injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 1000 : 0),
+    reason: /probe checker failed \d of \d+ times: HTTP 503/,
+  },
+  "Task: the checker exits with 1": {
+    spec: { faults: serial(pause("worker1"), task()) },
+    injectBug: (cluster, isBroken) => Object.assign(cluster, { task: { exitCode: isBroken ? 1 : 0, log: "3 rows differ\n" } }),
+    reason: /task verify exited with code 1: 3 rows differ/,
+  },
+  "Task: no branch handles the exit code": {
+    spec: {
+      faults: steps(
+        "Serial",
+        [pause("worker1"), task({ conditionalBranches: [{ target: "wait", expression: "exitCode == 2" }, { target: "wait" }] })],
+        {},
+        [wait],
+      ),
+    },
+    injectBug: (cluster, isBroken) => Object.assign(cluster, { task: { exitCode: isBroken ? 1 : 2, log: "" } }),
+    reason: /task verify exited with code 1/,
+  },
+  "Task: the checker hangs": {
+    spec: { faults: serial(pause("worker1"), task({ deadline: "3s" })) },
+    injectBug: (cluster, isBroken) => isBroken && Object.assign(cluster, { task: undefined }),
+    reason: /task verify missed its deadline/,
+  },
+  "Task: the checker's pod is deleted": {
+    spec: { faults: serial(pause("worker1"), task()) },
+    injectBug(cluster, isBroken) {
+      cluster.api.react("get", Pods.resource, () => {
+        if (isBroken) throw apiError("NotFound", "not found");
+      });
+    },
+    reason: /task verify did not finish: its pod was deleted/,
+  },
+  "StatusCheck: a synchronous check fails": {
+    spec: { faults: serial(pause("worker1"), statusCheck("Synchronous")) },
+    injectBug: losesData,
+    reason: /status check health failed: HTTP 500/,
+  },
+  "StatusCheck: a continuous check reaches its failureThreshold": {
+    spec: { faults: steps("Parallel", [pause("worker1"), statusCheck("Continuous", { deadline: "5s" })]) },
+    injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 4000 : 1500),
+    reason: /status check health failed: HTTP 503/,
+  },
+};
+
+for (const [name, { spec = {}, expect, injectBug, reason }] of Object.entries(INJECTED_BUGS)) {
+  test(name, async () => {
+    const play = (isBroken: boolean) => {
+      const cluster = new SimulatedCluster();
+      injectBug(cluster, isBroken);
+      return run(cluster, spec, expect);
+    };
+    const healthy = await play(false);
+    assert.deepEqual([healthy.verdict, healthy.reasons], ["passed", []]);
+    const broken = await play(true);
+    assert.match(broken.reasons.join("\n"), reason);
+    assert.equal(broken.verdict, "failed");
+  });
+}
+
+test("every limit has an injected bug", () => {
+  const missing = Object.keys(METRICS).filter((metric) => !Object.keys(INJECTED_BUGS).some((name) => name.startsWith(`${metric}:`)));
+  assert.deepEqual(missing, []);
+});
+
+test("the verdict names the failed probe, and every report has its output", async () => {
+  const cluster = new SimulatedCluster();
+  losesData(cluster, true);
+  const outcome = await run(cluster, { steadyState: [probe()] });
+  const date = "2026-01-01T00:00:00Z";
+  for (const report of [summary(outcome), toJson(outcome, date), toJUnit(outcome), toHtml(outcome, "", date)]) {
+    assert.match(report, /probe checker still fails/);
+    assert.match(report, /lost 443 of 570 (<|&lt;)acknowledged/);
+    assert.doesNotMatch(report, /[^\P{Cc}\n]/u);
+  }
+  assert.doesNotMatch(summary(outcome), /^PASSED/m);
+  assert.doesNotMatch(toJUnit(outcome) + toHtml(outcome, "", date), /<acknowledged>/);
+});
+
+const schedule = {
+  name: "yearly",
+  templateType: "Schedule",
+  deadline: "3s",
+  schedule: { schedule: "0 0 1 6 *", type: "PodChaos", podChaos: kill.podChaos },
+};
+
+/** Runs that are inconclusive although nothing has failed. */
+const UNPROVEN: Record<string, [spec: object, reason: RegExp]> = {
+  "there is no fault": [{ faults: serial(wait) }, /no fault was injected/],
+  "a Schedule never starts its fault": [{ faults: serial(pause("worker1"), schedule) }, /step yearly injected no fault/],
+  "a deadline leaves no time for the checker": [
+    { faults: steps("Serial", [pause("worker1"), task()], { deadline: "2s" }) },
+    /step verify never ran/,
+  ],
+  "no probe counts after the fault": [{ steadyState: [probe({ when: ["before"] })] }, /no probe measured "recovery"/],
+  "a continuous probe sleeps through the fault": [
+    { steadyState: [probe({ when: ["continuous"], interval: "1m" })] },
+    /probe checker made no attempt/,
+  ],
+  "a load sleeps through the fault": [{ load: [{ ...customers, perSecond: 0.1 }] }, /load customers made no attempt/],
+  "a limit has no data": [{ expect: { failedRequests: 0 } }, /"failedRequests"/],
+};
+
+for (const [name, [spec, reason]] of Object.entries(UNPROVEN)) {
+  test(`inconclusive: ${name}`, async () => {
+    const { verdict, reasons } = await run(new SimulatedCluster(), spec);
+    assert.match(reasons.join("\n"), reason);
+    assert.equal(verdict, "inconclusive");
+  });
+}
+
+test("inconclusive: the fault has no effect", async () => {
+  const cluster = Object.assign(new SimulatedCluster(), { faultEffects: 0 });
+  assert.equal((await run(cluster, {})).verdict, "inconclusive");
+});
+
+test("inconclusive: the fault is lost and can't be injected again", async () => {
+  const cluster = new SimulatedCluster();
+  cluster.onFault = () => {
+    if (cluster.isFaultLost) throw new Error("the node is gone");
+    cluster.isFaultLost = true;
+  };
+  const { verdict, reasons } = await run(cluster, {});
+  assert.deepEqual([verdict, reasons], ["inconclusive", ["the fault on worker1 ended early: the node is gone"]]);
+});
+
+test("aborted: a fault on a leader can't be injected", async () => {
+  const cluster = new SimulatedCluster();
+  cluster.onFault = () => assert.fail("nft is not installed");
+  const { verdict, reasons } = await run(cluster, { faults: serial(pause("cp1")) });
+  assert.deepEqual([verdict, reasons], ["aborted", ["nft is not installed"]]);
+});
+
+test("aborted: the run is interrupted, whenever that happens", async () => {
+  for (const at_ms of [0, 1000, 4000, 8000]) {
+    const cluster = new SimulatedCluster();
+    cluster.later(at_ms, () => cluster.interrupt.abort());
+    const { verdict, reasons } = await run(cluster, {});
+    assert.deepEqual([verdict, reasons], ["aborted", ["interrupted"]], `at ${at_ms} ms`);
+    assert.notEqual(cluster.state, "faulty");
+  }
+});
+
+test("aborted: the reasons name the probe that failed before the fault, or for longer than abortWhen allows", async () => {
+  const neverUp = Object.assign(new SimulatedCluster(), { serve: () => ({ status: 404 }) });
+  const before = await run(neverUp, { steadyState: [probe()] });
+  assert.deepEqual(before.reasons, ["the steady state was not reached before the fault", "probe checker fails: HTTP 404"]);
+  const cluster = new SimulatedCluster();
+  httpOutage(cluster, 60_000);
+  const during = await run(cluster, { steadyState: [probe()], abortWhen: { failingFor: "1s" } });
+  assert.deepEqual([during.verdict, during.reasons[1]], ["aborted", "probe checker fails: HTTP 503"]);
+});
+
+test("abortWithStatusCheck aborts at the failureThreshold, heals the fault and reports it, but a deadline never aborts", async () => {
+  const play = (deadline: string) => {
+    const cluster = new SimulatedCluster();
+    cluster.onFault = () => cluster.later(1500, () => Object.assign(cluster, { serve: () => ({ status: 503 }) }));
+    const check = statusCheck("Continuous", { deadline, abortWithStatusCheck: true });
+    return run(cluster, { faults: steps("Parallel", [pause("worker1", "8s"), check]) });
+  };
+  const { verdict, reasons, runs } = await play("8s");
+  assert.deepEqual([verdict, reasons[0], runs[0]!.proofs.length], ["aborted", "the status check health aborted the workflow", 1]);
+  assert.equal((await play("2500ms")).verdict, "passed");
+});
+
+test("a Task without a deadline fails if its pod never starts", async () => {
+  const cluster = new SimulatedCluster();
+  cluster.task = undefined;
+  const outcome = await cluster.run({ steadyState: [probe()], faults: serial(pause("worker1"), task()) });
+  assert.match(JSON.stringify(outcome), /task verify did not finish: its pod did not start within 5 minutes/);
+});

@@ -1,0 +1,33 @@
+import type { Key } from "@flotilla/recording";
+import type { Texts } from "../text/en.ts";
+import { componentName, innerNameOf, nameOf } from "../text/names.ts";
+import type { Incident } from "./incidents.ts";
+
+/** Describes an incident and its effects: "cp2 was killed. cp3 was elected after 183 ms. Writes were unavailable for 240 ms." */
+export function incidentSentences(incident: Incident, texts: Texts): string[] {
+  const { incidents, duration } = texts;
+  const { cause, election, writes, targets, takeovers, back_ms, lasted_ms } = incident;
+  const sentences = [
+    cause === "fault"
+      ? faultSentence(incident, texts)
+      : incidents[cause](texts.list(targets.map((key, at) => (at === 0 ? nameOf : innerNameOf)(key, texts)))),
+  ];
+  if (election) sentences.push((election.same ? incidents.ledAgain : incidents.led)(election.node, duration(election.after_ms)));
+  else if (incident.hitLeader && cause !== "fault") sentences.push(incidents.waiting);
+  for (const { component, node, after_ms } of takeovers.slice(0, 2)) {
+    sentences.push(incidents.component(node, componentName(component, texts), duration(after_ms)));
+  }
+  if (writes)
+    sentences.push(writes.until === undefined ? incidents.writesUnavailable : incidents.writes(duration(writes.until - writes.from)));
+  if (lasted_ms !== undefined) sentences.push(incidents.lasted(duration(lasted_ms)));
+  if (back_ms !== undefined && sentences.length === 1) sentences.push(incidents.back(duration(back_ms)));
+  return sentences;
+}
+
+function faultSentence({ action = "", isolated, targets }: Incident, texts: Texts): string {
+  const { incidents } = texts;
+  const names = (keys: readonly Key[]) => texts.list(keys.map((key) => innerNameOf(key, texts)));
+  const one = isolated ?? targets[0];
+  if (action !== "cut" || targets.length < 2 || !one) return incidents.fault(action, names(targets));
+  return incidents.cutOff(names([one]), names(targets.filter((key) => key !== one)));
+}

@@ -1,0 +1,36 @@
+import { useDashboard, useTexts } from "../state/context.ts";
+import type { Fleet, NodeView } from "../state/fleet.ts";
+import { Member } from "./member.tsx";
+import { Pods } from "./pods.tsx";
+import { Process } from "./process.tsx";
+
+/** One node: its etcd member, its processes and its pods. */
+export function NodeColumn({ node, fleet, smallPods }: { node: NodeView; fleet: Fleet; smallPods: boolean }) {
+  const dashboard = useDashboard();
+  const texts = useTexts();
+  const { name, key, entry, member, traffic } = node;
+  const state =
+    entry.state !== "running" ? entry.state : entry.ready === false ? "not-ready" : entry.unschedulable ? "unschedulable" : "ready";
+  return (
+    <li class={`node ${entry.role}`} data-node={name} data-state={entry.state} data-selected={dashboard.selected.value === key}>
+      <button type="button" class="node-name" onClick={() => (dashboard.selected.value = key)}>
+        <strong>{name}</strong>
+        {state !== "ready" && <span class={`badge ${state}`}>{texts.states[state]}</span>}
+        {[...new Set(node.faults.map((fault) => faultAction(dashboard.table.value.get(fault))))].map((action) => (
+          <span key={action} class="badge fault">
+            {action}
+          </span>
+        ))}
+      </button>
+      {member && <Member name={name} member={member} fleet={fleet} />}
+      <div class="processes">
+        {node.processes.map((process) => (
+          <Process key={process.key} node={name} process={process} leads={node.leads.includes(process.component)} traffic={traffic} />
+        ))}
+      </div>
+      <Pods pods={node.pods} small={smallPods} />
+    </li>
+  );
+}
+
+const faultAction = (entry: object | undefined) => (entry && "action" in entry ? String(entry.action) : "");

@@ -1,0 +1,39 @@
+// Entry point of the playground, whose cluster runs in a Web Worker.
+import { renderDashboard } from "./app.tsx";
+import { browser } from "./browser.ts";
+import { firstFrame } from "./in-browser/first-frame.ts";
+import { addressOf } from "./in-browser/scenario-address.ts";
+import { workerDeps } from "./in-browser/worker-deps.ts";
+
+/** By then, the cluster has usually started. */
+const STARTED_MS = 5000;
+
+// The build sets this link to the worker's bundle.
+const worker = new Worker(new URL(document.querySelector<HTMLLinkElement>("#cluster")!.href), { type: "module" });
+const { scenario, ...address } = addressOf(location, (to) => history.replaceState(null, "", to));
+const isEmbedded = new URLSearchParams(location.search).has("embed");
+document.documentElement.toggleAttribute("data-embedded", isEmbedded);
+
+renderDashboard(document.body, {
+  ...browser,
+  ...workerDeps({
+    worker,
+    real_ms: () => performance.now(),
+    now: browser.now(),
+    begin: { labs: new URL("labs.json", location.href).href, ...(scenario && { scenario }) },
+    first: firstFrame(browser.now()),
+    savedPage: async () => (await fetch("saved.html")).text(),
+    address: location.origin + location.pathname,
+  }),
+  address,
+  ...(isEmbedded ? { standaloneUrl: `${location.pathname}${location.hash}` } : { hasNavigation: true, hasGuide: scenario === undefined }),
+  loadScreen: () => import("./terminal/screen.ts"),
+});
+// Cache the playground for offline use, after the cluster has started so as not to slow it down. If service workers are unavailable, it
+// still works online.
+if (!isEmbedded) browser.after(STARTED_MS, () => void navigator.serviceWorker?.register("offline.js").catch(() => {}));
+if (isEmbedded)
+  // A page may embed many clusters, so pause those that are off screen.
+  new IntersectionObserver(([entry]) => entry && worker.postMessage({ kind: "visible", isVisible: entry.isIntersecting })).observe(
+    document.body,
+  );

@@ -1,0 +1,110 @@
+import type { EndpointSlice, Node, Service } from "@flotilla/api";
+import type { Clock, Logger, Random, Timer } from "@flotilla/base";
+import type { Informer } from "@flotilla/client";
+import type { Rule } from "@flotilla/forwarding";
+import { type ProxyHealth, proxyHealth } from "./health.ts";
+import { type HealthCheckServers, planHealthChecks } from "./health-checks.ts";
+import type { ProxyMetrics } from "./metrics.ts";
+import type { Forwarder } from "./mode.ts";
+import { planRules } from "./rules.ts";
+
+export interface ProxyDeps {
+  clock: Clock;
+  random: Random;
+  log: Logger;
+  services: Informer<Service>;
+  slices: Informer<EndpointSlice>;
+  /** Informer for this node's Node object, which provides the zone. */
+  node: Informer<Node>;
+  forwarder: Forwarder;
+  metrics: ProxyMetrics;
+  healthChecks: Pick<HealthCheckServers, "sync">;
+  /** Returns the node's current NodePort addresses. */
+  nodePortAddresses: () => string[];
+  /** See NodeInfo.localAddresses. */
+  localAddresses: () => string[];
+  /** Called with the rules after they have changed. */
+  onRules?: (rules: ReadonlyMap<string, Rule>) => void;
+}
+
+export interface ProxyConfig {
+  nodeName: string;
+  /** Changes within this window are batched into one sync. */
+  minSyncPeriod_ms: number;
+  /** Full resync interval, needed because the node's addresses can change. */
+  syncPeriod_ms: number;
+  /** See NodeInfo.sharesPorts. */
+  sharesPorts: boolean;
+  /** See NodeInfo.podRanges. */
+  podRanges: readonly string[];
+}
+
+export interface Proxy {
+  /** Resolves after the first sync. */
+  start(): Promise<void>;
+  stop(): void;
+  health(): ProxyHealth;
+  listening(): string[];
+}
+
+export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
+  const { clock, services, slices, node, metrics, log, forwarder } = deps;
+  let pending: Timer | undefined;
+  let periodic: Timer | undefined;
+  let last_ms = 0;
+  let unsubscribe: (() => void)[] = [];
+
+  const sync = () => {
+    pending?.cancel();
+    pending = undefined;
+    const start_ms = clock.monotonic();
+    const zone = zoneOf(node.lister.get(config.nodeName));
+    const nodeInfo = {
+      nodeName: config.nodeName,
+      nodePortAddresses: deps.nodePortAddresses(),
+      localAddresses: deps.localAddresses(),
+      sharesPorts: config.sharesPorts,
+      podRanges: config.podRanges,
+      ...(zone ? { zone } : {}),
+    };
+    const rules = planRules(services.lister.list(), slices.lister.list(), nodeInfo);
+    forwarder.sync(rules);
+    deps.onRules?.(rules);
+    const checks = planHealthChecks(services.lister.list(), slices.lister.list(), config.nodeName);
+    deps.healthChecks.sync(checks, nodeInfo.nodePortAddresses);
+    last_ms = clock.now();
+    metrics.rules.set(rules.size);
+    metrics.lastSync.set(last_ms / 1000);
+    metrics.syncDuration.observe((clock.monotonic() - start_ms) / 1000);
+  };
+  const scheduleSync = () => {
+    if (periodic) pending ??= clock.setTimeout(sync, config.minSyncPeriod_ms);
+  };
+
+  return {
+    async start() {
+      // Wait for the caches to sync. Otherwise the first sync would close ports that are in use.
+      await Promise.all([services.synced(), slices.synced(), node.synced()]);
+      periodic = clock.setInterval(sync, config.syncPeriod_ms);
+      unsubscribe = [services, slices].map((i) =>
+        (i as Informer<unknown>).subscribe({ add: scheduleSync, update: scheduleSync, delete: scheduleSync }),
+      );
+      // The node's status changes all the time, but only its zone matters here.
+      unsubscribe.push(node.subscribe({ add: scheduleSync, update: (next, old) => zoneOf(next) !== zoneOf(old) && scheduleSync() }));
+      sync();
+      log.info("synced", { services: services.lister.list().length, slices: slices.lister.list().length });
+    },
+    stop() {
+      for (const off of unsubscribe) off();
+      periodic?.cancel();
+      pending?.cancel();
+      periodic = pending = undefined;
+      forwarder.closeAll();
+      deps.healthChecks.sync(new Map(), []);
+    },
+    health: () => proxyHealth(last_ms, forwarder.progress?.(), config.syncPeriod_ms),
+    listening: () => forwarder.listening(),
+  };
+}
+
+const zoneOf = (node: Node | undefined): string | undefined => node?.metadata.labels?.["topology.kubernetes.io/zone"];

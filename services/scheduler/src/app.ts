@@ -1,0 +1,90 @@
+import type { Clock, Logger, Random } from "@flotilla/base";
+import { type ApiClient, CacheSyncWaiter, type EventRecorder, type InformerFactory } from "@flotilla/client";
+import type { Registry } from "prom-client";
+import { Cache } from "./cache.ts";
+import type { Profile } from "./configuration/profile.ts";
+import { watchCluster } from "./event-handlers.ts";
+import type { Extender } from "./extenders/extender.ts";
+import { createMetrics } from "./metrics.ts";
+import { PodNominator } from "./nominations.ts";
+import { reportGated } from "./outcome.ts";
+import type { ClusterEvent } from "./plugin.ts";
+import { Scheduler } from "./scheduler.ts";
+import { schedulerOf } from "./scheduler-name.ts";
+import { type QueueBackoff, SchedulingQueue } from "./scheduling-queue.ts";
+import { createSources } from "./sources.ts";
+
+export interface SchedulerDeps {
+  clock: Clock;
+  random: Random;
+  log: Logger;
+  client: ApiClient;
+  informers: InformerFactory;
+  /** Returns the recorder for events of the scheduler with this name (spec.schedulerName of a pod). */
+  recorder(schedulerName: string): EventRecorder;
+}
+
+export interface SchedulerConfig {
+  profiles: readonly Profile[];
+  extenders?: readonly Extender[];
+  backoff?: QueueBackoff;
+}
+
+/** Upstream's defaults of podInitialBackoffSeconds and podMaxBackoffSeconds. */
+const BACKOFF = { initial_ms: 1_000, max_ms: 10_000 };
+
+export interface RunningScheduler {
+  /** Schedules pods until the signal aborts, because the lease is lost or the process stops. The informers must be running. */
+  lead(signal: AbortSignal): void;
+  /** Health check: returns what blocks scheduling, or undefined if nothing does. */
+  fault(): string | undefined;
+  registry: Registry;
+}
+
+export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): RunningScheduler {
+  const sources = createSources(deps);
+  const { profiles, extenders = [], backoff = BACKOFF } = config;
+  const cache = new Cache();
+  const nominations = new PodNominator();
+  const queue = new SchedulingQueue(deps, retriesOf(profiles), backoff);
+  const metrics = createMetrics(() => queue.sizes());
+  const running = new Map(
+    profiles.map(({ schedulerName, preempts, ...framework }) => [
+      schedulerName,
+      { framework: { ...framework, random: deps.random }, preempts, deps: { ...deps, recorder: deps.recorder(schedulerName) } },
+    ]),
+  );
+  const components = { queue, cache, nominations, profiles: running, extenders, listers: sources.listers, metrics };
+  const scheduler = new Scheduler(components, deps);
+  const lists = new CacheSyncWaiter(deps, sources.required);
+  watchCluster(sources, {
+    cache,
+    nominations,
+    queue,
+    schedules: (name) => running.has(name),
+    notify: () => scheduler.notify(),
+    gated(pod) {
+      const profile = running.get(schedulerOf(pod));
+      if (profile && scheduler.isRunning()) void reportGated(profile.deps, pod);
+    },
+  });
+  return {
+    registry: metrics.registry,
+    fault: () => lists.fault() ?? scheduler.fault(),
+    lead(signal) {
+      // All caches must sync first. Otherwise pods would be bound to nodes that only seem to have free capacity.
+      void lists.wait(signal).then(() => {
+        if (signal.aborted) return;
+        scheduler.start();
+        signal.addEventListener("abort", () => scheduler.stop(), { once: true });
+      });
+    },
+  };
+}
+
+/** Returns a function that says whether a cluster event may make a pod schedulable that a plugin has rejected. */
+function retriesOf(profiles: readonly Profile[]): (plugin: string, event: ClusterEvent) => boolean {
+  const plugins = profiles.flatMap((profile) => profile.plugins);
+  const retryEvents = new Map(plugins.map(({ plugin }) => [plugin.name, new Set<ClusterEvent>(plugin.retryOn)]));
+  return (plugin, event) => retryEvents.get(plugin)?.has(event) ?? true;
+}
