@@ -50,7 +50,7 @@ export const en = {
   },
   unknown: {
     objects: "No API server is reachable. Showing the last known state of pods and Services.",
-    store: "No etcd member is reachable. Showing the last known state of the Raft log.",
+    etcd: "No etcd member is reachable. Showing the last known state of the Raft log.",
   },
   now: {
     leads: (node: string) => `etcd leader: ${node}.`,

@@ -48,7 +48,7 @@ export const es: Texts = {
   },
   unknown: {
     objects: "Ningún servidor de la API responde. Se muestra el último estado conocido de los pods y Services.",
-    store: "Ningún miembro de etcd responde. Se muestra el último estado conocido del log de Raft.",
+    etcd: "Ningún miembro de etcd responde. Se muestra el último estado conocido del log de Raft.",
   },
   now: {
     leads: (node) => `Líder de etcd: ${node}.`,

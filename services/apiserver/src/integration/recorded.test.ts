@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import { judge, type RecordedCase, stepsOf, urlsOf } from "./differential/cases.ts";
+import { classify, type RecordedCase, stepsOf, urlsOf } from "./differential/cases.ts";
 import { Client } from "./differential/client.ts";
 import type { ApiResponse } from "./differential/compare.ts";
 import { customObjects, define } from "./differential/definitions.ts";
@@ -46,7 +46,7 @@ describe("responses of upstream's kube-apiserver to the same requests", () => {
         for (const url of urlsOf(recorded, resource, name)) await client.send({ method: "DELETE", path: `${url}?gracePeriodSeconds=0` });
         // The name of the object is part of some responses.
         const renamed = JSON.parse(JSON.stringify(recorded.upstream).replaceAll("<name>", name)) as ApiResponse;
-        const { differences } = judge(renamed, reply!);
+        const { differences } = classify(renamed, reply!);
         if (differences.length > 0) different.push(`${JSON.stringify([recorded.create, recorded.changes])}\n  ${differences.join("\n  ")}`);
       }
       assert.deepEqual(different, []);

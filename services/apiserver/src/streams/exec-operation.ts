@@ -20,7 +20,7 @@ export function execOperation(kubelets: KubeletClient): Operation {
     const path = kubeletPath(call, container, streams);
     return {
       type: "upgrade",
-      handle: (request, socket, head) => kubelets.command({ clock: ctx.clock, node, path, expected: streams }, request, socket, head),
+      handle: (request, socket, head) => kubelets.command({ clock: ctx.clock, node, path, requested: streams }, request, socket, head),
     };
   };
 }

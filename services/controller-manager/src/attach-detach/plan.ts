@@ -41,10 +41,10 @@ export interface VolumeToAttach {
 }
 
 export type AttachAction =
-  | { kind: "attach"; expected: VolumeToAttach; attachment: VolumeAttachment }
+  | { kind: "attach"; desired: VolumeToAttach; attachment: VolumeAttachment }
   /** The volume is attached to another node, and its access mode allows only one. */
-  | { kind: "multi-attach"; expected: VolumeToAttach; message: string }
-  | { kind: "no-driver"; expected: VolumeToAttach }
+  | { kind: "multi-attach"; desired: VolumeToAttach; message: string }
+  | { kind: "no-driver"; desired: VolumeToAttach }
   /** The cache lacks a new attachment of a volume, so it can't tell whether another one is allowed. */
   | { kind: "wait" }
   | { kind: "detach"; attachment: Stored<VolumeAttachment> };
@@ -57,7 +57,7 @@ const attachmentName = (handle: string, driver: string, node: string): string =>
 
 /** Returns the desired state of the world: the attachments that the existing pods need, by name. */
 export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAttach> {
-  const expected = new Map<string, VolumeToAttach>();
+  const desiredVolumes = new Map<string, VolumeToAttach>();
   for (const pod of view.pods) {
     const node = pod.spec?.nodeName;
     if (!node || isPodTerminal(pod)) continue;
@@ -67,12 +67,13 @@ export function desiredStateOfWorld(view: ClusterView): Map<string, VolumeToAtta
       const csi = volume?.spec?.csi;
       if (!volume || !csi || view.driver(csi.driver)?.spec?.attachRequired === false) continue;
       const name = attachmentName(csi.volumeHandle, csi.driver, node);
-      const known = expected.get(name);
+      const known = desiredVolumes.get(name);
       if (known) known.pods.push(pod);
-      else expected.set(name, { name, driver: csi.driver, handle: csi.volumeHandle, volume: volume.metadata.name, node, pods: [pod] });
+      else
+        desiredVolumes.set(name, { name, driver: csi.driver, handle: csi.volumeHandle, volume: volume.metadata.name, node, pods: [pod] });
     }
   }
-  return expected;
+  return desiredVolumes;
 }
 
 /** A claim that merely has the name of a pod's ephemeral volume holds unrelated data, unless the pod also references it by name. */
@@ -87,18 +88,18 @@ function mayUse(pod: Pod, claim: PersistentVolumeClaim): boolean {
  */
 export function planAttachments(
   view: ClusterView,
-  expected: ReadonlyMap<string, VolumeToAttach>,
+  desiredVolumes: ReadonlyMap<string, VolumeToAttach>,
   unneeded_ms: (name: string) => number,
 ): AttachAction[] {
   const actions: AttachAction[] = [];
   for (const attachment of view.attachments) {
     const { name, deletionTimestamp } = attachment.metadata;
     // Attachments created by other controllers lack this prefix.
-    if (deletionTimestamp || expected.has(name) || !name.startsWith("csi-")) continue;
+    if (deletionTimestamp || desiredVolumes.has(name) || !name.startsWith("csi-")) continue;
     if (!isMountedByNode(attachment, view, unneeded_ms(name))) actions.push({ kind: "detach", attachment });
   }
   const existing = new Map<string, VolumeAttachment>(view.attachments.map((attachment) => [attachment.metadata.name, attachment]));
-  for (const desired of expected.values()) {
+  for (const desired of desiredVolumes.values()) {
     if (existing.has(desired.name)) continue;
     if (!view.isCurrent(desired.volume)) {
       actions.push({ kind: "wait" });
@@ -106,17 +107,17 @@ export function planAttachments(
     }
     const conflict = conflictOf(desired, [...existing.values()], view);
     if (conflict !== undefined) {
-      actions.push({ kind: "multi-attach", expected: desired, message: conflict });
+      actions.push({ kind: "multi-attach", desired, message: conflict });
       continue;
     }
     if (!view.hasDriver(desired.node, desired.driver)) {
-      actions.push({ kind: "no-driver", expected: desired });
+      actions.push({ kind: "no-driver", desired });
       continue;
     }
     const { name, driver: attacher, node: nodeName, volume: persistentVolumeName } = desired;
     const attachment: VolumeAttachment = { metadata: { name }, spec: { attacher, nodeName, source: { persistentVolumeName } } };
     existing.set(name, attachment);
-    actions.push({ kind: "attach", expected: desired, attachment });
+    actions.push({ kind: "attach", desired, attachment });
   }
   return actions;
 }

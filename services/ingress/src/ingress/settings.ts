@@ -27,7 +27,7 @@ export interface Settings {
   cors: Cors & { enabled: boolean };
   affinity?: true;
   cookie: { name: string; path: string; expires?: string; maxAge?: string; domain?: string; sameSite?: string; secure: boolean };
-  canary: Omit<Canary, "backend" | "share"> & { enabled: boolean; weight: number; total: number };
+  canary: Omit<Canary, "backend" | "probability"> & { enabled: boolean; weight: number; total: number };
   limits: Limits;
   logged: boolean;
   /** Set if an access control annotation can't be applied. All requests are then denied. */

@@ -46,7 +46,10 @@ class RuntimeGroup {
   }
 }
 
-const runtimeCalls = ({ main, all }: RuntimeGroup): Pick<Runtime, "version" | "status" | "ownProcess" | "watchContainers" | "close"> => ({
+const runtimeCalls = ({
+  main,
+  all,
+}: RuntimeGroup): Pick<Runtime, "version" | "status" | "daemonProcess" | "watchContainers" | "close"> => ({
   version: () => main.version(),
   daemonProcess: () => main.daemonProcess(),
   status: async () => {

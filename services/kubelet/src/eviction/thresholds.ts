@@ -43,7 +43,7 @@ export function parseThresholds(flags: EvictionFlags): Threshold[] {
     if (amount === undefined) throw new Error(`invalid eviction threshold syntax ${text}, expected <signal><operator><value>`);
     const signal = signalOf(name);
     const least = amountOf(name, amount);
-    if (("share" in least ? least.fraction : least.value) === 0) return []; // "0%" disables a threshold
+    if (("fraction" in least ? least.fraction : least.value) === 0) return []; // "0%" disables a threshold
     const reclaim = reclaims.get(signal);
     return [{ signal, least, grace_ms: grace(signal), ...(reclaim ? { reclaim } : {}) }];
   };
@@ -77,7 +77,7 @@ function amountOf(name: string, text: string): Amount {
 }
 
 export const amountIn = (amount: Amount, capacity: number): number =>
-  "share" in amount ? Math.floor(amount.fraction * capacity) : amount.value;
+  "fraction" in amount ? Math.floor(amount.fraction * capacity) : amount.value;
 
 /** Returns the resources that pods can't request, because they would be evicted before they could use them. */
 export function evictionReserve(thresholds: readonly Threshold[], capacity: ResourceList): ResourceList {

@@ -18,11 +18,11 @@ export interface ProcessUsage {
  */
 export class ProcessMeter {
   private readonly clock: Clock;
-  private readonly runtime: Pick<Runtime, "ownProcess">;
+  private readonly runtime: Pick<Runtime, "daemonProcess">;
   /** The latest sample of each process. Its time is monotonic, so that a change of the wall clock can't distort the next rate. */
   private readonly last = new Map<ProcessUsage["name"], { start_ticks: string; at_ms: number; cpu_ns: number }>();
 
-  constructor(clock: Clock, runtime: Pick<Runtime, "ownProcess">) {
+  constructor(clock: Clock, runtime: Pick<Runtime, "daemonProcess">) {
     this.clock = clock;
     this.runtime = runtime;
   }
