@@ -32,10 +32,13 @@ COPY . .
 RUN node tools/build/main.ts
 
 # The image gets the same Node.js as a clone and the npm package. npm verifies it against the hash in the lock file.
+# koffi's addon comes from this stage too, because the bundles may be built on another architecture.
 FROM ${NODE_IMAGE} AS node
 WORKDIR /src
 COPY --from=manifests /src ./
-RUN npm install --omit=dev --ignore-scripts --no-save && cp node_modules/node-linux-*/bin/node /node
+RUN npm install --omit=dev --ignore-scripts --no-save && cp node_modules/node-linux-*/bin/node /node \
+ && arch=$(node -p process.arch) && mkdir /addon \
+ && cp node_modules/@koromix/koffi-linux-$arch/linux_$arch/koffi.node /addon/koffi-linux-$arch.node
 
 FROM ${BASE_IMAGE} AS kubectl
 ARG KUBECTL_URL=https://dl.k8s.io/release
@@ -57,6 +60,7 @@ RUN apt-get update \
 COPY --from=node /node /usr/local/bin/node
 COPY --from=kubectl /kubectl /usr/local/bin/kubectl
 COPY --from=bundles /src/dist/*js /opt/flotilla/dist/
+COPY --from=node /addon /opt/flotilla/dist
 COPY --from=bundles /src/dist/dashboard /opt/flotilla/dist/dashboard
 COPY --from=bundles /src/LICENSE /src/dist/THIRD_PARTY_NOTICES.txt /opt/flotilla/
 COPY examples/chaos /opt/flotilla/examples/chaos

@@ -64,7 +64,8 @@ for extensions in /usr/lib/*/xtables; do [ -d "$extensions" ] && cp -R --parents
 
 take "$NODE" /usr/bin/node
 if command -v strip >/dev/null; then strip "$root/usr/bin/node"; fi # its symbols take 18 MB
-cp -R dist/*js dist/dashboard "$root/opt/flotilla/dist/"
+takeLibraries dist/*.node
+cp -R dist/*js dist/*.node dist/dashboard "$root/opt/flotilla/dist/"
 cp -R labs deploy/start.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
 mkdir "$root/opt/flotilla/examples"
 cp -R examples/chaos examples/clusters examples/hosts "$root/opt/flotilla/examples/"

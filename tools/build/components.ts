@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { type OnResolveArgs, type Plugin, transform } from "esbuild";
 import { installedNode } from "../../cluster/cli/bin/pinned-node.mjs";
 import { git, ROOT, readText } from "../lib/repository.ts";
+import { addonNotice, copyHostAddon } from "./addon.ts";
 import { buildDashboard } from "./dashboard.ts";
 import { writeIfChanged } from "./files.ts";
 import { Bundler, formatNotices, NOTICES_FILE, type Notice, nodeNotice } from "./notices.ts";
@@ -166,10 +167,11 @@ export async function buildDist(names: string[]): Promise<void> {
   const isSelected = (name: string) => names.length === 0 || names.includes(name) || (name === "bcrypt-worker" && names.includes("etcd"));
   const bundler = new Bundler();
   await buildPrograms(bundler, Object.fromEntries(Object.entries(PROGRAMS).filter(([name]) => isSelected(name))));
+  copyHostAddon(DIST);
   if (isSelected("dashboard")) await buildDashboard(bundler);
   if (names.length > 0) return;
 
-  const notices = [...bundler.notices(), nodeNotice(installedNode() ?? process.execPath), KUBECTL_NOTICE];
+  const notices = [...bundler.notices(), addonNotice(), nodeNotice(installedNode() ?? process.execPath), KUBECTL_NOTICE];
   writeIfChanged(join(DIST, NOTICES_FILE), formatNotices(notices));
   const stamp = join(DIST, ".built");
   writeFileSync(stamp, "");

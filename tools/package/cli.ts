@@ -2,6 +2,7 @@
 // works in an empty directory. Its only dependency is Node.js.
 import { cpSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { downloadOtherAddons } from "../build/addon.ts";
 import { ROOT, readManifest, readText } from "../lib/repository.ts";
 import { withoutRelativeLinks } from "./libraries.ts";
 
@@ -40,6 +41,7 @@ export function stageCli(staging: string): string {
   };
   const target = join(staging, "flotilla");
   for (const path of CONTENTS) cpSync(join(ROOT, path), join(target, path), { recursive: true, filter: isPublished });
+  downloadOtherAddons(join(target, "dist"));
   // npm shows this on the package's page.
   writeFileSync(join(target, "README.md"), withoutRelativeLinks(readText("docs/guides/npm-package.md")));
   writeFileSync(join(target, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);

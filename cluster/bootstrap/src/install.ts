@@ -13,7 +13,7 @@ export const hostInstall = ({ installDir }: HostLayout): Install => ({
 });
 
 /**
- * Installs Node.js and the component bundles on this host.
+ * Installs Node.js, the component bundles and their native addon on this host.
  * @param dist the directory with the bundles
  */
 export function installBinaries(layout: HostLayout, dist: string): void {
@@ -21,7 +21,7 @@ export function installBinaries(layout: HostLayout, dist: string): void {
   if (install.dist === dist) return;
   for (const dir of [dirname(install.node), install.dist]) mkdirSync(dir, { recursive: true });
   copy(process.execPath, install.node);
-  for (const file of readdirSync(dist)) if (/\.m?js$/.test(file)) copy(join(dist, file), join(install.dist, file));
+  for (const file of readdirSync(dist)) if (/\.(m?js|node)$/.test(file)) copy(join(dist, file), join(install.dist, file));
   // The dashboard and its example experiments.
   for (const dir of ["dashboard", "../examples/chaos"]) {
     if (existsSync(join(dist, dir))) cpSync(join(dist, dir), join(install.dist, dir), { recursive: true });

@@ -20,7 +20,9 @@ test("the npm package creates a cluster from an empty directory, with dashboard,
   const packages = readdirSync(join(dir, "node_modules")).filter((name) => !name.startsWith("."));
   assert.deepEqual(packages, ["flotilla", `node-linux-${process.arch}`]);
   const notices = readFileSync(join(dir, "node_modules/flotilla/dist/THIRD_PARTY_NOTICES.txt"), "utf8");
-  assert.match(notices, /^preact .*^yaml /ms);
+  assert.match(notices, /^koffi .*^preact .*^yaml /ms);
+  const addons = readdirSync(join(dir, "node_modules/flotilla/dist")).filter((name) => name.endsWith(".node"));
+  assert.deepEqual(addons, ["koffi-linux-arm64.node", "koffi-linux-x64.node"]);
   cluster.program = join(dir, "node_modules/.bin/flotilla");
   const inDir = { cwd: dir };
 

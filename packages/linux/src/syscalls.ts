@@ -1,0 +1,74 @@
+/**
+ * System calls that Node.js has no API for. They call the C library through koffi (https://koffi.dev), and so block the calling thread,
+ * like the synchronous functions of node:fs. They also fail like those: with an error that has `code`, `errno` and `syscall`.
+ *
+ * Importing this module costs nothing, because the first call loads koffi. To add a system call, copy its prototype from the manual page.
+ */
+import { getSystemErrorMessage, getSystemErrorName } from "node:util";
+import type { LibraryHandle } from "koffi";
+
+type Koffi = Pick<typeof import("koffi"), "load" | "errno">;
+
+let loaded: { koffi: Koffi; libc: LibraryHandle } | undefined;
+
+function load(): { koffi: Koffi; libc: LibraryHandle } {
+  const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);
+  // The bundles run without node_modules, so the build copies koffi's addon next to them (tools/build/addon.ts).
+  const koffi: Koffi = require(import.meta.url.endsWith(".ts") ? "koffi" : `./koffi-linux-${process.arch}.node`);
+  return { koffi, libc: koffi.load(null) }; // the libraries that Node.js itself has loaded
+}
+
+/**
+ * Declares a function of the C library that returns -1 and sets errno if it fails.
+ * @param result its C type
+ * @param parameters their C types. "..." stands for variable arguments, each of which is passed as its C type followed by its value
+ */
+function declare(result: string, syscall: string, parameters: string[]): (...args: unknown[]) => number {
+  let call: ((...args: unknown[]) => number) | undefined;
+  return (...args) => {
+    loaded ??= load();
+    call ??= loaded.libc.func(syscall, result, parameters);
+    const value = call(...args);
+    if (value === -1) throw errnoException(syscall, -loaded.koffi.errno());
+    return value;
+  };
+}
+
+/** @param errno negative, as in Node's own errors */
+function errnoException(syscall: string, errno: number): NodeJS.ErrnoException {
+  const code = getSystemErrorName(errno);
+  return Object.assign(new Error(`${code}: ${getSystemErrorMessage(errno)}, ${syscall}`), { errno, code, syscall });
+}
+
+const libc = {
+  ioctl: declare("int", "ioctl", ["int", "unsigned long", "..."]),
+  setns: declare("int", "setns", ["int", "int"]),
+  socket: declare("int", "socket", ["int", "int", "int"]),
+};
+
+/**
+ * Controls a device or a file system; see ioctl(2).
+ * @param argument an integer, or memory that the kernel gets a pointer to, such as `Uint32Array.of(2)` for a pointer to an int. The kernel
+ *   may write to it, and doesn't know its length: it must be at least as large as the request's struct
+ * @returns the request's result, which is 0 for most
+ */
+export function ioctl(fd: number, request: number, argument: number | NodeJS.TypedArray = 0): number {
+  return libc.ioctl(fd, request, typeof argument === "number" ? "unsigned long" : "void *", argument);
+}
+
+/**
+ * Moves the calling thread, but not the rest of the process, into a namespace; see setns(2).
+ * @param fd an open namespace file, such as /proc/PID/ns/net
+ * @param type the `CLONE_NEW*` flag of the namespace's type
+ */
+export function setns(fd: number, type: number): void {
+  libc.setns(fd, type);
+}
+
+/**
+ * Creates a socket; see socket(2).
+ * @returns its file descriptor, which the caller must close
+ */
+export function socket(domain: number, type: number, protocol = 0): number {
+  return libc.socket(domain, type, protocol);
+}
