@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Namespaces } from "@flotilla/api";
+import { apiError, Namespaces, ServiceAccounts } from "@flotilla/api";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
 import type { FoundLab } from "./catalog.ts";
 import type { LabEnvironment } from "./environment.ts";
-import { setUpLab } from "./prepare.ts";
+import { createNamespace, setUpLab } from "./prepare.ts";
 
 test("a lab doesn't delete a user's namespace of the same name", async () => {
   const clock = new FakeClock();
@@ -22,4 +22,18 @@ test("a lab doesn't delete a user's namespace of the same name", async () => {
   const found = { lab: { name: "components", spec: { needs: { controlPlanes: 0, workers: 0 } } } } as FoundLab;
   await assert.rejects(setUpLab(labEnv, found, labEnv.archive, assert.fail), /the namespace lab-components was not created by a lab/);
   assert.deepEqual(api.writes(), []);
+});
+
+test("a lab's namespace is created during an etcd election, also if a failed request was committed", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const stopFailing = api.react("create", "namespaces", () => {
+    stopFailing();
+    api.seed(Namespaces, { metadata: { name: "lab-components" } });
+    api.seed(ServiceAccounts, { metadata: { name: "default", namespace: "lab-components" } });
+    throw apiError("InternalError", "etcdserver: request timed out, possibly due to previous leader failure");
+  });
+  const labEnv = { api, deps: { clock } } as unknown as LabEnvironment;
+  await Promise.all([createNamespace(labEnv, "lab-components"), clock.advanceAsync(1000)]);
+  assert.equal(api.writes("namespaces").length, 2);
 });

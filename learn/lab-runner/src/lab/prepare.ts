@@ -1,4 +1,4 @@
-import { isNotFound, Namespaces, Pods, ServiceAccounts } from "@flotilla/api";
+import { ignoreNotFound, isAlreadyExists, isApiError, isNotFound, Namespaces, Pods, ServiceAccounts } from "@flotilla/api";
 import { retry, sleep, uuid } from "@flotilla/base";
 import { replay, valuesFor } from "@flotilla/labs";
 import { LabError } from "../errors.ts";
@@ -89,26 +89,39 @@ async function checkSize(labEnv: LabEnvironment, { lab }: FoundLab): Promise<voi
   throw new LabError((messages) => messages.needsNodes(controlPlanes, workers));
 }
 
+const isUnavailable = (error: unknown): boolean => isApiError(error) && (error.code >= 500 || error.code === 429);
+
+/** Retries a request while the control plane is unavailable. Labs often start or stop right after a failure, during the failover. */
+function acrossFailover<T>({ deps }: LabEnvironment, request: (attempt: number) => Promise<T>): Promise<T> {
+  return retry(deps.clock, { timeout_ms: TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS, isRetriable: isUnavailable }, request);
+}
+
 /** Creates a namespace and waits for its default service account, without which pods are rejected. */
-async function createNamespace({ api, deps }: LabEnvironment, name: string): Promise<void> {
-  await api.create(Namespaces, { metadata: { name, labels: { [MANAGED_BY.label]: MANAGED_BY.value } } });
-  const options = { timeout_ms: TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS, isRetriable: isNotFound };
+export async function createNamespace(labEnv: LabEnvironment, name: string): Promise<void> {
+  const { api, deps } = labEnv;
+  await acrossFailover(labEnv, (attempt) =>
+    api.create(Namespaces, { metadata: { name, labels: { [MANAGED_BY.label]: MANAGED_BY.value } } }).catch((error) => {
+      // An earlier attempt may have been committed although it failed.
+      if (attempt === 0 || !isAlreadyExists(error)) throw error;
+    }),
+  );
+  const isRetriable = (error: unknown) => isNotFound(error) || isUnavailable(error);
+  const options = { timeout_ms: TIMEOUT_MS, interval_ms: POLL_INTERVAL_MS, isRetriable };
   await retry(deps.clock, options, () => api.get(ServiceAccounts, "default", { namespace: name }));
 }
 
 /** Deletes a lab's namespace. Returns "foreign" and keeps it if no lab created it. */
-async function removeNamespace({ api, deps }: LabEnvironment, name: string, wait: boolean): Promise<"removed" | "foreign"> {
-  const ignoreNotFound = (error: unknown) => {
-    if (!isNotFound(error)) throw error;
-  };
-  const exists = await api.get(Namespaces, name).catch(ignoreNotFound);
-  if (!exists) return "removed";
-  if (exists.metadata.labels?.[MANAGED_BY.label] !== MANAGED_BY.value) return "foreign";
+async function removeNamespace(labEnv: LabEnvironment, name: string, wait: boolean): Promise<"removed" | "foreign"> {
+  const { api, deps } = labEnv;
+  const ifFound = <T>(request: () => Promise<T>) => acrossFailover(labEnv, request).catch(ignoreNotFound);
+  const namespace = await ifFound(() => api.get(Namespaces, name));
+  if (!namespace) return "removed";
+  if (namespace.metadata.labels?.[MANAGED_BY.label] !== MANAGED_BY.value) return "foreign";
   // No grace period, to avoid waiting for processes that ignore SIGTERM.
-  await api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }).catch(ignoreNotFound);
-  await api.delete(Namespaces, name).catch(ignoreNotFound);
+  await ifFound(() => api.deleteCollection(Pods, { namespace: name, gracePeriodSeconds: 0 }));
+  await ifFound(() => api.delete(Namespaces, name));
   const end_ms = deps.clock.monotonic() + TIMEOUT_MS;
-  while (wait && (await api.get(Namespaces, name).catch(ignoreNotFound))) {
+  while (wait && (await ifFound(() => api.get(Namespaces, name)))) {
     if (deps.clock.monotonic() > end_ms) throw new LabError((messages) => messages.namespaceStuck(name));
     await sleep(deps.clock, POLL_INTERVAL_MS);
   }

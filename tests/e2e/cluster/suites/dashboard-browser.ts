@@ -81,6 +81,7 @@ export function labInDashboard(cluster: DashboardCluster): void {
       };
       await page.getByRole("button", { name: "Labs", exact: true }).click();
       await page.getByRole("button", { name: "Start: etcd leader election" }).click();
+      assert.match(await reads(page, "[role=status][data-ok]"), /flotilla lab start leader-election/); // or why it didn't start
       await shows(page, ".current-step", /^Step 1 of 4: Find the leader/, PREPARED_MS);
       await typeCommand(/container-runtime@worker\d/); // the last line, since the terminal is only a few rows high
       await shows(page, "h1", LEADS); // on a busy host, an etcd election may be in progress
