@@ -72,8 +72,10 @@ describe("a cluster in a Docker engine that is isolated from the client", { conc
         .getByText(/etcd leader: cp\d/)
         .first()
         .waitFor();
+      const link = page.locator('.served a[href="http://web.default.svc.localhost:7080/"]');
+      await link.waitFor();
       const opened = page.waitForEvent("popup");
-      await page.locator('.served a[href="http://web.default.svc.localhost:7080/"]').click();
+      await link.click();
       await (await opened).getByText(/^v1 web-/).waitFor();
     } finally {
       await browser.close();

@@ -12,6 +12,11 @@ import { debianImage, nodeImage, skipReason } from "../image/base-images.ts";
 const IMAGES = { debian: "flotilla-gitlab-test/debian", node: "flotilla-gitlab-test/node" };
 /** Where a runner puts the repository. */
 const PROJECT = "/builds/example/project";
+/** A privileged runner mounts these read-write. With capabilities alone, Docker mounts them read-only. */
+const WRITABLE_KERNEL_FILES = `
+for point in /proc/sys /sys /sys/fs/cgroup /sys/fs/cgroup/*; do
+  if [ ! -L "$point" ] && mountpoint -q "$point"; then mount -o remount,bind,rw "$point"; fi
+done`;
 
 interface Job {
   readonly variables: Record<string, string>;
@@ -42,6 +47,7 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: skipReason()
   container = (
     await ok("docker", ["run", "--detach", ...CLUSTER_PRIVILEGES, `--workdir=${PROJECT}`, ...variables, IMAGES.node, "sleep", "infinity"])
   ).trim();
+  await ok("docker", ["exec", container, "sh", "-ec", WRITABLE_KERNEL_FILES]);
   for (const name of ["package.json", file]) await ok("docker", ["cp", join(dir, name), `${container}:${PROJECT}/${name}`]);
   /** The lines of a script share a shell, which exits at the first failure. */
   const play = (lines: string[]) => {
