@@ -3,7 +3,7 @@
 import { utimesSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
-import { type OnResolveArgs, type Plugin, transform } from "esbuild";
+import { type BuildOptions, type OnResolveArgs, type Plugin, transform } from "esbuild";
 import { installedNode } from "../../cluster/cli/bin/pinned-node.mjs";
 import { git, ROOT, readText } from "../lib/repository.ts";
 import { addonNotice, copyHostAddon } from "./addon.ts";
@@ -47,6 +47,9 @@ const PROGRAMS = {
   federation: "extras/federation/controller/src/main.ts",
   classroom: "extras/classroom/src/main.ts",
 };
+
+/** The name of the bundle with grpc-js, which all programs share. */
+const GRPC_JS = "grpc-js";
 
 /** Returns the names that `buildDist` accepts. */
 export const componentNames = (): string[] => [...Object.keys(PROGRAMS), "dashboard"];
@@ -112,6 +115,19 @@ const unused: Plugin = {
   },
 };
 
+// Few processes call grpc-js, but all can. In a bundle of its own, it is only read and parsed by those that do.
+const sharedGrpcJs: Plugin = {
+  name: "shared-grpc-js",
+  setup(build) {
+    build.onResolve({ filter: /^@grpc\/grpc-js$/ }, ({ path }) => ({ path, namespace: "shared" }));
+    build.onResolve({ filter: /.*/, namespace: "shared" }, ({ path }) => ({ path, external: true }));
+    build.onLoad({ filter: /.*/, namespace: "shared" }, () => ({
+      contents: `module.exports = require("./${GRPC_JS}.mjs").default;`,
+      loader: "js",
+    }));
+  },
+};
+
 /** Returns the commit and its date. The date is not the time of the build, so that builds are reproducible. */
 function builtFrom(): { commit: string; clean: boolean; date: string } | undefined {
   try {
@@ -130,29 +146,44 @@ function builtFrom(): { commit: string; clean: boolean; date: string } | undefin
 /** Escapes the non-ASCII characters that esbuild leaves in regular expressions and comments. */
 const toAscii = (text: string) => text.replace(/[^\0-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
+/** The parameters of the function that each bundle evaluates to. The launcher calls it. */
+const PARAMETERS = "(require, __filename, __dirname, __url)";
+
 async function buildPrograms(bundler: Bundler, entryPoints: Record<string, string>): Promise<void> {
   const built = builtFrom();
-  const outputs = await bundler.bundle({
+  const common: BuildOptions = {
     define: { "import.meta.url": "__url", ...(built && { BUILT_FROM: JSON.stringify(built) }) },
-    plugins: [unused, builtins],
-    entryPoints,
     outdir: DIST,
     platform: "node",
     target: "node24",
-    format: "esm",
     sourcemap: "linked",
     sourcesContent: false, // the sources are next to dist/
     minifySyntax: true,
     minifyWhitespace: true,
-    // The launcher calls this function. It is async for top-level await, and the imports of built-in modules have become calls.
-    banner: { js: '(async (require, __filename, __dirname, __url) => {"use strict";' },
-    footer: { js: "})" },
     lineLimit: 160, // Node prints the line in which a process crashed, so lines must be short
     external: ["*.node"],
+  };
+  const programs = await bundler.bundle({
+    ...common,
+    entryPoints,
+    plugins: [unused, sharedGrpcJs, builtins],
+    format: "esm",
+    // The function is async for top-level await, and the imports of built-in modules have become calls.
+    banner: { js: `(async ${PARAMETERS} => {"use strict";` },
+    footer: { js: "})" },
   });
-  for (const { path, contents, text } of outputs) writeIfChanged(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
+  const library = await bundler.bundle({
+    ...common,
+    entryPoints: { [GRPC_JS]: "@grpc/grpc-js" },
+    plugins: [unused, builtins],
+    format: "cjs",
+    banner: { js: `(${PARAMETERS} => {"use strict"; const module = { exports: {} }, { exports } = module;` },
+    footer: { js: "return module.exports})" },
+  });
+  for (const { path, contents, text } of [...programs, ...library])
+    writeIfChanged(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
   const launcher = await transform(readText("tools/build/launcher.ts"), { loader: "ts" });
-  for (const name of Object.keys(entryPoints)) writeIfChanged(join(DIST, `${name}.mjs`), Buffer.from(launcher.code));
+  for (const name of [...Object.keys(entryPoints), GRPC_JS]) writeIfChanged(join(DIST, `${name}.mjs`), Buffer.from(launcher.code));
 }
 
 const KUBECTL_NOTICE: Notice = {

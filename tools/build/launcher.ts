@@ -86,4 +86,5 @@ function compile() {
 const { script, found, warm } = compile();
 if (cacheFile && !found) process.once("exit", () => save(cacheFile, false)); // for short-lived processes, such as `flotilla status`
 if (cacheFile && !warm) setTimeout(() => save(cacheFile, true), WARM_AFTER_MS + Math.random() * JITTER_MS).unref();
-await script.runInThisContext()(createRequire(file), file, dirname(file), pathToFileURL(file).href);
+// A program returns a promise, whose rejection crashes the process. A library returns its exports.
+export default script.runInThisContext()(createRequire(file), file, dirname(file), pathToFileURL(file).href);
