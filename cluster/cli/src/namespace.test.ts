@@ -25,7 +25,7 @@ async function requestedNamespace(t: TestContext, contextNamespace: string, ...a
       requested = namespace;
       return { urls: ["http://127.0.0.1:1"] };
     },
-    act({ target }: { target: string }) {
+    runAction({ target }: { target: string }) {
       requested = target;
       return { components: [], message: "", atMs: 0 };
     },
