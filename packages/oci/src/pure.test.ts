@@ -66,7 +66,7 @@ test("the lowest variant for the host's platform is chosen from an index", () =>
   assert.equal(choosePlatform(manifests, platformOf("arm64")), manifests[0]);
   assert.throws(
     () => choosePlatform(manifests, platformOf("s390x")),
-    /no match for platform in manifest: not found \(expected linux\/s390x\)/,
+    /no match for platform in manifest: not found \(wanted linux\/s390x\)/,
   );
 });
 
