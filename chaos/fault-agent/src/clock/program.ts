@@ -16,51 +16,70 @@ export const SAVED_BYTES = 8;
 const DATA_BYTES = 0x40;
 
 /**
- * x86-64 machine code that gets the time with a system call and adds the offset. It may only use caller-saved registers (System V ABI,
- * chapter 3.2). CLOCK_REALTIME is clock 0, and CLOCK_REALTIME_COARSE is clock 5.
+ * The code that runs in the target process, as the listing of an assembler (GNU as, `.intel_syntax noprefix`): offset in the patch, machine
+ * code, source. As in Chaos Mesh, it has to be machine code, because it replaces functions in a process that can't load a library. It gets
+ * the time with a system call and adds the offset, and only uses caller-saved registers (System V ABI for x86-64, chapter 3.2).
+ *
+ * It follows the patch's data, whose fields have 64 bits each:
+ *
+ *     00  until          10  nanoseconds     20  owner
+ *     08  seconds        18  microseconds    28  the first bytes of the three replaced functions
  */
-const CODE = `
-  b8e4000000       clock_gettime(clock: edi, time: rsi):  mov eax, 228
-  0f05             syscall
-  85c0 755f        if (eax != 0) goto done
-  83ff05 7404      if (edi == 5) goto real
-  85ff 7556        if (edi != 0) goto done
-  4889f7           real:  mov rdi, rsi
-  488b15b2ffffff   mov rdx, [nanoseconds]
-  b900ca9a3b       mov ecx, 1000000000
-  eb1c             goto shift
+const LISTING = `
+  # int clock_gettime(clock: edi, struct timespec *time: rsi)
+  40  b8e4000000      clock_gettime:  mov eax, 228                   # SYS_clock_gettime
+  45  0f05                            syscall
+  47  85c0                            test eax, eax
+  49  755f                            jnz done
+  4b  83ff05                          cmp edi, 5                     # CLOCK_REALTIME_COARSE
+  4e  7404                            je realtime
+  50  85ff                            test edi, edi                  # CLOCK_REALTIME; no other clock is skewed
+  52  7556                            jnz done
+  54  4889f7          realtime:       mov rdi, rsi
+  57  488b15b2ffffff                  mov rdx, [rip + nanoseconds]
+  5e  b900ca9a3b                      mov ecx, 1000000000
+  63  eb1c                            jmp shift
 
-  b860000000       gettimeofday(time: rdi, zone: rsi):  mov eax, 96
-  0f05             syscall
-  85c0 753a        if (eax != 0) goto done
-  4885ff 7435      if (rdi == 0) goto done
-  488b159cffffff   mov rdx, [microseconds]
-  b940420f00       mov ecx, 1000000
+  # int gettimeofday(struct timeval *time: rdi, zone: rsi)
+  65  b860000000      gettimeofday:   mov eax, 96                    # SYS_gettimeofday
+  6a  0f05                            syscall
+  6c  85c0                            test eax, eax
+  6e  753a                            jnz done
+  70  4885ff                          test rdi, rdi
+  73  7435                            jz done
+  75  488b159cffffff                  mov rdx, [rip + microseconds]
+  7c  b940420f00                      mov ecx, 1000000
 
-  4c8b07           shift(time: rdi, fraction: rdx, fractions in a second: rcx):  mov r8, [rdi]
-  4c3b0575ffffff   cmp r8, [until]
-  7d1d             if (r8 >= until) goto done
-  4c030574ffffff   add r8, [seconds]
-  48035708         add rdx, [rdi + 8]
-  4839ca 7c06      if (rdx < rcx) goto store
-  4829ca 49ffc0    rdx -= rcx, r8 += 1
-  4c8907           store:  mov [rdi], r8
-  48895708         mov [rdi + 8], rdx
-  c3               done:  ret
+  # Adds the offset to { seconds, fraction } at rdi. rdx is the offset's fraction, and rcx is the number of fractions in a second.
+  81  4c8b07          shift:          mov r8, [rdi]
+  84  4c3b0575ffffff                  cmp r8, [rip + until]
+  8b  7d1d                            jge done                       # the skew has expired
+  8d  4c030574ffffff                  add r8, [rip + seconds]
+  94  48035708                        add rdx, [rdi + 8]
+  98  4839ca                          cmp rdx, rcx
+  9b  7c06                            jl store
+  9d  4829ca                          sub rdx, rcx                   # carry
+  a0  49ffc0                          inc r8
+  a3  4c8907          store:          mov [rdi], r8
+  a6  48895708                        mov [rdi + 8], rdx
+  aa  c3              done:           ret
 
-  57               time(seconds: rdi):  push rdi
-  4883ec10         sub rsp, 16
-  bf05000000       mov edi, 5
-  4889e6           mov rsi, rsp
-  e883ffffff       call clock_gettime
-  58 59 5f         pop rax, rcx, rdi
-  4885ff 7403      if (rdi == 0) goto end
-  488907           mov [rdi], rax
-  c3               end:  ret
+  # time_t time(time_t *result: rdi)
+  ab  57              time:           push rdi
+  ac  4883ec10                        sub rsp, 16                    # a struct timespec
+  b0  bf05000000                      mov edi, 5                     # CLOCK_REALTIME_COARSE
+  b5  4889e6                          mov rsi, rsp
+  b8  e883ffffff                      call clock_gettime
+  bd  58                              pop rax                        # the seconds
+  be  59                              pop rcx
+  bf  5f                              pop rdi
+  c0  4885ff                          test rdi, rdi
+  c3  7403                            jz return
+  c5  488907                          mov [rdi], rax
+  c8  c3              return:         ret
 `;
 
-/** Each line's machine code is the hex text before the first two spaces. */
-const code = Buffer.from(CODE.replace(/^ *((?:[0-9a-f]+ )*[0-9a-f]+) {2}.*$/gm, "$1").replace(/\s/g, ""), "hex");
+const code = Buffer.from([...LISTING.matchAll(/^ +[0-9a-f]{2} +([0-9a-f]+) /gm)].map(([, bytes]) => bytes).join(""), "hex");
 
 export const PATCH_BYTES = DATA_BYTES + code.length;
 
