@@ -9,10 +9,8 @@ export interface AgentDeps {
 
 /** The dependencies for starting a fault. */
 export interface FaultDeps extends AgentDeps {
-  /** Unique ID of the fault. It is part of the names of its network interfaces, nftables tables and files. */
+  /** Unique ID of the fault. It is part of the names of its network interfaces and nftables tables. */
   id: string;
-  /** Directory for the helper binaries that the agent generates and runs. */
-  workDir: string;
 }
 
 /** Injects a fault. Resolves once it is in effect. @throws Error if it can't be injected */

@@ -6,18 +6,13 @@ import { startFault } from "./faults.ts";
 
 const REPORT_MS = 100;
 
-export interface AgentConfig {
-  /** Directory for the helper binaries that the agent generates and runs. */
-  workDir: string;
-}
-
 export interface Agent extends Component {
   /** Injects a fault, or heals it if the task has no kind. The outcome is reported through `print`. */
   handle(task: AgentTask): void;
 }
 
 /** Runs any number of faults concurrently and reports their effects. */
-export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => void }, { workDir }: AgentConfig): Agent {
+export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => void }): Agent {
   const { log, print } = deps;
   const faults = new Map<string, { running: RunningFault; reported: string }>();
   /** Serializes the tasks of each fault. */
@@ -31,7 +26,7 @@ export function createAgent(deps: AgentDeps & { print: (report: AgentReport) => 
     print({ id, ...effect, problem: "", ended: false });
   };
   const inject = async (task: AgentTask) => {
-    faults.set(task.id, { running: await startFault({ ...deps, id: task.id, workDir }, task), reported: "" });
+    faults.set(task.id, { running: await startFault({ ...deps, id: task.id }, task), reported: "" });
     report(task.id);
   };
   const heal = async (id: string) => {

@@ -15,7 +15,7 @@ test("rules stay until they are released, even if nft finds no terminfo entry", 
     else process.env["TERM"] = terminal;
   });
   const table = "{ flags owner; chain resets { type filter hook output priority 0; }; }";
-  const rules = await createOwnedTable("inet held", table, place.network, networks.workDir);
+  const rules = await createOwnedTable("inet held", table, place.network);
   // Give a failing nft time to exit.
   await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 300));
   const tables = () => networks.run(place, "nft", "list", "tables");
@@ -28,8 +28,5 @@ test("invalid rules are rejected with nft's error message", { skip: skipReason }
   const networks = new TwoNetworks();
   t.after(() => networks.remove());
   const [place] = await networks.create();
-  await assert.rejects(
-    createOwnedTable("inet held", "{ nonsense }", place.network, networks.workDir),
-    /nft rejected the rules: .*syntax error/s,
-  );
+  await assert.rejects(createOwnedTable("inet held", "{ nonsense }", place.network), /nft rejected the rules: .*syntax error/s);
 });

@@ -13,8 +13,8 @@ export interface OwnedTable {
  * @param network path of the network namespace
  * @throws Error with nft's error message
  */
-export function createOwnedTable(name: string, table: string, network: string, workDir: string): Promise<OwnedTable> {
-  const child = inNetwork(network, workDir, () => spawn("nft", ["-i"], { stdio: "pipe" }));
+export function createOwnedTable(name: string, table: string, network: string): Promise<OwnedTable> {
+  const child = inNetwork(network, () => spawn("nft", ["-i"], { stdio: "pipe" }));
   const exited = new Promise<void>((resolve) => child.once("close", () => resolve()));
   const release = () => {
     child.stdin.end();

@@ -44,7 +44,7 @@ export function nodePaths(layout: HostLayout, isControlPlane: boolean): string[]
     layout.images,
     layout.imageStore,
     layout.installDir,
-    ...["tools", "overlay", "volumes"].map((name) => join(layout.state, name)),
+    ...["tools", "volumes"].map((name) => join(layout.state, name)),
     layout.nodeFile,
     layout.run,
   ];

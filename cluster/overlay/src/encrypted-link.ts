@@ -1,4 +1,3 @@
-import { mkdirSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
 import { CIPHER_BYTES, type FrameCipher } from "./cipher.ts";
 import type { Link, LinkConfig } from "./link.ts";
@@ -12,15 +11,8 @@ const KEEPALIVE_ETHERTYPE = "88b5";
 /**
  * Creates an interface whose packets this process encrypts and tunnels. Datagrams are authenticated, so replies can go to the source of the
  * last one, which also reaches hosts behind NAT.
- * @param workDir a writable directory from which binaries can be executed
  */
-export async function createEncryptedLink(
-  { name, local, port }: LinkConfig,
-  workDir: string,
-  cipher: FrameCipher,
-  clock: Clock,
-): Promise<Link> {
-  mkdirSync(workDir, { recursive: true });
+export async function createEncryptedLink({ name, local, port }: LinkConfig, cipher: FrameCipher, clock: Clock): Promise<Link> {
   const self = macToHex(local.mac);
   const hosts = new PeerTable(local, port);
   const socket = await openSocket(port);
@@ -29,7 +21,7 @@ export async function createEncryptedLink(
   };
   const sendKeepalive = (target: string, endpoint: Endpoint) =>
     send(cipher.seal(Buffer.from(`${target}${self}${KEEPALIVE_ETHERTYPE}`, "hex")), endpoint);
-  const device = openTapFor(socket, name, workDir, (write) => {
+  const device = openTapFor(socket, name, (write) => {
     socket.on("message", (datagram, endpoint) => {
       if (endpoint.port === 0) return; // spoofed: replying to port 0 is impossible
       const frame = cipher.open(datagram);

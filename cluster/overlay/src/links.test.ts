@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 
@@ -31,14 +29,12 @@ END`;
 
 /** Fake hosts: network namespaces that are deleted after the test. */
 class TestHosts {
-  private readonly workDir = mkdtempSync(join(tmpdir(), "flotilla-overlay-"));
   private readonly children: ChildProcess[] = [];
   private readonly hosts: ChildProcess[] = [];
 
   constructor(t: TestContext) {
     t.after(() => {
       for (const child of this.children) child.kill("SIGKILL");
-      rmSync(this.workDir, { recursive: true, force: true });
     });
   }
 
@@ -65,7 +61,7 @@ class TestHosts {
   }
 
   async startOverlay(host: number, addresses: readonly string[], backend: string): Promise<void> {
-    const end = [process.execPath, TEST_HOST, `${host}`, addresses.join(","), backend, this.workDir];
+    const end = [process.execPath, TEST_HOST, `${host}`, addresses.join(","), backend];
     await this.start("nsenter", ...inside(this.hosts[host - 1]!), ...end);
   }
 

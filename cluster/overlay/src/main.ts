@@ -45,7 +45,6 @@ const FLAGS = {
     default: "",
     help: "a file with a 32-byte key shared by all hosts; enables encryption, which runs in this process instead of the kernel",
   },
-  "work-dir": { type: "string", default: "/var/lib/flotilla/overlay", help: "a writable directory from which binaries can be executed" },
 } as const satisfies FlagSpecs;
 
 const SUMMARY = "Connects pods on different hosts over VXLAN.";
@@ -57,15 +56,14 @@ await runMain("overlay", SUMMARY, FLAGS, async (flags, deps) => {
   const keyFile = flags["encryption-key-file"];
   const cipher = keyFile ? new FrameCipher(readFileSync(keyFile), deps.random) : undefined;
   if (cipher && flags.backend === "kernel") throw new FlagError("--encryption-key-file: the kernel's VXLAN can't encrypt packets");
-  const createUserspace = (config: LinkConfig) => createUserspaceLink(config, flags["work-dir"]);
   const createLink = (config: LinkConfig) => {
-    if (cipher) return createEncryptedLink(config, flags["work-dir"], cipher, deps.clock);
+    if (cipher) return createEncryptedLink(config, cipher, deps.clock);
     if (!hasAddress(config.local)) throw new Error("this host is behind NAT, which requires encryption");
-    if (flags.backend === "process") return createUserspace(config);
+    if (flags.backend === "process") return createUserspaceLink(config);
     if (flags.backend === "kernel") return createKernelLink(config);
     return createKernelLink(config).catch((error) => {
       deps.log.info("the kernel's VXLAN is not available, using the userspace implementation", { error: errorMessage(error) });
-      return createUserspace(config);
+      return createUserspaceLink(config);
     });
   };
   await runNft(rulesOf(flags.interface, flags["cluster-cidr"]));

@@ -1,6 +1,5 @@
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { mkdirSync } from "node:fs";
 import { openTap } from "@flotilla/linux/netns/tap.ts";
 import { hasAddress, type Link, type LinkConfig } from "./link.ts";
 import { decapsulate, destinationMac, encapsulate, macToHex, OVERHEAD_BYTES } from "./vxlan.ts";
@@ -26,14 +25,9 @@ export async function openSocket(port: number): Promise<Socket> {
 }
 
 /** Opens the TAP device that goes with a socket. If that fails, the socket is closed, so that a retry finds its port free. */
-export function openTapFor(
-  socket: Socket,
-  name: string,
-  workDir: string,
-  connect: Parameters<typeof openTap>[3],
-): ReturnType<typeof openTap> {
+export function openTapFor(socket: Socket, name: string, connect: Parameters<typeof openTap>[2]): ReturnType<typeof openTap> {
   try {
-    return openTap(name, "/proc/self/ns/net", workDir, connect);
+    return openTap(name, "/proc/self/ns/net", connect);
   } catch (error) {
     socket.close();
     throw error;
@@ -43,14 +37,12 @@ export function openTapFor(
 /**
  * Creates a userspace VXLAN interface, for kernels without VXLAN. It is wire-compatible with the kernel's. The interface disappears when
  * this process exits.
- * @param workDir a writable directory from which binaries can be executed
  */
-export async function createUserspaceLink({ name, port }: LinkConfig, workDir: string): Promise<Link> {
-  mkdirSync(workDir, { recursive: true });
+export async function createUserspaceLink({ name, port }: LinkConfig): Promise<Link> {
   const hosts = new Map<string, string>();
   const socket = await openSocket(port);
   const known = new Set<string>();
-  const device = openTapFor(socket, name, workDir, (write) => {
+  const device = openTapFor(socket, name, (write) => {
     socket.on("message", (datagram, { address }) => {
       const frame = known.has(address) ? decapsulate(datagram) : undefined;
       if (frame) write(frame);

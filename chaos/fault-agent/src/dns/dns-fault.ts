@@ -28,7 +28,7 @@ export async function startDnsFault(deps: FaultDeps, task: DnsTask): Promise<Run
       return () => {};
     },
   };
-  const diverted = await divertAll(deps.id, [queries, responses], deps.workDir);
+  const diverted = await divertAll(deps.id, [queries, responses]);
   return {
     effect: () => ({ hits, text: `queries answered with ${random ? "a random address" : "an error"}: ${hits}` }),
     stop: async () => void (await Promise.all(diverted.map((diversion) => diversion.release()))),

@@ -10,7 +10,7 @@ import { EtcdProxy } from "./etcd-proxy.ts";
  * Redirects the etcd connections of a node's API server through one proxy per member. Established connections can't be redirected, so they
  * are reset.
  */
-export async function startEtcdWatchFault({ id, workDir }: Pick<FaultDeps, "id" | "workDir">, task: EtcdWatchTask): Promise<RunningFault> {
+export async function startEtcdWatchFault({ id }: Pick<FaultDeps, "id">, task: EtcdWatchTask): Promise<RunningFault> {
   const { network, address, client, ca, members } = task;
   const identity = ({ cert, key }: KeyFiles) => ({ ca: readFileSync(ca), cert: readFileSync(cert), key: readFileSync(key) });
   const proxies = await Promise.all(
@@ -31,7 +31,7 @@ export async function startEtcdWatchFault({ id, workDir }: Pick<FaultDeps, "id" 
     for (const { proxy } of proxies) proxy.close();
   };
   const table = `{ flags owner; ${redirectChain}; ${resetChain}; }`;
-  const rules = await createOwnedTable(`inet flotilla-fault-${id}`, table, network, workDir).catch((error) => {
+  const rules = await createOwnedTable(`inet flotilla-fault-${id}`, table, network).catch((error) => {
     closeProxies();
     throw error;
   });

@@ -24,7 +24,7 @@ test("an in-flight request fails when the fault is healed, and the next one succ
   const output = async () => String((await once(client.stdout!, "data"))[0]).trim();
   const fault = { pod: undefined, port: 80, responses: false, path: "", method: "", code: 0, requestHeaders: {}, responseHeaders: {} };
   const never = { abort: false, delayMs: 3_600_000, replace: undefined, patch: undefined, tls: undefined };
-  const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
+  const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test" };
   const running = await startHttpFault(deps, { fault: { ...fault, ...never }, tls: undefined, network: b.network });
   client.stdin!.write("\n");
   while (running.effect().hits === 0) await new Promise<void>((resolve) => systemClock.setTimeout(resolve, 5));

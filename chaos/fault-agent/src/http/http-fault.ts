@@ -57,13 +57,13 @@ export async function startHttpFault(deps: FaultDeps, task: HttpTask): Promise<R
  * Redirects connections to a pod's port through a proxy whose sockets are in the pod's network namespace. Established connections can't be
  * redirected, so they are reset and clients reconnect. Connections from inside the pod, such as the proxy's, are exempt.
  */
-function intercept({ clock, id, workDir }: FaultDeps, { network, tls }: HttpTask, port: number): Interception {
-  const proxy = new HttpProxy(port, clock, tls, connectIn(network, workDir));
-  const rules = listenIn(network, workDir, proxy.server).then((proxyPort) => {
+function intercept({ clock, id }: FaultDeps, { network, tls }: HttpTask, port: number): Interception {
+  const proxy = new HttpProxy(port, clock, tls, connectIn(network));
+  const rules = listenIn(network, proxy.server).then((proxyPort) => {
     const redirectChain = `chain redirects { type nat hook prerouting priority -100; tcp dport ${port} redirect to :${proxyPort}; }`;
     // Packets of redirected connections have the proxy's port here.
     const close = `chain resets { type filter hook input priority 0; iifname != lo tcp dport ${port} reject with tcp reset; }`;
-    return createOwnedTable(`inet flotilla-fault-${id}`, `{ flags owner; ${redirectChain}; ${close}; }`, network, workDir);
+    return createOwnedTable(`inet flotilla-fault-${id}`, `{ flags owner; ${redirectChain}; ${close}; }`, network);
   });
   return { proxy, tls, rules };
 }

@@ -29,7 +29,7 @@ test("an established connection is delayed during the fault, and the network is 
   };
   const interfaces = [{ network: a.network, device: "eth0", matches: [`ip daddr ${b.address}`] }];
   const fault = { flows: [], podFlows: [], lossPermille: 0, rateBytes: 0, delayMs: 300, jitterMs: 0, packets: undefined };
-  const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test", workDir: networks.workDir };
+  const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger, id: "test" };
   const running = await startLinkFault(deps, { interfaces, fault });
   assert.ok((await send()) >= 299);
   assert.ok(running.effect().hits > 0);

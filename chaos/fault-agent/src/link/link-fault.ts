@@ -6,7 +6,7 @@ import { divertAll } from "./divert.ts";
 import { EmulatedLink, type Impairment } from "./emulated-link.ts";
 
 /** Degrades a link: packets are lost, delayed, duplicated, corrupted or reordered. */
-export async function startLinkFault({ clock, random, id, workDir }: FaultDeps, task: LinkTask): Promise<RunningFault> {
+export async function startLinkFault({ clock, random, id }: FaultDeps, task: LinkTask): Promise<RunningFault> {
   const { fault } = task;
   if (!fault) throw new Error("the link task has no fault");
   const hits = new Map<Impairment, number>();
@@ -21,7 +21,7 @@ export async function startLinkFault({ clock, random, id, workDir }: FaultDeps, 
     };
   };
   const diversions = task.interfaces.map((iface) => ({ iface, receive }));
-  const diverted = await divertAll(id, diversions, workDir);
+  const diverted = await divertAll(id, diversions);
   return {
     effect() {
       const parts = [...hits].map(([what, times]) => `${times} ${what}`);

@@ -1,9 +1,7 @@
-import { join } from "node:path";
-import type { Step } from "@flotilla/linux/launcher/program.ts";
 import type { StressFault } from "@flotilla/rpc/control";
 import type { StressedContainer, StressTask } from "@flotilla/rpc/control/agent";
 import type { FaultDeps, RunningFault } from "../agent.ts";
-import { CPU_ARGUMENTS, cpuStressSteps, memoryStressSteps, spawnStressor } from "./programs.ts";
+import { spawnCpuStressor, spawnMemoryStressor } from "./stressors.ts";
 import { Worker } from "./worker.ts";
 
 /** The kernel counts CPU time in units of USER_HZ, which is 100 on all platforms that Node runs on. */
@@ -11,23 +9,15 @@ const TICKS_PER_S = 100;
 const PAGE_BYTES = 4096;
 
 /** Consumes CPU and memory in containers. Their limits apply, so workers may be OOM-killed. */
-export async function startStressFault({ clock, id, workDir }: FaultDeps, task: StressTask): Promise<RunningFault> {
+export async function startStressFault({ clock }: FaultDeps, task: StressTask): Promise<RunningFault> {
   const { fault } = task;
   if (!fault) throw new Error("the stress task has no fault");
-  const repeat = <T>(count: number, make: (index: number) => T) => Array.from({ length: count }, (_, i) => make(i));
-  const workers = task.containers.flatMap((container, c) => {
+  const repeat = <T>(count: number, make: () => T) => Array.from({ length: count }, make);
+  const workers = task.containers.flatMap((container) => {
     const bytes = Math.floor(memoryOf(fault, container) / fault.memoryWorkers);
-    const start = (name: string, steps: readonly Step[], args: readonly string[] = []) =>
-      spawnStressor(join(workDir, `stress-${id}-${c}-${name}`), steps, args);
     return [
-      ...repeat(
-        fault.cpuWorkers,
-        (i) => new Worker(clock, () => start(`cpu-${i}`, cpuStressSteps(container), CPU_ARGUMENTS), fault.cpuLoadPercent / 100),
-      ),
-      ...repeat(
-        fault.memoryWorkers,
-        (i) => new Worker(clock, () => start(`memory-${i}`, memoryStressSteps(container, bytes, fault.oomScoreAdj)), 1),
-      ),
+      ...repeat(fault.cpuWorkers, () => new Worker(clock, () => spawnCpuStressor(container), fault.cpuLoadPercent / 100)),
+      ...repeat(fault.memoryWorkers, () => new Worker(clock, () => spawnMemoryStressor(container, bytes, fault.oomScoreAdj), 1)),
     ];
   });
   return {

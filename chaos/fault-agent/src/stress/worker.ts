@@ -46,9 +46,9 @@ export class Worker {
   private begin(): ChildProcess {
     const child = this.start();
     child.once("error", () => {}); // no `exit` event follows; the fault then reports no effect
-    child.once("exit", () => {
+    child.once("exit", (_code, signal) => {
       if (this.isStopped) return;
-      this.kills += 1;
+      if (signal === "SIGKILL") this.kills += 1; // otherwise it failed to start, which is no effect
       this.before_ticks += this.now_ticks;
       this.now_ticks = 0;
       this.restartTimer = this.clock.setTimeout(() => {

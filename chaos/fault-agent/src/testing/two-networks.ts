@@ -1,8 +1,6 @@
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 
 const hasTools = ["nft", "ip", "unshare", "nsenter"].every((tool) => spawnSync(tool, ["--version"]).error === undefined);
 
@@ -17,7 +15,6 @@ export interface NetworkNamespace {
 
 /** Two network namespaces connected by a veth pair, with both ends named eth0. */
 export class TwoNetworks {
-  readonly workDir = mkdtempSync(join(tmpdir(), "flotilla-networks-"));
   private readonly started: ChildProcess[] = [];
 
   async create(): Promise<[NetworkNamespace, NetworkNamespace]> {
@@ -45,7 +42,6 @@ export class TwoNetworks {
 
   remove(): void {
     for (const child of this.started) child.kill("SIGKILL");
-    rmSync(this.workDir, { recursive: true });
   }
 
   /** Starts a process that holds a new namespace. */

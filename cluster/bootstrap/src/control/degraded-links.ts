@@ -3,7 +3,7 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 import type { AgentReport, AgentTask, NetworkInterface } from "@flotilla/rpc/control/agent";
 import { hostInstall } from "../install.ts";
-import { hostLayout, STATE } from "../layout.ts";
+import { hostLayout } from "../layout.ts";
 import { type Hosts, inHostMountNamespace } from "./hosts.ts";
 import { matches } from "./link-rules.ts";
 import type { FaultCommand } from "./remote-fault.ts";
@@ -21,7 +21,7 @@ export async function degradedLinkCommands(
   fault: NetworkFault,
   addresses: ReadonlyMap<string, string>,
 ): Promise<FaultCommand[]> {
-  const agent = [...nodeCommand(hostInstall(hostLayout("")), "fault-agent"), `--work-dir=${STATE}`];
+  const agent = nodeCommand(hostInstall(hostLayout("")), "fault-agent");
   const senders = [...Map.groupBy(fault.flows, ({ from }) => from)];
   return Promise.all(
     senders.map(async ([host, flows]) => {

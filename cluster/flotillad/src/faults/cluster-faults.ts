@@ -55,7 +55,7 @@ export function clusterFaults(
   const runtime = memoize((name: string) => nodeRuntime(name, new Channel(`unix://${layout.node(name).criSocket}`, { clock })));
   const agent = new FaultAgent({
     clock,
-    command: () => [...driver.enter(undefined), ...nodeCommand(deps.install, "fault-agent"), `--work-dir=${layout.run}`],
+    command: () => [...driver.enter(undefined), ...nodeCommand(deps.install, "fault-agent")],
     env: componentEnv(deps.install),
   });
   const leaseDeps: FaultLeasesDeps = {

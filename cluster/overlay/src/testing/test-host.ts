@@ -12,7 +12,7 @@ import { createKernelLink } from "../kernel-link.ts";
 import type { Peer } from "../peers.ts";
 import { createUserspaceLink } from "../userspace-link.ts";
 
-const [nodeName = "", addresses = "", backend, workDir = ""] = process.argv.slice(2);
+const [nodeName = "", addresses = "", backend] = process.argv.slice(2);
 const nodes = addresses.split(",").map((address, i) => ({
   metadata: { name: `${i + 1}` },
   spec: { podCIDR: `10.244.${i + 1}.0/24` },
@@ -25,9 +25,9 @@ const informer = {
 const createLink = (local: Peer) => {
   const config = { name: "overlay", local, port: 8472 };
   if (backend === "encrypted") {
-    return createEncryptedLink(config, workDir, new FrameCipher(Buffer.alloc(32, 1), systemRandom), systemClock);
+    return createEncryptedLink(config, new FrameCipher(Buffer.alloc(32, 1), systemRandom), systemClock);
   }
-  return backend === "kernel" ? createKernelLink(config) : createUserspaceLink(config, workDir);
+  return backend === "kernel" ? createKernelLink(config) : createUserspaceLink(config);
 };
 const deps = { clock: systemClock, log: { ...silentLogger, error: fail }, ip: runIp, mtuOf, createLink, writeCniConfig: () => {} };
 // The overlay only uses these members of an informer.

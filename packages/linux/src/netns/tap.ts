@@ -1,6 +1,7 @@
-import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
+import { closeSync, openSync, writeFileSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
-import { inNetwork, makeSystemCalls } from "./namespace.ts";
+import { ioctl, socket } from "../syscalls.ts";
+import { inNetwork } from "./namespace.ts";
 
 const IFREQ_BYTES = 40;
 const IFNAMSIZ = 16;
@@ -11,6 +12,7 @@ const TUNSETIFF = 0x400454ca;
 const SIOCSIFFLAGS = 0x8914;
 const AF_INET = 2;
 const SOCK_DGRAM = 2;
+const SOCK_CLOEXEC = 0x80000;
 const FRAME_BYTES_MAX = 65_536;
 
 /**
@@ -22,39 +24,45 @@ export type Receive = (write: (frame: Buffer) => void) => (frame: Buffer) => voi
 /**
  * Creates a TAP interface. It is deleted on close or when this process exits.
  * @param network the file of the interface's network namespace
+ * @throws Error if the interface can't be created
  */
-export function openTap(name: string, network: string, workDir: string, receive: Receive): { close(): void } {
-  const descriptor = inNetwork(network, workDir, () => create(name, workDir));
+export function openTap(name: string, network: string, receive: Receive): { close(): void } {
+  const descriptor = inNetwork(network, () => create(name));
   const onFrame = receive((frame) => {
-    if (socket.destroyed) return; // the descriptor may have been reused
+    if (reader.destroyed) return; // the descriptor may have been reused
     try {
       writeSync(descriptor, frame);
     } catch {
       // The interface was deleted with its namespace, so the packet has no receiver.
     }
   });
-  const socket = read(descriptor, onFrame);
-  return { close: () => socket.destroy() };
+  const reader = read(descriptor, onFrame);
+  return { close: () => reader.destroy() };
 }
 
 /** Creates the interface in the current network namespace and brings it up. Returns its file descriptor. */
-function create(name: string, workDir: string): number {
+function create(name: string): number {
   const descriptor = openSync("/dev/net/tun", "r+");
   try {
-    makeSystemCalls(workDir, [{ call: "ioctl", arguments: [descriptor, TUNSETIFF, request(name, IFF_TAP | IFF_NO_PI)] }]);
-    if (!new RegExp(`^ *${name}:`, "m").test(readFileSync("/proc/thread-self/net/dev", "utf8"))) {
-      throw new Error("could not create a TAP interface (TUNSETIFF): this needs root, or CAP_NET_ADMIN");
-    }
+    ioctl(descriptor, TUNSETIFF, request(name, IFF_TAP | IFF_NO_PI));
     disableIpv6(name);
-    makeSystemCalls(workDir, [
-      { call: "socket", arguments: [AF_INET, SOCK_DGRAM, 0] },
-      { call: "ioctl", arguments: ["@first", SIOCSIFFLAGS, request(name, IFF_UP)] },
-      { call: "close", arguments: ["@first"] },
-    ]);
+    bringUp(name);
     return descriptor;
-  } catch (error) {
+  } catch (cause) {
     closeSync(descriptor);
-    throw error;
+    const { code, message } = cause as NodeJS.ErrnoException;
+    const reason = code === "EPERM" ? "this needs root, or CAP_NET_ADMIN" : message;
+    throw new Error(`could not create the TAP interface ${name}: ${reason}`, { cause });
+  }
+}
+
+/** Any socket in the interface's network namespace can configure it; see netdevice(7). */
+function bringUp(name: string): void {
+  const descriptor = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC);
+  try {
+    ioctl(descriptor, SIOCSIFFLAGS, request(name, IFF_UP));
+  } finally {
+    closeSync(descriptor);
   }
 }
 
