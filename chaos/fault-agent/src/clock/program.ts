@@ -16,8 +16,8 @@ export const SAVED_BYTES = 8;
 const DATA_BYTES = 0x40;
 
 /**
- * The code that runs in the target process, as the listing of an assembler (GNU as, `.intel_syntax noprefix`): offset in the patch, machine
- * code, source. As in Chaos Mesh, it has to be machine code, because it replaces functions in a process that can't load a library. It gets
+ * The code that runs in the target process, as the listing of an assembler (GNU as, `.intel_syntax noprefix`): offset in the patch, encoded
+ * bytes, source. As in Chaos Mesh, it has to be machine code, because it replaces functions in a process that can't load a library. It gets
  * the time with a system call and adds the offset, and only uses caller-saved registers (System V ABI for x86-64, chapter 3.2).
  *
  * It follows the patch's data, whose fields have 64 bits each:
