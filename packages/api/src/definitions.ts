@@ -65,6 +65,16 @@ function groupsOf(definitions: readonly ResourceDefinition[]): { group: string; 
 /**
  * Returns the definitions of all built-in kinds.
  * @param adapt may change definitions. The API server adds checks of its own to some kinds.
+ * @param optional those of `OPTIONAL_RESOURCES` to serve as well
  */
-export const builtinDefinitions = (adapt: (def: ResourceDefinition) => ResourceDefinition = (def) => def): Definitions =>
-  createDefinitions(BUILTIN_RESOURCES.map(withVersions).map(adapt));
+export function builtinDefinitions(
+  adapt: (def: ResourceDefinition) => ResourceDefinition = (def) => def,
+  optional: readonly ResourceDefinition[] = [],
+): Definitions {
+  // Field managers may have used an optional version, so the default one must know it too.
+  const withOptional = (def: ResourceDefinition) => {
+    const versions = optional.find(({ group, resource }) => group === def.group && resource === def.resource)?.versions;
+    return versions ? { ...def, versions } : def;
+  };
+  return createDefinitions([...BUILTIN_RESOURCES.map(withVersions).map(withOptional), ...optional].map(adapt));
+}

@@ -32,6 +32,7 @@ export { isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, sourceRangesOf } from "
 export { isHeadless, needsClusterIp, needsHealthCheck, needsNodePorts } from "./kinds/core/service/traits.ts";
 export { MANDATORY_LEVELS, MANDATORY_SCHEMAS, matchAllRule } from "./kinds/flowcontrol/mandatory.ts";
 export { BUILTIN_RESOURCES } from "./kinds/index.ts";
+export { OPTIONAL_RESOURCES } from "./kinds/optional.ts";
 export * from "./kinds/policy/pod-disruption-budget/status.ts";
 export { CLAIM_PROTECTION } from "./kinds/resource/claim-protection.ts";
 export { newestSlices, poolKey } from "./kinds/resource/pools.ts";

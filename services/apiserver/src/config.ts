@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
+import type { ResourceDefinition } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { type IpRange, parseCidr } from "@flotilla/base";
 import { FlagError, type Flags } from "@flotilla/process";
@@ -10,6 +11,7 @@ import type { RequestHeaderConfig } from "./authn/request-header.ts";
 import type { ServiceAccountKeys } from "./authn/service-account/tokens.ts";
 import { auditConfig } from "./flags/audit.ts";
 import { authenticationSettings } from "./flags/authentication.ts";
+import { enabledResources } from "./flags/runtime-config.ts";
 import type { FLAGS } from "./flags.ts";
 import type { Lifetimes } from "./special/token.ts";
 import { type CertificateFiles, Certificates, type CertificateTexts } from "./tls/certificates.ts";
@@ -31,6 +33,8 @@ export interface Config {
   authentication: AuthenticationSettings;
   /** Whether pods may have privileged containers (--allow-privileged). */
   privileged: boolean;
+  /** The resources that are served in addition to the default ones (--runtime-config). */
+  optionalResources?: readonly ResourceDefinition[];
   bootstrapTokens: boolean;
   serviceAccounts: ServiceAccountKeys;
   tokenLifetimes: Lifetimes;
@@ -94,6 +98,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Prom
     tokenFile: await file(flags["token-auth-file"]),
     authentication: await authenticationSettings(flags),
     privileged: flags["allow-privileged"],
+    optionalResources: enabledResources(flags["runtime-config"]),
     bootstrapTokens: flags["enable-bootstrap-token-auth"],
     serviceAccounts: {
       verify: (await Promise.all(flags["service-account-key-file"].map(file))) as string[],

@@ -17,7 +17,7 @@ import { withKeyPairWarning } from "./validation/tls-secrets.ts";
  * or the user's permissions.
  */
 export function checkedDefinitions(
-  { serviceCidrs, privileged }: Pick<Config, "serviceCidrs" | "privileged">,
+  { serviceCidrs, privileged, optionalResources }: Pick<Config, "serviceCidrs" | "privileged" | "optionalResources">,
   { store, authorizer, cryptography }: { store: EtcdStore; authorizer: Authorizer; cryptography: Cryptography | undefined },
 ): Definitions {
   const withFamilies = withIpFamilies(familiesOf(serviceCidrs));
@@ -29,5 +29,5 @@ export function checkedDefinitions(
     const checked = withSctpWarning(withFamilies(withExpressionChecks(withRuleChecks(withKeyPairWarning(definition, cryptography)))));
     const complete = withDeviceChecks(cryptography ? withCertificateChecks(checked, cryptography) : checked, devices);
     return privileged ? complete : withoutPrivileged(complete);
-  });
+  }, optionalResources);
 }

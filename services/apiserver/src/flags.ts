@@ -2,6 +2,7 @@ import { type FlagSpecs, flagSection } from "@flotilla/process";
 import { modesProblem } from "./authz/modes.ts";
 import { AUDIT_FLAGS } from "./flags/audit.ts";
 import { AUTHENTICATION_FLAGS } from "./flags/authentication.ts";
+import { runtimeConfigProblem } from "./flags/runtime-config.ts";
 
 /** The flags have kube-apiserver's names, defaults and sections. Only --grpc-port is specific to Flotilla. */
 export const FLAGS = {
@@ -112,6 +113,14 @@ export const FLAGS = {
       default: ["AlwaysAllow"],
       problem: modesProblem,
       help: "Ordered list of: AlwaysAllow, AlwaysDeny, RBAC, Node.",
+    },
+  }),
+  ...flagSection("API enablement", {
+    "runtime-config": {
+      type: "list",
+      default: [],
+      problem: runtimeConfigProblem,
+      help: "Pairs that enable APIs that are off by default: <group>/<version>[/<resource>]=true|false, or api/all, api/beta, api/alpha.",
     },
   }),
   ...flagSection("Admission", {

@@ -111,7 +111,14 @@ export class Components {
 
   private addKind(def: ResourceDefinition): void {
     this.named(def.schema);
-    this.schema(def.schema)["x-kubernetes-group-version-kind"] = [groupVersionKind(def)];
+    this.setKind(def.schema, groupVersionKind(def));
+  }
+
+  /** Records that a schema describes a kind. Versions with the same fields share a schema. */
+  private setKind(full: string, gvk: Gvk): void {
+    const schema = this.schema(full);
+    const known = (schema["x-kubernetes-group-version-kind"] ?? []) as Gvk[];
+    schema["x-kubernetes-group-version-kind"] = [...known.filter(({ version }) => version !== gvk.version), gvk];
   }
 
   private named(full: string): Schema {
@@ -128,7 +135,7 @@ export class Components {
     if (!findStruct(full)) return this.named(def.schema);
     const reference = this.named(full);
     const gvk: Gvk = { ...groupVersionKind(def), kind: def.listKind };
-    this.schema(full)["x-kubernetes-group-version-kind"] = [gvk];
+    this.setKind(full, gvk);
     return reference;
   }
 

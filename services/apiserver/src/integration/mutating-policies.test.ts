@@ -35,7 +35,7 @@ const sidecar = (fields: string) => [
 ];
 
 describe("mutating policies in a running server", { skip: !KUBECTL && "no kubectl here" }, () => {
-  const harness = new Harness();
+  const harness = new Harness({ flags: () => ["--runtime-config=admissionregistration.k8s.io/v1beta1=true"] });
   before(async () => {
     await harness.start(1);
     await harness.kubectl(KUBECTL!, ["create", "serviceaccount", "default"]);
@@ -98,5 +98,19 @@ describe("mutating policies in a running server", { skip: !KUBECTL && "no kubect
       'The MutatingAdmissionPolicy "wrong" is invalid: spec.mutations[0].applyConfiguration.expression: Invalid value: "object": must evaluate to Object but got dyn',
     );
     assert.match(await kubectl("explain mutatingadmissionpolicy.spec.mutations.jsonPatch"), /expression\t<string>/);
+  });
+
+  test("v1beta1, which --runtime-config enables, is a view of the same policies", async () => {
+    const matchConditions = [{ name: "own", expression: "object.metadata.name == 'beta'" }];
+    const objects = policy("beta", { matchConditions, mutations: sidecar('restartPolicy: "Always"') });
+    const items = objects.map((object) => ({ ...object, apiVersion: `${object.apiVersion}beta1` }));
+    assert.match(await kubectl("apply --server-side -f -", { apiVersion: "v1", kind: "List", items }), /beta serverside-applied/);
+    assert.equal(await run("beta"), "pod/beta created");
+    assert.equal(await read("beta", ".spec.initContainers[*].name"), "proxy");
+    const [v1, v1beta1] = ["v1", "v1beta1"].map((version) => `mutatingadmissionpolicies.${version}.admissionregistration.k8s.io beta`);
+    await kubectl(`label ${v1} a=b`);
+    const managers = await kubectl(`get ${v1} -o jsonpath={.metadata.managedFields[*].apiVersion}`);
+    assert.equal(managers, "admissionregistration.k8s.io/v1beta1 admissionregistration.k8s.io/v1");
+    assert.equal(await kubectl(`get ${v1beta1} -o jsonpath={.apiVersion},{.metadata.labels.a}`), "admissionregistration.k8s.io/v1beta1,b");
   });
 });
