@@ -1,7 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, hasErrorCode } from "@flotilla/base";
+import { type Clock, hasErrorCode, undefinedIfMissing } from "@flotilla/base";
 import { NO_LIMITS, openCgroups } from "@flotilla/linux/cgroups.ts";
+import { sliceOf } from "@flotilla/linux/systemd-slice.ts";
+import { capture } from "@flotilla/process/command.ts";
 import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { terminateProcess } from "./supervised.ts";
 
@@ -83,6 +85,9 @@ function pidsBelow(dir: string): number[] {
 export async function removeCgroups(clock: Clock, parent: string, root = ROOT): Promise<void> {
   await Promise.all(cgroupProcesses(parent, root).map((id) => terminateProcess(clock, id, 0)));
   for (const dir of cgroupDirs(parent, root)) removeTree(dir);
+  // With Docker's systemd cgroup driver the pods were in a slice, which stays active when it is empty. If it can't be stopped, it stays.
+  const slice = sliceOf(parent);
+  if (cgroupDirs(slice, root).length > 0) await capture(["systemctl", "--no-ask-password", "stop", slice]).catch(undefinedIfMissing);
 }
 
 /** Removes a cgroup and its descendants, depth first. The kernel removes the interface files itself. */

@@ -1,16 +1,53 @@
 import { captures } from "@flotilla/base";
 import { CriError, criErrors } from "@flotilla/cri";
+import { DOCKER_API_VERSIONS, negotiateApiVersion } from "@flotilla/oci/docker-api-version.ts";
 import Docker from "dockerode";
 
-/** The version of Docker's API that this code is written for (Docker 20.10). */
-const API_VERSION = "v1.41";
 const NOT_FOUND = 5; // gRPC code
 
-export function connectDocker(endpoint: string): Docker {
+/** Returns a client for an API version that the daemon supports. @throws CriError if it is unreachable or has none */
+export async function connectDocker(endpoint: string): Promise<Docker> {
+  const docker = clientFor(endpoint);
+  await negotiate(docker, endpoint);
+  return docker;
+}
+
+/** Sets the client's API version. It must be repeated if the daemon may have been upgraded. @throws CriError */
+export async function negotiate(docker: Docker, endpoint: string): Promise<void> {
+  const what = "cannot connect to the Docker daemon";
+  const offered = await clientFor(endpoint)
+    .version()
+    .catch((error: Error) => {
+      throw criErrors.failed(what, error.message);
+    });
+  const version = negotiateApiVersion(offered);
+  if (!version) {
+    const { oldest, newest } = DOCKER_API_VERSIONS;
+    throw criErrors.failed(what, `it has the API versions ${offered.MinAPIVersion} to ${offered.ApiVersion}, not ${oldest} to ${newest}`);
+  }
+  Object.assign(docker.modem, { version: `v${version}` });
+}
+
+interface ProgressMessage {
+  errorDetail?: { message?: string };
+  /** Deprecated since API 1.48. */
+  error?: string;
+}
+
+/** Waits for the end of a pull or a build. @throws Error if it fails, which the daemon reports in the stream and not in the HTTP status */
+export async function followProgress(docker: Docker, output: NodeJS.ReadableStream): Promise<void> {
+  const messages = await new Promise<ProgressMessage[]>((resolve, reject) =>
+    docker.modem.followProgress(output, (error, all) => (error ? reject(error) : resolve(all))),
+  );
+  const failure = messages.map(({ errorDetail, error }) => errorDetail?.message ?? error).find(Boolean);
+  if (failure) throw new Error(failure);
+}
+
+function clientFor(endpoint: string): Docker {
   const unix = /^unix:\/\/(.*)$/.exec(endpoint);
-  if (unix) return new Docker({ socketPath: unix[1], version: API_VERSION });
+  if (unix) return new Docker({ socketPath: unix[1] });
   const tcp = captures(/^(?:tcp|http):\/\/([^:/]+):(\d+)$/, endpoint, 2);
-  if (tcp) return new Docker({ host: tcp[0], port: Number(tcp[1]), version: API_VERSION });
+  if (tcp) return new Docker({ host: tcp[0], port: Number(tcp[1]) });
   throw criErrors.invalid(`--docker-endpoint takes unix:///path or tcp://host:port, not ${JSON.stringify(endpoint)}`);
 }
 

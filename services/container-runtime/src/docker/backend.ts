@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type Backend, criErrors, dialHost, dialPod } from "@flotilla/cri";
 import { type Container, ContainerState, type RuntimeCondition } from "@flotilla/cri/messages.ts";
-import { connectDocker, undefinedIfNotFound } from "./api.ts";
+import { connectDocker, negotiate, statusOf, undefinedIfNotFound } from "./api.ts";
 import { ContainerLists } from "./container-lists.ts";
 import { Containers } from "./containers.ts";
 import type { DockerConfig, DockerContext, DockerDeps } from "./context.ts";
@@ -46,7 +46,7 @@ export async function createDockerBackend(deps: DockerDeps, config: DockerConfig
 
 /** Queries the daemon's info and ensures the pause image. @throws CriError if the daemon is unreachable */
 async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerContext> {
-  const docker = connectDocker(config.dockerEndpoint);
+  const docker = await connectDocker(config.dockerEndpoint);
   const info = await docker.info().catch((error: Error) => {
     throw criErrors.failed("cannot connect to the Docker daemon", error.message);
   });
@@ -62,6 +62,7 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
     dockerRootDir: info.DockerRootDir,
     version: info.ServerVersion,
     podsCgroup: podsCgroup(info.CgroupDriver, config.cgroupParent, readFileSync("/proc/1/cgroup", "utf8")),
+    enforcesLimits: info.MemoryLimit && info.CpuCfsQuota,
     privileges: privilegesOf(),
     pauseImageId,
     lists: new ContainerLists(docker, deps.clock, labels),
@@ -69,7 +70,7 @@ async function connect(deps: DockerDeps, config: DockerConfig): Promise<DockerCo
 }
 
 /** The handler's name, features, version and conditions. */
-function runtimeInfo({ docker, network, version }: DockerContext) {
+function runtimeInfo({ docker, dockerEndpoint, network, version, enforcesLimits }: DockerContext) {
   return {
     handler: "docker",
     isLookupExpensive: true,
@@ -79,12 +80,20 @@ function runtimeInfo({ docker, network, version }: DockerContext) {
     handlerFeatures: { recursiveReadOnlyMounts: false, userNamespaces: false },
     version: async () => ({ name: "docker", version }),
     async conditions() {
-      const pong = await docker.ping().catch((error: Error) => error);
+      const pong = await docker
+        .ping()
+        .catch((error) => (statusOf(error) === 400 ? negotiate(docker, dockerEndpoint) : Promise.reject(error)))
+        .catch((error: Error) => error);
       const down = pong instanceof Error ? pong.message : undefined;
       const problem = await network.problem();
       return [
         condition("RuntimeReady", down && `docker daemon is not ready: ${down}`, "DockerDaemonNotReady"),
         condition("NetworkReady", problem, "NetworkPluginNotReady"),
+        condition(
+          "DockerLimitsEnforced",
+          enforcesLimits ? undefined : "Docker has no cpu or memory cgroup controller",
+          "CgroupsUnavailable",
+        ),
       ];
     },
   } satisfies Partial<Backend>;

@@ -30,6 +30,8 @@ export interface DockerContext extends DockerDeps, DockerConfig {
   version: string;
   /** The cgroup of this cluster's pods, in Docker's notation. If undefined, the daemon chooses one. */
   podsCgroup: string | undefined;
+  /** Whether the daemon can limit CPU and memory. */
+  enforcesLimits: boolean;
   /** What privileged containers get, if the daemon can't give them everything. */
   privileges: HostConfig | undefined;
   pauseImageId: Promise<string>;

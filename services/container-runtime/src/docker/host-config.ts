@@ -10,17 +10,20 @@ import {
   SecurityProfile_ProfileType,
   SupplementalGroupsPolicy,
 } from "@flotilla/cri/messages.ts";
+import { sliceOf } from "@flotilla/linux/systemd-slice.ts";
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
 import { dropIneffectivePropagation } from "./propagation.ts";
 
 /**
  * Returns the cgroup for this cluster's pods, nested in the cluster's cgroup. By default, Docker puts all containers into one group with
- * the weight of a single process, so pods without a CPU request would starve on a busy host. Returns undefined with the systemd cgroup
- * driver, which requires slices, or if this process is in a container and sees different cgroups than Docker.
+ * the weight of a single process, so pods without a CPU request would starve on a busy host. With the systemd cgroup driver, it is
+ * a slice. Returns undefined if this process is in a container and sees different cgroups than Docker.
  * @param initCgroups the contents of /proc/1/cgroup, as this process sees it
  */
 export function podsCgroup(driver: string, parent: string, initCgroups: string): string | undefined {
-  return driver === "cgroupfs" && parent !== "" && !initCgroups.includes(":/..") ? `/${parent.replace(/^\/+/, "")}/docker` : undefined;
+  if (parent === "" || initCgroups.includes(":/..")) return undefined;
+  if (driver === "systemd") return sliceOf(parent);
+  return driver === "cgroupfs" ? `/${parent.replace(/^\/+/, "")}/docker` : undefined;
 }
 
 /** Returns the request that creates a container of a pod. @throws CriError if Docker doesn't support a setting */

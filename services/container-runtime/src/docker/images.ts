@@ -4,7 +4,7 @@ import type { AuthConfig, FilesystemUsage, Image } from "@flotilla/cri/messages.
 import type { Credentials } from "@flotilla/oci";
 import { dockerCredentials } from "@flotilla/oci/registries.ts";
 import type { ImageInfo, ImageInspectInfo } from "dockerode";
-import { daemon, daemonMessage, ignoreStatuses, statusOf } from "./api.ts";
+import { daemon, daemonMessage, followProgress, ignoreStatuses, statusOf } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 
 /** The TTL of the name-to-ID cache. Starting a pod needs the ID twice within this time. */
@@ -57,7 +57,7 @@ export function createImages(context: DockerContext) {
         // The daemon doesn't store credentials. The client, such as `docker pull`, has to send them.
         const credentials = auth ?? (await dockerCredentials(context.pulls.dockerConfigFile, name));
         const output = await docker.pull(reference, { authconfig: authOf(credentials), abortSignal: signal }); // the daemon stops without a client
-        await new Promise<void>((resolve, reject) => docker.modem.followProgress(output, (error) => (error ? reject(error) : resolve())));
+        await followProgress(docker, output);
       } catch (error) {
         throw criErrors.failed(`failed to pull image "${name}"`, `Error response from daemon: ${daemonMessage(error)}`);
       }

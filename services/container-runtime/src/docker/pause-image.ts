@@ -2,7 +2,7 @@ import { pauseBinary } from "@flotilla/cri";
 import type Docker from "dockerode";
 import { pack } from "tar-stream";
 import { PAUSE_IMAGE } from "../flags.ts";
-import { statusOf } from "./api.ts";
+import { followProgress, statusOf } from "./api.ts";
 
 export const PAUSE_PATH = "/pause";
 
@@ -21,6 +21,6 @@ export async function ensurePauseImage(docker: Docker, name: string): Promise<st
   archive.finalize();
   // tar-stream's streams come from the package "streamx", which doesn't match Node's types.
   const output = await docker.buildImage(archive as unknown as NodeJS.ReadableStream, { t: name, rm: true });
-  await new Promise<void>((resolve, reject) => docker.modem.followProgress(output, (error) => (error ? reject(error) : resolve())));
+  await followProgress(docker, output);
   return (await docker.getImage(name).inspect()).Id;
 }

@@ -17,7 +17,8 @@ interface Owner {
  * @param parent Docker's name for the cgroup of all pods, or undefined if the daemon chooses one
  */
 export function createPodCgroups(parent: string | undefined) {
-  const cgroups = parent === undefined ? undefined : openCgroups(parent.slice(1));
+  // systemd owns the cgroups of slices, and would overwrite limits that are written there.
+  const cgroups = parent?.startsWith("/") ? openCgroups(parent.slice(1)) : undefined;
   return {
     create({ id, uid }: Owner, resources: LinuxContainerResources | undefined): void {
       if (resources) cgroups?.create(podCgroupName(uid, id), resources);
@@ -34,7 +35,7 @@ export function createPodCgroups(parent: string | undefined) {
 
     /** Removes the pod's cgroup from each hierarchy, because Docker leaves it there. */
     remove({ id, uid }: Owner): void {
-      if (parent === undefined) return;
+      if (parent === undefined || !cgroups) return;
       for (const directory of [ROOT, ...readdirSync(ROOT).map((name) => join(ROOT, name))]) {
         try {
           rmdirSync(join(directory, parent, podCgroupName(uid, id)));
