@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { ConfigMaps, Leases, Nodes, Pods, Secrets, Services } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
 import type { Pod } from "./pods/pod.ts";
+import { FakeRuntime } from "./testing/fake-runtime.ts";
 import { makePod, NODE, startHarness } from "./testing/harness.ts";
 
 let h: Awaited<ReturnType<typeof startHarness>>;
@@ -292,4 +293,22 @@ test("a pod's tokens are dropped when it is removed", async () => {
   await h.api.delete(Pods, "with-token", { namespace: "default" });
   await eventually("the pod is gone", () => !h.kubelet.kubelet.components.workers.get(pod.metadata.uid!));
   assert.equal(await token(), "token-2", "the old token would be kept forever");
+});
+
+test("a container with limits gets a warning event if the runtime can't enforce them", async (t) => {
+  const runtime = new FakeRuntime();
+  runtime.moreConditions = [{ type: "LimitsEnforced", status: false, message: "cgroups are not writable" }];
+  const own = await startHarness({ runtime });
+  t.after(() => own.stop());
+  await eventually("the node", () => own.node());
+  const containers = [
+    { name: "free", image: "web" },
+    { name: "limited", image: "web", resources: { limits: { memory: "32Mi" } } },
+  ];
+  await own.api.create(Pods, makePod("unenforced", { hostNetwork: true, containers }));
+  const event = await eventually("the event", () => own.events("LimitsNotEnforced")[0]);
+  assert.deepEqual(
+    [event.type, event.involvedObject.fieldPath, event.message],
+    ["Warning", "spec.containers{limited}", "This node can't enforce memory limits: cgroups are not writable"],
+  );
 });

@@ -26,6 +26,12 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
   const ofSandbox = (id: string) => find((b) => b.ownsSandbox(id));
   const ofContainer = (id: string) => find((b) => b.ownsContainer(id));
   const each = async <T>(list: (b: Backend) => Promise<T[]>): Promise<T[]> => (await Promise.all(ordered.map(list))).flat();
+  /** Each handler has a condition such as ProcessLimitsEnforced. The default handler's is also reported as LimitsEnforced. */
+  const conditionsOf = async (backend: Backend) => {
+    const conditions = await backend.conditions();
+    const limits = backend === main ? conditions.filter(({ type }) => type.endsWith("LimitsEnforced")) : [];
+    return [...conditions, ...limits.map((condition) => ({ ...condition, type: "LimitsEnforced" }))];
+  };
 
   /**
    * Finds an image that was registered manually with a non-default handler. Kubelets before 1.29 don't specify the handler, and such an
@@ -47,7 +53,7 @@ export function multiplex(backends: Backend[], defaultHandler: string): Runtime 
       { name: "", features: main.handlerFeatures },
       ...ordered.map(({ handler, handlerFeatures }) => ({ name: handler, features: handlerFeatures })),
     ],
-    conditions: async () => mergeConditions(await each((b) => b.conditions())),
+    conditions: async () => mergeConditions(await each(conditionsOf)),
     ownsSandbox: async (id) => (await ofSandbox(id)).ownsSandbox(id),
     ownsContainer: async (id) => (await ofContainer(id)).ownsContainer(id),
 

@@ -26,6 +26,7 @@ export function createNodeInfo(
     oomScoreAdjMin: from.host.oomScoreAdjMin,
     runtimeName: () => from.runtimeWatch.state.name,
     hasFeature: (handler, feature) => from.runtimeWatch.state.handlers.find(({ name }) => name === handler)?.features?.[feature] ?? false,
+    limitsProblem: (handler) => from.runtimeWatch.state.unenforcedLimits[handler],
     networkProblem: () => from.host.network.problem() ?? from.runtimeWatch.state.problems.find((p) => p.includes("NetworkReady")),
     clusterDomain: config.clusterDomain,
     // These files are read each time, because the host's DNS settings may change.

@@ -1,5 +1,5 @@
 import { type Clock, type Logger, sleep } from "@flotilla/base";
-import type { RuntimeHandler } from "@flotilla/rpc/cri";
+import type { RuntimeCondition, RuntimeHandler } from "@flotilla/rpc/cri";
 import type { Runtime } from "../cri/runtime.ts";
 
 const READY_PERIOD_MS = 5_000;
@@ -16,6 +16,8 @@ export interface RuntimeState {
   supplementalGroupsPolicy: boolean;
   /** The features of each runtime handler. */
   handlers: readonly RuntimeHandler[];
+  /** The runtime handlers that can't enforce CPU and memory limits, with the reason. "" is the default handler. */
+  unenforcedLimits: Record<string, string>;
 }
 
 /** Checks the state of the runtime periodically, and more often until it is ready. `changed` is called after each change. */
@@ -26,6 +28,7 @@ export class RuntimeWatch {
     version: "0",
     supplementalGroupsPolicy: false,
     handlers: [],
+    unenforcedLimits: {},
   };
   private readonly deps: { clock: Clock; log: Logger; runtime: Runtime };
   private responded_ms = Number.NEGATIVE_INFINITY;
@@ -74,6 +77,7 @@ export class RuntimeWatch {
         version: version?.runtimeVersion ?? this.state.version,
         supplementalGroupsPolicy: features?.supplementalGroupsPolicy ?? false,
         handlers: runtimeHandlers,
+        unenforcedLimits: unenforcedLimits(status?.conditions ?? []),
       };
     } catch {
       // A restarting runtime recovers quickly, so the node doesn't become NotReady immediately.
@@ -81,4 +85,10 @@ export class RuntimeWatch {
       return { ...this.state, problems: ["container runtime is down"] };
     }
   }
+}
+
+/** Reads the conditions of Flotilla's runtime: ProcessLimitsEnforced is for the handler "process", and LimitsEnforced for the default one. */
+function unenforcedLimits(conditions: readonly RuntimeCondition[]): Record<string, string> {
+  const failing = conditions.filter(({ type, status }) => !status && type.endsWith("LimitsEnforced"));
+  return Object.fromEntries(failing.map(({ type, message }) => [type.replace("LimitsEnforced", "").toLowerCase(), message]));
 }

@@ -54,14 +54,12 @@ export class FakeRuntime implements Runtime {
     this.watchers.clear();
   }
 
+  moreConditions: Partial<cri.RuntimeCondition>[] = [];
   version = async () => cri.VersionResponse.create({ runtimeName: "fake", runtimeVersion: "1.0" });
   status = async () =>
     cri.StatusResponse.create({
       status: {
-        conditions: [
-          { type: "RuntimeReady", status: true },
-          { type: "NetworkReady", status: true },
-        ],
+        conditions: [{ type: "RuntimeReady", status: true }, { type: "NetworkReady", status: true }, ...this.moreConditions],
       },
     });
 

@@ -30,6 +30,8 @@ export interface NodeInfo {
   runtimeName(): string;
   /** Whether the runtime can do this for pods with this runtime handler. "" is the default handler. */
   hasFeature(handler: string, feature: "userNamespaces" | "recursiveReadOnlyMounts"): boolean;
+  /** Returns why this runtime handler can't enforce CPU and memory limits, or undefined if it can. */
+  limitsProblem(handler: string): string | undefined;
   /** Returns why pods can't get a network yet, or undefined if they can. */
   networkProblem(): string | undefined;
   clusterDomain: string;

@@ -77,7 +77,15 @@ export async function startContainer(
     emit("Normal", "Started", "Container started");
     return id;
   });
+  warnOfUnenforcedLimits(pod, container, deps.node.limitsProblem(context.runtimeHandler), emit);
   if (container.lifecycle?.postStart) await postStart(deps, pod, container, containerId, context, emit);
+}
+
+/** Upstream's kubelet doesn't start without cgroups. Ours does, so that clusters run without root. */
+function warnOfUnenforcedLimits(pod: Pod, container: Container, problem: string | undefined, emit: Emit): void {
+  if (problem === undefined) return;
+  const limited = ["cpu", "memory"].filter((name) => container.resources?.limits?.[name] ?? pod.spec?.resources?.limits?.[name]);
+  if (limited.length > 0) emit("Warning", "LimitsNotEnforced", `This node can't enforce ${limited.join(" and ")} limits: ${problem}`);
 }
 
 /**
