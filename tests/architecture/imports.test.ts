@@ -86,7 +86,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "streaming",
     "supervisor",
   ],
-  "cluster/cli": ["base", "api", "client", "cloud-api", "federation-api", "explain", "kubectl", "rpc", "process"],
+  "cluster/cli": ["base", "api", "client", "cloud-api", "cluster-spec", "federation-api", "explain", "kubectl", "rpc", "process"],
   "learn/playground": [
     ...["api", "base", "client", "explain", "kubectl", "labs", "mvcc", "oci", "process", "recording", "rpc", "streaming"],
     ...["apiserver", "controller-manager", "dns", "etcd", "kube-proxy", "kubelet", "scheduler", "lab-runner"],

@@ -35,7 +35,7 @@ const FLOTILLAD: readonly string[][] = [
   ["control"],
   ["dashboard"],
   ["daemon"],
-  ["faults"],
+  ["doctor", "faults"],
   ["cluster"],
   ["egress", "service-proxy"],
   ["access"],

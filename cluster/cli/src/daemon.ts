@@ -5,10 +5,14 @@ import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { type Clock, sleep, unlessErrorCode } from "@flotilla/base";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
+import { capture } from "@flotilla/process/command.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { Channel } from "@flotilla/rpc";
+import type { ClusterConfig } from "@flotilla/rpc/control";
 import { Control } from "./control.ts";
+import { dockerConfigDir } from "./docker-context.ts";
+import { UsageError } from "./errors.ts";
 import { isCluster } from "./select-cluster.ts";
 import type { HostEnvironment, Settings } from "./settings.ts";
 
@@ -26,8 +30,37 @@ export const clusterExists = (settings: Settings): boolean => isCluster(settings
 function daemonArguments(settings: Settings, hostEnv: HostEnvironment): string[] {
   const args = [join(hostEnv.dist, "flotillad.mjs"), `--state-dir=${settings.stateDir}`, `--dist-dir=${hostEnv.dist}`];
   if (hostEnv.dockerHost?.startsWith("unix://")) args.push(`--docker-endpoint=${hostEnv.dockerHost}`);
-  args.push(`--docker-config=${join(hostEnv.dockerConfig ?? join(hostEnv.home, ".docker"), "config.json")}`);
+  args.push(`--docker-config=${join(dockerConfigDir(hostEnv), "config.json")}`);
   return args;
+}
+
+const daemonEnvironment = (hostEnv: HostEnvironment): Record<string, string> => ({
+  ...hostEnv.daemonFlags,
+  PATH: hostEnv.path,
+  HOME: hostEnv.home,
+  NODE_COMPILE_CACHE: join(hostEnv.dist, ".compile-cache"),
+});
+
+const DOCTOR_TIMEOUT_MS = 120_000;
+
+/**
+ * Checks this host with a dedicated flotillad process, which needs no cluster and has the same environment as one that runs a cluster.
+ * @returns the report, in the format of `settings.output`
+ * @throws UsageError if `config` is invalid
+ */
+export async function runDoctor(
+  settings: Settings,
+  hostEnv: HostEnvironment,
+  config: ClusterConfig,
+): Promise<{ report: string; hasErrors: boolean }> {
+  if (process.platform !== "linux")
+    throw new Error("nodes are Linux namespaces, and this is not Linux. Use Docker instead: docker compose up");
+  const argv = [process.execPath, ...daemonArguments(settings, hostEnv), `--doctor=${settings.output}`];
+  const options = { stdin: JSON.stringify(config), env: daemonEnvironment(hostEnv), timeout_ms: DOCTOR_TIMEOUT_MS };
+  const { code, signal, stdout, stderr } = await capture(argv, options);
+  if (stdout.length > 0) return { report: stdout.toString(), hasErrors: code !== 0 };
+  const message = stderr.toString().trim().split("\n").map(messageOf).join("\n") || `flotillad exited with ${code ?? signal}`;
+  throw code === 2 ? new UsageError(message) : new Error(`could not check this host: ${message}`);
 }
 
 /**
@@ -40,7 +73,7 @@ export async function runRemoval(settings: Settings, hostEnv: HostEnvironment): 
     detached: true,
     stdio: ["ignore", "ignore", "pipe"],
     cwd: "/",
-    env: { ...hostEnv.daemonFlags, PATH: hostEnv.path, HOME: hostEnv.home, NODE_COMPILE_CACHE: join(hostEnv.dist, ".compile-cache") },
+    env: daemonEnvironment(hostEnv),
   });
   const [log, [code, signal]] = await Promise.all([text(child.stderr), once(child, "close")]);
   const messages = log.split("\n").filter(Boolean).map(messageOf);
@@ -68,13 +101,7 @@ async function startDaemon(settings: Settings, hostEnv: HostEnvironment, clock: 
     detached: true,
     stdio: ["ignore", log, log],
     cwd: "/",
-    env: {
-      ...hostEnv.daemonFlags,
-      ...hostEnv.proxies,
-      PATH: hostEnv.path,
-      HOME: hostEnv.home,
-      NODE_COMPILE_CACHE: join(hostEnv.dist, ".compile-cache"),
-    },
+    env: { ...daemonEnvironment(hostEnv), ...hostEnv.proxies },
   });
   closeSync(log);
   child.unref();

@@ -11,6 +11,8 @@ const GROUPS: Record<string, Record<string, string>> = {
     why: "pod/web-1",
     etcdctl: "endpoint status -w table",
     ssh: "worker1 ip address",
+    doctor: "--runtime docker",
+    export: "logs ./logs",
   },
   "Run workloads:": { kubeconfig: "> kubeconfig.yaml", service: "web --url", image: "ls" },
   "Inject faults:": {

@@ -36,6 +36,7 @@ const onHost = () =>
         flotillaHome: env.FLOTILLA_HOME || undefined,
         kubeconfig: env.KUBECONFIG || undefined,
         dockerHost: env.DOCKER_HOST || undefined,
+        dockerContext: env.DOCKER_CONTEXT || undefined,
         dockerConfig: env.DOCKER_CONFIG || undefined,
         proxies: {
           HTTPS_PROXY: env.HTTPS_PROXY || env.https_proxy || "",

@@ -5,6 +5,8 @@ import { chaosCommands } from "./commands/chaos.ts";
 import { cloudCommands } from "./commands/cloud.ts";
 import { clusterCommands } from "./commands/cluster.ts";
 import { completionCommands } from "./commands/completion.ts";
+import { doctorCommand } from "./commands/doctor.ts";
+import { exportCommands } from "./commands/export.ts";
 import { federationCommands } from "./commands/federation.ts";
 import { imageCommands } from "./commands/image.ts";
 import { inspectCommands } from "./commands/inspect.ts";
@@ -24,6 +26,8 @@ function addCommands(program: Command, context: Context): void {
   clusterCommands(program, context);
   inspectCommands(program, context);
   timelineCommand(program, context);
+  doctorCommand(program, context);
+  exportCommands(program, context);
   actCommands(program, context);
   nodeExecCommands(program, context);
   imageCommands(program, context);

@@ -12,6 +12,8 @@ export interface HostEnvironment {
   kubeconfig?: string;
   /** Value of DOCKER_HOST. */
   dockerHost?: string;
+  /** Value of DOCKER_CONTEXT. */
+  dockerContext?: string;
   /** Value of DOCKER_CONFIG, the directory of Docker's config.json. */
   dockerConfig?: string;
   /** Empty values are passed too, so that flotillad clears earlier ones. */

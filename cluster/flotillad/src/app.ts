@@ -1,10 +1,13 @@
 import { chmodSync, mkdirSync } from "node:fs";
 import type { Install } from "@flotilla/cluster-spec";
-import { clusterLayout } from "@flotilla/cluster-spec";
+import { clusterLayout, SpecError } from "@flotilla/cluster-spec";
 import type { Proxies } from "@flotilla/oci";
 import type { BaseDeps, Component } from "@flotilla/process";
+import type { ClusterConfig } from "@flotilla/rpc/control";
+import { parseUpRequest, readState } from "./config/index.ts";
 import { serveCluster } from "./control/index.ts";
-import { acquireSingletonLock, createWatchdog, removeCluster, singletonLockName } from "./daemon/index.ts";
+import { acquireSingletonLock, checkCluster, createWatchdog, planCluster, removeCluster, singletonLockName } from "./daemon/index.ts";
+import type { Finding } from "./doctor/index.ts";
 import { HostLink, UserModeNetwork } from "./egress/index.ts";
 import { createDocker, NetnsDriver } from "./nodes/index.ts";
 import { watchSwitches } from "./switches/index.ts";
@@ -14,7 +17,6 @@ export interface FlotilladConfig {
   stateDir: string;
   install: Install;
   cniBinDir: string;
-  dockerEndpoint: string;
   /** Path of the file in which `docker login` keeps credentials for registries. */
   dockerConfig: string;
   proxies: Proxies;
@@ -38,13 +40,32 @@ export interface FlotilladDeps extends BaseDeps {
 }
 
 /** Deletes the cluster in a state directory. @throws Error that lists the remaining resources */
-export function deleteCluster(deps: BaseDeps, config: Pick<FlotilladConfig, "stateDir" | "dockerEndpoint" | "isRoot">): Promise<void> {
+export function deleteCluster(deps: BaseDeps, config: { stateDir: string; dockerEndpoint: string; isRoot: boolean }): Promise<void> {
   const layout = clusterLayout(config.stateDir);
   const hostLink = config.isRoot
     ? new HostLink(layout.id, new NetnsDriver(layout.namespaces, true, deps).outside().net, deps.log)
     : undefined;
   const docker = (endpoint: string | undefined) => createDocker(endpoint?.startsWith("unix://") ? endpoint : config.dockerEndpoint);
   return removeCluster(layout, { ...deps, hostLink, docker });
+}
+
+/**
+ * Checks this host for the cluster in a state directory or, if there is none, for the one that `request` would create.
+ * @throws SpecError if the request is invalid, and DamagedFileError
+ */
+export async function checkHost(
+  config: Pick<FlotilladConfig, "stateDir" | "install" | "isRoot" | "bindAddress">,
+  request: ClusterConfig,
+): Promise<Finding[]> {
+  const layout = clusterLayout(config.stateDir);
+  const deps = { ...config, connectDocker: createDocker };
+  const requested = parseUpRequest(request);
+  const state = readState(layout.clusterFile);
+  if (!state) return (await planCluster(layout, request, requested, deps)).findings;
+  if (requested.file || requested.runtime) {
+    throw new SpecError(`cluster "${state.spec.name}" exists; to check --config or --runtime for a new cluster, give another --name`);
+  }
+  return checkCluster(layout, state.spec, state.desired === "running", deps);
 }
 
 export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConfig): Promise<Component> {
@@ -63,7 +84,7 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
     ? new HostLink(layout.id, driver.outside().net, deps.log)
     : new UserModeNetwork(layout, () => driver.outside(), { ...deps, driver, install });
   const watchdog = createWatchdog(layout, install, command, deps);
-  const tools = { install, cniBinDir, docker: createDocker(config.dockerEndpoint), registries: config, bindAddress };
+  const tools = { install, cniBinDir, isRoot, connectDocker: createDocker, registries: config, bindAddress };
   const flotillad = await serveCluster(
     layout,
     { ...deps, ...tools, driver, uplink, watchdog },

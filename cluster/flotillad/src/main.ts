@@ -1,13 +1,16 @@
-import { readFileSync, realpathSync } from "node:fs";
+import { readFileSync, realpathSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { unlessErrorCode } from "@flotilla/base";
+import { SpecError } from "@flotilla/cluster-spec";
 import { type FlagSpecs, runMain, setSessionPriority } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { flagsFromEnvironment } from "@flotilla/process/env-flags.ts";
 import { claimDirectory } from "@flotilla/process/owned-directory.ts";
-import { createFlotillad, deleteCluster } from "./app.ts";
+import { checkHost, createFlotillad, deleteCluster } from "./app.ts";
 import { persistProxies } from "./config/index.ts";
+import { formatReport } from "./doctor/index.ts";
 
 /** Delay before exiting, so that the response to the last RPC still reaches the CLI. */
 const EXIT_DELAY_MS = 50;
@@ -18,9 +21,18 @@ const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 const FLAGS = {
   "state-dir": { type: "string", default: "", help: "the cluster's directory" },
   remove: { type: "bool", default: false, help: "delete the cluster with its data and exit, as `flotilla down` does" },
+  doctor: {
+    type: "string",
+    oneOf: ["text", "json"],
+    help: "check this host for the ClusterConfig on stdin (JSON), print the findings in this format and exit, as `flotilla doctor` does",
+  },
   "dist-dir": { type: "string", default: dirname(fileURLToPath(import.meta.url)), help: "the directory of the components' bundles" },
   "cni-bin-dir": { type: "string", default: "/usr/lib/cni:/opt/cni/bin", help: "the directories of the CNI plugins, separated by colons" },
-  "docker-endpoint": { type: "string", default: "unix:///var/run/docker.sock", help: "the Docker endpoint" },
+  "docker-endpoint": {
+    type: "string",
+    default: "unix:///var/run/docker.sock",
+    help: "with --remove: the Docker endpoint, if the cluster's is unknown",
+  },
   "docker-config": { type: "string", default: "", help: "the file in which `docker login` keeps credentials; default: in HOME" },
   "bind-address": {
     type: "string",
@@ -58,10 +70,22 @@ await runMain(
   FLAGS,
   async (flags, deps) => {
     if (!flags["state-dir"].startsWith("/")) throw new Error("--state-dir must be an absolute path");
-    const stateDir = realpathSync(flags["state-dir"]);
     const isRoot = process.getuid?.() === 0;
+    const install = { node: process.execPath, dist: flags["dist-dir"], path: searchPath(process.env.PATH ?? "") };
+    if (flags.doctor) {
+      process.env.PATH = install.path;
+      const config = { stateDir: flags["state-dir"], install, isRoot, bindAddress: flags["bind-address"] };
+      const findings = await checkHost(config, JSON.parse(await text(process.stdin))).catch((error) => {
+        if (!(error instanceof SpecError)) throw error;
+        writeSync(2, error.message);
+        process.exit(2);
+      });
+      writeSync(1, formatReport(findings, flags.doctor === "json" ? "json" : "text"));
+      process.exit(findings.some(({ status }) => status === "error") ? 1 : 0);
+    }
+    const stateDir = realpathSync(flags["state-dir"]);
     if (flags.remove) {
-      process.env.PATH = searchPath(process.env.PATH ?? "");
+      process.env.PATH = install.path;
       await deleteCluster(deps, { stateDir, dockerEndpoint: flags["docker-endpoint"], isRoot });
       process.exit(0);
     }
@@ -72,9 +96,8 @@ await runMain(
       { ...deps, exit: () => void deps.clock.setTimeout(() => process.kill(process.pid, "SIGTERM"), EXIT_DELAY_MS) },
       {
         stateDir,
-        install: { node: process.execPath, dist: flags["dist-dir"], path: searchPath(process.env.PATH ?? "") },
+        install,
         cniBinDir: flags["cni-bin-dir"],
-        dockerEndpoint: flags["docker-endpoint"],
         dockerConfig: flags["docker-config"] || join(process.env.HOME ?? "/root", ".docker/config.json"),
         proxies: persistProxies(join(stateDir, "proxies.json"), process.env),
         bindAddress: flags["bind-address"],

@@ -47,7 +47,7 @@ test("the CIDRs of an IPv6-only cluster can be set", () => {
 const FAULTS: [string, RegExp][] = [
   ["[", /not YAML/],
   ["- a", /holds no object/],
-  ["kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n", /apiVersion: Unsupported value: "kind.x-k8s.io\/v1alpha4"/],
+  ["kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha3\n", /apiVersion: Unsupported value: "kind.x-k8s.io\/v1alpha3"/],
   [`${HEAD}nodez: []`, /nodez: Forbidden: unknown field/],
   [`${HEAD}metadata: {name: a}`, /metadata: Forbidden: unknown field/],
   [`${HEAD}nodes: []`, /nodes: Invalid value/],

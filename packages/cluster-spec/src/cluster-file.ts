@@ -8,6 +8,7 @@ import { familyOf, type IpFamily } from "@flotilla/base";
 import type { NetworkOptions } from "./choose-network.ts";
 import { type CloudDoc, cloudFrom } from "./cloud.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
+import { fromKindFile, isKindFile } from "./kind-file.ts";
 import { DEFAULT_NETWORK, ipv6NodeSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
 import { CLUSTER_SCHEMA } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
@@ -41,7 +42,7 @@ interface NodeDoc {
   labels?: Record<string, string>;
   taints?: Taint[];
   extraMounts?: { hostPath: string; containerPath: string }[];
-  extraPortMappings?: { containerPort: number; hostPort: number; listenAddress?: string }[];
+  extraPortMappings?: { containerPort: number; hostPort: number; listenAddress?: string; protocol?: PortMapping["protocol"] }[];
   kubeletFlags?: Record<string, unknown>;
 }
 
@@ -61,13 +62,14 @@ interface ClusterDoc {
 const FILE_DESCRIPTION = "the cluster file";
 
 /**
- * Parses a cluster file. Relative host paths are resolved against `dir`.
+ * Parses a cluster file in Flotilla's or kind's format. Relative host paths are resolved against `dir`.
  * @throws SpecError listing every invalid field with its path
  */
 export function parseClusterFile(text: string, dir: string, exists: (path: string) => boolean = existsSync): ClusterFile {
   try {
     const errors = new FieldErrors();
-    const file = complete(readConfigFile<ClusterDoc>(text, CLUSTER_SCHEMA, FILE_DESCRIPTION), { dir, exists }, errors);
+    const native = isKindFile(text) ? fromKindFile(text, FILE_DESCRIPTION) : text;
+    const file = complete(readConfigFile<ClusterDoc>(native, CLUSTER_SCHEMA, FILE_DESCRIPTION), { dir, exists }, errors);
     if (!errors.empty) throw new ConfigFileError(FILE_DESCRIPTION, errors);
     return file;
   } catch (error) {
@@ -159,14 +161,14 @@ function flagValues(values: Record<string, unknown>, path: string, owned: Record
 
 function nodesFrom(nodes: readonly NodeDoc[], host: Host, errors: FieldErrors): NodeSpec[] {
   const names = new Set<string>();
-  const hostPorts = new Set<number>();
+  const hostPorts = new Set<string>();
   const described = nodes.map((node, i) => {
     const path = `nodes[${i}]`;
     if (node.name && names.has(node.name)) errors.duplicate(`${path}.name`, node.name);
     if (node.name) names.add(node.name);
-    for (const [k, { hostPort }] of (node.extraPortMappings ?? []).entries()) {
-      if (hostPorts.has(hostPort)) errors.duplicate(`${path}.extraPortMappings[${k}].hostPort`, hostPort);
-      hostPorts.add(hostPort);
+    for (const [k, { hostPort, protocol = "TCP" }] of (node.extraPortMappings ?? []).entries()) {
+      if (hostPorts.has(`${hostPort}/${protocol}`)) errors.duplicate(`${path}.extraPortMappings[${k}].hostPort`, hostPort);
+      hostPorts.add(`${hostPort}/${protocol}`);
     }
     return { role: node.role, more: settingsOf(node, path, host, errors) };
   });
@@ -196,7 +198,12 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
     ({ hostPath, containerPath }) => [containerPath.replace(/\/+$/, ""), resolve(host.dir, hostPath)] as const,
   );
   const ports = extraPortMappings?.map(
-    ({ hostPort, containerPort, listenAddress = "127.0.0.1" }): PortMapping => ({ hostPort, listenAddress, targetPort: containerPort }),
+    ({ hostPort, containerPort, listenAddress = "127.0.0.1", protocol }): PortMapping => ({
+      hostPort,
+      listenAddress,
+      targetPort: containerPort,
+      ...(protocol === "UDP" && { protocol }),
+    }),
   );
   const flags = kubeletFlags && flagValues(kubeletFlags, `${path}.kubeletFlags`, COMPONENTS.kubelet.owned, errors);
   return {

@@ -22,9 +22,9 @@ const mount = object(
 const portMapping = object(
   {
     containerPort: described("The port on the node.", port),
-    hostPort: described("The port on the host. It must be unique in the cluster.", port),
+    hostPort: described("The port on the host. It must be unique in the cluster for its protocol.", port),
     listenAddress: described("The host address to listen on. Defaults to 127.0.0.1.", text),
-    protocol: described("The protocol to forward.", choice("TCP")),
+    protocol: described("The protocol to forward. Defaults to TCP.", choice("TCP", "UDP")),
   },
   ["containerPort", "hostPort"],
 );

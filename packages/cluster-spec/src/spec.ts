@@ -80,6 +80,8 @@ export interface PortMapping {
   hostPort: number;
   listenAddress: string;
   targetPort: number;
+  /** Defaults to TCP. */
+  protocol?: "TCP" | "UDP";
 }
 
 export class SpecError extends Error {

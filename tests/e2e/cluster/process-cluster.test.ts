@@ -8,6 +8,7 @@ import { TestCluster } from "../../support/cluster.ts";
 import { GROUP_CONCURRENCY, inNamespace, type Suite } from "../../support/groups.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 import { FLOTILLA, isAlive } from "../../support/run.ts";
+import { bugReportSuite } from "./suites/bug-report.ts";
 import { changesSuite } from "./suites/changes.ts";
 import { connectivitySuite } from "./suites/connectivity.ts";
 import { dualStackSuite } from "./suites/dual-stack.ts";
@@ -87,6 +88,8 @@ function suite(uid: number | undefined): void {
     group("faults", faultsSuite);
     group("storage", storageSuite, ...(uid === undefined ? [dualStackSuite, ingressSuite] : []));
   });
+
+  bugReportSuite(cluster);
 
   // This removes a worker, so it comes late.
   if (uid === undefined) changesSuite(cluster);

@@ -7,6 +7,7 @@ import type { Command } from "commander";
 import { display } from "../command-context.ts";
 import { type Context, withControl } from "../context.ts";
 import type { Control } from "../control.ts";
+import { dockerConfigDir } from "../docker-context.ts";
 import { UsageError } from "../errors.ts";
 import { common } from "./common.ts";
 
@@ -48,7 +49,8 @@ export function imageCommands(program: Command, context: Context): void {
     .summary("pull an image for all process-runtime clusters on this host, or into the host's Docker")
     .action((name: string, options) =>
       withControl(context, options, async ({ control }) => {
-        if (await usesDocker(control)) process.exitCode = await docker(context.hostEnv, "pull", name);
+        const endpoint = await dockerEndpointOf(control);
+        if (endpoint) process.exitCode = await docker(context.hostEnv, endpoint, "pull", name);
         else await control.callWithProgress(ControlService.pullImage, { name }, display(context));
       }),
     );
@@ -86,8 +88,9 @@ export function imageCommands(program: Command, context: Context): void {
     .action((archive: string, options) => {
       if (!existsSync(archive)) throw new UsageError(`${archive}: there is no such file`);
       return withControl(context, options, async ({ control }) => {
-        if (await usesDocker(control)) {
-          process.exitCode = await docker(context.hostEnv, "load", "-i", archive);
+        const endpoint = await dockerEndpointOf(control);
+        if (endpoint) {
+          process.exitCode = await docker(context.hostEnv, endpoint, "load", "-i", archive);
           return;
         }
         const { images } = await control.call(ControlService.loadImages, { path: resolve(archive) });
@@ -116,16 +119,17 @@ function environment(pairs: string[]): Record<string, string> {
 }
 
 /** Runs the host's docker command. With the Docker runtime, workers share the host's images, so this is all that is needed. */
-function docker(hostEnv: Context["hostEnv"], ...args: string[]): Promise<number> {
+function docker(hostEnv: Context["hostEnv"], endpoint: string, ...args: string[]): Promise<number> {
   return new Promise((done, reject) => {
-    const env = { PATH: hostEnv.path, HOME: hostEnv.home, ...(hostEnv.dockerHost ? { DOCKER_HOST: hostEnv.dockerHost } : {}) };
+    const env = { PATH: hostEnv.path, HOME: hostEnv.home, DOCKER_CONFIG: dockerConfigDir(hostEnv), DOCKER_HOST: endpoint };
     const child = spawn("docker", args, { stdio: "inherit", env });
     child.on("error", (error) => reject(new Error(`docker: ${error.message}`)));
     child.on("exit", (code) => done(code ?? 1));
   });
 }
 
-async function usesDocker(control: Control): Promise<boolean> {
+/** Resolves to the endpoint of the Docker engine that runs the cluster's pods, if one does. */
+async function dockerEndpointOf(control: Control): Promise<string | undefined> {
   const { config } = await control.call(ControlService.status, {});
-  return config?.runtime === "docker";
+  return config?.runtime === "docker" ? config.dockerEndpoint : undefined;
 }

@@ -6,12 +6,19 @@ import { type Context, withControl } from "../context.ts";
 import { addContext } from "../context-files.ts";
 import { ControlError } from "../control.ts";
 import { clusterExists } from "../daemon.ts";
+import { DEFAULT_DOCKER_ENDPOINT, dockerEndpoint } from "../docker-context.ts";
 import { UsageError } from "../errors.ts";
+import { settingsOf } from "../settings.ts";
 import { common, count } from "./common.ts";
 import { type ConfigFile, componentChanges, componentOptions, readConfigFile } from "./component-options.ts";
 import { nextSteps } from "./next-steps.ts";
 
-const DEFAULT_DOCKER = "unix:///var/run/docker.sock";
+export const runtimeOption = (): Option =>
+  new Option("--runtime <runtime>", "container runtime (default: docker if available, otherwise process)").choices([
+    "docker",
+    "process",
+    "containerd",
+  ]);
 
 /** Adds the command `up` with its options. `configOf` converts them for flotillad. */
 export function upCommand(program: Command, context: Context): void {
@@ -20,13 +27,7 @@ export function upCommand(program: Command, context: Context): void {
     .description("Creates or updates a cluster, waits until every node is Ready and cluster DNS responds, and adds it to your kubeconfig.")
     .option("--workers <n>", "number of worker nodes (default: 3)", count(0, 179))
     .option("--control-planes <n>", "number of control plane nodes, preferably odd (default: 3)", count(1, 7))
-    .addOption(
-      new Option("--runtime <runtime>", "container runtime (default: docker if available, otherwise process)").choices([
-        "docker",
-        "process",
-        "containerd",
-      ]),
-    )
+    .addOption(runtimeOption())
     .addOption(
       new Option("--driver <driver>", "how nodes are isolated: a network namespace; for containers see docker-compose.yml")
         .choices(["netns", "compose"])
@@ -70,7 +71,7 @@ const zonesOf = (cloud: string | true | undefined): string[] =>
 
 /** Converts the options of the command line into the configuration that flotillad expects. A new option gets a field here. */
 // biome-ignore lint/suspicious/noExplicitAny: commander's options have no static types
-function configOf(context: Context, clusterName: string, options: any, clusterFile: ConfigFile | undefined) {
+export function configOf(context: Context, clusterName: string, options: any, clusterFile: ConfigFile | undefined) {
   return {
     name: clusterName,
     controlPlanes: options.controlPlanes ?? 0,
@@ -81,7 +82,7 @@ function configOf(context: Context, clusterName: string, options: any, clusterFi
     servicesPort: options.servicesPort ?? 0,
     etcdBinary: options.etcdBinary ?? "",
     grpcTransport: options.grpcTransport ?? "",
-    dockerEndpoint: context.hostEnv.dockerHost ?? DEFAULT_DOCKER,
+    dockerEndpoint: (options.runtime ?? "docker") === "docker" ? dockerEndpoint(context.hostEnv) : DEFAULT_DOCKER_ENDPOINT,
     configFile: clusterFile?.text ?? "",
     configDir: clusterFile?.dir ?? "",
     cloudZones: zonesOf(options.cloud),
@@ -100,11 +101,11 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
   if (options.federation && process.getuid?.() !== 0) {
     throw new UsageError("--federation needs root: without it, clusters on the same host can't reach each other");
   }
+  const config = configOf(context, settingsOf(options, context.hostEnv).name, options, clusterFile);
   await withControl(
     context,
     options,
     async ({ control, settings }) => {
-      const config = configOf(context, settings.name, options, clusterFile);
       const start_ms = context.clock.monotonic();
       const failure = await control
         .callWithProgress(ControlService.up, { config, timeoutMs: options.timeout * 1000 }, display(context))

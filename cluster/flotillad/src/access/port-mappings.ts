@@ -1,15 +1,22 @@
-import type { Server } from "node:net";
-import { joinHostPort } from "@flotilla/base";
+import { once } from "node:events";
+import { type Clock, joinHostPort } from "@flotilla/base";
 import { type ClusterSpec, nodeAddress, type PortMapping } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
+import { forwardDatagrams } from "@flotilla/forwarding/udp-tunnel.ts";
+
+interface Listener {
+  close(): void;
+}
 
 /** Forwards host ports to node ports, for `extraPortMappings` in a cluster file. */
 export class PortMappings {
-  private readonly servers = new Map<string, Server>();
+  private readonly servers = new Map<string, Listener>();
   private readonly forwardSocket: string;
+  private readonly clock: Clock;
 
-  constructor(forwardSocket: string) {
+  constructor(forwardSocket: string, clock: Clock) {
     this.forwardSocket = forwardSocket;
+    this.clock = clock;
   }
 
   /** Listens on the ports in the spec and closes all others. @throws Error that names a port that can't be bound */
@@ -24,9 +31,8 @@ export class PortMappings {
     }
     for (const [key, { node, port }] of desired) {
       if (this.servers.has(key)) continue;
-      const server = forwardServer(this.forwardSocket, () => [joinHostPort(nodeAddress(spec, node), port.targetPort)]);
-      await listen(server, port).catch((error) => {
-        throw new Error(`port ${port.hostPort} for ${node.name} can't be bound on ${port.listenAddress}: ${(error as Error).message}`, {
+      const server = await this.listen(port, joinHostPort(nodeAddress(spec, node), port.targetPort)).catch((error: Error) => {
+        throw new Error(`port ${port.hostPort} for ${node.name} can't be bound on ${port.listenAddress}: ${error.message}`, {
           cause: error,
         });
       });
@@ -38,14 +44,18 @@ export class PortMappings {
     for (const server of this.servers.values()) server.close();
     this.servers.clear();
   }
-}
 
-function listen(server: Server, { hostPort, listenAddress }: PortMapping): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(hostPort, listenAddress, () => {
-      server.off("error", reject);
-      resolve();
-    });
-  });
+  private async listen({ hostPort, listenAddress, protocol }: PortMapping, target: string): Promise<Listener> {
+    const server =
+      protocol === "UDP"
+        ? forwardDatagrams(this.clock, this.forwardSocket, listenAddress, target).bind(hostPort, listenAddress)
+        : forwardServer(this.forwardSocket, () => [target]).listen(hostPort, listenAddress);
+    try {
+      await once(server, "listening");
+      return server;
+    } catch (error) {
+      server.close();
+      throw error;
+    }
+  }
 }

@@ -92,7 +92,7 @@ export class Cluster {
     this.etcdLeader = new EtcdLeaderFinder(deps.clock);
     this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), deps);
     this.tunnels = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
-    this.mappings = new PortMappings(layout.forwardSocket);
+    this.mappings = new PortMappings(layout.forwardSocket, deps.clock);
     const { forwardSocket } = layout;
     this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
     this.hostServices = new HostServices(layout, deps);

@@ -1,24 +1,25 @@
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { Backoff, Mutex, sleep } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ChangeRequest, type ClusterSpec, controlPlanesOf, planChange, validateSpec, withNode } from "@flotilla/cluster-spec";
+import { type ChangeRequest, controlPlanesOf, planChange, validateSpec, withNode } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type ClusterConfig, type KubeconfigReply, type NodeShellReply, Progress_State } from "@flotilla/rpc/control";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
 import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";
-import { checkFlags, initialSpec, parseUpRequest, readState, upstreamEtcd } from "../config/index.ts";
-import { clusterRanges, routedRanges } from "../egress/index.ts";
+import { type ClusterState, checkFlags, parseUpRequest, readState, upstreamEtcd } from "../config/index.ts";
+import { type Finding, formatFinding, isProblem } from "../doctor/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
-import { containerdProblem, dockerProblem, manifestWriter } from "../nodes/index.ts";
+import { manifestWriter } from "../nodes/index.ts";
 import { etcdctlEnv } from "./etcdctl-env.ts";
+import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
 import { rollOut } from "./up/rollout.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
 
-export interface DaemonDeps extends ClusterDeps {
+export interface DaemonDeps extends Omit<ClusterDeps, "docker">, PreflightDeps {
   /** The process that restarts flotillad after a crash. It runs while the cluster's desired state is "running". */
   watchdog?: Supervised;
   /** Exits this process after the current RPC's response is sent. */
@@ -46,7 +47,7 @@ export class Daemon {
     this.layout = layout;
     this.deps = deps;
     const state = readState(layout.clusterFile);
-    if (state) this.current = new Cluster(layout, state, deps);
+    if (state) this.current = this.newCluster(state);
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
     else if (existsSync(join(layout.state, "nodes"))) throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
     this.faults = clusterFaults(layout, () => this.cluster(), deps);
@@ -108,6 +109,7 @@ export class Daemon {
       const cluster = this.cluster();
       const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
       if (!node) {
+        await this.warnAboutHost(cluster, steps);
         cluster.state.down = [];
         const all = cluster.all().map(({ name }) => name);
         return this.bringUp(all, [], waitTimeout_ms, steps, signal);
@@ -251,29 +253,29 @@ export class Daemon {
   }
 
   private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {
-    const requestedRuntime = requested.runtime ?? requested.file?.runtime;
-    const problem = requestedRuntime === "containerd" && containerdProblem(this.deps.install.path, process.getuid?.() === 0);
-    if (problem) throw new UsageError(`--runtime containerd: ${problem}`);
-    const noDocker =
-      requestedRuntime === "process" || requestedRuntime === "containerd" ? "" : await this.checkDocker(config.dockerEndpoint);
-    if (requestedRuntime === "docker" && noDocker) throw new UsageError(`--runtime docker: ${noDocker}. Or use --runtime process`);
-    const taken = [...(await routedRanges()), ...clusterRanges(dirname(this.layout.state))];
-    const first = initialSpec(config, requested, requestedRuntime ?? (noDocker ? "process" : "docker"), taken);
+    const { spec: first, runtimeNote, findings } = await planCluster(this.layout, config, requested, this.deps);
     const spec = requested.etcdBinary ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) } : first;
     validateSpec(spec);
+    const errors = findings.filter(({ status }) => status === "error").map((finding) => ` ✗ ${formatFinding(finding)}`);
+    if (errors.length > 0) throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
     await checkFlags(spec, this.deps.install);
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
-    steps.info(requestedRuntime ? `Runtime: ${requestedRuntime}` : describeRuntime(spec, noDocker));
-    this.current = new Cluster(this.layout, { spec, desired: "running", down: [], forwards: [] }, this.deps);
+    steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
+    reportProblems(findings, steps);
+    this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [] });
     this.current.save();
     return [];
   }
 
-  private async checkDocker(endpoint: string): Promise<string | undefined> {
-    const { docker } = this.deps;
-    if (!(await docker.ping())) return `Docker is not reachable at ${endpoint}`;
-    return dockerProblem(docker, readFileSync("/proc/self/mountinfo", "utf8"), this.layout.state);
+  /** A cluster stays with the Docker engine that it was created with, even if the user switches contexts. */
+  private newCluster(state: ClusterState): Cluster {
+    return new Cluster(this.layout, state, { ...this.deps, docker: this.deps.connectDocker(state.spec.dockerEndpoint) });
+  }
+
+  /** No finding is fatal for an existing cluster, because parts of it may still work. */
+  private async warnAboutHost({ state }: Cluster, steps: Steps): Promise<void> {
+    reportProblems(await checkCluster(this.layout, state.spec, state.desired === "running", this.deps), steps);
   }
 
   /** Applies the changes of a repeated `flotilla up`. Resolves to the names of the nodes to remove. */
@@ -296,7 +298,7 @@ export class Daemon {
     }
     validateSpec(spec);
     if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
-    await checkFlags(spec, this.deps.install, cluster.spec);
+    await Promise.all([checkFlags(spec, this.deps.install, cluster.spec), this.warnAboutHost(cluster, steps)]);
     const joining = spec.nodes.length - cluster.spec.nodes.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
     await rollOut(cluster, this.deps.clock, spec, steps, waitTimeout_ms);
@@ -306,5 +308,6 @@ export class Daemon {
 
 const silentSteps = (deps: DaemonDeps): Steps => new Steps(deps.clock, () => {});
 
-const describeRuntime = ({ runtime, dockerEndpoint }: ClusterSpec, noDocker = ""): string =>
-  `Runtime: ${runtime} (${runtime === "docker" ? `at ${dockerEndpoint}` : noDocker})`;
+function reportProblems(findings: readonly Finding[], steps: Steps): void {
+  for (const finding of findings.filter(isProblem)) steps.info(`Warning: ${formatFinding(finding)}`);
+}

@@ -5,4 +5,5 @@
 export { Daemon, type DaemonDeps } from "./daemon.ts";
 export { removeCluster } from "./remove/remove.ts";
 export { acquireSingletonLock, singletonLockName } from "./singleton-lock.ts";
+export { checkCluster, planCluster } from "./up/preflight.ts";
 export { createWatchdog } from "./watchdog.ts";

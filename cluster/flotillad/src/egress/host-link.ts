@@ -43,6 +43,7 @@ export class HostLink implements Uplink {
     const host = hostAddressOf(network, "IPv4");
     const taken = await routedRanges(this.name);
     const ranges = rangesOf(network, "IPv4");
+    // The host keeps its own routes to these. The doctor reports them.
     const blocked = ranges.filter((range) => overlapsAny(range, taken));
     const routes = [network.nodeSubnet, ...ranges.filter((range) => !blocked.includes(range))];
     const inside = `nsenter --net=${shellQuote(this.outer)}`;
@@ -64,7 +65,7 @@ ${routes.map((range) => `ip route replace ${range} via ${gateway} dev ${this.nam
     });
     const changes = [`network interface ${this.name}`, `routes to ${routes.join(", ")}`];
     const ipv6 = familiesOf(network).includes("IPv6") ? await this.openIPv6(network) : undefined;
-    const messages = blocked.map((range) => `The host has other routes to ${range}, so it can't reach these addresses of the cluster`);
+    const messages: string[] = [];
     try {
       await run(["sh", "-eu"], { stdin: openFirewall({ name: this.name, nodeSubnet: network.nodeSubnet }) });
       changes.push("firewall rules for this interface");

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { familyOf, parseCidr, rangesOverlap } from "@flotilla/base";
+import { familyOf, parseCidr, rangesOverlap, unlessErrorCode } from "@flotilla/base";
 import { allRangesOf } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
 import { readState } from "../config/index.ts";
@@ -33,7 +33,7 @@ export function rangesOf(routes: readonly Route[], except?: string): string[] {
 
 /** Returns the CIDRs of all clusters in the directory `home`, running or not. */
 export function clusterRanges(home: string): string[] {
-  return readdirSync(home).flatMap((name) => {
+  return (unlessErrorCode(["ENOENT"], () => readdirSync(home)) ?? []).flatMap((name) => {
     try {
       const network = readState(join(home, name, "cluster.json"))?.spec.network;
       return network ? allRangesOf(network) : [];

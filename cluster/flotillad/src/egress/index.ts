@@ -1,7 +1,7 @@
 /** Egress from the cluster to the host, its nameservers, registries and the Internet. Start with `uplink.ts`. */
 export { HostLink } from "./host-link.ts";
 export { HOST_NAME } from "./host-name.ts";
-export { clusterRanges, routedRanges } from "./host-routes.ts";
+export { clusterRanges, overlapsAny, routedRanges } from "./host-routes.ts";
 export { HostServices } from "./host-services.ts";
 export { tryOpenUplink, type Uplink } from "./uplink.ts";
-export { UserModeNetwork } from "./user-mode.ts";
+export { tunError, UserModeNetwork } from "./user-mode.ts";

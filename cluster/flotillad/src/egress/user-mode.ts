@@ -1,11 +1,11 @@
-import { access, constants } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { closeSync, openSync } from "node:fs";
+import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
 import { hostAddressOf, isIPv6Only, type Network } from "@flotilla/cluster-spec";
 import { run } from "@flotilla/process/command.ts";
 import { Supervised } from "@flotilla/supervisor";
-import { type Driver, natScript } from "../nodes/index.ts";
+import { type Driver, findBinary, natScript } from "../nodes/index.ts";
 import type { Uplink } from "./uplink.ts";
 
 /**
@@ -33,13 +33,15 @@ const NETWORK_STACKS: Record<string, (namespaces: Namespaces) => string[]> = {
   ],
 };
 
-const NO_STACK_MESSAGE =
-  "Pods reach neither this host nor the Internet: without root that takes slirp4netns or pasta. Install one and run `flotilla up` again";
-
-/** udev makes it world-accessible. On hosts without udev it may be root-only. */
-const TUN = "/dev/net/tun";
-
-const NO_TUN_MESSAGE = `Pods reach neither this host nor the Internet: this user cannot open ${TUN}. Run \`sudo chmod 666 ${TUN}\`, then \`flotilla up\` again`;
+/** Returns the error code of opening the TUN device, or undefined if this process can open it. */
+export function tunError(): string | undefined {
+  try {
+    closeSync(openSync("/dev/net/tun", "r+"));
+    return undefined;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code ?? "EIO";
+  }
+}
 
 const IPV4_ONLY = "Pods reach neither this host nor the Internet: without root, only pods with IPv4 addresses do";
 
@@ -74,17 +76,9 @@ export class UserModeNetwork implements Uplink {
   }
 
   async open(network: Network): Promise<string[]> {
-    // The command fails if neither binary is installed.
-    const found = await run(["sh", "-c", `command -v ${Object.keys(NETWORK_STACKS).join(" || command -v ")}`], { env: this.env }).catch(
-      () => "",
-    );
-    if (!found) return [NO_STACK_MESSAGE];
-    const mayOpen = await access(TUN, constants.R_OK | constants.W_OK).then(
-      () => true,
-      () => false,
-    );
-    if (!mayOpen) return [NO_TUN_MESSAGE];
-    this.binary = basename(found.trim());
+    const found = Object.keys(NETWORK_STACKS).find((name) => findBinary(name, this.env.PATH));
+    if (!found || tunError()) return []; // the doctor reports both
+    this.binary = found;
     const host = hostAddressOf(network, "IPv4");
     const toHost = { nft: `ip daddr ${host} dnat to ${LINK.host}`, iptables: `-d ${host} -j DNAT --to-destination ${LINK.host}` };
     const rules = natScript([

@@ -10,9 +10,6 @@ export const mirrorOf = (network: Network): string => joinHostPort(gatewayOf(net
 /** The pause image. Only our mirror serves it. */
 export const PAUSE = { repository: "flotilla.dev/pause", tag: "0.1.0" };
 
-const BINARIES = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"] as const;
-type Binary = (typeof BINARIES)[number];
-
 /** Where containerd keeps the sockets of its shims, and the CNI library its results. Neither can be configured. */
 const SHIM_SOCKETS = "/run/containerd/s";
 const CNI_RESULTS = "/var/lib/cni/results";
@@ -28,8 +25,8 @@ export const containerdPaths = ({ root, run }: Pick<NodeLayout, "root" | "run">)
   socket: join(run, "containerd.sock"),
 });
 
-/** Looks up one of containerd's binaries in `path`. Returns undefined if it isn't installed. */
-export function findBinary(name: Binary, path: string): string | undefined {
+/** Looks up a binary in `path`. Returns undefined if it isn't installed. */
+export function findBinary(name: string, path: string): string | undefined {
   return path
     .split(":")
     .map((dir) => join(dir, name))
@@ -41,14 +38,6 @@ export function findBinary(name: Binary, path: string): string | undefined {
         return false; // any failure means that it isn't executable
       }
     });
-}
-
-/** Returns why containerd can't run on this host, or undefined if it can. */
-export function containerdProblem(path: string, isRoot: boolean): string | undefined {
-  if (!isRoot) return "containerd needs root; run flotilla as root, or use --runtime process";
-  const missing = BINARIES.filter((name) => !findBinary(name, path));
-  if (missing.length === 0) return undefined;
-  return `this host has no ${missing.join(", ")}; install containerd (on Debian and Ubuntu: apt-get install containerd), or use --runtime process`;
 }
 
 /** Writes a node's containerd configuration and CNI plugins. */

@@ -1,5 +1,6 @@
 import { request } from "node:http";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type DaemonApiVersions, negotiateApiVersion } from "@flotilla/oci/docker-api-version.ts";
 
 /** The result of inspecting the container in which flotillad runs. */
 export interface ContainerInspect {
@@ -7,9 +8,22 @@ export interface ContainerInspect {
   Mounts: { Source?: string; Destination: string }[];
 }
 
+interface DockerVersion extends DaemonApiVersions {
+  Version: string;
+  KernelVersion?: string;
+}
+
+interface DockerInfo {
+  OperatingSystem: string;
+  CgroupDriver: string;
+  SecurityOptions?: string[] | null;
+}
+
 /** The subset of the Docker Engine API that flotillad calls directly. */
 export interface Docker {
   ping(): Promise<boolean>;
+  /** `info` is undefined if the daemon supports none of our API versions. */
+  describe(): Promise<{ version: DockerVersion; info: DockerInfo | undefined }>;
   container(id: string): Promise<ContainerInspect | undefined>;
   ids(labels: readonly string[]): Promise<string[]>;
   kill(id: string): Promise<void>;
@@ -31,7 +45,7 @@ const REMOVAL_MS = 180_000;
 /** @param endpoint a unix socket, written as in DOCKER_HOST: unix:///var/run/docker.sock */
 export function createDocker(endpoint: string): Docker {
   const socketPath = endpoint.replace(/^unix:\/\//, "");
-  const call = (method: string, path: string, timeout = TIMEOUT_MS): Promise<{ code: number; body: string }> =>
+  const send = (method: string, path: string, timeout = TIMEOUT_MS): Promise<{ code: number; body: string }> =>
     new Promise((resolve, reject) => {
       const req = request({ socketPath, method, path, timeout }, (response) => {
         let body = "";
@@ -42,9 +56,27 @@ export function createDocker(endpoint: string): Docker {
       req.on("error", reject);
       req.end();
     });
+  const get = async <T>(path: string): Promise<T> => {
+    const { code, body } = await send("GET", path);
+    if (code !== 200) throw new Error(`docker: GET ${path}: ${code} ${body}`);
+    return JSON.parse(body);
+  };
+  let apiVersion: string | undefined;
+  const call = async (method: string, path: string, timeout?: number) => {
+    apiVersion ??= negotiateApiVersion(await get("/version"));
+    if (!apiVersion) throw new Error(`Docker at ${endpoint} supports none of Flotilla's API versions`);
+    const response = await send(method, `/v${apiVersion}${path}`, timeout);
+    if (response.code === 400) apiVersion = undefined; // the daemon may have been upgraded
+    return response;
+  };
   return {
+    async describe() {
+      const version = await get<DockerVersion>("/version");
+      apiVersion = negotiateApiVersion(version);
+      return { version, info: apiVersion ? await get<DockerInfo>(`/v${apiVersion}/info`) : undefined };
+    },
     ping: () =>
-      call("GET", "/_ping").then(
+      send("GET", "/_ping").then(
         ({ code }) => code === 200,
         () => false,
       ),

@@ -1,7 +1,7 @@
 /** Node provisioning. Start with `provisioner.ts`. */
 export { clusterLabels } from "./components.ts";
-export { containerdPaths, containerdProblem, findBinary, mirrorOf, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
-export { currentContainerId, dockerProblem } from "./current-container.ts";
+export { containerdPaths, findBinary, mirrorOf, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
+export { currentContainerId } from "./current-container.ts";
 export { createDocker, type Docker, removeContainers } from "./docker.ts";
 export { drain, removeNode } from "./drain.ts";
 export type { BridgePort, Driver, NodeNamespaces, PidNamespaceMode } from "./driver.ts";

@@ -83,13 +83,9 @@ export class NetnsDriver implements Driver {
   }
 
   limits(): string[] {
-    if (this.isRoot || hasOtherUsers(this.holder().pid)) return [];
-    const reason = subordinateIdsProblem();
-    if (!reason) return ["Containers can only run as root until the cluster is started again: flotilla stop, flotilla start"];
-    return [
-      `Containers can only run as root, because ${reason}. Images that change to another user fail, such as nginx and most databases`,
-      "To allow other users: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER, flotilla stop, flotilla start",
-    ];
+    // If the host has no subordinate IDs, the doctor reports that.
+    if (this.isRoot || hasOtherUsers(this.holder().pid) || subordinateIdsProblem()) return [];
+    return ["Containers can only run as root until the cluster is started again: flotilla stop, flotilla start"];
   }
 
   async routeThrough(node: NodeSpec, network: Network): Promise<void> {
@@ -267,9 +263,7 @@ export class NetnsDriver implements Driver {
     if (before && isAlive(before)) return;
     const sleep = [...withOwnerLabel(this.holderFile), "sh", "-c", "exec sleep infinity < /dev/null > /dev/null 2>&1"];
     const child = await startMapped(sleep, ["--net", "--mount"], { detached: true }).catch((error) => {
-      throw new Error(`could not create a user namespace: run as root, or allow unprivileged user namespaces (${error.message})`, {
-        cause: error,
-      });
+      throw new Error(`could not create a user namespace (${error.message}). For a remedy, run: flotilla doctor`, { cause: error });
     });
     child.unref();
     child.stdin?.end();

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import type { Clock } from "@flotilla/base";
+import { relayDatagrams, UDP_SCHEME } from "@flotilla/forwarding/udp-tunnel.ts";
 import { parseBackend } from "./backends.ts";
 import { dial, splice } from "./splice.ts";
 
@@ -8,7 +9,8 @@ const DIAL_TIMEOUT_MS = 3000;
 
 /**
  * Connects flotillad, which runs on the host, to an address inside of the cluster's network. The client sends one line
- * `CONNECT host:port` and gets the line `OK` or `ERROR <reason>`. After `OK` bytes are copied in both directions.
+ * `CONNECT host:port` and gets the line `OK` or `ERROR <reason>`. After `OK` bytes are copied in both directions. With
+ * `CONNECT udp://host:port`, they are framed datagrams.
  */
 export async function handleForward(client: Socket, clock: Clock): Promise<void> {
   client.on("error", () => client.destroy());
@@ -16,6 +18,11 @@ export async function handleForward(client: Socket, clock: Clock): Promise<void>
   const target = /^CONNECT (\S+)$/.exec(line ?? "")?.[1];
   if (!target) return void client.end("ERROR expected CONNECT host:port\n");
   try {
+    if (target.startsWith(UDP_SCHEME)) {
+      const { host, port } = parseBackend(target.slice(UDP_SCHEME.length));
+      relayDatagrams(client, host, port);
+      return void client.write("OK\n");
+    }
     const { host, port } = parseBackend(target);
     const upstream = await dial(clock, host, port, DIAL_TIMEOUT_MS);
     client.write("OK\n");

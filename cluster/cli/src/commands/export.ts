@@ -1,0 +1,48 @@
+import { mkdirSync, mkdtempSync, readdirSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { Command } from "commander";
+import { containerCommands } from "../container-hints.ts";
+import { type Context, targetsHostCluster } from "../context.ts";
+import { runDoctor } from "../daemon.ts";
+import { UsageError } from "../errors.ts";
+import { exportLogs, hasClusterFiles } from "../export-logs/bundle.ts";
+import { settingsOf } from "../settings.ts";
+import { common } from "./common.ts";
+import { configOf } from "./up.ts";
+
+/** Adds the command `export logs`. */
+export function exportCommands(program: Command, context: Context): void {
+  const group = program.command("export").summary("Export logs for a bug report");
+  common(group.command("logs [dir]"))
+    .summary("Write the cluster's logs and state to a directory")
+    .description(
+      "Writes the logs, configuration and state of a cluster to an empty directory (default: a new temporary one), without keys, tokens, Secrets, or the logs of pods outside kube-system. It also works if the cluster is stopped or damaged.",
+    )
+    .action(async (requestedDir: string | undefined, options) => {
+      const { hostEnv, clock } = context;
+      const settings = settingsOf(options, hostEnv);
+      if (await targetsHostCluster(options, settings)) throw new UsageError("this command is not supported on multi-host clusters yet");
+      context.selected.cluster = settings.name;
+      if (!hasClusterFiles(settings.stateDir)) {
+        throw new Error(`there is no cluster "${settings.name}". If you can't create one, check this host with: flotilla doctor`);
+      }
+      const dir = requestedDir === undefined ? mkdtempSync(join(tmpdir(), "flotilla-logs-")) : emptyDirectory(requestedDir);
+      const doctor = async () =>
+        (await runDoctor({ ...settings, output: "text" }, hostEnv, configOf(context, settings.name, {}, undefined))).report;
+      const { files, missing } = await exportLogs(settings.stateDir, dir, { clock, doctor, proxies: Object.values(hostEnv.proxies) });
+      if (settings.output === "json") return context.print(`${JSON.stringify({ dir, files, missing }, null, 2)}\n`);
+      for (const line of missing) context.printErr(`Not exported: ${line}\n`);
+      context.printErr(`Exported ${files} files of cluster "${settings.name}" to:\n`);
+      context.print(`${dir}\n`);
+      const outside = containerCommands(hostEnv, dir);
+      if (outside) context.printErr(`Copy them out of the container with: ${outside.copy}\n`);
+    });
+}
+
+/** Creates the directory if needed. @throws UsageError if it has files, which would be overwritten or end up in the bug report */
+function emptyDirectory(path: string): string {
+  mkdirSync(path, { recursive: true, mode: 0o700 });
+  if (readdirSync(path).length > 0) throw new UsageError(`${path} is not empty; choose another directory`);
+  return resolve(path);
+}

@@ -1,0 +1,58 @@
+import { readFileSync } from "node:fs";
+import { release } from "node:os";
+import { dirname } from "node:path";
+import type { ChangeRequest, ClusterSpec, Install, Layout } from "@flotilla/cluster-spec";
+import type { ClusterConfig } from "@flotilla/rpc/control";
+import { initialSpec } from "../../config/index.ts";
+import { type DockerFacts, diagnose, dockerProblem, type Finding, inspectDocker, inspectHost } from "../../doctor/index.ts";
+import { clusterRanges, routedRanges } from "../../egress/index.ts";
+import type { Docker } from "../../nodes/index.ts";
+
+export interface PreflightDeps {
+  install: Install;
+  isRoot: boolean;
+  /** The address at which the API listens on the host. */
+  bindAddress: string;
+  connectDocker: (endpoint: string) => Docker;
+}
+
+interface PlannedCluster {
+  spec: ClusterSpec;
+  /** Why the runtime was chosen. Empty if the user chose it. */
+  runtimeNote: string;
+  findings: Finding[];
+}
+
+/**
+ * Chooses the runtime and the CIDRs of a new cluster to suit this host, and checks the host for it. It changes nothing.
+ * @throws SpecError
+ */
+export async function planCluster(
+  layout: Layout,
+  config: ClusterConfig,
+  requested: ChangeRequest,
+  deps: PreflightDeps,
+): Promise<PlannedCluster> {
+  const requestedRuntime = requested.runtime ?? requested.file?.runtime;
+  const [docker, routes] = await Promise.all([
+    dockerFor(layout, requestedRuntime ?? "docker", config.dockerEndpoint, deps),
+    routedRanges(),
+  ]);
+  const noDocker = docker && dockerProblem(docker, deps.isRoot)?.message;
+  const taken = [...routes, ...clusterRanges(dirname(layout.state))];
+  const spec = initialSpec(config, requested, requestedRuntime ?? (noDocker ? "process" : "docker"), taken);
+  const facts = await inspectHost({ ...deps, path: deps.install.path, layout, spec, isRunning: false, docker });
+  return { spec, runtimeNote: requestedRuntime ? "" : (noDocker ?? `at ${config.dockerEndpoint}`), findings: diagnose(facts) };
+}
+
+/** Checks the host for an existing cluster. */
+export async function checkCluster(layout: Layout, spec: ClusterSpec, isRunning: boolean, deps: PreflightDeps): Promise<Finding[]> {
+  const docker = await dockerFor(layout, spec.runtime, spec.dockerEndpoint, deps);
+  return diagnose(await inspectHost({ ...deps, path: deps.install.path, layout, spec, isRunning, docker }));
+}
+
+async function dockerFor(layout: Layout, runtime: string, endpoint: string, deps: PreflightDeps): Promise<DockerFacts | undefined> {
+  if (runtime !== "docker") return undefined;
+  const local = { kernel: release(), mounts: readFileSync("/proc/self/mountinfo", "utf8"), stateDir: layout.state };
+  return inspectDocker(endpoint, deps.connectDocker(endpoint), local);
+}

@@ -1,0 +1,113 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DEFAULT_NETWORK, defaultNodes } from "@flotilla/cluster-spec";
+import { KNOWN_BINARIES } from "./binaries.ts";
+import { diagnose } from "./checks.ts";
+import type { DockerEngineFacts, HostFacts, PortFacts } from "./facts.ts";
+import { formatFinding, formatReport, isProblem } from "./report.ts";
+
+const HEALTHY: HostFacts = {
+  spec: { runtime: "process", nodes: defaultNodes(3, 3), network: DEFAULT_NETWORK },
+  isRunning: false,
+  isRoot: true,
+  kernel: "6.12.0-amd64",
+  binaries: new Set(KNOWN_BINARIES),
+  sysctls: { "user.max_user_namespaces": "63000" },
+  namespaces: { state: "created", missingModules: [] },
+  subordinateIdsProblem: undefined,
+  tunError: undefined,
+  selinux: "disabled",
+  cgroups: { version: 2, controllers: ["cpu", "memory", "pids"], isWritable: true },
+  docker: undefined,
+  routes: ["192.168.1.0/24"],
+  ports: [],
+  availableMemory_bytes: 8e9,
+  disk: { path: "/home/ana", free_bytes: 50e9 },
+};
+
+const WSL = "5.10.16.3-microsoft-standard-WSL2";
+const DENIED = { state: "failed", error: "unshare: Operation not permitted" } as const;
+const without = (...names: string[]) => ({ binaries: new Set(KNOWN_BINARIES.filter((name) => !names.includes(name))) });
+const runtime = (name: HostFacts["spec"]["runtime"]) => ({ spec: { ...HEALTHY.spec, runtime: name } });
+const port = (more: Partial<PortFacts>): Partial<HostFacts> => ({
+  ports: [{ port: 80, address: "127.0.0.1", protocol: "TCP", setting: "the file", hasFallback: false, error: "EADDRINUSE", ...more }],
+});
+function docker(more: Partial<DockerEngineFacts>): Partial<HostFacts> {
+  const usable = { isRootless: false, sharesKernel: true, sharesPidsAndPaths: true };
+  const engine = { version: "29.1.0", apiVersion: "1.44", operatingSystem: "Debian", cgroupDriver: "systemd", ...usable, ...more };
+  return { ...runtime("docker"), docker: { endpoint: "unix:///d.sock", state: "running", engine } };
+}
+
+/** How a host differs from a healthy one, and its only problem, if it has one. */
+const HOSTS: [name: string, facts: Partial<HostFacts>, problem?: RegExp][] = [
+  ["a healthy host", {}],
+  [
+    "Ubuntu 24.04 without root",
+    { isRoot: false, namespaces: DENIED, sysctls: { "kernel.apparmor_restrict_unprivileged_userns": "1" } },
+    /^error namespaces: AppArmor.*sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0\n.*sysctl\.d/s,
+  ],
+  ["Ubuntu 24.04 with an AppArmor profile", { isRoot: false, sysctls: { "kernel.apparmor_restrict_unprivileged_userns": "1" } }],
+  [
+    "a hardened host",
+    { isRoot: false, namespaces: DENIED, sysctls: { "user.max_user_namespaces": "0" } },
+    /^error namespaces.*max_user_namespaces=15000/s,
+  ],
+  ["a default container", { namespaces: DENIED }, /^error namespaces.*not permitted.*--cap-add SYS_ADMIN/s],
+  ["Debian without iproute2", without("ip"), /^error tools.*sudo apt-get install -y iproute2$/s],
+  ["Fedora without iproute", without("ip", "apt-get"), /^error tools.*sudo dnf install -y iproute$/s],
+  ["no nft", without("nft"), /^warning nftables.*install -y nftables/s],
+  [
+    "WSL 2 without nftables",
+    { kernel: WSL, namespaces: { state: "created", missingModules: ["nf_tables"] } },
+    /^warning nftables.*wsl --update/s,
+  ],
+  ["no veth module", { namespaces: { state: "created", missingModules: ["veth"] } }, /^error network-modules.*modprobe -a veth$/s],
+  ["WSL 2 without TUN", { kernel: WSL, tunError: "ENOENT" }, /^warning tun.*wsl --update.*mknod/s],
+  ["TUN for root only", { isRoot: false, tunError: "EACCES" }, /^warning tun.*nor the Internet.*chmod 666/s],
+  [
+    "rootless without a network stack",
+    { isRoot: false, ...without("slirp4netns", "pasta") },
+    /^warning user-mode-network.*-y slirp4netns/s,
+  ],
+  ["rootless without IDs", { isRoot: false, subordinateIdsProblem: "no ids" }, /^warning subordinate-ids.*--add-subuids/s],
+  ["SELinux enforces", { selinux: "enforcing" }, /^warning selinux.*setenforce 0/s],
+  [
+    "rootless without cgroups",
+    { isRoot: false, cgroups: { ...HEALTHY.cgroups, isWritable: false } },
+    /^warning cgroups: CPU and memory limits are not enforced.*as root/s,
+  ],
+  ["a Raspberry Pi", { cgroups: { ...HEALTHY.cgroups, controllers: ["cpu"] } }, /^warning cgroups.*cgroup_enable=memory/s],
+  ["Docker 29", docker({})],
+  ["Docker 19", docker({ version: "19.03", apiVersion: undefined }), /^error docker: Docker 19.03 supports none/],
+  ["Docker Desktop", docker({ sharesKernel: false }), /^error docker.*virtual machine.*docker context use default/s],
+  ["rootless Docker", docker({ isRootless: true }), /^error docker.*is rootless/],
+  ["Docker without root", { ...docker({}), isRoot: false }, /^error docker: only root/],
+  ["a container with Docker's socket", docker({ sharesPidsAndPaths: false }), /^error docker.*pods-in-docker/s],
+  ["a remote Docker", { ...runtime("docker"), docker: { endpoint: "ssh://far", state: "remote" } }, /^error docker.*ssh:\/\/far is remote/],
+  ["a remote Docker that isn't used", { docker: { endpoint: "ssh://far", state: "remote" } }],
+  ["containerd isn't installed", { ...runtime("containerd"), ...without("containerd", "ctr") }, /^error containerd.*-y containerd\n/s],
+  ["a VPN", { routes: ["10.0.0.0/8"] }, /^warning subnets: 10.244.0.0\/16 overlaps the host's route to 10.0.0.0\/8; 10.96/],
+  ["a mapped port is taken", port({ protocol: "UDP" }), /^error ports: 80\/UDP is in use.*ss -lnpu 'sport = :80'/s],
+  ["a mapped port is privileged", port({ error: "EACCES" }), /^error ports.*ip_unprivileged_port_start=80/s],
+  ["the API's port is taken", port({ hasFallback: true })],
+  ["little memory", { availableMemory_bytes: 500e6 }, /^warning memory: 500 MB available.*--control-planes 1/s],
+  ["little memory next to a running cluster", { availableMemory_bytes: 500e6, isRunning: true }],
+  ["little disk space", { disk: { path: "/", free_bytes: 500e6 } }, /^warning disk/],
+  ["a full disk", { disk: { path: "/", free_bytes: 1e6 } }, /^error disk.*--state-dir/s],
+];
+
+for (const [name, facts, expected] of HOSTS) {
+  test(`doctor: ${name}`, () => {
+    const problems = diagnose({ ...HEALTHY, ...facts }).filter(isProblem);
+    const texts = problems.map((finding) => `${finding.status} ${formatFinding(finding)}`);
+    assert.equal(texts.length, expected ? 1 : 0, texts.join("\n"));
+    if (expected) assert.match(texts.join(), expected);
+  });
+}
+
+test("doctor: the report counts errors and warnings", () => {
+  const findings = diagnose({ ...HEALTHY, selinux: "enforcing", ...without("ip") });
+  assert.match(formatReport(findings, "text"), /^ ✗ tools: this host has no ip\n {5}sudo .*\n1 error and 1 warning\./s);
+  const { errors, warnings, checks } = JSON.parse(formatReport(findings, "json"));
+  assert.deepEqual([errors, warnings, Object.keys(checks[0])], [1, 1, ["name", "status", "message", "remedy"]]);
+});

@@ -1,0 +1,26 @@
+import type { HostFacts } from "./facts.ts";
+import { cgroups, namespaces, networkModules, nftables, selinux, subordinateIds, tools, tun, userModeNetwork } from "./kernel-checks.ts";
+import type { Finding, Verdict } from "./report.ts";
+import { disk, memory, ports, subnets } from "./resource-checks.ts";
+import { containerd, docker } from "./runtime-checks.ts";
+
+/** All checks by name, causes before their consequences. Each is a pure function. docs/guides/troubleshooting.md describes them. */
+const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
+  tools,
+  namespaces,
+  "subordinate-ids": subordinateIds,
+  "network-modules": networkModules,
+  nftables,
+  tun,
+  "user-mode-network": userModeNetwork,
+  selinux,
+  cgroups,
+  docker,
+  containerd,
+  subnets,
+  ports,
+  memory,
+  disk,
+};
+
+export const diagnose = (facts: HostFacts): Finding[] => Object.entries(CHECKS).map(([name, check]) => ({ name, ...check(facts) }));

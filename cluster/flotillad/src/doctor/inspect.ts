@@ -1,0 +1,121 @@
+/** Reads the facts about this host. It changes nothing, and starts two short processes. */
+import { createSocket } from "node:dgram";
+import { accessSync, constants, existsSync, readFileSync, statfsSync } from "node:fs";
+import { createServer, isIPv6 } from "node:net";
+import { freemem, release } from "node:os";
+import { dirname, join } from "node:path";
+import { unlessErrorCode } from "@flotilla/base";
+import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
+import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
+import { CommandError, run } from "@flotilla/process/command.ts";
+import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
+import { routedRanges, tunError } from "../egress/index.ts";
+import { findBinary } from "../nodes/index.ts";
+import { KNOWN_BINARIES } from "./binaries.ts";
+import { type CgroupFacts, type HostFacts, type KernelModule, type NamespaceFacts, type PortFacts, SYSCTLS } from "./facts.ts";
+
+interface InspectOptions extends Pick<HostFacts, "isRunning" | "isRoot" | "docker"> {
+  layout: Layout;
+  spec: ClusterSpec;
+  /** The directories with binaries, as in PATH. */
+  path: string;
+  /** The address on which the API listens. */
+  bindAddress: string;
+}
+
+export async function inspectHost({ layout, spec, path, bindAddress, isRunning, isRoot, docker }: InspectOptions): Promise<HostFacts> {
+  const [namespaces, routes, ports] = await Promise.all([
+    probeNamespaces(isRoot, path),
+    routedRanges(LINK_PREFIX + layout.id),
+    isRunning ? [] : Promise.all(portsOf(spec, bindAddress).map(async (port) => ({ ...port, error: await bindError(port) }))),
+  ]);
+  const enforce = read("/sys/fs/selinux/enforce");
+  return {
+    spec,
+    isRunning,
+    isRoot,
+    kernel: release(),
+    binaries: new Set(KNOWN_BINARIES.filter((name) => findBinary(name, path))),
+    sysctls: Object.fromEntries(SYSCTLS.map((name) => [name, read(join("/proc/sys", ...name.split(".")))])),
+    namespaces,
+    subordinateIdsProblem: isRoot ? undefined : subordinateIdsProblem(),
+    tunError: tunError(),
+    selinux: enforce === undefined ? "disabled" : enforce === "1" ? "enforcing" : "permissive",
+    cgroups: inspectCgroups(),
+    docker,
+    routes,
+    ports,
+    availableMemory_bytes: Math.min(freemem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
+    disk: inspectDisk(layout.state),
+  };
+}
+
+const read = (file: string): string | undefined => unlessErrorCode(["ENOENT", "EACCES", "EPERM"], () => readFileSync(file, "utf8").trim());
+
+const MODULE_PROBES: readonly { module: KernelModule; command: string }[] = [
+  { module: "veth", command: "ip link add veth0 type veth peer name veth1" },
+  { module: "bridge", command: "ip link add bridge0 type bridge" },
+  { module: "nf_tables", command: "nft 'table ip probe { chain nat { type nat hook postrouting priority 100; masquerade; }; }'" },
+];
+
+/** Uses each kernel feature in new namespaces, which vanish with the process. That also loads the modules that load on demand. */
+async function probeNamespaces(isRoot: boolean, path: string): Promise<NamespaceFacts> {
+  const script = MODULE_PROBES.map(({ module, command }) => `${command} || echo ${module}`).join("\n");
+  const user = isRoot ? [] : ["--user", "--map-root-user"];
+  try {
+    const failed = (await run(["unshare", ...user, "--net", "--mount", "sh", "-c", script], { env: { PATH: path } })).split("\n");
+    return { state: "created", missingModules: MODULE_PROBES.map(({ module }) => module).filter((module) => failed.includes(module)) };
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    return { state: "failed", error: error.printed || error.message };
+  }
+}
+
+const CGROUP_ROOT = "/sys/fs/cgroup";
+
+function inspectCgroups(): CgroupFacts {
+  const unified = read(join(CGROUP_ROOT, "cgroup.controllers"));
+  if (unified !== undefined) return { version: 2, controllers: unified.split(" "), isWritable: isWritable(CGROUP_ROOT) };
+  const controllers = ["cpu", "memory"].filter((name) => existsSync(join(CGROUP_ROOT, name)));
+  return { version: 1, controllers, isWritable: controllers.every((name) => isWritable(join(CGROUP_ROOT, name))) };
+}
+
+function isWritable(dir: string): boolean {
+  const check = () => {
+    accessSync(dir, constants.W_OK);
+    return true;
+  };
+  return unlessErrorCode(["EACCES", "EPERM", "EROFS"], check) ?? false;
+}
+
+/** The state directory may not exist yet. Its closest existing ancestor is then on the same disk. */
+function inspectDisk(dir: string): HostFacts["disk"] {
+  if (!existsSync(dir)) return inspectDisk(dirname(dir));
+  const { bavail, bsize } = statfsSync(dir);
+  return { path: dir, free_bytes: bavail * bsize };
+}
+
+type Port = Omit<PortFacts, "error">;
+
+function portsOf({ apiPort, nodes }: ClusterSpec, bindAddress: string): Port[] {
+  const mappings = nodes.flatMap(({ name, ports = [] }) =>
+    ports.map(({ hostPort, listenAddress, protocol = "TCP" }) => ({
+      port: hostPort,
+      address: listenAddress,
+      protocol,
+      setting: `extraPortMappings of ${name} in the cluster file`,
+      hasFallback: false,
+    })),
+  );
+  return [{ port: apiPort, address: bindAddress, protocol: "TCP", setting: "--api-port", hasFallback: true }, ...mappings];
+}
+
+function bindError({ port, address, protocol }: Port): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const socket = protocol === "UDP" ? createSocket(isIPv6(address) ? "udp6" : "udp4") : createServer((client) => client.destroy());
+    const finish = (error?: NodeJS.ErrnoException) => socket.close(() => resolve(error && (error.code ?? error.message)));
+    socket.once("error", finish).once("listening", finish);
+    if ("bind" in socket) socket.bind(port, address);
+    else socket.listen(port, address);
+  });
+}

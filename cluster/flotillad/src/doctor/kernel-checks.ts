@@ -1,0 +1,137 @@
+/** Checks of the kernel's features, and of this user's permission to use them. */
+import { type Binary, installCommand } from "./binaries.ts";
+import type { HostFacts, Sysctl } from "./facts.ts";
+import { error, ok, skipped, type Verdict, warning } from "./report.ts";
+
+const REQUIRED: readonly Binary[] = ["ip", "nsenter", "unshare"];
+
+const AS_ROOT = "Or run flotilla as root, or use Docker Compose (docs/guides/docker.md).";
+
+export function tools({ binaries }: HostFacts): Verdict {
+  const missing = REQUIRED.filter((name) => !binaries.has(name));
+  if (missing.length > 0) return error(`this host has no ${missing.join(", ")}`, installCommand(binaries, missing));
+  return ok(REQUIRED.join(", "));
+}
+
+/** The sysctl values that deny user namespaces, and values that allow them. */
+const RESTRICTIONS: readonly { sysctl: Sysctl; denies: string; allows: string; message: string }[] = [
+  { sysctl: "user.max_user_namespaces", denies: "0", allows: "15000", message: "user namespaces are disabled" },
+  { sysctl: "kernel.unprivileged_userns_clone", denies: "0", allows: "1", message: "only root may create user namespaces" },
+  {
+    sysctl: "kernel.apparmor_restrict_unprivileged_userns",
+    denies: "1",
+    allows: "0",
+    message: "AppArmor restricts unprivileged user namespaces, as it does by default since Ubuntu 24.04",
+  },
+];
+
+export function namespaces({ namespaces, isRoot, sysctls, binaries }: HostFacts): Verdict {
+  if (!binaries.has("unshare")) return skipped("needs unshare");
+  if (namespaces.state === "created") return ok(isRoot ? "running as root" : "running rootless, in a user namespace");
+  if (isRoot) {
+    return error(
+      `root can't create network and mount namespaces here (${namespaces.error})`,
+      "In a container, add: --cap-add NET_ADMIN --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined",
+    );
+  }
+  const restriction = RESTRICTIONS.find(({ sysctl, denies }) => sysctls[sysctl] === denies);
+  if (!restriction) {
+    return error(
+      `this user can't create a user namespace (${namespaces.error})`,
+      "In a container, add: --security-opt seccomp=unconfined --security-opt apparmor=unconfined",
+      AS_ROOT,
+    );
+  }
+  const setting = `${restriction.sysctl}=${restriction.allows}`;
+  return error(
+    restriction.message,
+    `Allow them for all users: sudo sysctl -w ${setting}`,
+    `To keep that after a reboot: echo ${setting} | sudo tee -a /etc/sysctl.d/60-flotilla.conf`,
+    AS_ROOT,
+  );
+}
+
+export function subordinateIds({ isRoot, subordinateIdsProblem, binaries }: HostFacts): Verdict {
+  if (isRoot) return skipped("only needed without root");
+  if (!subordinateIdsProblem) return ok("containers can run as any user");
+  return warning(
+    `containers can only run as root, because ${subordinateIdsProblem}. Images that change to another user fail, such as nginx and most databases`,
+    ...(binaries.has("newuidmap") ? [] : [installCommand(binaries, ["newuidmap"])]),
+    "If /etc/subuid doesn't list you: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER",
+    "Then run `flotilla stop` and `flotilla start`.",
+  );
+}
+
+/** WSL 2 runs Microsoft's kernel, whose older versions have no loadable modules. */
+function loadModules({ kernel }: HostFacts, modules: readonly string[]): string[] {
+  const modprobe = `sudo modprobe -a ${modules.join(" ")}`;
+  return /microsoft/i.test(kernel) ? ["Update WSL's kernel, in PowerShell: wsl --update; wsl --shutdown", `Then: ${modprobe}`] : [modprobe];
+}
+
+export function networkModules(facts: HostFacts): Verdict {
+  if (facts.namespaces.state !== "created" || !facts.binaries.has("ip")) return skipped("needs namespaces and ip");
+  const missing = facts.namespaces.missingModules.filter((name) => name !== "nf_tables");
+  if (missing.length > 0) return error(`the kernel can't create ${missing.join(" and ")} interfaces`, ...loadModules(facts, missing));
+  return ok("veth, bridge");
+}
+
+export function nftables(facts: HostFacts): Verdict {
+  const { binaries, namespaces } = facts;
+  const effect = "NetworkPolicies aren't enforced, network faults fail, and pods may have no egress";
+  if (!binaries.has("nft")) return warning(`nft is not installed, so ${effect}`, installCommand(binaries, ["nft", "iptables"]));
+  if (!binaries.has("iptables"))
+    return warning("iptables is not installed, so pods with a hostPort fail", installCommand(binaries, ["iptables"]));
+  if (namespaces.state !== "created") return skipped("needs namespaces");
+  if (!namespaces.missingModules.includes("nf_tables")) return ok("NAT rules can be loaded");
+  return warning(`the kernel lacks nftables with NAT, so ${effect}`, ...loadModules(facts, ["nf_tables", "nft_chain_nat", "nft_masq"]));
+}
+
+export function tun(facts: HostFacts): Verdict {
+  const { tunError, isRoot } = facts;
+  if (!tunError) return ok("/dev/net/tun can be opened");
+  const effect = `faults that delay or corrupt packets fail${isRoot ? "" : ", and pods reach neither this host nor the Internet"}`;
+  const message = `/dev/net/tun can't be opened (${tunError}), so ${effect}`;
+  if (tunError === "EACCES") return warning(message, "sudo chmod 666 /dev/net/tun");
+  if (tunError === "EPERM") return warning(message, "In a container, add: --device /dev/net/tun");
+  const create = "If the device is still missing: sudo mkdir -p /dev/net && sudo mknod -m 666 /dev/net/tun c 10 200";
+  return warning(message, ...loadModules(facts, ["tun"]), create);
+}
+
+export function userModeNetwork({ isRoot, binaries }: HostFacts): Verdict {
+  if (isRoot) return skipped("only needed without root");
+  const found = ["slirp4netns", "pasta"].find((name) => binaries.has(name));
+  if (found) return ok(found);
+  return warning(
+    "pods reach neither this host nor the Internet, because without root that needs slirp4netns or pasta",
+    installCommand(binaries, ["slirp4netns"]),
+    "Then run `flotilla up` again.",
+  );
+}
+
+export function selinux({ selinux }: HostFacts): Verdict {
+  if (selinux !== "enforcing") return ok(selinux);
+  return warning(
+    "SELinux is enforcing, and Flotilla doesn't label volumes, so containers may be denied access to them",
+    "If pods fail with `permission denied`, look for denials: sudo ausearch -m avc -ts recent",
+    "To only log them until the next reboot: sudo setenforce 0",
+  );
+}
+
+export function cgroups({ cgroups, isRoot, spec }: HostFacts): Verdict {
+  const { version, controllers, isWritable } = cgroups;
+  const effect = `CPU and memory limits are not enforced${spec.runtime === "docker" ? " for pods of the process runtime" : ""}`;
+  const missing = ["cpu", "memory"].filter((name) => !controllers.includes(name));
+  if (missing.length > 0) {
+    return warning(
+      `${effect}, because these cgroup controllers are unavailable: ${missing.join(", ")}`,
+      `Add to the kernel's command line, and reboot: ${missing.map((name) => `cgroup_enable=${name}`).join(" ")}`,
+      "In a container, the engine must delegate them: with rootless Docker or Podman, set Delegate=cpu memory pids for user@.service.",
+    );
+  }
+  if (isWritable) return ok(`v${version}, CPU and memory limits are enforced`);
+  if (isRoot) return warning(`${effect}, because /sys/fs/cgroup is read-only`, "sudo mount -o remount,rw /sys/fs/cgroup");
+  return warning(
+    `${effect}, because only root can create cgroups here, and Flotilla doesn't use a delegated cgroup`,
+    "For limits, run flotilla as root, or use Docker Compose (docs/guides/docker.md).",
+  );
+}

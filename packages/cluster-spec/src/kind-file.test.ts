@@ -1,0 +1,74 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseClusterFile } from "./cluster-file.ts";
+
+const parse = (fields: string) => parseClusterFile(`kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${fields}`, "/work", () => true);
+
+test("kind: the default is a single node, which runs pods", () => {
+  assert.deepEqual(parse("").nodes, [{ name: "cp1", role: "control-plane", address: "172.30.0.11", taints: [] }]);
+  assert.deepEqual(
+    parse("nodes: [{}, {role: worker}]").nodes?.map(({ name, taints }) => [name, taints]),
+    [
+      ["cp1", undefined],
+      ["worker1", undefined],
+    ],
+  );
+});
+
+test("kind: networking, APIs, ports and kubeadm's flags are translated", () => {
+  const file = parse(`
+name: demo
+runtimeConfig: { api/beta: "true", api/alpha: false }
+networking: { apiServerAddress: 127.0.0.1, apiServerPort: -1, podSubnet: 10.50.0.0/16, disableDefaultCNI: false, kubeProxyMode: nftables }
+kubeadmConfigPatches:
+  - |
+    kind: ClusterConfiguration
+    apiServer: { extraArgs: [{ name: v, value: "2" }] }
+    etcd: { local: { extraArgs: { snapshot-count: "500" } } }
+  - "{ kind: JoinConfiguration, nodeRegistration: { kubeletExtraArgs: { max-pods: 20 } } }"
+nodes:
+  - role: worker
+    image: kindest/node:v1.36.1
+    labels: { tier: web }
+  - role: control-plane
+    kubeadmConfigPatches:
+      - "{ kind: InitConfiguration, nodeRegistration: { taints: [], kubeletExtraArgs: { node-labels: ingress-ready=true } } }"
+    extraPortMappings:
+      - { containerPort: 53, hostPort: 5353, protocol: udp }
+      - { containerPort: 53, hostPort: 5353 }
+`);
+  assert.deepEqual([file.name, file.apiPort, file.network], ["demo", undefined, { podSubnet: "10.50.0.0/16" }]);
+  assert.deepEqual(file.flags, {
+    etcd: { "snapshot-count": "500" },
+    "kube-apiserver": { "runtime-config": "api/beta=true,api/alpha=false", v: "2" },
+    "kube-proxy": { "proxy-mode": "nftables" },
+  });
+  const [controlPlane, worker] = file.nodes ?? [];
+  assert.deepEqual([controlPlane?.kubeletFlags, controlPlane?.taints], [{ "node-labels": "ingress-ready=true" }, []]);
+  assert.deepEqual(
+    controlPlane?.ports?.map(({ protocol }) => protocol),
+    ["UDP", undefined],
+  );
+  assert.deepEqual([worker?.kubeletFlags, worker?.labels], [{ "max-pods": "20" }, { tier: "web" }]);
+});
+
+const REFUSED: [fields: string, message: RegExp][] = [
+  ["networking: { disableDefaultCNI: true, kubeProxyMode: ipvs }", /disableDefaultCNI: Forbidden: the pod.*\n.*kubeProxyMode: Forbidden/],
+  ["networking: { apiServerAddress: 0.0.0.0 }", /apiServerAddress: Forbidden/],
+  ["networking: { dnsSearch: [] }", /dnsSearch: Forbidden/],
+  ["containerdConfigPatches: [x]", /containerdConfigPatches: Forbidden.*registries.yaml/],
+  ["nodes: [{ image: 'kindest/node:v1.29.2' }]", /nodes\[0\].image: Forbidden.*v1.36/],
+  [
+    "nodes: [{ extraMounts: [{ hostPath: /a, containerPath: /a, propagation: Bidirectional }] }]",
+    /extraMounts\[0\].propagation: Forbidden/,
+  ],
+  ["nodes: [{ extraPortMappings: [{ containerPort: 1, hostPort: 1, protocol: SCTP }] }]", /extraPortMappings\[0\].protocol: Unsupported/],
+  ["nodes: [{ extraPortMappings: [{ containerPort: 1 }] }]", /extraPortMappings\[0\].hostPort: Required/],
+  ["kubeadmConfigPatches: ['{ kind: ClusterConfiguration, apiServer: { certSANs: [a] } }']", /\[0\].apiServer.certSANs: Forbidden/],
+  ["kubeadmConfigPatches: ['{ kind: KubeletConfiguration, maxPods: 1 }']", /kubeadmConfigPatches\[0\]: Forbidden.*--kubelet-flag/],
+  ["runtime: docker", /runtime: Forbidden: unknown field/],
+];
+
+test("kind: fields without a meaning here are refused with their path", () => {
+  for (const [fields, message] of REFUSED) assert.throws(() => parse(fields), message, fields);
+});
