@@ -17,6 +17,8 @@ export interface ClusterOptions {
   /** Called when a component has done something that no fault explains. */
   readonly onWrong: (what: string) => void;
   readonly bug: InjectedBug | undefined;
+  /** Whether etcd takes its failover shortcuts. */
+  readonly fastFailover: boolean;
 }
 
 /** Upstream etcd takes a snapshot every 10000 writes. These limits are lower, so that runs include snapshots. */
@@ -30,7 +32,7 @@ export class Cluster {
   readonly supervisors: readonly Supervisor[];
   readonly runtimes = new Map<string, SimulatedRuntime>();
 
-  constructor(simulator: Simulator, { observer, onWrong, bug }: ClusterOptions) {
+  constructor(simulator: Simulator, { observer, onWrong, bug, fastFailover }: ClusterOptions) {
     const network = new SimNetwork(simulator);
     this.network = network;
     const names = numbered("m", simulator.pick([1, 3, 3]));
@@ -45,6 +47,7 @@ export class Cluster {
           injectBug() {},
           onViolation: onWrong,
           limits: LIMITS,
+          fastFailover,
         }),
     );
     const etcdServers = this.members.map(({ url }) => url);

@@ -72,7 +72,8 @@ class ClusterSimulation {
     this.written = new ObjectHistory(simulator);
     const onWrong = (what: string) => (this.wrong ??= what);
     this.running = new Running(onWrong);
-    this.cluster = new Cluster(simulator, { observer: this.running, onWrong, bug: bug && INJECTED_BUGS[bug] });
+    const fastFailover = bug !== undefined || seed % 2 === 1;
+    this.cluster = new Cluster(simulator, { observer: this.running, onWrong, bug: bug && INJECTED_BUGS[bug], fastFailover });
     const { network, members, supervisors, runtimes } = this.cluster;
     const nodes = [...runtimes.keys()];
     this.users = Array.from({ length: USERS }, (_, at) => `u${at + 1}`).map(

@@ -17,6 +17,7 @@ const BENCHMARKS = [
   "api-churn",
   "request-cost",
   "etcd",
+  "etcd-election",
   "stability",
   "workloads",
   "page",

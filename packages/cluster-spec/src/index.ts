@@ -3,6 +3,7 @@ export { type ChangeRequest, changeFlags, planChange, resize } from "./change.ts
 export { chooseNetwork } from "./choose-network.ts";
 export { CLOUD_PORTS, cloudAddress, cloudOf } from "./cloud.ts";
 export { parseClusterFile } from "./cluster-file.ts";
+export { activeShortcuts, FAILOVER_MODES, type Failover, failoverArgs, failoverFlags } from "./failover.ts";
 export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
 export { bundleOf, componentCommand, componentEnv, type Install, installDirsOf, nodeCommand } from "./install.ts";
 export { clusterLayout, type Layout, type NodeLayout, nodeDirs } from "./layout.ts";

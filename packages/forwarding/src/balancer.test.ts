@@ -4,9 +4,9 @@ import { FakeClock } from "@flotilla/testing";
 import { Balancer } from "./balancer.ts";
 import type { Gate, SourceAddresses } from "./types.ts";
 
-function balancer(backends: string[], affinity_ms?: number): { b: Balancer; clock: FakeClock; first: (ip?: string) => string | undefined } {
+function balancer(backends: string[], affinity_ms?: number, retry = false) {
   const clock = new FakeClock();
-  const b = new Balancer(clock);
+  const b = new Balancer(clock, "TCP", { retry });
   b.update({ backends, affinity_ms });
   return { b, clock, first: (ip = "1.1.1.1") => b.candidates(ip)[0] };
 }
@@ -16,8 +16,15 @@ test("balances connections round-robin", () => {
   assert.deepEqual([first(), first(), first(), first()], ["a", "b", "c", "a"]);
 });
 
-test("a failed endpoint is tried last until it succeeds or five seconds pass", () => {
-  const { b, clock, first } = balancer(["a", "b"]);
+test("a connection gets one endpoint, and a failed endpoint keeps its share", () => {
+  const { b } = balancer(["a", "b"]);
+  b.failed("a");
+  assert.deepEqual([b.candidates("x"), b.candidates("x"), b.candidates("x")], [["a"], ["b"], ["a"]]);
+  assert.equal(b.dialTimeouts_ms.length, 1);
+});
+
+test("with retries, a failed endpoint is tried last until it succeeds or five seconds pass", () => {
+  const { b, clock, first } = balancer(["a", "b"], undefined, true);
   b.failed("a");
   assert.deepEqual([first(), first()], ["b", "b"]);
   assert.deepEqual([...b.candidates("x")], ["b", "a"]);
@@ -44,7 +51,7 @@ test("a pod doesn't fall back to itself when a policy denies the chosen endpoint
     opened: () => ({ abort() {}, onClosed() {} }),
   };
   const sourceAddresses: SourceAddresses = { of: (_client, done) => done(undefined) };
-  const b = new Balancer(new FakeClock(), "TCP", { gate, sourceAddresses });
+  const b = new Balancer(new FakeClock(), "TCP", { gate, sourceAddresses, retry: true });
   b.update({ backends: ["10.0.0.1:80", "10.0.0.2:80"], affinity_ms: undefined, preserveSource: ["10.0.0.0/8"] });
   assert.deepEqual([b.candidates("10.0.0.1"), b.candidates("10.0.0.1")], [["10.0.0.1:80"], []]);
 });

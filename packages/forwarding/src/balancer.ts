@@ -1,6 +1,6 @@
 import { BlockList } from "node:net";
 import { type Clock, deleteOldest } from "@flotilla/base";
-import { splitHostPort } from "./dial.ts";
+import { RETRY_TIMEOUTS_MS, SINGLE_TIMEOUT_MS, splitHostPort } from "./dial.ts";
 import { allBackends, type Rule } from "./rule.ts";
 import type { Gate, SourceAddresses, TrackedConnection } from "./types.ts";
 
@@ -8,6 +8,16 @@ import type { Gate, SourceAddresses, TrackedConnection } from "./types.ts";
 const SUSPECT_MS = 5_000;
 /** Maximum number of session affinity entries per listener. The least recently used one is evicted. */
 const AFFINITY_LIMIT = 10_000;
+
+export interface BalancerOptions {
+  gate?: Gate;
+  sourceAddresses?: SourceAddresses;
+  /**
+   * If true, a connection falls back to other endpoints, and an endpoint that has failed is avoided for a while. By default a connection
+   * gets one endpoint and fails with it, as with iptables and nftables.
+   */
+  retry?: boolean;
+}
 
 interface Affinity {
   backend: string;
@@ -35,12 +45,19 @@ export class Balancer {
   private readonly gate: Gate | undefined;
   private readonly addresses: SourceAddresses | undefined;
   private readonly protocol: "TCP" | "UDP";
+  private readonly retry: boolean;
 
-  constructor(clock: Clock, protocol: "TCP" | "UDP" = "TCP", deps: { gate?: Gate; sourceAddresses?: SourceAddresses } = {}) {
+  constructor(clock: Clock, protocol: "TCP" | "UDP" = "TCP", deps: BalancerOptions = {}) {
     this.clock = clock;
     this.protocol = protocol;
     this.gate = deps.gate;
     this.addresses = deps.sourceAddresses;
+    this.retry = deps.retry ?? false;
+  }
+
+  /** The timeout of each attempt that a TCP connection gets. */
+  get dialTimeouts_ms(): readonly number[] {
+    return this.retry ? RETRY_TIMEOUTS_MS : SINGLE_TIMEOUT_MS;
   }
 
   update(rule: Pick<Rule, "backends" | "serving" | "internal" | "affinity_ms" | "sources" | "preserveSource">): void {
@@ -78,7 +95,7 @@ export class Balancer {
    * are chosen here.
    */
   candidates(clientIp: string): readonly string[] {
-    const order = this.order(clientIp);
+    const order = this.retry ? this.order(clientIp) : this.order(clientIp).slice(0, 1);
     const { gate } = this;
     if (!gate?.active) return order;
     // A pod may always connect to itself. If it fell back to itself when another endpoint is denied, a blocked Service would appear
@@ -123,7 +140,7 @@ export class Balancer {
   }
 
   failed(backend: string): void {
-    if (!this.has(backend)) return;
+    if (!this.retry || !this.has(backend)) return;
     this.suspects ??= new Map();
     this.suspects.set(backend, this.clock.monotonic() + SUSPECT_MS);
   }

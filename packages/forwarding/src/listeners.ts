@@ -1,7 +1,7 @@
 import { Backoff, type Clock, type Logger, type Random, type Timer } from "@flotilla/base";
-import { Balancer } from "./balancer.ts";
+import { Balancer, type BalancerOptions } from "./balancer.ts";
 import { allBackends, type Rule } from "./rule.ts";
-import type { Gate, Listening, Sockets, SourceAddresses } from "./types.ts";
+import type { Listening, Sockets } from "./types.ts";
 
 type State =
   | { at: "idle" } // without endpoints nothing listens, so the kernel refuses connections, like REJECT in iptables
@@ -29,9 +29,9 @@ export class Listeners {
   private readonly sockets: Sockets;
   private readonly clock: Clock;
   private readonly log: Logger;
-  private readonly deps: { gate?: Gate; sourceAddresses?: SourceAddresses };
+  private readonly deps: BalancerOptions;
 
-  constructor(sockets: Sockets, deps: { clock: Clock; random: Random; log: Logger; gate?: Gate; sourceAddresses?: SourceAddresses }) {
+  constructor(sockets: Sockets, deps: { clock: Clock; random: Random; log: Logger } & BalancerOptions) {
     this.deps = deps;
     this.sockets = sockets;
     this.clock = deps.clock;

@@ -1,7 +1,7 @@
 import net from "node:net";
 import type { Clock } from "@flotilla/base";
 import type { Balancer } from "./balancer.ts";
-import { DIAL_TIMEOUTS_MS, splitHostPort } from "./dial.ts";
+import { splitHostPort } from "./dial.ts";
 
 /**
  * Connects to the first endpoint that accepts, in order of preference. Calls `done` once, with undefined if all attempts failed or the
@@ -17,7 +17,7 @@ export function connectBackend(
   const candidates = balancer.candidates(clientIp);
   const attempt = (index: number): void => {
     const target = candidates.length > 0 ? candidates[index % candidates.length] : undefined;
-    const timeout_ms = DIAL_TIMEOUTS_MS[index];
+    const timeout_ms = balancer.dialTimeouts_ms[index];
     if (target === undefined || timeout_ms === undefined || client.destroyed) {
       done(undefined, "");
       return;

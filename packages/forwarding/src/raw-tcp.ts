@@ -2,7 +2,7 @@ import net from "node:net";
 import type { Clock } from "@flotilla/base";
 import type { Balancer } from "./balancer.ts";
 import type { Counts } from "./counts.ts";
-import { DIAL_TIMEOUTS_MS, splitHostPort } from "./dial.ts";
+import { splitHostPort } from "./dial.ts";
 import type { Handle, Raw } from "./raw-binding.ts";
 import { relayRaw } from "./raw-relay.ts";
 import type { Listening } from "./types.ts";
@@ -41,7 +41,7 @@ function accept(raw: Raw, client: Handle, balancer: Balancer, clock: Clock, coun
   // first read.
   const attempt = (index: number): void => {
     const target = candidates.length > 0 ? candidates[index % candidates.length] : undefined;
-    const timeout_ms = DIAL_TIMEOUTS_MS[index];
+    const timeout_ms = balancer.dialTimeouts_ms[index];
     if (target === undefined || timeout_ms === undefined) {
       counts.refused++;
       client.reset();

@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { systemClock } from "@flotilla/process";
 import { eventually, freePort } from "@flotilla/testing";
+import type { BalancerOptions } from "./balancer.ts";
 import { newCounts } from "./counts.ts";
 import { Listeners } from "./listeners.ts";
 import { raw } from "./raw-binding.ts";
@@ -22,7 +23,7 @@ async function setUp(
   t: TestContext,
   protocol: "TCP" | "UDP",
   binding = raw,
-  deps: { gate?: Gate; sourceAddresses?: SourceAddresses } = {},
+  deps: BalancerOptions = {},
 ) {
   const listeners = new Listeners(createSockets(systemClock, newCounts(), binding), {
     ...deps,
@@ -83,8 +84,18 @@ for (const [how, binding] of [
     assert.deepEqual(responses.toSorted(), ["a;1", "a;3", "b;2", "b;4"]);
   });
 
-  test(`${how}: an endpoint that refuses is skipped`, async (t) => {
+  test(`${how}: an endpoint that refuses fails its share of the connections`, async (t) => {
     const { port, route } = await setUp(t, "TCP", binding);
+    const a = await backend(t, "a");
+    await route(a.address, `${HOST}:${await freePort()}`);
+    for (let i = 0; i < 2; i++) {
+      assert.equal(await exchange(port, "x"), "a;x");
+      await assert.rejects(exchange(port));
+    }
+  });
+
+  test(`${how}: with retries, an endpoint that refuses is skipped`, async (t) => {
+    const { port, route } = await setUp(t, "TCP", binding, { retry: true });
     const a = await backend(t, "a");
     const dead = `${HOST}:${await freePort()}`;
     await route(a.address, dead);
@@ -160,7 +171,7 @@ for (const [how, binding] of [
         return connection;
       },
     };
-    const { port, route } = await setUp(t, "TCP", binding, { gate });
+    const { port, route } = await setUp(t, "TCP", binding, { gate, retry: true });
     await route(a.address, b.address);
     for (let i = 0; i < 3; i++) assert.equal(await exchange(port, "x"), "b;x");
     const open = net.connect({ port, host: HOST });

@@ -125,7 +125,7 @@ class UdpFlows {
       this.server.send(reply, from.port, from.address);
     });
     socket.on("error", () => {
-      // ICMP port unreachable from the endpoint, so the next datagram goes to another one.
+      // ICMP port unreachable from the endpoint, so the next datagram starts a new flow.
       this.balancer.failed(backend);
       this.drop(key, flow);
     });

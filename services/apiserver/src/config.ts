@@ -47,6 +47,8 @@ export interface Config {
   serviceCidrs: IpRange[];
   nodePorts: { first: number; last: number };
   eventTtl_seconds: number;
+  /** How long the address of a dead server stays in the endpoints of the `kubernetes` Service. */
+  endpointLeaseTtl_seconds: number;
   maxInflight: { reading: number; mutating: number };
   requestTimeout_ms: number;
   minRequestTimeout_seconds: number;
@@ -116,6 +118,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Prom
     pluginSettings: admissionFile === undefined ? undefined : await readPluginSettings(admissionFile),
     serviceCidrs: serviceRanges(flags["service-cluster-ip-range"]),
     nodePorts: portRange(flags["service-node-port-range"]),
+    endpointLeaseTtl_seconds: Math.max(1, Math.floor(flags["endpoint-lease-ttl"] / 1000)),
     eventTtl_seconds: Math.max(1, Math.floor(flags["event-ttl"] / 1000)),
     maxInflight: { reading: flags["max-requests-inflight"], mutating: flags["max-mutating-requests-inflight"] },
     requestTimeout_ms: flags["request-timeout"],

@@ -144,6 +144,11 @@ export const FLAGS = {
   }),
   ...flagSection("Misc", {
     "allow-privileged": { type: "bool", default: false, help: "If true, allow privileged containers." },
+    "endpoint-lease-ttl": {
+      type: "duration",
+      default: 15_000,
+      help: "How long the address of a dead server stays in the endpoints of the kubernetes Service. Upstream has no such flag.",
+    },
     "event-ttl": { type: "duration", default: 3_600_000, help: "Amount of time to retain events." },
     "kubelet-certificate-authority": { type: "string", help: "Path to a cert file for the kubelets' certificate authority." },
     "kubelet-client-certificate": { type: "string", help: "Path to a client cert file for TLS to kubelets." },

@@ -115,21 +115,25 @@ export function createMember(deps: MemberDeps, config: EtcdConfig, start: Initia
 function createReplica(deps: MemberDeps, config: EtcdConfig, start: InitialState, peers: PeerTransport): Replica {
   const { clock, random, log, defer } = deps;
   const tick_ms = tickInterval_ms(config.heartbeat_ms, config.leaseReads);
+  const election_ticks = Math.round(config.election_ms / tick_ms);
+  const heartbeat_ticks = Math.max(1, Math.round(config.heartbeat_ms / tick_ms));
   const node = new RawNode({
     id: start.self,
     random,
     snapshot: start.snapshot,
     hardState: start.hardState,
     entries: start.entries,
-    election_ticks: Math.round(config.election_ms / tick_ms),
+    election_ticks,
     leaseReads: config.leaseReads,
-    heartbeat_ticks: Math.max(1, Math.round(config.heartbeat_ms / tick_ms)),
+    heartbeat_ticks,
     rules: deps.tuning?.rules,
   });
   const boot = randomInt(random, 2 ** 20);
   const ticker = new Ticker(clock, tick_ms, tickBatchSize(config.leaseReads));
   const { wal, stateMachine } = start;
-  return new Replica({ clock, random, log, node, wal, peers, stateMachine, defer, ticker }, boot, config.election_ms);
+  // As in etcd, two heartbeats are left for an existing leader to be heard. Read leases rely on ticks never running fast.
+  const advance_ticks = config.leaseReads ? 0 : election_ticks - 2 * heartbeat_ticks;
+  return new Replica({ clock, random, log, node, wal, peers, stateMachine, defer, ticker }, boot, { ...config, advance_ticks });
 }
 
 function createSnapshots(deps: MemberDeps, config: EtcdConfig, start: InitialState, replica: Replica, peers: PeerTransport): Snapshots {

@@ -6,11 +6,6 @@ const accepted = (help: string) => ({ type: "string", default: "", help: `Accept
 
 /** Flags of etcd that have no effect here. Each help text gives the reason. */
 const ACCEPTED = {
-  "initial-election-tick-advance": {
-    type: "bool",
-    default: true,
-    help: "Accepted for compatibility: an election starts as soon as a quorum is connected.",
-  },
   "max-snapshots": { type: "int", default: 5, help: "Accepted for compatibility: the two newest snapshots are kept." },
   "max-wals": { type: "int", default: 5, help: "Accepted for compatibility: WAL segments are purged once a snapshot covers them." },
   "backend-batch-interval": accepted("there is no database file."),
@@ -46,6 +41,21 @@ export const FLAGS = {
   },
   "heartbeat-interval": { type: "int", default: 100, help: "Time (in milliseconds) of a heartbeat interval." },
   "election-timeout": { type: "int", default: 1000, help: "Time (in milliseconds) for an election to timeout." },
+  "initial-election-tick-advance": {
+    type: "bool",
+    default: true,
+    help: "Whether to fast-forward initial election ticks on boot for faster election.",
+  },
+  "experimental-early-election": {
+    type: "bool",
+    default: false,
+    help: "Campaign as soon as the leader refuses connections or an election fails, instead of waiting for the election timeout.",
+  },
+  "experimental-proposal-retry": {
+    type: "bool",
+    default: false,
+    help: "Send writes that were lost with the old leader to the new one, instead of letting them time out.",
+  },
   "snapshot-count": { type: "int", default: 100_000, help: "Number of committed transactions to trigger a snapshot to disk." },
   "quota-backend-bytes": { type: "int", default: 0, help: "Raise alarms when backend size exceeds the given quota (0 defaults to 2 GiB)." },
   "max-txn-ops": { type: "int", default: 128, help: "Maximum number of operations permitted in a transaction." },
@@ -116,6 +126,11 @@ export interface EtcdConfig {
   readonly initialClusterToken: string;
   readonly heartbeat_ms: number;
   readonly election_ms: number;
+  /** If true, a member that has just started doesn't wait for a whole election timeout. */
+  readonly tickAdvance: boolean;
+  /** Failover shortcuts that upstream etcd doesn't have. See `ReplicaConfig`. */
+  readonly earlyElection: boolean;
+  readonly proposalRetry: boolean;
   readonly snapshotCount: number;
   readonly quota_bytes: number;
   readonly txnOps_max: number;

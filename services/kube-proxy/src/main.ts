@@ -39,6 +39,11 @@ const FLAGS = {
     oneOf: ["userspace", "nftables"],
     help: "userspace: kube-proxy relays connections to services itself; nftables: it lets the kernel do that, which is faster",
   },
+  "endpoint-retry": {
+    type: "bool",
+    default: false,
+    help: "in userspace mode, try another endpoint if one refuses a connection or doesn't accept it within 250 ms",
+  },
   "conntrack-tcp-timeout-established": {
     type: "duration",
     default: 24 * 3_600_000,
@@ -75,7 +80,7 @@ await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   const chooseMode = flags["proxy-mode"] === "nftables" ? kernelMode : userspaceMode;
   const mode = await chooseMode(
     { ...deps, policies, counts: metrics.counts, interfaces: nodeInterfaces, serviceRanges: () => ranges.all() },
-    { podRanges, routes: serviceCIDRs.length > 0 },
+    { podRanges, routes: serviceCIDRs.length > 0, retry: flags["endpoint-retry"] },
   );
   const ranges: LocalRanges = new LocalRanges(
     { ...deps, ranges: informers.informer(ServiceCIDRs), add: mode.add, remove: mode.remove },

@@ -51,4 +51,6 @@ export interface ModeConfig {
   podRanges: readonly string[];
   /** Whether to add routes for the Service CIDRs. */
   routes: boolean;
+  /** Whether a connection falls back to other endpoints. Only the userspace mode can do that. */
+  retry?: boolean;
 }

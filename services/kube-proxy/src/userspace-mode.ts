@@ -10,7 +10,7 @@ import { inCIDR, mainAddresses } from "./node-addresses.ts";
 import { ServiceNamespace } from "./service-network/namespace.ts";
 
 /** kube-proxy listens at the addresses of Services, and relays each connection to an endpoint. */
-export async function userspaceMode(deps: ModeDeps, { podRanges, routes }: ModeConfig): Promise<Mode> {
+export async function userspaceMode(deps: ModeDeps, { podRanges, routes, retry = false }: ModeConfig): Promise<Mode> {
   const { clock, policies, counts } = deps;
   const namespace = routes ? await serviceNamespace(deps) : undefined;
   const plainSockets = createSockets(clock, counts, undefined, namespace?.bind);
@@ -18,7 +18,7 @@ export async function userspaceMode(deps: ModeDeps, { podRanges, routes }: ModeC
   const clients = podRanges.every(canHaveAliases) ? new ClientAddresses(deps, podRanges) : undefined;
   const routing = namespace ?? localRoutes;
   return {
-    forwarder: new Listeners(sockets, { ...deps, gate: policies.gate, ...(clients ? { sourceAddresses: clients.aliases } : {}) }),
+    forwarder: new Listeners(sockets, { ...deps, retry, gate: policies.gate, ...(clients ? { sourceAddresses: clients.aliases } : {}) }),
     async add(range) {
       await cleanUpKernelMode(range, deps.log);
       await routing.add(range);

@@ -7,13 +7,17 @@ import { memberId, moveLeader, putMany } from "./etcd-requests.ts";
 const ATTEMPT_MS = 200;
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Kills the leader while clients write to the other members, and restarts it afterwards. */
-export async function killLeader_ms(cluster: EtcdCluster, clients: EtcdClient[]): Promise<number> {
+/**
+ * Kills the leader while clients write to the other members, and restarts it afterwards.
+ * @param onKilled called right after the kill, with the client of a follower
+ */
+export async function killLeader_ms(cluster: EtcdCluster, clients: EtcdClient[], onKilled?: (follower: EtcdClient) => void): Promise<number> {
   const leader = await waitForLeader(clients);
   const others = clients.filter((_, i) => i !== leader);
   await retry(others[0]!, "failover/before");
   const killed = performance.now();
   await cluster.kill(cluster.members[leader]!);
+  onKilled?.(others[0]!);
   const first = await Promise.any(others.map(async (c, i) => retry(c, `failover/${i}`)));
   const took = first - killed;
   clients[leader]!.close();

@@ -51,7 +51,7 @@ const GOALS = {
   watchEvents: ">= 1",
   sequentialWriteP50: "<= 1.2",
   memoryAfterXl: "<= 0.5",
-  killLeader_ms: "<= 300",
+  killLeader: "about 1",
   transfer_ms: "<= 30",
   restart200k: "<= 1",
   restartSameData: "<= 1",

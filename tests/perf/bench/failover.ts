@@ -1,5 +1,5 @@
 // Measures how long writes fail after the etcd leader, or the API server in use, is killed with SIGKILL. Writes take the same path as
-// kubectl's (load balancer, REST over TLS), with default settings.
+// kubectl's (load balancer, REST over TLS), with `--failover fast`.
 import type { StatusReply } from "@flotilla/rpc/control";
 import { TestCluster } from "../../support/cluster.ts";
 import { ApiAccess } from "./api-access.ts";
@@ -73,7 +73,7 @@ export default async function failover(args: string[]): Promise<Record<string, u
   const runs = Number(args[0] ?? 5);
   const cluster = new TestCluster("bench-failover");
   try {
-    await cluster.flotilla(["up"]);
+    await cluster.flotilla(["up", "--failover", "fast"]);
     const etcd: number[] = [];
     const api: number[] = [];
     for (let i = 0; i < runs; i++) {

@@ -102,6 +102,7 @@ function configOf({ address, etcdServers, nodes, retention }: ApiServerOptions):
     serviceCidrs: [parseCidr("10.96.0.0/12")!],
     nodePorts: { first: 30_000, last: 32_767 },
     eventTtl_seconds,
+    endpointLeaseTtl_seconds: 15,
     maxInflight: { reading: 400, mutating: 200 },
     requestTimeout_ms: 60_000,
     minRequestTimeout_seconds: 1800,

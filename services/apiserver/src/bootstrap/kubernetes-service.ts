@@ -10,9 +10,8 @@ import { cacheOf, keyOf, resourcePrefix } from "../storage/keys.ts";
 import { ensureServiceRange } from "./service-range.ts";
 
 const LEASES = "masterleases";
-/** Time after which the address of a killed server disappears from the endpoints. */
-const TTL_SECONDS = 6;
-const REFRESH_MS = 3_000;
+/** Upstream renews its lease of 15 s every 10 s. */
+const REFRESH_FRACTION = 2 / 3;
 /** How often the Service is checked, as in upstream. After `kubectl delete all --all`, it is missing for no longer than this. */
 const ENSURE_MS = 10_000;
 const LEAVE_MS_MAX = 1_000;
@@ -25,6 +24,8 @@ export interface Advertised {
   port: number;
   /** The service CIDRs. The first address of the first CIDR belongs to the Service `kubernetes`. */
   serviceRanges: readonly IpRange[];
+  /** Time after which the address of a killed server disappears from the endpoints. */
+  leaseTtl_seconds: number;
 }
 
 /**
@@ -57,9 +58,10 @@ export class KubernetesService {
     });
     endpoints.watch(cachedEvents(ctx.store, "masterleases"), () => NAME);
     endpoints.start(signal);
+    const refresh_ms = Math.round(this.advertised.leaseTtl_seconds * 1000 * REFRESH_FRACTION);
     this.loops = [
       endpoints,
-      repeat(ctx, signal, { name: "apiserver-lease", period_ms: REFRESH_MS, work: () => this.refresh() }),
+      repeat(ctx, signal, { name: "apiserver-lease", period_ms: refresh_ms, work: () => this.refresh() }),
       repeat(ctx, signal, { name: "kubernetes-service", period_ms: ENSURE_MS, work: () => this.ensureService() }),
     ];
   }
@@ -92,7 +94,7 @@ export class KubernetesService {
 
   private async register(): Promise<void> {
     const { store } = this.ctx;
-    const lease = await store.grantLease(TTL_SECONDS);
+    const lease = await store.grantLease(this.advertised.leaseTtl_seconds);
     const value = Buffer.from(JSON.stringify({ kind: "Endpoints", apiVersion: "v1", metadata: { name: this.advertised.address } }));
     const current = await store.read(this.key);
     const result = await store.swap(this.key, current?.revision ?? 0, value, lease);

@@ -2,9 +2,9 @@ import { type Random, randomInt } from "@flotilla/base";
 import type { Conf, NodeId } from "@flotilla/raft";
 
 /**
- * Decides when a member campaigns before its election timeout expires. Two events allow this:
+ * Decides when a member campaigns before its election timeout expires. With `--experimental-early-election`, two events allow this:
  * - The leader's process has exited: its connection broke, and reconnecting fails with ECONNREFUSED.
- * - After startup, a quorum is connected.
+ * - There is no leader, but a quorum is connected. Without the flag, this only applies to the first election of a new cluster.
  *
  * Such an event only starts a pre-vote, which members ignore while they hear from their leader. So a false positive is harmless, and the
  * election timeout itself can be long enough for a busy host.

@@ -19,6 +19,20 @@ export interface ReplicaDeps {
   readonly defer: (fn: () => void) => void;
 }
 
+export interface ReplicaConfig {
+  readonly election_ms: number;
+  /**
+   * Shortens the first election after a start. The members of a new cluster, and a sole voter, campaign as soon as a quorum is connected.
+   * Others then skip `advance_ticks` of their election timeout, as etcd's do.
+   */
+  readonly tickAdvance: boolean;
+  readonly advance_ticks: number;
+  /** Campaigns whenever there is no live leader and a quorum is connected (`early-election.ts`). etcd waits for the election timeout. */
+  readonly earlyElection: boolean;
+  /** Holds proposals while the leader is unreachable, and resends lost ones to the next leader. In etcd, both time out. */
+  readonly proposalRetry: boolean;
+}
+
 export interface ReplicaEvents {
   /** Called when Raft wants to send a snapshot to a follower. The outcome is reported with `node.reportSnapshot`. */
   sendSnapshot(message: InstallSnapshot): void;

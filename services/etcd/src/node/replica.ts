@@ -7,12 +7,14 @@ import { campaignDelay_ms, ELECTION_MS, quorumConnected } from "./early-election
 import { Proposals } from "./proposals.ts";
 import { Reads } from "./reads.ts";
 import { RemovalTracker } from "./removal-tracker.ts";
-import type { ReplicaDeps, ReplicaEvents } from "./replica-deps.ts";
+import type { ReplicaConfig, ReplicaDeps, ReplicaEvents } from "./replica-deps.ts";
 import { RoleHistory } from "./role-history.ts";
 import type { ConfEntry, Result, StateMachine } from "./state-machine.ts";
 
 const ROUND_MS = 100;
 const SWEEP_VERSIONS = 4000;
+/** The term of a member that has never taken part in an election. */
+const BOOTSTRAP_TERM = 1;
 const READYS_PER_TURN_MAX = 16;
 
 /**
@@ -43,21 +45,28 @@ export class Replica {
   private leads = false;
   /** When this member last voted for another one (monotonic time). */
   private voted_ms = Number.NEGATIVE_INFINITY;
-  private readonly extend_ms: number;
+  private readonly config: ReplicaConfig;
+  /** How the first election after this member's start is shortened. "none" once that is done, or a leader is known. */
+  private headStart: "campaign" | "advance" | "none";
+  /** Whether the connection to the current leader has broken. */
+  private leaderDisconnected = false;
   private campaignTimer: Timer | undefined;
   private readonly removal: RemovalTracker;
   private readonly outbox = new Outbox((messages) => {
     for (const id of this.deps.peers.send(messages)) this.node.reportUnreachable(id);
   });
 
-  constructor(deps: ReplicaDeps, boot: number, election_ms: number) {
+  constructor(deps: ReplicaDeps, boot: number, config: ReplicaConfig) {
     this.deps = deps;
     this.node = deps.node;
     this.stateMachine = deps.stateMachine;
     this.self = deps.node.status().id;
     this.proposals = new Proposals(this.self, boot);
     this.reads = new Reads(boot);
-    this.extend_ms = election_ms;
+    this.config = config;
+    const isUncontested = deps.node.term <= BOOTSTRAP_TERM || quorumConnected(this.self, deps.node.conf, () => false);
+    if (!config.tickAdvance) this.headStart = "none";
+    else this.headStart = isUncontested ? "campaign" : "advance";
     deps.peers.events = {
       up: () => {
         this.maybeCampaignEarly();
@@ -65,7 +74,9 @@ export class Replica {
       },
       down: (id, refused) => {
         this.node.reportUnreachable(id);
-        if (refused && id === this.node.leader && id !== this.deadLeader) this.onLeaderExit(id);
+        if (id !== this.node.leader) return;
+        this.leaderDisconnected = true;
+        if (config.earlyElection && refused && id !== this.deadLeader) this.onLeaderExit(id);
       },
       removed: (by) => this.removal.rejectedBy(by),
     };
@@ -159,6 +170,9 @@ export class Replica {
     if (this.isLeaderReachable()) {
       this.proposals.flush(node);
       this.reads.flush(node, this.deps.clock.monotonic());
+    } else if (this.leaderDisconnected && !this.config.proposalRetry) {
+      // etcd forwards proposals until its election timeout expires, although they are lost.
+      this.proposals.flush(node);
     }
     for (let n = 0; n < READYS_PER_TURN_MAX && node.hasReady(); n++) this.handle(node.ready());
     this.detectLeaderChange();
@@ -172,7 +186,7 @@ export class Replica {
     if (this.deps.ticker.wasLate()) this.node.dropLease();
   }
 
-  /** Whether the leader is reachable. If not, proposals stay queued, because forwarded ones would be lost. */
+  /** Whether the leader is reachable. If not, forwarded proposals and reads would be lost. */
   private isLeaderReachable(): boolean {
     return this.node.role === "leader" || this.deps.peers.isUp(this.node.leader);
   }
@@ -182,7 +196,7 @@ export class Replica {
     if (ready.snapshot) {
       stateMachine.restore(this.events.takeInstalled(ready.snapshot.index));
       this.proposals.snapshotInstalled(stateMachine.appliedTerm);
-      if (this.leads) stateMachine.lessor.promote(deps.clock.monotonic(), this.extend_ms);
+      if (this.leads) stateMachine.lessor.promote(deps.clock.monotonic(), this.config.election_ms);
       deps.peers.sync(stateMachine.members.values());
       this.events.membersChanged();
     }
@@ -232,7 +246,7 @@ export class Replica {
     stateMachine.applied = entry.index;
     if (entry.term > stateMachine.appliedTerm) {
       stateMachine.appliedTerm = entry.term;
-      this.proposals.termStarted(entry.term);
+      if (this.config.proposalRetry) this.proposals.termStarted(entry.term);
     }
     if (entry.kind === "conf") return this.applyConf(entry);
     if (entry.data.length === 0) return;
@@ -295,13 +309,15 @@ export class Replica {
     const leads = node.role === "leader";
     if (leads !== this.leads) {
       this.leads = leads;
-      if (leads) this.stateMachine.lessor.promote(deps.clock.monotonic(), this.extend_ms);
+      if (leads) this.stateMachine.lessor.promote(deps.clock.monotonic(), this.config.election_ms);
       else this.stateMachine.lessor.demote();
     }
     if (node.leader === this.leader) return;
     this.leader = node.leader;
     this.deadLeader = NONE;
+    this.leaderDisconnected = false;
     if (node.leader !== NONE) {
+      this.headStart = "none";
       deps.log.info("leader elected", { leader: this.stateMachine.members.get(node.leader)?.name ?? node.leader, term: node.term });
       this.reads.restart();
     } else deps.log.info("leader lost", { term: node.term });
@@ -323,11 +339,19 @@ export class Replica {
   private maybeCampaignEarly(): void {
     const { node, deps } = this;
     if (!node.leaderless) return;
+    if (!this.config.earlyElection && this.headStart !== "campaign") return this.maybeAdvanceTicks();
     // Votes may still arrive for two rounds. After that the vote is split, and waiting for the timeout wouldn't help.
     this.candidateRounds = node.role === "candidate" ? this.candidateRounds + 1 : 0;
     if (this.candidateRounds === 1 || this.candidateRounds === 2) return;
     if (!quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))) return;
     if (!this.campaignTimer) this.campaignIn(campaignDelay_ms(this.self, node.conf, node.leader, deps.random));
+  }
+
+  private maybeAdvanceTicks(): void {
+    const { node, deps } = this;
+    if (this.headStart !== "advance" || !quorumConnected(this.self, node.conf, (id) => deps.peers.isUp(id))) return;
+    this.headStart = "none";
+    for (let n = 0; n < this.config.advance_ticks; n++) node.tick();
   }
 
   private campaignIn(delay_ms: number): void {

@@ -19,6 +19,12 @@ export const realEtcdVersion = (): string | undefined =>
 
 export const hasRealEtcd = () => realEtcdVersion() !== undefined;
 
+/**
+ * Tests of the kind "source" run with the flags of `flotilla up --failover fast`: they need many elections in little time, and an election
+ * caused by a busy host must not fail their writes. The simulations cover the default timing.
+ */
+const FAST_FAILOVER = ["--experimental-early-election", "--experimental-proposal-retry"];
+
 export interface Member {
   readonly name: string;
   readonly clientUrl: string;
@@ -80,6 +86,7 @@ export class EtcdCluster {
       m.peerUrl,
       "--initial-cluster",
       this.members.map((o) => `${o.name}=${o.peerUrl}`).join(","),
+      ...(this.kind === "source" ? FAST_FAILOVER : []),
       ...this.flags,
       ...more,
     ];

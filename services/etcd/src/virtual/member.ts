@@ -39,6 +39,8 @@ export interface MemberOptions {
   readonly onViolation: (what: string) => void;
   /** Whether leaders serve lease-based reads. All clocks must then run at the same rate. */
   readonly leaseReads?: boolean;
+  /** Whether the member runs with `--experimental-early-election` and `--experimental-proposal-retry`. */
+  readonly fastFailover?: boolean;
   /** When the member cuts WAL segments and takes snapshots. By default very often. */
   readonly limits?: Limits;
 }
@@ -263,7 +265,7 @@ export class SimMember {
   }
 
   private configure(): EtcdConfig {
-    const { initialCluster, state, leaseReads = false } = this.options;
+    const { initialCluster, state, leaseReads = false, fastFailover = false } = this.options;
     return configOf({
       ...defaultFlags(FLAGS),
       name: this.name,
@@ -275,6 +277,8 @@ export class SimMember {
       "snapshot-count": this.limits.snapshotCount,
       "experimental-watch-progress-notify-interval": PROGRESS_MS,
       "experimental-lease-reads": leaseReads,
+      "experimental-early-election": fastFailover,
+      "experimental-proposal-retry": fastFailover,
     });
   }
 

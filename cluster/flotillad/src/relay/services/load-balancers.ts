@@ -28,7 +28,8 @@ export class LoadBalancers {
   constructor(deps: LoadBalancersDeps) {
     this.log = deps.log;
     const sourceAddresses = new ClientAliases({ ...deps, nft: runNft, makeLocal });
-    this.listeners = new Listeners(createSockets(deps.clock, newCounts()), { ...deps, sourceAddresses });
+    // Like HAProxy with `option redispatch`, the load balancer tries another node.
+    this.listeners = new Listeners(createSockets(deps.clock, newCounts()), { ...deps, sourceAddresses, retry: true });
     this.health = new NodeHealth(deps.clock, () => this.sync(), httpHealthCheck(deps.clock));
   }
 
