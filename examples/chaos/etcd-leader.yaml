@@ -1,4 +1,5 @@
 # Kills the etcd leader. The other members must elect a new one, and no acknowledged write may be lost.
+# An election takes 1 to 2 seconds, as in upstream etcd. The limits allow for one split vote, which doubles that.
 apiVersion: flotilla.dev/v1alpha1
 kind: Experiment
 metadata:
@@ -28,8 +29,8 @@ spec:
             namespaces: [kube-system]
             labelSelectors: { component: etcd, flotilla.dev/leader: "true" }
   expect:
-    election: 2s
-    firstWrite: 3s
+    election: 5s
+    firstWrite: 8s
     recovery: 1m
     linearizable: true
     watches: complete

@@ -28,7 +28,9 @@ spec:
         - {name: newTerm, value: term, when: etcdLeader == recorded.newLeader}
         # The outage ends when writes succeed again.
         - {name: gap, value: probe.writes.gap, when: now - at.newLeader > 1.0 && probe.writes.silence < 0.3}
-      solution: flotilla kill etcd-leader
+      solution: |
+        kubectl create configmap killed --from-literal=node="$(flotilla status | sed -n 's/^etcd@\([a-z0-9]*\) .*leader$/\1/p')"
+        flotilla kill etcd-leader
 
     - name: return
       record:
@@ -39,4 +41,5 @@ spec:
         - {name: now, is: recorded.role}
       solution: |
         sleep 2
-        answer now=follower
+        killed="$(kubectl get configmap killed -o jsonpath='{.data.node}')"
+        if flotilla status | grep "^etcd@$killed " | grep -q leader; then answer now=leader; else answer now=follower; fi

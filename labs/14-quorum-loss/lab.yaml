@@ -21,7 +21,8 @@ spec:
       probes: [{name: writes, every_ms: 50, write: true}]
       record:
         - {name: frozen, value: "components.filter(c, c.component == 'etcd' && c.state == 'paused')[0].node"}
-        - {name: oneWrites, value: probe.writes.silence < 1.0, when: now > at.frozen + 2.5}
+        # If the leader was paused, writes only succeed again after an election.
+        - {name: oneWrites, value: probe.writes.silence < 1.0, when: now > at.frozen + 2.5 && probe.writes.silence < 1.0 || now > at.frozen + 15.0}
       solution: flotilla pause etcd@cp1
 
     - name: two

@@ -10,7 +10,7 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { type ClusterSpec, DNS_DOMAIN, dnsAddress } from "@flotilla/cluster-spec";
+import { type ClusterSpec, DNS_DOMAIN, dnsAddress, failoverFlags } from "@flotilla/cluster-spec";
 import { putObject } from "@flotilla/cluster-spec/addons/index.ts";
 import { stringify } from "yaml";
 import { ADMINS } from "./certificates.ts";
@@ -75,9 +75,16 @@ export const kubeletConfiguration = (spec: ClusterSpec): string =>
     healthzBindAddress: "127.0.0.1",
     healthzPort: 10248,
     kind: "KubeletConfiguration",
+    ...nodeTimeouts(spec),
     rotateCertificates: true,
     staticPodPath: `${KUBERNETES}/manifests`,
   });
+
+/** The kubelet's failover flags as configuration fields, so that upstream kubelets that join get them too. */
+function nodeTimeouts(spec: ClusterSpec): object {
+  const { "node-lease-duration-seconds": lease, "node-status-update-frequency": frequency } = failoverFlags(spec, "kubelet");
+  return { ...(lease && { nodeLeaseDurationSeconds: Number(lease) }), ...(frequency && { nodeStatusUpdateFrequency: frequency }) };
+}
 
 /** The kubelet-config ConfigMap, and the RBAC objects to read it. */
 export const kubeletConfigObjects = (configuration: string) => [

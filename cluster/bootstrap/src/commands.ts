@@ -1,7 +1,8 @@
 import { hostname } from "node:os";
 import { join as joinPath } from "node:path";
+import { FAILOVER_MODES } from "@flotilla/cluster-spec";
 import { createBootstrapToken } from "@flotilla/pki";
-import { Argument, Command } from "commander";
+import { Argument, Command, Option } from "commander";
 import { CERTIFICATE_NAMES, checkExpiration } from "./certs.ts";
 import { clientOf } from "./control-plane.ts";
 import type { HostDeps } from "./dependencies.ts";
@@ -97,6 +98,11 @@ function initCommand(program: Command, deps: HostDeps): void {
     )
     .option("--skip-token-print", "skip printing of the bootstrap token")
     .option("--encrypt-pod-network", "encrypt the packets between the pods of different hosts, by AES-256-GCM")
+    .addOption(
+      new Option("--failover <speed>", "fast: shorter elections, leases and node timeouts than upstream's, and retries in kube-proxy")
+        .choices(FAILOVER_MODES)
+        .default("default"),
+    )
     .option("--upload-certs", "upload control-plane certificates to the kubeadm-certs Secret, encrypted")
     .option(
       "--certificate-key <key>",
@@ -116,6 +122,7 @@ function initCommand(program: Command, deps: HostDeps): void {
         certificateNames: options.apiserverCertExtraSans ?? [],
         podSubnet: options.podNetworkCidr,
         serviceSubnet: options.serviceCidr,
+        failover: options.failover,
         token: options.token,
         tokenTtl_ms: options.tokenTtl ?? DAY_MS,
         skipTokenPrint: options.skipTokenPrint === true,

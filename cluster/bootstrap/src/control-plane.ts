@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { joinHostPort, retry } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
-import { apiServiceAddress, type ClusterSpec } from "@flotilla/cluster-spec";
+import { apiServiceAddress, type ClusterSpec, type Failover } from "@flotilla/cluster-spec";
 import { componentImage, controlPlanePods, staticPodManifest } from "@flotilla/cluster-spec/manifests/index.ts";
 import { replaceFile } from "@flotilla/process";
 import { writeControlPlaneCredentials } from "./certificates.ts";
@@ -23,17 +23,18 @@ export interface ClusterSettings {
   serviceSubnet: string;
   /** Stable address (host:port) of the control plane. Empty if there is none. */
   controlPlaneEndpoint: string;
+  failover: Failover;
 }
 
 /** Returns the spec for this control plane node. It lists no other node: the API server uses only the local etcd member. */
 export const specOf = (
   node: { name: string; address: string },
-  { podSubnet, serviceSubnet, controlPlaneEndpoint }: ClusterSettings,
+  { podSubnet, serviceSubnet, controlPlaneEndpoint, failover }: ClusterSettings,
 ): ClusterSpec => ({
   name: "kubernetes",
   nodes: [{ ...node, role: "control-plane" }],
   runtime: "process",
-  failover: "default",
+  failover,
   apiPort: API_PORT,
   loadBalancer: controlPlaneEndpoint ? controlPlaneEndpoint.slice(0, controlPlaneEndpoint.lastIndexOf(":")) : node.address,
   dockerEndpoint: "",

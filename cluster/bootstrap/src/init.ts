@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { GIT_VERSION } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
-import { installDirsOf } from "@flotilla/cluster-spec";
+import { failoverArgs, installDirsOf } from "@flotilla/cluster-spec";
 import { applyAddons, clusterInfo, ENCRYPTION_KEY, kubeadmConfig } from "@flotilla/cluster-spec/addons/index.ts";
 import { componentImage } from "@flotilla/cluster-spec/manifests/index.ts";
 import { type BootstrapToken, createBootstrapToken } from "@flotilla/pki";
@@ -68,7 +68,10 @@ export async function init(deps: HostDeps, options: InitOptions): Promise<void> 
   terminal.print(`[control-plane] Using manifest folder ${JSON.stringify(layout.host.manifests)}`);
   await phase("control-plane", () => writeManifests(deps, layout, spec));
   const configuration = kubeletConfiguration(spec);
-  await phase("kubelet-start", () => startNode(layout, { node, configuration, dist: deps.dist }, deps));
+  const flags = failoverArgs(spec, "control-plane-kubelet");
+  await phase("kubelet-start", () =>
+    startNode(layout, { node: { ...node, failover: spec.failover }, configuration, flags, dist: deps.dist }, deps),
+  );
   const client = clientOf(deps, "super-admin.conf");
   try {
     await phase("wait-control-plane", () => {

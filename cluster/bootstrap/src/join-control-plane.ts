@@ -17,7 +17,7 @@ import type { HostLayout } from "./layout.ts";
 import { downloadCertificates, missingCertificate } from "./shared-certificates.ts";
 
 /** Parses the cluster-wide settings from the kubeadm-config ConfigMap. */
-export function parseClusterSettings(clusterConfiguration: string): ClusterSettings {
+export function parseClusterSettings(clusterConfiguration: string): Omit<ClusterSettings, "failover"> {
   const { networking = {}, controlPlaneEndpoint = "" } = parse(clusterConfiguration) ?? {};
   return { podSubnet: networking.podSubnet, serviceSubnet: networking.serviceSubnet, controlPlaneEndpoint };
 }

@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { ConfigMaps, isConditionTrue, isNotFound, Nodes } from "@flotilla/api";
 import type { ApiClient, ClientConfig } from "@flotilla/client";
-import { POD_NETWORK } from "@flotilla/cluster-spec/addons/index.ts";
+import { type Failover, failoverArgs } from "@flotilla/cluster-spec";
+import { FAILOVER_KEY, POD_NETWORK } from "@flotilla/cluster-spec/addons/index.ts";
 import { type BootstrapToken, kubeconfigYaml } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { claimHost, foreignKeyChecks, foreignNodeChecks } from "./claim.ts";
@@ -40,6 +41,7 @@ interface PreflightResult {
   access: ClientConfig;
   clusterConfiguration: string;
   kubeletConfiguration: string;
+  failover: Failover;
 }
 
 /** Makes this host a node of an existing cluster, with the phases of `kubeadm join`. */
@@ -97,12 +99,13 @@ async function joinControlPlane(
   layout: HostLayout,
   client: ApiClient,
   start: Start,
-  { clusterConfiguration }: PreflightResult,
+  { clusterConfiguration, failover }: PreflightResult,
   options: NonNullable<JoinOptions["controlPlane"]>,
 ): Promise<void> {
-  const spec = specOf(start.node, parseClusterSettings(clusterConfiguration));
+  const spec = specOf(start.node, { ...parseClusterSettings(clusterConfiguration), failover });
+  const flags = [...(start.flags ?? []), ...failoverArgs(spec, "control-plane-kubelet")];
   await phase("control-plane-prepare", () => prepareControlPlane(deps, layout, spec, client, options));
-  await phase("kubelet-start", () => startNode(layout, start, deps));
+  await phase("kubelet-start", () => startNode(layout, { ...start, node: { ...start.node, failover }, flags }, deps));
   await phase("control-plane-join", () => startControlPlane(deps, layout, spec));
   deps.terminal.print(`
 This node has joined the cluster and a new control plane instance was created:
@@ -142,7 +145,13 @@ async function preflight(deps: HostDeps, layout: HostLayout, options: JoinOption
     const clusterConfiguration = config["ClusterConfiguration"]!;
     if (options.behindNat && config[POD_NETWORK.key] !== POD_NETWORK.encrypted) throw new Error(NOT_ENCRYPTED);
     if (options.controlPlane) checkReady(clusterConfiguration, options.controlPlane.certificateKey);
-    return { access, clusterConfiguration, kubeletConfiguration: (await configMap(client, "kubelet-config", "kubelet"))["kubelet"]! };
+    const failover = config[FAILOVER_KEY] === "fast" ? "fast" : "default";
+    return {
+      access,
+      clusterConfiguration,
+      failover,
+      kubeletConfiguration: (await configMap(client, "kubelet-config", "kubelet"))["kubelet"]!,
+    };
   } finally {
     client.close();
   }

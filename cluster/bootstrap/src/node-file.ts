@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
+import type { Failover } from "@flotilla/cluster-spec";
 import { replaceFile } from "@flotilla/process";
 import type { HostLayout } from "./layout.ts";
 
@@ -8,6 +9,8 @@ export interface NodeIdentity {
   name: string;
   /** The address at which other hosts reach this one. */
   address: string;
+  /** The cluster's failover mode. Only control plane nodes record it. */
+  failover?: Failover;
 }
 
 export function writeNode(layout: HostLayout, identity: NodeIdentity): void {

@@ -23,7 +23,7 @@ export async function printPodNetwork(deps: HostDeps, kubeconfig: string): Promi
     const settings = parseClusterSettings(data?.["ClusterConfiguration"] ?? "");
     if (!settings.podSubnet) throw new Error("this cluster has no pod CIDR: 'kubeadm init' needs --pod-network-cidr");
     const address = new URL(access.server).hostname;
-    const spec = { ...specOf({ name: "", address }, settings), loadBalancer: address };
+    const spec = { ...specOf({ name: "", address }, { ...settings, failover: "default" }), loadBalancer: address };
     const installDirs = installDirsOf(hostInstall(hostLayout("")));
     const objects = podNetworkObjects({ spec, installDirs, image: (component) => componentImage(component, spec) });
     deps.terminal.print(objects.map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n"));

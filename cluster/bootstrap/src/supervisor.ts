@@ -12,6 +12,7 @@ import { type HostActor, startControlServer } from "./control/index.ts";
 import { openHostDashboard } from "./dashboard/dashboard.ts";
 import { hostInstall } from "./install.ts";
 import { CLUSTER, type HostLayout } from "./layout.ts";
+import { readNode } from "./node-file.ts";
 import { nodeProcesses } from "./processes.ts";
 
 const UNIT = "flotilla-node";
@@ -54,8 +55,10 @@ export function createSupervisor(layout: HostLayout, node: string, deps: BaseDep
     const keepAlive = deps.clock.setInterval(() => {}, KEEP_ALIVE_MS);
     return { stop: async () => keepAlive.cancel() };
   }
-  const openDashboard = (actor: HostActor) => openHostDashboard(deps, clusterLayout(CLUSTER), hostInstall(layout), actor, dashboardOptions);
-  const controlServer = startControlServer(deps, HOST_SOCKET, node, openDashboard);
+  const failover = readNode(layout.nodeFile)?.failover ?? "default";
+  const openDashboard = (actor: HostActor) =>
+    openHostDashboard(deps, clusterLayout(CLUSTER), hostInstall(layout), actor, failover, dashboardOptions);
+  const controlServer = startControlServer(deps, HOST_SOCKET, node, failover, openDashboard);
   controlServer.catch((error) => deps.log.error("could not start the control server", { error }));
   // A failure to start has been logged above.
   return { stop: async () => (await controlServer.catch(() => undefined))?.stop() };

@@ -4,7 +4,7 @@ workers: 3
 # true: each node runs in its own pod with its own volume. The cluster can then outgrow one node of the host cluster, and killing a pod
 # simulates a power failure. Fewer faults are supported in this mode: see docs/guides/helm.md.
 podPerNode: false
-# "fast" replaces the pods of a dead node after half a minute instead of five.
+# "fast" turns on the shortcuts in docs/guides/failover.md. The pods of a dead node are then replaced after half a minute instead of six.
 failover: default
 # Additional fields of Flotilla's cluster file (docs/guides/configuration.md), such as flags, featureGates or nodes. `nodes` replaces the numbers above.
 clusterFile: {}

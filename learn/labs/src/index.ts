@@ -7,4 +7,4 @@ export { type Entry, minutesOf, type Run, replay } from "./journal.ts";
 export type { Lab, LabSpec, Language, Needs, Probe, Question, Step } from "./lab.ts";
 export { readLab } from "./read.ts";
 export { valuesFor } from "./values.ts";
-export { type LabView, type StepView, viewOf } from "./view.ts";
+export { introOf, type LabView, type StepView, viewOf } from "./view.ts";

@@ -2,7 +2,7 @@ import type { Lab } from "./lab.ts";
 
 /** An event in a run. Only the journal of these entries is stored; all other state is derived from it. */
 export type Entry = { at_ms: number } & (
-  | { type: "started"; run: string; lab: string; student: string; values: Record<string, string | number> }
+  | { type: "started"; run: string; lab: string; student: string; values: Record<string, string | number>; failoverShortcuts?: string[] }
   | { type: "answered"; question: string; value: string }
   | { type: "hinted"; step: string }
   | { type: "recorded"; name: string; value: unknown }
@@ -13,6 +13,8 @@ export interface Run {
   student: string;
   started_ms: number;
   values: Record<string, string | number>;
+  /** The cluster's failover shortcuts that were on at the start. */
+  failoverShortcuts: string[];
   /** Index of the current step. Equals the number of steps once the lab is complete. */
   step: number;
   /** The last answer to each question, and how many there were. */
@@ -36,11 +38,12 @@ export const minutesOf = ({ started_ms, ended_ms }: Run): number => Math.round((
 export function replay(lab: Lab, entries: readonly Entry[]): Run {
   const [first, ...rest] = entries;
   if (first?.type !== "started") throw new Error("the lab journal has no start entry; restart the lab with: flotilla lab reset");
-  const { at_ms: started_ms, student, values } = first;
+  const { at_ms: started_ms, student, values, failoverShortcuts = [] } = first;
   const run: Run = {
     student,
     started_ms,
     values,
+    failoverShortcuts,
     step: 0,
     answers: new Map(),
     recorded: {},

@@ -97,7 +97,7 @@ It took {{gap}} s.`,
   assert.deepEqual(view(), {
     name: "heal",
     title: "Heal",
-    intro: "Kill one of 2 pods.",
+    intro: "Kill one of 2 pods.\n\nFailover shortcuts: none. Elections and timeouts take as long as in a kubeadm cluster.",
     count: 2,
     steps: [
       {

@@ -45,6 +45,24 @@ export interface PredictionView {
   right: boolean;
 }
 
+const SHORTCUTS: Record<Language, { on: (names: string) => string; none: string }> = {
+  en: {
+    on: (names) => `Failover shortcuts: ${names}. With these, this cluster recovers faster than a production cluster.`,
+    none: "Failover shortcuts: none. Elections and timeouts take as long as in a kubeadm cluster.",
+  },
+  es: {
+    on: (names) => `Atajos de failover: ${names}. Con ellos, este clúster se recupera antes que uno de producción.`,
+    none: "Atajos de failover: ninguno. Las elecciones y los timeouts duran lo mismo que en un clúster de kubeadm.",
+  },
+};
+
+/** Returns a lab's introduction as Markdown, followed by the failover shortcuts that affect its measurements. */
+export function introOf({ intro }: Guide, { values, recorded, failoverShortcuts }: Run, language: Language): string {
+  const { on, none } = SHORTCUTS[language];
+  const shortcuts = failoverShortcuts.length > 0 ? on(failoverShortcuts.join(", ")) : none;
+  return `${fill(intro, { ...values, ...recorded }, language)}\n\n${shortcuts}`.trim();
+}
+
 export function viewOf(lab: Lab, guide: Guide, run: Run, language: Language): LabView {
   const { steps } = lab.spec;
   const filled = (text: string) => fill(text, { ...run.values, ...run.recorded }, language);
@@ -77,7 +95,7 @@ export function viewOf(lab: Lab, guide: Guide, run: Run, language: Language): La
   return {
     name: lab.name,
     title: guide.title,
-    intro: filled(guide.intro),
+    intro: introOf(guide, run, language),
     count: steps.length,
     steps: steps.slice(0, run.step + 1).map((step, i) => viewOfStep(step, guide.sections[i]!, i)),
     ...(run.step === steps.length && { minutes: formatValue(minutesOf(run), language) }),

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ClusterFile } from "./cluster-file.ts";
+import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
 import { familiesOf } from "./network.ts";
 import type { GrpcTransport } from "./spec.ts";
@@ -11,7 +12,7 @@ export interface ChangeRequest {
   controlPlanes?: number;
   workers?: number;
   runtime?: Runtime;
-  failover?: "default" | "fast";
+  failover?: Failover;
   apiPort?: number;
   servicesPort?: number;
   etcdBinary?: string;

@@ -7,6 +7,7 @@ import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
 import { familyOf, type IpFamily } from "@flotilla/base";
 import type { NetworkOptions } from "./choose-network.ts";
 import { type CloudDoc, cloudFrom } from "./cloud.ts";
+import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
 import { fromKindFile, isKindFile } from "./kind-file.ts";
 import { DEFAULT_NETWORK, ipv6NodeSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
@@ -18,7 +19,7 @@ import { type CloudSpec, type NodeSpec, type PortMapping, type Runtime, SpecErro
 export interface ClusterFile {
   name?: string;
   runtime?: Runtime;
-  failover?: "default" | "fast";
+  failover?: Failover;
   apiPort?: number;
   servicesPort?: number;
   /** Path of upstream's etcd. */

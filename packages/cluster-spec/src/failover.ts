@@ -5,8 +5,7 @@
  * docs/guides/failover.md has this table, and the differences from a kubeadm cluster that remain without any shortcut.
  */
 import { parseDuration } from "@flotilla/base";
-import type { ComponentName, FlagValues } from "./flags.ts";
-import type { ClusterSpec } from "./spec.ts";
+import type { ComponentFlags, ComponentName, FlagValues } from "./flags.ts";
 
 export const FAILOVER_MODES = ["default", "fast"] as const;
 export type Failover = (typeof FAILOVER_MODES)[number];
@@ -43,7 +42,8 @@ export const SHORTCUTS: readonly Shortcut[] = [
   },
   {
     name: "endpoint-retry",
-    effect: "kube-proxy tries another endpoint if one refuses a connection or is silent for 250 ms, instead of letting the connection fail.",
+    effect:
+      "kube-proxy tries another endpoint if one refuses a connection or is silent for 250 ms, instead of letting the connection fail.",
     flags: { "kube-proxy": { "endpoint-retry": ["false", "true"] } },
   },
   {
@@ -102,7 +102,13 @@ export const SHORTCUTS: readonly Shortcut[] = [
 ];
 
 /** The fields of a cluster's spec that decide which shortcuts are on. */
-export type FailoverSpec = Pick<ClusterSpec, "failover"> & Partial<Pick<ClusterSpec, "flags" | "etcd" | "cloud" | "federation">>;
+export interface FailoverSpec {
+  readonly failover: Failover;
+  readonly flags?: ComponentFlags;
+  readonly etcd?: object;
+  readonly cloud?: object;
+  readonly federation?: true;
+}
 
 /** Whether a cluster runs a process that can take the shortcuts. Upstream etcd and the kernel's nftables can't. */
 function canTake({ flags, etcd, cloud, federation }: FailoverSpec, component: Tunable): boolean {

@@ -73,7 +73,7 @@ export const CLUSTER_SCHEMA: JsonSchema = object(
       choice("docker", "process", "containerd"),
     ),
     failover: described(
-      "With `fast`, the pods of a failed node are replaced after 30 seconds instead of 5 minutes.",
+      "By default, failover takes as long as in a kubeadm cluster. `fast` turns on the [shortcuts](../guides/failover.md).",
       choice("default", "fast"),
     ),
     etcdBinary: described("The path of an upstream etcd binary to run instead of Flotilla's etcd, relative to the cluster file.", text),

@@ -1,3 +1,4 @@
+import type { Failover } from "./failover.ts";
 import type { ComponentFlags } from "./flags.ts";
 import { addressesOf, addressIn, DEFAULT_NETWORK, type Network } from "./network.ts";
 
@@ -13,7 +14,8 @@ export interface ClusterSpec {
   nodes: NodeSpec[];
   /** The runtime for pods without a RuntimeClass. Control plane components always run as plain processes. */
   runtime: Runtime;
-  failover: "default" | "fast";
+  /** "fast" turns on the shortcuts in `failover.ts`. */
+  failover: Failover;
   /** The gRPC transport for etcd and flotilla.api.v1. Defaults to "builtin". */
   grpcTransport?: GrpcTransport;
   /** The port on 127.0.0.1 at which the host connects to the API servers. */

@@ -19,12 +19,7 @@ import type { Gate, SourceAddresses, TrackedConnection } from "./types.ts";
 const HOST = `127.1.${(process.pid >> 8) & 255}.${process.pid & 255}`;
 
 /** Creates one listener on a real loopback socket. The test sets its backends. */
-async function setUp(
-  t: TestContext,
-  protocol: "TCP" | "UDP",
-  binding = raw,
-  deps: BalancerOptions = {},
-) {
+async function setUp(t: TestContext, protocol: "TCP" | "UDP", binding = raw, deps: BalancerOptions = {}) {
   const listeners = new Listeners(createSockets(systemClock, newCounts(), binding), {
     ...deps,
     clock: systemClock,

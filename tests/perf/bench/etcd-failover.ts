@@ -11,7 +11,11 @@ const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
  * Kills the leader while clients write to the other members, and restarts it afterwards.
  * @param onKilled called right after the kill, with the client of a follower
  */
-export async function killLeader_ms(cluster: EtcdCluster, clients: EtcdClient[], onKilled?: (follower: EtcdClient) => void): Promise<number> {
+export async function killLeader_ms(
+  cluster: EtcdCluster,
+  clients: EtcdClient[],
+  onKilled?: (follower: EtcdClient) => void,
+): Promise<number> {
   const leader = await waitForLeader(clients);
   const others = clients.filter((_, i) => i !== leader);
   await retry(others[0]!, "failover/before");

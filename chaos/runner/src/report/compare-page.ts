@@ -1,10 +1,10 @@
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
-import { compareMetric, type Result, valuesOf } from "./compare.ts";
+import { compareMetric, type Result, shortcutLines, valuesOf } from "./compare.ts";
 import { median } from "./figures.ts";
 import { escapeXml as e } from "./machine-readable.ts";
 import { type Milestone, milestones } from "./milestones.ts";
-import { page } from "./page.ts";
+import { list, page } from "./page.ts";
 
 /** Shows two reports side by side, on the same axis. */
 export function comparePage(results: readonly [Result, Result], names: readonly [string, string]): string {
@@ -33,7 +33,7 @@ export function comparePage(results: readonly [Result, Result], names: readonly 
     `${title}: comparison`,
     `<header><span class="soft">Comparison</span><h1>${e(title)}</h1>
 <p class="lead"><b style="color:var(--a)">● ${e(names[0])}</b> (${a.runs.length} runs) &nbsp; <b style="color:var(--b)">● ${e(names[1])}</b> (${b.runs.length} runs)</p>
-<ul class="lead">${summary}</ul></header>
+<ul class="lead">${summary}</ul>${list(shortcutLines(results, names))}</header>
 <section><h2>Recovery times</h2><p class="soft">Each dot is a run, and a line is the median. A difference counts only if every run of one is above every run of the other.</p>${chart}</section>`,
   );
 }

@@ -2,10 +2,12 @@ import { table } from "@flotilla/base";
 import { METRICS, type MetricName, type Metrics } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
 import { median } from "./figures.ts";
+import { shortcutsText } from "./shortcuts.ts";
 
 /** The fields of a JSON report that a comparison needs. */
 export interface Result {
   experiment: string;
+  failoverShortcuts?: readonly string[];
   runs: { metrics: { [K in MetricName]?: number | null } }[];
 }
 
@@ -23,8 +25,15 @@ export function compare(results: readonly [Result, Result], names: readonly [str
     if (a.length === 0 || b.length === 0) return [];
     return [[METRICS[name], format(name, median(a)), format(name, median(b)), compareMetric(a, b).text]];
   });
-  return rows.length === 0 ? "The two reports have no metrics in common.\n" : table([["", ...names, ""], ...rows]);
+  if (rows.length === 0) return "The two reports have no metrics in common.\n";
+  return [table([["", ...names, ""], ...rows]), ...shortcutLines(results, names).map((line) => `${line}\n`)].join("");
 }
+
+/** Names the failover shortcuts of each report that records them. */
+export const shortcutLines = (results: readonly Result[], names: readonly string[]): string[] =>
+  results.flatMap(({ failoverShortcuts }, i) =>
+    failoverShortcuts ? [`Failover shortcuts in ${names[i]}: ${shortcutsText(failoverShortcuts)}`] : [],
+  );
 
 /** JSON has no Infinity, so "never" is written as null. */
 export const valuesOf = ({ runs }: Result, name: keyof Metrics): number[] =>

@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Outcome } from "../run/run-all.ts";
 import { toHtml } from "./html.ts";
+import { toJson, toJUnit } from "./machine-readable.ts";
 import { milestones } from "./milestones.ts";
+import { summary } from "./text.ts";
 import { bucketsOf } from "./timeline.ts";
 
 const samples = [100, 200, 300].map((end_ms) => ({ start_ms: end_ms - 10, end_ms, error: end_ms === 200 ? "refused" : undefined }));
@@ -15,6 +17,7 @@ const shortest = {
 
 const outcome = {
   verdict: "failed",
+  failoverShortcuts: ["early-election", "endpoint-retry"],
   reasons: ["etcd is not linearizable: x: no order of the 2 operations explains the answers"],
   experiment: { metadata: { name: "x" }, spec: { description: "<b>bold</b>", expect: { recovery: "2m", election: "1s" } } },
   runs: [
@@ -33,6 +36,13 @@ const outcome = {
     },
   ],
 } as unknown as Outcome;
+
+test("every format names the failover shortcuts that were on", () => {
+  for (const report of [summary(outcome), toHtml(outcome, "", ""), toJUnit(outcome)])
+    assert.match(report, /early-election, endpoint-retry/);
+  assert.deepEqual(JSON.parse(toJson(outcome, "")).failoverShortcuts, ["early-election", "endpoint-retry"]);
+  assert.match(summary({ ...outcome, failoverShortcuts: [] }), /^ {2}Failover shortcuts: none$/m);
+});
 
 test("the page is self-contained, escapes text, and draws linearizability violations", () => {
   const html = toHtml(outcome, "flotilla chaos run x.yaml --seed 7", "2026-01-01T00:00:00Z");

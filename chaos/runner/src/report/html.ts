@@ -8,6 +8,7 @@ import { escapeXml as e } from "./machine-readable.ts";
 import { milestones } from "./milestones.ts";
 import { outputsOf } from "./outputs.ts";
 import { list, page } from "./page.ts";
+import { shortcutsText } from "./shortcuts.ts";
 import { timeline } from "./timeline.ts";
 
 const VERDICTS = {
@@ -31,6 +32,7 @@ export function toHtml(outcome: Outcome, replay: string, date: string): string {
 ${list(reasons)}
 <div class="cards">${measured.map(card).join("")}</div>
 <p class="soft">${runs.length === 1 ? "One run" : `${runs.length} runs; values are medians`}, ${durationOf(runs)} in total, on ${e(date.replace("T", " at ").replace("Z", " UTC"))}.</p>
+<p class="soft">Failover shortcuts: ${e(shortcutsText(outcome.failoverShortcuts))}.</p>
 </header>
 ${outputSection(runs)}
 <section><h2>Injected faults</h2>${faultList(runs)}</section>

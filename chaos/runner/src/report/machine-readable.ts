@@ -2,9 +2,10 @@ import { latencies } from "../measure/latency.ts";
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
 import { outputsText } from "./outputs.ts";
+import { shortcutsText } from "./shortcuts.ts";
 
 /** The machine-readable report. Times are in milliseconds; `null` means that something never happened. */
-export function toJson({ experiment, verdict, reasons, runs }: Outcome, date: string): string {
+export function toJson({ experiment, verdict, reasons, runs, failoverShortcuts }: Outcome, date: string): string {
   const results = runs.map(({ seed, metrics, proofs, lostWrites, findings, stuck, histories, aborted, load, events, observations }) => ({
     seed,
     metrics,
@@ -18,11 +19,11 @@ export function toJson({ experiment, verdict, reasons, runs }: Outcome, date: st
     latencies: latencies([observations]),
     events: events.map(({ at_ms, text }) => ({ ms: Math.round(at_ms - observations.injected_ms), text })),
   }));
-  return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, reasons, runs: results, spec: experiment.spec }, null, 2)}\n`;
+  return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, reasons, failoverShortcuts, runs: results, spec: experiment.spec }, null, 2)}\n`;
 }
 
 /** The JUnit XML report for CI systems. Each run is a test case. */
-export function toJUnit({ experiment, verdict, reasons, runs }: Outcome): string {
+export function toJUnit({ experiment, verdict, reasons, runs, failoverShortcuts }: Outcome): string {
   const name = escapeXml(experiment.metadata.name);
   const cases = runs.map(({ seed, metrics, observations: { series, end_ms } }) => {
     const seconds = (end_ms - Math.min(end_ms, ...series.flatMap(({ samples }) => samples[0]?.start_ms ?? []))) / 1000;
@@ -38,7 +39,8 @@ export function toJUnit({ experiment, verdict, reasons, runs }: Outcome): string
       ? `    <testcase classname="${name}" name="verdict"/>`
       : `    <testcase classname="${name}" name="verdict"><${kind} message="${escapeXml(verdict)}">${escapeXml(details)}</${kind}></testcase>`;
   const counts = `tests="${runs.length + 1}" failures="${verdict === "failed" ? 1 : 0}" errors="${verdict === "passed" || verdict === "failed" ? 0 : 1}"`;
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[...cases, verdictCase].join("\n")}\n  </testsuite>\n</testsuites>\n`;
+  const properties = `    <properties><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/></properties>`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[properties, ...cases, verdictCase].join("\n")}\n  </testsuite>\n</testsuites>\n`;
 }
 
 const ENTITIES: Record<string, string> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };

@@ -4,6 +4,7 @@ import { figures } from "./figures.ts";
 import { historyLine } from "./history.ts";
 import { latencyText } from "./latency.ts";
 import { outputsText } from "./outputs.ts";
+import { shortcutsText } from "./shortcuts.ts";
 
 /** The end of what `flotilla chaos run` prints: the verdict, why, and the figures. */
 export function summary(outcome: Outcome): string {
@@ -15,6 +16,7 @@ export function summary(outcome: Outcome): string {
   return [
     `${verdict.toUpperCase()}\n`,
     ...[...reasons, ...histories].map((line) => `  ${line}\n`),
+    `  Failover shortcuts: ${shortcutsText(outcome.failoverShortcuts)}\n`,
     outputsText(runs),
     rows.length > 0 ? table([["", "LIMIT", "MEDIAN", "RUNS"], ...rows], "  ") : "",
     latencyText(runs),

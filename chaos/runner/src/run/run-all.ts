@@ -7,6 +7,8 @@ import { type Run, type RunDeps, runOnce } from "./run-once.ts";
 export interface Outcome extends Evaluation {
   experiment: Experiment;
   runs: Run[];
+  /** The names of the cluster's failover shortcuts that were on when the experiment began. */
+  failoverShortcuts: readonly string[];
 }
 
 export interface RunAllDeps extends Omit<RunDeps, "random" | "progress"> {
@@ -23,6 +25,7 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
   const first = spec.seed ?? Math.floor(deps.random.next() * SEEDS);
   const runs: Run[] = [];
   deps.print(`${metadata.name}${spec.description ? `: ${spec.description}` : ""}\n`);
+  const { failoverShortcuts } = await deps.control.status();
   for (let i = 0; i < spec.runs && !runs.at(-1)?.aborted; i++) {
     const seed = first + i;
     if (spec.runs > 1) deps.print(`Run ${i + 1} of ${spec.runs}, seed ${seed}\n`);
@@ -33,5 +36,5 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
     const progress = (text: string, at_ms: number) => lines.add(text, at_ms);
     runs.push(await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), progress }).finally(() => lines.flush()));
   }
-  return { experiment, runs, ...overall(runs.map((run) => evaluateRun(run, spec.expect))) };
+  return { experiment, runs, failoverShortcuts, ...overall(runs.map((run) => evaluateRun(run, spec.expect))) };
 }

@@ -108,7 +108,7 @@ export class SimulatedCluster {
     let sinceMs = 0;
     const fault = () => ({ id: "1", sinceMs, hits: this.faultEffects, effect: "paused" });
     const control = {
-      status: async () => ({ nodes, components }),
+      status: async () => ({ nodes, components, failoverShortcuts: [] }),
       leader: async () => this.etcdLeader,
       prepareFaults: async () => {},
       inject: async () => {

@@ -1,7 +1,7 @@
 import { type Clock, errorMessage, type Logger, untilAborted } from "@flotilla/base";
 import type { ClusterView } from "./cluster-view.ts";
 
-/** etcd elects a leader within a fraction of a second. */
+/** With `--failover fast`, etcd elects a leader within a fraction of a second. */
 const PERIOD_MS = 20;
 
 export interface NextLeader {

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import { createClient, loadKubeconfig } from "@flotilla/client";
+import { activeShortcuts, type Failover } from "@flotilla/cluster-spec";
 import { type ControlBackend, controlHandlers, FaultLeases, pinTarget } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
@@ -32,6 +33,7 @@ export async function startControlServer(
   deps: BaseDeps,
   socket: string,
   self: string,
+  failover: Failover,
   openDashboard: (actor: HostActor) => Promise<DashboardHandle>,
 ): Promise<Component> {
   // `flotilla chaos run` expects the kubeconfig in the cluster's directory.
@@ -56,7 +58,7 @@ export async function startControlServer(
   rmSync(socket, { force: true });
   const server = await startServer({
     address: `unix:${socket}`,
-    services: [bind(ControlService, controlHandlers(controlBackend(view, actor, dashboard, tunnels, access.server)))],
+    services: [bind(ControlService, controlHandlers(controlBackend(view, actor, dashboard, tunnels, access.server, failover)))],
   });
   return {
     async stop() {
@@ -76,6 +78,7 @@ function controlBackend(
   dashboard: DashboardHandle,
   tunnels: TunnelSockets,
   server: string,
+  failover: Failover,
 ): ControlBackend {
   const { clock } = view;
   const { leases } = actor;
@@ -92,7 +95,7 @@ function controlBackend(
       // An active fault may be why a kubelet is unreachable.
       const kubeletWarnings = (await leases.list()).length > 0 ? [] : await unreachableKubeletWarnings(snapshot.nodes);
       return {
-        ...statusOf(snapshot, server),
+        ...statusOf(snapshot, server, failover),
         warnings: [...hostWarnings(snapshot.nodes), ...kubeletWarnings, ...(advice ? [advice] : [])],
       };
     },
@@ -111,7 +114,7 @@ function controlBackend(
   };
 }
 
-function statusOf(snapshot: ClusterSnapshot, server: string): Omit<StatusReply, "warnings"> {
+function statusOf(snapshot: ClusterSnapshot, server: string, failover: Failover): Omit<StatusReply, "warnings"> {
   const nodes = nodeStatusesOf(snapshot.nodes);
   const controlPlanes = nodes.filter(({ role }) => role === "control-plane").length;
   return {
@@ -119,12 +122,13 @@ function statusOf(snapshot: ClusterSnapshot, server: string): Omit<StatusReply, 
       name: "kubernetes",
       controlPlanes,
       workers: nodes.length - controlPlanes,
-      failover: "default",
+      failover,
       apiPort: 6443,
     }),
     state: "running",
     server,
     nodes,
     components: componentsOf(snapshot),
+    failoverShortcuts: activeShortcuts({ failover }),
   };
 }

@@ -1,5 +1,5 @@
 import type { ApiClient } from "@flotilla/client";
-import type { ClusterSpec } from "@flotilla/cluster-spec";
+import type { ClusterSpec, Failover } from "@flotilla/cluster-spec";
 import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
 
 /** A multi-host cluster, as seen from one control plane node. */
@@ -14,7 +14,8 @@ export class MultiHostCluster implements AnyCluster {
   };
   private readonly api: ApiClient;
 
-  constructor(api: ApiClient) {
+  constructor(api: ApiClient, failover: Failover = "default") {
+    this.spec.failover = failover;
     this.api = api;
   }
 

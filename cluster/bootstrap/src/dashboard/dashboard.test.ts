@@ -50,7 +50,13 @@ test("the multi-host dashboard shows hosts, injects network faults and reads log
   const state = mkdtempSync(join(tmpdir(), "flotilla-host-dashboard-"));
   const done: string[] = [];
   const { actor, deps } = fakeActor(done);
-  const dashboard = await openHostDashboard(deps, clusterLayout(state), { node: process.execPath, dist: state, path: "/bin" }, actor);
+  const dashboard = await openHostDashboard(
+    deps,
+    clusterLayout(state),
+    { node: process.execPath, dist: state, path: "/bin" },
+    actor,
+    "default",
+  );
   t.after(async () => {
     await actor.leases.healAll();
     dashboard.close();

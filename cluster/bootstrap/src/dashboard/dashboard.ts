@@ -1,5 +1,5 @@
 import { afterLast } from "@flotilla/base";
-import type { Install, Layout } from "@flotilla/cluster-spec";
+import type { Failover, Install, Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import {
   apiCollectors,
@@ -33,12 +33,13 @@ export async function openHostDashboard(
   layout: Layout,
   install: Install,
   actor: HostActor,
+  failover: Failover,
   options: DashboardOptions = {},
 ): Promise<DashboardHandle> {
   const server = new DashboardServer(layout.state, deps, options);
   const { observer } = server;
   const { live } = observer;
-  const cluster = new MultiHostCluster(actor.api);
+  const cluster = new MultiHostCluster(actor.api, failover);
   const { leases } = actor;
   const channels = new Map<string, Channel>();
   const etcdClient = async (nodeName: string): Promise<Channel> => {

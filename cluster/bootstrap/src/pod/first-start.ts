@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join as joinPath } from "node:path";
+import type { Failover } from "@flotilla/cluster-spec";
 import { removeTree, replaceFile } from "@flotilla/process";
 import { BRIDGE_CHECK } from "../claim.ts";
 import type { HostDeps } from "../dependencies.ts";
@@ -24,6 +25,8 @@ export interface PodNode extends JoinCredentials {
   endpoint: string;
   podSubnet: string;
   serviceSubnet: string;
+  /** Only used by the node that creates the cluster. */
+  failover: Failover;
   /** Extra SANs for the API server's certificate. */
   certificateNames: readonly string[];
   /** Addresses of the other control plane nodes whose pods are running. */
@@ -52,6 +55,7 @@ export async function firstStart(deps: HostDeps, layout: HostLayout, node: PodNo
       certificateKey,
       podSubnet: node.podSubnet,
       serviceSubnet: node.serviceSubnet,
+      failover: node.failover,
       controlPlaneEndpoint: endpoint,
       tokenTtl_ms: 0,
       skipTokenPrint: true,

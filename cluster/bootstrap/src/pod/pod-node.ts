@@ -1,6 +1,7 @@
 import { Resolver } from "node:dns/promises";
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
+import { FAILOVER_MODES } from "@flotilla/cluster-spec";
 import type { DashboardOptions } from "@flotilla/dashboard-server";
 import type { Component, FlagSpecs, Flags } from "@flotilla/process";
 import type { HostDeps } from "../dependencies.ts";
@@ -23,6 +24,7 @@ export const POD_FLAGS = {
   "node-cidr": { type: "string", default: "10.200.0.0/16", help: "the node CIDR" },
   "pod-cidr": { type: "string", default: "10.201.0.0/16", help: "the pod CIDR" },
   "service-cidr": { type: "string", default: "10.202.0.0/16", help: "the Service CIDR" },
+  failover: { type: "string", default: "default", oneOf: FAILOVER_MODES, help: "the failover mode of a new cluster" },
   "join-dir": {
     type: "string",
     default: "/etc/flotilla-join",
@@ -60,6 +62,7 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
     endpoint: flags.endpoint,
     podSubnet: flags["pod-cidr"],
     serviceSubnet: flags["service-cidr"],
+    failover: flags.failover === "fast" ? ("fast" as const) : ("default" as const),
     certificateNames: ["localhost", "127.0.0.1"],
     otherControlPlanes: network.others.filter(({ role }) => role === "control-plane").map(({ stable }) => stable),
   };

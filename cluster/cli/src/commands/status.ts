@@ -38,6 +38,7 @@ function toJson(status: StatusReply): object {
     state,
     server,
     services: servicesUrl(status),
+    failoverShortcuts: status.failoverShortcuts,
     nodes: nodes.map(({ name, role, address, state, runtime }) => ({ name, role, address, state, runtime })),
     components: components.map(({ name, component, node, pid, state, restarts, leader }) => ({
       name,
@@ -66,7 +67,8 @@ function toText(status: StatusReply): string {
     c.leader ? "leader" : "",
   ]);
   return [
-    `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n\n`,
+    `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n`,
+    `Failover shortcuts: ${status.failoverShortcuts.join(", ") || "none"}\n\n`,
     table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...nodes]),
     "\n",
     table([["COMPONENT", "PID", "STATE", "RESTARTS", ""], ...components]),

@@ -34,10 +34,10 @@ export function upCommand(program: Command, context: Context): void {
         .default("netns"),
     )
     .addOption(
-      new Option("--failover <speed>", "fast: node timeouts and leases ten times shorter than the Kubernetes defaults").choices([
-        "default",
-        "fast",
-      ]),
+      new Option(
+        "--failover <speed>",
+        "fast: shorter elections, leases and node timeouts than upstream's, and retries in kube-proxy",
+      ).choices(["default", "fast"]),
     )
     .option("--etcd-binary <file>", "path to an upstream etcd binary to run instead of Flotilla's etcd", (file: string) => resolve(file))
     .addOption(

@@ -1,6 +1,6 @@
 import { Events, isConditionTrue, Pods } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import { addressesOf, controlPlanesOf, nodeAddress, workersOf } from "@flotilla/cluster-spec";
+import { activeShortcuts, addressesOf, controlPlanesOf, nodeAddress, workersOf } from "@flotilla/cluster-spec";
 import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
 import type { CloudNode, StatusReply } from "@flotilla/rpc/control";
@@ -41,6 +41,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
       runtime: spec.runtime,
     })),
     components,
+    failoverShortcuts: activeShortcuts(spec),
     warnings: [...disk, ...policies],
   };
 }

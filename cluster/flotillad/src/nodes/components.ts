@@ -7,6 +7,7 @@ import {
   componentEnv,
   DNS_DOMAIN,
   dnsAddress,
+  failoverArgs,
   type Install,
   isIPv6Only,
   type NodeSpec,
@@ -125,11 +126,6 @@ const EVICTION_FLAGS = ["--eviction-hard=memory.available<100Mi,nodefs.available
 /** The kubelet only garbage collects containerd's images. Docker's images belong to the user, and the process runtime collects its own. */
 const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
   runtime === "containerd" ? IMAGE_GC_FLAGS : ["--image-gc-high-threshold=100"];
-/**
- * Caps the restart backoff of control plane components. etcd exits when its disk is full, and should be back soon after space is freed.
- * Upstream's cap is five minutes.
- */
-const CONTROL_PLANE_RESTARTS = "--max-container-restart-period=20s";
 
 /** containerd can't run processes in the node's own filesystem, which the cluster's components require, so they use a second runtime. */
 function runtimeEndpoints({ spec, node, layout }: NodeContext, paths: NodeLayout): string[] {
@@ -184,10 +180,10 @@ function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
     `--parallel-starts-dir=${context.layout.starts}`,
     ...EVICTION_FLAGS,
     ...imageGcFlags(spec.runtime),
-    ...(isControlPlane ? [CONTROL_PLANE_RESTARTS, "--static-pod-runtime-handler=process"] : []),
+    ...(isControlPlane ? [...failoverArgs(spec, "control-plane-kubelet"), "--static-pod-runtime-handler=process"] : []),
     // The cloud provider's network has the routes to other nodes' pods.
     ...(spec.cloud ? ["--cloud-provider=external", "--pod-routes=false"] : []),
-    ...(spec.failover === "fast" ? ["--node-status-update-frequency=1s", "--node-lease-duration-seconds=4"] : []),
+    ...failoverArgs(spec, "kubelet"),
   ];
   return withFlags(args, spec.flags.kubelet, node.kubeletFlags);
 }

@@ -3,8 +3,8 @@ The objects of a cluster with one pod per node. Each is a host, as with `flotill
 */}}
 {{- define "flotilla.nodes" -}}
 {{- $name := include "flotilla.fullname" . }}
-{{- if or .Values.clusterFile (ne .Values.failover "default") }}
-{{- fail "with podPerNode, clusterFile and failover have no effect: leave them out" }}
+{{- if .Values.clusterFile }}
+{{- fail "with podPerNode, clusterFile has no effect: leave it out" }}
 {{- end }}
 {{- $join := printf "%s-join" $name }}
 {{- $old := (lookup "v1" "Secret" .Release.Namespace $join).data | default dict }}
@@ -132,6 +132,7 @@ spec:
             - --node-cidr={{ $.Values.ranges.nodes }}
             - --pod-cidr={{ $.Values.ranges.pods }}
             - --service-cidr={{ $.Values.ranges.services }}
+            - --failover={{ $.Values.failover }}
             {{- if and $isControlPlane $.Values.ingress.enabled }}
             - --dashboard-url={{ include "flotilla.dashboardUrl" $ }}
             {{- end }}

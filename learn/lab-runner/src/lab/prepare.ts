@@ -42,7 +42,8 @@ async function prepare(labEnv: LabEnvironment, found: FoundLab, archive: Archive
   const { name, spec } = found.lab;
   await checkSize(labEnv, found);
   await tearDownCurrent(labEnv, true);
-  const flagsBefore = (await control.status()).config?.flags ?? [];
+  const { config, failoverShortcuts } = await control.status();
+  const flagsBefore = config?.flags ?? [];
   const namespace = namespaceOf(name);
   if ((await removeNamespace(labEnv, namespace, true)) === "foreign") throw new LabError((messages) => messages.namespaceTaken(namespace));
   const values = valuesFor(name, spec, student);
@@ -51,7 +52,7 @@ async function prepare(labEnv: LabEnvironment, found: FoundLab, archive: Archive
   await createNamespace(labEnv, namespace);
   const id = uuid(deps.random);
   const journal = new Journal(archive, archive.pathFor(`${name}-${id}`), labEnv.key);
-  journal.append([{ at_ms: deps.clock.now(), type: "started", run: id, lab: name, student, values }]);
+  journal.append([{ at_ms: deps.clock.now(), type: "started", run: id, lab: name, student, values, failoverShortcuts }]);
   const namespacesBefore = await labEnv.namespaces();
   const current: ActiveLab = { dir: found.dir, journal: journal.path, namespacesBefore, flagsBefore };
   labEnv.setCurrent({ ...current, preparing: labEnv.self });

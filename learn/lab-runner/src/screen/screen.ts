@@ -1,4 +1,4 @@
-import { fill, formatValue, type Lab, type Language, minutesOf, type Run, type Section, verdictsOfStep } from "@flotilla/labs";
+import { fill, formatValue, introOf, type Lab, type Language, minutesOf, type Run, type Section, verdictsOfStep } from "@flotilla/labs";
 import type { LabRunnerConfig } from "../config.ts";
 import type { FoundLab } from "../lab/catalog.ts";
 import { MESSAGES } from "../words/messages.ts";
@@ -39,7 +39,7 @@ export class Screen {
 
   intro({ lab, guide, number }: FoundLab, run: Run): void {
     this.printMarkdown(`**${[number, guide.title].filter(Boolean).join(" · ")}** (${this.messages.minutes(lab.spec.minutes)})`);
-    if (guide.intro) this.printLabText(lab, this.filled(guide.intro, run));
+    this.printLabText(lab, introOf(guide, run, this.language));
   }
 
   step({ lab, guide }: FoundLab, run: Run): void {

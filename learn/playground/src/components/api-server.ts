@@ -5,6 +5,7 @@ import { ZPages } from "@flotilla/process";
 import type { SimProcess } from "../virtual/process.ts";
 import type { Program } from "../virtual/supervisor.ts";
 import { tokensOf } from "./access.ts";
+import { type Failover, flagValue } from "./failover.ts";
 import type { KubeletLookup } from "./kubelet/kubelet-server.ts";
 import { SimulatedKubeletClient } from "./kubelet-client.ts";
 
@@ -27,6 +28,7 @@ export interface ApiServerOptions {
   readonly nodes: readonly string[];
   /** History retention. Defaults to that of a real API server. */
   readonly retention?: Retention;
+  readonly failover?: Failover;
   /** Intercepts each request before the server handles it. Injected bugs use this to modify it. */
   readonly tamper: (call: Call) => void;
   /** Called when a component's request is denied by the authorizer. */
@@ -77,13 +79,17 @@ export function apiServer(options: ApiServerOptions): Program {
 }
 
 /** Upstream's defaults, with RBAC and the Node authorizer as kubeadm sets them. */
-function configOf({ address, etcdServers, nodes, retention }: ApiServerOptions): Config {
+function configOf({ address, etcdServers, nodes, retention, failover = "default" }: ApiServerOptions): Config {
+  const flag = (name: string) => flagValue(failover, "kube-apiserver", name);
   const { compaction_ms, eventTtl_seconds } = retention ?? RETENTION;
   const issuer = "https://kubernetes.default.svc.cluster.local";
   return {
     etcd: { servers: [...etcdServers], tls: {}, ...(retention && { history_max: retention.history_max }) },
     compaction_ms,
-    tolerations: { notReady_seconds: 300, unreachable_seconds: 300 },
+    tolerations: {
+      notReady_seconds: flag("default-not-ready-toleration-seconds"),
+      unreachable_seconds: flag("default-unreachable-toleration-seconds"),
+    },
     bindAddress: address,
     securePort: 6443,
     grpcPort: 6444,
@@ -102,7 +108,7 @@ function configOf({ address, etcdServers, nodes, retention }: ApiServerOptions):
     serviceCidrs: [parseCidr("10.96.0.0/12")!],
     nodePorts: { first: 30_000, last: 32_767 },
     eventTtl_seconds,
-    endpointLeaseTtl_seconds: 15,
+    endpointLeaseTtl_seconds: flag("endpoint-lease-ttl") / 1000,
     maxInflight: { reading: 400, mutating: 200 },
     requestTimeout_ms: 60_000,
     minRequestTimeout_seconds: 1800,

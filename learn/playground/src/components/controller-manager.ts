@@ -2,17 +2,28 @@ import { createControllerManager, defaultConfig } from "@flotilla/controller-man
 import type { Program } from "../virtual/supervisor.ts";
 import { connect, connectAccounts } from "./access.ts";
 import { electionOf, newCandidate } from "./election.ts";
+import { type Failover, flagValue } from "./failover.ts";
 
 /** The controller manager with upstream's defaults and separate accounts for its controllers, as kubeadm configures it. */
-export function controllerManager(servers: readonly string[], nodeName: string, nameOf = newCandidate(nodeName)): Program {
+export function controllerManager(
+  servers: readonly string[],
+  nodeName: string,
+  nameOf = newCandidate(nodeName),
+  failover: Failover = "default",
+): Program {
+  const config = {
+    ...defaultConfig,
+    nodeMonitorPeriod_ms: flagValue(failover, "kube-controller-manager", "node-monitor-period"),
+    nodeMonitorGracePeriod_ms: flagValue(failover, "kube-controller-manager", "node-monitor-grace-period"),
+  };
   return (process) => {
     const { clock, random, log } = process;
     const client = connect(process, { user: "system:kube-controller-manager", servers });
     const readPath = () => Promise.reject(new Error("the cluster has no metrics"));
     const clientOf = connectAccounts(process, servers);
     const accessOf = (account: string) => ({ client: clientOf(account), readPath });
-    const { manager } = createControllerManager({ clock, random, log, client, readPath, accessOf }, defaultConfig);
-    const running = manager.run(new AbortController().signal, electionOf("kube-controller-manager", nameOf(random)));
+    const { manager } = createControllerManager({ clock, random, log, client, readPath, accessOf }, config);
+    const running = manager.run(new AbortController().signal, electionOf("kube-controller-manager", nameOf(random), failover));
     void running.then(() => process.kill("leaderelection lost"));
   };
 }

@@ -1,5 +1,6 @@
 import { type Random, uuid } from "@flotilla/base";
 import type { ElectionConfig } from "@flotilla/client";
+import { type Failover, flagValue } from "./failover.ts";
 
 /** Generates the identity of a leader election candidate. */
 export type IdentityGenerator = (random: Random) => string;
@@ -10,12 +11,12 @@ export const newCandidate =
   (random) =>
     `${nodeName}_${uuid(random)}`;
 
-/** Upstream's default leader election timings. */
-export const electionOf = (name: string, identity: string): ElectionConfig => ({
+/** Leader election timings, which are the same for all components. */
+export const electionOf = (name: string, identity: string, failover: Failover): ElectionConfig => ({
   namespace: "kube-system",
   name,
   identity,
-  leaseDuration_ms: 15_000,
-  renewDeadline_ms: 10_000,
-  retryPeriod_ms: 2_000,
+  leaseDuration_ms: flagValue(failover, "kube-scheduler", "leader-elect-lease-duration"),
+  renewDeadline_ms: flagValue(failover, "kube-scheduler", "leader-elect-renew-deadline"),
+  retryPeriod_ms: flagValue(failover, "kube-scheduler", "leader-elect-retry-period"),
 });

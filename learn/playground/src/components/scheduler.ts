@@ -3,9 +3,15 @@ import { createScheduler, DEFAULT_PLUGINS, plainProfile } from "@flotilla/schedu
 import type { Program } from "../virtual/supervisor.ts";
 import { connect } from "./access.ts";
 import { electionOf, newCandidate } from "./election.ts";
+import type { Failover } from "./failover.ts";
 
 /** The scheduler with upstream's default profile. */
-export function scheduler(servers: readonly string[], nodeName: string, nameOf = newCandidate(nodeName)): Program {
+export function scheduler(
+  servers: readonly string[],
+  nodeName: string,
+  nameOf = newCandidate(nodeName),
+  failover: Failover = "default",
+): Program {
   return (process) => {
     const { clock, random, log } = process;
     const client = connect(process, { user: "system:kube-scheduler", servers });
@@ -16,7 +22,7 @@ export function scheduler(servers: readonly string[], nodeName: string, nameOf =
     const running = createScheduler({ ...deps, informers, recorder }, { profiles });
     const { signal } = new AbortController();
     informers.start(signal);
-    const elector = new LeaderElector(deps, electionOf("kube-scheduler", nameOf(random)));
+    const elector = new LeaderElector(deps, electionOf("kube-scheduler", nameOf(random), failover));
     void elector.run(signal, (term) => running.lead(term)).then(() => process.kill("leaderelection lost"));
   };
 }

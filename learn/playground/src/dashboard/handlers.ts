@@ -50,7 +50,8 @@ export function routeHandlers(playground: Playground, speed: () => number): Reco
     "GET file": async () => pack(JSON.stringify(await savePlayground(playground, speed())), "gzip"),
     "POST scenario": async (_query, body) => {
       const { question } = body as { question?: string };
-      return writeScenario(await makeScenario(api, live, question));
+      const { failover } = playground.spec;
+      return writeScenario({ ...(await makeScenario(api, live, question)), ...(failover !== "default" && { failover }) });
     },
     "GET experiments": nothing,
     "GET experiment": async () => ({ text: "" }),

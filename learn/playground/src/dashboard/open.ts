@@ -42,7 +42,7 @@ export function openCluster({ scenario, saved, seed, now_ms, speed }: OpenOption
       : new LoggingSimulator(scenario.seed, undefined, flushAllMicrotasks);
   // A seeded run must not depend on the speed, so its poll intervals are fixed.
   const pace = () => (scenario.seed === undefined ? Math.max(1, speed() / FULL_POLLING_SPEED_MAX) : 1);
-  const playground = new Playground(simulator, saved, pace);
+  const playground = new Playground(simulator, saved, pace, saved?.failover ?? scenario.failover);
   const states = scenario.seed === undefined ? [] : recordStates(simulator, playground.cluster);
   const handlers = { ...routeHandlers(playground, speed), "GET states": async () => states };
   // A permanent subscriber keeps the poll intervals independent of when the dashboard connects.

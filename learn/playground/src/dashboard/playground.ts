@@ -6,6 +6,7 @@ import { Observer } from "@flotilla/dashboard-server/core.ts";
 import { FileTree, loadDirectory } from "@flotilla/shell";
 import { connectFromOutside, tokenOf } from "../components/access.ts";
 import type { RunningServer } from "../components/api-server.ts";
+import type { Failover } from "../components/failover.ts";
 import { BrowserCluster } from "../nodes/cluster.ts";
 import { prepareFault } from "../nodes/faults.ts";
 import type { LoggingSimulator } from "../nodes/logs.ts";
@@ -25,7 +26,7 @@ const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection
 
 /** The simulated cluster together with the observer that feeds the dashboard. */
 export class Playground implements AnyCluster {
-  readonly spec = { name: "in-your-browser", apiPort: 6443, failover: "default" } as const;
+  readonly spec: AnyCluster["spec"];
   readonly state = { desired: "running" } as const;
   readonly cluster: BrowserCluster;
   readonly observation: Observer;
@@ -49,13 +50,14 @@ export class Playground implements AnyCluster {
    * @param saved a snapshot to resume from
    * @param pace the factor by which poll intervals may grow while the cluster is idle
    */
-  constructor(simulator: LoggingSimulator, saved?: SavedCluster, pace = () => 1) {
+  constructor(simulator: LoggingSimulator, saved?: SavedCluster, pace = () => 1, failover: Failover = "default") {
+    this.spec = { name: "in-your-browser", apiPort: 6443, failover };
     this.simulator = simulator;
     this.saved = saved;
     this.lab = () => saved?.lab;
     this.files = new MemoryFiles(saved?.recording);
     this.home = saved ? new FileTree(loadDirectory(saved.home)) : hostFiles(this.token);
-    this.cluster = new BrowserCluster({ simulator, serving: (node, server) => this.serving(node, server), saved: saved?.nodes });
+    this.cluster = new BrowserCluster({ simulator, failover, serving: (node, server) => this.serving(node, server), saved: saved?.nodes });
     // The observer runs outside the nodes, so faults never affect it.
     const process = new SimProcess({ simulator, network: this.cluster.network, name: "page", url: "http://page", ended() {} });
     const { clock, random } = process;

@@ -12,6 +12,7 @@ export async function savePlayground(playground: Playground, speed: number): Pro
   return {
     at,
     speed,
+    failover: cluster.failover,
     nodes: saveNodes(cluster),
     home: saveDirectory(home.root),
     faults: active.flatMap(({ fault, owner, expiresMs }) => (fault ? [{ fault, owner, left_ms: expiresMs - at }] : [])),

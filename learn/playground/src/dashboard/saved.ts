@@ -4,6 +4,7 @@ import type { Entry as LabEntry } from "@flotilla/labs";
 import type { Entry, Frame, Key, LiveTable } from "@flotilla/recording";
 import type { Fault } from "@flotilla/rpc/control";
 import type { SavedDirectory } from "@flotilla/shell";
+import type { Failover } from "../components/failover.ts";
 import type { SavedNodes } from "../nodes/saved.ts";
 import type { SavedFiles } from "./memory-files.ts";
 
@@ -19,6 +20,7 @@ export interface SavedCluster {
   /** The time in the cluster, in Unix milliseconds. */
   readonly at: number;
   readonly speed: number;
+  readonly failover?: Failover;
   readonly nodes: SavedNodes;
   /** The files of the simulated host. */
   readonly home: SavedDirectory;

@@ -3,6 +3,7 @@ import { FileTree, loadDirectory } from "@flotilla/shell";
 import { apiServer, type RunningServer } from "../components/api-server.ts";
 import { controllerManager } from "../components/controller-manager.ts";
 import { type IdentityGenerator, newCandidate } from "../components/election.ts";
+import { type Failover, flagValue } from "../components/failover.ts";
 import { type KubeletOptions, kubelet } from "../components/kubelet/kubelet.ts";
 import type { KubeletServer } from "../components/kubelet/kubelet-server.ts";
 import { scheduler } from "../components/scheduler.ts";
@@ -82,6 +83,7 @@ export interface ClusterDeps {
   readonly serving: (node: string, server: RunningServer) => void;
   /** A snapshot to resume from. */
   readonly saved?: SavedNodes | undefined;
+  readonly failover: Failover;
 }
 
 /**
@@ -104,14 +106,16 @@ export class BrowserCluster {
   readonly candidates = new Map<string, string>();
   private readonly simulator: Simulator;
   readonly pods: PodNetwork;
+  readonly failover: Failover;
   /** Replaces kube-proxy and DNS on all nodes. */
   private readonly services: Supervisor;
   private readonly kubelets = new Map<string, KubeletServer>();
   private readonly saved: SavedNodes | undefined;
 
-  constructor({ simulator, serving, saved }: ClusterDeps, controlPlanes = 3, workers = 3) {
+  constructor({ simulator, serving, saved, failover }: ClusterDeps, controlPlanes = 3, workers = 3) {
     this.simulator = simulator;
     this.saved = saved;
+    this.failover = failover;
     this.network = new SimNetwork(simulator);
     const facts = [...named("cp", "control-plane", controlPlanes, 11), ...named("worker", "worker", workers, 21)];
     this.servers = facts.filter(({ role }) => role === "control-plane").map(({ name }) => this.urlOf("kube-apiserver", name));
@@ -194,6 +198,7 @@ export class BrowserCluster {
         injectBug() {},
         onViolation,
         limits: LIMITS,
+        fastFailover: this.failover === "fast",
       });
       member.disk.load(this.saved?.disks[name] ?? {});
       this.members.set(name, member);
@@ -221,19 +226,29 @@ export class BrowserCluster {
         started,
         kubelets: (one) => this.kubelets.get(one),
         retention: RETENTION,
+        failover: this.failover,
       }),
     );
-    this.add(node, "kube-controller-manager", controllerManager(local, name, this.candidate("kube-controller-manager", name)));
-    this.add(node, "kube-scheduler", scheduler(local, name, this.candidate("kube-scheduler", name)));
+    this.add(
+      node,
+      "kube-controller-manager",
+      controllerManager(local, name, this.candidate("kube-controller-manager", name), this.failover),
+    );
+    this.add(node, "kube-scheduler", scheduler(local, name, this.candidate("kube-scheduler", name), this.failover));
   }
 
   private addKubelet(node: SimulatedNode, at: number): void {
     const { facts, runtime, containers } = node;
     const { name, address, role } = facts;
-    const config: KubeletOptions["config"] =
+    const registration: KubeletOptions["config"] =
       role === "worker"
         ? { nodeLabels: { [WORKER]: "" } }
         : { nodeLabels: { [CONTROL_PLANE]: "" }, registerTaints: [{ key: CONTROL_PLANE, effect: "NoSchedule" }] };
+    const config = {
+      ...registration,
+      nodeStatusFrequency_ms: flagValue(this.failover, "kubelet", "node-status-update-frequency"),
+      leaseDuration_s: flagValue(this.failover, "kubelet", "node-lease-duration-seconds"),
+    };
     const listens = (port: KubeletServer) => void this.kubelets.set(address, port);
     const programs = { containers, network: this.pods, listens };
     this.add(node, "kubelet", kubelet({ node: name, address, servers: rotated(this.servers, at), runtime, config, programs }));

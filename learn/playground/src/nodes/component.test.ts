@@ -5,7 +5,6 @@ import { etcdComponent, POLL_INTERVAL_MS } from "./component.ts";
 
 const NAMES = ["cp1", "cp2", "cp3"];
 
-// With these seeds, a leader that restarts at once wins the election again.
 for (const seed of [3, 10, 13]) {
   test(`a leader that is killed just before the supervisor polls returns as a follower, seed ${seed}`, async () => {
     const simulator = new Simulator(seed);
@@ -19,7 +18,7 @@ for (const seed of [3, 10, 13]) {
     const killed = leader();
     assert.notEqual(killed, -1);
     processes[killed]!.kill();
-    await simulator.run(POLL_INTERVAL_MS, () => {});
+    await simulator.run(2000, () => {});
     assert.ok(![-1, killed].includes(leader()), "another member leads before the killed one restarts");
     assert.equal(processes[killed]!.state, "exited");
     await simulator.run(3000, () => {});

@@ -38,10 +38,10 @@ export function processComponent(id: ComponentId, process: Supervisor): NodeComp
 /** How often the supervisor checks whether an etcd member has exited and must be restarted. */
 export const POLL_INTERVAL_MS = 700;
 /**
- * A killed member stays down at least this long, as a real one does until its kubelet notices. A leader that is back before the others
- * have seen its connections refused can win the election again.
+ * A killed member stays down at least this long, as a real one does until its kubelet notices. A leader that is back before the others'
+ * election timeouts have expired can win the election again.
  */
-const RESTART_DELAY_MS = 1000;
+const RESTART_DELAY_MS = 2000;
 
 export function etcdComponent(node: string, member: SimMember, simulator: Simulator): NodeComponent {
   let isOn = true;

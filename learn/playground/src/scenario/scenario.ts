@@ -1,4 +1,5 @@
 import type { KubeObject } from "@flotilla/api";
+import { FAILOVER_MODES, type Failover } from "@flotilla/cluster-spec/failover.ts";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { parse } from "yaml";
 import { pack, unpack } from "./packed.ts";
@@ -12,6 +13,8 @@ export interface Scenario {
   readonly seed?: number;
   /** The initial simulation speed: 0.1 to 100 times real time. */
   readonly speed?: number;
+  /** "fast" turns on the failover shortcuts. */
+  readonly failover?: Failover;
   /** Created once all nodes are ready. */
   readonly objects?: readonly KubeObject[];
   /** Faults that are then injected in order: "kill etcd-leader", "after 10s cut cp1 cp2 for 60s". */
@@ -22,6 +25,7 @@ const CHECKS: Record<keyof Scenario, (value: unknown) => boolean> = {
   question: (value) => typeof value === "string",
   seed: (value) => Number.isSafeInteger(value) && Number(value) >= 0,
   speed: (value) => typeof value === "number" && value >= 0.1 && value <= 100,
+  failover: (value) => FAILOVER_MODES.some((mode) => mode === value),
   objects: (value) => Array.isArray(value) && value.every((one) => one?.apiVersion && one.kind && one.metadata?.name),
   steps: (value) => Array.isArray(value) && value.every((one) => typeof one === "string"),
 };

@@ -1,6 +1,7 @@
 import { dirname, join } from "node:path";
 import type { CSIDriver, DaemonSet, Deployment, StorageClass } from "@flotilla/api";
 import { escapeContainerArg, urlHost } from "@flotilla/base";
+import { failoverArgs } from "../failover.ts";
 import { apiServiceAddress } from "../spec.ts";
 import { hostPathMounts } from "./host-path-mounts.ts";
 import { networkDaemon } from "./network-daemonset.ts";
@@ -48,7 +49,6 @@ export const autoscalerAccount = { metadata };
 export function autoscaler({ nodesDir, installDirs, image, spec }: AddonConfig): Deployment {
   const credentials = join(dirname(nodesDir), "cloud/autoscaler");
   const { volumes, volumeMounts } = hostPathMounts([...installDirs, credentials]);
-  const fastFlags = ["--scan-interval=2s", "--scale-down-unneeded-time=1m", "--scale-down-delay-after-add=1m"];
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -74,7 +74,7 @@ export function autoscaler({ nodesDir, installDirs, image, spec }: AddonConfig):
                 "--cloud-provider=externalgrpc",
                 `--cloud-config=${escapeContainerArg(join(credentials, "cloud-config.yaml"))}`,
                 `--kubernetes=https://${urlHost(apiServiceAddress(spec))}`,
-                ...(spec.failover === "fast" ? fastFlags : []),
+                ...failoverArgs(spec, "cluster-autoscaler"),
               ],
               volumeMounts,
               resources: { requests: { cpu: "10m", memory: "60Mi" } },

@@ -8,10 +8,14 @@ import { configMap } from "./objects.ts";
 /** A key in kubeadm-config that indicates to joining hosts whether pod traffic between hosts is encrypted. */
 export const POD_NETWORK = { key: "PodNetwork", encrypted: "encrypted" };
 
+/** A key in kubeadm-config that tells joining control plane nodes the cluster's failover mode, unless it is the default. */
+export const FAILOVER_KEY = "Failover";
+
 /** kubeadm's cluster configuration. Installers of network plugins and other addons read the pod and Service CIDRs from it. */
-export const kubeadmConfig = ({ name, loadBalancer, network, multiHost }: ClusterSpec): ConfigMap =>
+export const kubeadmConfig = ({ name, loadBalancer, network, multiHost, failover }: ClusterSpec): ConfigMap =>
   configMap("kubeadm-config", "kube-system", {
     ...(multiHost?.encryptPodNetwork ? { [POD_NETWORK.key]: POD_NETWORK.encrypted } : {}),
+    ...(multiHost && failover !== "default" ? { [FAILOVER_KEY]: failover } : {}),
     ClusterConfiguration: stringify({
       apiVersion: "kubeadm.k8s.io/v1beta4",
       certificatesDir: "/etc/kubernetes/pki",

@@ -1,5 +1,6 @@
 import type { ConfigMap, DaemonSet, Deployment, Service } from "@flotilla/api";
 import { escapeContainerArg, urlHost } from "@flotilla/base";
+import { failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
 import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
 import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress } from "../spec.ts";
@@ -51,6 +52,7 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
         // Load balancers also check the nodes' IPv6 addresses.
         ...(familiesOf(config.spec.network).includes("IPv6") ? ["--healthz-bind-address=[::]:10256"] : []),
       ],
+      failoverFlags(config.spec, "kube-proxy"),
       config.spec.flags["kube-proxy"],
     ),
     ...access.container,

@@ -56,12 +56,13 @@ test("in a cloud, the cloud controller manager handles load balancers", () => {
   assert.ok(argsOf("cloud-controller-manager", { ...SPEC, cloud }).includes("--cloud-config=/s/nodes/cp2/etc/kubernetes/cloud.json"));
 });
 
-test("only fast failover shortens leases, node timeouts and tolerations", () => {
+test("only fast failover shortens elections, leases, node timeouts and tolerations", () => {
   const flags = (spec: ClusterSpec) =>
-    ["kube-apiserver", "kube-scheduler", "kube-controller-manager"]
+    ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"]
       .flatMap((c) => argsOf(c, spec))
-      .filter((arg) => /lease|monitor-grace|toleration/.test(arg));
+      .filter((arg) => /election|heartbeat|retry|lease|monitor|toleration/.test(arg));
   assert.deepEqual(flags(SPEC), []);
+  assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--experimental-early-election=true"));
   assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--node-monitor-grace-period=4s"));
   assert.ok(flags({ ...SPEC, failover: "fast" }).includes("--default-unreachable-toleration-seconds=30"));
 });

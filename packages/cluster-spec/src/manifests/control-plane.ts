@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { failoverArgs } from "../failover.ts";
 import { type ComponentName, withFlags } from "../flags.ts";
 import type { NodeLayout } from "../layout.ts";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
@@ -38,12 +39,6 @@ export const CONTROL_PLANE_COMPONENTS = [
 /** The order in which components are listed. */
 export const COMPONENT_ORDER: readonly string[] = [...CONTROL_PLANE_COMPONENTS, "kubelet", "kube-proxy", "kube-dns"];
 
-/**
- * Half as many heartbeats as the default. The election timeout is unchanged, so a lost leader isn't detected later: members count from its
- * last heartbeat, which is older on average.
- */
-const HEARTBEATS = "--heartbeat-interval=200";
-
 function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, "etcd", name);
   const initial = controlPlanesOf(spec).map((m) => `${m.name}=https://${m.address}:2380`);
@@ -59,7 +54,7 @@ function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod 
       `--initial-advertise-peer-urls=https://${node.address}:2380`,
       `--initial-cluster=${initial.join(",")}`,
       "--initial-cluster-state=new",
-      HEARTBEATS,
+      ...failoverArgs(spec, "etcd"),
       ...(spec.etcd || spec.multiHost ? [] : ["--experimental-fault-injection=true"]),
       `--initial-cluster-token=${spec.name}`,
       "--listen-metrics-urls=http://127.0.0.1:2381",
@@ -120,7 +115,7 @@ function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): Stati
       `--tls-private-key-file=${pki("apiserver.key")}`,
       // The dashboard reads the audit log. Multi-host clusters have none.
       ...(spec.multiHost ? [] : auditFlags(spec.flags["kube-apiserver"], layout)),
-      ...(spec.failover === "fast" ? ["--default-not-ready-toleration-seconds=30", "--default-unreachable-toleration-seconds=30"] : []),
+      ...failoverArgs(spec, "kube-apiserver"),
     ],
     requests: { cpu: "250m" },
     probes: {
@@ -131,12 +126,6 @@ function apiserver(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): Stati
     },
   };
 }
-
-/**
- * The Kubernetes defaults are 15 s, 10 s and 2 s. A tenth of them would be too short: a leader on a small, busy host may stall for more
- * than a second, and would lose its lease each time.
- */
-const FAST_LEASES = ["--leader-elect-lease-duration=4s", "--leader-elect-renew-deadline=3s", "--leader-elect-retry-period=500ms"];
 
 function scheduler(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): StaticPod {
   const kubeconfig = join(layout.kubernetes, "scheduler.conf");
@@ -150,7 +139,7 @@ function scheduler(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Stat
       `--client-ca-file=${join(layout.pki, "ca.crt")}`,
       `--kubeconfig=${kubeconfig}`,
       "--leader-elect=true",
-      ...(spec.failover === "fast" ? FAST_LEASES : []),
+      ...failoverArgs(spec, "kube-scheduler"),
     ],
     requests: { cpu: "100m" },
     probes: healthProbes(10259),
@@ -182,7 +171,7 @@ function manager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Static
       `--service-account-private-key-file=${pki("sa.key")}`,
       `--service-cluster-ip-range=${rangesText(spec.network, "serviceSubnet")}`,
       "--use-service-account-credentials=true",
-      ...(spec.failover === "fast" ? [...FAST_LEASES, "--node-monitor-grace-period=4s", "--node-monitor-period=500ms"] : []),
+      ...failoverArgs(spec, "kube-controller-manager"),
     ],
     requests: { cpu: "200m" },
     probes: healthProbes(10257),
@@ -202,7 +191,7 @@ function cloudManager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): S
       `--cluster-name=${spec.name}`,
       `--kubeconfig=${join(layout.kubernetes, "cloud-controller-manager.conf")}`,
       "--leader-elect=true",
-      ...(spec.failover === "fast" ? [...FAST_LEASES, "--node-monitor-period=500ms"] : []),
+      ...failoverArgs(spec, "cloud-controller-manager"),
     ],
     requests: { cpu: "100m" },
     probes: healthProbes(10258, "HTTP"),
@@ -218,15 +207,10 @@ const FEDERATION_CONTROLLERS = [
 
 /** Distributes the objects of a federation to its members. */
 function federation(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): StaticPod {
-  const fastFlags = ["--cluster-status-update-frequency=1s", "--cluster-failure-threshold=3s", "--cluster-success-threshold=3s"];
   return {
     component: "federation",
     readsFiles: true,
-    args: [
-      `--kubeconfig=${join(layout.kubernetes, "federation.conf")}`,
-      "--leader-elect=true",
-      ...(spec.failover === "fast" ? [...FAST_LEASES, ...fastFlags] : []),
-    ],
+    args: [`--kubeconfig=${join(layout.kubernetes, "federation.conf")}`, "--leader-elect=true", ...failoverArgs(spec, "federation")],
     requests: { cpu: "100m" },
     probes: healthProbes(10357, "HTTP"),
   };

@@ -71,6 +71,7 @@ export function killsSuite(cluster: TestCluster): void {
         const printed = await cluster.flotilla(["chaos", "run", file, "--runs", "1", "--report", dir]);
         assert.match(printed, proof);
         assert.match(printed, judged);
+        assert.match(printed, /Failover shortcuts: early-election, /);
         const report = readdirSync(dir).find((each) => each.startsWith(name) && each.endsWith(".json"))!;
         assert.equal(JSON.parse(readFileSync(join(dir, report), "utf8")).verdict, "passed");
       } finally {

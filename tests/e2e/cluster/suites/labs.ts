@@ -55,6 +55,7 @@ export function labsSuite(cluster: TestCluster): void {
     const started = await lab("start", "leader-election");
     assert.equal(started.code, 0, started.stdout + started.stderr);
     assert.match(started.stdout, /Elección de líder en etcd[\s\S]*Paso 1 de 4: Encuentra al líder/);
+    assert.match(started.stdout, /Atajos de failover: early-election, proposal-retry/);
     assert.match((await lab("hint")).stdout, /Pista 1 de 1/);
     assert.match((await lab("check")).stdout, /Queda una pregunta por responder/);
     assert.equal((await lab("answer", "leader=cp9")).code, 1);

@@ -56,6 +56,7 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
     until(async () => {
       const status = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
       assert.equal(status.nodes.length, 6);
+      assert.deepEqual(status.failoverShortcuts.slice(0, 3), ["early-election", "proposal-retry", "endpoint-retry"]);
       const members = status.components.filter((c) => c.name.startsWith("etcd"));
       assert.equal(members.length, 3);
       assert.equal(members.filter((c) => c.leader).length, 1);

@@ -2,6 +2,7 @@ import { type ControlBackend, leaseHolder } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key } from "@flotilla/recording";
 import { ClusterConfig, type StatusReply } from "@flotilla/rpc/control";
+import { shortcutsOf } from "../../components/failover.ts";
 import { act, needsRealCluster } from "../../nodes/actions.ts";
 import { componentsOf, etcdLeader, findTarget, type Status, statusOf } from "../../nodes/targets.ts";
 import type { Playground } from "../playground.ts";
@@ -73,13 +74,14 @@ async function statusOfCluster(playground: Playground): Promise<StatusReply> {
   );
   const isLeader = ({ name, state }: Status) => state === "running" && leaders.includes(name);
   return {
-    config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "simulated" }),
+    config: ClusterConfig.create({ name: spec.name, apiPort: spec.apiPort, runtime: "simulated", failover: spec.failover }),
     state: "running",
     server: `https://${spec.name}:${spec.apiPort}`,
     nodes: cluster.nodes.map(({ facts, state }) => ({ ...facts, state, runtime: "simulated" })),
     components: componentsOf(cluster)
       .map(statusOf)
       .map((status) => ({ ...status, leader: isLeader(status) })),
+    failoverShortcuts: shortcutsOf(spec.failover),
     warnings: [],
   };
 }

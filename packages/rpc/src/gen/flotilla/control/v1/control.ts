@@ -154,6 +154,7 @@ export interface StatusReply {
   nodes: NodeStatus[];
   components: Component[];
   warnings: string[];
+  failoverShortcuts: string[];
 }
 
 export interface RunActionRequest {
@@ -2135,7 +2136,7 @@ export const Component: MessageFns<Component> = {
 };
 
 function createBaseStatusReply(): StatusReply {
-  return { config: undefined, state: "", server: "", nodes: [], components: [], warnings: [] };
+  return { config: undefined, state: "", server: "", nodes: [], components: [], warnings: [], failoverShortcuts: [] };
 }
 
 export const StatusReply: MessageFns<StatusReply> = {
@@ -2157,6 +2158,9 @@ export const StatusReply: MessageFns<StatusReply> = {
     }
     for (const v of message.warnings) {
       writer.uint32(50).string(v!);
+    }
+    for (const v of message.failoverShortcuts) {
+      writer.uint32(58).string(v!);
     }
     return writer;
   },
@@ -2222,6 +2226,14 @@ export const StatusReply: MessageFns<StatusReply> = {
             message.warnings.push(reader.string());
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.failoverShortcuts.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2247,6 +2259,7 @@ export const StatusReply: MessageFns<StatusReply> = {
     message.nodes = object.nodes?.map((e) => NodeStatus.fromPartial(e)) || [];
     message.components = object.components?.map((e) => Component.fromPartial(e)) || [];
     message.warnings = object.warnings?.map((e) => e) || [];
+    message.failoverShortcuts = object.failoverShortcuts?.map((e) => e) || [];
     return message;
   },
 };
