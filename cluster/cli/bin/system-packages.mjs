@@ -18,6 +18,7 @@ export const onPath = (program) =>
 const PACKAGES = {
   iproute2: () => onPath("ip"),
   "util-linux": () => onPath("nsenter") && onPath("unshare"),
+  crun: () => onPath("crun"),
   iptables: () => onPath("iptables"),
   nftables: () => onPath("nft"),
   "containernetworking-plugins": () => existsSync("/usr/lib/cni/bridge") || existsSync("/opt/cni/bin/bridge"),

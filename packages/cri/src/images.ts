@@ -25,6 +25,8 @@ export interface ProcessImage {
   repoDigest?: string;
   /** The signal that stops a container, such as "SIGQUIT". The default is SIGTERM. */
   stopSignal?: string;
+  /** The directories that the image declares as volumes. */
+  volumes?: string[];
   /** The namespaces whose pods may use the image. Without it, all pods may. */
   namespaces?: string[];
 }

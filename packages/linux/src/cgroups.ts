@@ -27,6 +27,8 @@ export interface Cgroups {
   create(id: string, resources: CgroupResources | undefined, pod?: readonly string[]): string[];
   update(dirs: string[], resources: CgroupResources): void;
   usage(dirs: string[]): { cpu_ns: number; memory_bytes: number } | undefined;
+  /** Makes the OOM killer kill all processes of a container at once, as upstream's kubelet does. cgroup v1 can't do that. */
+  killAsGroup(dirs: string[]): void;
   /** Whether the OOM killer has killed a process in these cgroups. */
   outOfMemory(dirs: string[]): boolean;
   processes(dirs: string[]): number[];
@@ -58,6 +60,9 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
     },
     update: (dirs, resources) => apply(v2, dirs, resources),
     usage: (dirs) => (dirs.length === 0 ? undefined : usage(v2, dirs)),
+    killAsGroup(dirs) {
+      for (const file of dirs.map((dir) => join(dir, "memory.oom.group"))) if (existsSync(file)) writeFileSync(file, "1");
+    },
     outOfMemory: (dirs) => dirs.some((dir) => /^oom_kill [1-9]/m.test(read(join(dir, v2 ? "memory.events" : "memory.oom_control")))),
     processes: (dirs) => (dirs[0] ? withDescendants(dirs[0]).flatMap((dir) => numbers(read(join(dir, "cgroup.procs")))) : []),
     remove(dirs) {

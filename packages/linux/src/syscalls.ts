@@ -23,7 +23,7 @@ function load(): { koffi: Koffi; libc: LibraryHandle } {
  * @param result its C type
  * @param parameters their C types. "..." stands for variable arguments, each of which is passed as its C type followed by its value
  */
-function declare(result: string, syscall: string, parameters: string[]): (...args: unknown[]) => number {
+export function declare(result: string, syscall: string, parameters: string[]): (...args: unknown[]) => number {
   let call: ((...args: unknown[]) => number) | undefined;
   return (...args) => {
     loaded ??= load();
@@ -42,8 +42,11 @@ function errnoException(syscall: string, errno: number): NodeJS.ErrnoException {
 
 const libc = {
   ioctl: declare("int", "ioctl", ["int", "unsigned long", "..."]),
+  mknod: declare("int", "mknod", ["const char *", "unsigned int", "unsigned long"]),
+  pipe2: declare("int", "pipe2", ["void *", "int"]),
   setns: declare("int", "setns", ["int", "int"]),
   socket: declare("int", "socket", ["int", "int", "int"]),
+  syscall: declare("long", "syscall", ["long", "..."]),
 };
 
 /**
@@ -54,6 +57,24 @@ const libc = {
  */
 export function ioctl(fd: number, request: number, argument: number | NodeJS.TypedArray = 0): number {
   return libc.ioctl(fd, request, typeof argument === "number" ? "unsigned long" : "void *", argument);
+}
+
+/**
+ * Creates a FIFO or a device file; see mknod(2).
+ * @param mode the file's type, such as `S_IFIFO`, and its permissions, to which the umask applies
+ * @param major less than 256, like `minor`
+ */
+export function mknod(path: string, mode: number, major = 0, minor = 0): void {
+  libc.mknod(path, mode, (major << 8) | minor);
+}
+
+const O_CLOEXEC = 0x80000;
+
+/** Creates a pipe; see pipe(2). The caller must close both file descriptors. */
+export function pipe(): { reader: number; writer: number } {
+  const ends = Buffer.alloc(8);
+  libc.pipe2(ends, O_CLOEXEC);
+  return { reader: ends.readInt32LE(0), writer: ends.readInt32LE(4) };
 }
 
 /**
@@ -71,4 +92,18 @@ export function setns(fd: number, type: number): void {
  */
 export function socket(domain: number, type: number, protocol = 0): number {
   return libc.socket(domain, type, protocol);
+}
+
+/** System calls that older C libraries lack. They are so recent that their numbers are the same on all architectures. */
+const NUMBERS = { open_tree: 428, move_mount: 429, pidfd_open: 434, openat2: 437, pidfd_getfd: 438, mount_setattr: 442 } as const;
+
+/** Makes one of these system calls; see syscall(2). */
+export function syscall(name: keyof typeof NUMBERS, ...args: (number | string | NodeJS.TypedArray)[]): number {
+  const typeOf = (arg: (typeof args)[number]) => (typeof arg === "number" ? "long" : typeof arg === "string" ? "const char *" : "void *");
+  try {
+    return libc.syscall(NUMBERS[name], ...args.flatMap((arg) => [typeOf(arg), arg]));
+  } catch (error) {
+    const { errno } = error as NodeJS.ErrnoException;
+    throw errno === undefined ? error : errnoException(name, errno);
+  }
 }

@@ -29,6 +29,8 @@ export interface ImageConfig {
   workdir: string;
   user: string;
   stopSignal: string;
+  /** The directories that are declared as volumes. */
+  volumes: string[];
   /** Digests of the unpacked layers, the lowest first. */
   diffIds: string[];
 }
@@ -45,6 +47,8 @@ export const ACCEPTED = [...INDEX_TYPES, ...MANIFEST_TYPES].join(", ");
 
 /** The most layers of an image, as in Docker. overlayfs supports no more. */
 const LAYERS_MAX = 127;
+/** Each volume costs a container a mount. No real image has this many. */
+const VOLUMES_MAX = 100;
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
 
 const invalid = (why: string) => new ImageError("invalid", why);
@@ -98,6 +102,7 @@ export function parseImageConfig(text: string): ImageConfig & Platform {
     workdir: word(config["WorkingDir"]),
     user: word(config["User"]),
     stopSignal: word(config["StopSignal"]),
+    volumes: Object.keys(config["Volumes"] ?? {}).slice(0, VOLUMES_MAX),
     diffIds,
     os: word(json["os"]),
     architecture: word(json["architecture"]),

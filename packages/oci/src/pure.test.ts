@@ -98,7 +98,9 @@ configs:
   assert.deepEqual(seen("localhost:5000"), [["https://localhost:5000", "me"], ["http://localhost:5000", "me"]]); // biome-ignore format: a table
   assert.deepEqual(seen("ghcr.io"), [["https://ghcr.io", "me"]]);
   assert.throws(() => parseRegistries("mirors: {}"), /unknown field "mirors"/);
-  assert.throws(() => parseRegistries("mirrors: { a: { endpoint: [b] } }"), /"b" is not a URL/);
+  const noScheme = parseRegistries("mirrors: { a: { endpoint: ['b:5000/v2'] } }");
+  assert.equal(endpointsOf("a", noScheme, undefined)[0]?.url, "https://b:5000/v2");
+  assert.throws(() => parseRegistries("mirrors: { a: { endpoint: ['ftp://b'] } }"), /"ftp:..b" is not a URL/);
   assert.throws(() => parseRegistries("mirrors: { a: { rewrites: {} } }"), /unknown field "rewrites" in mirrors.a/);
   assert.throws(() => parseRegistries("configs: { a: { username: me } }"), /unknown field "username" in configs.a/);
 });

@@ -46,7 +46,7 @@ export function parseRegistries(text: string): RegistriesConfig {
   for (const [name, mirror] of Object.entries(json.mirrors ?? {})) {
     onlyFields(mirror, ` in mirrors.${name}`, ["endpoint", "rewrite"]);
     for (const pattern of Object.keys(mirror?.rewrite ?? {})) new RegExp(pattern); // throws if it is invalid
-    const wrong = (mirror?.endpoint ?? []).find((url) => !/^https?:\/\/[^/]/.test(url));
+    const wrong = (mirror?.endpoint ?? []).find((url) => !/^https?:\/\/[^/]/.test(withScheme(url)) || !URL.canParse(withScheme(url)));
     if (wrong !== undefined) throw new Error(`mirrors.${name}.endpoint: "${wrong}" is not a URL such as https://mirror.example`);
   }
   return { mirrors: json.mirrors ?? {}, configs: json.configs ?? {} };
@@ -69,9 +69,13 @@ export function repositoryAt({ rewrites = {} }: Endpoint, repository: string): s
 
 const isLocal = (host: string): boolean => /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:\d+)?$/.test(host);
 
+/** As in k3s, an endpoint without a scheme uses HTTPS. */
+const withScheme = (endpoint: string): string => (endpoint.includes("://") ? endpoint : `https://${endpoint}`);
+
 /** Returns the endpoints of a registry's mirrors, then its own. A registry on localhost is also tried with plain HTTP, as Docker does. */
 export function endpointsOf(registry: string, config: RegistriesConfig, registryCredentials: Credentials | undefined): Endpoint[] {
-  const { endpoint: mirrors = [], rewrite } = config.mirrors[registry] ?? config.mirrors["*"] ?? {};
+  const { endpoint: addresses = [], rewrite } = config.mirrors[registry] ?? config.mirrors["*"] ?? {};
+  const mirrors = addresses.map(withScheme);
   const host = registry === "docker.io" ? "registry-1.docker.io" : registry;
   const registryUrls = isLocal(host) ? [`https://${host}`, `http://${host}`] : [`https://${host}`];
   const endpoint = (url: string, mirror: boolean): Endpoint => {

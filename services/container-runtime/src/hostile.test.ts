@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { after, before, test } from "node:test";
 import { addImage } from "@flotilla/cri/images.ts";
 import { exited, podConfig, runPod, skipReason, startRuntime, type TestRuntime } from "@flotilla/cri/testing/runtime.ts";
@@ -42,9 +42,9 @@ function innerTests(): void {
 /** What a pod must not change. */
 function seen(outside: string): unknown {
   const files = readdirSync(outside, { recursive: true }).map(String).sort();
-  return ["", ...files].map((name) => {
+  return ["", relative(outside, "/dev/null"), ...files].map((name) => {
     const { mode, uid, gid, nlink, mtimeMs, size } = lstatSync(join(outside, name));
-    return { name, mode, uid, gid, nlink, mtimeMs, size };
+    return { name, mode, uid, gid, nlink, mtimeMs: name.endsWith("null") ? 0 : mtimeMs, size };
   });
 }
 

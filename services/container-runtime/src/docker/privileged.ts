@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
-import { ALL } from "../process/capabilities.ts";
 import { nodeDevices } from "../process/devices.ts";
+import { ALL } from "../process/spec/capabilities.ts";
 
 /** The number of capabilities that every version of Docker knows. They are the first ones. */
 const KNOWN_TO_DOCKER = 38;

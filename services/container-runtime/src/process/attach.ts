@@ -6,17 +6,18 @@ import { readStat } from "@flotilla/process/proc.ts";
 import type { Containers } from "./containers.ts";
 import { type ProcessContext, requireContainer } from "./context.ts";
 import { closeStdin } from "./stdin.ts";
+import { resizeRelay } from "./terminal.ts";
 
 const POLL_INTERVAL_MS = 25;
 const CHUNK_BYTES = 64 * 1024;
 
 /**
  * Attaches to a running container: tails its raw output and writes input to its stdin FIFO. EOF from the client closes the container's
- * stdin if `stdinOnce` is set, and otherwise ends the session.
+ * stdin if `stdinOnce` is set and it has no terminal, and otherwise ends the session.
  */
 export async function attachSession(context: ProcessContext, containers: Containers, id: string, options: StreamOptions): Promise<Session> {
   const record = requireContainer(context, id);
-  const main = containers.main(record);
+  const { main, relay } = containers.processes(record);
   const dir = context.containerStore.path(record.id);
   let abandoned = false;
   const ended = () => abandoned || containers.refresh(record).phase.kind !== "running";
@@ -31,7 +32,7 @@ export async function attachSession(context: ProcessContext, containers: Contain
   const stdin = options.stdin && existsSync(`${dir}/stdin`) ? createWriteStream(`${dir}/stdin`, { flags: "a" }) : undefined;
   stdin?.on("error", () => {}); // the container may close its end
   stdin?.on("close", () => {
-    if (record.config.stdinOnce) closeStdin(record.id);
+    if (record.config.stdinOnce && !relay) closeStdin(record.id);
     else context.clock.setTimeout(() => (abandoned = true), LAST_OUTPUT_MS);
   });
   const done = Promise.all(followers.length > 0 ? followers : [waitForExit(context, ended)]).then(() =>
@@ -41,7 +42,7 @@ export async function attachSession(context: ProcessContext, containers: Contain
     stdin,
     stdout,
     stderr,
-    resize: (columns, rows) => void resize(context, main.pid, columns, rows),
+    resize: (columns, rows) => (relay ? resizeRelay(context, relay, columns, rows) : void resize(context, main.pid, columns, rows)),
     done: done.then(() => 0),
     abandon: () => {
       abandoned = true;
@@ -50,7 +51,7 @@ export async function attachSession(context: ProcessContext, containers: Contain
   };
 }
 
-/** Changes the size of the container's terminal. It belongs to script(1), which is the parent of the main process. */
+/** Changes the size of a plain container's terminal. It belongs to script(1), which is the parent of the main process. */
 async function resize(context: ProcessContext, main: number, columns: number, rows: number): Promise<void> {
   const parent = readStat(main)?.ppid;
   if (parent) await resizeTerminal(context.clock, parent, columns, rows);

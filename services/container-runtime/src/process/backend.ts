@@ -18,6 +18,7 @@ import { type Container, ContainerState, type ContainerStatus, type PodSandbox, 
 import { attachSession } from "./attach.ts";
 import { Containers, criState } from "./containers.ts";
 import { findContainer, findSandbox, isHostNetwork, type ProcessContext, pausePid, requireContainer, requireSandbox } from "./context.ts";
+import { readNodeFacts } from "./crun.ts";
 import { execSession, execSync } from "./exec.ts";
 import { ProcessImages, type PullSettings, toCriImage, toCriImages } from "./image-source.ts";
 import { Orphans } from "./orphans.ts";
@@ -85,6 +86,7 @@ function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
   const containerStore = new StateStore<ContainerRecord>(join(config.rootDir, "containers"));
   return {
     ...deps,
+    node: readNodeFacts(config.pidNamespace !== ""),
     rootDir: config.rootDir,
     images: new ProcessImages(deps, config.imageDir, config.pulls),
     cgroups: openCgroups(config.cgroupParent),

@@ -1,15 +1,16 @@
 import { mkdirSync } from "node:fs";
 import { criErrors } from "@flotilla/cri";
-import { type ProcessId, signal } from "@flotilla/process/proc.ts";
-import { type ContainerConfig, ContainerState, type PodSandboxConfig } from "@flotilla/rpc/cri";
+import { signal } from "@flotilla/process/proc.ts";
+import { type ContainerConfig, ContainerState, NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import { stopSignalOf } from "./command.ts";
 import { ContainerLogs } from "./container-logs.ts";
 import { findContainer, newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
+import { removeState } from "./crun.ts";
 import { ExitMonitor } from "./exit-monitor.ts";
 import { useImages } from "./image-volumes.ts";
 import { ensureCgroups, isReady } from "./sandboxes.ts";
-import { type Started, startProcesses } from "./start.ts";
-import type { ContainerRecord } from "./state.ts";
+import { startProcesses } from "./start.ts";
+import type { ContainerProcesses, ContainerRecord } from "./state.ts";
 
 /**
  * Manages the containers of the process handler. The records on disk survive a runtime restart, and running containers are recognized by
@@ -38,14 +39,11 @@ export class Containers {
     return this.exits.refresh(record);
   }
 
-  /**
-   * Returns the process of a container's command.
-   * @throws RpcError if the container doesn't run
-   */
-  main(record: ContainerRecord): ProcessId {
+  /** @throws RpcError if the container doesn't run */
+  processes(record: ContainerRecord): ContainerProcesses {
     const { phase } = this.refresh(record);
     if (phase.kind !== "running") throw criErrors.wrongState(record.id, phase.kind, "running");
-    return phase.main;
+    return phase;
   }
 
   async create(sandboxId: string, config: ContainerConfig, sandboxConfig: PodSandboxConfig): Promise<string> {
@@ -76,6 +74,7 @@ export class Containers {
       phase: { kind: "created" },
       cgroups: context.cgroups.create(id, config.linux?.resources, sandbox.cgroups),
     };
+    context.cgroups.killAsGroup(record.cgroups);
     context.containerStore.save(record);
     context.containers.set(id, record);
     context.events.emit("created", id, record.sandboxId);
@@ -87,7 +86,7 @@ export class Containers {
     const record = requireContainer(context, id);
     if (record.phase.kind !== "created") throw criErrors.wrongState(id, record.phase.kind, "created");
     const started_ms = context.clock.now();
-    let started: Started | undefined;
+    let started: ContainerProcesses | undefined;
     try {
       started = await startProcesses(context, record, {
         onPipes: () => logs.open(record),
@@ -99,7 +98,7 @@ export class Containers {
       context.containerStore.save(record);
     } catch (error) {
       // An unsaved container would be unknown after a runtime restart, and would run alongside its replacement.
-      for (const id of [started?.main, started?.wrapper]) signal(id, "SIGKILL");
+      for (const id of [started?.main, started?.crun, started?.wrapper]) signal(id, "SIGKILL");
       exits.notStarted(record, started_ms, (error as Error).message);
       throw error;
     }
@@ -107,6 +106,7 @@ export class Containers {
     logs.follow(record, false);
     context.events.emit("started", id, record.sandboxId);
     exits.refresh(record);
+    if (record.config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.NODE && started.crun) exits.watchOrphan(record);
   }
 
   async stop(id: string, timeout_s: number): Promise<void> {
@@ -132,6 +132,7 @@ export class Containers {
     await this.kill(record);
     this.logs.close(record.id);
     await this.exits.removeCgroups(record);
+    removeState(context, record.id);
     context.containers.delete(record.id);
     context.containerStore.remove(record.id);
     context.images.release(record.id);

@@ -3,6 +3,7 @@ import { type ContainerEvents, criErrors, type PodNetwork } from "@flotilla/cri"
 import type { Cgroups } from "@flotilla/linux/cgroups.ts";
 import type { ProcessImages } from "./image-source.ts";
 import type { Orphans } from "./orphans.ts";
+import type { NodeFacts } from "./spec/input.ts";
 import type { ContainerRecord, SandboxState, StateStore } from "./state.ts";
 
 /** The state and dependencies shared across the process handler. */
@@ -15,6 +16,7 @@ export interface ProcessContext {
   events: ContainerEvents;
   orphans: Orphans;
   images: ProcessImages;
+  node: NodeFacts;
   rootDir: string;
   pausePath: string;
   /** Whether containers get their image's layers by overlayfs. Otherwise each one gets a copy. */

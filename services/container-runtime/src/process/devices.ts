@@ -1,22 +1,11 @@
-import { chmodSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 
-/** Device files that every container has. They are bind-mounted from the node. */
-export const DEVICES = ["null", "zero", "full", "random", "urandom", "tty"];
-
-const LINKS = { fd: "/proc/self/fd", stdin: "fd/0", stdout: "fd/1", stderr: "fd/2", ptmx: "pts/ptmx" };
-
-/** Creates the container's private /dev. Files that the pod creates there, such as a termination log, don't appear on the node. */
-export function createDevDirectory(dir: string): void {
-  mkdirSync(dir, { recursive: true });
-  chmodSync(dir, 0o755);
-  for (const name of ["pts", "shm", "mqueue"]) mkdirSync(`${dir}/${name}`);
-  for (const name of DEVICES) writeFileSync(`${dir}/${name}`, "");
-  for (const [name, target] of Object.entries(LINKS)) symlinkSync(target, `${dir}/${name}`);
-}
+/** The device files that every container has, with their major and minor numbers. */
+export const DEVICES = { null: [1, 3], zero: [1, 5], full: [1, 7], random: [1, 8], urandom: [1, 9], tty: [5, 0] } as const;
 
 /** Lists the node's device files and directories that only privileged containers get. */
 export function nodeDevices(): { containerPath: string; hostPath: string }[] {
-  const standard = new Set([...DEVICES, ...Object.keys(LINKS), "pts", "shm", "mqueue"]);
+  const standard = new Set([...Object.keys(DEVICES), "console", "core", "fd", "mqueue", "ptmx", "pts", "shm"]);
   return readdirSync("/dev", { withFileTypes: true })
     .filter((entry) => !standard.has(entry.name) && (entry.isCharacterDevice() || entry.isBlockDevice() || entry.isDirectory()))
     .map((entry) => ({ containerPath: `/dev/${entry.name}`, hostPath: `/dev/${entry.name}` }));

@@ -1,96 +1,184 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
-import { type Clock, isNonEmpty, type NonEmpty, shellQuote } from "@flotilla/base";
+import { closeSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { type Clock, isNonEmpty, type NonEmpty } from "@flotilla/base";
 import { criErrors, exitCode, rootfsLayersOf, type Session, type StreamOptions, TOOL_ENV, tool } from "@flotilla/cri";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
-import { execute } from "@flotilla/linux/launcher/execute.ts";
-import { buildProgram, type Step } from "@flotilla/linux/launcher/program.ts";
-import { childrenOf, namespaceOf } from "@flotilla/process/proc.ts";
-import type { ExecSyncResponse } from "@flotilla/rpc/cri";
-import { checkExecutable, resolveEnv } from "./command.ts";
-import { confinementOf } from "./confinement.ts";
+import { ConsoleSocket } from "@flotilla/linux/console.ts";
+import { childrenOf, namespaceOf, type ProcessId } from "@flotilla/process/proc.ts";
+import { type ExecSyncResponse, NamespaceMode } from "@flotilla/rpc/cri";
+import { nullDeviceOf } from "./bundle.ts";
+import { checkExecutable } from "./command.ts";
 import type { Containers } from "./containers.ts";
-import { isHostNetwork, newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
+import { newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
+import { execCommand } from "./crun.ts";
 import { type CommandStreams, openStreams } from "./exec-streams.ts";
-import { isPlain } from "./mounts.ts";
-import type { ContainerRecord } from "./state.ts";
-import { becomePodUser, closeOpened, confine, joinRoot } from "./steps.ts";
-import { idRangeOf, openUserNamespace, toNodeId } from "./user-namespace.ts";
-import { containerUser } from "./users.ts";
+import { execLine, joinCgroups, withEnvironment } from "./launch-script.ts";
+import { planProcess } from "./plan.ts";
+import type { ProcessInput } from "./spec/input.ts";
+import { processSpec } from "./spec/spec.ts";
+import { identify, pollUntil } from "./start.ts";
+import { killRelay, resizeRelay, startRelay } from "./terminal.ts";
+import { idRangeOf, toNodeId } from "./user-namespace.ts";
 
 /** The most that ExecSync returns of each stream. Other runtimes have the same limit. */
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 const KILL_GROUP_MS = 500;
-/** The launcher writes no failure report for an exec. Exit code 127 is enough here. */
-const NO_DESCRIPTOR = -1;
-/** Flags of nsenter(1). */
-const ENTER = { mnt: "--mount", uts: "--uts", ipc: "--ipc", net: "--net", pid: "--pid" } as const;
+/** How long the output of a terminal is still copied after its command has exited, if other processes keep it open. */
+const LAST_OUTPUT_MS = 2000;
+/** Flags of nsenter(1), by the names in /proc/PID/ns. */
+const ENTER = { mnt: "--mount", uts: "--uts", ipc: "--ipc", net: "--net", pid: "--pid" };
 
-/** The environment of the node binaries that enter the container. The launcher passes the container's environment to the command. */
+/** The environment of the node binaries that enter the container. */
 const HELPER_ENV = { ...TOOL_ENV, SHELL: "/bin/sh" };
 
+/** A command that runs in a container. */
+interface Command {
+  streams: CommandStreams;
+  /** Resolves to its exit code when its output has ended, too. */
+  done: Promise<number>;
+  resize(columns: number, rows: number): void;
+  kill(): void;
+}
+
 interface ExecPlan {
-  argv: string[];
-  cwd: string;
-  cgroups: string[];
-  uid: number;
-  /** The path prefix for the command's temporary files. */
-  prefix: string;
-  /** The launcher, which is needed until the command has exited. */
-  program: string;
+  id: string;
+  /** The container's state directory. */
+  dir: string;
+  /** The name of the command's temporary file in it. */
+  name: string;
+  process: ProcessInput;
+  cgroups: readonly string[];
+  main: ProcessId;
+}
+
+/** Starts a command in a running container, with the same privileges as the container's main process. */
+async function startCommand(
+  context: ProcessContext,
+  containers: Containers,
+  id: string,
+  command: string[],
+  options: Partial<StreamOptions>,
+): Promise<Command> {
+  const record = requireContainer(context, id);
+  const { main, crun } = containers.processes(record);
+  if (!isNonEmpty(command)) throw criErrors.missing("cmd");
+  const sandbox = requireSandbox(context, record.sandboxId);
+  const process = planProcess(context, record, sandbox, command, options.tty ?? false);
+  const dir = realpathSync(context.containerStore.path(record.id));
+  // The executable may have been installed after the container started.
+  const tree = [`${dir}/layer/upper`, `${dir}/root`, ...rootfsLayersOf(record.image)];
+  const mounted = ["/dev", ...record.config.mounts.map(({ containerPath }) => containerPath)];
+  checkExecutable(tree, command[0], process.env, process.cwd, mounted);
+  const name = `exec-${newId(context.random).slice(0, 32)}`;
+  const streams = openStreams(options, toNodeId(idRangeOf(sandbox.config), process.user.uid));
+  const plan = { id: record.id, dir, name, process, cgroups: record.cgroups, main };
+  const closeStreams = () => {
+    for (const stream of [streams.stdin, streams.stdout, streams.stderr]) stream?.destroy();
+  };
+  const cleanUp = () => rmSync(`${dir}/${name}`, { force: true });
+  try {
+    const started = crun && !isNodeRoot(process) ? await byCrun(context, plan, crun, streams) : byNsenter(context, plan, streams);
+    const kill = () => {
+      started.kill();
+      closeStreams(); // processes that the command has left in the background may keep them open
+    };
+    return { ...started, kill, done: started.done.finally(cleanUp) };
+  } catch (error) {
+    cleanUp();
+    closeStreams();
+    throw error;
+  } finally {
+    streams.release();
+  }
 }
 
 /**
- * Plans how an exec'd command enters a running container. It joins each namespace that differs from the runtime's, and has the same
- * privileges as the container's main process.
+ * Whether there is nothing to confine. crun is avoided then: in the node's PID namespace it would also wait for the daemons that the
+ * command starts, which is what such containers are used for.
  */
-function planExec(context: ProcessContext, containers: Containers, record: ContainerRecord, command: string[], tty: boolean): ExecPlan {
-  const main = containers.main(record);
-  if (!isNonEmpty(command)) throw criErrors.missing("cmd");
-  const sandbox = requireSandbox(context, record.sandboxId);
-  const { config, image } = record;
-  const user = containerUser(image, config.linux?.securityContext);
-  const containerEnv = resolveEnv(image, config, isHostNetwork(sandbox) ? "" : sandbox.config.hostname, user.home);
-  const env = tty && !containerEnv["TERM"] ? { ...containerEnv, TERM: "xterm" } : containerEnv;
-  const workdir = config.workingDir || image.workdir || "/";
-  checkExecutable(
-    // The executable may have been installed after the container started.
-    [...["layer/upper", "root"].map((directory) => context.containerStore.path(record.id, directory)), ...rootfsLayersOf(image)],
-    command[0],
-    env,
-    workdir,
-    config.mounts.map((m) => m.containerPath),
-  );
-  const kinds = (["mnt", "uts", "ipc", "net", "pid"] as const).filter((kind) => namespaceOf(main.pid, kind) !== namespaceOf("self", kind));
-  const program = context.containerStore.path(record.id, `exec-${newId(context.random)}`);
-  const ids = idRangeOf(sandbox.config);
-  const common = { cgroups: record.cgroups, uid: toNodeId(ids, user.uid), prefix: program, program };
-  const execSteps = execute(command[0], env["PATH"] ?? "", env);
-  const write = (steps: Step[]) => writeFileSync(program, buildProgram(process.arch, steps, NO_DESCRIPTOR), { mode: 0o700 });
-  if (kinds.length === 0) {
-    write(execSteps);
-    return { ...common, argv: [program, ...command], cwd: workdir };
+const isNodeRoot = ({ security, user }: ProcessInput): boolean =>
+  security?.privileged === true && security.namespaceOptions?.pid === NamespaceMode.NODE && user.uid === 0;
+
+/** Runs a command by `crun exec`, in the namespaces of the crun that runs the container. */
+async function byCrun(context: ProcessContext, plan: ExecPlan, crun: ProcessId, streams: CommandStreams): Promise<Command> {
+  const { dir, name, process } = plan;
+  writeFileSync(`${dir}/${name}`, JSON.stringify(processSpec(process)));
+  const socketName = process.terminal ? `${name}.console` : undefined;
+  const consoleSocket = socketName && new ConsoleSocket(`${dir}/${socketName}`);
+  try {
+    const script = [
+      ...joinCgroups(plan.cgroups),
+      execLine([...enter(crun.pid, ["mnt", "pid"], dir), ...execCommand(context, plan.id, name, socketName)]),
+    ];
+    const nullDevice = openSync(`/proc/${crun.pid}/root${nullDeviceOf(dir)}`, "r+");
+    const [input, output, errors] = streams.descriptors;
+    // With a terminal, crun only writes its own errors.
+    const stdio = (consoleSocket ? [undefined, output, output] : [input, output, errors]).map((fd) => fd ?? nullDevice);
+    const child = spawn("/bin/sh", ["-c", script.join("\n")], { detached: true, env: HELPER_ENV, cwd: "/", stdio });
+    closeSync(nullDevice);
+    const exited = exitOf(child);
+    exited.catch(() => {}); // `done` reports it
+    const master = consoleSocket ? await receiveTerminal(context.clock, consoleSocket, child) : undefined;
+    const relay = master === undefined ? undefined : identify(startRelay(master, input ?? "ignore", output ?? "ignore").pid);
+    const done = exited.then(async (code) => {
+      const timer = relay && context.clock.setTimeout(() => killRelay(relay), LAST_OUTPUT_MS);
+      await streams.ended;
+      timer?.cancel();
+      return code;
+    });
+    return {
+      streams,
+      done,
+      resize: (columns, rows) => resizeRelay(context, relay, columns, rows),
+      kill: () => killCommand(context.clock, child, plan.main),
+    };
+  } finally {
+    if (consoleSocket) consoleSocket.close();
+    if (socketName) rmSync(`${dir}/${socketName}`, { force: true });
   }
-  if (isPlain(record, isHostNetwork(sandbox))) {
-    write(execSteps);
-    const enter = [tool("nsenter"), `--target=${main.pid}`, ...kinds.map((kind) => ENTER[kind]), "--"];
-    return { ...common, argv: [...enter, "/bin/sh", "-c", 'cd "$0" && exec "$@"', workdir, program, ...command], cwd: "/" };
-  }
-  const flags = kinds.filter((kind) => kind !== "mnt").map((kind) => ENTER[kind]);
-  const join = [
-    ...(ids ? openUserNamespace(main.pid) : []),
-    ...(kinds.includes("mnt") ? joinRoot(main.pid) : []),
-    ...(ids ? becomePodUser(tty ? common.uid : undefined) : []),
-  ];
-  write([...join, ...closeOpened(join), ...confine(confinementOf(record, user, tty)), ...execSteps]);
-  const enter = flags.length > 0 ? [tool("nsenter"), `--target=${main.pid}`, ...flags, "--"] : [];
-  return { ...common, argv: [...enter, program, ...command], cwd: "/" };
 }
 
-/** Returns a command line that joins the container's cgroup and then execs the command. */
-function wrapped(plan: ExecPlan): NonEmpty<string> {
-  const joins = plan.cgroups.map((directory) => `echo $$ 2>/dev/null > ${shellQuote(`${directory}/cgroup.procs`)} || :`);
-  return ["/bin/sh", "-c", `${joins.join("\n")}\ncd ${shellQuote(plan.cwd)} && exec "$@"`, "sh", ...plan.argv];
+/** Returns the master of the command's terminal, or undefined if crun has failed. */
+async function receiveTerminal(clock: Clock, socket: ConsoleSocket, crun: ChildProcess): Promise<number | undefined> {
+  let master: number | undefined;
+  await pollUntil(clock, () => {
+    master = socket.receive();
+    return master !== undefined || crun.exitCode !== null || crun.signalCode !== null;
+  });
+  return master;
+}
+
+/** Runs a command as the node's root, in the namespaces of the container. */
+function byNsenter({ clock }: ProcessContext, { dir, name, process, cgroups, main }: ExecPlan, streams: CommandStreams): Command {
+  const argv = [
+    ...withEnvironment(process.env, "/"),
+    ...enter(main.pid, ["mnt", "uts", "ipc", "net", "pid"], process.cwd),
+    ...process.args,
+  ];
+  // The script is a file, so that `ps` doesn't show the environment.
+  writeFileSync(`${dir}/${name}`, [...joinCgroups(cgroups), execLine(argv)].join("\n"));
+  const shell: NonEmpty<string> = ["/bin/sh", `${dir}/${name}`];
+  const [executable, ...args] = process.terminal ? inTerminal(shell) : shell;
+  const child = spawn(executable, args, {
+    detached: true,
+    env: HELPER_ENV,
+    cwd: "/",
+    stdio: streams.descriptors.map((fd) => fd ?? "ignore"),
+  });
+  return {
+    streams,
+    done: Promise.all([exitOf(child), streams.ended]).then(([code]) => code),
+    resize: (columns, rows) => {
+      if (child.pid) void resizeTerminal(clock, child.pid, columns, rows);
+    },
+    kill: () => killCommand(clock, child, main),
+  };
+}
+
+/** Returns the prefix that runs a command in those namespaces of a process that differ from the runtime's. */
+function enter(pid: number, kinds: (keyof typeof ENTER)[], cwd: string): string[] {
+  const flags = kinds.filter((kind) => namespaceOf(pid, kind) !== namespaceOf("self", kind)).map((kind) => ENTER[kind]);
+  return [tool("nsenter"), `--target=${pid}`, ...flags, `--wd=/proc/${pid}/root${cwd}`, "--"];
 }
 
 export async function execSync(
@@ -100,27 +188,21 @@ export async function execSync(
   command: string[],
   timeout_s: number,
 ): Promise<ExecSyncResponse> {
-  const record = requireContainer(context, id);
-  const plan = planExec(context, containers, record, command, false);
-  const argv = wrapped(plan);
-  const streams = await openStreams(plan.prefix, { stdout: true, stderr: true }, plan.uid);
-  const child = spawn(argv[0], argv.slice(1), { detached: true, env: HELPER_ENV, cwd: "/", stdio: streams.descriptors });
-  streams.release();
+  const { streams, done, kill } = await startCommand(context, containers, id, command, { stdout: true, stderr: true });
   let timedOut = false;
   const expire = () => {
     timedOut = true;
-    killCommand(context.clock, child);
+    kill();
   };
   const timer = timeout_s > 0 ? context.clock.setTimeout(expire, timeout_s * 1000) : undefined;
   const stdout = bounded(streams.stdout);
   const stderr = bounded(streams.stderr);
   try {
-    const code = await closed(child, streams);
+    const code = await done;
     if (timedOut) throw criErrors.timeout(`command ${JSON.stringify(command)}`, timeout_s);
     return { stdout: Buffer.concat(stdout), stderr: Buffer.concat(stderr), exitCode: code };
   } finally {
     timer?.cancel();
-    rmSync(plan.program, { force: true });
   }
 }
 
@@ -134,32 +216,30 @@ function bounded(stream: NodeJS.ReadableStream | undefined): Buffer[] {
   return chunks;
 }
 
-/** Resolves to the command's exit code when its output has ended, too. */
-async function closed(child: ChildProcess, { ended }: CommandStreams): Promise<number> {
-  const code = await new Promise<number>((resolve, reject) => {
+function exitOf(child: ChildProcess): Promise<number> {
+  return new Promise((resolve, reject) => {
     child.on("error", (error) => reject(criErrors.failed("exec failed", error.message)));
     child.on("exit", (code, signal) => resolve(exitCode(code, signal)));
   });
-  await ended;
-  return code;
 }
 
 /**
  * Kills an exec'd command and all its descendants.
  *
- * nsenter, the parent outside the container, is killed last and only if it doesn't exit by itself, because it has to reap its child.
- * Otherwise the child would be reparented to the node's PID 1, and the container's PID namespace would linger until that reaps it.
+ * Its parents outside the container are killed last and only if they don't exit by themselves, because they have to reap it. Otherwise it
+ * would be reparented to the node's PID 1, and the container's PID namespace would linger until that reaps it.
  */
-function killCommand(clock: Clock, child: ChildProcess): void {
-  if (!child.pid) return;
-  const group = -child.pid;
-  const inside = descendants(child.pid).filter((pid) => namespaceOf(pid, "pid") !== namespaceOf("self", "pid"));
-  if (inside.length === 0) {
-    tryKill(group);
+function killCommand(clock: Clock, child: ChildProcess, main: ProcessId): void {
+  const { pid } = child;
+  if (!pid || child.exitCode !== null || child.signalCode !== null) {
+    if (pid) tryKill(-pid);
     return;
   }
-  for (const pid of inside) tryKill(pid);
-  const timer = clock.setTimeout(() => tryKill(group), KILL_GROUP_MS);
+  const mounts = namespaceOf(main.pid, "mnt");
+  const inside = descendants(pid).filter((descendant) => namespaceOf(descendant, "mnt") === mounts);
+  for (const descendant of inside) tryKill(descendant);
+  const killAll = () => [...descendants(pid), -pid].forEach(tryKill);
+  const timer = clock.setTimeout(killAll, inside.length === 0 ? 0 : KILL_GROUP_MS);
   child.once("exit", () => timer.cancel());
 }
 
@@ -182,27 +262,6 @@ export async function execSession(
   id: string,
   options: StreamOptions & { command: string[] },
 ): Promise<Session> {
-  const record = requireContainer(context, id);
-  const plan = planExec(context, containers, record, options.command, options.tty);
-  const inner = wrapped(plan);
-  const argv = options.tty ? inTerminal(inner) : inner;
-  const streams = await openStreams(plan.prefix, options, plan.uid);
-  const child = spawn(argv[0], argv.slice(1), {
-    detached: true,
-    env: HELPER_ENV,
-    cwd: "/",
-    stdio: streams.descriptors,
-  });
-  streams.release();
-  const { stdin, stdout, stderr } = streams;
-  return {
-    stdin,
-    stdout,
-    stderr,
-    resize: (columns, rows) => {
-      if (child.pid) void resizeTerminal(context.clock, child.pid, columns, rows);
-    },
-    done: closed(child, streams).finally(() => rmSync(plan.program, { force: true })),
-    abandon: () => killCommand(context.clock, child),
-  };
+  const { streams, done, resize, kill } = await startCommand(context, containers, id, options.command, options);
+  return { stdin: streams.stdin, stdout: streams.stdout, stderr: streams.stderr, resize, done, abandon: kill };
 }

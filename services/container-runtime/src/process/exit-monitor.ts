@@ -1,18 +1,20 @@
 import { hasErrorCode, sleep } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
-import { isAlive, signal } from "@flotilla/process/proc.ts";
+import { childrenOf, isAlive, readStat, signal } from "@flotilla/process/proc.ts";
 import { LinuxContainerResources } from "@flotilla/rpc/cri";
 import type { ContainerLogs } from "./container-logs.ts";
 import type { ProcessContext } from "./context.ts";
 import { exitReason, readExit } from "./exit-file.ts";
 import type { ContainerRecord } from "./state.ts";
 import { closeStdin } from "./stdin.ts";
+import { killRelay } from "./terminal.ts";
 
 const KILLED = 128 + 9;
 /** The exit code that Docker and containerd report if a container's command could not be started. */
 const NOT_STARTED = 128;
 const STOP_POLL_MS = 10;
 const KILL_GRACE_MS = 2000;
+const LAST_OUTPUT_MS = 5000;
 const KILL_TIMEOUT_MS = 10_000;
 /** The maximum number of attempts to remove a container's cgroups, `STOP_POLL_MS` apart. */
 const REMOVE_ATTEMPTS_MAX = 500;
@@ -45,12 +47,25 @@ export class ExitMonitor {
       this.context.log.warn("could not read the exit code of a container", { container: record.id, error });
       return record;
     }
-    if (alive && !exit) return record;
+    if (alive && !exit) {
+      // In the node's PID namespace, crun inherits the processes that the command leaves behind, and waits for them.
+      if (phase.crun && !isAlive(phase.main) && isAlive(phase.crun)) {
+        for (const pid of childrenOf(phase.crun.pid)) signal(readStat(pid), "SIGKILL");
+      }
+      return record;
+    }
+    if (exit && isAlive(phase.relay) && this.context.clock.now() - exit.at_ms < LAST_OUTPUT_MS) {
+      // The relay copies the terminal's last output, and exits when no process has the terminal open any more.
+      this.killLeftovers(record);
+      return record;
+    }
+    signal(phase.main, "SIGKILL"); // it outlives a crun that was killed
+    killRelay(phase.relay);
     this.finish(record, phase.started_ms, exit);
     return record;
   }
 
-  /** Polls for the exit of a container whose wrapper isn't a child of this process, or has exited before the command. */
+  /** Polls for the exit of a container whose wrapper isn't a child of this process, or may not exit together with the command. */
   watchOrphan(record: ContainerRecord): void {
     this.context.orphans.watch(() => this.refresh(record).phase.kind !== "running");
   }

@@ -124,7 +124,7 @@ export class ProcessImages {
   }
 
   private fromStore(image: PulledImage): StoredImage {
-    const { entrypoint, cmd, env, workdir, user, stopSignal } = image.config;
+    const { entrypoint, cmd, env, workdir, user, stopSignal, volumes } = image.config;
     const { name, id, repoDigest, size_bytes } = image;
     return {
       name,
@@ -139,6 +139,7 @@ export class ProcessImages {
       workdir,
       user,
       stopSignal,
+      volumes,
     };
   }
 }

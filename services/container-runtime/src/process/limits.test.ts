@@ -37,6 +37,18 @@ test("limits and usage are those of the container's cgroup", { skip }, async () 
   });
 });
 
+test("a container finds its limit where the JVM looks for it, also if it is privileged", { skip }, async (t) => {
+  if (!(await limitedPod())) return t.skip("cgroups can't be written");
+  // With cgroup v1, the JVM ignores all limits unless cpuset is mounted, too.
+  const v1 = "test -e cpuset/cpuset.cpus && cat memory/memory.limit_in_bytes";
+  const cmd = ["sh", "-c", `cd /sys/fs/cgroup; ${v1} || cat ./$(busybox cut -d: -f3 /proc/self/cgroup)/memory.max`];
+  for (const privileged of [false, true]) {
+    const linux = { resources: { memoryLimitInBytes: 2 ** 26 }, securityContext: { privileged } };
+    const containerId = await (await host()).run({ image: { image: "busybox" }, command: ["sleep", "1000"], linux });
+    assert.equal(String((await runtime.call("execSync", { containerId, cmd, timeout: 60 })).stdout), `${2 ** 26}\n`);
+  }
+});
+
 /** Starts a pod with half a CPU. Returns undefined if cgroups aren't writable. */
 async function limitedPod() {
   const config = podConfig(runtime, {}, true);

@@ -1,8 +1,7 @@
-import { spawn } from "node:child_process";
-import { chownSync, closeSync, constants, openSync } from "node:fs";
+import { chownSync, closeSync, constants, fchownSync, openSync } from "node:fs";
 import { Socket } from "node:net";
-import { run, TOOL_ENV, tool } from "@flotilla/cri";
-import { parseStat } from "@flotilla/process/proc.ts";
+import { unlessErrorCode } from "@flotilla/base";
+import { mknod, pipe } from "@flotilla/linux/syscalls.ts";
 
 const { O_NONBLOCK, O_RDONLY, O_RDWR, O_WRONLY } = constants;
 
@@ -11,20 +10,15 @@ const { O_NONBLOCK, O_RDONLY, O_RDWR, O_WRONLY } = constants;
  * truncate a regular file, and the sockets that Node creates for child processes can't be opened at all.
  * @param uid the container's user, who must be allowed to open them
  */
-export async function makePipes(paths: readonly string[], uid: number): Promise<void> {
-  const { code, stderr } = await run([tool("mkfifo"), "--mode=600", ...paths]);
-  if (code !== 0) throw new Error(stderr.toString().trim());
-  if (uid !== 0) for (const path of paths) chownPipe(path, uid);
-}
-
-function chownPipe(path: string, uid: number): void {
-  try {
-    chownSync(path, uid, -1);
-  } catch (error) {
-    // This user isn't mapped in the user namespace, which is reported when the launcher switches to it.
-    if ((error as NodeJS.ErrnoException).code !== "EINVAL") throw error;
+export function makePipes(paths: readonly string[], uid: number): void {
+  for (const path of paths) {
+    mknod(path, constants.S_IFIFO | 0o600);
+    chownPipe(() => chownSync(path, uid, -1));
   }
 }
+
+/** A user that isn't mapped in the user namespace is reported later, when crun switches to it. */
+const chownPipe = (chown: () => void) => unlessErrorCode(["EINVAL"], chown);
 
 /** Opens both ends of a named pipe without waiting for another process. */
 export function openFifo(path: string): { reader: number; writer: number } {
@@ -36,28 +30,14 @@ export function openFifo(path: string): { reader: number; writer: number } {
   }
 }
 
-/** A shell that holds an anonymous pipe as fd 4. It prints its /proc/PID/stat and runs until fd 3 is closed. */
-const HOLDER = ': | { exec 4<&0; read -r line < /proc/self/stat; echo "$line"; read -r _ <&3; }';
-
 /**
- * Creates an anonymous pipe for a process's stdin and returns both ends. With a FIFO, a process that reopens it, as `cat /dev/stdin` does,
- * would block forever if the writer had already closed it.
+ * Creates an anonymous pipe for an exec'd command. Unlike with a FIFO, a process that reopens it, as `cat /dev/stdin` does, doesn't block
+ * if the other end is closed already.
  */
-export async function inputPipe(uid: number): Promise<{ reader: number; writer: number }> {
-  const holder = spawn("/bin/sh", ["-c", HOLDER], { env: TOOL_ENV, stdio: ["ignore", "pipe", "ignore", "pipe"] });
-  try {
-    const line = await new Promise<string>((resolve, reject) => {
-      holder.once("error", reject);
-      holder.once("exit", () => reject(new Error("could not create a pipe")));
-      holder.stdout?.once("data", (data) => resolve(String(data)));
-    });
-    const path = `/proc/${parseStat(line)?.pid}/fd/4`;
-    const ends = { reader: openSync(path, O_RDONLY), writer: openSync(path, O_WRONLY) };
-    if (uid !== 0) chownPipe(path, uid);
-    return ends;
-  } finally {
-    (holder.stdio[3] as Socket).destroy();
-  }
+export function anonymousPipe(uid: number): { reader: number; writer: number } {
+  const ends = pipe();
+  chownPipe(() => fchownSync(ends.reader, uid, -1));
+  return ends;
 }
 
 /** Returns a stream that ends when no process has the pipe open for writing any more. */

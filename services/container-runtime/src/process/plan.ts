@@ -1,167 +1,133 @@
 // Plans a container before its first process starts. `start.ts` executes the plan.
 
-import { existsSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { dirname, posix } from "node:path";
 import type { NonEmpty } from "@flotilla/base";
-import { criErrors, rootfsLayersOf, tool } from "@flotilla/cri";
-import { execute } from "@flotilla/linux/launcher/execute.ts";
-import type { Step } from "@flotilla/linux/launcher/program.ts";
-import { hasOtherUsers, inUserNamespace } from "@flotilla/process/proc.ts";
-import { type ContainerConfig, type Device, Mount, MountPropagation, NamespaceMode, SecurityProfile_ProfileType } from "@flotilla/rpc/cri";
+import { criErrors, isNodeRootfs, rootfsLayersOf } from "@flotilla/cri";
+import { locate, resolveIn } from "@flotilla/oci/stack.ts";
+import {
+  type ContainerConfig,
+  type Device,
+  type LinuxContainerSecurityContext,
+  Mount,
+  NamespaceMode,
+  SecurityProfile_ProfileType,
+} from "@flotilla/rpc/cri";
+import { type BundlePlan, bundleOf } from "./bundle.ts";
 import { checkExecutable, resolveArgv, resolveEnv } from "./command.ts";
-import { confinementOf } from "./confinement.ts";
 import { isHostNetwork, type ProcessContext, pausePid, requireContainer } from "./context.ts";
 import { nodeDevices } from "./devices.ts";
-import { IdMappedMounts, withIdMapping } from "./idmapped-mounts.ts";
-import { planImageVolumes } from "./image-volumes.ts";
-import type { LaunchPlan } from "./launch-script.ts";
-import { isPlain, planRoot } from "./mounts.ts";
-import { makeRoot } from "./root-steps.ts";
+import { type PlannedMount, planImageVolumes } from "./image-volumes.ts";
+import { isPlain, planVolumes } from "./mounts.ts";
+import { shmOf } from "./shm.ts";
+import { BUNDLE, needsNodev, type ProcessInput, type SharedNamespace } from "./spec/input.ts";
+import { containerSpec } from "./spec/spec.ts";
 import type { ContainerRecord, SandboxState } from "./state.ts";
-import { becomePodUser, becomeUser, closeOpened, closeReport, confine, setNoNewPrivileges, unshareMounts } from "./steps.ts";
-import { type IdRange, openUserNamespace, toNodeId } from "./user-namespace.ts";
-import type { User } from "./users.ts";
+import { idRangeOf } from "./user-namespace.ts";
+import { containerUser } from "./users.ts";
 
-const UPPER_BYTES_MAX = 512 * 1024 * 1024;
-/** Processes report to the runtime on this file descriptor. */
-export const REPORT_DESCRIPTOR = 3;
 /** Our kubelet lists the checked paths of a container's mounts here. */
 const CHECKED_PATHS = "flotilla.dev/checked-paths";
 
-export interface PlanInput {
-  record: ContainerRecord;
-  sandbox: SandboxState;
-  user: User;
-  /** The ID mapping, if the pod has a user namespace. */
-  ids: IdRange | undefined;
-  /** Whether the container gets the files of its image by overlayfs. */
-  overlay: boolean;
-}
-
 export interface ContainerPlan {
-  /** The command and its arguments. */
-  argv: NonEmpty<string>;
-  /** What the shell scripts before the command do. */
-  launch: LaunchPlan;
-  /** The system calls between them and the command. */
-  steps: Step[];
-}
-
-/** Decides everything about a container that can be decided before its first process starts. @throws CriError */
-export function planContainer(context: ProcessContext, input: PlanInput): ContainerPlan {
-  const { record, sandbox, user } = input;
-  const { config, image } = record;
-  const hostNetwork = isHostNetwork(sandbox);
-  const argv = resolveArgv(image, config);
-  const env = resolveEnv(image, config, hostNetwork ? "" : sandbox.config.hostname, user.home);
-  const plain = isPlain(record, hostNetwork);
-  const mounts = plain ? [] : mountsOf(context, config, sandbox);
-  const launch = planLaunch(context, input, plain);
-  const paths = mounts.map(({ containerPath }) => containerPath);
-  checkExecutable(rootfsLayersOf(image), argv[0], env, launch.workdir, paths);
-  if (!plain) rejectUnsupported(config);
-  const setup = plain
-    ? plainUser(user, config.linux?.securityContext?.noNewPrivs ?? false)
-    : isolate(input, mounts, launch, context.pidNamespace !== "");
-  return { argv, launch, steps: [closeReport(REPORT_DESCRIPTOR), ...setup, ...execute(argv[0], env["PATH"] ?? "", env)] };
-}
-
-/** @param plain whether the container runs in the node's namespaces and file system */
-function planLaunch(context: ProcessContext, { record, sandbox }: PlanInput, plain: boolean): LaunchPlan {
-  const { config, image, cgroups } = record;
-  const options = config.linux?.securityContext?.namespaceOptions;
-  const pidMode = options?.pid ?? NamespaceMode.CONTAINER;
-  const join = namespacesToJoin(context, sandbox, pidMode, options?.targetId ?? "");
-  return {
-    dir: realpathSync(context.containerStore.path(record.id)),
-    runtimePidFile: `${context.rootDir}/pid`,
-    tools: {
-      unshare: tool("unshare"),
-      nsenter: tool("nsenter"),
-      script: config.tty ? tool("script") : "",
-    },
-    cgroups,
-    oom_score_adj: config.linux?.resources?.oomScoreAdj ?? 0,
-    tty: config.tty,
-    workdir: config.workingDir || image.workdir || "/",
-    plain,
-    nodePidNamespace: context.pidNamespace,
-    join: join.filter(({ kind }) => kind !== "ipc" || options?.ipc !== NamespaceMode.NODE),
-    ownPidNamespace: !plain && pidMode === NamespaceMode.CONTAINER,
-  };
+  /** The container's state directory, without symlinks. */
+  dir: string;
+  process: ProcessInput;
+  /** What crun runs. Undefined for a plain container, which is a process of the node, as the cluster's components are. */
+  bundle: BundlePlan | undefined;
 }
 
 /**
- * Returns the steps that enter the container's rootfs and drop privileges.
- * @param hasNodePidNamespace whether the node has its own PID namespace, which /proc has to show
+ * Decides everything about a container that can be decided before its first process starts.
+ * @param overlay whether the container gets the files of its image by overlayfs
+ * @throws CriError
  */
-function isolate(input: PlanInput, mounts: readonly Mount[], launch: LaunchPlan, hasNodePidNamespace: boolean): Step[] {
-  const { record, sandbox, user, ids, overlay } = input;
-  const security = record.config.linux?.securityContext;
-  const { dir, workdir, join, ownPidNamespace } = launch;
-  const files = new IdMappedMounts(dir);
-  const checked = checkedPaths(record.config);
-  const withChecks = mounts.map((mount) => ({ ...mount, noSymlinks: checked.has(mount.hostPath) }));
-  const joins = (kind: LaunchPlan["join"][number]["kind"]) => join.some((namespace) => namespace.kind === kind);
-  const root = planRoot({
-    ...withIdMapping(planImageVolumes(dir, withChecks, record.volumeImages ?? {}), ids && files),
-    dir,
-    workdir,
-    overlay,
+export function planContainer(context: ProcessContext, record: ContainerRecord, sandbox: SandboxState, overlay: boolean): ContainerPlan {
+  const { config, image } = record;
+  const dir = realpathSync(context.containerStore.path(record.id));
+  const args = resolveArgv(image, config);
+  const process = planProcess(context, record, sandbox, args, config.tty);
+  const plain = isPlain(record, isHostNetwork(sandbox));
+  const mounted = plain ? [] : config.mounts.map(({ containerPath }) => containerPath);
+  checkExecutable(rootfsLayersOf(image), args[0], process.env, process.cwd, mounted);
+  if (plain) return { dir, process, bundle: undefined };
+  rejectUnsupported(config);
+  const ids = idRangeOf(sandbox.config);
+  if (ids && !overlay) throw criErrors.unsupported("pods with their own user namespace need overlayfs, which doesn't work here");
+  const tree = rootfsLayersOf(image);
+  const { mounts, overlays } = planImageVolumes(dir, mountsOf(context, config, sandbox), record.volumeImages ?? {});
+  const directories = declaredVolumes(record);
+  const declared = directories.map((path) => declaredMount(tree, dir, path));
+  const volumes = planVolumes(tree, [...mounts, ...declared], needsNodev({ ...process, ids }));
+  const namespaces = namespacesToJoin(context, sandbox, process.security);
+  const spec = containerSpec({
+    ...process,
+    bundle: bundleOf(dir),
+    isNodeRootfs: isNodeRootfs(tree),
+    joins: namespaces.map(({ kind }) => kind),
     ids,
-    tree: rootfsLayersOf(record.image),
-    readonly: security?.readonlyRootfs ?? false,
-    ownProc: ownPidNamespace || hasNodePidNamespace || joins("pid"),
-    upper_bytes_max: UPPER_BYTES_MAX,
-    inUserNamespace: inUserNamespace(),
-    hasOtherUsers: hasOtherUsers(),
-    privileged: security?.privileged ?? false,
-    cgroups: record.cgroups,
-    hostNetwork: isHostNetwork(sandbox),
-    hostIpc: !joins("ipc"),
+    volumes,
+    seccompFile: readSeccompFile(process.security),
   });
-  const lower = ids ? root.lower.map((layer) => files.show(layer)) : root.lower;
-  const rootSteps = makeRoot(
-    { ...root, lower },
-    {
-      dir,
-      followsMounts: mounts.some((m) => m.propagation === MountPropagation.PROPAGATION_HOST_TO_CONTAINER),
-      owner: toNodeId(ids, 0),
-      first: ids ? files.steps() : [],
-      masked: existing(security?.maskedPaths),
-      readonly: existing(security?.readonlyPaths).map(({ path }) => path),
-    },
-  );
-  const terminalOwner = launch.tty ? toNodeId(ids, user.uid) : undefined;
-  const enter = ids ? [...openUserNamespace(pausePid(sandbox)), ...rootSteps, ...becomePodUser(terminalOwner), unshareMounts()] : rootSteps;
-  return [...enter, ...closeOpened(enter), ...confine(confinementOf(record, user, launch.tty))];
+  const { inUserNamespace } = context.node;
+  return { dir, process, bundle: { dir, spec, tree, overlay, overlays, directories, volumes, namespaces, ids, inUserNamespace } };
 }
 
-/** Filters the paths to those that exist on this node. */
-function existing(paths: readonly string[] = []): { path: string; isDirectory: boolean }[] {
-  return paths.flatMap((path) => {
-    const found = statSync(path, { throwIfNoEntry: false });
-    return found ? [{ path, isDirectory: found.isDirectory() }] : [];
-  });
+/** Returns the user, environment and privileges of a process in a container. @throws CriError if the user doesn't exist */
+export function planProcess(
+  { node }: ProcessContext,
+  { config, image }: ContainerRecord,
+  sandbox: SandboxState,
+  args: NonEmpty<string>,
+  terminal: boolean,
+): ProcessInput {
+  const security = config.linux?.securityContext;
+  const user = containerUser(image, security);
+  const hostname = isHostNetwork(sandbox) ? "" : sandbox.config.hostname;
+  const env = resolveEnv(image, { ...config, tty: config.tty || terminal }, hostname, user.home);
+  return { node, security, args, env, user, terminal, cwd: posix.resolve("/", config.workingDir || image.workdir) };
 }
 
-/** Returns the container's volumes, its devices, and the pod's own files below /etc. */
-function mountsOf(context: ProcessContext, config: ContainerConfig, sandbox: SandboxState): Mount[] {
-  const mounts = [...config.mounts, ...devicesOf(config).map(deviceMount)];
-  return withPodFiles(mounts, (file) => context.sandboxStore.path(sandbox.id, file));
+/** Returns the container's volumes, its devices, and the files that all containers of the pod share. */
+function mountsOf(context: ProcessContext, config: ContainerConfig, sandbox: SandboxState): PlannedMount[] {
+  const checked = checkedPaths(config);
+  const own = config.mounts.map((mount) => ({ ...mount, noSymlinks: checked.has(mount.hostPath) }));
+  const isTaken = (path: string) =>
+    own.some(({ containerPath }) => containerPath === path || (containerPath === "/dev" && dirname(path) === "/dev"));
+  const hasNodeIpc = config.linux?.securityContext?.namespaceOptions?.ipc === NamespaceMode.NODE;
+  const defaults = [
+    ...devicesOf(config),
+    ...["resolv.conf", "hostname"]
+      .map((file) => ({ containerPath: `/etc/${file}`, hostPath: context.sandboxStore.path(sandbox.id, file) }))
+      .filter(({ hostPath }) => existsSync(hostPath)),
+    { containerPath: "/dev/shm", hostPath: hasNodeIpc ? "/dev/shm" : shmOf(context, sandbox) },
+  ];
+  const missing = defaults.filter(({ containerPath }) => !isTaken(containerPath));
+  return [...own, ...missing.map(({ containerPath, hostPath }) => Mount.create({ containerPath, hostPath }))];
 }
 
-/** Adds the pod's own files below /etc, unless the container already has a mount there. Docker and containerd provide them, too. */
-function withPodFiles(mounts: Mount[], sandboxPath: (file: string) => string): Mount[] {
-  const files = ["resolv.conf", "hostname"].map((file) => ({ containerPath: `/etc/${file}`, hostPath: sandboxPath(file) }));
-  const missing = files.filter(
-    ({ containerPath, hostPath }) => existsSync(hostPath) && !mounts.some((m) => m.containerPath === containerPath),
-  );
-  return [...mounts, ...missing.map((file) => Mount.create(file))];
+/** Returns the directories that the image declares as volumes (VOLUME in a Dockerfile), unless the pod mounts something there. */
+function declaredVolumes({ image, config }: ContainerRecord): string[] {
+  const resolve = (path: string) => resolveIn(rootfsLayersOf(image), path);
+  const taken = config.mounts.map(({ containerPath }) => resolve(containerPath));
+  const paths = new Set((image.volumes ?? []).map(resolve));
+  return [...paths].filter((path) => !taken.includes(path) && !/^\/(proc|sys|dev)?(\/|$)/.test(path));
 }
 
-/** Returns a mount that binds a device file. The file's own permissions apply. */
-function deviceMount({ containerPath, hostPath }: Pick<Device, "containerPath" | "hostPath">): Mount {
-  return Mount.create({ containerPath, hostPath });
+/** Such a volume starts with the image's files and stays writable in a read-only root, so it is a second mount of that directory. */
+function declaredMount(tree: readonly string[], dir: string, path: string): PlannedMount {
+  const mount = Mount.create({ containerPath: path, hostPath: `${bundleOf(dir)}/${BUNDLE.rootfs}${path}` });
+  return { ...mount, backingPath: locate(tree, path) ?? dir, noSymlinks: true };
+}
+
+function readSeccompFile(security: LinuxContainerSecurityContext | undefined): string {
+  if (security?.privileged || security?.seccomp?.profileType !== SecurityProfile_ProfileType.Localhost) return "";
+  const path = security.seccomp.localhostRef;
+  try {
+    return readFileSync(path, "utf8");
+  } catch (error) {
+    throw criErrors.invalid(`cannot load seccomp profile "${path}": ${(error as Error).message}`);
+  }
 }
 
 /** Returns the container's devices. A privileged container gets all of the node's. */
@@ -178,11 +144,6 @@ function rejectUnsupported({ linux }: ContainerConfig): void {
   if (apparmor?.profileType === SecurityProfile_ProfileType.Localhost) reject(`AppArmor profiles, such as ${apparmor.localhostRef}`);
 }
 
-/** A container on the node's file system only switches its user, if the pod specifies one. */
-function plainUser(user: User, noNewPrivileges: boolean): Step[] {
-  return [...(user.uid === 0 && !noNewPrivileges ? [] : becomeUser(user)), ...(noNewPrivileges ? [setNoNewPrivileges] : [])];
-}
-
 /** Returns the paths of subPaths. The kubelet has made sure that no link in them leads out of their volume. */
 function checkedPaths({ annotations }: ContainerConfig): ReadonlySet<string> {
   const text = annotations[CHECKED_PATHS];
@@ -193,11 +154,18 @@ function checkedPaths({ annotations }: ContainerConfig): ReadonlySet<string> {
  * Returns the namespaces that a container joins: those of its pod, and the pid namespace of the pod or of another container if it
  * shares processes with them.
  */
-function namespacesToJoin(context: ProcessContext, sandbox: SandboxState, pidMode: NamespaceMode, targetId: string): LaunchPlan["join"] {
-  const of = (kind: LaunchPlan["join"][number]["kind"], pid: number) => ({ kind, path: `/proc/${pid}/ns/${kind}` });
-  const { pause } = sandbox;
-  const join = pause ? [of("net", pause.pid), of("uts", pause.pid), of("ipc", pause.pid)] : [];
-  if (pidMode === NamespaceMode.POD && pause) join.push(of("pid", pause.pid));
+function namespacesToJoin(
+  context: ProcessContext,
+  sandbox: SandboxState,
+  security: LinuxContainerSecurityContext | undefined,
+): BundlePlan["namespaces"] {
+  const { pause, config } = sandbox;
+  const { pid: pidMode, ipc: ipcMode, targetId = "" } = security?.namespaceOptions ?? {};
+  const of = (kind: SharedNamespace, pid: number) => ({ kind, path: `/proc/${pid}/ns/${kind}` });
+  const join = pause ? [of("net", pause.pid), of("uts", pause.pid)] : [];
+  if (pause && ipcMode !== NamespaceMode.NODE) join.push(of("ipc", pause.pid));
+  if (pause && pidMode === NamespaceMode.POD) join.push(of("pid", pause.pid));
+  if (idRangeOf(config)) join.push(of("user", pausePid(sandbox)));
   if (pidMode === NamespaceMode.TARGET) {
     const { phase } = requireContainer(context, targetId);
     if (phase.kind !== "running")

@@ -125,6 +125,53 @@ function innerTests(rootless: boolean): void {
     assert.match(refused.text(1), /error forwarding port 9001 to pod.*ECONNREFUSED/);
   });
 
+  test("the containers of a pod share /dev/shm, which outlasts them", async () => {
+    const pod = await runPod(runtime, podConfig(runtime));
+    await exited(runtime, await pod.run({ ...busybox, command: ["sh", "-c", "echo first > /dev/shm/file"] }));
+    const idle = { ...busybox, command: ["sleep", "1000"] };
+    assert.equal((await sh(await pod.run(idle), "cat /dev/shm/file")).out, "first");
+    assert.equal((await sh(await (await runPod(runtime, podConfig(runtime))).run(idle), "ls /dev/shm")).out, "");
+  });
+
+  test("all users may listen on low ports and ping, unless the pod sets these sysctls itself", async () => {
+    const sysctls = async (own: Record<string, string>) => {
+      const pod = await runPod(runtime, podConfig(runtime, { linux: { sysctls: own, securityContext: { namespaceOptions: { pid: 1 } } } }));
+      const id = await pod.run({ ...busybox, command: ["sleep", "1000"] });
+      return (await sh(id, "cd /proc/sys/net/ipv4; echo $(cat ip_unprivileged_port_start ping_group_range)")).out;
+    };
+    assert.match(await sysctls({}), rootless ? /^0 / : /^0 0 2147483647$/);
+    assert.match(await sysctls({ "net.ipv4.ip_unprivileged_port_start": "500" }), /^500 /);
+  });
+
+  test("a terminal is in the container's own /dev/pts, can be resized, and survives a restart of the runtime", async () => {
+    const pod = await runPod(runtime, podConfig(runtime));
+    const containerId = await pod.run({ ...busybox, command: ["sh"], tty: true, stdin: true });
+    await runtime.restart();
+    const streams = { containerId, stdin: true, stdout: true, tty: true };
+    for (const [method, request, terminal] of [
+      ["exec", { ...streams, cmd: ["sh"] }, "/dev/pts/1"],
+      ["attach", streams, "/dev/pts/0"],
+    ] as const) {
+      const stream = await openStream((await runtime.call(method, request)).url);
+      stream.send(4, JSON.stringify({ Width: 91, Height: 17 }));
+      await eventually(`the size and name after ${method}`, async () => {
+        stream.send(0, "echo $(stty size) $(busybox tty)\r");
+        return stream.text(1).includes(`17 91 ${terminal}\r\n`);
+      });
+      stream.send(0, "exit 6\r");
+      await stream.closed;
+      if (method === "exec") assert.deepEqual(stream.status().details.causes, [{ reason: "ExitCode", message: "6" }]);
+    }
+    assert.equal((await exited(runtime, containerId)).exitCode, 6);
+  });
+
+  test("a container in the node's PID namespace exits with its command, whatever that leaves behind", async () => {
+    const pod = await runPod(runtime, podConfig(runtime));
+    const linux = { securityContext: { namespaceOptions: { pid: 2 as const } } };
+    const id = await pod.run({ ...busybox, command: ["sh", "-c", "sleep 1000 & exit 3"], linux });
+    assert.equal((await exited(runtime, id)).exitCode, 3);
+  });
+
   test("files that a container writes don't appear in other containers of the same image", async () => {
     const pod = await runPod(runtime, podConfig(runtime));
     const one = await pod.run({ ...busybox, command: ["sleep", "1000"] });
@@ -148,7 +195,13 @@ function innerTests(rootless: boolean): void {
     ];
     const upper = await layerOf([".wh.gone"], ["conf/.wh..wh..opq"], ["conf/new", "new"]);
     const entrypoint = ["sh", "-c", 'id; pwd; echo "$HOME $A"; ls / /conf; sleep 1000'];
-    const config = { Entrypoint: entrypoint, Env: ["PATH=/bin", "A=b"], User: "web", WorkingDir: "/made/for/it" };
+    const config = {
+      Entrypoint: entrypoint,
+      Env: ["PATH=/bin", "A=b"],
+      User: "web",
+      WorkingDir: "/made/for/it",
+      Volumes: { "/conf": {}, "/empty": {} },
+    };
     const registry = await startRegistry();
     registry.push("team/app:1", imageOf([await layerOf(...lower), upper], config));
     const image = { image: `${registry.host}/team/app:1` };
@@ -164,6 +217,13 @@ function innerTests(rootless: boolean): void {
     assert.match(text(), rootless ? /^uid=0/ : /^uid=1000\(web\) gid=33\(www\) groups=33\(www\),44\(more\)\n/);
     assert.match(text(), /\n\/made\/for\/it\n\/home\/web b\n/);
     assert.doesNotMatch(text(), /gone|old|deep/);
+    // The image's volumes start with its files, and are writable in a read-only root.
+    const securityContext = { readonlyRootfs: true, runAsUser: { value: 0 } };
+    const readonly = await pod.run({ image, command: ["sleep", "1000"], linux: { securityContext } });
+    assert.equal(
+      (await sh(readonly, "echo a > /conf/a; echo b > /empty/b; echo c > /c; cat /empty/b /c /conf/a /conf/new")).out,
+      "b\na\nnew",
+    );
     // An image can be removed while a container uses it. Its files stay until the container is removed.
     await runtime.image("removeImage", { image });
     assert.equal((await sh(id, "cat /conf/new")).out, "new");
@@ -232,7 +292,8 @@ function innerTests(rootless: boolean): void {
     assert.match((await sh(id, "busybox mkdir /new")).err, /No space left/);
     await assert.rejects(pod.run({ ...busybox, command: ["sleep", "1"], ...with_("/no.json") }), /cannot load seccomp profile "\/no.json"/);
     writeFileSync(join(runtime.dir, "busybox/bin/broken"), "neither a script nor a program", { mode: 0o755 });
-    await assert.rejects(pod.run({ ...busybox, command: ["broken"] }), /exec: "broken": exec format error/);
+    assert.equal((await exited(runtime, await pod.run({ ...busybox, command: ["broken"] }))).exitCode, 1);
+    assert.match(readFileSync(join(pod.config.logDirectory, "c3/0.log"), "utf8"), /broken.*exec format error/i);
   });
 
   test("all processes of a container exit with it", async () => {

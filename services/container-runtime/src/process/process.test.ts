@@ -7,9 +7,9 @@ import { shellQuote } from "@flotilla/base";
 import { ContainerConfig, LinuxContainerSecurityContext, Mount } from "@flotilla/cri/messages.ts";
 import { resolveIn } from "@flotilla/oci";
 import { isAlive, parseStat, readStat } from "@flotilla/process/proc.ts";
-import { capabilitySet } from "./capabilities.ts";
 import { resolveArgv, resolveEnv } from "./command.ts";
 import { isIdentity } from "./mounts.ts";
+import { capabilitySet } from "./spec/capabilities.ts";
 import { resolveUser } from "./users.ts";
 
 let dir: string;

@@ -1,18 +1,18 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { Readable } from "node:stream";
 import type { NonEmpty } from "@flotilla/base";
 import { type Attachment, criErrors, isConnected, podAttachment, resolvConf, run, TOOL_ENV, tool } from "@flotilla/cri";
 import { podCgroupName } from "@flotilla/linux/cgroups.ts";
-import { buildProgram } from "@flotilla/linux/launcher/program.ts";
 import { childrenOf, isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { type LinuxContainerResources, NamespaceMode, type PodSandboxConfig, PodSandboxState } from "@flotilla/rpc/cri";
 import { findSandbox, isHostNetwork, newId, type ProcessContext, requireSandbox } from "./context.ts";
+import { unmountShm } from "./shm.ts";
 import type { SandboxState } from "./state.ts";
-import { validateSysctls } from "./sysctls.ts";
-import { createUserNamespace, type IdRange, idRangeOf, mapIds } from "./user-namespace.ts";
+import { setDefaultSysctls, validateSysctls } from "./sysctls.ts";
+import { type IdRange, idRangeOf, inNewUserNamespace, mapIds } from "./user-namespace.ts";
 
 /**
  * Manages the sandboxes of the process handler. A pod with its own network has a pause process (40 KB), which holds its net, uts
@@ -55,6 +55,7 @@ export function createSandboxes(context: ProcessContext) {
         if (!isHostNetwork(sandbox)) {
           sandbox.pause = await startPause(context, sandbox, () => onPauseExit(sandbox));
           context.sandboxStore.save({ ...sandbox, networked: true, unfinished: true });
+          setDefaultSysctls(sandbox.pause.pid, context.node.inUserNamespace || idRangeOf(config) !== undefined);
           await setSysctls(sandbox.pause, config.linux?.sysctls ?? {});
           Object.assign(sandbox, await context.network.add(attachment(sandbox)));
           sandbox.networked = true;
@@ -82,6 +83,7 @@ export function createSandboxes(context: ProcessContext) {
         sandbox.networked = false;
       }
       signal(sandbox.pause, "SIGKILL");
+      unmountShm(context, sandbox);
       const running = !sandbox.stopped;
       sandbox.stopped = true;
       context.sandboxStore.save(sandbox);
@@ -164,7 +166,7 @@ async function startPause(context: ProcessContext, sandbox: SandboxState, onExit
   // The pod's mapped users can't traverse the path to the pause binary, so it is started from its directory.
   const [cwd, pause] = ids ? [dirname(context.pausePath), `./${basename(context.pausePath)}`] : ["/", context.pausePath];
   const unshare: NonEmpty<string> = [tool("unshare"), ...flags, "--", pause, sandbox.config.hostname];
-  const command: NonEmpty<string> = ids ? [writeUserNamespaceProgram(context.sandboxStore.path(sandbox.id)), ...unshare] : unshare;
+  const command: NonEmpty<string> = ids ? [...inNewUserNamespace(), ...unshare] : unshare;
   // The pod's PID namespace is nested in the node's.
   const argv: NonEmpty<string> =
     shared && context.pidNamespace ? [tool("nsenter"), `--pid=${context.pidNamespace}`, "--", ...command] : command;
@@ -199,22 +201,12 @@ async function startPause(context: ProcessContext, sandbox: SandboxState, onExit
   return { pid, start_ticks: stat.start_ticks };
 }
 
-/** The launcher writes no failure report here. The error then only says that the sandbox exited. */
-const NO_DESCRIPTOR = -1;
 const CHILD_POLL_MS = 2;
 const CHILD_TIMEOUT_MS = 5000;
 
 const isPause = (pid: number): boolean => nameOf(pid) === "pause";
 
-/** Writes a launcher that creates a user namespace and then execs its arguments. */
-function writeUserNamespaceProgram(dir: string): string {
-  const path = `${dir}/user-namespace`;
-  mkdirSync(dir, { recursive: true });
-  writeFileSync(path, buildProgram(process.arch, createUserNamespace(tool("unshare"), ""), NO_DESCRIPTOR), { mode: 0o700 });
-  return path;
-}
-
-/** Waits until that launcher has stopped itself, and writes the pod's ID mappings. */
+/** Waits until the shell in the new user namespace has stopped itself, and writes the pod's ID mappings. */
 async function writeIdMaps(context: ProcessContext, starter: number, ids: IdRange): Promise<void> {
   const isStopped = (pid: number) => readStat(pid)?.state === "T";
   const pid = await waitForDescendant(context, starter, isStopped);

@@ -1,123 +1,179 @@
-import { spawn } from "node:child_process";
-import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { type ChildProcess, spawn } from "node:child_process";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import type { Readable } from "node:stream";
-import { getSystemErrorMessage } from "node:util";
-import { assert, sleep } from "@flotilla/base";
-import { criErrors, isNodeRootfs, rootfsLayersOf, TOOL_ENV } from "@flotilla/cri";
-import { buildProgram, type Step } from "@flotilla/linux/launcher/program.ts";
+import { type Clock, sleep, unlessErrorCode } from "@flotilla/base";
+import { criErrors, isNodeRootfs, rootfsLayersOf, TOOL_ENV, tool } from "@flotilla/cri";
+import { ConsoleSocket } from "@flotilla/linux/console.ts";
+import { inNewMountNamespace } from "@flotilla/linux/mounts.ts";
 import { copyStack } from "@flotilla/oci";
-import { commandLine, hasOtherUsers, inUserNamespace, isAlive, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { childrenOf, commandLine, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { mountBundle, nullDeviceOf } from "./bundle.ts";
 import { type ProcessContext, requireSandbox } from "./context.ts";
-import { createDevDirectory } from "./devices.ts";
-import { chownToPod } from "./idmapped-mounts.ts";
-import { launchScripts } from "./launch-script.ts";
+import { CONSOLE_SOCKET, lastError, PID_FILE, runCommand } from "./crun.ts";
+import { launchScripts, plainCommand } from "./launch-script.ts";
 import { pipeOf } from "./output-pipe.ts";
 import { makePipes } from "./pipes.ts";
-import { planContainer, REPORT_DESCRIPTOR } from "./plan.ts";
-import { type Failure, readReport } from "./report.ts";
-import type { ContainerRecord } from "./state.ts";
+import { type ContainerPlan, planContainer } from "./plan.ts";
+import { readReport } from "./report.ts";
+import type { ContainerProcesses, ContainerRecord } from "./state.ts";
 import { openStdin } from "./stdin.ts";
-import { idRangeOf, toNodeId } from "./user-namespace.ts";
-import { containerUser } from "./users.ts";
+import { startRelay } from "./terminal.ts";
+import { toNodeId } from "./user-namespace.ts";
 
-export interface Started {
-  wrapper: ProcessId;
-  main: ProcessId;
-}
+const START_TIMEOUT_MS = 120_000;
+const POLL_MS_MAX = 50;
+/** Stands for a process that has exited before it could be identified. */
+const EXITED: ProcessId = { pid: 0, start_ticks: "" };
 
 export interface StartEvents {
   /** The container's output pipes exist and must be read from now on. */
   onPipes: () => void;
-  /** The wrapper process has exited. */
+  /** The monitor or the terminal's relay has exited. */
   onExit: () => void;
 }
 
 /** Starts a container's processes and waits until its command runs. @throws CriError */
-export async function startProcesses(context: ProcessContext, record: ContainerRecord, events: StartEvents): Promise<Started> {
-  const sandbox = requireSandbox(context, record.sandboxId);
-  for (const directory of ["root", "layer/upper", "layer/work"]) {
-    mkdirSync(context.containerStore.path(record.id, directory), { recursive: true });
-  }
-  const tree = rootfsLayersOf(record.image);
-  const overlay = isNodeRootfs(tree) ? !inUserNamespace() : await context.canOverlay();
-  if (!overlay && !isNodeRootfs(tree)) await copyStack(tree, context.containerStore.path(record.id, "root"));
-  const ids = idRangeOf(sandbox.config);
-  if (ids && !overlay) throw criErrors.unsupported("pods with their own user namespace need overlayfs, which doesn't work here");
-  const user = containerUser(record.image, record.config.linux?.securityContext);
+export async function startProcesses(context: ProcessContext, record: ContainerRecord, events: StartEvents): Promise<ContainerProcesses> {
+  const overlay = await prepareRoot(context, record);
+  const plan = planContainer(context, record, requireSandbox(context, record.sandboxId), overlay);
+  const { dir, bundle } = plan;
+  const { user, terminal } = plan.process;
   record.user = { uid: user.uid, gid: user.gid, supplementalGroups: user.groups };
-  const { argv, launch, steps } = planContainer(context, { record, sandbox, user, ids, overlay });
-  const { dir, plain } = launch;
-  if (!plain) {
-    createDevDirectory(`${dir}/dev`);
-    if (ids) for (const directory of ["dev", "layer/upper"]) chownToPod(`${dir}/${directory}`, ids);
-  }
-  writeFileSync(`${dir}/start`, buildProgram(process.arch, steps, REPORT_DESCRIPTOR), { mode: 0o700 });
-  const scripts = launchScripts(launch, argv);
-  for (const name of ["run", "wait", "terminal"] as const)
-    if (name !== "terminal" || launch.tty) writeFileSync(`${dir}/${name}`, scripts[name]);
-  const uid = toNodeId(ids, user.uid);
-  const stdin = record.config.stdin ? await openStdin(record.id, dir, uid) : undefined;
-  const outputs = [`${dir}/stdout`, `${dir}/stderr`];
-  if (!plain) {
-    await makePipes(outputs.map(pipeOf), uid);
+  const uid = toNodeId(bundle?.ids, user.uid);
+  if (bundle) {
+    makePipes([`${dir}/stdout`, `${dir}/stderr`].map(pipeOf), uid);
     events.onPipes();
   }
-  const open = (path: string) => (plain ? openSync(path, "a", 0o640) : openSync(pipeOf(path), "r+"));
-  const stdout = open(`${dir}/stdout`);
-  const stderr = open(`${dir}/stderr`);
+  const stdin = record.config.stdin ? openStdin(record.id, dir, uid) : undefined;
+  let consoleSocket: ConsoleSocket | undefined;
   try {
-    const child = spawn(scripts.prefix[0], [...scripts.prefix.slice(1), `${dir}/run`, ...argv], {
-      detached: true, // starts a new session, so that the container survives the runtime
-      // The container's environment must not reach any node binary. LD_PRELOAD would run the pod's code here.
-      env: { ...TOOL_ENV, SHELL: "/bin/sh" },
-      cwd: "/",
-      stdio: [stdin ?? "ignore", stdout, stderr, "pipe"],
-    });
-    child.unref();
-    child.on("exit", events.onExit);
-    const report = readReport(context.clock, child.stdio[REPORT_DESCRIPTOR] as Readable, child);
-    try {
-      const main = await report.main;
-      await waitForExec(context, main, dir);
-      if (!isAlive(main)) throwIfFailed(await report.failure(), steps, argv[0]);
-      const { pid } = child;
-      assert(pid !== undefined, "a process that has reported has a PID");
-      const wrapper = readStat(pid);
-      return { main, wrapper: { pid, start_ticks: wrapper?.start_ticks ?? "" } };
-    } finally {
-      report.close();
-    }
+    if (bundle && terminal) consoleSocket = new ConsoleSocket(`${dir}/${CONSOLE_SOCKET}`);
+    const monitor = startMonitor(context, record, plan, stdin);
+    monitor.on("exit", events.onExit);
+    const wrapper = identify(monitor.pid);
+    const child = await readReport(context.clock, monitor.stdio[3] as Readable, monitor);
+    const main = bundle ? await waitForCrun(context, child, dir) : child;
+    await waitForExec(context.clock, main, dir);
+    const relay = consoleSocket && connectTerminal(consoleSocket, dir, record.config.stdin).on("exit", events.onExit);
+    return { wrapper, main, crun: bundle && child, relay: relay && identify(relay.pid) };
   } finally {
-    for (const fd of [stdin, stdout, stderr]) if (fd !== undefined) closeSync(fd);
+    consoleSocket?.close();
+    if (stdin !== undefined) closeSync(stdin);
   }
 }
 
-/** Reports that the launcher couldn't exec the container's command. @throws CriError with runc's message */
-function throwIfFailed(failure: Failure | undefined, steps: readonly Step[], command: string): void {
-  if (!failure) return;
-  const { call, what } = steps[failure.step] ?? { call: `step ${failure.step}` };
-  const why = getSystemErrorMessage(-failure.errno) ?? `error ${failure.errno}`;
-  const hint = call.startsWith("set") && inUserNamespace() ? userHint() : "";
-  const failed = call === "execve" ? `exec: "${command}"` : (what ?? call);
-  throw criErrors.failed("failed to create task for container", `${failed}: ${why}${hint}`);
+/** Returns whether the container gets its image by overlayfs. If not, the image is copied. */
+async function prepareRoot(context: ProcessContext, record: ContainerRecord): Promise<boolean> {
+  const tree = rootfsLayersOf(record.image);
+  if (isNodeRootfs(tree)) return !context.node.inUserNamespace;
+  if (await context.canOverlay()) return true;
+  const root = context.containerStore.path(record.id, "root");
+  mkdirSync(root, { recursive: true });
+  await copyStack(tree, root);
+  return false;
+}
+
+function startMonitor(context: ProcessContext, record: ContainerRecord, plan: ContainerPlan, stdin: number | undefined): ChildProcess {
+  const { dir, bundle } = plan;
+  const { terminal } = plan.process;
+  const { argv, scripts } = launchScripts({
+    dir,
+    runtimePidFile: `${context.rootDir}/pid`,
+    cgroups: record.cgroups,
+    oom_score_adj: record.config.linux?.resources?.oomScoreAdj ?? 0,
+    plain: !bundle,
+    terminal: terminal && !bundle,
+    nodePidNamespace: context.pidNamespace,
+    command: bundle ? runCommand(context, record.id, dir, terminal) : plainCommand(plan.process),
+  });
+  for (const [name, text] of Object.entries(scripts)) writeFileSync(`${dir}/${name}`, text);
+  const opened: number[] = [];
+  const open = (path: string, flags: string) => {
+    const descriptor = openSync(path, flags, 0o640);
+    opened.push(descriptor);
+    return descriptor;
+  };
+  const start = (input: number | "ignore", outputs: number[]) => {
+    const monitor = spawn(argv[0], argv.slice(1), {
+      detached: true, // starts a new session, so that the container survives the runtime
+      env: { ...TOOL_ENV, SHELL: "/bin/sh" },
+      cwd: "/",
+      stdio: [input, ...outputs, "pipe"],
+    });
+    monitor.unref();
+    return monitor;
+  };
+  try {
+    const outputs = [`${dir}/stdout`, `${dir}/stderr`].map((path) => (bundle ? open(pipeOf(path), "r+") : open(path, "a")));
+    if (!bundle) return start(stdin ?? "ignore", outputs);
+    return inNewMountNamespace(() => {
+      mountBundle(bundle);
+      return start(stdin ?? open(nullDeviceOf(dir), "r"), outputs);
+    });
+  } finally {
+    for (const descriptor of opened) closeSync(descriptor);
+  }
+}
+
+/** Waits until crun has created the container, and returns its first process. @throws CriError with crun's message */
+async function waitForCrun(context: ProcessContext, crun: ProcessId, dir: string): Promise<ProcessId> {
+  const readPid = () => (existsSync(`${dir}/${PID_FILE}`) ? readFileSync(`${dir}/${PID_FILE}`, "utf8").trim() : "");
+  await pollUntil(context.clock, () => readPid() !== "" || !isAlive(crun));
+  const pid = readPid();
+  if (pid === "") {
+    const why = lastError(dir) ?? (isAlive(crun) ? "timed out" : "crun was killed (is the memory limit too low?)");
+    throw criErrors.failed("failed to create task for container", `OCI runtime create failed: ${why}${userHint(context, why)}`);
+  }
+  // That is its PID in crun's namespace, which may be nested in the runtime's.
+  return identify(childrenOf(crun.pid).find((child) => pidsOf(child).includes(pid)));
+}
+
+/** Returns the PIDs that a process has in this PID namespace and in the nested ones. */
+function pidsOf(pid: number): string[] {
+  const status = unlessErrorCode(PROCESS_GONE_OR_FOREIGN, () => readFileSync(`/proc/${pid}/status`, "utf8")) ?? "";
+  return /^NSpid:\t(.*)$/m.exec(status)?.[1]?.split("\t") ?? [];
+}
+
+export function identify(pid: number | undefined): ProcessId {
+  const stat = pid === undefined ? undefined : readStat(pid);
+  return stat ? { pid: stat.pid, start_ticks: stat.start_ticks } : EXITED;
 }
 
 /** Explains why a rootless container can't switch to its user. */
-function userHint(): string {
-  return hasOtherUsers()
+function userHint({ node }: ProcessContext, message: string): string {
+  if (!node.inUserNamespace || !/set(res[ug]id|groups)/.test(message)) return "";
+  return node.hasOtherUsers
     ? ". /etc/subuid and /etc/subgid on this host reserve too few ids for this user or group"
     : ". Without root, containers have only the user 0, because /etc/subuid and /etc/subgid on this host reserve no ids for you";
 }
 
-const EXEC_POLL_MS = 1;
-const EXEC_POLLS_MAX = 20_000;
-
-/** Waits until the process has exec'd the container's command. Until then its arguments contain the container's state directory. */
-async function waitForExec(context: ProcessContext, main: ProcessId, dir: string): Promise<void> {
-  const isStarting = () => {
+/** Waits until the process has exec'd the container's command. Until then its arguments contain the state directory or setpriv. */
+async function waitForExec(clock: Clock, main: ProcessId, dir: string): Promise<void> {
+  await pollUntil(clock, () => {
     const line = commandLine(main.pid);
     // The command line is briefly empty during execve. An exec that joined the process at that moment wouldn't be in the container yet.
-    return line === "" ? isAlive(main) : line.includes(dir);
-  };
-  for (let polls = 0; polls < EXEC_POLLS_MAX && isStarting(); polls++) await sleep(context.clock, EXEC_POLL_MS);
+    return line === "" ? !isAlive(main) : !line.includes(dir) && !line.includes(`${tool("setpriv")}\0`);
+  });
+}
+
+/** Polls at growing intervals, for two minutes at most. */
+export async function pollUntil(clock: Clock, isDone: () => boolean): Promise<void> {
+  const start_ms = clock.monotonic();
+  for (let waited_ms = 0; waited_ms < START_TIMEOUT_MS && !isDone(); waited_ms = clock.monotonic() - start_ms) {
+    await sleep(clock, Math.min(POLL_MS_MAX, 2 + waited_ms / 8));
+  }
+}
+
+/** The relay also has stdin open for writing, so it gets no EOF when a client or the runtime leaves. */
+function connectTerminal(consoleSocket: ConsoleSocket, dir: string, hasStdin: boolean): ChildProcess {
+  const master = consoleSocket.receive();
+  if (master === undefined) throw criErrors.failed("failed to create task for container", "crun has sent no terminal");
+  const output = openSync(pipeOf(`${dir}/stdout`), "r+");
+  const input = hasStdin ? openSync(`${dir}/stdin`, "r+") : undefined;
+  try {
+    return startRelay(master, input ?? "ignore", output);
+  } finally {
+    closeSync(output);
+    if (input !== undefined) closeSync(input);
+  }
 }

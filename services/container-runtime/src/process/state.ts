@@ -27,9 +27,21 @@ export interface SandboxState {
   cgroups?: string[];
 }
 
+/** The processes of a running container. launch-script.ts shows how they are related. */
+export interface ContainerProcesses {
+  /** The monitor, or its parent. */
+  wrapper: ProcessId;
+  /** Undefined for a plain container. */
+  crun?: ProcessId | undefined;
+  /** The container's command. */
+  main: ProcessId;
+  /** The process that holds the terminal, if crun has opened one. */
+  relay?: ProcessId | undefined;
+}
+
 export type ContainerPhase =
   | { kind: "created" }
-  | { kind: "running"; wrapper: ProcessId; main: ProcessId; started_ms: number }
+  | ({ kind: "running"; started_ms: number } & ContainerProcesses)
   | { kind: "exited"; started_ms: number; finished_ms: number; exit_code: number; reason: string; message: string };
 
 /** The state of a container, which is saved in `<root>/containers/<id>/state.json`. */

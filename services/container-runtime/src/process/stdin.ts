@@ -8,8 +8,8 @@ import { makePipes, openFifo } from "./pipes.ts";
 const writers = new Map<string, number>();
 
 /** Creates the pipe and returns its reading end for the container. The caller closes it after the start. */
-export async function openStdin(id: string, dir: string, uid: number): Promise<number> {
-  await makePipes([`${dir}/stdin`], uid);
+export function openStdin(id: string, dir: string, uid: number): number {
+  makePipes([`${dir}/stdin`], uid);
   const { reader, writer } = openFifo(`${dir}/stdin`);
   writers.set(id, writer);
   return reader;

@@ -93,25 +93,16 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
       writeFileSync(`${root}/proc/self/exe`, "", { mode: 0o755 });
     },
     container: () => ({ command: ["/proc/self/exe", "sh", "-c", "echo escaped"] }),
-    prints: "",
+    prints: /^[^\n]*exec container process[^\n]*No such file or directory$/,
   },
-  {
-    name: "CVE-2024-21626: a descriptor of the runtime is the working directory",
-    container: ({ volume }) => ({
-      ...annotated(`${volume}/sub`),
-      mounts: [mount(`${volume}/sub`, "/data")],
-      workingDir: "/proc/self/fd/110",
-    }),
-    refused: /chdir: no such file or directory/,
-  },
-  ...[4, 8].map((descriptor) => ({
-    name: `CVE-2024-21626: the same with descriptor ${descriptor}`,
+  ...[3, 4, 5, 6, 7, 8, 9, 10, 11, 12].map((descriptor) => ({
+    name: `CVE-2024-21626: descriptor ${descriptor} of the runtime is the working directory`,
     container: ({ volume }: NodePaths) => ({
       ...annotated(`${volume}/sub`),
       mounts: [mount(`${volume}/sub`, "/data")],
       workingDir: `/proc/self/fd/${descriptor}`,
     }),
-    refused: /chdir: no such file or directory/,
+    refused: /chdir .*: (No such file or|Not a) directory/,
   })),
   {
     name: "CVE-2016-9962, CVE-2024-21626: the container inherits open files of the runtime",
@@ -135,20 +126,20 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     name: "CVE-2021-30465: a link in a volume leads a mount onto the node's files",
     before: ({ volume, outside }) => link(outside, `${volume}/conf`),
     container: (paths) => inVolume(paths),
-    refused: /mount .* at \/data\/conf: no such file or directory/,
+    refused: /data\/conf.*: No such file or directory/,
   },
   {
     name: "CVE-2021-30465: the same, by a link through /proc",
     before: ({ volume }) => link("/proc/self/cwd/tmp", `${volume}/conf`),
     container: (paths) => inVolume(paths),
-    refused: /mount .* at \/data\/conf: no such file or directory/,
+    refused: /data\/conf.*: No such file or directory/,
   },
   {
     name: "CVE-2021-30465: the same, by a chain of ..",
     before: ({ volume }) => link("../../../../../../../../../../../bin", `${volume}/conf`),
     container: (paths) => inVolume(paths),
     // The chain ends at the container's own /bin, where there is no shell any more.
-    refused: /exec: "sh": no such file or directory/,
+    refused: /`sh` not found in \$PATH/,
   },
   {
     name: "CVE-2017-1002101, CVE-2021-25741, CVE-2024-23651: a subPath is exchanged for a link after it was checked",
@@ -157,7 +148,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
       link(outside, `${volume}/sub`);
     },
     container: ({ volume }) => ({ ...annotated(`${volume}/sub`), mounts: [mount(`${volume}/sub`, "/data")] }),
-    refused: /mount .*\/sub at \/data: too many symbolic links/,
+    refused: /mount .*\/sub at \/data: ELOOP: too many symbolic links/,
   },
   {
     name: "CVE-2019-16884, CVE-2023-28642: a volume at /proc turns off what is hidden there",
@@ -191,8 +182,8 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
       for (const name of ["console", "pts", "ptmx"]) link(outside, `${root}/dev/${name}`);
     },
     container: () => ({ tty: true }),
-    script: "echo /dev/pts/*; ls /dev/console 2>/dev/null | wc -l",
-    prints: "/dev/pts/ptmx\n0",
+    script: "echo /dev/pts/*; busybox stat -c %F,%t:%T /dev/console",
+    prints: "/dev/pts/0 /dev/pts/ptmx\ncharacter special file,88:0",
   },
   {
     name: "/etc/resolv.conf and /etc/hostname of the image lead to the node's files",
@@ -244,8 +235,13 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
   {
     name: "CVE-2022-0492: a release_agent of a cgroup, which the node would run",
     script:
-      "busybox mkdir /cg; busybox mount -t cgroup -o memory x /cg 2>/dev/null && echo mounted; busybox unshare --mount true 2>/dev/null && echo unshared; for f in /sys/fs/cgroup/release_agent /sys/fs/cgroup/*/release_agent; do { echo /x > $f; } 2>/dev/null && echo written; done; echo nothing",
+      "busybox mkdir /cg; busybox mount -t cgroup -o memory x /cg 2>/dev/null && echo mounted; busybox unshare --mount true 2>/dev/null && echo unshared; for f in /sys/fs/cgroup/release_agent /sys/fs/cgroup/*/release_agent; do test -e $f && { echo /x > $f; } 2>/dev/null && echo written; done; echo nothing",
     prints: "nothing",
+  },
+  {
+    name: "the container changes its own cgroups or those of others",
+    script: "busybox grep -cE ' cgroup2? rw' /proc/mounts",
+    prints: "0",
   },
   {
     name: "CVE-2022-0811: a sysctl of the whole node, such as the program for core dumps",
@@ -262,6 +258,20 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     script:
       "for n in '8 0' '253 0' '254 0' '259 0' '1 1'; do busybox mknod /d b $n; head -c 1 /d 2>/dev/null | wc -c; busybox rm -f /d; done 2>/dev/null",
     prints: "0\n0\n0\n0\n0",
+  },
+  {
+    name: "a device file in the root, in /dev or in /dev/shm",
+    script: "for f in /new /dev/new /dev/shm/new; do busybox mknod $f c 1 3; { echo x > $f; } 2>/dev/null || echo refused; done",
+    prints: "refused\nrefused\nrefused",
+  },
+  {
+    name: "the container changes the node's /dev/null",
+    script: "busybox chmod 600 /dev/null /proc/self/fd/0; busybox chown 7 /dev/null /proc/self/fd/0",
+  },
+  {
+    name: "crun gives the node's /dev/null to the container's user, as its stdin",
+    container: () => ({ linux: { securityContext: { runAsUser: { value: 1000 } } } }),
+    exec: ["/bin/busybox", "true"],
   },
   {
     name: "a device file in a volume",

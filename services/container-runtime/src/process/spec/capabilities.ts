@@ -26,12 +26,8 @@ export function capabilitySet(requested: Capability | undefined): string[] {
   return [...set].filter((name) => ALL.includes(name));
 }
 
-/** Returns the numbers of the capabilities that are not in `names`. */
-export function otherCapabilities(names: readonly string[]): number[] {
-  return ALL.flatMap((name, number) => (names.includes(name) ? [] : [number]));
-}
-
-/** Returns the set as a number with one bit for each capability. */
-export function capabilityBits(names: readonly string[]): bigint {
-  return names.reduce((bits, name) => bits | (1n << BigInt(ALL.indexOf(name))), 0n);
+/** Returns the capabilities in this process's bounding set. @param status the text of /proc/self/status */
+export function boundingSet(status: string): string[] {
+  const bits = BigInt(`0x${/^CapBnd:\s*(\w+)$/m.exec(status)?.[1] ?? "0"}`);
+  return ALL.filter((_, number) => (bits >> BigInt(number)) & 1n);
 }

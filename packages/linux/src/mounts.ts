@@ -1,0 +1,143 @@
+// The mount API (mount(2), open_tree(2), mount_setattr(2), move_mount(2)). All calls need CAP_SYS_ADMIN, and throw errors with a `code`.
+import { closeSync, openSync } from "node:fs";
+import { release } from "node:os";
+import { declare, setns, syscall } from "./syscalls.ts";
+
+/** Flags of mount(2). */
+export const MS = { NOSUID: 2, NODEV: 4, NOEXEC: 8, BIND: 0x1000, REC: 0x4000, SLAVE: 0x80000 } as const;
+
+const AT_FDCWD = -100;
+const AT_EMPTY_PATH = 0x1000;
+const AT_RECURSIVE = 0x8000;
+const CLONE_FS = 0x200;
+const CLONE_NEWNS = 0x20000;
+const MNT_DETACH = 2;
+const MOUNT_ATTR = { RDONLY: 1n, NODEV: 4n, IDMAP: 0x100000n } as const;
+const MOVE_MOUNT_F_EMPTY_PATH = 4;
+const O_CLOEXEC = 0x80000;
+const O_PATH = 0x200000;
+const OPEN_TREE_CLONE = 1;
+const RESOLVE_NO_SYMLINKS = 4n;
+
+const libc = {
+  mount: declare("int", "mount", ["const char *", "const char *", "const char *", "unsigned long", "const char *"]),
+  umount2: declare("int", "umount2", ["const char *", "int"]),
+  unshare: declare("int", "unshare", ["int"]),
+  fchdir: declare("int", "fchdir", ["int"]),
+};
+
+/** Whether the kernel is at least this version. */
+export function kernelAtLeast(major: number, minor: number, kernel = release()): boolean {
+  const [itsMajor = 0, itsMinor = 0] = kernel.split(".").map((part) => Number.parseInt(part, 10));
+  return itsMajor > major || (itsMajor === major && itsMinor >= minor);
+}
+
+export function mount(source: string, target: string, type: string, flags = 0, options = ""): void {
+  libc.mount(source, target, type, flags, options);
+}
+
+/** Unmounts at once. The file system lives on until nothing uses it any more. */
+export function detachMount(target: string): void {
+  libc.umount2(target, MNT_DETACH);
+}
+
+/**
+ * Runs `code` in a copy of this thread's mount namespace, which lives as long as the processes that `code` starts. It must be synchronous,
+ * or everything else in this process would run there too. Shared mounts still propagate in both directions until `code` changes that.
+ */
+export function inNewMountNamespace<T>(code: () => T): T {
+  const original = openSync("/proc/thread-self/ns/mnt", "r");
+  let workdir: number | undefined;
+  try {
+    workdir = openSync("/proc/thread-self/cwd", O_PATH);
+    // This fails if there would be no way back: in a user namespace that doesn't own its mount namespace.
+    libc.unshare(CLONE_FS);
+    setns(original, CLONE_NEWNS);
+    try {
+      libc.unshare(CLONE_NEWNS);
+      return code();
+    } finally {
+      setns(original, CLONE_NEWNS);
+      libc.fchdir(workdir);
+    }
+  } finally {
+    closeSync(original);
+    if (workdir !== undefined) closeSync(workdir);
+  }
+}
+
+export interface TreeOptions {
+  /** Whether to include the mounts below the path. */
+  recursive?: boolean;
+  /** Whether to fail with ELOOP if the path contains a symlink. Kernels before 5.6 can't check this. */
+  noSymlinks?: boolean;
+  /** These two apply to all mounts of the tree, and need Linux 5.12. */
+  readonly?: boolean;
+  nodev?: boolean;
+  /** A descriptor of a user namespace. Files of the host's root then appear to belong to its root, and so on (an ID-mapped mount). */
+  userNamespace?: number | undefined;
+}
+
+/** Makes a bind mount that isn't attached anywhere yet, and returns its descriptor. A copy of a shared mount is a peer of it. */
+export function cloneTree(path: string, options: TreeOptions = {}): number {
+  const recursive = options.recursive ? AT_RECURSIVE : 0;
+  const source = options.noSymlinks && kernelAtLeast(5, 6) ? openWithoutSymlinks(path) : openSync(path, O_PATH);
+  let tree: number;
+  try {
+    tree = syscall("open_tree", source, "", OPEN_TREE_CLONE | O_CLOEXEC | AT_EMPTY_PATH | recursive);
+  } finally {
+    closeSync(source);
+  }
+  const { readonly, nodev, userNamespace } = options;
+  const set = (readonly ? MOUNT_ATTR.RDONLY : 0n) | (nodev ? MOUNT_ATTR.NODEV : 0n) | (userNamespace === undefined ? 0n : MOUNT_ATTR.IDMAP);
+  if (set === 0n) return tree;
+  const attributes = struct(set, 0n, 0n, BigInt(userNamespace ?? 0));
+  try {
+    syscall("mount_setattr", tree, "", AT_EMPTY_PATH | recursive, attributes, attributes.length);
+  } catch (error) {
+    closeSync(tree);
+    throw error;
+  }
+  return tree;
+}
+
+/** Attaches what `cloneTree` has returned. The caller closes the descriptor. */
+export function attachTree(tree: number, target: string): void {
+  syscall("move_mount", tree, "", AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);
+}
+
+export function bindMount(source: string, target: string, options: TreeOptions = {}): void {
+  const tree = cloneTree(source, options);
+  try {
+    attachTree(tree, target);
+  } finally {
+    closeSync(tree);
+  }
+}
+
+/**
+ * Mounts an overlay. The options must fit into one page and have their own escaping, so directories are named by descriptors.
+ * @param lower the read-only layers, topmost first
+ * @param writable an empty directory for the changes, and another one on the same file system
+ */
+export function mountOverlay(target: string, lower: readonly string[], writable?: { upper: string; work: string }): void {
+  const descriptors: number[] = [];
+  const shortPath = (path: string) => {
+    const descriptor = openSync(path, O_PATH);
+    descriptors.push(descriptor);
+    return `/proc/self/fd/${descriptor}`;
+  };
+  try {
+    const upper = writable ? `,upperdir=${shortPath(writable.upper)},workdir=${shortPath(writable.work)}` : "";
+    mount("overlay", target, "overlay", 0, `lowerdir=${lower.map(shortPath).join(":")}${upper}`);
+  } finally {
+    for (const descriptor of descriptors) closeSync(descriptor);
+  }
+}
+
+function openWithoutSymlinks(path: string): number {
+  const how = struct(BigInt(O_PATH | O_CLOEXEC), 0n, RESOLVE_NO_SYMLINKS);
+  return syscall("openat2", AT_FDCWD, path, how, how.length);
+}
+
+const struct = (...fields: bigint[]): Buffer => Buffer.from(BigUint64Array.from(fields).buffer);

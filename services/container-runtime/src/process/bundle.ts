@@ -1,0 +1,158 @@
+// A container's OCI bundle: its config.json, its root file system, and everything else that config.json refers to.
+//
+// All of it is mounted in a mount namespace that only crun and its monitor are in. Nothing appears on the node, and nothing has to be
+// unmounted: the mounts disappear with these processes, however they exit.
+import { chmodSync, chownSync, closeSync, constants, existsSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { criErrors, isNodeRootfs } from "@flotilla/cri";
+import { attachTree, bindMount, cloneTree, kernelAtLeast, MS, mount, mountOverlay } from "@flotilla/linux/mounts.ts";
+import { mknod } from "@flotilla/linux/syscalls.ts";
+import { MountPropagation } from "@flotilla/rpc/cri";
+import { bindTree } from "./bind-tree.ts";
+import { DEVICES } from "./devices.ts";
+import type { Overlay } from "./image-volumes.ts";
+import type { Volume } from "./mounts.ts";
+import { BUNDLE, type SharedNamespace } from "./spec/input.ts";
+import type { Spec } from "./spec/types.ts";
+import type { IdRange } from "./user-namespace.ts";
+
+/** The writable layer over the node's own file system is in memory, since the state directory is part of the lower layer. */
+const UPPER_BYTES_MAX = 512 * 1024 * 1024;
+const CGROUPS = "/sys/fs/cgroup";
+
+export interface BundlePlan {
+  /** The container's state directory. Its path has no symlinks. */
+  dir: string;
+  spec: Spec;
+  /** The image's layer directories, topmost first. */
+  tree: readonly string[];
+  /** Whether the root is an overlay. If not, the image's files are in `<dir>/root` already, or "/" is bound there entry by entry. */
+  overlay: boolean;
+  /** Images that `volumes` show. */
+  overlays: readonly Overlay[];
+  /** Directories to create in the root file system, for the image's own volumes. These paths have no symlinks. */
+  directories: readonly string[];
+  volumes: readonly Volume[];
+  /** The namespaces to join. `path` is /proc/PID/ns/<kind>. */
+  namespaces: readonly { kind: SharedNamespace; path: string }[];
+  /** The ID mapping, if the pod has a user namespace. */
+  ids: IdRange | undefined;
+  inUserNamespace: boolean;
+}
+
+export const bundleOf = (dir: string): string => `${dir}/bundle`;
+
+/** The container's own /dev/null. crun changes the owner of a process's stdin, stdout and stderr, so they must never be the node's. */
+export const nullDeviceOf = (dir: string): string => `${bundleOf(dir)}/${BUNDLE.device("null")}`;
+
+/** Makes a bundle. It must run in a new mount namespace. @throws CriError */
+export function mountBundle(plan: BundlePlan): void {
+  const descriptors: number[] = [];
+  const keep = (descriptor: number) => {
+    descriptors.push(descriptor);
+    return descriptor;
+  };
+  try {
+    const users = plan.namespaces.find(({ kind }) => kind === "user");
+    const userNamespace = users && keep(openSync(users.path, "r"));
+    const clone = (volume: Volume) => keep(cloneVolume(volume, userNamespace));
+    // A volume with bidirectional propagation is cloned while this namespace's mounts are still peers of the node's.
+    const shared = plan.volumes.map((volume) =>
+      volume.propagation === MountPropagation.PROPAGATION_BIDIRECTIONAL ? clone(volume) : undefined,
+    );
+    mount("", "/", "", MS.REC | MS.SLAVE);
+    mountRoot(plan, userNamespace);
+    const bundle = bundleOf(plan.dir);
+    for (const [i, volume] of plan.volumes.entries()) {
+      attachTree(shared[i] ?? clone(volume), mountPoint(join(bundle, BUNDLE.volume(i)), volume.isFile));
+    }
+    // crun may be in the node's PID namespace, where the pod's pause process can't be seen.
+    for (const { kind, path } of plan.namespaces) mount(path, mountPoint(join(bundle, BUNDLE.namespace(kind)), true), "", MS.BIND);
+    makeDevices(bundle, plan.inUserNamespace);
+    hideUnusableCgroups();
+    writeFileSync(`${bundle}/config.json`, JSON.stringify(plan.spec), { mode: 0o600 });
+  } finally {
+    for (const descriptor of descriptors) closeSync(descriptor);
+  }
+}
+
+function cloneVolume({ at, source, readonly, nodev, noSymlinks, idMapped }: Volume, userNamespace: number | undefined): number {
+  // What is mounted inside of a read-only volume has to become read-only, too. Older kernels can't do that, so it is left out there.
+  const options = kernelAtLeast(5, 12) ? { recursive: true, readonly, nodev } : { recursive: !readonly };
+  return describeFailure(`mount ${source} at ${at}${idMapped ? ` ${ID_MAPPED}` : ""}`, () =>
+    cloneTree(source, { ...options, noSymlinks, userNamespace: idMapped ? userNamespace : undefined }),
+  );
+}
+
+const ID_MAPPED = "with the IDs of the pod's user namespace, which needs a file system such as ext4, xfs or btrfs";
+
+/** Mounts the bundle's directory, the root file system in it, and the images that volumes show. */
+function mountRoot({ dir, tree, overlay, overlays, directories, volumes, ids }: BundlePlan, userNamespace: number | undefined): void {
+  const bundle = mountPoint(bundleOf(dir), false);
+  const binds =
+    !overlay && isNodeRootfs(tree)
+      ? bindTree(
+          `${dir}/root`,
+          volumes.map(({ at }) => at),
+        )
+      : [];
+  for (const { source, target } of binds) describeFailure(`mount ${source}`, () => bindMount(source, target, { recursive: true }));
+  // The root of the pod's user namespace can't enter the state directory. crun starts in the bundle, and uses relative paths.
+  mount("tmpfs", bundle, "tmpfs", MS.NOSUID | MS.NOEXEC, "mode=711");
+  let layers = 0;
+  const forPod = (layer: string) => {
+    if (userNamespace === undefined) return layer;
+    const target = mountPoint(`${bundle}/layer-${layers++}`, false);
+    describeFailure(`mount the image ${ID_MAPPED}`, () => bindMount(layer, target, { userNamespace }));
+    return target;
+  };
+  for (const { lower, at } of overlays) describeFailure("mount the image of a volume", () => mountOverlay(at, lower.map(forPod)));
+  const rootfs = mountPoint(join(bundle, BUNDLE.rootfs), false);
+  if (overlay) {
+    const layer = mountPoint(`${dir}/layer`, false);
+    if (isNodeRootfs(tree)) mount("tmpfs", layer, "tmpfs", 0, `mode=755,size=${UPPER_BYTES_MAX}`);
+    const writable = { upper: mountPoint(`${layer}/upper`, false), work: mountPoint(`${layer}/work`, false) };
+    chmodSync(writable.upper, 0o755);
+    if (ids) chownSync(writable.upper, ids.first, ids.first);
+    const lower = tree.map(forPod);
+    describeFailure("mount the image", () => mountOverlay(rootfs, lower, writable));
+  } else bindMount(`${dir}/root`, rootfs, { recursive: true });
+  for (const directory of directories) {
+    const isNew = describeFailure(`create the volume ${directory}`, () => mkdirSync(rootfs + directory, { recursive: true }));
+    if (isNew && ids) chownSync(rootfs + directory, ids.first, ids.first);
+  }
+}
+
+/** The container gets its own device files, so that it can't change the owner or mode of the node's. */
+function makeDevices(bundle: string, inUserNamespace: boolean): void {
+  if (inUserNamespace) {
+    bindMount("/dev/null", mountPoint(join(bundle, BUNDLE.device("null")), true), { readonly: kernelAtLeast(5, 12) });
+    return;
+  }
+  for (const [name, [major, minor]] of Object.entries(DEVICES)) {
+    const path = join(bundle, BUNDLE.device(name));
+    mknod(path, constants.S_IFCHR, major, minor);
+    chmodSync(path, 0o666);
+  }
+}
+
+/** Even if it doesn't manage cgroups, crun refuses a host with both versions of them, and one without any, as after `ip netns exec`. */
+function hideUnusableCgroups(): void {
+  if (existsSync(`${CGROUPS}/cgroup.controllers`)) return;
+  const unusable = existsSync(`${CGROUPS}/memory`) ? `${CGROUPS}/unified` : CGROUPS;
+  if (existsSync(unusable)) mount("tmpfs", unusable, "tmpfs", MS.NOSUID | MS.NODEV | MS.NOEXEC, "mode=755");
+}
+
+function mountPoint(path: string, isFile: boolean): string {
+  if (isFile) writeFileSync(path, "");
+  else mkdirSync(path, { recursive: true });
+  return path;
+}
+
+function describeFailure<T>(what: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    throw criErrors.failed("failed to create task for container", `${what}: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,65 @@
+// The command line of crun (https://github.com/containers/crun), the OCI runtime that creates containers and runs commands in them.
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { type NonEmpty, unlessErrorCode } from "@flotilla/base";
+import { tool } from "@flotilla/cri";
+import { hasOtherUsers, inUserNamespace } from "@flotilla/process/proc.ts";
+import { bundleOf } from "./bundle.ts";
+import type { ProcessContext } from "./context.ts";
+import { boundingSet } from "./spec/capabilities.ts";
+import type { NodeFacts } from "./spec/input.ts";
+
+/** Files in a container's state directory. */
+export const PID_FILE = "pid";
+export const CONSOLE_SOCKET = "console";
+const LOG_FILE = "crun.log";
+
+export function readNodeFacts(hasPidNamespace: boolean): NodeFacts {
+  return {
+    arch: process.arch,
+    cgroupV2: existsSync("/sys/fs/cgroup/cgroup.controllers"),
+    inUserNamespace: inUserNamespace(),
+    hasOtherUsers: hasOtherUsers(),
+    hasPidNamespace,
+    capabilities: boundingSet(readFileSync("/proc/self/status", "utf8")),
+    mountBinary: tool("mount"),
+  };
+}
+
+/**
+ * crun runs in the container's cgroups, which the runtime manages itself. They have to outlast the container, because they tell whether it
+ * was OOM-killed, and a rootless node may have none.
+ */
+const crun = (rootDir: string): NonEmpty<string> => [tool("crun"), `--root=${rootDir}/crun`, "--cgroup-manager=disabled"];
+
+/** Returns the command that creates a container, waits for it, deletes it, and exits with its exit code. */
+export function runCommand({ rootDir, node }: ProcessContext, id: string, dir: string, terminal: boolean): NonEmpty<string> {
+  return [
+    ...crun(rootDir),
+    `--log=${dir}/${LOG_FILE}`,
+    "run",
+    `--bundle=${bundleOf(dir)}`,
+    `--pid-file=${dir}/${PID_FILE}`,
+    // A user other than the host's root may only have 200 keys.
+    ...(node.inUserNamespace ? ["--no-new-keyring"] : []),
+    // The address of a socket is too short for the whole path. crun's working directory is the bundle.
+    ...(terminal ? [`--console-socket=../${CONSOLE_SOCKET}`] : []),
+    id,
+  ];
+}
+
+/** Returns the command that runs a process in a container, and exits with its exit code. Relative paths start at its working directory. */
+export function execCommand({ rootDir }: ProcessContext, id: string, processFile: string, consoleSocket?: string): NonEmpty<string> {
+  return [...crun(rootDir), "exec", `--process=${processFile}`, ...(consoleSocket ? [`--console-socket=${consoleSocket}`] : []), id];
+}
+
+/** Returns why crun couldn't create a container, or undefined if it hasn't said. */
+export function lastError(dir: string): string | undefined {
+  const log = unlessErrorCode(["ENOENT"], () => readFileSync(`${dir}/${LOG_FILE}`, "utf8")) ?? "";
+  const line = log.trim().split("\n").at(-1);
+  return line?.replace(/^(\d{4}-\S+Z: )+/, "") || undefined;
+}
+
+/** Removes what crun knows about an exited container. It does that itself, unless it was killed. */
+export function removeState({ rootDir }: ProcessContext, id: string): void {
+  rmSync(`${rootDir}/crun/${id}`, { recursive: true, force: true });
+}

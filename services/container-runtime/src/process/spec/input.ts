@@ -1,0 +1,65 @@
+import type { LinuxContainerSecurityContext } from "@flotilla/rpc/cri";
+import type { Volume } from "../mounts.ts";
+import type { IdRange } from "../user-namespace.ts";
+import type { User } from "../users.ts";
+
+/** What the node's kernel and the runtime's own privileges allow. */
+export interface NodeFacts {
+  /** As in `process.arch`. */
+  arch: string;
+  cgroupV2: boolean;
+  /** Whether the runtime itself runs in a user namespace (rootless). */
+  inUserNamespace: boolean;
+  /** Whether there are users and groups other than root. */
+  hasOtherUsers: boolean;
+  /** Whether the node has a PID namespace that the runtime isn't in. */
+  hasPidNamespace: boolean;
+  /** The runtime's bounding set. No container gets more. */
+  capabilities: readonly string[];
+  /** The path of mount(8). */
+  mountBinary: string;
+}
+
+/** Namespaces that a container can share with its pod, by their names in /proc/PID/ns. */
+export type SharedNamespace = "net" | "uts" | "ipc" | "pid" | "user";
+
+/** What a process in a container depends on: the container's command, or one of `kubectl exec`. */
+export interface ProcessInput {
+  node: NodeFacts;
+  security: LinuxContainerSecurityContext | undefined;
+  args: readonly string[];
+  env: Readonly<Record<string, string>>;
+  cwd: string;
+  user: User;
+  terminal: boolean;
+}
+
+export interface SpecInput extends ProcessInput {
+  /** The absolute path of the bundle. */
+  bundle: string;
+  /** Whether the image is the node's own file system. */
+  isNodeRootfs: boolean;
+  /** The namespaces of the pod, or of another container, that the container joins. */
+  joins: readonly SharedNamespace[];
+  /** The ID mapping, if the pod has a user namespace. */
+  ids: IdRange | undefined;
+  /** Outer ones come before inner ones. */
+  volumes: readonly Volume[];
+  /** The contents of the file that a Localhost seccomp profile names. */
+  seccompFile: string;
+}
+
+/** Paths in the bundle, relative to it. `bundle.ts` creates them. */
+export const BUNDLE = {
+  rootfs: "rootfs",
+  volume: (index: number) => `volume-${index}`,
+  namespace: (kind: SharedNamespace) => `namespace-${kind}`,
+  device: (name: string) => `device-${name}`,
+};
+
+/**
+ * Whether device files that the container creates must be unusable, since they would expose the node's disks. containerd uses a device
+ * cgroup for this, which a node may not have, so all writable mounts get the flag nodev instead. In a user namespace, mknod(2) fails anyway.
+ */
+export const needsNodev = ({ security, node, ids }: Pick<SpecInput, "security" | "node" | "ids">): boolean =>
+  !security?.privileged && !node.inUserNamespace && !ids;
