@@ -21,7 +21,7 @@ export interface Step {
   /** The shell command, including its here-document. */
   command: string;
   /** Maps each kubectl version to its output. The newest version's output has the key "". */
-  answers: Map<string, string>;
+  outputs: Map<string, string>;
 }
 
 const VERSIONS = /^\[((?:1\.\d+)(?:, 1\.\d+)*)\]$/;
@@ -40,11 +40,11 @@ export function readTranscript(path: string): Step[] {
     if (end)
       do command.push(lines[at]!);
       while (lines[at++] !== end);
-    const answers = new Map<string, string>();
+    const outputs = new Map<string, string>();
     let versions = [""];
     let text: string[] = [];
     const close = () => {
-      for (const version of versions) answers.set(version, text.join("\n").trimEnd());
+      for (const version of versions) outputs.set(version, text.join("\n").trimEnd());
     };
     // A heading only begins after an empty line, since the output of a program may also contain lines with "#".
     const ends = (line: number) => lines[line]!.startsWith("$ ") || (lines[line]!.startsWith("# ") && lines[line - 1] === "");
@@ -57,7 +57,7 @@ export function readTranscript(path: string): Step[] {
       } else text.push(lines[at]!);
     }
     close();
-    steps.push({ comment: comment.join("\n"), command: command.join("\n"), answers });
+    steps.push({ comment: comment.join("\n"), command: command.join("\n"), outputs });
     comment = [];
   }
   return steps;

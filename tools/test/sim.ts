@@ -48,8 +48,8 @@ const firstLine = (error: unknown) => messageOf(error).split("\n")[0];
 async function etcdSimulation(): Promise<Simulation> {
   const { simulateEtcd } = await import("../../services/etcd/src/simulation/simulate.ts");
   return async (seed, print) => {
-    const { answered, operations, revisions, terms } = await simulateEtcd({ seed, print });
-    return `${operations} operations, ${answered} completed; ${revisions} revisions, ${terms} terms`;
+    const { completed, operations, revisions, terms } = await simulateEtcd({ seed, print });
+    return `${operations} operations, ${completed} completed; ${revisions} revisions, ${terms} terms`;
   };
 }
 

@@ -8,12 +8,12 @@ import { dockerCredentials } from "./registries.ts";
 test("credential helpers are invoked as Docker does, with the config file's auths as the fallback", async () => {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-helper-"));
   const path = process.env["PATH"];
-  const answer = `read -r server; case $server in
+  const response = `read -r server; case $server in
     registry.example:5000) echo '{"Username": "me", "Secret": "pass"}';;
     https://index.docker.io/v1/) echo '{"Username": "<token>", "Secret": "refresh"}';;
     *) echo "credentials not found in native keychain"; exit 1;;
   esac`;
-  writeFileSync(join(dir, "docker-credential-test"), `#!/bin/sh\n[ "$1" = get ] || exit 2\n${answer}\n`, { mode: 0o755 });
+  writeFileSync(join(dir, "docker-credential-test"), `#!/bin/sh\n[ "$1" = get ] || exit 2\n${response}\n`, { mode: 0o755 });
   const file = join(dir, "config.json");
   const auths = { "other.example": { username: "from", password: "file" } };
   writeFileSync(

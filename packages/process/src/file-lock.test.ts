@@ -25,8 +25,8 @@ async function otherHolder(t: TestContext, path: string, kind: LockKind) {
     setInterval(() => {}, 1000);`;
   const other = spawn(process.execPath, ["--input-type=module", "-e", script], { stdio: ["ignore", "pipe", "inherit"] });
   t.after(() => other.kill("SIGKILL"));
-  const [answer] = await once(other.stdout, "data");
-  assert.equal(String(answer), "true\n");
+  const [response] = await once(other.stdout, "data");
+  assert.equal(String(response), "true\n");
   return other;
 }
 

@@ -57,7 +57,7 @@ test("/metrics requires authorization by the API server, while /healthz is unaut
   const forbidden = (user: string) => `403 forbidden: User "${user}" cannot get path "/metrics"`;
   try {
     assert.equal(await get("/healthz"), "200 ok");
-    for (const [who, answer] of [
+    for (const [who, reply] of [
       [{}, forbidden("system:anonymous")],
       [bearer("nonsense"), "401 Unauthorized"],
       [bearer("jane"), forbidden("jane")],
@@ -66,7 +66,7 @@ test("/metrics requires authorization by the API server, while /healthz is unaut
       [certificate("admin", ["system:masters"]), "200 up 1"],
       [certificate("admin", ["system:masters"], createCa("somebody else", env)), "401 Unauthorized"],
     ] as const) {
-      assert.equal(await get("/metrics", who), answer);
+      assert.equal(await get("/metrics", who), reply);
     }
     // While the API server is unreachable, users that aren't cached are denied.
     api.react("create", "*", () => {

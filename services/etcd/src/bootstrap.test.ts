@@ -24,7 +24,7 @@ test("a new member joins if only some of the others know of it already", async (
   const dial = (url: string) => {
     const router = new Router(1 << 20);
     router.unary(`${PEER_PATH}/Members`, (_, call) => call.reply(encodeMembers("7", known.get(url)!)));
-    return new SimConnection({ forth: queueMicrotask, back: queueMicrotask, caller: runInline, callee: runInline }, () => router);
+    return new SimConnection({ toServer: queueMicrotask, toClient: queueMicrotask, caller: runInline, callee: runInline }, () => router);
   };
   const flags = ["--name=c", "--data-dir=/c", "--initial-advertise-peer-urls=http://c:2380", "--initial-cluster-state=existing"];
   const config = configOf(parseFlags(FLAGS, [...flags, "--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380"]));

@@ -25,11 +25,11 @@ export async function playSession(session: string, run: (given: CommandRequest) 
   const namespace = `demo-${Number.parseInt(session, 10)}`;
   await run({ namespace, command: `kubectl create namespace ${namespace}` });
   const steps = readTranscript(join(SESSIONS, session)).filter(({ command }) => !DIFFERENCES.some(([pattern]) => pattern.test(command)));
-  for (const { command, answers } of steps) {
+  for (const { command, outputs } of steps) {
     const { output, code } = await run({ namespace, command: command.replace(/\bdemo\b/g, namespace) });
     const printed = (code === 0 ? output : `${output.trimEnd()}\n(exit ${code})`).replaceAll(namespace, "demo");
     // The recorded cluster has only one worker.
-    assert.equal(normalize(printed.replace(/\bworker\d\b/g, "worker1")), answers.get(""), `$ ${command}`);
+    assert.equal(normalize(printed.replace(/\bworker\d\b/g, "worker1")), outputs.get(""), `$ ${command}`);
   }
   await run({ namespace, command: "kubectl delete deployments,replicasets,pods --all --force" });
   return steps.length;

@@ -88,12 +88,12 @@ describe("a cluster with the simulated cloud provider", { concurrency: 1, skip: 
       "an address",
       async () => (await cluster.json("get", "service", "web")).status.loadBalancer.ingress?.[0]?.ip,
     );
-    const answers = async () => (await (await fetch(`http://${ip}/`, { signal: AbortSignal.timeout(3_000) })).text()) === "hello\n";
-    await eventually("an answer", async () => (await answers().catch(() => false)) || undefined);
+    const responds = async () => (await (await fetch(`http://${ip}/`, { signal: AbortSignal.timeout(3_000) })).text()) === "hello\n";
+    await eventually("a response", async () => (await responds().catch(() => false)) || undefined);
     await cluster.flotilla(["cloud", "stop", "worker1"]);
     const shutdown = "node.cloudprovider.kubernetes.io/shutdown";
     await eventually("the taint", async () => (await taints("worker1")).includes(shutdown) || undefined);
-    await eventually("an answer", async () => (await answers().catch(() => false)) || undefined);
+    await eventually("a response", async () => (await responds().catch(() => false)) || undefined);
     await cluster.flotilla(["cloud", "start", "worker1"]);
     await eventually("no taint", async () => !(await taints("worker1")).includes(shutdown) || undefined);
   });

@@ -94,8 +94,8 @@ test("users are authenticated by certificate and by signed token on every member
 });
 
 async function authenticate(c: EtcdClient, name: string, password: string): Promise<string> {
-  const answer = await c.call("/etcdserverpb.Auth/Authenticate", rpc.AuthenticateRequest.encode({ name, password }).finish());
-  return rpc.AuthenticateResponse.decode(answer).token;
+  const response = await c.call("/etcdserverpb.Auth/Authenticate", rpc.AuthenticateRequest.encode({ name, password }).finish());
+  return rpc.AuthenticateResponse.decode(response).token;
 }
 
 async function putWith(c: EtcdClient, token: string, key: string): Promise<void> {

@@ -67,7 +67,7 @@ async function check(cluster: TestCluster, name: string, version: string): Promi
   printed.set(name, (printed.get(name) ?? new Map()).set(version, outputs));
   if (UPDATE) return;
   for (const [index, step] of steps.entries()) {
-    const expected = step.answers.get(version) ?? step.answers.get("")!;
+    const expected = step.outputs.get(version) ?? step.outputs.get("")!;
     assert.equal(outputs[index], expected, `$ ${step.command}`);
   }
 }

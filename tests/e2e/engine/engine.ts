@@ -45,7 +45,7 @@ export class Engine {
     const script = ["cd /", "ip link set lo up", ...hidden, `exec dockerd ${[...flags, ...cgroups].join(" ")}`].join(" && ");
     const engine = this.spawn(["unshare", "--mount", "--net", "--pid", "--kill-child", "--mount-proc", "sh", "-c", script]);
     this.client = this.spawn(["unshare", "--net", "sh", "-c", "ip link set lo up && exec sleep infinity"]);
-    await eventually("the engine answers", () => this.run("docker", ["version"]));
+    await eventually("the engine responds", () => this.run("docker", ["version"]));
     const forward = (child: ChildProcess, side: string) =>
       this.spawn([...inNetworkOf(child), process.execPath, FORWARD, side, this.dir, ...ports]);
     forward(engine, "connect");

@@ -133,7 +133,7 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
     const pod = (await berlin.quick("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].metadata.name}")).trim();
     const sendRequest = () => berlin.kubectl("exec", pod, "--", "wget", "-qO-", "http://web.default.svc.clusterset.local");
     const seen = new Set<string>();
-    await eventually("both clusters answer", async () => {
+    await eventually("both clusters respond", async () => {
       seen.add((await sendRequest()).trim());
       return seen.size === 2;
     });

@@ -75,7 +75,7 @@ describe("multiple control plane hosts", { concurrency: 1, skip: process.getuid?
     hosts[0]!.powerOff();
     hosts = hosts.slice(1);
     await point(hosts[0]!);
-    await eventually("the others answer", () => kube(hosts[0]!, "get", "configmap", "before"));
+    await eventually("the others respond", () => kube(hosts[0]!, "get", "configmap", "before"));
     await eventually("and take changes", () => kube(hosts[1]!, "create", "configmap", "after"));
   });
 });

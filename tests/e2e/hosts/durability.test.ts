@@ -56,7 +56,7 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
     const before = confirmed.size;
     await eventually("further writes are confirmed", () => confirmed.size > before + 5, RECOVERY_MS);
     for (const name of hosts.keys()) {
-      const missing = await eventually(`the API server of ${name} answers`, () => missingOn(name), RECOVERY_MS);
+      const missing = await eventually(`the API server of ${name} responds`, () => missingOn(name), RECOVERY_MS);
       assert.deepEqual(missing, [], `${name} lacks confirmed objects`);
     }
   };

@@ -64,11 +64,11 @@ describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getui
   test("hosts can be partitioned, and the partition expires", async () => {
     const { podIP } = JSON.parse(await kube(["get", "pod", "there", "-o", "json"])).status;
     const fetch = () => berlin.sh(`timeout 3 busybox wget -q -O - http://${podIP}:8080/`);
-    await eventually("the pod on the other host answers", fetch);
+    await eventually("the pod on the other host responds", fetch);
     assert.match(await flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", "20s"), /stop it early with: flotilla chaos stop/);
     await assert.rejects(fetch(), "nothing gets there");
     await eventually("the fault has lost packets", async () => /packets lost/.test(await flotilla("chaos", "ls")));
-    await eventually("the pod answers again", fetch);
+    await eventually("the pod responds again", fetch);
     assert.equal(await berlin.sh("nft list tables | grep fault || true"), "");
   });
 
@@ -125,7 +125,7 @@ describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getui
       /Renew them, and restart what uses them: flotilla certs renew all --restart/.test((await berlin.flotilla("status")).stderr),
     );
     assert.match(await flotilla("certs", "renew", "all", "--restart"), /^certificate for serving the Kubernetes API renewed$/m);
-    await eventually("the API answers again", () => kube(["get", "nodes"]));
+    await eventually("the API responds again", () => kube(["get", "nodes"]));
     await eventually("all is well", async () => (await status()).warnings === undefined);
   });
 

@@ -56,7 +56,7 @@ done
 [ -e /sys/fs/cgroup/cgroup.controllers ] && mkdir -p /sys/fs/cgroup/${cgroupOf(host)}
 true`);
   background(host, "containerd", "exec containerd");
-  await eventually("containerd answers", () => host.sh("ctr version"));
+  await eventually("containerd responds", () => host.sh("ctr version"));
   // As in kubeadm's systemd unit for the kubelet.
   background(
     host,

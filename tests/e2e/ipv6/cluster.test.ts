@@ -50,7 +50,7 @@ describe("a cluster with IPv6 only", { concurrency: 1, skip: process.getuid?.() 
       return (await cluster.json("get", "service", "balanced")).status.loadBalancer.ingress;
     });
     assert.ok(isIPv6(ip));
-    await eventually("an answer", async () => (await (await fetch(`http://[${ip}]/`)).text()) === "from inside\n");
+    await eventually("a response", async () => (await (await fetch(`http://[${ip}]/`)).text()) === "from inside\n");
   });
 
   test("down leaves nothing behind", async () => {

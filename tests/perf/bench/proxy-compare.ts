@@ -50,7 +50,7 @@ async function waitUntilServing(port: number): Promise<void> {
     if (reply?.ok) return;
     await delay(50);
   }
-  throw new Error(`nothing answers on port ${port}`);
+  throw new Error(`nothing responds on port ${port}`);
 }
 
 /** Returns the requests per second. @throws Error if any request fails */

@@ -44,7 +44,7 @@ export default async function soak(argv: string[]): Promise<number> {
       await healthy(cluster);
     }
     await ledger.stop();
-    const lost = await eventually("Redis answers", async () => ({ numbers: await ledger.lost() }));
+    const lost = await eventually("Redis responds", async () => ({ numbers: await ledger.lost() }));
     if (lost.numbers.length > 0) problems.push(`Redis has lost ${lost.numbers.length} acknowledged writes: ${lost.numbers.slice(0, 20)}`);
     console.log(`Redis: ${ledger.acknowledged.length} acknowledged writes, ${lost.numbers.length} lost; ${ledger.failures} writes failed`);
   } catch (error) {
@@ -96,6 +96,6 @@ async function healthy(cluster: TestCluster): Promise<void> {
     await cluster.kubectl("rollout", "status", workload, `--timeout=${HEALTHY_TIMEOUT_MS / 1000}s`);
   }
   const url = (await cluster.flotilla(["service", "webui", "--url"])).trim();
-  const before = await eventually("the page of DockerCoins answers", async () => ({ hashes: await hashes(url) }));
+  const before = await eventually("the page of DockerCoins responds", async () => ({ hashes: await hashes(url) }));
   await eventually("DockerCoins mines", async () => (await hashes(url)) !== before.hashes);
 }

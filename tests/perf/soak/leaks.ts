@@ -127,7 +127,7 @@ class Testbed {
     await cluster.kubectl("rollout", "status", "deployment/web", "--timeout=90s");
     const { hostname, port } = new URL((await cluster.flotilla(["service", "web", "--url"])).trim());
     const service = { host: hostname, port: Number(port) };
-    await eventually("the Service answers", async () => (await makeConnections(service.host, service.port, 1)) === 0);
+    await eventually("the Service responds", async () => (await makeConnections(service.host, service.port, 1)) === 0);
     const api = new ApiAccess(cluster.kubeconfig, { connections: 16, timeout_ms: 30_000 });
     const nodes = (await cluster.status()).nodes.filter(({ role }) => role === "control-plane");
     const leaders = new EtcdLeaders(

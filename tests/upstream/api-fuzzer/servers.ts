@@ -48,8 +48,13 @@ async function aggregateRoles(upstream: Client): Promise<void> {
   for (const name of ["view", "edit", "admin"]) {
     const { body } = await upstream.send({ method: "GET", path: `${path}?labelSelector=rbac.authorization.k8s.io/aggregate-to-${name}` });
     const rules = (body as { items: ClusterRole[] }).items.flatMap((role) => role.rules ?? []);
-    const answer = await upstream.send({ method: "PATCH", path: `${path}/${name}`, body: { rules }, type: "application/merge-patch+json" });
-    if (answer.status !== 200) throw new Error(`upstream's role ${name} got no rules: ${JSON.stringify(answer.body)}`);
+    const response = await upstream.send({
+      method: "PATCH",
+      path: `${path}/${name}`,
+      body: { rules },
+      type: "application/merge-patch+json",
+    });
+    if (response.status !== 200) throw new Error(`upstream's role ${name} got no rules: ${JSON.stringify(response.body)}`);
   }
 }
 

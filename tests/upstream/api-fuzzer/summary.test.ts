@@ -15,10 +15,10 @@ test("responses that differ only in upstream's descriptions are counted separate
       .map((line) => line.trim().split(/ {2,}/))
       .map(([count, , name]) => [name, count]),
   );
-  assert.equal(lines[0], "6 answers:");
-  assert.equal(counted["the same to the last letter"], "3");
+  assert.equal(lines[0], "6 responses:");
+  assert.equal(counted["identical"], "3");
   assert.equal(counted[`only ${DESCRIPTIONS} differ (allowed)`], "1");
   assert.equal(counted[`only ${other} differ (allowed)`], "1");
   assert.equal(counted["other words"], "1");
-  assert.match(lines.at(-1)!, /60\.00 % of 5 answers/);
+  assert.match(lines.at(-1)!, /60\.00 % of 5 responses/);
 });

@@ -2,7 +2,7 @@
 import { ALLOWED, DESCRIPTIONS, NONDETERMINISTIC } from "../../../services/apiserver/src/integration/differential/allowed.ts";
 import { KINDS, type Verdict } from "../../../services/apiserver/src/integration/differential/cases.ts";
 
-const SAME = "the same to the last letter";
+const SAME = "identical";
 const onlyIn = (name: string) => (name === NONDETERMINISTIC ? `${name} (allowed)` : `only ${name} differ (allowed)`);
 /** A response with several allowed differences counts toward the last of them in this list. */
 const OUTCOMES = [SAME, ...ALLOWED.map(({ name }) => onlyIn(name)), ...[...KINDS].reverse()];
@@ -22,9 +22,9 @@ export class Summary {
     const others = total - this.counts.get(onlyIn(DESCRIPTIONS))!;
     const percent = (count: number, of: number) => `${((100 * count) / Math.max(of, 1)).toFixed(2)} %`;
     return [
-      `${total} answers:`,
+      `${total} responses:`,
       ...[...this.counts].map(([outcome, count]) => `${String(count).padStart(7)}  ${percent(count, total).padStart(8)}  ${outcome}`),
-      `Without those that only differ in ${DESCRIPTIONS}, ${percent(this.counts.get(SAME)!, others)} of ${others} answers are ${SAME}.`,
+      `Without those that only differ in ${DESCRIPTIONS}, ${percent(this.counts.get(SAME)!, others)} of ${others} responses are ${SAME}.`,
     ];
   }
 }

@@ -44,10 +44,10 @@ export class Api {
         response.on("data", (chunk: Buffer) => chunks.push(chunk));
         response.on("error", reject);
         response.on("end", () => {
-          const answer = Buffer.concat(chunks).toString();
+          const reply = Buffer.concat(chunks).toString();
           const status = response.statusCode!;
-          if (status < 300) resolve(JSON.parse(answer));
-          else reject(new ApiError(`${method} ${path}: ${status} ${answer}`, status));
+          if (status < 300) resolve(JSON.parse(reply));
+          else reject(new ApiError(`${method} ${path}: ${status} ${reply}`, status));
         });
       });
       sent.on("error", reject);

@@ -20,8 +20,8 @@ export class MetricsServer {
     this.side = side;
     const file = (name: string) => readFileSync(join(side.dir, name));
     this.server = createServer({ cert: file("apiserver.crt"), key: file("apiserver.key") }, (request, response) => {
-      this.answer(request.url!).then(
-        (answer) => response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(answer)),
+      this.respond(request.url!).then(
+        (body) => response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body)),
         (error: Error) => response.writeHead(500).end(error.message),
       );
     });
@@ -53,7 +53,7 @@ export class MetricsServer {
     this.server.closeAllConnections();
   }
 
-  private async answer(url: string): Promise<Json> {
+  private async respond(url: string): Promise<Json> {
     const [, namespace, query = ""] = /\/namespaces\/([^/]+)\/pods(\?.*)?$/.exec(url) ?? [];
     if (namespace === undefined) {
       const pods = { name: "pods", singularName: "", namespaced: true, kind: "PodMetrics", verbs: ["get", "list"] };

@@ -18,9 +18,9 @@ const RESPONSES: Record<string, object> = {
 test("delete --all ignores objects that others have deleted since they were listed", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), "kubectl-delete-"));
   const server = createServer((request, response) => {
-    const answer = request.method === "GET" ? RESPONSES[request.url!.replace(/\?.*/, "")] : undefined;
+    const reply = request.method === "GET" ? RESPONSES[request.url!.replace(/\?.*/, "")] : undefined;
     const missing = { kind: "Status", apiVersion: "v1", status: "Failure", reason: "NotFound", code: 404, message: 'pods "web" not found' };
-    response.writeHead(answer ? 200 : 404, { "content-type": "application/json" }).end(JSON.stringify(answer ?? missing));
+    response.writeHead(reply ? 200 : 404, { "content-type": "application/json" }).end(JSON.stringify(reply ?? missing));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => {

@@ -37,11 +37,11 @@ describe("recorded sessions with our own kubectl", () => {
       await run("kubectl wait --for=create serviceaccount/default"); // pods can't be created before
       const steps = readTranscript(join(SESSIONS, file));
       let same = 0;
-      for (const { command, answers } of steps) {
+      for (const { command, outputs } of steps) {
         const output = (await run(command.replace(/\bdemo\b/g, namespace)))?.replaceAll(namespace, "demo");
-        if (output === answers.get("")) same++;
+        if (output === outputs.get("")) same++;
         else if (output !== undefined && !DIFFERENCES.some(([pattern]) => pattern.test(command)))
-          assert.equal(output, answers.get(""), `$ ${command}`);
+          assert.equal(output, outputs.get(""), `$ ${command}`);
       }
       t.diagnostic(`${same} of ${steps.length} steps print the same`);
       await run(`kubectl delete deployments,replicasets,pods --all --force`);

@@ -11,7 +11,7 @@ const SERVER = `require("node:http").createServer((_, response) => response.end(
 const CLIENT = `
 console.log("ready");
 process.stdin.on("data", () => {
-  const request = require("node:http").get("http://10.9.9.2/", { agent: false }, (answer) => answer.on("data", (text) => console.log(String(text))));
+  const request = require("node:http").get("http://10.9.9.2/", { agent: false }, (reply) => reply.on("data", (text) => console.log(String(text))));
   request.on("error", (error) => console.log(error.code));
 });`;
 

@@ -122,8 +122,8 @@ test("connections that don't use HTTP/1 are tunneled", async () => {
   await once(proxy.server, "listening");
   const client = connect((proxy.server.address() as AddressInfo).port, "127.0.0.1");
   client.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-  const [answer] = await once(client, "data");
-  assert.match(answer.toString(), /^PRI \* HTTP\/2\.0/);
+  const [reply] = await once(client, "data");
+  assert.match(reply.toString(), /^PRI \* HTTP\/2\.0/);
   client.destroy();
   proxy.close();
   app.close();

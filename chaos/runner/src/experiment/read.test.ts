@@ -67,7 +67,7 @@ const WRONG: [string, string, RegExp][] = [
     /spec\.load: Required value: spec\.expect\.linearizable needs a load with `etcd`/,
   ],
   [
-    "a limit for answers that nobody gets",
+    "a limit for responses that nobody gets",
     experiment([kill], { expect: { staleness: "1s" } }),
     /spec\.load: Required value: spec\.expect\.staleness needs a load that reads/,
   ],

@@ -11,7 +11,7 @@ test("successful requests of all runs are aggregated, before and since the fault
     injected_ms: 1000,
     series: [{ name: "writes", kind: "write" as const, samples: [...before, ...after] }],
   });
-  assert.deepEqual(latencies([run([sample(900, 300), sample(950, 5000, "no answer")]), run([sample(1000, 100)])]), [
+  assert.deepEqual(latencies([run([sample(900, 300), sample(950, 5000, "no response")]), run([sample(1000, 100)])]), [
     {
       load: "writes",
       before: { count: 200, p50: 50, p90: 90, p99: 99 },

@@ -93,9 +93,9 @@ test("a run fails if it exceeds a limit or loses an acknowledged write", () => {
 test("a run fails if etcd is not linearizable, regardless of its metrics", () => {
   const history = { name: "etcd", operations: 9, events: 4, violations: [], watches: [] };
   assert.equal(evaluateRun({ ...run, histories: [history] }, { ...expect, linearizable: true, watches: "complete" }).verdict, "passed");
-  const stale = { ...history, violations: ["x: no order of the 3 operations explains the answers\nmore"] };
+  const stale = { ...history, violations: ["x: no order of the 3 operations explains the responses\nmore"] };
   assert.deepEqual(evaluateRun({ ...run, histories: [stale] }, expect).reasons, [
-    "etcd is not linearizable: x: no order of the 3 operations explains the answers",
+    "etcd is not linearizable: x: no order of the 3 operations explains the responses",
   ]);
   assert.equal(
     evaluateRun({ ...run, histories: [{ ...history, watches: ["watch 1: put x at 3 was never delivered"] }] }, expect).verdict,

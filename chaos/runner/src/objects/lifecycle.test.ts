@@ -25,7 +25,7 @@ test("the annotation pauses a fault, unless it is instantaneous", () => {
 
 test("the status records what was done to each target", () => {
   const injected = recorded(newRecord("default/web"), "Apply", "paused", false, CREATED_MS);
-  const failed = recorded(newRecord("default/db"), "Apply", "no answer", true, CREATED_MS);
+  const failed = recorded(newRecord("default/db"), "Apply", "no response", true, CREATED_MS);
   const conditions = (records: Parameters<typeof statusOf>[1]) =>
     statusOf({ phase: "Run" }, records).conditions.flatMap(({ type, status }) => (status === "True" ? [type] : []));
   assert.deepEqual(conditions([injected]), ["Selected", "AllInjected"]);

@@ -18,7 +18,7 @@ const shortest = {
 const outcome = {
   verdict: "failed",
   failoverShortcuts: ["early-election", "endpoint-retry"],
-  reasons: ["etcd is not linearizable: x: no order of the 2 operations explains the answers"],
+  reasons: ["etcd is not linearizable: x: no order of the 2 operations explains the responses"],
   experiment: { metadata: { name: "x" }, spec: { description: "<b>bold</b>", expect: { recovery: "2m", election: "1s" } } },
   runs: [
     {

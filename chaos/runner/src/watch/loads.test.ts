@@ -20,7 +20,7 @@ async function writer() {
   }
   return { write: () => attempt(signal), withheld, finish };
 }
-const timeOut = () => Promise.reject(new Error("no answer"));
+const timeOut = () => Promise.reject(new Error("no response"));
 
 test("a write that timed out and is applied after later ones doesn't look like a loss of these", async () => {
   const { write, withheld, finish } = await writer();

@@ -100,7 +100,7 @@ test("WebSockets are proxied, and keystrokes in a terminal count as use", async 
     const socket = open(path);
     socket.on("message", (text) => received.push(String(text)));
     socket.on("open", () => socket.send(path));
-    await eventually("the answer", () => received.includes(`heard ${path}`));
+    await eventually("the response", () => received.includes(`heard ${path}`));
     socket.close();
     await once(socket, "close");
     if (path.endsWith("stream")) assert.deepEqual(used, []);

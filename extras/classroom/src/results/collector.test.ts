@@ -28,7 +28,7 @@ test("results of running clusters are saved, and those of other clusters are ret
   const rows = [{ number: "01", name: "parts", done: 4, steps: 4 }] as LabRow[];
   const fetchResults = async (server: string, token: string, student: string): Promise<LabResults> => {
     requests.push([server, token, student]);
-    if (student === "eva") throw new Error("it doesn't answer");
+    if (student === "eva") throw new Error("it doesn't respond");
     return { classroom: { student, labs: rows }, results: "{}" };
   };
   const locator = { serverOf: (cluster: string) => (cluster === "math-ben" ? undefined : `${cluster}:7069`) } as unknown as ClusterLocator;

@@ -32,18 +32,18 @@ export class SimulatedKubeletClient extends KubeletClient {
       const wire = this.process.wireTo(kubelet.process, lost);
       kubelet.process.exited.addEventListener("abort", lost, { once: true });
       const response = new FakeResponse(async ({ status, body }) => {
-        wire.back(() => {
+        wire.toClient(() => {
           message.statusCode = status;
           resolve(message as unknown as IncomingMessage); // the API server only uses these members
         });
-        for await (const chunk of body) wire.back(() => message.chunks.push(Buffer.from(chunk)));
+        for await (const chunk of body) wire.toClient(() => message.chunks.push(Buffer.from(chunk)));
         kubelet.process.exited.removeEventListener("abort", lost);
-        wire.back(() => message.end());
+        wire.toClient(() => message.end());
       });
-      const leave = () => wire.forth(() => response.destroy());
+      const leave = () => wire.toServer(() => response.destroy());
       signal?.addEventListener("abort", leave, { once: true });
       message.once("destroy", leave);
-      wire.forth(() => kubelet.request(path, response));
+      wire.toServer(() => kubelet.request(path, response));
     });
   }
 
@@ -56,26 +56,26 @@ export class SimulatedKubeletClient extends KubeletClient {
     kubelet.process.exited.addEventListener("abort", lost, { once: true });
     const remote: CommandClient = {
       stdout: (data) => {
-        wire.back(() => client.stdout(data));
+        wire.toClient(() => client.stdout(data));
         return true;
       },
       stderr: (data) => {
-        wire.back(() => client.stderr(data));
+        wire.toClient(() => client.stderr(data));
         return true;
       },
       finish: (status) => {
         kubelet.process.exited.removeEventListener("abort", lost);
-        wire.back(() => client.finish(status));
+        wire.toClient(() => client.finish(status));
       },
-      onStdin: (listener) => client.onStdin((data) => wire.forth(() => listener(data))),
-      onStdinEnd: (listener) => client.onStdinEnd(() => wire.forth(listener)),
-      onResize: (listener) => client.onResize((size) => wire.forth(() => listener(size))),
+      onStdin: (listener) => client.onStdin((data) => wire.toServer(() => listener(data))),
+      onStdinEnd: (listener) => client.onStdinEnd(() => wire.toServer(listener)),
+      onResize: (listener) => client.onResize((size) => wire.toServer(() => listener(size))),
       onDrain() {},
-      onClose: (listener) => client.onClose(() => wire.forth(listener)),
+      onClose: (listener) => client.onClose(() => wire.toServer(listener)),
       pause: () => client.pause(),
       resume: () => client.resume(),
     };
-    wire.forth(() => kubelet.command(path, remote));
+    wire.toServer(() => kubelet.command(path, remote));
   }
 
   /** @throws ApiError if no kubelet runs there */

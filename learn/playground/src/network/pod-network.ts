@@ -97,13 +97,13 @@ export class PodNetwork {
       const to = podsUrl(pod?.node ?? client.node);
       const wire = this.components.wire(podsUrl(client.node), to, lost, client.enter, pod?.enter ?? runInline);
       const refuse = () => reject(new NetworkError("Connection refused"));
-      wire.forth(async () => {
-        if (!found || this.servers.get(endpoint) !== found) return wire.back(refuse);
+      wire.toServer(async () => {
+        if (!found || this.servers.get(endpoint) !== found) return wire.toClient(refuse);
         try {
           const result = await use(found.server, client.address);
-          wire.back(() => resolve(result));
+          wire.toClient(() => resolve(result));
         } catch (error) {
-          wire.back(() => reject(error));
+          wire.toClient(() => reject(error));
         }
       });
     });

@@ -29,9 +29,9 @@ function slowClient(api: FakeApiClient, clock: FakeClock, random: Random, networ
     <A extends unknown[], R>(call: (...args: A) => Promise<R>) =>
     async (...args: A): Promise<R> => {
       await networkDelay();
-      const answer = await call(...args);
+      const reply = await call(...args);
       await networkDelay();
-      return answer;
+      return reply;
     };
   return {
     get: slow(api.get.bind(api)),

@@ -67,8 +67,8 @@ test("a stream is opened, acknowledged, and carries data in chunks of any size",
     frame(1, 0, Buffer.from("hello")),
     frame(1, 1, Buffer.alloc(0)),
   ]);
-  const answer: Buffer[] = [];
-  client.on("data", (chunk: Buffer) => answer.push(chunk));
+  const response: Buffer[] = [];
+  client.on("data", (chunk: Buffer) => response.push(chunk));
   for (const byte of bytes) client.write(Buffer.from([byte]));
   const stream = await opened;
   assert.equal(stream.headers.get("streamtype"), "stdin");
@@ -81,7 +81,7 @@ test("a stream is opened, acknowledged, and carries data in chunks of any size",
   stream.write(Buffer.from("world"));
   stream.end();
   await new Promise(setImmediate);
-  const sent = Buffer.concat(answer);
+  const sent = Buffer.concat(response);
   assert.equal(sent.readUInt32BE(0) >>> 0, 0x80030002, "SYN_REPLY first");
   assert.ok(sent.includes("world"));
 });

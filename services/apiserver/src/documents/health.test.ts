@@ -5,7 +5,7 @@ import { type HealthCheck, healthReply } from "./health.ts";
 
 const check = (name: string, fault?: string): HealthCheck => ({ name, on: ["readyz"], check: () => fault });
 const WELL = [check("ping"), check("poststarthook/a")];
-const ILL = [check("ping"), check("etcd", "no answer")];
+const ILL = [check("ping"), check("etcd", "no response")];
 
 const pages: [path: string, checks: HealthCheck[], query: string, expected: string][] = [
   ["/readyz", WELL, "", "200 ok"],
@@ -20,7 +20,7 @@ const pages: [path: string, checks: HealthCheck[], query: string, expected: stri
     '200 [+]ping ok\n[+]poststarthook/a ok\nwarn: some health checks cannot be excluded: no matches for "x"\nreadyz check passed\n',
   ],
   ["/readyz/poststarthook/a", WELL, "", "200 ok"],
-  ["/readyz/etcd", ILL, "", "500 internal server error: no answer\n"],
+  ["/readyz/etcd", ILL, "", "500 internal server error: no response\n"],
   ["/readyz/nope", WELL, "", "404"],
   ["/healthz", ILL, "", "200 ok"],
 ];

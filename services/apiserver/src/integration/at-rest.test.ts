@@ -43,7 +43,7 @@ describe("encryption at rest", { skip: !hasEtcdctl() && "no etcdctl here" }, () 
   /** Returns the raw value in etcd. */
   function stored(dir: string, name: string): string {
     const key = resourcePrefix(dir, "default") + name;
-    const { stdout } = spawnSync("etcdctl", ["--endpoints", harness.storeUrl, "get", "--print-value-only", key], {
+    const { stdout } = spawnSync("etcdctl", ["--endpoints", harness.etcdUrl, "get", "--print-value-only", key], {
       env: { ...process.env, ETCDCTL_API: "3" },
       encoding: "latin1",
     });

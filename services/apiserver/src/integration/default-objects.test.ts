@@ -42,7 +42,10 @@ describe("default objects and kinds", () => {
     const name = "v1beta1.metrics.k8s.io";
     // The API server picks up a new APIService asynchronously.
     const replies = (expected: number) =>
-      eventually(`the answer is ${expected}`, async () => (await admin.request("/apis/metrics.k8s.io/v1beta1/nodes")).status === expected);
+      eventually(
+        `the response is ${expected}`,
+        async () => (await admin.request("/apis/metrics.k8s.io/v1beta1/nodes")).status === expected,
+      );
     await replies(200);
     const api = {
       apiVersion: "apiregistration.k8s.io/v1",

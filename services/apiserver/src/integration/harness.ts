@@ -177,7 +177,7 @@ export class Harness {
     rmSync(this.dir, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  get storeUrl(): string {
+  get etcdUrl(): string {
     return `http://127.0.0.1:${this.ports[0]}`;
   }
 

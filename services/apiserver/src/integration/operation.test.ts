@@ -107,7 +107,7 @@ describe("an API server in operation", () => {
   test("a user who sends too many requests doesn't starve another", async () => {
     const { body } = await rest.call("GET", "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas");
     const reply = await jane.call("GET", `${PATH}/a`);
-    assert.ok("x-kubernetes-pf-flowschema-uid" in reply.headers, "the answer says by which rules it was ordered");
+    assert.ok("x-kubernetes-pf-flowschema-uid" in reply.headers, "the response says by which rules it was ordered");
     const schema = (body.items ?? []).find(({ metadata }: any) => metadata.name === "global-default");
     assert.equal(reply.headers["x-kubernetes-pf-flowschema-uid"], schema.metadata.uid);
     const as = (user: string) => ({ headers: { "impersonate-user": user } });

@@ -105,7 +105,7 @@ describe(`paging while others write (SEED=${seed})`, () => {
     const unchanged = (await rest.call("GET", "/api/v1/namespaces?limit=1")).body;
     await rest.call("POST", PATH, { metadata: { name: "zz-later" } });
     const { body } = await rest.call("GET", `${PATH}?resourceVersion=0`);
-    const compacted = spawnSync("etcdctl", ["--endpoints", harness.storeUrl, "compaction", body.metadata.resourceVersion], {
+    const compacted = spawnSync("etcdctl", ["--endpoints", harness.etcdUrl, "compaction", body.metadata.resourceVersion], {
       env: { ...process.env, ETCDCTL_API: "3" },
     });
     assert.equal(compacted.status, 0, String(compacted.stderr));

@@ -122,7 +122,7 @@ describe("hostile requests", () => {
     const chunk = `${(1 << 16).toString(16)}\r\n${"x".repeat(1 << 16)}\r\n`;
     const head = `POST ${path} HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n`;
     // The client may find the connection closed before it has read the response.
-    const endless = await eventually("the answer is read", () => raw(head + chunk.repeat(60), { admin: true, keepSending: chunk }));
+    const endless = await eventually("the response is read", () => raw(head + chunk.repeat(60), { admin: true, keepSending: chunk }));
     assert.equal(statusOf(endless), 413);
     assert.match(endless, /Request entity too large: limit is 3145728/);
     // The server never decompresses request bodies, so a zip bomb is harmless.

@@ -29,7 +29,7 @@ describe("objects stored by the version for Kubernetes 1.33", () => {
   before(async () => {
     await harness.start(1);
     await harness.kill(0);
-    const store = new EtcdClient(systemClock, silentLogger, { servers: [harness.storeUrl], tls: {} });
+    const store = new EtcdClient(systemClock, silentLogger, { servers: [harness.etcdUrl], tls: {} });
     const puts = STORED.map(([key, object]) => PutRequest.create({ key: Buffer.from(key), value: Buffer.from(JSON.stringify(object)) }));
     const mark = DeleteRangeRequest.create({ key: Buffer.from("/flotilla/objects-version") });
     const success = [

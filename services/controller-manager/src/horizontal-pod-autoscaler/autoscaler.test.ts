@@ -66,7 +66,7 @@ async function setUp(spec: object, replicas = 2) {
   const use = (next: string) => {
     cpu = next;
   };
-  return { ...c, reconcile, hpa, conditions, events, size, use, answers: results };
+  return { ...c, reconcile, hpa, conditions, events, size, use, responses: results };
 }
 
 test("the target scales up with the load immediately, and scales down after five minutes", async () => {
@@ -196,11 +196,11 @@ test("for pods, object and external metrics, the one that needs most replicas de
   ];
   const w = await setUp({ metrics });
   const pods = ["web-0", "web-1"].map((name) => ({ describedObject: { name }, value: "12500m", ...at }));
-  w.answers.set("/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/pods/*/requests", { items: pods });
-  w.answers.set("/apis/custom.metrics.k8s.io/v1beta1/namespaces/default/services/web/hits", {
+  w.responses.set("/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/pods/*/requests", { items: pods });
+  w.responses.set("/apis/custom.metrics.k8s.io/v1beta1/namespaces/default/services/web/hits", {
     items: [{ describedObject: { name: "web" }, value: "50", ...at }],
   });
-  w.answers.set("/apis/external.metrics.k8s.io/v1beta1/namespaces/default/queue", {
+  w.responses.set("/apis/external.metrics.k8s.io/v1beta1/namespaces/default/queue", {
     items: [
       { value: "60", ...at },
       { value: "30", ...at },
@@ -253,7 +253,7 @@ test("a pod whose metrics lack the container doesn't stop the autoscaler", async
     window: "15s",
     containers: [{ name: container, usage: { cpu: "200m" } }],
   });
-  w.answers.set("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods", { items: [item("web-0", "a"), item("web-1", "other")] });
+  w.responses.set("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods", { items: [item("web-0", "a"), item("web-1", "other")] });
   await w.run(15_000);
   assert.equal(w.size(), 4);
   w.stop.abort();
@@ -280,7 +280,7 @@ const HITS = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/default/services/we
 
 test("the type of an object's target chooses between its two values", async () => {
   const w = await setUp({ metrics: [hits({ type: "Value", value: "100", averageValue: "1" })] });
-  w.answers.set(HITS, { items: [{ value: "150" }] });
+  w.responses.set(HITS, { items: [{ value: "150" }] });
   await w.reconcile();
   assert.equal(w.size(), 3);
   w.stop.abort();
@@ -315,7 +315,7 @@ test("an external metric is requested in lower case, and named as written if the
   const w = await setUp({ metrics: [{ type: "External", external }] });
   await w.reconcile();
   assert.ok(w.events()[0]!.endsWith("the server could not find the requested resource (get queueLength.external.metrics.k8s.io)"));
-  w.answers.set("/apis/external.metrics.k8s.io/v1beta1/namespaces/default/queuelength", { items: [{ value: "30" }] });
+  w.responses.set("/apis/external.metrics.k8s.io/v1beta1/namespaces/default/queuelength", { items: [{ value: "30" }] });
   await w.reconcile();
   assert.equal(w.size(), 3);
   w.stop.abort();

@@ -18,7 +18,7 @@ import { startPersistentVolumeController } from "./controller.ts";
  * writes, watches close, and for a while two managers run. At the end, each Bound volume and claim refer to each other, no volume has two
  * claims, and no claim waits while a matching volume is free.
  */
-async function live(random: Random) {
+async function simulate(random: Random) {
   const c = startControllers([startPersistentVolumeController, startPersistentVolumeController]);
   const pick = <T>(...options: T[]): T => options[randomInt(random, options.length)]!;
   let serial = 0;
@@ -76,31 +76,31 @@ async function live(random: Random) {
 
 for (let seed = 1; seed <= 12; seed++) {
   test(`volumes and claims are bound to each other, seed ${seed}`, async () => {
-    const { volumes, claims } = await live(seededRandom(seed));
+    const { volumes, claims } = await simulate(seededRandom(seed));
     for (const claim of claims) {
       const { name, uid } = claim.metadata;
       const volume = volumes.find((v) => v.metadata.name === claim.spec?.volumeName);
       if (claim.status?.phase === "Bound") {
-        assert.equal(volume?.spec?.claimRef?.uid, uid, `${name} is bound, but its volume is not its`);
+        assert.equal(volume?.spec?.claimRef?.uid, uid, `${name} is bound, but its volume refers to another claim`);
         assert.equal(volume?.status?.phase, "Bound");
         continue;
       }
       if (claim.spec?.volumeName) continue;
       const free = volumes.filter((v) => v.status?.phase === "Available" && !v.spec?.claimRef);
-      const suits = free.filter(
+      const matching = free.filter(
         ({ spec }) =>
           spec?.storageClassName === claim.spec?.storageClassName &&
           quantityValue(spec?.capacity?.["storage"]) >= quantityValue(claim.spec?.resources?.requests?.["storage"]),
       );
       assert.deepEqual(
-        suits.map((v) => v.metadata.name),
+        matching.map((v) => v.metadata.name),
         [],
-        `${name} waits beside volumes that would do`,
+        `${name} is Pending although matching volumes are available`,
       );
     }
     for (const volume of volumes.filter((v) => v.status?.phase === "Bound")) {
       const owner = claims.find((claim) => claim.metadata.uid === volume.spec?.claimRef?.uid);
-      assert.equal(owner?.spec?.volumeName, volume.metadata.name, `${volume.metadata.name} is bound to nobody`);
+      assert.equal(owner?.spec?.volumeName, volume.metadata.name, `${volume.metadata.name} is Bound without a claim`);
     }
   });
 }

@@ -38,8 +38,8 @@ for (const options of RUNS) {
     const { violations, undecided, recorder, events } = await runHistory(options);
     assert.deepEqual(violations, [], recorder.marks.map((m) => `${m.at_ms.toFixed(0)} ${m.what}`).join("\n"));
     assert.equal(undecided, undefined);
-    const answered = recorder.operations.filter((o) => o.output).length;
-    assert.ok(answered > 30 && events > 10, `${answered} responses, ${events} events: too few to say anything`);
+    const completed = recorder.operations.filter((o) => o.output).length;
+    assert.ok(completed > 30 && events > 10, `${completed} responses, ${events} events: too few to say anything`);
   });
 }
 

@@ -50,7 +50,7 @@ export class SimClient {
   private stopped = false;
   /** The last known value of each key, which compare-and-swap operations use. */
   private readonly lastKnown = new Map<string, { value: string | null; mod: number }>();
-  answered = 0;
+  completed = 0;
   /** A multiplier for the client's think time between two operations. */
   thinkFactor = 1;
 
@@ -91,7 +91,7 @@ export class SimClient {
       connection.close();
       return;
     }
-    this.answered++;
+    this.completed++;
     if (input.kind === "get" && output.kind === "get") this.lastKnown.set(input.key, { value: output.value, mod: output.mod ?? 0 });
   }
 

@@ -150,7 +150,7 @@ function renew(connection: SimConnection, id: string): Promise<number> {
       { path: "/etcdserverpb.Lease/LeaseKeepAlive", metadata: {} },
       {
         onMessage: (m) => resolve(rpc.LeaseKeepAliveResponse.decode(m).TTL),
-        onClose: () => reject(new Error("ended without an answer")),
+        onClose: () => reject(new Error("ended without a response")),
       },
     );
     call.write(frame(rpc.LeaseKeepAliveRequest.encode({ ID: id }).finish()), true);

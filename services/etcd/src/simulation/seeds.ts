@@ -12,9 +12,9 @@ const SEEDS_PER_TEST = 5;
 export function testSeeds(from: number, count: number): void {
   for (let first = from; first < from + count; first += SEEDS_PER_TEST) {
     test(`etcd keeps its guarantees under faults: seeds ${first} to ${first + SEEDS_PER_TEST - 1}`, async () => {
-      let answered = 0;
-      for (let seed = first; seed < first + SEEDS_PER_TEST; seed++) answered += (await simulateEtcd({ seed })).answered;
-      assert.ok(answered > SEEDS_PER_TEST * 40, `the clusters got work done: ${answered} responses`);
+      let completed = 0;
+      for (let seed = first; seed < first + SEEDS_PER_TEST; seed++) completed += (await simulateEtcd({ seed })).completed;
+      assert.ok(completed > SEEDS_PER_TEST * 40, `the clusters got work done: ${completed} responses`);
     });
   }
 }

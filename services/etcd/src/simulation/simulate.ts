@@ -25,7 +25,7 @@ export interface EtcdSimOptions {
 
 export interface EtcdSimResult {
   readonly operations: number;
-  readonly answered: number;
+  readonly completed: number;
   readonly revisions: number;
   readonly terms: number;
   /** A hash of the whole run, which is always the same for the same seed. */
@@ -121,9 +121,9 @@ class EtcdSimulation {
     for (const c of this.clients) c.thinkFactor = 8;
     await this.pass(HEAL_MS);
     for (const h of this.holders) h.stop();
-    const before = this.answered;
+    const before = this.completed;
     await this.pass(1500);
-    if (this.answered === before) throw new ViolationError("liveness: the healed cluster serves no requests");
+    if (this.completed === before) throw new ViolationError("liveness: the healed cluster serves no requests");
     for (const c of [...this.clients, this.lister]) c.stop();
     await this.pass(QUIESCE_MS);
     this.validate();
@@ -131,15 +131,15 @@ class EtcdSimulation {
     const { operations } = this.recording;
     return {
       operations: operations.length,
-      answered: this.answered,
+      completed: this.completed,
       revisions: this.oracle.revision,
       terms,
       fingerprint: simulator.fingerprint(),
     };
   }
 
-  private get answered(): number {
-    return this.clients.reduce((n, c) => n + c.answered, 0);
+  private get completed(): number {
+    return this.clients.reduce((n, c) => n + c.completed, 0);
   }
 
   private add(name: string, all: readonly string[], state: "new" | "existing"): SimMember {

@@ -18,8 +18,8 @@ import {
  */
 export interface Wire {
   /** Calls `deliver` on the other side, after everything that was sent before. If the connection is broken, it never calls it. */
-  forth(deliver: () => void): void;
-  back(deliver: () => void): void;
+  toServer(deliver: () => void): void;
+  toClient(deliver: () => void): void;
   /** Runs code in the client's process, or in the server's. */
   readonly caller: Enter;
   readonly callee: Enter;
@@ -31,7 +31,7 @@ export type Enter = (code: () => void) => void;
 export const runInline: Enter = (code) => code();
 
 /** The wire of a closed connection. */
-const CLOSED_WIRE: Wire = { forth() {}, back() {}, caller: runInline, callee: runInline };
+const CLOSED_WIRE: Wire = { toServer() {}, toClient() {}, caller: runInline, callee: runInline };
 
 /** The flow control window: a sender has to wait while more than this is in flight to one receiver. */
 const WINDOW_BYTES = 4096;
@@ -54,7 +54,7 @@ export class SimConnection implements Connection {
   /** @param onClosed called as soon as the connection is closed, whatever the state of the processes at its ends */
   constructor(wire: Wire, router: () => Pick<Router, "handle"> | undefined, onClosed = () => {}) {
     const back = (deliver: () => void) =>
-      wire.back(() => {
+      wire.toClient(() => {
         this.activityCount++;
         deliver();
       });
@@ -90,14 +90,14 @@ export class SimConnection implements Connection {
     }
     this.open.add(client);
     client.onOver = () => this.open.delete(client);
-    this.wire.forth(() => {
+    this.wire.toServer(() => {
       if (!client.server.closed) this.router()?.handle(client.server);
     });
     return client;
   }
 
   ping(onAck: () => void): void {
-    this.wire.forth(() => this.wire.back(onAck));
+    this.wire.toServer(() => this.wire.toClient(onAck));
   }
 
   /** Called once, when the connection breaks or is closed. */
@@ -145,7 +145,7 @@ class ClientEnd implements OpenStream {
     this.untaken.add(taken);
     const copy = Buffer.from(data);
     this.waiting_bytes += copy.length;
-    this.wire.forth(() => {
+    this.wire.toServer(() => {
       if (!this.server.closed) this.server.onData(copy);
       // Overwrites the chunk, because the real connection reuses its memory. Code that has kept the chunk instead of copying it
       // then fails.
@@ -158,7 +158,7 @@ class ClientEnd implements OpenStream {
 
   cancel(): void {
     if (this.closed) return;
-    this.wire.forth(() => this.server.over());
+    this.wire.toServer(() => this.server.over());
     this.over(undefined);
   }
 
@@ -211,7 +211,7 @@ class ServerEnd implements CallStream {
     const copy = Buffer.from(data);
     this.waiting_bytes += copy.length;
     this.full ||= this.waiting_bytes > WINDOW_BYTES;
-    this.wire.back(() => {
+    this.wire.toClient(() => {
       if (!this.client.closed) this.client.handler.data(copy);
       copy.fill(0xdd);
       this.waiting_bytes -= copy.length;
@@ -235,7 +235,7 @@ class ServerEnd implements CallStream {
     this.open();
     this.ended = true;
     this.sendHeaders({ ...metadata, "grpc-status": code, "grpc-message": message });
-    this.wire.back(() => this.client.over(undefined));
+    this.wire.toClient(() => this.client.over(undefined));
     this.over();
   }
 
@@ -246,7 +246,7 @@ class ServerEnd implements CallStream {
   }
 
   private sendHeaders(headers: Headers): void {
-    this.wire.back(() => {
+    this.wire.toClient(() => {
       if (!this.client.closed) this.client.handler.headers(headers);
     });
   }

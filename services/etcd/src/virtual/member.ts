@@ -52,7 +52,7 @@ type State =
   | { readonly kind: "removed" };
 
 /** A connection that was refused, so that every call on it fails. */
-const REFUSED = new SimConnection({ forth() {}, back() {}, caller: runInline, callee: runInline }, () => undefined);
+const REFUSED = new SimConnection({ toServer() {}, toClient() {}, caller: runInline, callee: runInline }, () => undefined);
 REFUSED.close();
 
 /** One simulated node. Its disk persists, while processes with the real etcd code start and exit on it. */

@@ -169,6 +169,6 @@ export class SimNetwork {
         });
       };
     };
-    return { forth: direction(from, to, callee), back: direction(to, from, caller), caller, callee };
+    return { toServer: direction(from, to, callee), toClient: direction(to, from, caller), caller, callee };
   }
 }

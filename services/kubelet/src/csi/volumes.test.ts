@@ -21,7 +21,7 @@ function setUp(t: TestContext) {
     stages: false,
     supportsMultiWriter: false,
     stuck: "",
-    answer: async () => {},
+    respond: async () => {},
   };
   const nothing = async () => {};
   const driver = {
@@ -33,7 +33,7 @@ function setUp(t: TestContext) {
     unpublish: async ({ volumeId }: { volumeId: string }) => assert.notEqual(volumeId, state.stuck),
   };
   const inUse = async (names: readonly string[]) => {
-    await state.answer();
+    await state.respond();
     state.listed = names.map((name) => name.split("^")[1]!);
   };
   const start = () => new CsiVolumes({ driver: () => driver, inUse } as never, root, "node");
@@ -46,9 +46,9 @@ function setUp(t: TestContext) {
   };
   /** Makes the API server reject reports while `work` runs, and expects `work` to fail. */
   const offline = async (work: () => Promise<unknown>) => {
-    state.answer = () => Promise.reject(new Error("offline"));
+    state.respond = () => Promise.reject(new Error("offline"));
     await assert.rejects(work(), /offline/);
-    state.answer = nothing;
+    state.respond = nothing;
   };
   return { root, state, attachment, volumes, start, mount, offline };
 }
@@ -90,7 +90,7 @@ test("a slow report doesn't replace a newer one", async (t) => {
   const w = setUp(t);
   await w.mount("a");
   let second: Promise<unknown> | undefined;
-  w.state.answer = async () => {
+  w.state.respond = async () => {
     if (second) return;
     second = w.mount("b");
     await Promise.race([second, new Promise((resolve) => setTimeout(resolve, 100))]);

@@ -91,7 +91,7 @@ async function failingToBind(t: TestContext) {
   const bind = s.api.createSubresource.bind(s.api);
   let broken = true;
   s.api.createSubresource = (async (...args: Parameters<typeof bind>) => {
-    if (broken) throw new Error("no answer");
+    if (broken) throw new Error("no response");
     return bind(...args);
   }) as typeof bind;
   await s.start();

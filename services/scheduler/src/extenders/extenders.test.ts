@@ -140,15 +140,15 @@ test("an extender that never responds is reported as a fault, since no other pod
 });
 
 test("a node that is added while an extender call is in flight is still considered", async (t) => {
-  const answer = Promise.withResolvers<void>();
+  const reply = Promise.withResolvers<void>();
   const s = await withExtender(t, "filterVerb: filter, nodeCacheCapable: true", {
-    filter: ({ NodeNames }) => answer.promise.then(() => ({ NodeNames: NodeNames.filter((name: string) => name === "w4") })),
+    filter: ({ NodeNames }) => reply.promise.then(() => ({ NodeNames: NodeNames.filter((name: string) => name === "w4") })),
   });
   await s.pod("a");
   await s.pass();
   s.node("w4");
   await s.pass();
-  answer.resolve();
+  reply.resolve();
   await s.pass(2_000);
   assert.deepEqual(s.where(), { a: "w4" });
 });

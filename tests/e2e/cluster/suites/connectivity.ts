@@ -50,8 +50,8 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
         return /Name:\s+host\.flotilla\.internal\s+Address: (\S+)/.exec(stdout)?.[1];
       });
       const url = `http://${joinHostPort(address, (server.address() as AddressInfo).port)}/`;
-      const answer = await eventually("the host answers", () => cluster.quick("exec", "reach", "--", "wget", "-qO-", url));
-      assert.equal(answer, "from the host");
+      const reply = await eventually("the host responds", () => cluster.quick("exec", "reach", "--", "wget", "-qO-", url));
+      assert.equal(reply, "from the host");
     } finally {
       server.close();
     }
@@ -63,10 +63,10 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
     const get = async () => {
       // fetch() uses the system resolver for *.localhost, which not every system resolves.
       const host = `reach.${cluster.namespace}.svc.localhost`;
-      const [answer] = (await once(request({ port, headers: { host } }).end(), "response")) as [IncomingMessage];
-      return Buffer.concat(await answer.toArray()).toString();
+      const [reply] = (await once(request({ port, headers: { host } }).end(), "response")) as [IncomingMessage];
+      return Buffer.concat(await reply.toArray()).toString();
     };
-    assert.equal(await eventually("the Service answers", async () => /^from inside/.exec(await get())?.[0]), "from inside");
+    assert.equal(await eventually("the Service responds", async () => /^from inside/.exec(await get())?.[0]), "from inside");
   });
 
   test("the host reaches pods, services, node ports and host ports", { skip: !isRoot && "needs root" }, async () => {
@@ -81,7 +81,7 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
     ];
     for (const address of addresses) {
       const get = async () => (await fetch(`http://${address}/`, { signal: AbortSignal.timeout(5000) })).text();
-      assert.equal(await eventually(`${address} answers`, get), "from inside\n");
+      assert.equal(await eventually(`${address} responds`, get), "from inside\n");
     }
     link = /\bdev (\S+)/.exec((await run("ip", ["route", "get", hostIP])).stdout)![1]!;
     assert.match(link, /^flt-/);

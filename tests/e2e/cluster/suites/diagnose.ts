@@ -63,7 +63,7 @@ export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "do
 
   test("the API server proxies to pods, Services and nodes", async () => {
     assert.match(await cluster.kubectl("get", "--raw", `${NAMESPACE}/pods/looked-into:8080/proxy/hostname`), /looked-into/);
-    await eventually("the service answers", async () =>
+    await eventually("the service responds", async () =>
       /looked-into/.test(await cluster.kubectl("get", "--raw", `${NAMESPACE}/services/looked-into/proxy/hostname`)),
     );
     const { items } = await cluster.json("get", "nodes");

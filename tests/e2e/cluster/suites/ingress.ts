@@ -21,7 +21,7 @@ export function ingressSuite(cluster: TestCluster, image: string): void {
     await cluster.kubectl("create", "ingress", "site", "--class=nginx", "--rule=site.test/*=site:80");
     const urls = await cluster.flotilla(["service", "ingress", "-n", "kube-system", "--url"]);
     const [url] = urls.trim().split("\n");
-    assert.equal(await eventually("the site answers", () => sendRequest(url!, "site.test")), "hello\n");
+    assert.equal(await eventually("the site responds", () => sendRequest(url!, "site.test")), "hello\n");
     await cluster.quick("delete", "ingress/site", "service/site", "deployment/site", "--wait=false");
   });
 }
@@ -34,7 +34,7 @@ function sendRequest(url: string, host: string): Promise<string | undefined> {
       for await (const chunk of response.setEncoding("utf8")) text += chunk;
       resolve(response.statusCode === 200 ? text : undefined);
     });
-    request.on("timeout", () => request.destroy(new Error("no answer")));
+    request.on("timeout", () => request.destroy(new Error("no response")));
     request.on("error", reject);
   });
 }

@@ -33,7 +33,7 @@ export function killsSuite(cluster: TestCluster): void {
       const acknowledged: string[] = [];
       const anyOf = async () => (await cluster.status()).components.find(({ name }) => name.startsWith(victim.component))!;
       const target = await (victim.leader ? cluster.leaderOf(victim.component) : anyOf());
-      const before = await eventually("the page answers", () => hashes(url));
+      const before = await eventually("the page responds", () => hashes(url));
       process.kill(target.pid, "SIGKILL");
 
       const marker = `kill-${victim.component}-${target.pid}`;
@@ -94,7 +94,7 @@ export function killsSuite(cluster: TestCluster): void {
       },
       300_000,
     );
-    await eventually("the page answers", () => hashes(url));
+    await eventually("the page responds", () => hashes(url));
     await expectHashesToIncrease(url);
     await cluster.flotilla(["start", victim]);
     await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready", "--timeout=5m");

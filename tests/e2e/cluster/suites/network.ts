@@ -42,8 +42,8 @@ spec:
         (address, i) =>
           `(printf 'GET /hosts HTTP/1.0\\r\\n\\r\\n' | timeout 3 nc -w 1 ${address} 2>/dev/null | grep -q HTTP && echo ${i}) &`,
       );
-      const answer = await cluster.quick("exec", "visitor", "--", "sh", "-c", `${tries.join(" ")} wait`);
-      return answer.trim().split(/\s+/).filter(Boolean).sort().join("");
+      const response = await cluster.quick("exec", "visitor", "--", "sh", "-c", `${tries.join(" ")} wait`);
+      return response.trim().split(/\s+/).filter(Boolean).sort().join("");
     };
     const becomes = (expected: string) =>
       eventually(`the visitor reaches "${expected}" of ${addresses.join(", ")}`, async () => (await reached()) === expected);
@@ -63,11 +63,11 @@ spec:
       cluster.kubectl("patch", "configmap", "coredns", "-n", "kube-system", "--type=merge", "-p", JSON.stringify({ data: { Corefile } }));
     const before = await read();
     await write(before.replace("    ready\n", "    ready\n    hosts {\n      192.0.2.7 fixed.example\n      fallthrough\n    }\n"));
-    const answer = await eventually("the new name resolves", async () => {
+    const response = await eventually("the new name resolves", async () => {
       const { stdout } = await cluster.exec("visitor", "nslookup", "fixed.example");
       return stdout.includes("192.0.2.7") ? stdout : undefined;
     });
-    assert.match(answer, /Address:\s+(10\.\d+\.0\.10\b|\[fd00:10:\d+::a\])/); // another cluster on this host may have the default CIDR
+    assert.match(response, /Address:\s+(10\.\d+\.0\.10\b|\[fd00:10:\d+::a\])/); // another cluster on this host may have the default CIDR
     await write(before);
     await eventually("other names still resolve", () =>
       cluster.quick("exec", "visitor", "--", "nslookup", "kubernetes.default.svc.cluster.local"),

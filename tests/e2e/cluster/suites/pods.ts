@@ -59,7 +59,7 @@ spec:
       return result.stdout.includes(ip) ? result.stdout : undefined;
     });
     assert.match(lookup, /10\.\d+\.0\.10\b/); // another cluster on this host may have the default CIDR
-    const body = await eventually("the service answers", () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${ip}/`));
+    const body = await eventually("the service responds", () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${ip}/`));
     assert.equal(body.trim(), "from-init");
     const { clusterIP } = (await cluster.json("get", "service", "kubernetes", "--namespace=default")).spec;
     await until(() => cluster.quick("exec", "probe", "--", "sh", "-c", `nc -w 2 ${clusterIP} 443 </dev/null`));
@@ -82,7 +82,7 @@ spec:
     const external = (await cluster.json("get", "service", "multi-svc")).status.loadBalancer.ingress[0].ip;
     const host = (await cluster.json("get", "pod", "on-host")).status.hostIP;
     const sendRequest = (address: string) =>
-      eventually(`${address} answers`, () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${address}/`));
+      eventually(`${address} responds`, () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${address}/`));
     assert.equal((await sendRequest(external)).trim(), "from-init");
     assert.equal((await sendRequest(host)).trim(), "from-host");
   });

@@ -24,7 +24,7 @@ export function processesSuite(cluster: TestCluster, image: string): void {
     assert.equal(new Set(pods.map((p: any) => p.status.podIP)).size, 2);
     const [a, b] = pods;
     const fetched = (address: string) =>
-      eventually(`${address} answers`, () => cluster.kubectl("exec", a.metadata.name, "--", "wget", "-qO-", `http://${address}/`));
+      eventually(`${address} responds`, () => cluster.kubectl("exec", a.metadata.name, "--", "wget", "-qO-", `http://${address}/`));
     assert.equal((await fetched(`${b.status.podIP}:8080`)).trim(), b.metadata.name);
     assert.equal((await cluster.kubectl("exec", a.metadata.name, "--", "hostname")).trim(), a.metadata.name);
     await fetched((await cluster.json("get", "svc", "web")).spec.clusterIP);

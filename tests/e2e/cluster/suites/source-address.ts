@@ -40,7 +40,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
     const { clusterIP, ports } = (await cluster.json("get", "service", "source")).spec;
     /** Returns the source IP that the server sees. It retries, since the server and the Service may not be ready yet. */
     const seenFrom = (name: string, address: string) =>
-      eventually(`${address} answers ${name}`, () => cluster.quick("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`));
+      eventually(`${address} responds ${name}`, () => cluster.quick("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`));
     for (const name of ["near", "far"]) {
       assert.equal(
         await seenFrom(name, clusterIP),
@@ -60,7 +60,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
     assert.notEqual(await seenFrom("source", clusterIP), podIP);
     if (cluster.uid === undefined) {
       const address = `${hostIP}:${ports[0].nodePort}`;
-      const seen = await eventually(`${address} answers the host`, async () => (await fetch(`http://${address}/cgi-bin/ip`)).text());
+      const seen = await eventually(`${address} responds the host`, async () => (await fetch(`http://${address}/cgi-bin/ip`)).text());
       assert.equal(seen, hostIP.replace(/\d+$/, "254"), "the address of this host");
     }
     await cluster.quick("delete", "service/source", "pod/source", "pod/near", "pod/far", "--now");

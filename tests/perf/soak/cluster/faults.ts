@@ -69,7 +69,7 @@ export function randomFaults(random: Random, { controlPlanes, workers }: NodeNam
     lasting("TimeChaos", "timeChaos", { timeOffset: pick(["10m", "-10m"]), ...component() }),
     lasting("TimeChaos", "timeChaos", { timeOffset: pick(["10m", "-10m"]), ...pod() }),
     lasting("DNSChaos", "dnsChaos", { action: pick(["error", "random"]), ...pod(["worker"]) }),
-    lasting("HTTPChaos", "httpChaos", { ...pick(ANSWERS), target: "Request", port: 80, ...pod(["rng", "hasher"]) }),
+    lasting("HTTPChaos", "httpChaos", { ...pick(HTTP_FAULTS), target: "Request", port: 80, ...pod(["rng", "hasher"]) }),
     lasting("StressChaos", "stressChaos", { stressors: { cpu: { workers: 1, load: 50 } }, ...component() }),
   ];
 }
@@ -83,4 +83,4 @@ const DISKS = [
   { action: "fault", errno: 28 },
   { action: "fault", errno: 5, percent: 50 },
 ];
-const ANSWERS = [{ abort: true }, { delay: "1s" }];
+const HTTP_FAULTS = [{ abort: true }, { delay: "1s" }];

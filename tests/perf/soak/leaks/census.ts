@@ -68,14 +68,14 @@ async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean)
   const components = all.filter(({ name }) => name);
   const groups = [...Map.groupBy(components, ({ network }) => network).values()];
   const options = withCollections ? ["--collections"] : [];
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     groups.map(async (group) => {
       const pids = group.map(({ pid }) => String(pid));
       const child = ["-t", pids[0]!, "-n", process.execPath, HEAP_CHILD, ...options, ...pids];
       return (await run("nsenter", child, { timeout_ms: 300_000 })).stdout;
     }),
   );
-  const lines = answers.join("").split("\n").filter(Boolean);
+  const lines = responses.join("").split("\n").filter(Boolean);
   return new Map(lines.map((line) => JSON.parse(line) as HeapFigures).map((figures) => [figures.pid, figures]));
 }
 

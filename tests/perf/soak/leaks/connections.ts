@@ -20,11 +20,11 @@ export async function makeConnections(host: string, port: number, count: number)
 
 function request(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
-    let isAnswered = false;
+    let hasResponded = false;
     const socket = connect({ host, port, timeout: TIMEOUT_MS }, () => socket.write(REQUEST));
-    socket.on("data", () => (isAnswered = true));
+    socket.on("data", () => (hasResponded = true));
     socket.on("timeout", () => socket.destroy());
     socket.on("error", () => {});
-    socket.on("close", () => resolve(isAnswered));
+    socket.on("close", () => resolve(hasResponded));
   });
 }

@@ -26,7 +26,7 @@ export class EtcdLeaders {
 
   /** The largest database size among the members. */
   async size_bytes(): Promise<number> {
-    const statuses = await eventually("all members answer", () => this.statuses());
+    const statuses = await eventually("all members respond", () => this.statuses());
     return Math.max(...statuses.map(({ dbSize }) => Number(dbSize)));
   }
 

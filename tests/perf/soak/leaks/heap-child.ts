@@ -18,7 +18,7 @@ async function open(pid: number): Promise<string> {
       const [target] = (await (await fetch(`${INSPECTOR}/json/list`)).json()) as { webSocketDebuggerUrl: string }[];
       return target!.webSocketDebuggerUrl;
     } catch (error) {
-      if (performance.now() > end_ms) throw new Error(`the inspector of ${pid} doesn't answer`, { cause: error });
+      if (performance.now() > end_ms) throw new Error(`the inspector of ${pid} doesn't respond`, { cause: error });
       await pause(50);
     }
   }

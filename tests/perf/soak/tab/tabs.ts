@@ -51,9 +51,9 @@ async function workerOf(session: CDPSession): Promise<Send> {
     worker = sessionId;
   });
   session.on("Target.receivedMessageFromTarget", ({ message }) => {
-    const answer = JSON.parse(message) as { id?: number; result?: unknown };
-    waiting.get(answer.id ?? 0)?.(answer.result);
-    waiting.delete(answer.id ?? 0);
+    const response = JSON.parse(message) as { id?: number; result?: unknown };
+    waiting.get(response.id ?? 0)?.(response.result);
+    waiting.delete(response.id ?? 0);
   });
   await session.send("Target.setAutoAttach", { autoAttach: true, waitForDebuggerOnStart: false, flatten: false });
   return (method) =>

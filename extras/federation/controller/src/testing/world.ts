@@ -50,13 +50,13 @@ export class FakeMember implements ApiAccess {
     this.client.seed(Namespaces, { metadata: { name: "default" } });
   }
 
-  private answer<T>(value: T): Promise<T> {
+  private respond<T>(value: T): Promise<T> {
     return this.isDown ? Promise.reject(apiError("ServiceUnavailable", "connect ECONNREFUSED")) : Promise.resolve(value);
   }
 
-  kinds = () => this.answer(KINDS);
-  version = () => this.answer("v1.36.2");
-  ready = () => this.answer(undefined);
+  kinds = () => this.respond(KINDS);
+  version = () => this.respond("v1.36.2");
+  ready = () => this.respond(undefined);
   close(): void {}
 
   /** Powers the cluster off or on. Powering off disconnects its watches. */

@@ -17,8 +17,8 @@ function rejected(what: string, given: unknown, mutating: boolean, expected: str
 }
 
 rejected("a review without a response", reviewWith(undefined), true, "webhook response was absent");
-rejected("an empty answer", null, true, "webhook response was absent");
-rejected("the answer to another request", reviewWith({ uid: "x", allowed: true }), true, 'expected response.uid="u", got "x"');
+rejected("an empty response", null, true, "webhook response was absent");
+rejected("the response to another request", reviewWith({ uid: "x", allowed: true }), true, 'expected response.uid="u", got "x"');
 rejected(
   "another kind",
   reviewWith({ uid: "u" }, { kind: "Pod" }),

@@ -31,7 +31,7 @@ export class Reference {
     const file = (name: string) => join(this.dir, name);
     const log = openSync(file("kube-apiserver.log"), "a");
     const flags = [
-      `--etcd-servers=${this.harness.storeUrl}`,
+      `--etcd-servers=${this.harness.etcdUrl}`,
       "--bind-address=127.0.0.1",
       "--advertise-address=127.0.0.1",
       "--endpoint-reconciler-type=none",

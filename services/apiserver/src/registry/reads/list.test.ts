@@ -134,8 +134,8 @@ test("after a webhook failure, the next request retries the conversion", async (
   const webhook = serveHosts(fixture);
   fixture.store.seed(PREFIX, host("a"));
   const { convert } = webhook;
-  webhook.convert = () => Promise.reject(new Error("no answer"));
-  await assert.rejects(fixture.send("GET", HOSTS), /no answer/);
+  webhook.convert = () => Promise.reject(new Error("no response"));
+  await assert.rejects(fixture.send("GET", HOSTS), /no response/);
   webhook.convert = convert;
   assert.deepEqual((await fixture.request("GET", `${HOSTS}/a`)).spec, { address: "a:80" });
 });

@@ -118,7 +118,7 @@ test("a watch whose objects can't be converted is closed", async () => {
   const fixture = apiFixture();
   const webhook = serveHosts(fixture);
   const { seen, sink } = await fixture.watch(HOSTS, address);
-  webhook.convert = () => Promise.reject(new Error("no answer"));
+  webhook.convert = () => Promise.reject(new Error("no response"));
   fixture.store.seed(PREFIX, host("a"), host("b"));
   await flush();
   assert.deepEqual([seen, sink.ended, fixture.store.cache(PREFIX).watchers], [[], true, 0]);
