@@ -53,12 +53,12 @@ export class SimConnection implements Connection {
 
   /** @param onClosed called as soon as the connection is closed, whatever the state of the processes at its ends */
   constructor(wire: Wire, router: () => Pick<Router, "handle"> | undefined, onClosed = () => {}) {
-    const back = (deliver: () => void) =>
+    const toClient = (deliver: () => void) =>
       wire.toClient(() => {
         this.activityCount++;
         deliver();
       });
-    this.wire = { ...wire, back };
+    this.wire = { ...wire, toClient };
     this.router = router;
     this.onClosed = onClosed;
   }
