@@ -17,6 +17,7 @@ const DIST = join(ROOT, "dist");
 const PROGRAMS = {
   etcd: "services/etcd/src/main.ts",
   "bcrypt-worker": "services/etcd/src/auth/bcrypt-worker.ts", // a worker thread of etcd
+  etcdutl: "services/etcd/src/restore/main.ts",
   apiserver: "services/apiserver/src/main.ts",
   scheduler: "services/scheduler/src/main.ts",
   "controller-manager": "services/controller-manager/src/main.ts",
@@ -29,6 +30,7 @@ const PROGRAMS = {
 
   cli: "cluster/cli/src/main.ts",
   etcdctl: "cluster/cli/src/etcdctl/main.ts",
+  "node-tools": "cluster/cli/src/node-tools/main.ts",
   kubectl: "cluster/cli/src/kubectl/main.ts",
   flotillad: "cluster/flotillad/src/main.ts",
   watchdog: "cluster/flotillad/src/watchdog/main.ts",

@@ -9,6 +9,8 @@ import type {
   KubeconfigReply,
   LifecycleAction,
   LogsRequest,
+  NodeService,
+  NodeServiceRequest,
   NodeShellReply,
   RunActionReply,
   ServiceUrlRequest,
@@ -63,6 +65,8 @@ export interface ControlBackend extends FaultBackend {
   etcdAccess?(): EtcdAccessReply | Promise<EtcdAccessReply>;
   /** Returns the command that opens a shell on a node. */
   nodeShell?(node: string): NodeShellReply;
+  /** Serves `systemctl` in that shell. Returns all services of the node. */
+  nodeServices?(request: NodeServiceRequest): Promise<NodeService[]>;
   /** @param once whether the URL's token is valid only once */
   dashboard?(once: boolean): DashboardReply;
   /** The request's namespace is never empty. */

@@ -84,6 +84,11 @@ export class Supervised {
     return isAlive(readRecord(this.spec.recordFile));
   }
 
+  /** Whether the process has exited and will be started again. */
+  get isRestarting(): boolean {
+    return this.state.kind !== "stopped" && this.state.kind !== "untouched" && !this.process;
+  }
+
   get restartCount(): number {
     return this.restarts;
   }

@@ -21,6 +21,7 @@ export {
   type Network,
   rangesOf,
 } from "./network.ts";
+export { hostPathOf, isWithin, KUBERNETES_DIRECTORIES, NODE_PATHS } from "./node-paths.ts";
 export {
   apiServiceAddress,
   type ClusterSpec,

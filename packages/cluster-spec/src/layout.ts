@@ -89,7 +89,7 @@ export function clusterLayout(state: string): Layout {
   };
 }
 
-function nodeLayout(root: string): NodeLayout {
+export function nodeLayout(root: string): NodeLayout {
   const kubernetes = join(root, "etc/kubernetes");
   return {
     root,

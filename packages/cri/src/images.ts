@@ -29,7 +29,15 @@ export interface ProcessImage {
   volumes?: string[];
   /** The namespaces whose pods may use the image. Without it, all pods may. */
   namespaces?: string[];
+  /**
+   * For an image with the rootfs "/", on a node that shares its host with others: directories such as /var/lib of which the node has its
+   * own. Containers are started through the script `ENTER_NODE`, which mounts them, and the volumes in them.
+   */
+  nodeDirectories?: string[];
 }
+
+/** A shell script in the runtime's --root-dir: `enter-node [ro|rw SOURCE TARGET]... -- COMMAND...`. The node's creator provides it. */
+export const ENTER_NODE = "enter-node";
 
 /** Returns the directories that make up the rootfs, topmost first. */
 export const rootfsLayersOf = (image: ProcessImage): readonly string[] => image.layers ?? [image.rootfs];
@@ -68,6 +76,7 @@ export async function addImage(dir: string, image: Partial<ProcessImage> & { nam
     workdir: image.workdir ?? "",
     user: image.user ?? "",
     ...(image.namespaces ? { namespaces: image.namespaces } : {}),
+    ...(image.nodeDirectories ? { nodeDirectories: image.nodeDirectories } : {}),
   };
   if (!(await isDirectory(entry.rootfs))) throw criErrors.invalid(`image "${entry.name}": rootfs ${entry.rootfs} is not a directory`);
   const imageDir = imageDirOf(dir, entry.name);

@@ -25,7 +25,7 @@ export const KUBELET_FLAGS = {
   "host-path-mounts": {
     type: "map",
     default: {},
-    help: "node paths that map to other paths on its host, e.g. /data=/home/me/data; for hostPath volumes",
+    help: "node paths that map to other paths on its host, e.g. /data=/home/me/data; for hostPath volumes and the paths in --config",
   },
   "mount-subpaths": {
     type: "bool",

@@ -23,7 +23,8 @@ export function nodeExecCommands(program: Command, context: Context): void {
         if (!node) throw new Error("no control plane node is running; see: flotilla status");
         const enter = await control.call(ControlService.nodeShell, { node });
         const etcdctl = [process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
-        process.exitCode = await runOnNode({ ...enter, workdir: process.cwd() }, [...etcdctl, ...rest], context.hostEnv.path);
+        const env = { ...enter.env, ...enter.etcdctlEnv, NODE_WORKDIR: process.cwd() };
+        process.exitCode = await runOnNode({ ...enter, env }, [...etcdctl, ...rest], context.hostEnv.path);
       });
     });
 

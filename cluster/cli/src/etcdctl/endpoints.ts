@@ -1,3 +1,4 @@
+import { framedTable, siBytes } from "@flotilla/base";
 import {
   AlarmRequest_AlarmAction,
   type AlarmResponse,
@@ -11,7 +12,7 @@ import {
 import type { Command } from "commander";
 import type { Endpoint } from "./client.ts";
 import type { Add, Session } from "./command.ts";
-import { CtlError, hex, idFromHex, json, size, table } from "./output.ts";
+import { CtlError, hex, idFromHex, json } from "./output.ts";
 
 const CLUSTER = ["--cluster", "use all endpoints from the cluster member list"] as const;
 const NOT_FOUND = 7;
@@ -54,7 +55,7 @@ export function addEndpointCommands(program: Command, add: Add): void {
     const rows = found.map(([address, status]) => [address, ...statusCells(status)]);
     if (format === "simple") return print(rows.map((row) => `${row.join(", ")}\n`).join(""));
     const head = "ENDPOINT,ID,VERSION,DB SIZE,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS";
-    print(table(head.split(","), rows));
+    print(framedTable(head.split(","), rows));
   }).option(...CLUSTER);
 
   add(endpoint, "hashkv", "Prints the KV history hash for each endpoint in --endpoints", async (session, _args, { cluster, rev }) => {
@@ -69,7 +70,7 @@ export function addEndpointCommands(program: Command, add: Add): void {
     }
     if (format === "simple") return print(found.map(([address, { hash }]) => `${address}, ${hash}\n`).join(""));
     print(
-      table(
+      framedTable(
         ["ENDPOINT", "HASH"],
         found.map(([address, { hash }]) => [address, String(hash)]),
       ),
@@ -144,7 +145,7 @@ function statusCells({
 }: StatusResponse): string[] {
   const { memberId } = header!;
   const flags = [String(memberId === leader), String(isLearner)];
-  return [hex(memberId), version, size(dbSize), ...flags, String(raftTerm), String(raftIndex), String(raftAppliedIndex), errors.join(", ")];
+  return [hex(memberId), version, siBytes(dbSize), ...flags, String(raftTerm), String(raftIndex), String(raftAppliedIndex), errors.join(", ")];
 }
 
 /** In this response, the term isn't in snake case. */

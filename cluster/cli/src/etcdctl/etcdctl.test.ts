@@ -1,8 +1,9 @@
+import { framedTable, siBytes } from "@flotilla/base";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Command } from "commander";
 import { prefixRangeEnd } from "./keys.ts";
-import { json, size, table } from "./output.ts";
+import { json } from "./output.ts";
 import { commandFirst } from "./program.ts";
 import { comparison, operation } from "./txn.ts";
 
@@ -32,8 +33,8 @@ test("options may come before the command", () => {
 });
 
 test("output matches etcdctl's", () => {
-  assert.deepEqual([0, 9, 20480, 1_400_000, 999_000].map(size), ["0 B", "9 B", "20 kB", "1.4 MB", "999 kB"]);
-  assert.equal(table(["ID", "HASH"], [["m1", "7"]]), "+----+------+\n| ID | HASH |\n+----+------+\n| m1 |    7 |\n+----+------+\n");
+  assert.deepEqual([0, 9, 20480, 1_400_000, 999_000].map(siBytes), ["0 B", "9 B", "20 kB", "1.4 MB", "999 kB"]);
+  assert.equal(framedTable(["ID", "HASH"], [["m1", "7"]]), "+----+------+\n| ID | HASH |\n+----+------+\n| m1 |    7 |\n+----+------+\n");
   const header = { clusterId: "9223372036854775808", memberId: "2", revision: 3, raftTerm: 0 };
   assert.equal(
     json({ header, kvs: [{ key: Buffer.from("a"), lease: "0" }] }),

@@ -1,7 +1,8 @@
+import { framedTable } from "@flotilla/base";
 import { ClusterService } from "@flotilla/rpc/etcd";
 import type { Command } from "commander";
 import type { Add } from "./command.ts";
-import { BAD_ARGS, CtlError, hex, idFromHex, json, table } from "./output.ts";
+import { BAD_ARGS, CtlError, hex, idFromHex, json } from "./output.ts";
 
 const memberId = (text: string) => idFromHex(text, (why) => `bad member ID arg (${why}), expecting ID in Hex`);
 const urls = (text: string | undefined): string[] => {
@@ -24,7 +25,7 @@ export function addMemberCommands(program: Command, add: Add): void {
       String(isLearner),
     ]);
     if (format === "simple") return print(rows.map((row) => `${row.join(", ")}\n`).join(""));
-    print(table(["ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"], rows));
+    print(framedTable(["ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"], rows));
   });
   add(member, "add <memberName>", "Adds a member into the cluster", async ({ client, print }, [name = ""], { peerUrls, learner }) => {
     const added = await client.call(ClusterService.memberAdd, { peerURLs: urls(peerUrls), isLearner: learner === true });

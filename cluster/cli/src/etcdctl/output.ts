@@ -1,4 +1,3 @@
-import { zip } from "@flotilla/base";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 
 export type Format = "simple" | "json" | "table";
@@ -27,30 +26,6 @@ export const leaseHex = (id: string): string => hex(id).padStart(16, "0");
 export function idFromHex(text: string, problem: (why: string) => string): string {
   if (!/^[0-9a-f]{1,16}$/i.test(text)) throw new CtlError(problem(`strconv.ParseUint: parsing "${text}": invalid syntax`), BAD_ARGS);
   return BigInt(`0x${text}`).toString();
-}
-
-const KILO = 1000;
-
-/** Formats a size as etcdctl does: "20 kB", "1.4 MB". */
-export function size(bytes: number): string {
-  if (bytes < 10) return `${bytes} B`;
-  const units = ["B", "kB", "MB", "GB", "TB"];
-  const power = Math.min(Math.floor(Math.log(bytes) / Math.log(KILO)), units.length - 1);
-  const value = Math.floor((bytes / KILO ** power) * 10 + 0.5) / 10;
-  return `${value < 10 ? value.toFixed(1) : Math.ceil(value - 0.5)} ${units[power]}`;
-}
-
-/** Draws a table with a frame. */
-export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = head.map((cell, i) => Math.max(cell.length, ...rows.map((row) => row[i]!.length)));
-  const rule = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+`;
-  const line = (cells: readonly string[]) => `|${cells.map((cell) => ` ${cell} `).join("|")}|`;
-  const centered = zip(head, widths).map(([cell, width]) => {
-    const free = width - cell.length;
-    return " ".repeat(Math.floor(free / 2)) + cell + " ".repeat(Math.ceil(free / 2));
-  });
-  const body = rows.map((row) => line(zip(row, widths).map(([cell, width]) => cell.padStart(width))));
-  return `${[rule, line(centered), rule, ...body, ...(rows.length > 0 ? [rule] : [])].join("\n")}\n`;
 }
 
 /** Prints keys and values, each on a line. */

@@ -29,6 +29,7 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
     kubeconfig: () => daemon.kubeconfig(),
     etcdAccess: () => etcdAccess(daemon.cluster(), daemon.deps),
     nodeShell: (node) => daemon.enter(node),
+    nodeServices: (request) => daemon.nodeServices(request),
     dashboard(once) {
       const port = daemon.running()?.serviceProxy.port;
       return { url: dashboard.url(once), servicesUrl: port ? `http://localhost:${port}` : "" };

@@ -5,7 +5,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ChangeRequest, controlPlanesOf, planChange, validateSpec, withNode } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { type ClusterConfig, type KubeconfigReply, type NodeShellReply, Progress_State } from "@flotilla/rpc/control";
+import { type ClusterConfig, type KubeconfigReply, type NodeService, type NodeServiceRequest, type NodeShellReply, Progress_State } from "@flotilla/rpc/control";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
 import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";
@@ -14,7 +14,6 @@ import { type Finding, formatFinding, isProblem } from "../doctor/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
 import { manifestWriter } from "../nodes/index.ts";
-import { etcdctlEnv } from "./etcdctl-env.ts";
 import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
 import { rollOut } from "./up/rollout.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
@@ -122,6 +121,7 @@ export class Daemon {
       return steps.step("start", `Starting ${node}`, async () => {
         await cluster.launch(infoOnly, [node]);
         await this.node(node).power.start(); // throws the reason if the node can't start
+        this.node(node).startServices();
         await waitForNode(cluster, this.deps.clock, node, waitTimeout_ms, signal);
       });
     });
@@ -182,27 +182,23 @@ export class Daemon {
   }
 
   enter(name: string): NodeShellReply {
-    const node = this.node(name);
-    if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
-    const root = this.layout.node(name).root;
-    return {
-      argv: node.enter("exec"),
-      shell: "/bin/sh",
-      env: {
-        NODE_NAME: name,
-        NODE_ROOT: root,
-        KUBECONFIG: this.layout.adminKubeconfig,
-        PS1: `${name}# `,
-        ...etcdctlEnv(this.cluster().spec, name, this.layout.node(name)),
-      },
-      workdir: root,
-    };
+    return this.runningNode(name).shell();
+  }
+
+  nodeServices(request: NodeServiceRequest): Promise<NodeService[]> {
+    return this.runningNode(request.node).services(request);
   }
 
   /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
   release(): void {
     this.released.abort();
     this.current?.release();
+  }
+
+  private runningNode(name: string) {
+    const node = this.node(name);
+    if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+    return node;
   }
 
   private node(name: string) {
@@ -248,6 +244,7 @@ export class Daemon {
     cluster.state.desired = "running";
     cluster.save();
     await this.launch(cluster, steps, restore);
+    for (const node of cluster.all()) node.startServices();
     await cluster.openPorts();
     await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, toRemove);
   }

@@ -1,5 +1,7 @@
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { getuid } from "node:process";
+import { unlessErrorCode } from "@flotilla/base";
 import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
 import {
   addressesOf,
@@ -9,6 +11,7 @@ import {
   dnsAddress,
   failoverArgs,
   type Install,
+  installDirsOf,
   isIPv6Only,
   type NodeSpec,
   nodeCommand,
@@ -18,6 +21,8 @@ import { joinDaemons, type ProcessSpec } from "@flotilla/supervisor";
 import type { RegistryAccess } from "../config/index.ts";
 import { containerdPaths, findBinary } from "./containerd.ts";
 import type { NodeNamespaces, PidNamespaceMode } from "./driver.ts";
+import { extraKubeletArgs, KUBELET_DEFAULTS, splitKubeletSettings } from "./kubelet-config.ts";
+import { hostPathMappings, type NodeView } from "./node-view.ts";
 
 /**
  * Labels on every Docker container of a cluster. `flotilla kill` and `flotilla down` find the containers by them. The name isn't enough,
@@ -44,10 +49,19 @@ export interface NodeContext {
   hosts: NodeNamespaces;
 }
 
+/** A process that flotillad supervises on a node. `command` is its command line without the prefix that enters the node. */
+export type ServiceSpec = ProcessSpec & { command: () => string[] };
+
+/** Returns what a node sees of the file system. NixOS has its programs in /run, so those directories of PATH stay visible. */
+export function viewOf({ spec, node, layout, install }: NodeContext): NodeView {
+  const programs = [...install.path.split(":").filter((dir) => dir.startsWith("/run/")), ...(spec.etcd ? [dirname(spec.etcd.binary)] : [])];
+  return { paths: layout.node(node.name), required: [layout.state, ...installDirsOf(install), ...programs] };
+}
+
 /**
  * Returns the processes that flotillad supervises on a node: the container runtimes and the kubelet. The kubelet starts everything else.
  */
-export function nodeProcessSpecs(context: NodeContext): ProcessSpec[] {
+export function nodeProcessSpecs(context: NodeContext): ServiceSpec[] {
   const paths = context.layout.node(context.node.name);
   return [
     ...(context.spec.runtime === "containerd" ? [containerd(context, paths)] : []),
@@ -62,9 +76,9 @@ const process = (
   component: string,
   view: PidNamespaceMode | undefined,
   args: () => string[],
-): ProcessSpec => processSpec(context, paths, component, view, () => [...nodeCommand(context.install, component), ...args()]);
+): ServiceSpec => processSpec(context, paths, component, view, () => [...nodeCommand(context.install, component), ...args()]);
 
-const containerd = (context: NodeContext, paths: NodeLayout): ProcessSpec =>
+const containerd = (context: NodeContext, paths: NodeLayout): ServiceSpec =>
   processSpec(context, paths, "containerd", undefined, () => {
     return [findBinary("containerd", context.install.path) ?? "containerd", "--config", containerdPaths(paths).config];
   });
@@ -75,9 +89,10 @@ function processSpec(
   component: string,
   view: PidNamespaceMode | undefined,
   command: () => string[],
-): ProcessSpec {
+): ServiceSpec {
   return {
     component,
+    command,
     argv: () => [...context.hosts.enter(context.node, view), ...command()],
     env: componentEnv(context.install, component, context.spec),
     logFile: join(paths.logs, `${component}.log`),
@@ -144,18 +159,30 @@ function runtimeEndpoints({ spec, node, layout }: NodeContext, paths: NodeLayout
 const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);
 
+/** The user's flags are on the command line, so they override config.yaml. Those in /etc/default/kubelet come last. */
 function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
+  const { flags } = splitKubeletSettings(kubeletSettings(context, paths), paths);
+  const defaults = unlessErrorCode(["ENOENT", "EIO"], () => readFileSync(paths.root + KUBELET_DEFAULTS, "utf8")) ?? "";
+  return [...withFlags(flags, context.spec.flags.kubelet, context.node.kubeletFlags), ...extraKubeletArgs(defaults)];
+}
+
+/** Returns the text of the kubelet's config.yaml. */
+export function kubeletConfig(context: NodeContext): string {
+  const paths = context.layout.node(context.node.name);
+  return splitKubeletSettings(kubeletSettings(context, paths), paths).config;
+}
+
+function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
   const { node, spec } = context;
   const isControlPlane = node.role === "control-plane";
   const role = isControlPlane ? "node-role.kubernetes.io/control-plane" : "node-role.kubernetes.io/worker";
   const pki = (name: string) => join(paths.kubelet, "pki", name);
   const taints = node.taints ?? (isControlPlane ? ["node-role.kubernetes.io/control-plane:NoSchedule"] : []);
   const labels = [`${role}=`, ...Object.entries(node.labels ?? {}).map(([key, value]) => `${key}=${value}`)];
-  // CSI drivers and device plugins mount /var/lib/kubelet. Remapping it lets them run unmodified on a node whose files are in a directory
-  // of the host.
-  const allMounts = { "/var/lib/kubelet": paths.kubelet, ...node.mounts };
+  // The kubelet and the runtimes see the host's paths, as the Docker daemon does. The kubelet translates those that users write.
+  const allMounts = { ...hostPathMappings(viewOf(context)), ...node.mounts };
   const mounts = Object.entries(allMounts).map(([path, hostPath]) => `${path}=${hostPath}`);
-  const args = [
+  return [
     `--kubeconfig=${join(paths.kubernetes, "kubelet.conf")}`,
     `--hostname-override=${node.name}`,
     `--node-ip=${addressesOf(spec.network, node.address).join(",")}`,
@@ -185,5 +212,4 @@ function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
     ...(spec.cloud ? ["--cloud-provider=external", "--pod-routes=false"] : []),
     ...failoverArgs(spec, "kubelet"),
   ];
-  return withFlags(args, spec.flags.kubelet, node.kubeletFlags);
 }

@@ -1,8 +1,8 @@
 import type { Network, NodeSpec } from "@flotilla/cluster-spec";
 
 /**
- * How a process joins a node's PID namespace. A "member" runs in it. An "exec" process also gets the node's /proc, so it only sees the node's
- * processes.
+ * How a process joins a node's PID namespace. A "member" is the child of a shell that reports its exit, as a supervised process must be.
+ * An "exec" process is the child of nsenter(1).
  */
 export type PidNamespaceMode = "member" | "exec";
 

@@ -28,12 +28,6 @@ const FORWARD_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
 const ACCEPT_DAD = "/proc/sys/net/ipv6/conf/default/accept_dad";
 
 /**
- * Mounts the /proc of the node's PID namespace for one process. All other mounts are the host's, and new ones propagate to the host if its
- * mounts are shared. The new /proc never does.
- */
-const MOUNT_PROC = ["unshare", "--mount", "--propagation", "unchanged", "--mount-proc", "--"];
-
-/**
  * Implements nodes as network namespaces. A veth pair connects each to a bridge in the cluster's outer namespace:
  *
  *   outer namespace:  [bridge nodes, 172.30.0.1]
@@ -111,7 +105,7 @@ export class NetnsDriver implements Driver {
     const network = [...this.privileged(), "nsenter", `--net=${this.file(node.name, "net")}`, `--uts=${this.file(node.name, "uts")}`];
     if (!view) return network;
     const inside = [...network, `--pid=${this.processes(node)}`];
-    return view === "exec" ? [...inside, ...MOUNT_PROC] : [...inside, "--no-fork", ...SHELL_WRAPPER];
+    return view === "exec" ? inside : [...inside, "--no-fork", ...SHELL_WRAPPER];
   }
 
   processes(node: NodeSpec): string {

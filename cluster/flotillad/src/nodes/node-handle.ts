@@ -1,10 +1,12 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { containerLogs, isPaused, Supervised, SystemContainers } from "@flotilla/supervisor";
-import { type NodeContext, nodeProcessSpecs } from "./components.ts";
+import { kubeletConfig, type NodeContext, nodeProcessSpecs, type ServiceSpec } from "./components.ts";
 import type { Docker } from "./docker.ts";
-import type { PidNamespaceMode } from "./driver.ts";
 import { LocalPower } from "./local-power.ts";
 import type { Power, PowerState } from "./power.ts";
+import { controlServices } from "./services.ts";
+import { nodeShell } from "./shell.ts";
+import type { NodeService, NodeServiceRequest, NodeShellReply } from "@flotilla/rpc/control";
 
 export interface ComponentStatus {
   name: string;
@@ -26,6 +28,7 @@ export interface NodeHandleDeps {
 export class NodeHandle {
   readonly context: NodeContext;
   readonly power: Power;
+  private readonly specs: readonly ServiceSpec[];
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
 
@@ -34,7 +37,8 @@ export class NodeHandle {
     const { name } = context.node;
     const paths = context.layout.node(name);
     const log = deps.log.with({ node: name });
-    this.supervised = nodeProcessSpecs(context).map((spec) => new Supervised(spec, { ...deps, log }));
+    this.specs = nodeProcessSpecs(context);
+    this.supervised = this.specs.map((spec) => new Supervised(spec, { ...deps, log }));
     this.containers = new SystemContainers(paths.criSocket, paths.podLogs, deps.clock);
     this.power = new LocalPower(context, { ...deps, log }, this.supervised, this.containers);
   }
@@ -47,9 +51,29 @@ export class NodeHandle {
     return this.power.state;
   }
 
-  /** Returns the command prefix that runs a process on the node. */
-  enter(view?: PidNamespaceMode): string[] {
-    return this.context.hosts.enter(this.context.node, view);
+  /** Returns the command prefix that runs a process in the node's network. */
+  enter(): string[] {
+    return this.context.hosts.enter(this.context.node);
+  }
+
+  /** Returns how to open a shell on the node. */
+  shell(): NodeShellReply {
+    return nodeShell(this.context);
+  }
+
+  /** Starts, stops or restarts the kubelet or a container runtime, and returns the state of all of them. @throws UsageError */
+  services(request: Pick<NodeServiceRequest, "action" | "name">): Promise<NodeService[]> {
+    return controlServices(this.supervised, request, (name) => this.specs.find(({ component }) => component === name)?.command() ?? []);
+  }
+
+  /** Starts the services that were stopped with `systemctl stop`. */
+  startServices(): void {
+    if (this.state === "running") for (const service of this.supervised) service.start();
+  }
+
+  /** The kubelet's command line and configuration. It must be restarted when they change. */
+  get kubeletSettings(): string {
+    return `${this.find("kubelet")?.spec.argv().join(" ")}\n${kubeletConfig(this.context)}`;
   }
 
   /** The file of the node's PID namespace, if it has one. */

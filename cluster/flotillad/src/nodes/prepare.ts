@@ -1,18 +1,22 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterSpec, cloudAddress, type NodeLayout, type NodeSpec, nodeDirs } from "@flotilla/cluster-spec";
+import { type ClusterSpec, cloudAddress, isWithin, KUBERNETES_DIRECTORIES, NODE_PATHS, type NodeLayout, type NodeSpec, nodeDirs } from "@flotilla/cluster-spec";
 import {
   AUDIT_POLICY,
   auditPolicyFile,
   cloudConfigFile,
   componentImage,
+  componentVolumes,
   controlPlanePods,
+  type HostPathVolume,
+  type StaticPod,
   staticPodManifest,
 } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas, IssueEnv } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
 import { parseDocument } from "yaml";
 import { writeNodeCredentials } from "../certificates/index.ts";
+import { KUBELET_CONFIG, kubeletConfigFile } from "./kubelet-config.ts";
 import { ManifestWriter } from "./manifest-writer.ts";
 
 export interface PrepareOptions {
@@ -25,6 +29,8 @@ export interface PrepareOptions {
   env: IssueEnv;
   /** The cloud controller manager's token for the cloud API. Empty: there is no cloud provider. */
   cloudToken: string;
+  /** The text of the kubelet's config.yaml. */
+  kubeletConfig: string;
   /** Whether to rewrite manifests that the user has removed. */
   restore: boolean;
 }
@@ -39,20 +45,25 @@ export interface PrepareResult {
   written: string[];
 }
 
-/** Writes a node's directories, certificates, kubeconfigs and static pod manifests, as `kubeadm init` and `kubeadm join` do. */
+/** Writes a node's directories, certificates, kubeconfigs, kubelet configuration and static pod manifests, as `kubeadm init` and `kubeadm join` do. */
 export function prepareNode(options: PrepareOptions): PrepareResult {
   const prepared: PrepareResult = { kept: [], written: [] };
   const { spec, node, layout, cas, env, restore, installDirs } = options;
   for (const dir of nodeDirs(layout)) mkdirSync(dir, { recursive: true });
   writeNodeCredentials({ spec, node, layout, cas, env });
+  const configWriter = new ManifestWriter(layout.kubelet, join(layout.kubelet, "written.json"));
+  if (configWriter.put(KUBELET_CONFIG, options.kubeletConfig, true) === "edited") {
+    prepared.kept.push(`${node.name}: the kubelet's ${KUBELET_CONFIG} was edited and is left unchanged (${kubeletConfigFile(layout)})`);
+  }
   if (node.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
   if (spec.cloud)
     replaceFile(cloudConfigFile(layout), `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: options.cloudToken })}\n`, 0o600);
   const writer = manifestWriter(layout);
-  for (const pod of controlPlanePods(spec, node, layout)) {
+  for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {
     const name = `${pod.component}.yaml`;
-    const text = staticPodManifest(pod, componentImage(pod.component, spec), nodeVolumes(node, layout, installDirs));
+    const volumes = [...componentVolumes(pod.component), ...extraVolumes(pod, node, installDirs)];
+    const text = staticPodManifest(pod, componentImage(pod.component, spec), volumes);
     switch (writer.put(name, text, restore)) {
       case "edited":
         prepared.kept.push(
@@ -76,10 +87,12 @@ function yamlError(layout: NodeLayout, name: string): string {
 }
 
 /**
- * Returns the directories to mount into components that read user files (policies, keys, configuration), if the node has extra mounts. A
- * component with mounts gets its own root filesystem, so its binary and the node's directory must be mounted too.
+ * Returns the node's extra mounts as volumes, for a component that reads user files (policies, keys, configuration). With a mount outside
+ * of kubeadm's directories, it gets its own root file system, so its binary must be mounted too.
  */
-function nodeVolumes(node: NodeSpec, layout: NodeLayout, installDirs: readonly string[]): string[] {
-  const mounts = Object.entries(node.mounts ?? {}).filter(([path, hostPath]) => path !== hostPath);
-  return mounts.length === 0 ? [] : [...new Set([layout.root, ...installDirs]), ...mounts.map(([path]) => path)];
+function extraVolumes(pod: StaticPod, node: NodeSpec, installDirs: readonly string[]): HostPathVolume[] {
+  const isVisible = (path: string, hostPath: string) => path === hostPath && !KUBERNETES_DIRECTORIES.some((dir) => isWithin(path, dir));
+  const paths = Object.entries(node.mounts ?? {}).flatMap(([path, hostPath]) => (isVisible(path, hostPath) ? [] : [path]));
+  if (!pod.readsFiles || paths.length === 0) return [];
+  return [...new Set([...installDirs, ...paths])].map((path, i) => ({ name: `node-${i}`, hostPath: { path } }));
 }

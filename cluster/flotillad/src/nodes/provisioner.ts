@@ -8,13 +8,14 @@ import { removeTree, replaceFile } from "@flotilla/process";
 import { CLUSTER_WEIGHT, NODE_WEIGHT, removeCgroups, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
 import { loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
-import { containerdCgroup, type NodeContext, nodeContainerLabels } from "./components.ts";
+import { containerdCgroup, kubeletConfig, type NodeContext, nodeContainerLabels } from "./components.ts";
 import { removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
 import { removeContainers } from "./docker.ts";
 import type { NodeNamespaces } from "./driver.ts";
 import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
 import { type PrepareResult, prepareNode } from "./prepare.ts";
 import { nodeResolvConf } from "./resolv-conf.ts";
+import { writeSystemFiles } from "./system-files.ts";
 
 export interface ProvisionerDeps extends NodeHandleDeps {
   hosts: NodeNamespaces;
@@ -61,6 +62,8 @@ export class NodeProvisioner {
       writeContainerdFiles(layout, install, cniBinDir, spec.network);
       setCgroupWeight(containerdCgroup(this.layout, name), NODE_WEIGHT);
     }
+    const context = this.context(name);
+    writeSystemFiles(context);
     const cas = this.cas();
     const env = this.env();
     const cloudToken = spec.cloud ? readFileSync(join(this.layout.cloud, "token"), "utf8") : "";
@@ -71,6 +74,7 @@ export class NodeProvisioner {
       installDirs: installDirsOf(install),
       cas,
       env,
+      kubeletConfig: kubeletConfig(context),
       restore,
       cloudToken,
     });

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import type { FlagValues } from "../flags.ts";
 import type { NodeLayout } from "../layout.ts";
+import { hostPathOf, NODE_PATHS } from "../node-paths.ts";
 
 const LOG_MEGABYTES = 4;
 
@@ -30,21 +31,23 @@ export const AUDIT_POLICY = stringify({
 
 export const auditPolicyFile = (layout: NodeLayout): string => join(layout.kubernetes, "audit-policy.yaml");
 
+export const auditLogFile = (layout: NodeLayout): string => join(layout.logs, "flotilla/audit.log");
+
 /** Flags of the API server for its audit log. Users who set up their own audit log replace all of them. */
 export function auditFlags(userFlags: FlagValues | undefined, layout: NodeLayout): string[] {
   if (hasCustomAudit(userFlags)) return [];
   return [
     `--audit-log-maxbackup=1`,
     `--audit-log-maxsize=${LOG_MEGABYTES}`,
-    `--audit-log-path=${join(layout.logs, "audit.log")}`,
+    `--audit-log-path=${auditLogFile(layout)}`,
     `--audit-policy-file=${auditPolicyFile(layout)}`,
   ];
 }
 
-/** Returns the path of an API server's audit log, including a user-configured one, or undefined if there is none. */
+/** Returns the host's path of an API server's audit log, including a user-configured one, or undefined if there is none. */
 export function auditLogOf(userFlags: FlagValues | undefined, layout: NodeLayout): string | undefined {
-  const path = hasCustomAudit(userFlags) ? userFlags?.["audit-log-path"] : join(layout.logs, "audit.log");
-  return path === "-" ? undefined : path;
+  const path = hasCustomAudit(userFlags) ? userFlags?.["audit-log-path"] : auditLogFile(NODE_PATHS);
+  return !path || path === "-" ? undefined : hostPathOf(layout, path);
 }
 
 const hasCustomAudit = (userFlags: FlagValues | undefined): boolean =>

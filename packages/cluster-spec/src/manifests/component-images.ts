@@ -1,10 +1,12 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { shellQuote } from "@flotilla/base";
 import { addImage } from "@flotilla/cri/images.ts";
 import { replaceFile } from "@flotilla/process";
 import { bundleOf, componentCommand, componentEnv, type Install, VERSION_TAG } from "../install.ts";
+import { KUBERNETES_DIRECTORIES } from "../node-paths.ts";
 import type { ClusterSpec } from "../spec.ts";
+import { CONTROL_PLANE_COMPONENTS } from "./control-plane.ts";
+import { bundleScript, etcdctlScript } from "./tool-scripts.ts";
 
 export const componentImage = (component: string, { etcd }: Pick<ClusterSpec, "etcd">): string =>
   component === "etcd" && etcd ? `flotilla/upstream-etcd:${etcd.version}` : `flotilla/${component}:${VERSION_TAG}`;
@@ -32,6 +34,7 @@ export async function registerComponentImages(dir: string, install: Install, spe
         env: Object.entries(env).map(([key, value]) => `${key}=${value}`),
         // Anyone who can start a container on the node's root file system can read the cluster's keys.
         namespaces: ["kube-system"],
+        ...(!spec.multiHost && CONTROL_PLANE_COMPONENTS.some((name) => name === component) && { nodeDirectories: KUBERNETES_DIRECTORIES }),
       });
     }),
   );
@@ -40,13 +43,10 @@ export async function registerComponentImages(dir: string, install: Install, spe
 /** Writes the commands of upstream's etcd image, for `kubectl exec`. etcdutl restores snapshots. */
 function writeEtcdTools(dir: string, install: Install): string {
   mkdirSync(dir, { recursive: true });
-  for (const [name, bundle] of Object.entries({ etcd: "etcd", etcdutl: "etcd", etcdctl: "etcdctl" }))
-    replaceFile(
-      join(dir, name),
-      `#!/bin/sh\nexec ${shellQuote(install.node)} ${shellQuote(join(install.dist, `${bundle}.mjs`))} "$@"\n`,
-      0o755,
-    );
+  replaceFile(join(dir, "etcd"), bundleScript(install, "etcd"), 0o755);
+  replaceFile(join(dir, "etcdutl"), bundleScript(install, "etcdutl"), 0o755);
+  replaceFile(join(dir, "etcdctl"), etcdctlScript(install, { restoresOwnFormat: true }), 0o755);
   return dir;
 }
 
-export const bundlesNeeded = (): string[] => [...COMPONENTS.map(bundleOf), "kubelet", "container-runtime", "relay", "cloud", "etcdctl"];
+export const bundlesNeeded = (): string[] => [...COMPONENTS.map(bundleOf), "kubelet", "container-runtime", "relay", "cloud", "etcdctl", "etcdutl"];

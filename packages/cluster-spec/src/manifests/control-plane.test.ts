@@ -6,6 +6,8 @@ import { DEFAULT_NETWORK } from "../network.ts";
 import { type ClusterSpec, defaultNodes, nodesOf } from "../spec.ts";
 import { controlPlanePods } from "./control-plane.ts";
 import { staticPodManifest } from "./static-pod.ts";
+import { componentVolumes } from "./volumes.ts";
+import { isWithin, NODE_PATHS } from "../node-paths.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
@@ -75,15 +77,14 @@ test("the user's flags replace the cluster's", () => {
   );
 });
 
-test("a node's mounts are volumes of the components that read files", () => {
+test("every file that a component's flags name is in one of its volumes", () => {
   const node = nodesOf(SPEC)[0]!;
-  for (const pod of controlPlanePods(SPEC, node, clusterLayout("/s").node("cp1"))) {
-    const { spec } = parse(staticPodManifest(pod, "image:1", ["/etc/secrets"]));
-    if (pod.component === "etcd") assert.equal(spec.volumes, undefined);
-    else {
-      assert.deepEqual(spec.volumes, [{ name: "node-0", hostPath: { path: "/etc/secrets" } }]);
-      assert.deepEqual(spec.containers[0].volumeMounts, [{ name: "node-0", mountPath: "/etc/secrets" }]);
-    }
+  for (const pod of controlPlanePods(SPEC, node, NODE_PATHS)) {
+    const { spec } = parse(staticPodManifest(pod, "image:1", componentVolumes(pod.component)));
+    const mounts: { mountPath: string }[] = spec.containers[0].volumeMounts;
+    const paths = pod.args.flatMap((arg) => /^--[^=]+=(\/.*)/.exec(arg)?.[1] ?? []);
+    assert.notDeepEqual(paths, []);
+    for (const path of paths) assert.ok(mounts.some(({ mountPath }) => isWithin(path, mountPath)), `${pod.component}: ${path}`);
   }
 });
 

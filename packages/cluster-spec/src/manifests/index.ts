@@ -2,4 +2,6 @@
 export { AUDIT_POLICY, auditLogOf, auditPolicyFile } from "./audit.ts";
 export { ADDON_COMPONENTS, componentImage, registerComponentImages } from "./component-images.ts";
 export { COMPONENT_ORDER, CONTROL_PLANE_COMPONENTS, cloudConfigFile, controlPlanePods } from "./control-plane.ts";
-export { staticPodManifest } from "./static-pod.ts";
+export { type HostPathVolume, type StaticPod, staticPodManifest } from "./static-pod.ts";
+export { bundleScript, etcdctlScript } from "./tool-scripts.ts";
+export { componentVolumes } from "./volumes.ts";

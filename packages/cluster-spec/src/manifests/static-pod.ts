@@ -1,6 +1,11 @@
 import { escapeContainerArg } from "@flotilla/base";
 import { stringify } from "yaml";
 
+export interface HostPathVolume {
+  name: string;
+  hostPath: { path: string; type?: "DirectoryOrCreate" | "FileOrCreate" };
+}
+
 export interface StaticPod {
   component: string;
   args: string[];
@@ -14,10 +19,9 @@ export interface StaticPod {
 /**
  * Returns a static pod's manifest, with the same labels, priority and host network as kubeadm's. It has no RuntimeClass, because resolving
  * one needs the API server, which isn't running yet. A kubelet flag selects the process runtime for static pods instead.
- * @param dirs mounted at the same paths into components that read user files
+ * @param volumes each is mounted at its path on the node
  */
-export function staticPodManifest(pod: StaticPod, image: string, dirs: readonly string[] = []): string {
-  const volumes = pod.readsFiles ? dirs.map((path, i) => ({ name: `node-${i}`, hostPath: { path } })) : [];
+export function staticPodManifest(pod: StaticPod, image: string, volumes: readonly HostPathVolume[] = []): string {
   const volumeMounts = volumes.map(({ name, hostPath }) => ({ name, mountPath: hostPath.path }));
   return stringify(
     {
@@ -34,7 +38,6 @@ export function staticPodManifest(pod: StaticPod, image: string, dirs: readonly 
         priorityClassName: "system-node-critical",
         securityContext: { seccompProfile: { type: "RuntimeDefault" } },
         terminationGracePeriodSeconds: 10,
-        ...(volumes.length > 0 ? { volumes } : {}),
         containers: [
           {
             name: pod.component,
@@ -48,6 +51,7 @@ export function staticPodManifest(pod: StaticPod, image: string, dirs: readonly 
             ...(pod.probes.readiness ? { readinessProbe: pod.probes.readiness } : {}),
           },
         ],
+        ...(volumes.length > 0 ? { volumes } : {}),
       },
     },
     { lineWidth: 0 },

@@ -22,6 +22,8 @@ export interface LaunchPlan {
   terminal: boolean;
   /** The file of the node's PID namespace, which the runtime is not in, or "" if there is none. */
   nodePidNamespace: string;
+  /** The command prefix that gives a plain container the node's own directories and /proc. Empty if it uses the host's directories. */
+  enterNode: readonly string[];
   /** crun, or the command of a plain container. */
   command: readonly string[];
 }
@@ -52,12 +54,13 @@ export function launchScripts(plan: LaunchPlan): { argv: NonEmpty<string>; scrip
   };
 }
 
-function execChild({ terminal, nodePidNamespace, command }: LaunchPlan): string {
+function execChild({ terminal, nodePidNamespace, enterNode, command }: LaunchPlan): string {
   // Processes look up their own and their children's PIDs in /proc, so it has to match their PID namespace.
   const mountProc = nodePidNamespace ? [tool("unshare"), "--mount", "--propagation=unchanged", "--mount-proc", "--"] : [];
+  const enter = enterNode.length > 0 ? enterNode : mountProc;
   // With a terminal, stderr is that terminal already.
   const descriptors = `${terminal ? "" : "2>&5 "}5>&- 3>&-`;
-  return `read -r l < /proc/self/stat; printf 'main %s\\n' "$l" >&3\n${execLine([...mountProc, ...command])} ${descriptors}`;
+  return `read -r l < /proc/self/stat; printf 'main %s\\n' "$l" >&3\n${execLine([...enter, ...command])} ${descriptors}`;
 }
 
 export const execLine = (argv: readonly string[]): string => `exec ${argv.map(shellQuote).join(" ")}`;

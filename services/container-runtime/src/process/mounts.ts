@@ -6,6 +6,7 @@ import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
 import type { PlannedMount } from "./image-volumes.ts";
+import { isInNodeDirectory } from "./node-directories.ts";
 import type { ContainerRecord } from "./state.ts";
 
 /** A volume, or another file or directory of the node that a container gets. */
@@ -48,7 +49,8 @@ export function isIdentity(mounts: Mount[]): boolean {
 
 /** Whether a container runs in the node's file system and network, as the cluster's components do. */
 export function isPlain({ config, image }: ContainerRecord, hostNetwork: boolean): boolean {
-  return hostNetwork && isNodeRootfs(rootfsLayersOf(image)) && isIdentity(config.mounts) && !config.linux?.securityContext?.readonlyRootfs;
+  const mounts = config.mounts.filter((mount) => !isInNodeDirectory(image, mount));
+  return hostNetwork && isNodeRootfs(rootfsLayersOf(image)) && isIdentity(mounts) && !config.linux?.securityContext?.readonlyRootfs;
 }
 
 /**

@@ -11,6 +11,7 @@ import { mountBundle, nullDeviceOf } from "./bundle.ts";
 import { type ProcessContext, requireSandbox } from "./context.ts";
 import { CONSOLE_SOCKET, lastError, PID_FILE, runCommand } from "./crun.ts";
 import { launchScripts, plainCommand } from "./launch-script.ts";
+import { enterNodeCommand } from "./node-directories.ts";
 import { pipeOf } from "./output-pipe.ts";
 import { makePipes } from "./pipes.ts";
 import { type ContainerPlan, planContainer } from "./plan.ts";
@@ -84,6 +85,7 @@ function startMonitor(context: ProcessContext, record: ContainerRecord, plan: Co
     plain: !bundle,
     terminal: terminal && !bundle,
     nodePidNamespace: context.pidNamespace,
+    enterNode: bundle ? [] : enterNodeCommand(context.rootDir, record.image, record.config.mounts),
     command: bundle ? runCommand(context, record.id, dir, terminal) : plainCommand(plan.process),
   });
   for (const [name, text] of Object.entries(scripts)) writeFileSync(`${dir}/${name}`, text);

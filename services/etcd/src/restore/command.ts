@@ -84,7 +84,7 @@ function takesNext(arg: string | undefined): boolean {
 }
 
 /** @throws Error with etcdctl's message */
-function open(path: string): Buffer {
+export function readSnapshot(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
@@ -106,7 +106,7 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
   if (disk.list(dataDir).length > 0) throw new Error(`data-dir "${dataDir}" exists`);
   if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0) throw new Error(`wal-dir "${f["wal-dir"]}" exists`);
   log.info("restoring snapshot", { path, dataDir });
-  const stateMachine = importDatabase(databaseIn(open(path), f["skip-hash-check"]), TTL_S_MIN);
+  const stateMachine = importDatabase(databaseIn(readSnapshot(path), f["skip-hash-check"]), TTL_S_MIN);
   const { store } = stateMachine;
   store.finishImport(store.revision + f["bump-revision"], store.compacted);
   if (f["mark-compacted"] && store.revision > store.compacted) store.compact(store.revision);

@@ -11,13 +11,15 @@ import { parseTaint, UNINITIALIZED } from "../node/registration.ts";
 import { shutdownSteps } from "../node/shutdown.ts";
 import { bytes } from "../pods/quantity.ts";
 import { startsFor } from "../starts/slots.ts";
+import { onHost } from "../volumes/host-path.ts";
 
 export type KubeletFlags = Flags<typeof KUBELET_FLAGS>;
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Builds the configuration from the flags. Generates a serving certificate if they specify none. @throws FlagError */
-export async function configOf(flags: KubeletFlags, deps: BaseDeps): Promise<KubeletConfig> {
+export async function configOf(given: KubeletFlags, deps: BaseDeps): Promise<KubeletConfig> {
+  const flags = withHostPaths(given);
   const nodeName = (flags["hostname-override"] || hostname()).toLowerCase();
   const nodeIPs = flags["node-ip"].length > 0 ? flags["node-ip"] : [firstAddress()];
   return {
@@ -31,6 +33,14 @@ export async function configOf(flags: KubeletFlags, deps: BaseDeps): Promise<Kub
     enableSystemLogQuery: flags["enable-system-log-query"],
     server: await serverSettings(flags, deps, nodeName, nodeIPs),
   };
+}
+
+/** The flags whose paths can also come from a KubeletConfiguration, which names files as the node's users see them. */
+const NODE_PATH_FLAGS = ["pod-manifest-path", "pod-logs-dir", "resolv-conf", "client-ca-file", "tls-cert-file", "tls-private-key-file"] as const;
+
+function withHostPaths(flags: KubeletFlags): KubeletFlags {
+  const paths = NODE_PATH_FLAGS.map((name) => [name, onHost(flags["host-path-mounts"], flags[name])]);
+  return { ...flags, ...Object.fromEntries(paths) };
 }
 
 const pathSettings = (flags: KubeletFlags) => ({

@@ -25,7 +25,9 @@ export interface HostFiles {
   /** Returns the ID mappings of a pod with `hostUsers: false`, and undefined for other pods. */
   userNamespace(pod: Pod): UserNamespace | undefined;
   readonly streamLog: typeof streamLog;
-  /** Removes a container's log and its rotated files. */
+  /** Creates the symlink in /var/log/containers for a container's log. */
+  linkLog(path: string, containerId: string): Promise<void>;
+  /** Removes a container's log, its rotated files and its symlink. */
   removeLog(path: string): Promise<void>;
   /** Removes a pod's log directory. @throws Error if something is mounted in it */
   removeLogDirectory(path: string): Promise<void>;

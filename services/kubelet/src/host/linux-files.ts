@@ -5,6 +5,7 @@ import { undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
 import { assertNoMountsIn } from "@flotilla/process/mount-table.ts";
 import { Checkpoint } from "../checkpoint.ts";
 import { streamLog } from "../containers/log-file.ts";
+import { linkLog, unlinkLogs } from "../containers/log-links.ts";
 import { variableInFile } from "../env/file.ts";
 import type { HostFiles } from "../files/host-files.ts";
 import { userNamespaceOf } from "../pods/user-ids.ts";
@@ -19,6 +20,7 @@ import { type BindMount, mountSubPath } from "../volumes/sub-path-mount.ts";
 export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
   variableInFile,
   streamLog,
+  linkLog,
   checkpoint: (path) => new Checkpoint(path),
   userNamespace: (pod) => userNamespaceOf(pod, join(root, "pods")),
   read: (path) => unlessErrorCode(["ENOENT", "ENOTDIR"], () => readFileSync(path, "utf8")) ?? "",
@@ -56,6 +58,7 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
   async removeLog(path) {
     const directory = dirname(path);
     const log = basename(path);
+    await unlinkLogs(dirname(directory), path);
     for (const name of (await readdir(directory).catch(undefinedIfMissing)) ?? []) {
       if (name === log || name.startsWith(`${log}.`)) await rm(join(directory, name), { force: true });
     }
@@ -63,6 +66,7 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
 
   async removeLogDirectory(path) {
     assertNoMountsIn(path);
+    await unlinkLogs(path);
     await rm(path, { recursive: true, force: true });
   },
 });

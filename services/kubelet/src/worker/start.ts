@@ -125,7 +125,12 @@ async function create(
   try {
     const config = await buildConfig(deps, pod, container, observed, context, image);
     const creation = deps.runtime.createContainer(context.sandboxId, config, context.sandbox);
-    return await context.starts.wait(deps.clock, deps.starts.limit_ms, creation);
+    const id = await context.starts.wait(deps.clock, deps.starts.limit_ms, creation);
+    // As upstream, the container also runs without this link.
+    void deps.host.files
+      .linkLog(join(context.sandbox.logDirectory, config.logPath), id)
+      .catch((error) => deps.log.warn("could not link a container's log", { container: container.name, error }));
+    return id;
   } catch (error) {
     const message = runtimeMessageOf(error);
     emit("Warning", "Failed", `Error: ${message}`);

@@ -17,8 +17,7 @@ const KUBELET_MIN_UPTIME_MS = 1500;
 export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec, steps: Steps, timeout_ms: number): Promise<void> {
   const before = cluster.spec;
   const running = cluster.all().filter((node) => node.state === "running");
-  const commandOf = (node: NodeHandle) => node.find("kubelet")!.spec.argv().join(" ");
-  const commands = new Map(running.map((node) => [node, commandOf(node)]));
+  const settings = new Map(running.map((node) => [node, node.kubeletSettings]));
   cluster.change(spec);
   const touched: string[] = [];
   try {
@@ -28,15 +27,19 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
       touched.push(name);
       await restartPods(cluster, clock, node, steps, timeout_ms);
     }
-    const changed = running.filter((node) => commands.get(node) !== commandOf(node));
+    const changed = running.filter((node) => settings.get(node) !== node.kubeletSettings);
     if (changed.length === 0) return;
+    for (const { name } of changed) {
+      touched.push(name);
+      cluster.prepare(name, false);
+    }
     await steps.step("kubelets", `Restarting the kubelet of ${changed.map(({ name }) => name).join(", ")}`, () =>
       Promise.all(changed.map((node) => restartKubelet(cluster, clock, node))),
     );
   } catch (error) {
     cluster.change(before);
     for (const name of touched) cluster.prepare(name, false);
-    for (const node of running) if (commands.get(node) !== commandOf(node)) await node.find("kubelet")!.restart(KUBELET_GRACE_MS);
+    for (const node of running) if (settings.get(node) !== node.kubeletSettings) await node.find("kubelet")!.restart(KUBELET_GRACE_MS);
     throw new Error(`${(error as Error).message}. The change was rolled back`, { cause: error });
   }
 }

@@ -83,6 +83,7 @@ function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
       if (!log) throw Object.assign(new Error(`open ${path}: no such file or directory`), { code: "ENOENT" });
       await streamFrom(log, options, deps, signal);
     },
+    async linkLog() {},
     // A log in memory is removed with its container.
     async removeLog() {},
     async removeLogDirectory() {},

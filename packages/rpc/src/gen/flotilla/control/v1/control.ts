@@ -488,11 +488,57 @@ export interface NodeShellReply {
   shell: string;
   env: { [key: string]: string };
   workdir: string;
+  etcdctlEnv: { [key: string]: string };
 }
 
 export interface NodeShellReply_EnvEntry {
   key: string;
   value: string;
+}
+
+export interface NodeShellReply_EtcdctlEnvEntry {
+  key: string;
+  value: string;
+}
+
+export interface NodeServiceRequest {
+  node: string;
+  action: NodeServiceRequest_Action;
+  name: string;
+}
+
+export const NodeServiceRequest_Action = { LIST: 0, START: 1, STOP: 2, RESTART: 3 } as const;
+
+export type NodeServiceRequest_Action = typeof NodeServiceRequest_Action[keyof typeof NodeServiceRequest_Action];
+
+export namespace NodeServiceRequest_Action {
+  export type LIST = typeof NodeServiceRequest_Action.LIST;
+  export type START = typeof NodeServiceRequest_Action.START;
+  export type STOP = typeof NodeServiceRequest_Action.STOP;
+  export type RESTART = typeof NodeServiceRequest_Action.RESTART;
+}
+
+export interface NodeServicesReply {
+  services: NodeService[];
+}
+
+export interface NodeService {
+  name: string;
+  state: NodeService_State;
+  pid: number;
+  sinceMs: number;
+  command: string[];
+  logFile: string;
+}
+
+export const NodeService_State = { STOPPED: 0, RUNNING: 1, RESTARTING: 2 } as const;
+
+export type NodeService_State = typeof NodeService_State[keyof typeof NodeService_State];
+
+export namespace NodeService_State {
+  export type STOPPED = typeof NodeService_State.STOPPED;
+  export type RUNNING = typeof NodeService_State.RUNNING;
+  export type RESTARTING = typeof NodeService_State.RESTARTING;
 }
 
 export interface ListeningRequest {
@@ -6461,7 +6507,7 @@ export const NodeShellRequest: MessageFns<NodeShellRequest> = {
 };
 
 function createBaseNodeShellReply(): NodeShellReply {
-  return { argv: [], shell: "", env: {}, workdir: "" };
+  return { argv: [], shell: "", env: {}, workdir: "", etcdctlEnv: {} };
 }
 
 export const NodeShellReply: MessageFns<NodeShellReply> = {
@@ -6478,6 +6524,9 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
     if (message.workdir !== "") {
       writer.uint32(34).string(message.workdir);
     }
+    globalThis.Object.entries(message.etcdctlEnv).forEach(([key, value]: [string, string]) => {
+      NodeShellReply_EtcdctlEnvEntry.encode({ key: key as any, value }, writer.uint32(42).fork()).join();
+    });
     return writer;
   },
 
@@ -6529,6 +6578,17 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
             message.workdir = reader.string();
             continue;
           }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            const entry5 = NodeShellReply_EtcdctlEnvEntry.decode(reader, reader.uint32());
+            if (entry5.value !== undefined) {
+              message.etcdctlEnv[entry5.key] = entry5.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -6558,6 +6618,15 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
       {},
     );
     message.workdir = object.workdir ?? "";
+    message.etcdctlEnv = (globalThis.Object.entries(object.etcdctlEnv ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
     return message;
   },
 };
@@ -6625,6 +6694,322 @@ export const NodeShellReply_EnvEntry: MessageFns<NodeShellReply_EnvEntry> = {
     const message = createBaseNodeShellReply_EnvEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseNodeShellReply_EtcdctlEnvEntry(): NodeShellReply_EtcdctlEnvEntry {
+  return { key: "", value: "" };
+}
+
+export const NodeShellReply_EtcdctlEnvEntry: MessageFns<NodeShellReply_EtcdctlEnvEntry> = {
+  encode(message: NodeShellReply_EtcdctlEnvEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeShellReply_EtcdctlEnvEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeShellReply_EtcdctlEnvEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<NodeShellReply_EtcdctlEnvEntry>): NodeShellReply_EtcdctlEnvEntry {
+    return NodeShellReply_EtcdctlEnvEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NodeShellReply_EtcdctlEnvEntry>): NodeShellReply_EtcdctlEnvEntry {
+    const message = createBaseNodeShellReply_EtcdctlEnvEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
+    return message;
+  },
+};
+
+function createBaseNodeServiceRequest(): NodeServiceRequest {
+  return { node: "", action: 0, name: "" };
+}
+
+export const NodeServiceRequest: MessageFns<NodeServiceRequest> = {
+  encode(message: NodeServiceRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.node !== "") {
+      writer.uint32(10).string(message.node);
+    }
+    if (message.action !== 0) {
+      writer.uint32(16).int32(message.action);
+    }
+    if (message.name !== "") {
+      writer.uint32(26).string(message.name);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeServiceRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeServiceRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.node = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.action = reader.int32() as any;
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<NodeServiceRequest>): NodeServiceRequest {
+    return NodeServiceRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NodeServiceRequest>): NodeServiceRequest {
+    const message = createBaseNodeServiceRequest();
+    message.node = object.node ?? "";
+    message.action = object.action ?? 0;
+    message.name = object.name ?? "";
+    return message;
+  },
+};
+
+function createBaseNodeServicesReply(): NodeServicesReply {
+  return { services: [] };
+}
+
+export const NodeServicesReply: MessageFns<NodeServicesReply> = {
+  encode(message: NodeServicesReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.services) {
+      NodeService.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeServicesReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeServicesReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.services.push(NodeService.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<NodeServicesReply>): NodeServicesReply {
+    return NodeServicesReply.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NodeServicesReply>): NodeServicesReply {
+    const message = createBaseNodeServicesReply();
+    message.services = object.services?.map((e) => NodeService.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseNodeService(): NodeService {
+  return { name: "", state: 0, pid: 0, sinceMs: 0, command: [], logFile: "" };
+}
+
+export const NodeService: MessageFns<NodeService> = {
+  encode(message: NodeService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.state !== 0) {
+      writer.uint32(16).int32(message.state);
+    }
+    if (message.pid !== 0) {
+      writer.uint32(24).int32(message.pid);
+    }
+    if (message.sinceMs !== 0) {
+      writer.uint32(33).double(message.sinceMs);
+    }
+    for (const v of message.command) {
+      writer.uint32(42).string(v!);
+    }
+    if (message.logFile !== "") {
+      writer.uint32(50).string(message.logFile);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeService {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeService();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.state = reader.int32() as any;
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.pid = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 33) {
+              break;
+            }
+
+            message.sinceMs = reader.double();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.command.push(reader.string());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.logFile = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<NodeService>): NodeService {
+    return NodeService.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NodeService>): NodeService {
+    const message = createBaseNodeService();
+    message.name = object.name ?? "";
+    message.state = object.state ?? 0;
+    message.pid = object.pid ?? 0;
+    message.sinceMs = object.sinceMs ?? 0;
+    message.command = object.command?.map((e) => e) || [];
+    message.logFile = object.logFile ?? "";
     return message;
   },
 };
@@ -7892,6 +8277,15 @@ export const ControlService = {
     responseSerialize: (value: NodeShellReply): Buffer => Buffer.from(NodeShellReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): NodeShellReply => NodeShellReply.decode(value),
   },
+  nodeServices: {
+    path: "/flotilla.control.v1.Control/NodeServices" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: NodeServiceRequest): Buffer => Buffer.from(NodeServiceRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): NodeServiceRequest => NodeServiceRequest.decode(value),
+    responseSerialize: (value: NodeServicesReply): Buffer => Buffer.from(NodeServicesReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NodeServicesReply => NodeServicesReply.decode(value),
+  },
   serviceUrl: {
     path: "/flotilla.control.v1.Control/ServiceUrl" as const,
     requestStream: false as const,
@@ -8022,6 +8416,7 @@ export interface ControlServer extends UntypedServiceImplementation {
   logs: handleServerStreamingCall<LogsRequest, LogsReply>;
   dashboard: handleUnaryCall<DashboardRequest, DashboardReply>;
   nodeShell: handleUnaryCall<NodeShellRequest, NodeShellReply>;
+  nodeServices: handleUnaryCall<NodeServiceRequest, NodeServicesReply>;
   serviceUrl: handleUnaryCall<ServiceUrlRequest, ServiceUrlReply>;
   listening: handleUnaryCall<ListeningRequest, ListeningReply>;
   addImage: handleUnaryCall<AddImageRequest, Image>;

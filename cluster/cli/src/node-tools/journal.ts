@@ -1,0 +1,78 @@
+import type { NodeService } from "@flotilla/rpc/control";
+import type { NodeToolDeps } from "./units.ts";
+
+export interface JournalEntry {
+  time_ms: number;
+  unit: string;
+  message: string;
+}
+
+const TIMESTAMP = /\btime"?[:=]"(\d{4}-[^"]+)"/;
+const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+
+const twoDigits = (value: number): string => String(value).padStart(2, "0");
+const timeOfDay = (date: Date): string => [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":");
+
+/** Formats an entry as journalctl's default output does, in local time. */
+export function shortLine({ time_ms, unit, message }: JournalEntry, hostname: string): string {
+  const date = new Date(time_ms);
+  return `${MONTHS[date.getMonth()]} ${twoDigits(date.getDate())} ${timeOfDay(date)} ${hostname} ${unit}: ${message}\n`;
+}
+
+/** Rewrites one of our JSON log lines in klog's text format, in which upstream's kubelet logs. Other lines are unchanged. */
+function klogText(line: string, time_ms: number): string {
+  let fields: Record<string, unknown>;
+  try {
+    fields = JSON.parse(line);
+  } catch {
+    return line; // not JSON
+  }
+  if (typeof fields?.["level"] !== "string") return line;
+  const { level, msg, time: _time, component: _component, ...keys } = fields;
+  const date = new Date(time_ms);
+  const severity = level === "error" ? "E" : level === "warn" ? "W" : "I";
+  const microseconds = String(date.getMilliseconds() * 1000).padStart(6, "0");
+  const header = `${severity}${twoDigits(date.getMonth() + 1)}${twoDigits(date.getDate())} ${timeOfDay(date)}.${microseconds}]`;
+  const pairs = Object.entries(keys).map(([key, value]) => `${key}=${JSON.stringify(isLoggedError(value) ? value.message : value)}`);
+  return [header, JSON.stringify(msg), ...pairs].join(" ");
+}
+
+const isLoggedError = (value: unknown): value is { message: unknown } =>
+  typeof value === "object" && value !== null && "message" in value && "stack" in value;
+
+/**
+ * Parses complete log lines. A line without a timestamp, such as an error about a flag, gets that of the next line that has one, or else
+ * the time of the file's last write. So `--since` never hides the reason for a crash loop.
+ */
+export function parseLog(unit: string, text: string, modified_ms: number): JournalEntry[] {
+  const entries: JournalEntry[] = [];
+  let time_ms = modified_ms;
+  for (const line of text.split("\n").reverse()) {
+    if (line === "") continue;
+    time_ms = Date.parse(TIMESTAMP.exec(line)?.[1] ?? "") || time_ms;
+    entries.push({ time_ms, unit, message: klogText(line, time_ms) });
+  }
+  return entries.reverse();
+}
+
+/** Reads the logs of some services as one journal. */
+export class Journal {
+  private readonly readLog: NodeToolDeps["readLog"];
+  private readonly offsets: Map<NodeService, number>;
+
+  constructor({ readLog }: Pick<NodeToolDeps, "readLog">, services: readonly NodeService[]) {
+    this.readLog = readLog;
+    this.offsets = new Map(services.map((service) => [service, 0]));
+  }
+
+  /** Returns the entries that were written since the last call, oldest first. */
+  read(): JournalEntry[] {
+    const entries = [...this.offsets].flatMap(([service, offset]) => {
+      const { data, start, modified_ms } = this.readLog(service.logFile, offset);
+      const complete = data.subarray(0, data.lastIndexOf("\n") + 1);
+      this.offsets.set(service, start + complete.length);
+      return parseLog(service.name, complete.toString("utf8"), modified_ms);
+    });
+    return entries.sort((a, b) => a.time_ms - b.time_ms);
+  }
+}

@@ -1,0 +1,46 @@
+// `node-tools SOCKET NODE TOOL ARGUMENT...`: the commands in a node's shell that flotillad implements. Its scripts on the node run this.
+import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { sleep, unlessErrorCode } from "@flotilla/base";
+import { systemClock as clock } from "@flotilla/process/system-clock.ts";
+import { Channel } from "@flotilla/rpc";
+import { ControlService } from "@flotilla/rpc/control";
+import { Control } from "../control.ts";
+import { runNodeTool } from "./program.ts";
+import type { LogChunk, NodeToolDeps } from "./units.ts";
+
+/** Of a longer log, only the end is read. */
+const LOG_BYTES_MAX = 64 * 1024 * 1024;
+
+function readLog(file: string, offset: number): LogChunk {
+  const fd = unlessErrorCode(["ENOENT"], () => openSync(file, "r"));
+  if (fd === undefined) return { data: Buffer.alloc(0), start: 0, modified_ms: 0 };
+  try {
+    const { size, mtimeMs } = fstatSync(fd);
+    const start = Math.max(offset > size ? 0 : offset, size - LOG_BYTES_MAX);
+    const data = Buffer.alloc(size - start);
+    return { data: data.subarray(0, readSync(fd, data, 0, data.length, start)), start, modified_ms: mtimeMs };
+  } finally {
+    closeSync(fd);
+  }
+}
+
+const [socket = "", node = "", tool = "", ...argv] = process.argv.slice(2);
+process.title = tool;
+process.stdout.on("error", () => process.exit(1)); // happens with `journalctl | head`
+const control = new Control(new Channel(`unix://${socket}`, { clock }));
+const deps: NodeToolDeps = {
+  hostname: node,
+  now_ms: () => clock.now(),
+  print: (text) => void process.stdout.write(text),
+  printErr: (text) => void process.stderr.write(text),
+  services: async (action, name) => (await control.call(ControlService.nodeServices, { node, action, name })).services,
+  readLog,
+  writeFile(file, text) {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  },
+  sleep: (ms) => sleep(clock, ms),
+};
+process.exitCode = await runNodeTool(deps, tool, argv);
+control.close();

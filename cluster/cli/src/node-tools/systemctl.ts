@@ -1,0 +1,143 @@
+import { NodeServiceRequest_Action as Action, type NodeService, NodeService_State as State } from "@flotilla/rpc/control";
+import { Command } from "commander";
+import { Journal, shortLine } from "./journal.ts";
+import { descriptionOf, findUnit, type NodeToolDeps, unitFile, unitName, unitPath } from "./units.ts";
+
+/** systemctl's exit codes, most of which are from the Linux Standard Base. */
+const EXIT = { ok: 0, failed: 1, notActive: 3, unknownStatus: 4, notInstalled: 5 } as const;
+
+function stateOf({ state }: NodeService): { active: string; sub: string } {
+  if (state === State.RUNNING) return { active: "active", sub: "running" };
+  return state === State.RESTARTING ? { active: "activating", sub: "auto-restart" } : { active: "inactive", sub: "dead" };
+}
+
+/** Formats an age as systemd does: "12s", "3min 4s", "2h 5min", "3 days". */
+function age(ms: number): string {
+  const seconds = Math.max(0, Math.floor(ms / 1000));
+  const minutes = Math.floor(seconds / 60);
+  const hours = Math.floor(minutes / 60);
+  if (hours >= 48) return `${Math.floor(hours / 24)} days`;
+  if (hours > 0) return `${hours}h ${minutes % 60}min`;
+  return minutes > 0 ? `${minutes}min ${seconds % 60}s` : `${seconds}s`;
+}
+
+function since(time_ms: number, now_ms: number): string {
+  const date = new Date(time_ms);
+  const utc = date.toISOString().slice(0, 19).replace("T", " ");
+  return ` since ${date.toUTCString().slice(0, 3)} ${utc} UTC; ${age(now_ms - time_ms)} ago`;
+}
+
+function statusText(deps: NodeToolDeps, service: NodeService, lines: number): string {
+  const { active, sub } = stateOf(service);
+  const entries = new Journal(deps, [service]).read();
+  const log = entries.slice(Math.max(0, entries.length - lines)).map((entry) => shortLine(entry, deps.hostname));
+  return [
+    `${active === "inactive" ? "○" : "●"} ${unitName(service.name)} - ${descriptionOf(service)}\n`,
+    `     Loaded: loaded (${unitPath(service)}; generated)\n`,
+    `     Active: ${active} (${sub})${service.sinceMs > 0 ? since(service.sinceMs, deps.now_ms()) : ""}\n`,
+    ...(service.pid > 0 ? [`   Main PID: ${service.pid} (${service.name})\n`] : []),
+    ...(log.length > 0 ? ["\n", ...log] : []),
+  ].join("");
+}
+
+function unitTable(services: readonly NodeService[]): string {
+  const header = ["UNIT", "LOAD", "ACTIVE", "SUB", "DESCRIPTION"];
+  const rows = services.map((each) => [unitName(each.name), "loaded", stateOf(each).active, stateOf(each).sub, descriptionOf(each)]);
+  const width = (column: number) => Math.max(...[header, ...rows].map((row) => row[column]?.length ?? 0));
+  const lines = [header, ...rows].map((row) => `  ${row.map((cell, column) => cell.padEnd(width(column))).join(" ")}`.trimEnd());
+  return `${lines.join("\n")}\n\n${rows.length} loaded units listed.\n`;
+}
+
+/** What a command does for one unit on its command line. Both functions return the exit code. */
+interface UnitCommand {
+  summary: string;
+  found: (service: NodeService) => number | Promise<number>;
+  missing: (unit: string) => number;
+}
+
+function unitCommands(deps: NodeToolDeps, options: () => { quiet?: boolean; lines: string }): Record<string, UnitCommand> {
+  const fail = (code: number, message: string) => {
+    deps.printErr(`${message}\n`);
+    return code;
+  };
+  const job = (verb: string, action: Action, summary: string): UnitCommand => ({
+    summary,
+    found: ({ name }) => deps.services(action, name).then(() => EXIT.ok),
+    missing: (unit) => fail(EXIT.notInstalled, `Failed to ${verb} ${unit}: Unit ${unit} ${verb === "stop" ? "not loaded" : "not found"}.`),
+  });
+  const printState = (state: string) => {
+    if (!options().quiet) deps.print(`${state}\n`);
+    return state === "active" ? EXIT.ok : EXIT.notActive;
+  };
+  return {
+    status: {
+      summary: "Show runtime status of one or more units",
+      found(service) {
+        deps.writeFile(unitPath(service), unitFile(service));
+        deps.print(statusText(deps, service, Number(options().lines)));
+        return service.state === State.RUNNING ? EXIT.ok : EXIT.notActive;
+      },
+      missing: (unit) => fail(EXIT.unknownStatus, `Unit ${unit} could not be found.`),
+    },
+    start: job("start", Action.START, "Start (activate) one or more units"),
+    stop: job("stop", Action.STOP, "Stop (deactivate) one or more units"),
+    restart: job("restart", Action.RESTART, "Start or restart one or more units"),
+    "is-active": {
+      summary: "Check whether units are active",
+      found: (service) => printState(stateOf(service).active),
+      missing: () => printState("inactive"),
+    },
+    cat: {
+      summary: "Show files of specified units",
+      found(service) {
+        deps.writeFile(unitPath(service), unitFile(service));
+        deps.print(`# ${unitPath(service)}\n${unitFile(service)}`);
+        return EXIT.ok;
+      },
+      missing: (unit) => fail(EXIT.failed, `No files found for ${unit}.`),
+    },
+  };
+}
+
+/** systemctl(1) for the kubelet and the container runtime, which flotillad supervises. */
+export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => void): Command {
+  const list = () => deps.services(Action.LIST, "");
+  const program = new Command("systemctl")
+    .description("Query or control the node's services.")
+    .option("-a, --all", "Show inactive units, too")
+    .option("-t, --type <type>", "List units of a particular type", "service")
+    .option("-n, --lines <integer>", "Number of journal entries to show", "10")
+    .option("-q, --quiet", "Suppress output")
+    .option("-l, --full", "Don't ellipsize output (always on)")
+    .option("--no-pager", "Do not pipe output into a pager (always on)");
+  for (const [verb, { summary, found, missing }] of Object.entries(unitCommands(deps, () => program.opts()))) {
+    const run = async (names: string[]) => {
+      const services = await list();
+      const codes: number[] = [];
+      for (const name of names) {
+        const service = findUnit(services, name);
+        codes.push(service ? await found(service) : missing(unitName(name)));
+      }
+      // is-active succeeds if any unit is active. The others report the first failure.
+      setExitCode(verb === "is-active" ? Math.min(...codes) : (codes.find((code) => code !== EXIT.ok) ?? EXIT.ok));
+    };
+    program.command(`${verb} <unit...>`).summary(summary).action(run);
+  }
+  program
+    .command("daemon-reload")
+    .summary("Generate the unit files again")
+    .action(async () => {
+      for (const service of await list()) deps.writeFile(unitPath(service), unitFile(service));
+    });
+  const listUnits = async () => {
+    const { all, type } = program.opts();
+    deps.print(unitTable((await list()).filter(({ state }) => type === "service" && (all || state !== State.STOPPED))));
+  };
+  program.command("list-units").summary("List units").action(listUnits);
+  return program.allowExcessArguments().action(() => {
+    const [verb] = program.args;
+    const known = program.commands.map((command) => command.name()).join(", ");
+    if (verb) throw new Error(`Unknown command verb '${verb}'. This node's systemctl has: ${known}.`);
+    return listUnits();
+  });
+}

@@ -1,0 +1,27 @@
+import { dirname, join } from "node:path";
+import { NODE_PATHS } from "../node-paths.ts";
+import { auditLogFile, auditPolicyFile } from "./audit.ts";
+import { cloudConfigFile } from "./control-plane.ts";
+import type { HostPathVolume } from "./static-pod.ts";
+
+const directory = (name: string, path: string): HostPathVolume => ({ name, hostPath: { path, type: "DirectoryOrCreate" } });
+const file = (name: string, path: string): HostPathVolume => ({ name, hostPath: { path, type: "FileOrCreate" } });
+
+const certificates = directory("k8s-certs", NODE_PATHS.pki);
+const kubeconfig = (name: string) => file("kubeconfig", join(NODE_PATHS.kubernetes, `${name}.conf`));
+
+const VOLUMES: Record<string, HostPathVolume[]> = {
+  etcd: [directory("etcd-certs", join(NODE_PATHS.pki, "etcd")), directory("etcd-data", NODE_PATHS.etcdData)],
+  "kube-apiserver": [
+    certificates,
+    file("dashboard-audit-policy", auditPolicyFile(NODE_PATHS)),
+    directory("dashboard-audit-log", dirname(auditLogFile(NODE_PATHS))),
+  ],
+  "kube-scheduler": [certificates, kubeconfig("scheduler")],
+  "kube-controller-manager": [certificates, kubeconfig("controller-manager")],
+  "cloud-controller-manager": [kubeconfig("cloud-controller-manager"), file("cloud-config", cloudConfigFile(NODE_PATHS))],
+  federation: [kubeconfig("federation")],
+};
+
+/** Returns the volumes with the files that a control plane component's default flags name. Where kubeadm has one, it has the same name. */
+export const componentVolumes = (component: string): HostPathVolume[] => VOLUMES[component] ?? [];
