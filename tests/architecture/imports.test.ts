@@ -34,7 +34,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "services/apiserver": ["base", "api", "cel", "kube-cel", "client", "controller", "rpc", "pki", "process", "streaming"],
   "services/scheduler": ["base", "api", "cel", "kube-cel", "client", "pki", "process"],
   "services/controller-manager": ["base", "api", "kube-cel", "client", "controller", "pki", "process"],
-  "services/kubelet": ["base", "api", "client", "rpc", "pki", "process", "streaming", "oci"],
+  "services/kubelet": ["base", "api", "client", "cri", "rpc", "pki", "process", "streaming", "oci"],
   "services/kube-proxy": ["base", "api", "client", "forwarding", "process"],
   "cluster/overlay": ["base", "api", "client", "linux", "forwarding", "process"],
   "extras/cloud/provider": ["base", "api", "cloud-api", "forwarding", "pki", "process", "rpc"],
@@ -86,7 +86,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "streaming",
     "supervisor",
   ],
-  "cluster/cli": ["base", "api", "client", "cloud-api", "cluster-spec", "federation-api", "explain", "kubectl", "rpc", "process"],
+  "cluster/cli": ["base", "api", "client", "cloud-api", "cluster-spec", "cri", "federation-api", "explain", "kubectl", "rpc", "process"],
   "learn/playground": [
     ...["api", "base", "client", "explain", "kubectl", "labs", "mvcc", "oci", "process", "recording", "rpc", "streaming"],
     ...["apiserver", "controller-manager", "dns", "etcd", "kube-proxy", "kubelet", "scheduler", "lab-runner"],

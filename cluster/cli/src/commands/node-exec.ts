@@ -22,9 +22,9 @@ export function nodeExecCommands(program: Command, context: Context): void {
         const node = nodes.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
         if (!node) throw new Error("no control plane node is running; see: flotilla status");
         const enter = await control.call(ControlService.nodeShell, { node });
-        const etcdctl = [process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
-        const env = { ...enter.env, ...enter.etcdctlEnv, NODE_WORKDIR: process.cwd() };
-        process.exitCode = await runOnNode({ ...enter, env }, [...etcdctl, ...rest], context.hostEnv.path);
+        // Entering a rootless cluster resets the working directory.
+        const etcdctl = ["env", `--chdir=${process.cwd()}`, process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
+        process.exitCode = await runOnNode({ ...enter, argv: enter.etcdctlArgv }, [...etcdctl, ...rest], context.hostEnv.path);
       });
     });
 

@@ -33,7 +33,7 @@ function statusText(deps: NodeToolDeps, service: NodeService, lines: number): st
   const log = entries.slice(Math.max(0, entries.length - lines)).map((entry) => shortLine(entry, deps.hostname));
   return [
     `${active === "inactive" ? "○" : "●"} ${unitName(service.name)} - ${descriptionOf(service)}\n`,
-    `     Loaded: loaded (${unitPath(service)}; generated)\n`,
+    `     Loaded: loaded (${unitPath(service)}; enabled; preset: enabled)\n`,
     `     Active: ${active} (${sub})${service.sinceMs > 0 ? since(service.sinceMs, deps.now_ms()) : ""}\n`,
     ...(service.pid > 0 ? [`   Main PID: ${service.pid} (${service.name})\n`] : []),
     ...(log.length > 0 ? ["\n", ...log] : []),
@@ -55,7 +55,7 @@ interface UnitCommand {
   missing: (unit: string) => number;
 }
 
-function unitCommands(deps: NodeToolDeps, options: () => { quiet?: boolean; lines: string }): Record<string, UnitCommand> {
+function unitCommands(deps: NodeToolDeps, options: () => { quiet?: boolean; now?: boolean; lines: string }): Record<string, UnitCommand> {
   const fail = (code: number, message: string) => {
     deps.printErr(`${message}\n`);
     return code;
@@ -87,6 +87,19 @@ function unitCommands(deps: NodeToolDeps, options: () => { quiet?: boolean; line
       found: (service) => printState(stateOf(service).active),
       missing: () => printState("inactive"),
     },
+    enable: {
+      summary: "Enable one or more units (they always are)",
+      found: ({ name }) => (options().now ? deps.services(Action.START, name).then(() => EXIT.ok) : EXIT.ok),
+      missing: (unit) => fail(EXIT.failed, `Failed to enable unit: Unit file ${unit} does not exist.`),
+    },
+    "is-enabled": {
+      summary: "Check whether unit files are enabled",
+      found() {
+        if (!options().quiet) deps.print("enabled\n");
+        return EXIT.ok;
+      },
+      missing: (unit) => fail(EXIT.failed, `Failed to get unit file state for ${unit}: No such file or directory`),
+    },
     cat: {
       summary: "Show files of specified units",
       found(service) {
@@ -107,6 +120,7 @@ export function systemctl(deps: NodeToolDeps, setExitCode: (code: number) => voi
     .option("-a, --all", "Show inactive units, too")
     .option("-t, --type <type>", "List units of a particular type", "service")
     .option("-n, --lines <integer>", "Number of journal entries to show", "10")
+    .option("--now", "Start the unit after enabling it")
     .option("-q, --quiet", "Suppress output")
     .option("-l, --full", "Don't ellipsize output (always on)")
     .option("--no-pager", "Do not pipe output into a pager (always on)");

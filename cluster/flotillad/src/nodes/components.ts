@@ -55,7 +55,7 @@ export type ServiceSpec = ProcessSpec & { command: () => string[] };
 /** Returns what a node sees of the file system. NixOS has its programs in /run, so those directories of PATH stay visible. */
 export function viewOf({ spec, node, layout, install }: NodeContext): NodeView {
   const programs = [...install.path.split(":").filter((dir) => dir.startsWith("/run/")), ...(spec.etcd ? [dirname(spec.etcd.binary)] : [])];
-  return { paths: layout.node(node.name), required: [layout.state, ...installDirsOf(install), ...programs] };
+  return { paths: layout.node(node.name), required: [layout.state, ...installDirsOf(install), ...programs], usesDocker: spec.runtime === "docker" };
 }
 
 /**
@@ -159,9 +159,14 @@ function runtimeEndpoints({ spec, node, layout }: NodeContext, paths: NodeLayout
 const needsSubPathMounts = ({ spec }: NodeContext): boolean =>
   spec.runtime === "containerd" || (spec.runtime === "docker" && getuid?.() === 0);
 
-/** The user's flags are on the command line, so they override config.yaml. Those in /etc/default/kubelet come last. */
+/**
+ * The user's flags are on the command line, so they override config.yaml. Those in /etc/default/kubelet come last. If the user's --config
+ * replaces that file, all settings are flags.
+ */
 function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
-  const { flags } = splitKubeletSettings(kubeletSettings(context, paths), paths);
+  const settings = kubeletSettings(context, paths);
+  const hasOwnConfig = "config" in { ...context.spec.flags.kubelet, ...context.node.kubeletFlags };
+  const flags = hasOwnConfig ? settings : splitKubeletSettings(settings, paths).flags;
   const defaults = unlessErrorCode(["ENOENT", "EIO"], () => readFileSync(paths.root + KUBELET_DEFAULTS, "utf8")) ?? "";
   return [...withFlags(flags, context.spec.flags.kubelet, context.node.kubeletFlags), ...extraKubeletArgs(defaults)];
 }

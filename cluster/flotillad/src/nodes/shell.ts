@@ -1,38 +1,31 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { shellQuote, unlessErrorCode } from "@flotilla/base";
-import { controlPlanesOf, NODE_PATHS } from "@flotilla/cluster-spec";
+import { controlPlanesOf, NODE_PATHS, type NodeLayout } from "@flotilla/cluster-spec";
 import { bundleScript, etcdctlScript } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { NodeShellReply } from "@flotilla/rpc/control";
-import type { NodeContext } from "./components.ts";
+import { type NodeContext, viewOf } from "./components.ts";
 import { findBinary } from "./containerd.ts";
-import { enterViewCommand, writeIfChanged } from "./node-view.ts";
-
-/**
- * Changes the directory, because entering a rootless cluster's mount namespace resets it, and puts the node's tools before the caller's
- * PATH.
- */
-const SHELL_SETUP = 'cd "$NODE_WORKDIR" && unset NODE_WORKDIR && PATH=$0:$PATH exec "$@"';
-
-const NO_CRICTL = `crictl is not installed on this host, and Flotilla doesn't include it.
-Download it from https://github.com/kubernetes-sigs/cri-tools/releases, put it into a directory of your PATH, and open a new shell.
-/etc/crictl.yaml already names this node's runtime. Without the API server, "flotilla status" and /var/log/pods also show the components.`;
+import { shellCommand, writeIfChanged, writeNodeView } from "./node-view.ts";
 
 /** Writes the tools of a node's shell, and returns how to start one. */
 export function nodeShell(context: NodeContext): NodeShellReply {
   const { node, layout, hosts } = context;
   const paths = layout.node(node.name);
+  const view = viewOf(context);
   const bin = join(paths.root, "usr/local/bin");
   // A full disk is a reason to open a shell, even without these tools.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => {
+    writeNodeView(view); // an earlier shell may have deleted its mount points
     for (const [name, script] of Object.entries(toolScripts(context))) writeIfChanged(join(bin, name), script, 0o755);
   });
+  const variables = Object.entries(etcdctlEnv(context, paths)).map(([name, value]) => `${name}=${value}`);
   return {
-    argv: [...hosts.enter(node, "exec"), "/bin/sh", "-c", SHELL_SETUP, bin, ...enterViewCommand(paths)],
+    argv: [...hosts.enter(node, "exec"), ...shellCommand(view, bin)],
     shell: "/bin/sh",
-    env: { NODE_NAME: node.name, NODE_ROOT: paths.root, NODE_WORKDIR: paths.root, KUBECONFIG: layout.adminKubeconfig, PS1: `${node.name}# ` },
+    env: { NODE_NAME: node.name, NODE_ROOT: paths.root, KUBECONFIG: layout.adminKubeconfig, PS1: `${node.name}# ` },
     workdir: paths.root,
-    etcdctlEnv: etcdctlEnv(context),
+    etcdctlArgv: [...hosts.enter(node), "env", ...variables],
   };
 }
 
@@ -42,13 +35,13 @@ function toolScripts(context: NodeContext): Record<string, string> {
   const nodeTool = (name: string) => bundleScript(install, "node-tools", layout.controlSocket, node.name, name);
   const etcdctl = findBinary("etcdctl", install.path);
   const crictl = findBinary("crictl", install.path);
-  const defaults = Object.entries(etcdctlEnv(context)).map(([variable, value]) => defaultUnlessGiven(variable, value));
+  const defaults = Object.entries(etcdctlEnv(context, NODE_PATHS)).map(([variable, value]) => defaultUnlessGiven(variable, value));
   return {
     systemctl: nodeTool("systemctl"),
     journalctl: nodeTool("journalctl"),
     etcdctl: etcdctlScript(install, { program: etcdctl, setup: defaults, restoresOwnFormat: !spec.etcd }),
     etcdutl: spec.etcd ? upstreamEtcdutl(spec.etcd.binary, install.path) : bundleScript(install, "etcdutl"),
-    crictl: crictl ? forward(crictl) : refuse(NO_CRICTL),
+    crictl: crictl ? forward(crictl) : bundleScript(install, "crictl"),
   };
 }
 
@@ -67,10 +60,10 @@ function defaultUnlessGiven(variable: string, value: string): string {
 }
 
 /** Returns the environment for etcdctl on a control plane node. The local member is the first endpoint. */
-function etcdctlEnv({ spec, node }: NodeContext): Record<string, string> {
+function etcdctlEnv({ spec, node }: NodeContext, paths: NodeLayout): Record<string, string> {
   if (node.role !== "control-plane") return {};
   const members = [node, ...controlPlanesOf(spec).filter(({ name }) => name !== node.name)];
-  const pki = (file: string) => join(NODE_PATHS.pki, "etcd", file);
+  const pki = (file: string) => join(paths.pki, "etcd", file);
   return {
     ETCDCTL_ENDPOINTS: members.map(({ address }) => `https://${address}:2379`).join(),
     ETCDCTL_CACERT: pki("ca.crt"),

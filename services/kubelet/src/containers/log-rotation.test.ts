@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { FakeClock } from "@flotilla/testing";
-import { streamLog } from "./log-file.ts";
+import { streamLog } from "@flotilla/cri/log-file.ts";
 import { rotateIfLarge } from "./log-rotation.ts";
 
 let dir: string;

@@ -4,7 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
 import { assertNoMountsIn } from "@flotilla/process/mount-table.ts";
 import { Checkpoint } from "../checkpoint.ts";
-import { streamLog } from "../containers/log-file.ts";
+import { streamLog } from "@flotilla/cri/log-file.ts";
 import { linkLog, unlinkLogs } from "../containers/log-links.ts";
 import { variableInFile } from "../env/file.ts";
 import type { HostFiles } from "../files/host-files.ts";

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { systemClock } from "@flotilla/process";
-import { streamLog } from "../containers/log-file.ts";
-import type { LogOptions } from "../containers/log-stream.ts";
+import { streamLog } from "@flotilla/cri/log-file.ts";
+import type { LogOptions } from "@flotilla/cri/log-stream.ts";
 import { logContainerId } from "./find.ts";
 
 const CRI = [

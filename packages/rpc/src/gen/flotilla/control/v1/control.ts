@@ -488,15 +488,10 @@ export interface NodeShellReply {
   shell: string;
   env: { [key: string]: string };
   workdir: string;
-  etcdctlEnv: { [key: string]: string };
+  etcdctlArgv: string[];
 }
 
 export interface NodeShellReply_EnvEntry {
-  key: string;
-  value: string;
-}
-
-export interface NodeShellReply_EtcdctlEnvEntry {
   key: string;
   value: string;
 }
@@ -6507,7 +6502,7 @@ export const NodeShellRequest: MessageFns<NodeShellRequest> = {
 };
 
 function createBaseNodeShellReply(): NodeShellReply {
-  return { argv: [], shell: "", env: {}, workdir: "", etcdctlEnv: {} };
+  return { argv: [], shell: "", env: {}, workdir: "", etcdctlArgv: [] };
 }
 
 export const NodeShellReply: MessageFns<NodeShellReply> = {
@@ -6524,9 +6519,9 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
     if (message.workdir !== "") {
       writer.uint32(34).string(message.workdir);
     }
-    globalThis.Object.entries(message.etcdctlEnv).forEach(([key, value]: [string, string]) => {
-      NodeShellReply_EtcdctlEnvEntry.encode({ key: key as any, value }, writer.uint32(42).fork()).join();
-    });
+    for (const v of message.etcdctlArgv) {
+      writer.uint32(42).string(v!);
+    }
     return writer;
   },
 
@@ -6583,10 +6578,7 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
               break;
             }
 
-            const entry5 = NodeShellReply_EtcdctlEnvEntry.decode(reader, reader.uint32());
-            if (entry5.value !== undefined) {
-              message.etcdctlEnv[entry5.key] = entry5.value;
-            }
+            message.etcdctlArgv.push(reader.string());
             continue;
           }
         }
@@ -6618,15 +6610,7 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
       {},
     );
     message.workdir = object.workdir ?? "";
-    message.etcdctlEnv = (globalThis.Object.entries(object.etcdctlEnv ?? {}) as [string, string][]).reduce(
-      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
-        if (value !== undefined) {
-          acc[key] = globalThis.String(value);
-        }
-        return acc;
-      },
-      {},
-    );
+    message.etcdctlArgv = object.etcdctlArgv?.map((e) => e) || [];
     return message;
   },
 };
@@ -6692,73 +6676,6 @@ export const NodeShellReply_EnvEntry: MessageFns<NodeShellReply_EnvEntry> = {
   },
   fromPartial(object: DeepPartial<NodeShellReply_EnvEntry>): NodeShellReply_EnvEntry {
     const message = createBaseNodeShellReply_EnvEntry();
-    message.key = object.key ?? "";
-    message.value = object.value ?? "";
-    return message;
-  },
-};
-
-function createBaseNodeShellReply_EtcdctlEnvEntry(): NodeShellReply_EtcdctlEnvEntry {
-  return { key: "", value: "" };
-}
-
-export const NodeShellReply_EtcdctlEnvEntry: MessageFns<NodeShellReply_EtcdctlEnvEntry> = {
-  encode(message: NodeShellReply_EtcdctlEnvEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== "") {
-      writer.uint32(10).string(message.key);
-    }
-    if (message.value !== "") {
-      writer.uint32(18).string(message.value);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): NodeShellReply_EtcdctlEnvEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseNodeShellReply_EtcdctlEnvEntry();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.key = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.value = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-
-  create(base?: DeepPartial<NodeShellReply_EtcdctlEnvEntry>): NodeShellReply_EtcdctlEnvEntry {
-    return NodeShellReply_EtcdctlEnvEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeShellReply_EtcdctlEnvEntry>): NodeShellReply_EtcdctlEnvEntry {
-    const message = createBaseNodeShellReply_EtcdctlEnvEntry();
     message.key = object.key ?? "";
     message.value = object.value ?? "";
     return message;
