@@ -16,6 +16,7 @@ import { faultsSuite } from "./suites/faults.ts";
 import { fullDiskSuite } from "./suites/full-disk.ts";
 import { ingressSuite } from "./suites/ingress.ts";
 import { networkSuite } from "./suites/network.ts";
+import { nodeShellSuite } from "./suites/node-shell.ts";
 import { processesSuite } from "./suites/processes.ts";
 import { sourceAddressSuite } from "./suites/source-address.ts";
 import { storageSuite } from "./suites/storage.ts";
@@ -90,6 +91,7 @@ function suite(uid: number | undefined): void {
   });
 
   bugReportSuite(cluster);
+  nodeShellSuite(cluster);
 
   // This removes a worker, so it comes late.
   if (uid === undefined) changesSuite(cluster);

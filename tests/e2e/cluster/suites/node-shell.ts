@@ -1,0 +1,53 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
+import { test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import type { TestCluster } from "../../../support/cluster.ts";
+
+/** Tests the files and tools in a node's shell. It restarts the kubelet of worker1. */
+export function nodeShellSuite(cluster: TestCluster): void {
+  const on = (node: string, script: string) => cluster.flotilla(["ssh", node], { stdin: `set -e\n${script}` });
+  const unique = basename(cluster.home);
+
+  test("a node's shell has its own hostname, processes and kubeadm's directories, and can't write to the host's /etc", async () => {
+    const files = ["/etc/kubernetes", "/etc", "/opt", "/run", "/var/lib/etcd", "/var/log"].map((directory) => join(directory, unique));
+    const output = await on(
+      "cp1",
+      `hostname
+      touch ${files.join(" ")}
+      test -f /etc/kubernetes/manifests/etcd.yaml
+      test -d /var/lib/etcd/member
+      test -w /etc/passwd || echo read-only
+      pgrep -c -f 'dist/[k]ubelet.mjs'`,
+    );
+    assert.equal(output, "cp1\nread-only\n1\n");
+    assert.deepEqual(files.filter(existsSync), []);
+    const missing = files.filter((file) => !existsSync(join(cluster.stateDir, cluster.name, "nodes/cp1", file)));
+    assert.deepEqual(missing, []);
+  });
+
+  test("etcdctl and etcdutl back up and restore etcd, and crictl finds its container", async () => {
+    const output = await on(
+      "cp1",
+      `pki=/etc/kubernetes/pki/etcd
+      etcdctl --endpoints=https://127.0.0.1:2379 --cacert=$pki/ca.crt --cert=$pki/server.crt --key=$pki/server.key \\
+        --dial-timeout=5m snapshot save /opt/backup.db
+      etcdutl --data-dir /var/lib/restored snapshot restore /opt/backup.db
+      crictl exec "$(crictl ps -q --name '^etcd$')" ls /var/lib/restored
+      rm -r /opt/backup.db /var/lib/restored`,
+    );
+    assert.match(output, /Snapshot saved at \/opt\/backup.db\nmember\n$/);
+  });
+
+  test("the kubelet uses an edited config.yaml after systemctl restart", async () => {
+    const output = await on(
+      "worker1",
+      `echo 'maxPods: 77' >> /var/lib/kubelet/config.yaml
+      systemctl restart kubelet
+      systemctl status kubelet`,
+    );
+    assert.match(output, /Active: active \(running\).* worker1 kubelet: /s);
+    await eventually("the node has the new capacity", async () => (await cluster.json("get", "node", "worker1")).status.capacity.pods === "77");
+  });
+}
