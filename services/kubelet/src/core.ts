@@ -1,7 +1,8 @@
 // The kubelet without its servers and without Linux. The embedder provides the `Host` and the container `Runtime`.
-export type { KubeletConfig } from "./config.ts";
+
 export { parseLogLine } from "@flotilla/cri/log-format.ts";
 export { type LogFile, type LogSource, streamFrom } from "@flotilla/cri/log-stream.ts";
+export type { KubeletConfig } from "./config.ts";
 export type { Runtime } from "./cri/runtime.ts";
 export type { Devices } from "./devices/manager.ts";
 export { parseEnvFile } from "./env/parse-file.ts";

@@ -22,7 +22,10 @@ const ETCD = container("a", "etcd", 300);
 
 const RESPONSES: Record<string, object> = {
   ListContainers: ListContainersResponse.create({ containers: [ETCD, container("b", "dns", 5)] }),
-  ContainerStatus: ContainerStatusResponse.create({ status: { ...ETCD, logPath: "/var/log/pods/p/etcd/2.log" }, info: { info: '{"pid":7}' } }),
+  ContainerStatus: ContainerStatusResponse.create({
+    status: { ...ETCD, logPath: "/var/log/pods/p/etcd/2.log" },
+    info: { info: '{"pid":7}' },
+  }),
   ListPodSandbox: ListPodSandboxResponse.create({
     items: [{ id: "f".repeat(64), createdAt: secondsAgo(70), metadata: { name: "web", namespace: "default" } }],
   }),

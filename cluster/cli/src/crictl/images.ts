@@ -1,4 +1,4 @@
-import { type Image, ImageServiceService as Images, ImageSpec } from "@flotilla/rpc/cri";
+import { type Image, ImageSpec, ImageServiceService as Images } from "@flotilla/rpc/cri";
 import type { Command } from "commander";
 import type { Session } from "./deps.ts";
 import { type Format, formatOption, type ListOptions, listCommand, printList, size, structured } from "./output.ts";

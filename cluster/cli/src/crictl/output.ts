@@ -12,7 +12,8 @@ export const shortId = (id: string): string => id.replace(/^sha256:/, "").slice(
 export const toMilliseconds = (nanos: string): number => Number(BigInt(nanos) / NANOS_PER_MS);
 
 /** Formats a CRI timestamp as RFC 3339. Go's zero time stands for an unset one. */
-export const timestamp = (nanos: string): string => (nanos === "0" ? "0001-01-01T00:00:00Z" : new Date(toMilliseconds(nanos)).toISOString());
+export const timestamp = (nanos: string): string =>
+  nanos === "0" ? "0001-01-01T00:00:00Z" : new Date(toMilliseconds(nanos)).toISOString();
 
 /** Formats an age as Docker's go-units does: "5 seconds ago", "About a minute ago". */
 export function ago(elapsed_ms: number): string {

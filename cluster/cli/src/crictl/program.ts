@@ -18,7 +18,8 @@ export async function runCrictl(deps: CrictlDeps, argv: readonly string[]): Prom
     .enablePositionalOptions()
     .exitOverride()
     .configureOutput({ writeOut: deps.print, writeErr: deps.printErr });
-  const endpoint = () => (program.opts<{ runtimeEndpoint?: string }>().runtimeEndpoint ?? deps.defaultEndpoint()).replace(/^\//, "unix:///");
+  const endpoint = () =>
+    (program.opts<{ runtimeEndpoint?: string }>().runtimeEndpoint ?? deps.defaultEndpoint()).replace(/^\//, "unix:///");
   const session: Session = { ...deps, call: (method, request) => deps.call(endpoint(), method, request) };
   for (const add of [addContainerCommands, addPodCommands, addImageCommands, addRuntimeCommands]) add(program, session);
   try {
@@ -45,6 +46,8 @@ function addRuntimeCommands(program: Command, { call, print }: Session): void {
     .summary("Display runtime version information")
     .action(async () => {
       const { version, runtimeName, runtimeVersion, runtimeApiVersion } = await call(Runtime.version, { version: "v1" });
-      print(`Version:  ${version}\nRuntimeName:  ${runtimeName}\nRuntimeVersion:  ${runtimeVersion}\nRuntimeApiVersion:  ${runtimeApiVersion}\n`);
+      print(
+        `Version:  ${version}\nRuntimeName:  ${runtimeName}\nRuntimeVersion:  ${runtimeVersion}\nRuntimeApiVersion:  ${runtimeApiVersion}\n`,
+      );
     });
 }

@@ -145,7 +145,16 @@ function statusCells({
 }: StatusResponse): string[] {
   const { memberId } = header!;
   const flags = [String(memberId === leader), String(isLearner)];
-  return [hex(memberId), version, siBytes(dbSize), ...flags, String(raftTerm), String(raftIndex), String(raftAppliedIndex), errors.join(", ")];
+  return [
+    hex(memberId),
+    version,
+    siBytes(dbSize),
+    ...flags,
+    String(raftTerm),
+    String(raftIndex),
+    String(raftAppliedIndex),
+    errors.join(", "),
+  ];
 }
 
 /** In this response, the term isn't in snake case. */

@@ -1,6 +1,6 @@
-import { framedTable, siBytes } from "@flotilla/base";
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { framedTable, siBytes } from "@flotilla/base";
 import { Command } from "commander";
 import { prefixRangeEnd } from "./keys.ts";
 import { json } from "./output.ts";

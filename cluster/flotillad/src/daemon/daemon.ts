@@ -5,7 +5,14 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ChangeRequest, controlPlanesOf, planChange, validateSpec, withNode } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { type ClusterConfig, type KubeconfigReply, type NodeService, type NodeServiceRequest, type NodeShellReply, Progress_State } from "@flotilla/rpc/control";
+import {
+  type ClusterConfig,
+  type KubeconfigReply,
+  type NodeService,
+  type NodeServiceRequest,
+  type NodeShellReply,
+  Progress_State,
+} from "@flotilla/rpc/control";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
 import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";

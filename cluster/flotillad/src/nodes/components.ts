@@ -55,7 +55,11 @@ export type ServiceSpec = ProcessSpec & { command: () => string[] };
 /** Returns what a node sees of the file system. NixOS has its programs in /run, so those directories of PATH stay visible. */
 export function viewOf({ spec, node, layout, install }: NodeContext): NodeView {
   const programs = [...install.path.split(":").filter((dir) => dir.startsWith("/run/")), ...(spec.etcd ? [dirname(spec.etcd.binary)] : [])];
-  return { paths: layout.node(node.name), required: [layout.state, ...installDirsOf(install), ...programs], usesDocker: spec.runtime === "docker" };
+  return {
+    paths: layout.node(node.name),
+    required: [layout.state, ...installDirsOf(install), ...programs],
+    usesDocker: spec.runtime === "docker",
+  };
 }
 
 /**

@@ -6,7 +6,11 @@ import { extraKubeletArgs, splitKubeletSettings } from "./kubelet-config.ts";
 
 test("what kubeadm sets in config.yaml moves there, with the node's paths", () => {
   const paths = clusterLayout("/var/lib/flotilla/a").node("cp1");
-  const settings = ["--node-ip=10.0.0.1", `--pod-manifest-path=${paths.manifests}`, "--eviction-hard=memory.available<1Mi,nodefs.available<10%"];
+  const settings = [
+    "--node-ip=10.0.0.1",
+    `--pod-manifest-path=${paths.manifests}`,
+    "--eviction-hard=memory.available<1Mi,nodefs.available<10%",
+  ];
   const { config, flags } = splitKubeletSettings(settings, paths);
   assert.deepEqual(flags, [`--config=${paths.root}/var/lib/kubelet/config.yaml`, "--node-ip=10.0.0.1"]);
   assert.deepEqual(parse(config), {

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
+import type { NodeService, NodeServiceRequest, NodeShellReply } from "@flotilla/rpc/control";
 import { containerLogs, isPaused, Supervised, SystemContainers } from "@flotilla/supervisor";
 import { kubeletConfig, type NodeContext, nodeProcessSpecs, type ServiceSpec } from "./components.ts";
 import type { Docker } from "./docker.ts";
@@ -6,7 +7,6 @@ import { LocalPower } from "./local-power.ts";
 import type { Power, PowerState } from "./power.ts";
 import { controlServices } from "./services.ts";
 import { nodeShell } from "./shell.ts";
-import type { NodeService, NodeServiceRequest, NodeShellReply } from "@flotilla/rpc/control";
 
 export interface ComponentStatus {
   name: string;

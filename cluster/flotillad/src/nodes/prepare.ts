@@ -1,6 +1,15 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterSpec, cloudAddress, isWithin, KUBERNETES_DIRECTORIES, NODE_PATHS, type NodeLayout, type NodeSpec, nodeDirs } from "@flotilla/cluster-spec";
+import {
+  type ClusterSpec,
+  cloudAddress,
+  isWithin,
+  KUBERNETES_DIRECTORIES,
+  NODE_PATHS,
+  type NodeLayout,
+  type NodeSpec,
+  nodeDirs,
+} from "@flotilla/cluster-spec";
 import {
   AUDIT_POLICY,
   auditPolicyFile,

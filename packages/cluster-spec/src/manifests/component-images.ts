@@ -49,4 +49,14 @@ function writeEtcdTools(dir: string, install: Install): string {
   return dir;
 }
 
-export const bundlesNeeded = (): string[] => [...COMPONENTS.map(bundleOf), "kubelet", "container-runtime", "relay", "cloud", "etcdctl", "etcdutl", "node-tools", "crictl"];
+export const bundlesNeeded = (): string[] => [
+  ...COMPONENTS.map(bundleOf),
+  "kubelet",
+  "container-runtime",
+  "relay",
+  "cloud",
+  "etcdctl",
+  "etcdutl",
+  "node-tools",
+  "crictl",
+];

@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { parse } from "yaml";
 import { clusterLayout } from "../layout.ts";
 import { DEFAULT_NETWORK } from "../network.ts";
+import { isWithin, NODE_PATHS } from "../node-paths.ts";
 import { type ClusterSpec, defaultNodes, nodesOf } from "../spec.ts";
 import { controlPlanePods } from "./control-plane.ts";
 import { staticPodManifest } from "./static-pod.ts";
 import { componentVolumes } from "./volumes.ts";
-import { isWithin, NODE_PATHS } from "../node-paths.ts";
 
 const SPEC: ClusterSpec = {
   name: "a",
@@ -84,7 +84,11 @@ test("every file that a component's flags name is in one of its volumes", () => 
     const mounts: { mountPath: string }[] = spec.containers[0].volumeMounts;
     const paths = pod.args.flatMap((arg) => /^--[^=]+=(\/.*)/.exec(arg)?.[1] ?? []);
     assert.notDeepEqual(paths, []);
-    for (const path of paths) assert.ok(mounts.some(({ mountPath }) => isWithin(path, mountPath)), `${pod.component}: ${path}`);
+    for (const path of paths)
+      assert.ok(
+        mounts.some(({ mountPath }) => isWithin(path, mountPath)),
+        `${pod.component}: ${path}`,
+      );
   }
 });
 

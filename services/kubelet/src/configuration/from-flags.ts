@@ -36,7 +36,14 @@ export async function configOf(given: KubeletFlags, deps: BaseDeps): Promise<Kub
 }
 
 /** The flags whose paths can also come from a KubeletConfiguration, which names files as the node's users see them. */
-const NODE_PATH_FLAGS = ["pod-manifest-path", "pod-logs-dir", "resolv-conf", "client-ca-file", "tls-cert-file", "tls-private-key-file"] as const;
+const NODE_PATH_FLAGS = [
+  "pod-manifest-path",
+  "pod-logs-dir",
+  "resolv-conf",
+  "client-ca-file",
+  "tls-cert-file",
+  "tls-private-key-file",
+] as const;
 
 function withHostPaths(flags: KubeletFlags): KubeletFlags {
   const paths = NODE_PATH_FLAGS.map((name) => [name, onHost(flags["host-path-mounts"], flags[name])]);

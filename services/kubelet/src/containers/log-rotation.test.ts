@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { FakeClock } from "@flotilla/testing";
 import { streamLog } from "@flotilla/cri/log-file.ts";
+import { FakeClock } from "@flotilla/testing";
 import { rotateIfLarge } from "./log-rotation.ts";
 
 let dir: string;

@@ -1,7 +1,7 @@
 import type { Container } from "@flotilla/api";
+import type { streamLog } from "@flotilla/cri/log-file.ts";
 import type { UserNamespace } from "@flotilla/rpc/cri";
 import type { Checkpoint } from "../checkpoint.ts";
-import type { streamLog } from "@flotilla/cri/log-file.ts";
 import type { Pod } from "../pods/pod.ts";
 
 export type VolumeMount = NonNullable<Container["volumeMounts"]>[number];

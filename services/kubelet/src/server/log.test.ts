@@ -3,9 +3,9 @@ import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { systemClock } from "@flotilla/process";
 import { streamLog } from "@flotilla/cri/log-file.ts";
 import type { LogOptions } from "@flotilla/cri/log-stream.ts";
+import { systemClock } from "@flotilla/process";
 import { logContainerId } from "./find.ts";
 
 const CRI = [

@@ -48,6 +48,9 @@ export function nodeShellSuite(cluster: TestCluster): void {
       systemctl status kubelet`,
     );
     assert.match(output, /Active: active \(running\).* worker1 kubelet: /s);
-    await eventually("the node has the new capacity", async () => (await cluster.json("get", "node", "worker1")).status.capacity.pods === "77");
+    await eventually(
+      "the node has the new capacity",
+      async () => (await cluster.json("get", "node", "worker1")).status.capacity.pods === "77",
+    );
   });
 }

@@ -1,6 +1,6 @@
+import { streamLog } from "@flotilla/cri/log-file.ts";
 import { HealthMetrics, healthPage, type ZPages } from "@flotilla/process";
 import type { KubeletConfig } from "../../config.ts";
-import { streamLog } from "@flotilla/cri/log-file.ts";
 import type { Kubelet } from "../../kubelet.ts";
 import { type Handler, HttpError, respond, TEXT } from "../http.ts";
 import type { Route } from "../routes.ts";

@@ -1,9 +1,9 @@
 import type { ServerResponse } from "node:http";
 import { apiError } from "@flotilla/api";
-import type { KubeletComponents } from "../../components.ts";
 import type { streamLog } from "@flotilla/cri/log-file.ts";
 import type { LogStreamName } from "@flotilla/cri/log-format.ts";
 import type { LogOptions } from "@flotilla/cri/log-stream.ts";
+import type { KubeletComponents } from "../../components.ts";
 import type { ObservedContainer } from "../../cri/observed.ts";
 import { allContainers, allStatuses } from "../../pods/pod.ts";
 import { findPod, type HandlerDeps, logContainerId } from "../find.ts";
