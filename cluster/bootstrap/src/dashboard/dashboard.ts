@@ -85,7 +85,7 @@ export async function openHostDashboard(
 
   /** Returns the command that opens a shell on a host. Remote hosts are entered through their pod-network pod. */
   function enter(name: string): NodeShellReply {
-    const common = { shell: "/bin/sh", env: { PS1: `${name}# `, KUBECONFIG: layout.adminKubeconfig }, workdir: "/" };
+    const common = { shell: "/bin/sh", env: { PS1: `${name}# `, KUBECONFIG: layout.adminKubeconfig }, workdir: "/", etcdctlArgv: [] };
     if (name === actor.hosts.self) return { argv: ["env"], ...common };
     const [helperPod] = [...entriesOf(live.table, "pod")].find(
       ([key, { node: nodeName, ready }]) => nodeName === name && ready && key.startsWith("pod/kube-system/pod-network-"),
