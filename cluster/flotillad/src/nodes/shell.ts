@@ -23,10 +23,16 @@ export function nodeShell(context: NodeContext): NodeShellReply {
   return {
     argv: [...hosts.enter(node, "exec"), ...shellCommand(view, bin)],
     shell: "/bin/sh",
-    env: { NODE_NAME: node.name, NODE_ROOT: paths.root, KUBECONFIG: layout.adminKubeconfig, PS1: `${node.name}# ` },
+    env: { NODE_NAME: node.name, NODE_ROOT: paths.root, KUBECONFIG: adminKubeconfig(context), PS1: `${node.name}# ` },
     workdir: paths.root,
     etcdctlArgv: [...hosts.enter(node), "env", ...variables],
   };
+}
+
+/** The host's kubeconfig names a port on the host's loopback. A worker has no admin.conf, so it uses that of a control plane node. */
+function adminKubeconfig({ spec, node, layout }: NodeContext): string {
+  const [first = node] = controlPlanesOf(spec);
+  return join((node.role === "control-plane" ? NODE_PATHS : layout.node(first.name)).kubernetes, "admin.conf");
 }
 
 /** Returns the scripts by name. Where the host has upstream's program and it works with this cluster, they run that. */

@@ -33,7 +33,7 @@ async function etcdutl(...argv: string[]) {
 }
 
 test("snapshot status has the hash that upstream's etcdctl computes", async (t) => {
-  assert.equal((await etcdutl("snapshot", "status", snapshot(t))).text, "EXPECTED\n");
+  assert.equal((await etcdutl("snapshot", "status", snapshot(t))).text, "117ca028, 2, 6, 57 kB\n");
 });
 
 test("flags may come first, and only etcdctl accepts those of a client", async (t) => {
