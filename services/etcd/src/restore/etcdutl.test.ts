@@ -15,10 +15,10 @@ import { runEtcdutl } from "./etcdutl.ts";
 function snapshot(t: TestContext): string {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-etcdutl-"));
   t.after(() => rmSync(dir, { recursive: true }));
-  const machine = new StateMachine(1);
-  put(machine, { key: "a", value: "1", lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
+  const state = new StateMachine(1);
+  put(state, { key: "a", value: "1", lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false });
   const file = join(dir, "backup.db");
-  writeFileSync(file, Buffer.concat([...writeBolt(bucketsOf(machine, versionsByRevision(machine.store)))]));
+  writeFileSync(file, Buffer.concat([...writeBolt(bucketsOf(state, versionsByRevision(state.store)))]));
   return file;
 }
 
