@@ -10,6 +10,8 @@ export const KUBERNETES_DIRECTORIES = ["/etc/kubernetes", "/var/lib", "/var/log"
 /** Whether an absolute, normalized path is `directory` or inside it. */
 export const isWithin = (path: string, directory: string): boolean => path === directory || path.startsWith(`${directory}/`);
 
-/** Returns the host's path of a file that a component on the node calls `path`. */
+/** Returns the host's path of a file that a component on the node calls `path`. The cluster's state has the same path for both. */
 export const hostPathOf = (layout: NodeLayout, path: string): string =>
-  KUBERNETES_DIRECTORIES.some((directory) => isWithin(path, directory)) && !isWithin(path, layout.root) ? join(layout.root, path) : path;
+  KUBERNETES_DIRECTORIES.some((directory) => isWithin(path, directory)) && !isWithin(path, join(layout.root, "../.."))
+    ? join(layout.root, path)
+    : path;

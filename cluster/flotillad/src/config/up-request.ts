@@ -10,13 +10,17 @@ import {
   cloudOf,
   componentCommand,
   componentEnv,
+  controlPlanesOf,
   defaultNodes,
   type FlagCheck,
   type FlagValues,
   flagProblem,
   gatewayOf,
+  hostPathOf,
   type Install,
   inSubnet,
+  isWithin,
+  type Layout,
   nodesOf,
   parseClusterFile,
   resize,
@@ -103,8 +107,8 @@ const countsOf = ({ controlPlanes, workers, federation }: ChangeRequest): [numbe
  * crash loop.
  * @throws SpecError with the component's own message
  */
-export async function checkFlags(spec: ClusterSpec, install: Install, before?: ClusterSpec): Promise<void> {
-  const check = componentCheck(install, spec);
+export async function checkFlags(spec: ClusterSpec, install: Install, layout: Layout, before?: ClusterSpec): Promise<void> {
+  const check = componentCheck(install, spec, layout);
   const nodeFlags = nodesOf(spec).flatMap(({ name, kubeletFlags }) =>
     kubeletFlags ? [{ where: `kubelet of ${name}`, component: "kubelet" as const, flags: kubeletFlags }] : [],
   );
@@ -122,9 +126,17 @@ export async function checkFlags(spec: ClusterSpec, install: Install, before?: C
 }
 
 /** Runs the component with these flags and --help, which makes it parse and validate them and then exit. */
-function componentCheck(install: Install, spec: ClusterSpec): FlagCheck {
+function componentCheck(install: Install, spec: ClusterSpec, layout: Layout): FlagCheck {
+  // Components open the files that flags name. Here they run on the host, so they get the host's paths of a control plane node's files.
+  const [node] = controlPlanesOf(spec);
+  const mounts = Object.entries(node?.mounts ?? {}).sort(([a], [b]) => b.length - a.length);
+  const onHost = (value: string) => {
+    const [path, hostPath] = mounts.find(([mount]) => isWithin(value, mount)) ?? [];
+    if (path && hostPath) return hostPath + value.slice(path.length);
+    return node ? hostPathOf(layout.node(node.name), value) : value;
+  };
   return async (component: ComponentName, flags: FlagValues) => {
-    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+    const args = Object.entries(flags).map(([name, value]) => `--${name}=${component === "kubelet" ? value : onHost(value)}`);
     try {
       await run([...componentCommand(component, install, spec), ...args, "--help"], { env: componentEnv(install) });
       return undefined;

@@ -262,7 +262,7 @@ export class Daemon {
     validateSpec(spec);
     const errors = findings.filter(({ status }) => status === "error").map((finding) => ` ✗ ${formatFinding(finding)}`);
     if (errors.length > 0) throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
-    await checkFlags(spec, this.deps.install);
+    await checkFlags(spec, this.deps.install, this.layout);
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
     steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
@@ -302,7 +302,7 @@ export class Daemon {
     }
     validateSpec(spec);
     if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
-    await Promise.all([checkFlags(spec, this.deps.install, cluster.spec), this.warnAboutHost(cluster, steps)]);
+    await Promise.all([checkFlags(spec, this.deps.install, this.layout, cluster.spec), this.warnAboutHost(cluster, steps)]);
     const joining = spec.nodes.length - cluster.spec.nodes.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
     await rollOut(cluster, this.deps.clock, spec, steps, waitTimeout_ms);
