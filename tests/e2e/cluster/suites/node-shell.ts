@@ -19,9 +19,9 @@ export function nodeShellSuite(cluster: TestCluster): void {
       test -f /etc/kubernetes/manifests/etcd.yaml
       test -d /var/lib/etcd/member
       test -w /etc/passwd || echo read-only
-      pgrep -c -f 'dist/[k]ubelet.mjs'`,
+      ps -eww -o args | grep -o 'hostname-[o]verride=[^ ]*' | sort -u`,
     );
-    assert.equal(output, "cp1\nread-only\n1\n");
+    assert.equal(output, "cp1\nread-only\nhostname-override=cp1\n");
     assert.deepEqual(files.filter(existsSync), []);
     const missing = files.filter((file) => !existsSync(join(cluster.stateDir, cluster.name, "nodes/cp1", file)));
     assert.deepEqual(missing, []);
