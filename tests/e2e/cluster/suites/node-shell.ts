@@ -32,7 +32,7 @@ export function nodeShellSuite(cluster: TestCluster): void {
       "cp1",
       `pki=/etc/kubernetes/pki/etcd
       etcdctl --endpoints=https://127.0.0.1:2379 --cacert=$pki/ca.crt --cert=$pki/server.crt --key=$pki/server.key \\
-        --dial-timeout=5m snapshot save /opt/backup.db
+        --command-timeout=5m snapshot save /opt/backup.db
       etcdutl --data-dir /var/lib/restored snapshot restore /opt/backup.db
       crictl exec "$(crictl ps -q --name '^etcd$')" ls /var/lib/restored
       rm -r /opt/backup.db /var/lib/restored`,
