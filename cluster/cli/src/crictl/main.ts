@@ -17,7 +17,6 @@ function configuredEndpoint(): string | undefined {
 
 process.title = "crictl";
 process.stdout.on("error", () => process.exit(1)); // happens with `crictl logs | head`
-const { env } = process;
 let channel: Channel | undefined;
 const deps: CrictlDeps = {
   clock,
@@ -25,7 +24,7 @@ const deps: CrictlDeps = {
     channel ??= new Channel(endpoint, { clock });
     return channel.call(method, request);
   },
-  defaultEndpoint: () => env["CONTAINER_RUNTIME_ENDPOINT"] || configuredEndpoint() || DEFAULT_ENDPOINT,
+  defaultEndpoint: () => process.env["CONTAINER_RUNTIME_ENDPOINT"] || configuredEndpoint() || DEFAULT_ENDPOINT,
   print: (data) => void process.stdout.write(data),
   printErr: (data) => void process.stderr.write(data),
   streamLog: (path, options, logDeps) => streamLog(path, options, logDeps, new AbortController().signal),
