@@ -60,7 +60,7 @@ export async function runChecks(checks: readonly Check[], ignored: readonly stri
   throw new Error("preflight checks failed");
 }
 
-const BINARIES = ["crun", "ip", "nft", "nsenter", "unshare", "mount"];
+const BINARIES = ["crun", "catatonit", "ip", "nft", "nsenter", "unshare", "mount"];
 
 /** Preflight checks for every node. */
 export const nodeChecks = (path: string): Check[] => [...BINARIES.map((binary) => inPath(binary, path)), portOpen(10250)];

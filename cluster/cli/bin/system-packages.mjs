@@ -19,6 +19,7 @@ const PACKAGES = {
   iproute2: () => onPath("ip"),
   "util-linux": () => onPath("nsenter") && onPath("unshare"),
   crun: () => onPath("crun"),
+  catatonit: () => onPath("catatonit"),
   iptables: () => onPath("iptables"),
   nftables: () => onPath("nft"),
   "containernetworking-plugins": () => existsSync("/usr/lib/cni/bridge") || existsSync("/opt/cni/bin/bridge"),

@@ -4,7 +4,7 @@ export { CLUSTER_WEIGHT, cgroupProcesses, joinDaemons, NODE_WEIGHT, removeCgroup
 export { SystemContainers } from "./containers.ts";
 export { CRI_PREFIX, containerLogs, previousContainerLog, readLog } from "./logs.ts";
 export { nodeProcesses } from "./node-processes.ts";
-export { allPids, hasOtherRecord, inspect, isLabeled, runsBinaryIn, seesDirectory, withOwnerLabel } from "./owner.ts";
+export { allPids, hasOtherRecord, inspect, isLabeled, seesDirectory, withOwnerLabel } from "./owner.ts";
 export { readRecord, writeRecord } from "./record.ts";
 export { SHELL_WRAPPER, wrappedProcess } from "./shell-wrapper.ts";
 export { type InheritedDescriptor, isPaused, type ProcessSpec, Supervised, terminateProcess } from "./supervised.ts";

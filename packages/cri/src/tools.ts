@@ -7,7 +7,7 @@ export const TOOL_ENV = { PATH: BIN_DIRS.join(":"), LC_ALL: "C" };
 
 const found = new Map<string, string>();
 
-/** Returns the path of a binary: crun, or one from util-linux, coreutils or iproute2. @throws CriError if it isn't installed */
+/** Returns the path of a binary: crun, catatonit, or one from util-linux, coreutils or iproute2. @throws CriError if it isn't installed */
 export function tool(name: string): string {
   const cached = found.get(name);
   if (cached) return cached;
@@ -17,7 +17,7 @@ export function tool(name: string): string {
     found.set(name, path);
     return path;
   }
-  const remedy = name === "crun" ? "install the package crun" : "it is part of util-linux, coreutils or iproute2";
+  const remedy = ["crun", "catatonit"].includes(name) ? `install the package ${name}` : "it is part of util-linux, coreutils or iproute2";
   throw criErrors.failed(`binary "${name}" not found`, `searched ${BIN_DIRS.join(", ")}; ${remedy}`);
 }
 

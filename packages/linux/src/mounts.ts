@@ -18,10 +18,13 @@ const O_CLOEXEC = 0x80000;
 const O_PATH = 0x200000;
 const OPEN_TREE_CLONE = 1;
 const RESOLVE_NO_SYMLINKS = 4n;
+/** In the order of their bits. */
+const STATVFS_FLAGS = ["ro", "nosuid", "nodev", "noexec"] as const;
 
 const libc = {
   mount: declare("int", "mount", ["const char *", "const char *", "const char *", "unsigned long", "const char *"]),
   umount2: declare("int", "umount2", ["const char *", "int"]),
+  statvfs: declare("int", "statvfs", ["const char *", "void *"]),
   unshare: declare("int", "unshare", ["int"]),
   fchdir: declare("int", "fchdir", ["int"]),
 };
@@ -34,6 +37,15 @@ export function kernelAtLeast(major: number, minor: number, kernel = release()):
 
 export function mount(source: string, target: string, type: string, flags = 0, options = ""): void {
   libc.mount(source, target, type, flags, options);
+}
+
+export type MountFlag = (typeof STATVFS_FLAGS)[number];
+
+/** Returns the restrictions of the mount that a path is on. */
+export function mountFlags(path: string): MountFlag[] {
+  const result = new BigUint64Array(16); // struct statvfs of 64-bit Linux, whose tenth field is f_flag
+  libc.statvfs(path, result);
+  return STATVFS_FLAGS.filter((_, bit) => ((result[9] ?? 0n) >> BigInt(bit)) & 1n);
 }
 
 /** Unmounts at once. The file system lives on until nothing uses it any more. */

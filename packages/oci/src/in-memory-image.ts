@@ -13,7 +13,8 @@ export interface InMemoryImage {
 const OCI = "application/vnd.oci.image";
 
 /** Builds an image that contains a single binary as its entrypoint. The digests are reproducible. */
-export async function imageFromBinary(path: string, binary: Buffer, arch: string): Promise<InMemoryImage> {
+export async function imageFromBinary(entrypoint: readonly [string, ...string[]], binary: Buffer, arch: string): Promise<InMemoryImage> {
+  const [path] = entrypoint;
   const archive = pack();
   archive.entry({ name: path.slice(1), mode: 0o755, mtime: new Date(0) }, binary);
   archive.finalize();
@@ -28,7 +29,7 @@ export async function imageFromBinary(path: string, binary: Buffer, arch: string
   const layerEntry = add(`${OCI}.layer.v1.tar`, layer);
   const settings = {
     ...platformOf(arch),
-    config: { Entrypoint: [path] },
+    config: { Entrypoint: entrypoint },
     rootfs: { type: "layers", diff_ids: [layerEntry.digest] },
   };
   const config = add(`${OCI}.config.v1+json`, Buffer.from(JSON.stringify(settings)));

@@ -17,7 +17,7 @@ let mirror: ReturnType<typeof serveMirror>;
 before(async () => {
   registry = await startRegistry();
   const config = { registriesFile: join(dir, "registries.yaml"), dockerConfigFile: "" };
-  const images = new Map([["made.example/pause", await imageFromBinary("/pause", Buffer.from("program"), process.arch)]]);
+  const images = new Map([["made.example/pause", await imageFromBinary(["/pause"], Buffer.from("program"), process.arch)]]);
   mirror = serveMirror({ dial: dialDirectly(proxiesOf({})), config, builtin: images });
   await new Promise<void>((resolve) => mirror.listen(0, "127.0.0.1", resolve));
 });

@@ -3,7 +3,7 @@ import type { FlagSpecs, Flags } from "@flotilla/process";
 import type { PullSettings } from "./process/image-source.ts";
 
 /** The default pause image, which is built locally on demand. */
-export const PAUSE_IMAGE = "flotilla/pause:0.1.0";
+export const PAUSE_IMAGE = "flotilla/pause:0.2.0";
 
 export const FLAGS = {
   listen: { type: "string", default: "unix:///run/flotilla/cri.sock", help: "unix socket to serve the CRI on" },

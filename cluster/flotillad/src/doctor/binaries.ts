@@ -12,6 +12,7 @@ const PACKAGES = {
   "containerd-shim-runc-v2": "containerd",
   ctr: "containerd",
   crun: "crun",
+  catatonit: "catatonit",
   runc: "runc",
 } as const;
 

@@ -55,6 +55,7 @@ const HOSTS: [name: string, facts: Partial<HostFacts>, problem?: RegExp][] = [
   ["a default container", { namespaces: DENIED }, /^error namespaces.*not permitted.*--cap-add SYS_ADMIN/s],
   ["Debian without iproute2", without("ip"), /^error tools.*sudo apt-get install -y iproute2$/s],
   ["Fedora without iproute", without("ip", "apt-get"), /^error tools.*sudo dnf install -y iproute$/s],
+  ["no crun", without("crun", "catatonit"), /^error crun.*sudo apt-get install -y crun catatonit$/s],
   ["no nft", without("nft"), /^warning nftables.*install -y nftables/s],
   [
     "WSL 2 without nftables",

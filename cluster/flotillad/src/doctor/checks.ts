@@ -2,7 +2,7 @@ import type { HostFacts } from "./facts.ts";
 import { cgroups, namespaces, networkModules, nftables, selinux, subordinateIds, tools, tun, userModeNetwork } from "./kernel-checks.ts";
 import type { Finding, Verdict } from "./report.ts";
 import { disk, memory, ports, subnets } from "./resource-checks.ts";
-import { containerd, docker } from "./runtime-checks.ts";
+import { containerd, crun, docker } from "./runtime-checks.ts";
 
 /** All checks by name, causes before their consequences. Each is a pure function. docs/guides/troubleshooting.md describes them. */
 const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
@@ -15,6 +15,7 @@ const CHECKS: Record<string, (facts: HostFacts) => Verdict> = {
   "user-mode-network": userModeNetwork,
   selinux,
   cgroups,
+  crun,
   docker,
   containerd,
   subnets,

@@ -6,6 +6,15 @@ import { error, ok, skipped, type Verdict } from "./report.ts";
 
 const USE_PROCESS = "Or create the cluster with --runtime process.";
 
+const PROCESS_RUNTIME: readonly Binary[] = ["crun", "catatonit"];
+
+/** Every cluster needs these, because Flotilla's own pods always use the process runtime. */
+export function crun({ binaries }: HostFacts): Verdict {
+  const missing = PROCESS_RUNTIME.filter((name) => !binaries.has(name));
+  if (missing.length === 0) return ok(PROCESS_RUNTIME.join(", "));
+  return error(`this host has no ${missing.join(", ")}, so pods can't start`, installCommand(binaries, missing));
+}
+
 export function docker({ docker, spec, isRoot }: HostFacts): Verdict {
   const problem = docker && dockerProblem(docker, isRoot);
   if (!docker || spec.runtime !== "docker") return skipped(`the runtime is ${spec.runtime}${problem ? `; ${problem.message}` : ""}`);

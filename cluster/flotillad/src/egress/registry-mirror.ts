@@ -1,6 +1,6 @@
 import type { Server } from "node:net";
 import type { Layout } from "@flotilla/cluster-spec";
-import { pauseBinary } from "@flotilla/cri";
+import { PAUSE_COMMAND, pauseBinary } from "@flotilla/cri";
 import { dialDirectly, imageFromBinary, serveMirror } from "@flotilla/oci";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import type { RegistryAccess } from "../config/index.ts";
@@ -11,7 +11,7 @@ import { PAUSE } from "../nodes/index.ts";
  * connections to this server.
  */
 export async function openMirror(layout: Layout, { dockerConfig, proxies }: RegistryAccess): Promise<Server> {
-  const builtin = new Map([[PAUSE.repository, await imageFromBinary("/pause", pauseBinary(process.arch), process.arch)]]);
+  const builtin = new Map([[PAUSE.repository, await imageFromBinary(PAUSE_COMMAND, pauseBinary(), process.arch)]]);
   const config = { registriesFile: layout.registriesFile, dockerConfigFile: dockerConfig };
   const server = serveMirror({ dial: dialDirectly(proxies), config, builtin });
   await listenUnix(server, layout.mirrorSocket);

@@ -1,17 +1,18 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { installPause } from "@flotilla/cri/pause.ts";
 import { isAlive, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
 
 /** The shell's first child becomes PID 1 of the new namespace. The shell stays outside and prints the child's pid. */
 const START = '"$@" < /dev/null > /dev/null 2>&1 & echo $!';
+/** The kernel reaps the children of a process that ignores SIGCHLD. Without signal handlers, a PID 1 survives `kill 1`. */
+const INIT = ["env", "--ignore-signal=CHLD", "sleep", "infinity"];
 
 /**
  * The nodes' PID namespaces (pid_namespaces(7)), so that `ps` on a node only lists what runs there.
  *
- * A namespace lives as long as its PID 1, which is a pause process. Owns the file `<dir>/<node>.json` with that process's pid.
+ * A namespace lives as long as its PID 1, which only sleeps. Owns the file `<dir>/<node>.json` with that process's pid.
  */
 export class ProcessNamespaces {
   private readonly dir: string;
@@ -43,8 +44,7 @@ export class ProcessNamespaces {
 
   private create(node: string): ProcessId {
     mkdirSync(this.dir, { recursive: true });
-    const pause = installPause(join(this.dir, "pause"));
-    const start = ["setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh", pause];
+    const start = ["setsid", "unshare", "--pid", "--", "sh", "-c", START, "sh", ...INIT];
     const [executable, ...args] = [...this.enterNetwork(), ...withOwnerLabel(this.file(node)), ...start];
     const { stdout, stderr, error } = spawnSync(executable!, args, { encoding: "utf8" });
     const record = Number(stdout) > 0 ? writeRecord(this.file(node), Number(stdout), 0) : undefined;

@@ -1,4 +1,5 @@
 import { hostname } from "node:os";
+import { sleep } from "@flotilla/base";
 import { criErrors, isConnected, matchesSandbox, nanos, podAttachment } from "@flotilla/cri";
 import {
   NamespaceMode,
@@ -14,11 +15,13 @@ import type { ContainerInfo, ContainerInspectInfo } from "dockerode";
 import { daemon, daemonMessage, ignoreStatuses, statusOf, undefinedIfNotFound } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 import { containerName, criDataOf, hasCriData, isManaged, type SandboxData, sandboxLabels } from "./labels.ts";
-import { PAUSE_PATH } from "./pause-image.ts";
+import { pauseInNetwork } from "./pause-image.ts";
 import type { NetworkState, SandboxFiles } from "./sandbox-files.ts";
 
 /** The path at which the pause container of a host-network pod finds the node's network namespace. */
 const NODE_NETNS = "/node-netns";
+const JOIN_TIMEOUT_MS = 30_000;
+const JOIN_POLL_MS = 5;
 
 /**
  * Manages this runtime's Docker sandboxes. Each has a pause container without a Docker network. It gets its network from CNI, or uses the
@@ -82,9 +85,22 @@ export class Sandboxes {
   /** Sets up the network of a running sandbox. */
   private async connect(id: string, config: PodSandboxConfig, hostNetwork: boolean): Promise<NetworkState> {
     const { State } = await this.inDocker(id).inspect();
-    if (hostNetwork) return { ips: [], networked: false, hostNetworkPid: State.Pid };
+    if (hostNetwork) {
+      await this.waitForNodeNetwork(State.Pid);
+      return { ips: [], networked: false, hostNetworkPid: State.Pid };
+    }
     const connection = await this.context.network.add(podAttachment(id, `/proc/${State.Pid}/ns/net`, config));
     return { ...connection, networked: true };
+  }
+
+  /** Waits until a pause process has joined the node's network, or has exited. Containers that start earlier would have no network. */
+  private async waitForNodeNetwork(pid: number): Promise<void> {
+    const { clock } = this.context;
+    const deadline = clock.monotonic() + JOIN_TIMEOUT_MS;
+    while (!isAttachedToNode({ ips: [], networked: false, hostNetworkPid: pid })) {
+      if (clock.monotonic() > deadline) throw criErrors.failed("failed to start the sandbox", "it did not join the node's network");
+      await sleep(clock, JOIN_POLL_MS);
+    }
   }
 
   private async inspect(id: string): Promise<ContainerInspectInfo> {
@@ -165,9 +181,9 @@ function pauseRequest(context: DockerContext, image: string, config: PodSandboxC
     Image: image,
     Hostname: hostNetwork ? hostname() : config.hostname || undefined,
     Labels: sandboxLabels(context.labels, data),
-    // Docker can't start a container in a network namespace given by path. So the pause binary joins the node's namespace itself, and the
+    // Docker can't start a container in a network namespace given by path. So the pause container joins the node's namespace itself, and the
     // pod's other containers share the pause container's.
-    Entrypoint: hostNetwork ? [PAUSE_PATH, "", NODE_NETNS] : [PAUSE_PATH],
+    Entrypoint: hostNetwork ? pauseInNetwork(NODE_NETNS) : undefined,
     HostConfig: {
       CgroupParent: context.podsCgroup,
       NetworkMode: "none",

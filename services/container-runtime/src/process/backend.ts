@@ -1,12 +1,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, FLOTILLA_VERSION, type Logger, type Random } from "@flotilla/base";
+import { type Clock, FLOTILLA_VERSION, KeyedMutex, type Logger, type Random } from "@flotilla/base";
 import {
   type Backend,
   ContainerEvents,
   dialHost,
   dialPod,
-  installPause,
   matchesContainer,
   matchesSandbox,
   nanos,
@@ -18,7 +17,7 @@ import { type Container, ContainerState, type ContainerStatus, type PodSandbox, 
 import { attachSession } from "./attach.ts";
 import { Containers, criState } from "./containers.ts";
 import { findContainer, findSandbox, isHostNetwork, type ProcessContext, pausePid, requireContainer, requireSandbox } from "./context.ts";
-import { readNodeFacts } from "./crun.ts";
+import { clearCache, readNodeFacts } from "./crun.ts";
 import { execSession, execSync } from "./exec.ts";
 import { ProcessImages, type PullSettings, toCriImage, toCriImages } from "./image-source.ts";
 import { Orphans } from "./orphans.ts";
@@ -82,6 +81,7 @@ export function createProcessBackend(deps: ProcessDeps, config: ProcessConfig): 
 /** Loads the state that a previous instance has left in the root directory. */
 function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
   mkdirSync(config.rootDir, { recursive: true });
+  clearCache(config.rootDir);
   const sandboxStore = new StateStore<SandboxState>(join(config.rootDir, "sandboxes"));
   const containerStore = new StateStore<ContainerRecord>(join(config.rootDir, "containers"));
   return {
@@ -92,7 +92,7 @@ function openContext(deps: ProcessDeps, config: ProcessConfig): ProcessContext {
     cgroups: openCgroups(config.cgroupParent),
     events: new ContainerEvents(),
     orphans: new Orphans(deps.clock),
-    pausePath: installPause(join(config.rootDir, "pause")),
+    pauseLocks: new KeyedMutex(),
     pidNamespace: config.pidNamespace,
     nodeNetns: namespaceOf("self", "net") ?? "",
     canOverlay: overlayCheck(config.rootDir, config.snapshotter),
@@ -160,7 +160,7 @@ function sandboxCalls({ context, sandboxes, containers }: BackendDeps) {
           network: { ip, additionalIps: more.map((address) => ({ ip: address })) },
           linux: { namespaces: { options } },
         },
-        info: verboseInfo(verbose, { pid: sandbox.pause?.pid ?? 0 }),
+        info: verboseInfo(verbose, { pid: isHostNetwork(sandbox) ? 0 : (sandbox.pause?.pid ?? 0) }),
       };
     },
     updateSandboxResources: async (id, resources) => sandboxes.updateResources(id, resources),

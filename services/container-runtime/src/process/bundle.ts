@@ -2,9 +2,9 @@
 //
 // All of it is mounted in a mount namespace that only crun and its monitor are in. Nothing appears on the node, and nothing has to be
 // unmounted: the mounts disappear with these processes, however they exit.
-import { chmodSync, chownSync, closeSync, constants, existsSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { chmodSync, chownSync, closeSync, constants, existsSync, mkdirSync, openSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { criErrors, isNodeRootfs } from "@flotilla/cri";
+import { criErrors, isNodeRootfs, PAUSE_COMMAND } from "@flotilla/cri";
 import { attachTree, bindMount, cloneTree, kernelAtLeast, MS, mount, mountOverlay } from "@flotilla/linux/mounts.ts";
 import { mknod } from "@flotilla/linux/syscalls.ts";
 import { MountPropagation } from "@flotilla/rpc/cri";
@@ -69,11 +69,38 @@ export function mountBundle(plan: BundlePlan): void {
     // crun may be in the node's PID namespace, where the pod's pause process can't be seen.
     for (const { kind, path } of plan.namespaces) mount(path, mountPoint(join(bundle, BUNDLE.namespace(kind)), true), "", MS.BIND);
     makeDevices(bundle, plan.inUserNamespace);
-    hideUnusableCgroups();
-    writeFileSync(`${bundle}/config.json`, JSON.stringify(plan.spec), { mode: 0o600 });
+    finishBundle(bundle, plan.spec);
   } finally {
     for (const descriptor of descriptors) closeSync(descriptor);
   }
+}
+
+/**
+ * Makes the bundle of a pause container, whose root file system is in memory. It must run in a new mount namespace.
+ * @returns the device number of that file system
+ */
+export function mountPauseBundle(dir: string, spec: Spec, binary: string, ids: IdRange | undefined): number {
+  mount("", "/", "", MS.REC | MS.SLAVE);
+  const bundle = mountBundleDirectory(dir);
+  const rootfs = mountPoint(join(bundle, BUNDLE.rootfs), false);
+  chmodSync(rootfs, 0o755);
+  if (ids) chownSync(rootfs, ids.first, ids.first);
+  symlinkSync(binary, rootfs + PAUSE_COMMAND[0]);
+  mount(binary, mountPoint(join(bundle, BUNDLE.volume(0)), true), "", MS.BIND);
+  finishBundle(bundle, spec);
+  return statSync(rootfs).dev;
+}
+
+/** The root of the pod's user namespace can't enter the state directory. crun starts in the bundle, and uses relative paths. */
+function mountBundleDirectory(dir: string): string {
+  const bundle = mountPoint(bundleOf(dir), false);
+  mount("tmpfs", bundle, "tmpfs", MS.NOSUID | MS.NOEXEC, "mode=711");
+  return bundle;
+}
+
+function finishBundle(bundle: string, spec: Spec): void {
+  hideUnusableCgroups();
+  writeFileSync(`${bundle}/config.json`, JSON.stringify(spec), { mode: 0o600 });
 }
 
 function cloneVolume({ at, source, readonly, nodev, noSymlinks, idMapped }: Volume, userNamespace: number | undefined): number {
@@ -88,7 +115,6 @@ const ID_MAPPED = "with the IDs of the pod's user namespace, which needs a file 
 
 /** Mounts the bundle's directory, the root file system in it, and the images that volumes show. */
 function mountRoot({ dir, tree, overlay, overlays, directories, volumes, ids }: BundlePlan, userNamespace: number | undefined): void {
-  const bundle = mountPoint(bundleOf(dir), false);
   const binds =
     !overlay && isNodeRootfs(tree)
       ? bindTree(
@@ -97,8 +123,7 @@ function mountRoot({ dir, tree, overlay, overlays, directories, volumes, ids }: 
         )
       : [];
   for (const { source, target } of binds) describeFailure(`mount ${source}`, () => bindMount(source, target, { recursive: true }));
-  // The root of the pod's user namespace can't enter the state directory. crun starts in the bundle, and uses relative paths.
-  mount("tmpfs", bundle, "tmpfs", MS.NOSUID | MS.NOEXEC, "mode=711");
+  const bundle = mountBundleDirectory(dir);
   let layers = 0;
   const forPod = (layer: string) => {
     if (userNamespace === undefined) return layer;

@@ -1,6 +1,8 @@
-import { type Clock, hasLength, type Logger, type Random } from "@flotilla/base";
+import { hostname } from "node:os";
+import { type Clock, hasLength, type KeyedMutex, type Logger, type Random } from "@flotilla/base";
 import { type ContainerEvents, criErrors, type PodNetwork } from "@flotilla/cri";
 import type { Cgroups } from "@flotilla/linux/cgroups.ts";
+import { isAlive } from "@flotilla/process/proc.ts";
 import type { ProcessImages } from "./image-source.ts";
 import type { Orphans } from "./orphans.ts";
 import type { NodeFacts } from "./spec/input.ts";
@@ -18,7 +20,8 @@ export interface ProcessContext {
   images: ProcessImages;
   node: NodeFacts;
   rootDir: string;
-  pausePath: string;
+  /** Serializes the starts of a sandbox's pause process, by its ID. */
+  pauseLocks: KeyedMutex;
   /** Whether containers get their image's layers by overlayfs. Otherwise each one gets a copy. */
   canOverlay: () => Promise<boolean>;
   /** The file of the node's PID namespace, or "" if it has none. */
@@ -68,12 +71,14 @@ export function requireContainer(context: ProcessContext, id: string): Container
 /** The value of NamespaceMode.NODE. */
 const NODE = 2;
 
-/** @throws CriError if the sandbox has no pause process, as in a host-network pod */
+/** @throws CriError if the sandbox has no pause process. If it has exited, its PID may be another process's */
 export function pausePid({ id, pause }: SandboxState): number {
-  if (!pause) throw criErrors.failed(`sandbox "${id}"`, "it has no pause process");
+  if (!pause || !isAlive(pause)) throw criErrors.failed(`sandbox "${id}"`, "it has no pause process");
   return pause.pid;
 }
 
 export function isHostNetwork(sandbox: SandboxState): boolean {
   return sandbox.config.linux?.securityContext?.namespaceOptions?.network === NODE;
 }
+
+export const hostnameOf = (sandbox: SandboxState): string => (isHostNetwork(sandbox) ? hostname() : sandbox.config.hostname);

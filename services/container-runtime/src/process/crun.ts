@@ -47,6 +47,11 @@ export function runCommand({ rootDir, node }: ProcessContext, id: string, dir: s
   ];
 }
 
+/** Returns the command that starts a container, and exits while it keeps running. Errors go to stderr. */
+export function detachedRunCommand({ rootDir }: ProcessContext, id: string, dir: string): NonEmpty<string> {
+  return [...crun(rootDir), "run", "--detach", "--no-new-keyring", `--bundle=${bundleOf(dir)}`, `--pid-file=${dir}/${PID_FILE}`, id];
+}
+
 /** Returns the command that runs a process in a container, and exits with its exit code. Relative paths start at its working directory. */
 export function execCommand({ rootDir }: ProcessContext, id: string, processFile: string, consoleSocket?: string): NonEmpty<string> {
   return [...crun(rootDir), "exec", `--process=${processFile}`, ...(consoleSocket ? [`--console-socket=${consoleSocket}`] : []), id];
@@ -55,11 +60,17 @@ export function execCommand({ rootDir }: ProcessContext, id: string, processFile
 /** Returns why crun couldn't create a container, or undefined if it hasn't said. */
 export function lastError(dir: string): string | undefined {
   const log = unlessErrorCode(["ENOENT"], () => readFileSync(`${dir}/${LOG_FILE}`, "utf8")) ?? "";
-  const line = log.trim().split("\n").at(-1);
-  return line?.replace(/^(\d{4}-\S+Z: )+/, "") || undefined;
+  return withoutTimestamps(log.trim().split("\n").at(-1) ?? "") || undefined;
 }
 
-/** Removes what crun knows about an exited container. It does that itself, unless it was killed. */
+export const withoutTimestamps = (message: string): string => message.replace(/^(\d{4}-\S+Z: )+/gm, "");
+
+/** Removes the seccomp filters that crun has compiled. It doesn't sync them, so they may be damaged after a power failure. */
+export function clearCache(rootDir: string): void {
+  rmSync(`${rootDir}/crun/.cache`, { recursive: true, force: true });
+}
+
+/** Removes what crun knows about a container. It does that itself at the exit, unless it was killed or has detached. */
 export function removeState({ rootDir }: ProcessContext, id: string): void {
   rmSync(`${rootDir}/crun/${id}`, { recursive: true, force: true });
 }

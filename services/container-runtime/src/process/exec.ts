@@ -12,11 +12,12 @@ import type { Containers } from "./containers.ts";
 import { newId, type ProcessContext, requireContainer, requireSandbox } from "./context.ts";
 import { execCommand } from "./crun.ts";
 import { type CommandStreams, openStreams } from "./exec-streams.ts";
-import { execLine, joinCgroups, withEnvironment } from "./launch-script.ts";
+import { applyLimits, execLine, type Limits, limitsOf, withEnvironment } from "./launch-script.ts";
 import { planProcess } from "./plan.ts";
 import type { ProcessInput } from "./spec/input.ts";
 import { processSpec } from "./spec/spec.ts";
-import { identify, pollUntil } from "./start.ts";
+import { identify } from "./pids.ts";
+import { pollUntil } from "./start.ts";
 import { killRelay, resizeRelay, startRelay } from "./terminal.ts";
 import { idRangeOf, toNodeId } from "./user-namespace.ts";
 
@@ -47,7 +48,7 @@ interface ExecPlan {
   /** The name of the command's temporary file in it. */
   name: string;
   process: ProcessInput;
-  cgroups: readonly string[];
+  limits: Limits;
   main: ProcessId;
 }
 
@@ -71,7 +72,7 @@ async function startCommand(
   checkExecutable(tree, command[0], process.env, process.cwd, mounted);
   const name = `exec-${newId(context.random).slice(0, 32)}`;
   const streams = openStreams(options, toNodeId(idRangeOf(sandbox.config), process.user.uid));
-  const plan = { id: record.id, dir, name, process, cgroups: record.cgroups, main };
+  const plan = { id: record.id, dir, name, process, limits: limitsOf(record), main };
   const closeStreams = () => {
     for (const stream of [streams.stdin, streams.stdout, streams.stderr]) stream?.destroy();
   };
@@ -107,7 +108,7 @@ async function byCrun(context: ProcessContext, plan: ExecPlan, crun: ProcessId, 
   const consoleSocket = socketName && new ConsoleSocket(`${dir}/${socketName}`);
   try {
     const script = [
-      ...joinCgroups(plan.cgroups),
+      ...applyLimits(plan.limits),
       execLine([...enter(crun.pid, ["mnt", "pid"], dir), ...execCommand(context, plan.id, name, socketName)]),
     ];
     const nullDevice = openSync(`/proc/${crun.pid}/root${nullDeviceOf(dir)}`, "r+");
@@ -149,14 +150,14 @@ async function receiveTerminal(clock: Clock, socket: ConsoleSocket, crun: ChildP
 }
 
 /** Runs a command as the node's root, in the namespaces of the container. */
-function byNsenter({ clock }: ProcessContext, { dir, name, process, cgroups, main }: ExecPlan, streams: CommandStreams): Command {
+function byNsenter({ clock }: ProcessContext, { dir, name, process, limits, main }: ExecPlan, streams: CommandStreams): Command {
   const argv = [
     ...withEnvironment(process.env, "/"),
     ...enter(main.pid, ["mnt", "uts", "ipc", "net", "pid"], process.cwd),
     ...process.args,
   ];
   // The script is a file, so that `ps` doesn't show the environment.
-  writeFileSync(`${dir}/${name}`, [...joinCgroups(cgroups), execLine(argv)].join("\n"));
+  writeFileSync(`${dir}/${name}`, [...applyLimits(limits), execLine(argv)].join("\n"));
   const shell: NonEmpty<string> = ["/bin/sh", `${dir}/${name}`];
   const [executable, ...args] = process.terminal ? inTerminal(shell) : shell;
   const child = spawn(executable, args, {

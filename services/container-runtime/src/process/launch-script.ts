@@ -1,6 +1,7 @@
 import { type NonEmpty, shellQuote } from "@flotilla/base";
 import { tool } from "@flotilla/cri";
 import type { ProcessInput } from "./spec/input.ts";
+import type { ContainerRecord } from "./state.ts";
 
 /**
  * The input for a container's monitor, a shell that does the job of containerd's shim: it records the exit code even if the runtime is
@@ -11,11 +12,9 @@ import type { ProcessInput } from "./spec/input.ts";
  * crun and its children are in the container's cgroups. A plain container has no crun. The monitor's child reports on fd 3 with a line
  * "main <stat line>" before it execs, or with an error message. Fd 5 holds the container's stderr until then.
  */
-export interface LaunchPlan {
+export interface LaunchPlan extends Limits {
   dir: string; // the container's state directory
   runtimePidFile: string;
-  cgroups: readonly string[];
-  oom_score_adj: number;
   /** Whether the container runs in the node's namespaces and file system, as the system components do. */
   plain: boolean;
   /** Whether a plain container has a terminal. */
@@ -33,41 +32,55 @@ export function launchScripts(plan: LaunchPlan): { argv: NonEmpty<string>; scrip
   const file = (name: string) => shellQuote(`${plan.dir}/${name}`);
   const child = execChild(plan);
   const start = plan.terminal ? `exec ${tool("script")} -qefc ${shellQuote(`. ${file("terminal")}`)} /dev/null` : child;
-  const limits = [
-    ...joinCgroups(plan.cgroups),
-    ...(plan.oom_score_adj === 0 ? [] : [`{ echo ${plan.oom_score_adj} > /proc/self/oom_score_adj; } 2>/dev/null`]),
-  ];
   // If the runtime is down, the last output would be lost with this shell, because no other process has the pipes open. So it stops itself
   // until the next runtime sends SIGCONT.
   const keep = `{ read -r a < ${shellQuote(plan.runtimePidFile)} && read -r _ _ state _ < "/proc/$a/stat" && [ "$state" != Z ]; } || kill -STOP $$`;
   const monitor = [
     "exec 5>&2 2>/dev/null", // its own messages ("Killed") are not the container's
-    `( exec 2>&3\n${[...limits, start].join("\n")}\n)`,
+    `( exec 2>&3\n${[...applyLimits(plan), start].join("\n")}\n)`,
     `echo $? > ${file("exit")}`,
     // A plain container has no PID namespace whose teardown would kill the processes that it leaves behind.
     plan.plain ? "kill -KILL 0" : keep,
   ];
   const shell: NonEmpty<string> = ["/bin/sh", `${plan.dir}/monitor`];
   return {
-    argv: plan.nodePidNamespace ? [tool("nsenter"), `--pid=${plan.nodePidNamespace}`, "--", ...shell] : shell,
+    argv: plan.nodePidNamespace ? [...inPidNamespace(plan.nodePidNamespace), ...shell] : shell,
     scripts: { monitor: monitor.join("\n"), ...(plan.terminal ? { terminal: child } : {}) },
   };
 }
 
 function execChild({ terminal, nodePidNamespace, enterNode, command }: LaunchPlan): string {
-  // Processes look up their own and their children's PIDs in /proc, so it has to match their PID namespace.
-  const mountProc = nodePidNamespace ? [tool("unshare"), "--mount", "--propagation=unchanged", "--mount-proc", "--"] : [];
+  const mountProc = nodePidNamespace ? withOwnProc() : [];
   const enter = enterNode.length > 0 ? enterNode : mountProc;
   // With a terminal, stderr is that terminal already.
   const descriptors = `${terminal ? "" : "2>&5 "}5>&- 3>&-`;
   return `read -r l < /proc/self/stat; printf 'main %s\\n' "$l" >&3\n${execLine([...enter, ...command])} ${descriptors}`;
 }
 
+/** Returns the prefix that runs a command in the PID namespace of this file. */
+export const inPidNamespace = (file: string): NonEmpty<string> => [tool("nsenter"), `--pid=${file}`, "--"];
+
+/** Returns the prefix that mounts the /proc of a command's PID namespace, since processes look up their own and their children's PIDs there. */
+export const withOwnProc = (): string[] => [tool("unshare"), "--mount", "--propagation=unchanged", "--mount-proc", "--"];
+
 export const execLine = (argv: readonly string[]): string => `exec ${argv.map(shellQuote).join(" ")}`;
 
-/** Returns the lines that move a shell into these cgroups. The PID 0 means the writer. */
-export const joinCgroups = (directories: readonly string[]): string[] =>
-  directories.map((directory) => `{ echo 0 > ${shellQuote(`${directory}/cgroup.procs`)}; } 2>/dev/null`);
+/** What applies to all processes of a container, including those of `kubectl exec`. */
+export interface Limits {
+  cgroups: readonly string[];
+  oom_score_adj: number;
+}
+
+export const limitsOf = ({ cgroups, config }: ContainerRecord): Limits => ({
+  cgroups,
+  oom_score_adj: config.linux?.resources?.oomScoreAdj ?? 0,
+});
+
+/** Returns the lines that apply them to a shell. The PID 0 means the writer. */
+export const applyLimits = ({ cgroups, oom_score_adj }: Limits): string[] => [
+  ...cgroups.map((directory) => `{ echo 0 > ${shellQuote(`${directory}/cgroup.procs`)}; } 2>/dev/null`),
+  ...(oom_score_adj === 0 ? [] : [`{ echo ${oom_score_adj} > /proc/self/oom_score_adj; } 2>/dev/null`]),
+];
 
 /**
  * Returns the prefix that gives a command a container's environment. It is only for containers that are root on the node anyway:

@@ -2,6 +2,7 @@ import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync 
 import { normalize } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { criErrors, isNodeRootfs, rootfsLayersOf } from "@flotilla/cri";
+import { type MountFlag, mountFlags } from "@flotilla/linux/mounts.ts";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
@@ -17,6 +18,8 @@ export interface Volume {
   isFile: boolean;
   readonly: boolean;
   nodev: boolean;
+  /** The flags of the mount that `source` is on. crun would clear those that config.json doesn't repeat. */
+  inherited: readonly MountFlag[];
   /**
    * Whether the start fails if `source` contains a symlink. Containers can write to its parent directories, and could otherwise swap in a
    * symlink after the kubelet has checked the path.
@@ -82,6 +85,7 @@ export function planVolumes(tree: readonly string[], mounts: readonly PlannedMou
       isFile: !source.isDirectory(),
       readonly: mount.readonly,
       nodev: nodev && !source.isCharacterDevice() && !source.isBlockDevice(),
+      inherited: mount.backingPath ? [] : mountFlags(mount.hostPath),
       noSymlinks: mount.noSymlinks ?? false,
       idMapped: mount.uidMappings.length > 0 || (mount.image !== undefined && mount.backingPath === mount.hostPath),
       propagation: mount.propagation,

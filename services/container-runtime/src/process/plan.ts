@@ -15,7 +15,7 @@ import {
 } from "@flotilla/rpc/cri";
 import { type BundlePlan, bundleOf } from "./bundle.ts";
 import { checkExecutable, resolveArgv, resolveEnv } from "./command.ts";
-import { isHostNetwork, type ProcessContext, pausePid, requireContainer } from "./context.ts";
+import { hostnameOf, isHostNetwork, type ProcessContext, pausePid, requireContainer } from "./context.ts";
 import { nodeDevices } from "./devices.ts";
 import { type PlannedMount, planImageVolumes } from "./image-volumes.ts";
 import { isPlain, planVolumes } from "./mounts.ts";
@@ -28,6 +28,8 @@ import { containerUser } from "./users.ts";
 
 /** Our kubelet lists the checked paths of a container's mounts here. */
 const CHECKED_PATHS = "flotilla.dev/checked-paths";
+/** Each volume is mounted synchronously, so a hostile image could block the runtime. */
+const IMAGE_VOLUMES_MAX = 256;
 
 export interface ContainerPlan {
   /** The container's state directory, without symlinks. */
@@ -83,8 +85,7 @@ export function planProcess(
 ): ProcessInput {
   const security = config.linux?.securityContext;
   const user = containerUser(image, security);
-  const hostname = isHostNetwork(sandbox) ? "" : sandbox.config.hostname;
-  const env = resolveEnv(image, { ...config, tty: config.tty || terminal }, hostname, user.home);
+  const env = resolveEnv(image, { ...config, tty: config.tty || terminal }, hostnameOf(sandbox), user.home);
   return { node, security, args, env, user, terminal, cwd: posix.resolve("/", config.workingDir || image.workdir) };
 }
 
@@ -95,22 +96,25 @@ function mountsOf(context: ProcessContext, config: ContainerConfig, sandbox: San
   const isTaken = (path: string) =>
     own.some(({ containerPath }) => containerPath === path || (containerPath === "/dev" && dirname(path) === "/dev"));
   const hasNodeIpc = config.linux?.securityContext?.namespaceOptions?.ipc === NamespaceMode.NODE;
+  const readonly = config.linux?.securityContext?.readonlyRootfs ?? false;
   const defaults = [
     ...devicesOf(config),
     ...["resolv.conf", "hostname"]
-      .map((file) => ({ containerPath: `/etc/${file}`, hostPath: context.sandboxStore.path(sandbox.id, file) }))
+      .map((file) => ({ containerPath: `/etc/${file}`, hostPath: context.sandboxStore.path(sandbox.id, file), readonly }))
       .filter(({ hostPath }) => existsSync(hostPath)),
     { containerPath: "/dev/shm", hostPath: hasNodeIpc ? "/dev/shm" : shmOf(context, sandbox) },
   ];
   const missing = defaults.filter(({ containerPath }) => !isTaken(containerPath));
-  return [...own, ...missing.map(({ containerPath, hostPath }) => Mount.create({ containerPath, hostPath }))];
+  return [...own, ...missing.map((mount) => Mount.create(mount))];
 }
 
 /** Returns the directories that the image declares as volumes (VOLUME in a Dockerfile), unless the pod mounts something there. */
 function declaredVolumes({ image, config }: ContainerRecord): string[] {
   const resolve = (path: string) => resolveIn(rootfsLayersOf(image), path);
   const taken = config.mounts.map(({ containerPath }) => resolve(containerPath));
-  const paths = new Set((image.volumes ?? []).map(resolve));
+  const { volumes = [] } = image;
+  if (volumes.length > IMAGE_VOLUMES_MAX) throw criErrors.invalid(`the image declares more than ${IMAGE_VOLUMES_MAX} volumes`);
+  const paths = new Set(volumes.map(resolve));
   return [...paths].filter((path) => !taken.includes(path) && !/^\/(proc|sys|dev)?(\/|$)/.test(path));
 }
 
@@ -159,13 +163,13 @@ function namespacesToJoin(
   sandbox: SandboxState,
   security: LinuxContainerSecurityContext | undefined,
 ): BundlePlan["namespaces"] {
-  const { pause, config } = sandbox;
   const { pid: pidMode, ipc: ipcMode, targetId = "" } = security?.namespaceOptions ?? {};
+  const kinds: SharedNamespace[] = isHostNetwork(sandbox) ? [] : ["net", "uts"];
+  if (sandbox.pause && ipcMode !== NamespaceMode.NODE) kinds.push("ipc");
+  if (sandbox.pause && pidMode === NamespaceMode.POD) kinds.push("pid");
+  if (idRangeOf(sandbox.config)) kinds.push("user");
   const of = (kind: SharedNamespace, pid: number) => ({ kind, path: `/proc/${pid}/ns/${kind}` });
-  const join = pause ? [of("net", pause.pid), of("uts", pause.pid)] : [];
-  if (pause && ipcMode !== NamespaceMode.NODE) join.push(of("ipc", pause.pid));
-  if (pause && pidMode === NamespaceMode.POD) join.push(of("pid", pause.pid));
-  if (idRangeOf(config)) join.push(of("user", pausePid(sandbox)));
+  const join = kinds.map((kind) => of(kind, pausePid(sandbox)));
   if (pidMode === NamespaceMode.TARGET) {
     const { phase } = requireContainer(context, targetId);
     if (phase.kind !== "running")

@@ -1,27 +1,27 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, dirname } from "node:path";
-import type { Readable } from "node:stream";
-import type { NonEmpty } from "@flotilla/base";
-import { type Attachment, criErrors, isConnected, podAttachment, resolvConf, run, TOOL_ENV, tool } from "@flotilla/cri";
+import { existsSync, writeFileSync } from "node:fs";
+import { type Attachment, criErrors, isConnected, podAttachment, resolvConf } from "@flotilla/cri";
 import { podCgroupName } from "@flotilla/linux/cgroups.ts";
-import { childrenOf, isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
+import { isAlive, signal } from "@flotilla/process/proc.ts";
 import { type LinuxContainerResources, NamespaceMode, type PodSandboxConfig, PodSandboxState } from "@flotilla/rpc/cri";
-import { findSandbox, isHostNetwork, newId, type ProcessContext, requireSandbox } from "./context.ts";
+import { findSandbox, hostnameOf, isHostNetwork, newId, type ProcessContext, requireSandbox } from "./context.ts";
+import { startPause } from "./pause.ts";
 import { unmountShm } from "./shm.ts";
+import { sharesPids } from "./spec/pause.ts";
 import type { SandboxState } from "./state.ts";
-import { setDefaultSysctls, validateSysctls } from "./sysctls.ts";
-import { type IdRange, idRangeOf, inNewUserNamespace, mapIds } from "./user-namespace.ts";
 
 /**
- * Manages the sandboxes of the process handler. A pod with its own network has a pause process (40 KB), which holds its net, uts
- * and ipc namespaces. A pod in the host's network has no such process.
+ * Manages the sandboxes of the process handler. A pod with its own network has a pause process, which holds its namespaces. A pod in the
+ * host's network only gets one when a container needs it (`ensurePause`).
  */
 export function createSandboxes(context: ProcessContext) {
-  const onPauseExit = (sandbox: SandboxState) => {
-    // If the sandbox was stopped on purpose, `stop` reports it.
-    if (context.sandboxes.get(sandbox.id) === sandbox && !sandbox.stopped) context.events.emit("stopped", sandbox.id, sandbox.id);
+  const watchPause = (sandbox: SandboxState) => {
+    const hasExited = () => {
+      if (isAlive(sandbox.pause)) return false;
+      // If the sandbox was stopped on purpose, `stop` reports it.
+      if (context.sandboxes.get(sandbox.id) === sandbox && !sandbox.stopped) context.events.emit("stopped", sandbox.id, sandbox.id);
+      return true;
+    };
+    if (!hasExited()) context.orphans.watch(hasExited);
   };
   for (const sandbox of context.sandboxes.values()) {
     if (sandbox.unfinished) {
@@ -29,12 +29,7 @@ export function createSandboxes(context: ProcessContext) {
       rollBack(context, sandbox).catch((error) => context.log.warn("could not remove a half-made sandbox", { sandbox: sandbox.id, error }));
       continue;
     }
-    if (sandbox.stopped || !sandbox.pause) continue;
-    context.orphans.watch(() => {
-      const exited = !isAlive(sandbox.pause);
-      if (exited) onPauseExit(sandbox);
-      return exited;
-    });
+    if (!sandbox.stopped && !isHostNetwork(sandbox)) watchPause(sandbox);
   }
 
   return {
@@ -53,10 +48,8 @@ export function createSandboxes(context: ProcessContext) {
       };
       try {
         if (!isHostNetwork(sandbox)) {
-          sandbox.pause = await startPause(context, sandbox, () => onPauseExit(sandbox));
+          sandbox.pause = await startPause(context, sandbox, () => watchPause(sandbox));
           context.sandboxStore.save({ ...sandbox, networked: true, unfinished: true });
-          setDefaultSysctls(sandbox.pause.pid, context.node.inUserNamespace || idRangeOf(config) !== undefined);
-          await setSysctls(sandbox.pause, config.linux?.sysctls ?? {});
           Object.assign(sandbox, await context.network.add(attachment(sandbox)));
           sandbox.networked = true;
         }
@@ -64,7 +57,7 @@ export function createSandboxes(context: ProcessContext) {
         context.sandboxStore.save(sandbox);
         const resolv = resolvConf(config.dnsConfig);
         if (resolv !== undefined) writeFileSync(context.sandboxStore.path(id, "resolv.conf"), resolv);
-        if (!isHostNetwork(sandbox)) writeFileSync(context.sandboxStore.path(id, "hostname"), `${config.hostname}\n`);
+        writeFileSync(context.sandboxStore.path(id, "hostname"), `${hostnameOf(sandbox)}\n`);
       } catch (error) {
         await rollBack(context, sandbox);
         throw error;
@@ -133,6 +126,18 @@ export function ensureCgroups(context: ProcessContext, sandbox: SandboxState): v
   sandbox.cgroups = context.cgroups.create(podCgroupName(metadata.uid, sandbox.id), linux.resources);
 }
 
+/** Gives a pod in the host's network its IPC and PID namespaces. Plain containers use the node's, so the control plane needs none. */
+export async function ensurePause(context: ProcessContext, sandbox: SandboxState): Promise<void> {
+  const hasNodeIpc = sandbox.config.linux?.securityContext?.namespaceOptions?.ipc === NamespaceMode.NODE;
+  if (!isHostNetwork(sandbox) || (hasNodeIpc && !sharesPids(sandbox.config))) return;
+  await context.pauseLocks.runExclusive(sandbox.id, async () => {
+    if (isAlive(sandbox.pause)) return;
+    sandbox.pause = await startPause(context, sandbox);
+    if (sandbox.stopped) signal(sandbox.pause, "SIGKILL");
+    else context.sandboxStore.save(sandbox);
+  });
+}
+
 export function isReady(context: ProcessContext, sandbox: SandboxState): boolean {
   if (sandbox.stopped) return false;
   return isHostNetwork(sandbox)
@@ -144,90 +149,4 @@ function attachment(sandbox: SandboxState): Attachment {
   // If the pause process has exited, its PID may have been reused.
   const netns = sandbox.pause && isAlive(sandbox.pause) ? `/proc/${sandbox.pause.pid}/ns/net` : "";
   return podAttachment(sandbox.id, netns, sandbox.config);
-}
-
-const SET = 'while [ $# -gt 0 ]; do printf %s "$2" > "/proc/sys/$1" || exit 1; shift 2; done';
-
-/** Writes sysctls from inside of the pod's namespaces, since /proc/sys shows each process the settings of its own namespaces. */
-async function setSysctls({ pid }: ProcessId, sysctls: Record<string, string>): Promise<void> {
-  validateSysctls(sysctls);
-  const pairs = Object.entries(sysctls).flatMap(([name, value]) => [name.replaceAll(".", "/"), value]);
-  if (pairs.length === 0) return;
-  const enter = [tool("nsenter"), `--net=/proc/${pid}/ns/net`, `--ipc=/proc/${pid}/ns/ipc`, `--uts=/proc/${pid}/ns/uts`, "--"];
-  const output = await run([...enter, "/bin/sh", "-c", SET, "sh", ...pairs]);
-  if (output.code !== 0) throw criErrors.failed("failed to set sysctls", output.stderr.toString().trim());
-}
-
-/** @param onExit called when the pause process has exited */
-async function startPause(context: ProcessContext, sandbox: SandboxState, onExit: () => void): Promise<ProcessId> {
-  const shared = sandbox.config.linux?.securityContext?.namespaceOptions?.pid === NamespaceMode.POD;
-  const flags = ["--net", "--uts", "--ipc", ...(shared ? ["--pid", "--fork", "--kill-child"] : [])];
-  const ids = idRangeOf(sandbox.config);
-  // The pod's mapped users can't traverse the path to the pause binary, so it is started from its directory.
-  const [cwd, pause] = ids ? [dirname(context.pausePath), `./${basename(context.pausePath)}`] : ["/", context.pausePath];
-  const unshare: NonEmpty<string> = [tool("unshare"), ...flags, "--", pause, sandbox.config.hostname];
-  const command: NonEmpty<string> = ids ? [...inNewUserNamespace(), ...unshare] : unshare;
-  // The pod's PID namespace is nested in the node's.
-  const argv: NonEmpty<string> =
-    shared && context.pidNamespace ? [tool("nsenter"), `--pid=${context.pidNamespace}`, "--", ...command] : command;
-  const child = spawn(argv[0], argv.slice(1), {
-    detached: true,
-    env: TOOL_ENV,
-    cwd,
-    stdio: ["ignore", "ignore", "pipe", "pipe"],
-  });
-  child.unref();
-  child.on("exit", onExit);
-  const errors: Buffer[] = [];
-  child.stderr?.on("data", (chunk: Buffer) => errors.push(chunk));
-  const failed = new Promise<never>((_, reject) => {
-    child.on("error", (error) => reject(criErrors.failed("failed to start the sandbox", error.message)));
-    child.on("exit", () =>
-      reject(criErrors.failed("failed to start the sandbox", Buffer.concat(errors).toString().trim() || "the pause process exited")),
-    );
-  });
-  failed.catch(() => {}); // the process also exits later, when nothing awaits this promise
-  const childPid = child.pid ?? (await failed);
-  const ready = child.stdio[3] as Readable;
-  ready.resume();
-  if (ids) await Promise.race([failed, writeIdMaps(context, childPid, ids)]);
-  // With --fork, unshare keeps fd 3 open as well, so the stream doesn't end when pause closes it. Wait for the child process instead.
-  await Promise.race([failed, shared ? waitForDescendant(context, childPid, isPause) : once(ready, "end")]);
-  child.stderr?.destroy();
-  ready.destroy();
-  const pid = shared ? await waitForDescendant(context, childPid, isPause) : childPid;
-  const stat = readStat(pid);
-  if (!stat) throw criErrors.failed("failed to start the sandbox", "the pause process exited");
-  return { pid, start_ticks: stat.start_ticks };
-}
-
-const CHILD_POLL_MS = 2;
-const CHILD_TIMEOUT_MS = 5000;
-
-const isPause = (pid: number): boolean => nameOf(pid) === "pause";
-
-/** Waits until the shell in the new user namespace has stopped itself, and writes the pod's ID mappings. */
-async function writeIdMaps(context: ProcessContext, starter: number, ids: IdRange): Promise<void> {
-  const isStopped = (pid: number) => readStat(pid)?.state === "T";
-  const pid = await waitForDescendant(context, starter, isStopped);
-  mapIds(pid, ids);
-  process.kill(pid, "SIGCONT");
-}
-
-/** Polls `parent` and its chain of first children until one satisfies `is`. @throws CriError after 5 seconds */
-async function waitForDescendant(context: ProcessContext, parent: number, is: (pid: number) => boolean): Promise<number> {
-  const deadline = context.clock.monotonic() + CHILD_TIMEOUT_MS;
-  while (context.clock.monotonic() < deadline) {
-    for (let pid: number | undefined = parent; pid !== undefined; pid = childrenOf(pid)[0]) if (is(pid)) return pid;
-    await new Promise<void>((resolve) => context.clock.setTimeout(resolve, CHILD_POLL_MS));
-  }
-  throw criErrors.failed("failed to start the sandbox", "its process did not appear");
-}
-
-function nameOf(pid: number): string {
-  try {
-    return readFileSync(`/proc/${pid}/comm`, "utf8").trim();
-  } catch {
-    return ""; // the process has exited
-  }
 }

@@ -1,18 +1,21 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import type { Readable } from "node:stream";
-import { type Clock, sleep, unlessErrorCode } from "@flotilla/base";
+import { type Clock, sleep } from "@flotilla/base";
 import { criErrors, isNodeRootfs, rootfsLayersOf, TOOL_ENV, tool } from "@flotilla/cri";
 import { ConsoleSocket } from "@flotilla/linux/console.ts";
 import { inNewMountNamespace } from "@flotilla/linux/mounts.ts";
 import { copyStack } from "@flotilla/oci";
-import { childrenOf, commandLine, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { childrenOf, commandLine, isAlive, type ProcessId } from "@flotilla/process/proc.ts";
 import { mountBundle, nullDeviceOf } from "./bundle.ts";
-import { type ProcessContext, requireSandbox } from "./context.ts";
+import { isHostNetwork, type ProcessContext, requireSandbox } from "./context.ts";
 import { CONSOLE_SOCKET, lastError, PID_FILE, runCommand } from "./crun.ts";
-import { launchScripts, plainCommand } from "./launch-script.ts";
+import { launchScripts, limitsOf, plainCommand } from "./launch-script.ts";
 import { enterNodeCommand } from "./node-directories.ts";
 import { pipeOf } from "./output-pipe.ts";
+import { isPlain } from "./mounts.ts";
+import { identify, pidsOf } from "./pids.ts";
+import { ensurePause } from "./sandboxes.ts";
 import { makePipes } from "./pipes.ts";
 import { type ContainerPlan, planContainer } from "./plan.ts";
 import { readReport } from "./report.ts";
@@ -23,8 +26,6 @@ import { toNodeId } from "./user-namespace.ts";
 
 const START_TIMEOUT_MS = 120_000;
 const POLL_MS_MAX = 50;
-/** Stands for a process that has exited before it could be identified. */
-const EXITED: ProcessId = { pid: 0, start_ticks: "" };
 
 export interface StartEvents {
   /** The container's output pipes exist and must be read from now on. */
@@ -36,7 +37,9 @@ export interface StartEvents {
 /** Starts a container's processes and waits until its command runs. @throws CriError */
 export async function startProcesses(context: ProcessContext, record: ContainerRecord, events: StartEvents): Promise<ContainerProcesses> {
   const overlay = await prepareRoot(context, record);
-  const plan = planContainer(context, record, requireSandbox(context, record.sandboxId), overlay);
+  const sandbox = requireSandbox(context, record.sandboxId);
+  if (!isPlain(record, isHostNetwork(sandbox))) await ensurePause(context, sandbox);
+  const plan = planContainer(context, record, sandbox, overlay);
   const { dir, bundle } = plan;
   const { user, terminal } = plan.process;
   record.user = { uid: user.uid, gid: user.gid, supplementalGroups: user.groups };
@@ -80,8 +83,7 @@ function startMonitor(context: ProcessContext, record: ContainerRecord, plan: Co
   const { argv, scripts } = launchScripts({
     dir,
     runtimePidFile: `${context.rootDir}/pid`,
-    cgroups: record.cgroups,
-    oom_score_adj: record.config.linux?.resources?.oomScoreAdj ?? 0,
+    ...limitsOf(record),
     plain: !bundle,
     terminal: terminal && !bundle,
     nodePidNamespace: context.pidNamespace,
@@ -128,17 +130,6 @@ async function waitForCrun(context: ProcessContext, crun: ProcessId, dir: string
   }
   // That is its PID in crun's namespace, which may be nested in the runtime's.
   return identify(childrenOf(crun.pid).find((child) => pidsOf(child).includes(pid)));
-}
-
-/** Returns the PIDs that a process has in this PID namespace and in the nested ones. */
-function pidsOf(pid: number): string[] {
-  const status = unlessErrorCode(PROCESS_GONE_OR_FOREIGN, () => readFileSync(`/proc/${pid}/status`, "utf8")) ?? "";
-  return /^NSpid:\t(.*)$/m.exec(status)?.[1]?.split("\t") ?? [];
-}
-
-export function identify(pid: number | undefined): ProcessId {
-  const stat = pid === undefined ? undefined : readStat(pid);
-  return stat ? { pid: stat.pid, start_ticks: stat.start_ticks } : EXITED;
 }
 
 /** Explains why a rootless container can't switch to its user. */

@@ -13,7 +13,7 @@ export interface SandboxState {
   created_ms: number;
   /** The node's network namespace when the sandbox was created. If it differs now, the node was restarted. */
   node_net: string;
-  /** The process that holds the pod's namespaces. Undefined if the pod uses the host's network. */
+  /** The process that holds the pod's namespaces. A pod in the host's network may have none. */
   pause: ProcessId | undefined;
   ips: string[];
   /** The node-side veth interfaces. Missing in state files of earlier versions. */

@@ -81,7 +81,7 @@ function innerTests(): void {
     const pod = await runPod(runtime, podConfig(runtime, { linux: { securityContext: { namespaceOptions: shared } } }));
     const security = { namespaceOptions: shared, runAsUser: { value: 1000 }, runAsGroup: { value: 2000 }, supplementalGroups: [3000] };
     const container = await pod.run({ ...busybox, command: ["sleep", "1000"], linux: { securityContext: security } });
-    assert.equal(await sh(container, "id -u; id -g; id -G; ps -o args | grep -c '^./pause'"), "1000\n2000\n2000 3000\n1");
+    assert.equal(await sh(container, "id -u; id -g; id -G; ps -o args | grep -c '^/pause'"), "1000\n2000\n2000 3000\n1");
   });
 
   test("a container with the capability SYS_ADMIN mounts file systems in its own user namespace", async () => {

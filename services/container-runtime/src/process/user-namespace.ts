@@ -1,7 +1,5 @@
-import { writeFileSync } from "node:fs";
 import { release } from "node:os";
-import type { NonEmpty } from "@flotilla/base";
-import { criErrors, tool } from "@flotilla/cri";
+import { criErrors } from "@flotilla/cri";
 import { kernelAtLeast } from "@flotilla/linux/mounts.ts";
 import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
@@ -29,19 +27,3 @@ export function idRangeOf({ linux }: PodSandboxConfig): IdRange | undefined {
 
 /** Maps a pod UID or GID to the node's. */
 export const toNodeId = (range: IdRange | undefined, id: number): number => (range?.first ?? 0) + id;
-
-/**
- * Returns the prefix that runs a command as the root of a new user namespace. Another process has to write the ID maps, so the shell stops
- * itself until then.
- */
-export const inNewUserNamespace = (): NonEmpty<string> => [
-  tool("unshare"),
-  ...["--user", "--keep-caps", "--"],
-  ...["/bin/sh", "-c", 'kill -STOP $$; exec "$@"', "sh"],
-  ...[tool("setpriv"), "--reuid=0", "--regid=0", "--clear-groups", "--inh-caps=-all", "--"],
-];
-
-/** Writes the UID and GID maps of a new user namespace. `pid` is a process in it. */
-export function mapIds(pid: number, { first, length }: IdRange): void {
-  for (const file of ["uid_map", "gid_map"]) writeFileSync(`/proc/${pid}/${file}`, `0 ${first} ${length}\n`);
-}

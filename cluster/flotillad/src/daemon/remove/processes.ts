@@ -11,7 +11,6 @@ import {
   isLabeled,
   nodeProcesses,
   readRecord,
-  runsBinaryIn,
   seesDirectory,
 } from "@flotilla/supervisor";
 
@@ -66,7 +65,7 @@ export function findSupervised(layout: Layout, log: Logger): ProcessId[] {
       .filter((name) => name.endsWith(".json"))
       .map((name) => join(directory, name)),
   );
-  const labeled = allPids().filter((pid) => isLabeled(pid, layout.state) || runsBinaryIn(pid, initDirectory));
+  const labeled = allPids().filter((pid) => isLabeled(pid, layout.state));
   return [...recorded(files, log), ...labeled.flatMap((pid) => readStat(pid) ?? [])];
 }
 

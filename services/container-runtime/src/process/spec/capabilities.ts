@@ -20,9 +20,9 @@ export function capabilitySet(requested: Capability | undefined): string[] {
   const names = (list: string[]) => list.map((name) => name.toLowerCase().replace(/^cap_/, ""));
   const add = names(requested?.addCapabilities ?? []);
   const drop = names(requested?.dropCapabilities ?? []);
-  const set = new Set(add.includes("all") ? ALL : drop.includes("all") ? [] : DEFAULT);
+  // As in containerd, what is dropped wins, except that single capabilities can be added after dropping ALL.
+  const set = new Set([...(drop.includes("all") ? [] : add.includes("all") ? ALL : DEFAULT), ...add]);
   for (const name of drop) set.delete(name);
-  for (const name of add) if (name !== "all") set.add(name);
   return [...set].filter((name) => ALL.includes(name));
 }
 

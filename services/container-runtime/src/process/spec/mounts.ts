@@ -33,8 +33,9 @@ export function specMounts(input: SpecInput): SpecMount[] {
 
 const isReplaced = (destination: string, volumes: readonly Volume[]) => volumes.some(({ at }) => isBelow(destination, at));
 
-function volumeMount({ at, readonly, nodev, propagation }: Volume, index: number): SpecMount {
-  return bind(at, BUNDLE.volume(index), ["rbind", PROPAGATION[propagation], readonly ? "ro" : "rw", ...(nodev ? ["nodev"] : [])]);
+function volumeMount({ at, readonly, nodev, inherited, propagation }: Volume, index: number): SpecMount {
+  const flags = new Set([readonly || inherited.includes("ro") ? "ro" : "rw", ...(nodev ? ["nodev"] : []), ...inherited]);
+  return bind(at, BUNDLE.volume(index), ["rbind", PROPAGATION[propagation], ...flags]);
 }
 
 function procMount({ security, node }: SpecInput): SpecMount {

@@ -44,6 +44,7 @@ const volume = (at: string, more: Partial<Volume> = {}): Volume => ({
   isFile: false,
   readonly: false,
   nodev: true,
+  inherited: [],
   noSymlinks: false,
   idMapped: false,
   propagation: MountPropagation.PROPAGATION_PRIVATE,

@@ -4,15 +4,14 @@ import { capabilitySet } from "./capabilities.ts";
 import { BUNDLE, needsNodev, type ProcessInput, type SpecInput } from "./input.ts";
 import { PROPAGATION, specMounts } from "./mounts.ts";
 import { defaultProfile, fileProfile } from "./seccomp.ts";
-import type { Seccomp, Spec, SpecProcess } from "./types.ts";
+import type { IdMapping, Seccomp, Spec, SpecProcess } from "./types.ts";
 
 /**
- * Returns a container's config.json. It has no cgroup and no sysctls: the runtime manages cgroups itself, and sets sysctls once per pod.
+ * Returns a container's config.json. It has no cgroup and no sysctls: the runtime manages cgroups itself, and sysctls belong to the pause container.
  * @throws CriError if the seccomp profile is invalid
  */
 export function containerSpec(input: SpecInput): Spec {
   const { security, ids, volumes } = input;
-  const mappings = ids && [{ containerID: 0, hostID: ids.first, size: ids.length }];
   const has = (propagation: MountPropagation) => volumes.some((volume) => volume.propagation === propagation);
   const widest = [MountPropagation.PROPAGATION_BIDIRECTIONAL, MountPropagation.PROPAGATION_HOST_TO_CONTAINER].find(has);
   return {
@@ -23,8 +22,8 @@ export function containerSpec(input: SpecInput): Spec {
     hooks: needsNodev(input) ? { createContainer: [nodevHook(input)] } : undefined,
     linux: {
       namespaces: namespacesOf(input),
-      uidMappings: mappings,
-      gidMappings: mappings,
+      uidMappings: idMappings(ids),
+      gidMappings: idMappings(ids),
       rootfsPropagation: PROPAGATION[widest ?? MountPropagation.PROPAGATION_PRIVATE],
       maskedPaths: security?.privileged ? [] : (security?.maskedPaths ?? []),
       readonlyPaths: security?.privileged ? [] : (security?.readonlyPaths ?? []),
@@ -32,6 +31,9 @@ export function containerSpec(input: SpecInput): Spec {
     },
   };
 }
+
+export const idMappings = (ids: SpecInput["ids"]): IdMapping[] | undefined =>
+  ids && [{ containerID: 0, hostID: ids.first, size: ids.length }];
 
 /** Returns the process of a container's command or of `kubectl exec`. No capability is inheritable (CVE-2022-24769). */
 export function processSpec(input: ProcessInput): SpecProcess {

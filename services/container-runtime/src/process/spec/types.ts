@@ -4,6 +4,7 @@ export interface Spec {
   ociVersion: string;
   /** Relative paths, here and in the sources of bind mounts, start at the bundle. */
   root: { path: string; readonly: boolean };
+  hostname?: string;
   process: SpecProcess;
   mounts: SpecMount[];
   hooks?: { createContainer: { path: string; args: string[]; env: string[] }[] };
@@ -12,6 +13,7 @@ export interface Spec {
     namespaces: { type: NamespaceType; path?: string }[];
     uidMappings?: IdMapping[];
     gidMappings?: IdMapping[];
+    sysctl?: Record<string, string>;
     rootfsPropagation: "rprivate" | "rslave" | "rshared";
     maskedPaths: string[];
     readonlyPaths: string[];
