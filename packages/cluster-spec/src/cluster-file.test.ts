@@ -15,7 +15,7 @@ nodes:
 - role: worker
   name: cp1
 - role: control-plane
-  extraMounts: [{hostPath: ./secrets, containerPath: /etc/secrets/}]
+  extraMounts: [{hostPath: ./secrets, containerPath: /etc/secrets/, readOnly: true}]
   extraPortMappings: [{containerPort: 30080, hostPort: 8080}]
 - role: worker
   taints: [{key: only, value: gpu, effect: NoSchedule}]
@@ -29,6 +29,7 @@ nodes:
       role: "control-plane",
       address: "172.30.0.11",
       mounts: { "/etc/secrets": "/home/me/secrets" },
+      readOnlyMounts: ["/etc/secrets"],
       ports: [{ hostPort: 8080, listenAddress: "127.0.0.1", targetPort: 30080 }],
     },
     { name: "cp1", role: "worker", address: "172.30.0.21" },

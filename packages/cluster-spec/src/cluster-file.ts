@@ -42,7 +42,7 @@ interface NodeDoc {
   name?: string;
   labels?: Record<string, string>;
   taints?: Taint[];
-  extraMounts?: { hostPath: string; containerPath: string }[];
+  extraMounts?: { hostPath: string; containerPath: string; readOnly?: boolean }[];
   extraPortMappings?: { containerPort: number; hostPort: number; listenAddress?: string; protocol?: PortMapping["protocol"] }[];
   kubeletFlags?: Record<string, unknown>;
 }
@@ -195,9 +195,8 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
     const found = host.exists(resolve(host.dir, hostPath));
     if (!found) errors.invalid(`${path}.extraMounts[${i}].hostPath`, hostPath, `there is no ${resolve(host.dir, hostPath)}`);
   }
-  const mounts = extraMounts?.map(
-    ({ hostPath, containerPath }) => [containerPath.replace(/\/+$/, ""), resolve(host.dir, hostPath)] as const,
-  );
+  const mounts = extraMounts?.map(({ hostPath, containerPath }) => [resolve(containerPath), resolve(host.dir, hostPath)] as const);
+  const readOnlyMounts = (extraMounts ?? []).filter(({ readOnly }) => readOnly).map(({ containerPath }) => resolve(containerPath));
   const ports = extraPortMappings?.map(
     ({ hostPort, containerPort, listenAddress = "127.0.0.1", protocol }): PortMapping => ({
       hostPort,
@@ -212,6 +211,7 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
     ...(labels ? { labels } : {}),
     ...(taints ? { taints: taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ""}:${effect}`) } : {}),
     ...(mounts ? { mounts: Object.fromEntries(mounts) } : {}),
+    ...(readOnlyMounts.length > 0 ? { readOnlyMounts } : {}),
     ...(ports ? { ports } : {}),
     ...(flags ? { kubeletFlags: flags } : {}),
   };

@@ -16,6 +16,7 @@ const mount = object(
       pattern: "^[^,]+$",
     }),
     containerPath: described("The absolute path under which the node sees it.", { type: "string", pattern: "^/[^,=]+$" }),
+    readOnly: described("Whether pods can only read it, whatever their volume mounts say.", { type: "boolean" }),
   },
   ["hostPath", "containerPath"],
 );

@@ -70,6 +70,8 @@ export interface NodeSpec {
   taints?: string[];
   /** Host files and directories, keyed by the path at which pods on this node see them. */
   mounts?: Record<string, string>;
+  /** The keys of `mounts` that pods can only read. */
+  readOnlyMounts?: string[];
   ports?: PortMapping[];
   /** Set if the cloud created this node. Only the cloud removes it, and `flotilla up --workers` doesn't count it. */
   cloudManaged?: true;

@@ -18,6 +18,8 @@ export interface KubeletConfig {
   cniConfDirectory: string;
   /** Maps paths on this node to paths on its host. */
   hostPathMounts: Record<string, string>;
+  /** The keys of `hostPathMounts` that are read-only. */
+  readOnlyHostPaths: readonly string[];
   /** Whether secret, downwardAPI and projected volumes get a tmpfs. */
   secretsInMemory: boolean;
   /** A manifest, or a directory with manifests. "" means that there are no static pods. */

@@ -27,6 +27,7 @@ export const KUBELET_FLAGS = {
     default: {},
     help: "node paths that map to other paths on its host, e.g. /data=/home/me/data; for hostPath volumes and the paths in --config",
   },
+  "read-only-host-paths": { type: "list", default: [], help: "those of --host-path-mounts that are read-only, by their node paths" },
   "mount-subpaths": {
     type: "bool",
     default: true,

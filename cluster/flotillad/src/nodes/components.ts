@@ -210,6 +210,7 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     `--node-labels=${labels.join(",")}`,
     ...(taints.length > 0 ? [`--register-with-taints=${taints.join(",")}`] : []),
     `--host-path-mounts=${mounts.join(",")}`,
+    ...(node.readOnlyMounts ? [`--read-only-host-paths=${node.readOnlyMounts.join(",")}`] : []),
     `--mount-subpaths=${needsSubPathMounts(context)}`,
     // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token volume would then be empty.
     `--secrets-in-memory=${spec.runtime !== "docker"}`,

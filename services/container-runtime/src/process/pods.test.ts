@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { ContainerState } from "@flotilla/cri/messages.ts";
@@ -318,6 +318,30 @@ function innerTests(rootless: boolean): void {
     const seen = (await sh(id, "ps -o pid,args")).out;
     assert.match(seen, /1 .*pause/);
     assert.match(seen, /sleep 777/);
+  });
+
+  test("a pod in the node's network has its own IPC namespace, and its pause process reaps orphans", async () => {
+    const linux = { securityContext: { namespaceOptions: { network: 2 as const, pid: 0 as const } } };
+    const pod = await runPod(runtime, podConfig(runtime, { linux }));
+    const start = () => pod.run({ ...busybox, command: ["sleep", "777"], linux });
+    const [first, second] = [await start(), await start()];
+    const ipcOf = async (id: string) => (await sh(id, "busybox readlink /proc/self/ns/ipc")).out;
+    assert.equal(await ipcOf(first), await ipcOf(second));
+    assert.notEqual((await ipcOf(first)).trim(), readlinkSync("/proc/self/ns/ipc"));
+    await sh(first, "sleep 0 &");
+    const commands = async () => (await sh(second, "exec ps -o args")).out.trim().split("\n").slice(1).join();
+    await eventually("only the pod's live processes", async () => (await commands()) === "/pause -P,sleep 777,sleep 777,ps -o args");
+  });
+
+  test("a volume keeps the restrictions of the mount that it is on", async (t) => {
+    const hostPath = join(runtime.dir, "restricted");
+    mkdirSync(hostPath);
+    execFileSync("mount", ["-t", "tmpfs", "-o", "nosuid,noexec", "tmpfs", hostPath]);
+    t.after(() => execFileSync("umount", [hostPath]));
+    execFileSync("mount", ["-o", "remount,bind,ro,nosuid,noexec", hostPath]);
+    const pod = await runPod(runtime, podConfig(runtime));
+    const id = await pod.run({ ...busybox, command: ["sleep", "1000"], mounts: [{ hostPath, containerPath: "/data" }] });
+    assert.match((await sh(id, "cat /proc/self/mountinfo")).out, / \/data ro,nosuid,(nodev,)?noexec/);
   });
 
   test("a stopped sandbox frees its address and its interface", async () => {

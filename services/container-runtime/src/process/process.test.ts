@@ -85,6 +85,7 @@ test("the capabilities are Docker's defaults, without dropped ones, and with add
   assert.ok(!cap([], ["CAP_NET_RAW"]).includes("net_raw"));
   assert.deepEqual(cap(["NET_BIND_SERVICE"], ["ALL"]).sort(), ["net_bind_service"]);
   assert.ok(cap(["ALL"], ["SYS_BOOT"]).includes("sys_admin") && !cap(["ALL"], ["SYS_BOOT"]).includes("sys_boot"));
+  assert.deepEqual([cap(["ALL"], ["ALL"]), cap(["SYS_ADMIN"], ["ALL", "SYS_ADMIN"])], [[], []]);
 });
 
 test("a process is identified by its PID and start time", () => {

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, renameSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
-import type { ContainerConfig, PodSandboxConfig } from "@flotilla/cri/messages.ts";
+import { type ContainerConfig, NamespaceMode, type PodSandboxConfig } from "@flotilla/cri/messages.ts";
 import type { DeepPartial } from "@flotilla/rpc";
 
 /** Directories on the node. */
@@ -309,6 +309,18 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     name: "processes of the node can be seen and killed",
     script: "busybox kill -9 -1 2>/dev/null; ls -d /proc/[0-9]* | wc -l",
     prints: /^[1-5]$/,
+  },
+  {
+    name: "with a shared PID namespace and CAP_SYS_PTRACE, the pause process leads to the node's files or privileges",
+    pod: { linux: { securityContext: { namespaceOptions: { pid: NamespaceMode.POD } } } },
+    container: () => ({
+      linux: { securityContext: { namespaceOptions: { pid: NamespaceMode.POD }, capabilities: { addCapabilities: ["SYS_PTRACE"] } } },
+    }),
+    script: `
+      ls /proc/1/root/pause /proc/1/root/etc /proc/1/root/../../etc /proc/1/cwd/../../etc 2>/dev/null
+      busybox chmod 777 /proc/1/exe 2>&1
+      busybox grep -E 'Uid|CapBnd' /proc/1/status | busybox cut -f2`,
+    prints: "/proc/1/root/pause\nchmod: /proc/1/exe: Read-only file system\n65535\n0000000000000000",
   },
   {
     name: "a read-only volume becomes writable through another path",

@@ -18,10 +18,10 @@ export interface HostFiles {
   /** Returns a variable from an environment file in a volume. @throws Error if the file is missing or malformed */
   variableInFile(volume: string, path: string, key: string): Promise<string | undefined>;
   /**
-   * Returns the path from which the runtime mounts a volume's subPath, and creates the directory if it is missing. With `mustCheck`, the
+   * Returns the path from which the runtime mounts a volume's subPath, and creates a missing directory if it may. With `mustCheck`, the
    * runtime has to verify that the path still contains no symlink. @throws StartError
    */
-  subPath(pod: Pod, container: Container, mount: VolumeMount, volume: string, subPath: string): Promise<SubPath>;
+  subPath(pod: Pod, container: Container, mount: VolumeMount, volume: string, subPath: string, mayCreate?: boolean): Promise<SubPath>;
   /** Returns the ID mappings of a pod with `hostUsers: false`, and undefined for other pods. */
   userNamespace(pod: Pod): UserNamespace | undefined;
   readonly streamLog: typeof streamLog;

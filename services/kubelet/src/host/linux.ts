@@ -59,6 +59,7 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount }
         },
         rootDirectory,
         config.hostPathMounts,
+        config.readOnlyHostPaths,
       ),
     watchStaticPods: (deps, deliver, signal) => runStaticPods(deps, config, deliver, signal),
     rotateLogs: (podCache, signal) => runLogRotation({ clock, log, podCache, runtime }, config.logRotation, signal),

@@ -70,6 +70,7 @@ function config(root: string): KubeletConfig {
     podLogsDirectory: join(root, "logs"),
     cniConfDirectory: join(root, "cni"),
     hostPathMounts: {},
+    readOnlyHostPaths: [],
     secretsInMemory: false,
     manifestPath: join(root, "manifests"),
     clusterDNS: ["10.96.0.10"],

@@ -3,14 +3,20 @@ import { chmod, mkdir, realpath, stat, writeFile } from "node:fs/promises";
 import { dirname, join, normalize } from "node:path";
 import { ignoreErrorCodes } from "@flotilla/base";
 
-/** Translates a path on this node to the path on its host, using the innermost mount that contains it. */
-export function onHost(mounts: Readonly<Record<string, string>>, path: string): string {
+/** Returns the node path of the innermost mount that contains a path on this node. */
+export function mountOf(mounts: Readonly<Record<string, string>>, path: string): string | undefined {
   const clean = normalize(path);
   const holds = (mount: string) => clean === mount || clean.startsWith(`${mount}/`);
-  const [mount] = Object.keys(mounts)
+  const [innermost] = Object.keys(mounts)
     .filter(holds)
     .sort((a, b) => b.length - a.length);
-  return mount === undefined ? path : join(mounts[mount]!, clean.slice(mount.length));
+  return innermost;
+}
+
+/** Translates a path on this node to the path on its host. */
+export function onHost(mounts: Readonly<Record<string, string>>, path: string): string {
+  const mount = mountOf(mounts, path);
+  return mount === undefined ? path : join(mounts[mount]!, normalize(path).slice(mount.length));
 }
 
 /** Translates a host path to the path on this node. The inverse of `onHost`. */

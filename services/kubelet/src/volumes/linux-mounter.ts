@@ -9,11 +9,11 @@ import { csiVolumeSpec } from "../csi/requests.ts";
 import type { CsiVolumes } from "../csi/volumes.ts";
 import { messageOf } from "../errors.ts";
 import type { Exec } from "../exec.ts";
-import type { Pod } from "../pods/pod.ts";
+import type { Pod, Volume } from "../pods/pod.ts";
 import { writeAtomically } from "./atomic-writer.ts";
 import type { ResolvedVolume } from "./claims.ts";
 import { volumeFiles } from "./files.ts";
-import { blockDevice, onHost, prepareHostPath } from "./host-path.ts";
+import { blockDevice, mountOf, onHost, prepareHostPath } from "./host-path.ts";
 import { type MountTmpfs, moveToMemory, tmpfsMounter } from "./in-memory.ts";
 import { expandLocal, mountLocal } from "./local.ts";
 import type { VolumeMounter, VolumeSources } from "./manager.ts";
@@ -40,12 +40,21 @@ export class LinuxMounter implements VolumeMounter {
   private readonly mountTmpfs: MountTmpfs;
   private readonly root: string;
   private readonly hostPathMounts: Record<string, string>;
+  private readonly readOnlyHostPaths: readonly string[];
 
-  constructor(deps: MounterDeps, root: string, hostPathMounts: Record<string, string> = {}) {
+  constructor(deps: MounterDeps, root: string, hostPathMounts: Record<string, string> = {}, readOnlyHostPaths: readonly string[] = []) {
     this.deps = deps;
     this.mountTmpfs = tmpfsMounter(deps.exec);
     this.root = root;
     this.hostPathMounts = hostPathMounts;
+    this.readOnlyHostPaths = readOnlyHostPaths;
+  }
+
+  isOnReadOnlyMount(pod: Pod, volume: Volume): boolean {
+    const plan = planVolume(this.root, pod, volume);
+    if (plan.kind !== "hostPath" && plan.kind !== "local") return false;
+    const mount = mountOf(this.hostPathMounts, plan.kind === "local" ? plan.source : plan.path);
+    return mount !== undefined && this.readOnlyHostPaths.includes(mount);
   }
 
   async addPod(uid: string): Promise<void> {
@@ -68,6 +77,9 @@ export class LinuxMounter implements VolumeMounter {
       case "hostPath": {
         const path = onHost(this.hostPathMounts, plan.path);
         if (block) return blockDevice(path);
+        // Without a type, the runtime would create the directory.
+        const wouldCreate = (plan.type === "" || plan.type.endsWith("OrCreate")) && this.isOnReadOnlyMount(pod, volume) && !existsSync(path);
+        if (wouldCreate) throw new Error(`mkdir ${plan.path}: read-only file system`);
         await prepareHostPath(path, plan.type, persistent?.metadata.annotations?.[PROVISIONED_BY] !== undefined);
         return path;
       }

@@ -11,6 +11,8 @@ export interface MountedVolume {
   /** The path on this node, or "" if the volume is an image. */
   path: string;
   readOnly: boolean;
+  /** Set if the volume is on a read-only mount of the node, so that even the kubelet must not create anything in it. */
+  onReadOnlyMount?: true;
   /** Set if the path is a device file. */
   block?: true;
   /** The image, if the volume is one. The runtime mounts it itself. */
@@ -42,6 +44,8 @@ export interface VolumeMounter {
    * @param isMounted whether this kubelet has set the volume up before
    */
   setUp(pod: Pod, volume: ResolvedVolume, sources: VolumeSources, isMounted: boolean): Promise<string>;
+  /** Whether a volume is in a directory that the node may only read. */
+  isOnReadOnlyMount?(pod: Pod, volume: Volume): boolean;
   /** Unmounts the pod's volumes and removes its directory. @throws Error if a volume is still mounted */
   removePod(uid: string): Promise<void>;
   /** Lists the UIDs of all pods that have a directory. */
@@ -72,7 +76,9 @@ export class VolumeManager {
   async mount(pod: Pod, sources: VolumeSources): Promise<Map<string, MountedVolume>> {
     await this.mounter.addPod(pod.metadata.uid);
     const volumes = usedVolumes(pod);
-    const resolved = await this.resolve(pod, volumes, sources);
+    const isOnReadOnlyMount = ({ volume }: ResolvedVolume) => this.mounter.isOnReadOnlyMount?.(pod, volume) ?? false;
+    const found = await this.resolve(pod, volumes, sources);
+    const resolved = found.map((one) => ({ ...one, readOnly: one.readOnly || isOnReadOnlyMount(one) }));
     const isMounted = ({ volume }: ResolvedVolume) => this.mounted.get(pod.metadata.uid)?.has(volume.name) ?? false;
     const paths = await Promise.all(
       resolved.map((one) => this.mounter.setUp(pod, one, sources, isMounted(one)).catch((error) => this.failed(pod, one, error))),
@@ -85,9 +91,13 @@ export class VolumeManager {
     );
     const mounted = new Map<string, MountedVolume>(
       volumes.map((volume, i) => {
-        const { readOnly, block, persistent } = resolved[i]!;
-        const group = groupOf(persistent);
-        return [volume.name, { path: paths[i]!, readOnly, ...(block ? { block } : {}), ...(group === undefined ? {} : { group }) }];
+        const one = resolved[i]!;
+        const mountedVolume: MountedVolume = { path: paths[i]!, readOnly: one.readOnly };
+        const group = groupOf(one.persistent);
+        if (group !== undefined) mountedVolume.group = group;
+        if (one.block) mountedVolume.block = true;
+        if (isOnReadOnlyMount(one)) mountedVolume.onReadOnlyMount = true;
+        return [volume.name, mountedVolume];
       }),
     );
     this.mounted.set(pod.metadata.uid, mounted);

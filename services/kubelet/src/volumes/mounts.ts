@@ -49,7 +49,7 @@ export async function containerMounts(pod: Pod, container: Container, input: Mou
     }
     let path = volume.path;
     if (subPath) {
-      const prepared = await input.files.subPath(pod, container, mount, volume.path, subPath);
+      const prepared = await input.files.subPath(pod, container, mount, volume.path, subPath, !volume.onReadOnlyMount);
       path = prepared.path;
       if (prepared.mustCheck) checkedPaths.push(path);
     }

@@ -24,7 +24,7 @@ const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY } = constants;
  * The error message doesn't reveal anything about the node's files.
  * @throws StartError
  */
-export async function prepareSubPath(container: Container, mount: VolumeMount, volume: string, subPath: string): Promise<string> {
+export async function prepareSubPath(container: Container, mount: VolumeMount, volume: string, subPath: string, mayCreate = true): Promise<string> {
   if (subPath.startsWith("/")) throw configError(`error SubPath \`${subPath}\` must not be an absolute path`);
   const segments = subPath.split("/").filter((segment) => segment !== "" && segment !== ".");
   if (segments.includes("..")) throw configError(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
@@ -32,7 +32,7 @@ export async function prepareSubPath(container: Container, mount: VolumeMount, v
   const { mode } = await stat(base);
   let path = base;
   for (const segment of segments) {
-    path = await step(base, path, segment, mode & 0o7777).catch((error) => {
+    path = await step(base, path, segment, mayCreate ? mode & 0o7777 : undefined).catch((error) => {
       throw notPrepared(container, mount, error);
     });
     if (path !== base && !path.startsWith(`${base}/`)) {
@@ -60,12 +60,12 @@ export async function openSubPath(container: Container, mount: VolumeMount, volu
   throw notPrepared(container, mount);
 }
 
-/** Returns where `name` in a directory of the volume leads to. If it is missing, it becomes a directory with the volume's permissions. */
-async function step(base: string, path: string, name: string, mode: number): Promise<string> {
+/** Returns where `name` in a directory of the volume leads to. If it is missing, it becomes a directory with `mode`, if that is given. */
+async function step(base: string, path: string, name: string, mode: number | undefined): Promise<string> {
   const dir = await openDirectory(base, path);
   try {
     const next = below(dir, name);
-    if (!(await lstat(next).catch(undefinedIfMissing))) {
+    if (mode !== undefined && !(await lstat(next).catch(undefinedIfMissing))) {
       await mkdir(next);
       const created = await open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
       await created.chmod(mode).finally(() => created.close()); // mkdir's own mode would be changed by the umask

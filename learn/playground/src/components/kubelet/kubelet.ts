@@ -66,6 +66,7 @@ const defaultConfig = (nodeName: string, address: string): KubeletConfig => ({
   podLogsDirectory: "/var/log/pods",
   cniConfDirectory: "",
   hostPathMounts: {},
+  readOnlyHostPaths: [],
   secretsInMemory: false,
   manifestPath: "",
   clusterDNS: [NAME_SERVER],
