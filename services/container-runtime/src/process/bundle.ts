@@ -82,9 +82,11 @@ export function mountBundle(plan: BundlePlan): void {
 export function mountPauseBundle(dir: string, spec: Spec, binary: string, ids: IdRange | undefined): number {
   mount("", "/", "", MS.REC | MS.SLAVE);
   const bundle = mountBundleDirectory(dir);
-  const rootfs = mountPoint(join(bundle, BUNDLE.rootfs), false);
-  chmodSync(rootfs, 0o755);
-  if (ids) chownSync(rootfs, ids.first, ids.first);
+  const rootfs = join(bundle, BUNDLE.rootfs);
+  for (const directory of [rootfs, `${rootfs}/dev`]) {
+    chmodSync(mountPoint(directory, false), 0o755);
+    if (ids) chownSync(directory, ids.first, ids.first);
+  }
   symlinkSync(binary, rootfs + PAUSE_COMMAND[0]);
   mount(binary, mountPoint(join(bundle, BUNDLE.volume(0)), true), "", MS.BIND);
   finishBundle(bundle, spec);
