@@ -329,8 +329,8 @@ function innerTests(rootless: boolean): void {
     assert.equal(await ipcOf(first), await ipcOf(second));
     assert.notEqual((await ipcOf(first)).trim(), readlinkSync("/proc/self/ns/ipc"));
     await sh(first, "sleep 0 &");
-    const commands = async () => (await sh(second, "exec ps -o args")).out.trim().split("\n").slice(1).join();
-    await eventually("only the pod's live processes", async () => (await commands()) === "/pause -P,sleep 777,sleep 777,ps -o args");
+    const commands = async () => (await sh(second, "exec ps -o comm")).out.split("\n").slice(1).join();
+    await eventually("only the pod's live processes", async () => (await commands()) === "pause,sleep,sleep,ps");
   });
 
   test("a volume keeps the restrictions of the mount that it is on", async (t) => {

@@ -317,10 +317,10 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
       linux: { securityContext: { namespaceOptions: { pid: NamespaceMode.POD }, capabilities: { addCapabilities: ["SYS_PTRACE"] } } },
     }),
     script: `
-      ls /proc/1/root/pause /proc/1/root/etc /proc/1/root/../../etc /proc/1/cwd/../../etc 2>/dev/null
+      ls /proc/1/root/dev/null /proc/1/root/etc /proc/1/root/../../etc /proc/1/cwd/../../etc 2>/dev/null
       busybox chmod 777 /proc/1/exe 2>&1
       busybox grep -E 'Uid|CapBnd' /proc/1/status | busybox cut -f2`,
-    prints: "/proc/1/root/pause\nchmod: /proc/1/exe: Read-only file system\n65535\n0000000000000000",
+    prints: "/proc/1/root/dev/null\nchmod: /proc/1/exe: Read-only file system\n65535\n0000000000000000",
   },
   {
     name: "a read-only volume becomes writable through another path",
