@@ -1,16 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, FLOTILLA_VERSION, KeyedMutex, type Logger, type Random } from "@flotilla/base";
-import {
-  type Backend,
-  ContainerEvents,
-  dialHost,
-  dialPod,
-  matchesContainer,
-  matchesSandbox,
-  nanos,
-  type PodNetwork,
-} from "@flotilla/cri";
+import { type Backend, ContainerEvents, dialHost, dialPod, matchesContainer, matchesSandbox, nanos, type PodNetwork } from "@flotilla/cri";
 import { openCgroups } from "@flotilla/linux/cgroups.ts";
 import { namespaceOf } from "@flotilla/process/proc.ts";
 import { type Container, ContainerState, type ContainerStatus, type PodSandbox, type RuntimeCondition } from "@flotilla/rpc/cri";

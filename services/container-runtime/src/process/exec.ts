@@ -13,10 +13,10 @@ import { newId, type ProcessContext, requireContainer, requireSandbox } from "./
 import { execCommand } from "./crun.ts";
 import { type CommandStreams, openStreams } from "./exec-streams.ts";
 import { applyLimits, execLine, type Limits, limitsOf, withEnvironment } from "./launch-script.ts";
+import { identify } from "./pids.ts";
 import { planProcess } from "./plan.ts";
 import type { ProcessInput } from "./spec/input.ts";
 import { processSpec } from "./spec/spec.ts";
-import { identify } from "./pids.ts";
 import { pollUntil } from "./start.ts";
 import { killRelay, resizeRelay, startRelay } from "./terminal.ts";
 import { idRangeOf, toNodeId } from "./user-namespace.ts";

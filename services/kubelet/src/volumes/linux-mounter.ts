@@ -78,7 +78,8 @@ export class LinuxMounter implements VolumeMounter {
         const path = onHost(this.hostPathMounts, plan.path);
         if (block) return blockDevice(path);
         // Without a type, the runtime would create the directory.
-        const wouldCreate = (plan.type === "" || plan.type.endsWith("OrCreate")) && this.isOnReadOnlyMount(pod, volume) && !existsSync(path);
+        const wouldCreate =
+          (plan.type === "" || plan.type.endsWith("OrCreate")) && this.isOnReadOnlyMount(pod, volume) && !existsSync(path);
         if (wouldCreate) throw new Error(`mkdir ${plan.path}: read-only file system`);
         await prepareHostPath(path, plan.type, persistent?.metadata.annotations?.[PROVISIONED_BY] !== undefined);
         return path;

@@ -24,7 +24,13 @@ const { O_DIRECTORY, O_NOFOLLOW, O_RDONLY } = constants;
  * The error message doesn't reveal anything about the node's files.
  * @throws StartError
  */
-export async function prepareSubPath(container: Container, mount: VolumeMount, volume: string, subPath: string, mayCreate = true): Promise<string> {
+export async function prepareSubPath(
+  container: Container,
+  mount: VolumeMount,
+  volume: string,
+  subPath: string,
+  mayCreate = true,
+): Promise<string> {
   if (subPath.startsWith("/")) throw configError(`error SubPath \`${subPath}\` must not be an absolute path`);
   const segments = subPath.split("/").filter((segment) => segment !== "" && segment !== ".");
   if (segments.includes("..")) throw configError(`unable to provision SubPath \`${subPath}\`: must not contain '..'`);
