@@ -87,6 +87,7 @@ export function mountPauseBundle(dir: string, spec: Spec, binary: string, ids: I
     chmodSync(mountPoint(directory, false), 0o755);
     if (ids) chownSync(directory, ids.first, ids.first);
   }
+  mount(rootfs, rootfs, "", MS.BIND); // crun 1.21 needs a mount point if it can't resolve the absolute path
   symlinkSync(binary, rootfs + PAUSE_COMMAND[0]);
   mount(binary, mountPoint(join(bundle, BUNDLE.volume(0)), true), "", MS.BIND);
   finishBundle(bundle, spec);
