@@ -9,12 +9,10 @@ import { attachTree, bindMount, cloneTree, kernelAtLeast, MS, mount, mountOverla
 import { mknod } from "@flotilla/linux/syscalls.ts";
 import { MountPropagation } from "@flotilla/rpc/cri";
 import { bindTree } from "./bind-tree.ts";
-import { DEVICES } from "./devices.ts";
 import type { Overlay } from "./image-volumes.ts";
-import type { Volume } from "./mounts.ts";
-import { BUNDLE, type SharedNamespace } from "./spec/input.ts";
+import type { IdRange, Volume } from "./spec/input.ts";
+import { BUNDLE, DEVICES, type SharedNamespace } from "./spec/input.ts";
 import type { Spec } from "./spec/types.ts";
-import type { IdRange } from "./user-namespace.ts";
 
 /** The writable layer over the node's own file system is in memory, since the state directory is part of the lower layer. */
 const UPPER_BYTES_MAX = 512 * 1024 * 1024;

@@ -65,11 +65,12 @@ async function startCommand(
   if (!isNonEmpty(command)) throw criErrors.missing("cmd");
   const sandbox = requireSandbox(context, record.sandboxId);
   const process = planProcess(context, record, sandbox, command, options.tty ?? false);
+  const { env, cwd } = process;
   const dir = realpathSync(context.containerStore.path(record.id));
   // The executable may have been installed after the container started.
   const tree = [`${dir}/layer/upper`, `${dir}/root`, ...rootfsLayersOf(record.image)];
   const mounted = ["/dev", ...record.config.mounts.map(({ containerPath }) => containerPath)];
-  checkExecutable(tree, command[0], process.env, process.cwd, mounted);
+  checkExecutable(tree, command[0], env, cwd, mounted);
   const name = `exec-${newId(context.random).slice(0, 32)}`;
   const streams = openStreams(options, toNodeId(idRangeOf(sandbox.config), process.user.uid));
   const plan = { id: record.id, dir, name, process, limits: limitsOf(record), main };
@@ -151,11 +152,8 @@ async function receiveTerminal(clock: Clock, socket: ConsoleSocket, crun: ChildP
 
 /** Runs a command as the node's root, in the namespaces of the container. */
 function byNsenter({ clock }: ProcessContext, { dir, name, process, limits, main }: ExecPlan, streams: CommandStreams): Command {
-  const argv = [
-    ...withEnvironment(process.env, "/"),
-    ...enter(main.pid, ["mnt", "uts", "ipc", "net", "pid"], process.cwd),
-    ...process.args,
-  ];
+  const { env, cwd } = process;
+  const argv = [...withEnvironment(env, "/"), ...enter(main.pid, ["mnt", "uts", "ipc", "net", "pid"], cwd), ...process.args];
   // The script is a file, so that `ps` doesn't show the environment.
   writeFileSync(`${dir}/${name}`, [...applyLimits(limits), execLine(argv)].join("\n"));
   const shell: NonEmpty<string> = ["/bin/sh", `${dir}/${name}`];

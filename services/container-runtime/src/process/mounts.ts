@@ -2,33 +2,14 @@ import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync 
 import { normalize } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { criErrors, isNodeRootfs, rootfsLayersOf } from "@flotilla/cri";
-import { type MountFlag, mountFlags } from "@flotilla/linux/mounts.ts";
+import { mountFlags } from "@flotilla/linux/mounts.ts";
 import { locate, resolveIn } from "@flotilla/oci/stack.ts";
 import { mountOf, mountTable } from "@flotilla/process/mount-table.ts";
 import { type Mount, MountPropagation } from "@flotilla/rpc/cri";
 import type { PlannedMount } from "./image-volumes.ts";
 import { isInNodeDirectory } from "./node-directories.ts";
+import type { Volume } from "./spec/input.ts";
 import type { ContainerRecord } from "./state.ts";
-
-/** A volume, or another file or directory of the node that a container gets. */
-export interface Volume {
-  /** The path in the container, without the image's symlinks. */
-  at: string;
-  source: string;
-  isFile: boolean;
-  readonly: boolean;
-  nodev: boolean;
-  /** The flags of the mount that `source` is on. crun would clear those that config.json doesn't repeat. */
-  inherited: readonly MountFlag[];
-  /**
-   * Whether the start fails if `source` contains a symlink. Containers can write to its parent directories, and could otherwise swap in a
-   * symlink after the kubelet has checked the path.
-   */
-  noSymlinks: boolean;
-  /** Whether the owners of its files are shifted into the pod's user namespace. */
-  idMapped: boolean;
-  propagation: MountPropagation;
-}
 
 function plainPath(path: string): string {
   return normalize(path).replace(/(.)\/$/, "$1");

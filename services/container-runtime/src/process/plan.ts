@@ -51,7 +51,8 @@ export function planContainer(context: ProcessContext, record: ContainerRecord, 
   const process = planProcess(context, record, sandbox, args, config.tty);
   const plain = isPlain(record, isHostNetwork(sandbox));
   const mounted = plain ? [] : config.mounts.map(({ containerPath }) => containerPath);
-  checkExecutable(rootfsLayersOf(image), args[0], process.env, process.cwd, mounted);
+  const { env, cwd } = process;
+  checkExecutable(rootfsLayersOf(image), args[0], env, cwd, mounted);
   if (plain) return { dir, process, bundle: undefined };
   rejectUnsupported(config);
   const ids = idRangeOf(sandbox.config);

@@ -3,12 +3,7 @@ import { criErrors } from "@flotilla/cri";
 import { kernelAtLeast } from "@flotilla/linux/mounts.ts";
 import { inUserNamespace } from "@flotilla/process/proc.ts";
 import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
-
-/** The ID mapping of a pod's user namespace (KEP-127): IDs 0 to `length - 1` map to unprivileged node IDs starting at `first`. */
-export interface IdRange {
-  first: number;
-  length: number;
-}
+import type { IdRange } from "./spec/input.ts";
 
 /** Whether pods can have user namespaces. Linux 5.19 added ID-mapped overlayfs layers. */
 export function supportsUserNamespaces(kernel = release()): boolean {

@@ -2,22 +2,13 @@ import { criErrors, isNodeRootfs, type ProcessImage, rootfsLayersOf } from "@flo
 import { readTextIn } from "@flotilla/oci/stack.ts";
 import { hasOtherUsers } from "@flotilla/process/proc.ts";
 import { type LinuxContainerSecurityContext, SupplementalGroupsPolicy } from "@flotilla/rpc/cri";
+import type { User } from "./spec/input.ts";
 
 /** More than any real image has in /etc/passwd. */
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The maximum UID or GID, as in runc. */
 const ID_MAX = 2 ** 31 - 1;
-
-export interface User {
-  uid: number;
-  gid: number;
-  /**
-   * The supplementary groups: those of the security context, and those of the image's /etc/group that list the user as a member.
-   */
-  groups: number[];
-  home: string;
-}
 
 /**
  * Returns the user that a container runs as. The security context wins over the image's user. Missing numbers, such as the

@@ -1,7 +1,44 @@
-import type { LinuxContainerSecurityContext } from "@flotilla/rpc/cri";
-import type { Volume } from "../mounts.ts";
-import type { IdRange } from "../user-namespace.ts";
-import type { User } from "../users.ts";
+import type { MountFlag } from "@flotilla/linux/mounts.ts";
+import type { LinuxContainerSecurityContext, MountPropagation } from "@flotilla/rpc/cri";
+
+/** A volume, or another file or directory of the node that a container gets. */
+export interface Volume {
+  /** The path in the container, without the image's symlinks. */
+  at: string;
+  source: string;
+  isFile: boolean;
+  readonly: boolean;
+  nodev: boolean;
+  /** The flags of the mount that `source` is on. crun would clear those that config.json doesn't repeat. */
+  inherited: readonly MountFlag[];
+  /**
+   * Whether the start fails if `source` contains a symlink. Containers can write to its parent directories, and could otherwise swap in a
+   * symlink after the kubelet has checked the path.
+   */
+  noSymlinks: boolean;
+  /** Whether the owners of its files are shifted into the pod's user namespace. */
+  idMapped: boolean;
+  propagation: MountPropagation;
+}
+
+/** The ID mapping of a pod's user namespace (KEP-127): IDs 0 to `length - 1` map to unprivileged node IDs starting at `first`. */
+export interface IdRange {
+  first: number;
+  length: number;
+}
+
+export interface User {
+  uid: number;
+  gid: number;
+  /**
+   * The supplementary groups: those of the security context, and those of the image's /etc/group that list the user as a member.
+   */
+  groups: number[];
+  home: string;
+}
+
+/** The device files that every container has, with their major and minor numbers. */
+export const DEVICES = { null: [1, 3], zero: [1, 5], full: [1, 7], random: [1, 8], urandom: [1, 9], tty: [5, 0] } as const;
 
 /** What the node's kernel and the runtime's own privileges allow. */
 export interface NodeFacts {

@@ -1,7 +1,6 @@
 import { MountPropagation, NamespaceMode } from "@flotilla/rpc/cri";
-import { DEVICES } from "../devices.ts";
-import type { Volume } from "../mounts.ts";
-import { BUNDLE, needsNodev, type SpecInput } from "./input.ts";
+import type { Volume } from "./input.ts";
+import { BUNDLE, DEVICES, needsNodev, type SpecInput } from "./input.ts";
 import type { SpecMount } from "./types.ts";
 
 const RESTRICTED = ["nosuid", "noexec", "nodev"];

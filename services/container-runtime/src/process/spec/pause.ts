@@ -1,6 +1,6 @@
 import { PAUSE_COMMAND } from "@flotilla/cri";
 import { NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
-import type { IdRange } from "../user-namespace.ts";
+import type { IdRange } from "./input.ts";
 import { BUNDLE, type NodeFacts } from "./input.ts";
 import { idMappings } from "./spec.ts";
 import type { NamespaceType, Spec } from "./types.ts";
