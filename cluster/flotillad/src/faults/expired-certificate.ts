@@ -1,5 +1,5 @@
-import { copyFileSync, existsSync, renameSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync, renameSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { connect } from "node:tls";
 import { type Clock, errorMessage, type Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
@@ -8,7 +8,7 @@ import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { issueControlPlane, type KeyPair } from "@flotilla/pki";
-import { replaceFile } from "@flotilla/process";
+import { replaceFile, syncDirectory } from "@flotilla/process";
 import type { CertificateFault } from "@flotilla/rpc/control";
 import { loadCas, namesOf } from "../certificates/index.ts";
 
@@ -59,7 +59,10 @@ export class ExpiredCertificate implements InjectedFault {
       "etcd/server": certificates.etcdServer,
       "etcd/peer": certificates.etcdPeer,
     };
-    for (const path of this.paths()) if (!existsSync(path + BACKUP_SUFFIX)) copyFileSync(path, path + BACKUP_SUFFIX);
+    for (const path of this.paths()) {
+      // The node may lose power before the fault is healed, so the backups are synced.
+      if (!existsSync(path + BACKUP_SUFFIX)) replaceFile(path + BACKUP_SUFFIX, readFileSync(path), statSync(path).mode & 0o777);
+    }
     for (const file of this.server.files) {
       replaceFile(this.path(`${file}.crt`), pairs[file]!.cert);
       replaceFile(this.path(`${file}.key`), pairs[file]!.key, SECRET_MODE);
@@ -80,7 +83,10 @@ export class ExpiredCertificate implements InjectedFault {
   }
 
   async heal(): Promise<void> {
-    for (const path of this.paths()) if (existsSync(path + BACKUP_SUFFIX)) renameSync(path + BACKUP_SUFFIX, path);
+    for (const path of this.paths().filter((each) => existsSync(each + BACKUP_SUFFIX))) {
+      renameSync(path + BACKUP_SUFFIX, path);
+      syncDirectory(dirname(path));
+    }
   }
 
   private path(file: string): string {

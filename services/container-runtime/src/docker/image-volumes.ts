@@ -5,6 +5,7 @@ import { Mutex } from "@flotilla/base";
 import { criErrors } from "@flotilla/cri";
 import type { Mount } from "@flotilla/cri/messages.ts";
 import { copyStack, ImageStore, loadArchive, locate, resolveIn } from "@flotilla/oci";
+import { run } from "@flotilla/process/command.ts";
 import { daemon } from "./api.ts";
 import type { DockerContext } from "./context.ts";
 import type { Images } from "./images.ts";
@@ -33,6 +34,8 @@ export function createImageVolumes(context: DockerContext, images: Images) {
       const [image] = await loadArchive(store, join(work, "image.tar"), process.arch, "volume");
       if (!image) throw criErrors.imageNotFound(id);
       await copyStack(store.layersOf(image), files);
+      // After a power failure, the directory must not exist with empty files.
+      await run(["sync", "--file-system", files]);
       renameSync(files, directory);
       return directory;
     } finally {

@@ -1,6 +1,6 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseIp, unlessErrorCode } from "@flotilla/base";
+import { hasErrorCode, parseIp, unlessErrorCode } from "@flotilla/base";
 import type { Attachment, PluginConf } from "../types.ts";
 import { candidates, gatewayOf, parseSubnet } from "./addresses.ts";
 
@@ -51,27 +51,40 @@ function reserveFrom(range: Range, index: number, dir: string, attachment: Attac
   const gateway = range.gateway || gatewayOf(subnet);
   const last = join(dir, `last_reserved_ip.${index}`);
   mkdirSync(dir, { recursive: true });
-  for (const address of candidates(subnet, parseIp(readOrEmpty(last).trim())?.value)) {
-    if (address === gateway) continue;
-    try {
-      writeFileSync(join(dir, address), `${attachment.containerId}\r\n${attachment.ifName}`, { flag: "wx" });
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "EEXIST") continue;
-      throw error;
+  // A lease appears together with its content, so an empty one can only be left from a power failure.
+  const lease = join(dir, `.lease-${process.pid}`);
+  rmSync(lease, { force: true });
+  writeFileSync(lease, `${attachment.containerId}\r\n${attachment.ifName}`);
+  try {
+    for (const address of candidates(subnet, parseIp(readOrEmpty(last).trim())?.value)) {
+      if (address === gateway || !tryLink(lease, join(dir, address))) continue;
+      writeFileSync(last, address);
+      return { address: `${address}/${subnet.prefix}`, gateway };
     }
-    writeFileSync(last, address);
-    return { address: `${address}/${subnet.prefix}`, gateway };
+  } finally {
+    rmSync(lease);
   }
   throw new Error(`failed to allocate for range ${index}: no IP addresses available in range set: ${range.subnet}`);
 }
 
-/** Frees the container's addresses. Does nothing if it has none. */
+function tryLink(file: string, name: string): boolean {
+  try {
+    linkSync(file, name);
+    return true;
+  } catch (error) {
+    if (!hasErrorCode(error, "EEXIST")) throw error;
+    return false;
+  }
+}
+
+/** Frees the container's addresses, if it has any, and those whose owner was lost in a power failure. */
 export function release(conf: PluginConf, attachment: Attachment): void {
   const dir = dataDirOf(conf);
   for (const name of unlessErrorCode(["ENOENT", "ENOTDIR"], () => readdirSync(dir)) ?? []) {
     if (!parseIp(name)) continue;
-    const [id, ifName] = readOrEmpty(join(dir, name)).split(/\r?\n/);
-    if (id === attachment.containerId && (ifName === undefined || ifName === attachment.ifName)) rmSync(join(dir, name), { force: true });
+    const [id, ifName] = unlessErrorCode(["ENOENT"], () => readFileSync(join(dir, name), "utf8"))?.split(/\r?\n/) ?? [];
+    const isOwn = id === attachment.containerId && (ifName === undefined || ifName === attachment.ifName);
+    if (isOwn || id === "") rmSync(join(dir, name), { force: true });
   }
 }
 
