@@ -1,6 +1,9 @@
 import { connect, type Socket } from "node:net";
 import type { Clock } from "@flotilla/base";
 
+/** A node that loses power doesn't close its connections. Go's dialer and haproxy probe idle ones, too. */
+const KEEPALIVE_MS = 15_000;
+
 /** Copies bytes in both directions until both sides have closed. If one side fails, the other is closed. */
 export function splice(a: Socket, b: Socket): void {
   a.setNoDelay(true);
@@ -16,7 +19,7 @@ export function splice(a: Socket, b: Socket): void {
 /** Connects to an address. @throws Error if the connection isn't accepted within `timeout_ms` */
 export function dial(clock: Clock, host: string, port: number, timeout_ms: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, allowHalfOpen: true });
+    const socket = connect({ host, port, allowHalfOpen: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS });
     const timer = clock.setTimeout(() => fail(new Error(`connect ${host}:${port}: no response in ${timeout_ms} ms`)), timeout_ms);
     const fail = (error: Error) => {
       timer.cancel();

@@ -151,7 +151,9 @@ export class Channel {
       deadlineError = new RpcError(Code.DEADLINE_EXCEEDED, `no response within ${timeout_ms} ms`);
       stream.cancel();
       // If the connection has received nothing since the call started, the peer may be dead, so later calls get a new connection.
-      if (connection.activityCount === activityCount && !this.target.startsWith("unix:")) connection.close(deadlineError);
+      // A local peer can't vanish without closing its socket, but a Unix socket with TLS is a tunnel to another node.
+      const isLocal = this.target.startsWith("unix:") && !this.options.tls;
+      if (connection.activityCount === activityCount && !isLocal) connection.close(deadlineError);
     };
     const timer = timeout_ms === undefined ? undefined : this.options.clock.setTimeout(expire, timeout_ms);
     signal?.addEventListener("abort", abort, { once: true });

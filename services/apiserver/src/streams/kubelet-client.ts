@@ -133,11 +133,17 @@ export async function readText(backendResponse: IncomingMessage): Promise<string
 
 const portOf = (node: Node | undefined): number => node?.status?.daemonEndpoints?.kubeletEndpoint?.Port || DEFAULT_PORT;
 
+const DIAL_ERRORS: Record<string, string> = {
+  ECONNREFUSED: "connection refused",
+  EHOSTUNREACH: "no route to host",
+  ETIMEDOUT: "connection timed out",
+};
+
 /** Returns the error for a kubelet that can't be reached. It has upstream's message, so that a web search finds explanations. */
 function unreachable(request: ClientRequest, error: Error): ApiError {
   const { code, address, port } = error as NodeJS.ErrnoException & { address?: string; port?: number };
-  const cause =
-    code === "ECONNREFUSED" && address && port ? `dial tcp ${joinHostPort(address, port)}: connect: connection refused` : error.message;
+  const failure = DIAL_ERRORS[code ?? ""];
+  const cause = failure && address && port ? `dial tcp ${joinHostPort(address, port)}: connect: ${failure}` : error.message;
   const verb = request.method === "GET" ? "Get" : "Post";
   return apiError("InternalError", `${verb} "https://${request.getHeader("host")}${request.path}": ${cause}`);
 }
