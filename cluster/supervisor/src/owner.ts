@@ -15,8 +15,8 @@ export const allPids = (): number[] =>
     .filter((name) => /^\d+$/.test(name))
     .map(Number);
 
-/** Reads something about a process. Returns undefined if it has exited, or if this user may not see it. */
-export const inspect = <T>(read: () => T): T | undefined => unlessErrorCode([...PROCESS_GONE_OR_FOREIGN, "ENOTDIR", "ELOOP"], read);
+/** Reads something about a process. Returns undefined if it has exited, if this user may not see it, or if its disk has failed. */
+export const inspect = <T>(read: () => T): T | undefined => unlessErrorCode([...PROCESS_GONE_OR_FOREIGN, "ENOTDIR", "ELOOP", "EIO"], read);
 
 function labelOf(pid: number): string | undefined {
   const environment = inspect(() => readFileSync(`/proc/${pid}/environ`, "utf8"))?.split("\0") ?? [];

@@ -16,6 +16,8 @@ export interface MountPoint {
   shared: boolean;
   /** The options of this mount point, such as "ro" and "nodev". */
   options: string[];
+  /** What is mounted, such as "/dev/loop3" or "tmpfs". */
+  source: string;
 }
 
 export function mountTable(mountinfo: string): MountPoint[] {
@@ -31,6 +33,7 @@ export function mountTable(mountinfo: string): MountPoint[] {
       // The kernel escapes spaces and other special characters in octal, such as "\040".
       path: fields[4].replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
       options: fields[5].split(","),
+      source: fields[fields.indexOf("-", 6) + 2] ?? "",
       propagates: propagation.some((field) => /^(shared|master):/.test(field)),
       shared: propagation.some((field) => field.startsWith("shared:")),
     }));
@@ -44,7 +47,8 @@ export function mountOf(table: readonly MountPoint[], path: string): MountPoint 
   return above.reduce<MountPoint | undefined>((best, mount) => (best && best.path.length > mount.path.length ? best : mount), undefined);
 }
 
-const ownMountTable = (): MountPoint[] => mountTable(readFileSync("/proc/self/mountinfo", "utf8"));
+/** The mounts in this process's mount namespace, oldest first. */
+export const ownMountTable = (): MountPoint[] => mountTable(readFileSync("/proc/self/mountinfo", "utf8"));
 
 /** The mount points in this process's mount namespace, oldest first. */
 export const ownMountPoints = (): string[] => ownMountTable().map(({ path }) => path);

@@ -1,0 +1,159 @@
+import { closeSync, existsSync, fstatSync, openSync, readFileSync, readlinkSync, rmdirSync, rmSync, statSync, utimesSync } from "node:fs";
+import { basename } from "node:path";
+import { hasErrorCode, type Logger, unlessErrorCode } from "@flotilla/base";
+import { createImage, type Exec, mkfs, mountImage } from "@flotilla/linux/disk-image.ts";
+import { ioctl } from "@flotilla/linux/syscalls.ts";
+import { capture, run } from "@flotilla/process/command.ts";
+import { ownMountTable } from "@flotilla/process/mount-table.ts";
+import { unmountForRemoval } from "./unmount.ts";
+
+/** From linux/fs.h. With this flag, the file system stops without writing either data or its journal. */
+const FS_IOC_SHUTDOWN = 0x8004587d;
+const SHUTDOWN_NOLOGFLUSH = 2;
+
+/** From linux/loop.h. */
+const LOOP_SET_STATUS64 = 0x4c04;
+const LOOP_GET_STATUS64 = 0x4c05;
+const LOOP_INFO64 = { size_bytes: 232, lo_offset: 24 };
+const BEYOND_ANY_FILE = 2n ** 62n;
+
+/** Every fsync writes to the journal. A small one is soon fully allocated on the host, which makes that cheaper. */
+const SMALL_JOURNAL = ["-J", "size=16"];
+/** Backups of the superblock and room for online growth would only take time and space. */
+const FEATURES = ["-O", "sparse_super2,^resize_inode"];
+/** After a write that the host had no room for, the cache no longer matches the disk. Only a remount makes it safe to go on. */
+const FAIL_ON_ERRORS = ["errors=remount-ro", "data_err=abort"];
+
+const exec: Exec = (command, args) => run([command, ...args]);
+
+/**
+ * A node's disk: an ext4 image that is mounted on the node's directory. Invariants:
+ * 1. Only a file system on this image is ever shut down or unmounted, whatever else is mounted on the directory.
+ * 2. At most one loop device can write to the image.
+ * 3. The disk stays mounted while the node is off, so that its logs and manifests can be read.
+ */
+export class NodeDisk {
+  private readonly image: string;
+  private readonly directory: string;
+  private readonly log: Logger;
+
+  /** Both paths must be absolute and free of symlinks. */
+  constructor(image: string, directory: string, log: Logger) {
+    this.image = image;
+    this.directory = directory;
+    this.log = log;
+  }
+
+  /** "failed": it rejects all writes, after `cutPower` or after the host's disk was full. */
+  get state(): "missing" | "unmounted" | "mounted" | "failed" {
+    if (!this.device()) return existsSync(this.image) ? "unmounted" : "missing";
+    try {
+      const { atime, mtime } = statSync(this.directory);
+      utimesSync(this.directory, atime, mtime);
+      return "mounted";
+    } catch (error) {
+      if (!hasErrorCode(error, "EIO", "EROFS")) throw error;
+      return "failed";
+    }
+  }
+
+  create(size_bytes: number): Promise<void> {
+    return createImage(this.image, size_bytes, (file) => mkfs(exec, file, [...FEATURES, ...(size_bytes >= 2 ** 30 ? SMALL_JOURNAL : [])]));
+  }
+
+  /** Mounts the disk, which replays its journal. A damaged file system is repaired first, as at boot. @throws CommandError */
+  async mount(): Promise<void> {
+    // With the limit, mount(8) doesn't reuse a device that `remount` has disconnected.
+    const mount = () => mountImage(exec, this.image, this.directory, [...FAIL_ON_ERRORS, `sizelimit=${statSync(this.image).size}`]);
+    await mount().catch(async (error) => {
+      const { code } = await capture(["e2fsck", "-p", this.image]);
+      this.log.warn("checked a disk that could not be mounted", { image: this.image, error, e2fsck: code });
+      await mount();
+    });
+    // Otherwise the host would cache every page a second time.
+    await run(["losetup", "--direct-io=on", `${this.device()}`]).catch((error) => this.log.debug("no direct I/O", { error }));
+  }
+
+  /** Writes everything that is cached, as a clean shutdown does: first in the volumes whose images are on this disk, then in the disk. */
+  async sync(): Promise<void> {
+    if (this.state !== "mounted") return;
+    const volumes = ownMountTable().filter(({ path, source }) => path.startsWith(`${this.directory}/`) && source.startsWith("/dev/loop"));
+    await run(["sync", "--file-system", ...volumes.map(({ path }) => path), this.directory]).catch((error) =>
+      this.log.warn("some writes could not be saved to the node's disk", { error }),
+    );
+  }
+
+  /** Discards all writes that haven't reached the disk. All I/O fails until `remount`. */
+  cutPower(): void {
+    if (!this.device()) return;
+    withOpen(this.directory, (fd) => {
+      // On any other file system, this call would take down the host.
+      if (this.deviceOf(fstatSync(fd, { bigint: true }).dev)) ioctl(fd, FS_IOC_SHUTDOWN, Uint32Array.of(SHUTDOWN_NOLOGFLUSH));
+    });
+  }
+
+  /** Replaces a failed file system with what is on the disk. The node's processes must have exited. */
+  async remount(): Promise<void> {
+    const device = this.device();
+    if (device) {
+      // While it is open, the device can't be freed and given to someone else.
+      const fd = openSync(device, "r+");
+      try {
+        await this.unmount();
+        disconnect(fd);
+      } finally {
+        closeSync(fd);
+      }
+    }
+    await this.mount();
+  }
+
+  /** Unmounts and deletes the disk. The node's processes must have exited. */
+  async remove(): Promise<void> {
+    await this.unmount();
+    rmSync(this.image, { force: true });
+  }
+
+  private async unmount(): Promise<void> {
+    if (!this.device()) return;
+    await unmountForRemoval(this.directory, this.log);
+    await run(["umount", "--lazy", this.directory]);
+    // Containers of other nodes may have copies of the mount. Removing the mount point detaches those too (mount_namespaces(7)).
+    unlessErrorCode(["ENOTEMPTY", "EBUSY"], () => rmdirSync(this.directory));
+  }
+
+  /** The loop device, if the disk is mounted. */
+  private device(): string | undefined {
+    const stat = statSync(this.directory, { bigint: true, throwIfNoEntry: false });
+    return stat && this.deviceOf(stat.dev);
+  }
+
+  /** Returns the path of the device with this number, if it is a loop device on the image. */
+  private deviceOf(number: bigint): string | undefined {
+    const major = (number >> 8n) & 0xfffn;
+    const minor = (number & 0xffn) | ((number >> 12n) & 0xfff00n);
+    const block = `/sys/dev/block/${major}:${minor}`;
+    const file = unlessErrorCode(["ENOENT"], () => readFileSync(`${block}/loop/backing_file`, "utf8"));
+    return file === `${this.image}\n` ? `/dev/${basename(readlinkSync(block))}` : undefined;
+  }
+}
+
+/**
+ * Moves a loop device past the end of its file, so that all its I/O fails. A process with an open file keeps the old file system alive,
+ * and the kernel would later write its stale metadata over that of the new one.
+ */
+function disconnect(fd: number): void {
+  const info = Buffer.alloc(LOOP_INFO64.size_bytes);
+  ioctl(fd, LOOP_GET_STATUS64, info);
+  info.writeBigUInt64LE(BEYOND_ANY_FILE, LOOP_INFO64.lo_offset);
+  ioctl(fd, LOOP_SET_STATUS64, info);
+}
+
+function withOpen(path: string, use: (fd: number) => void): void {
+  const fd = openSync(path, "r");
+  try {
+    use(fd);
+  } finally {
+    closeSync(fd);
+  }
+}

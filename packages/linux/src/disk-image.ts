@@ -1,0 +1,77 @@
+// ext4 file systems in sparse files, mounted through loop devices (loop(4)). All of this needs root and e2fsprogs.
+
+import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+
+/** Runs a command and resolves to its stdout. @throws Error if it fails */
+export type Exec = (command: string, args: string[]) => Promise<string>;
+
+/** A smaller file system has no room for a journal. */
+const IMAGE_BYTES_MIN = 4 * 2 ** 20;
+const BLOCK_BYTES = 4096;
+
+const imageSize_bytes = (requested_bytes: number): number =>
+  Math.ceil(Math.max(IMAGE_BYTES_MIN, requested_bytes) / BLOCK_BYTES) * BLOCK_BYTES;
+
+/**
+ * Creates an image atomically and durably. It only occupies the space that is written to it.
+ * @param format creates the file system in a file, for example with `mkfs`
+ */
+export async function createImage(image: string, size_bytes: number, format: (file: string) => Promise<unknown>): Promise<void> {
+  const partial = `${image}.partial`;
+  mkdirSync(dirname(image), { recursive: true });
+  try {
+    writeFileSync(partial, "", { mode: 0o600 });
+    truncateSync(partial, imageSize_bytes(size_bytes));
+    await format(partial);
+    syncFile(partial);
+    renameSync(partial, image);
+  } finally {
+    rmSync(partial, { force: true });
+  }
+  syncFile(dirname(image));
+}
+
+/** Creates an ext4 file system without blocks that are reserved for root. A sparse file is all zeros, so none have to be written. */
+export const mkfs = (exec: Exec, file: string, options: readonly string[] = []): Promise<unknown> =>
+  exec("mkfs.ext4", ["-q", "-F", "-m0", "-E", "lazy_itable_init=1,lazy_journal_init=1", ...options, file]);
+
+/**
+ * Mounts an image. The kernel frees the loop device together with its last mount, so nobody ever has to detach one. If the image is
+ * mounted already, mount(8) reuses its device, and both mounts share one file system. Don't call this concurrently for one image.
+ */
+export async function mountImage(exec: Exec, image: string, target: string, options: readonly string[] = []): Promise<void> {
+  mkdirSync(target, { recursive: true });
+  // With `discard`, the space of deleted files is returned to the file system that has the image.
+  await exec("mount", ["-t", "ext4", "-o", ["loop", "discard", "noinit_itable", ...options].join(","), image, target]);
+}
+
+/** Returns the loop device through which an image is in use, such as "/dev/loop3". */
+export async function loopDeviceOf(exec: Exec, image: string): Promise<string | undefined> {
+  const [device] = (await exec("losetup", ["--associated", image, "--noheadings", "--output", "NAME"])).split("\n");
+  return device?.trim() || undefined;
+}
+
+/** Grows an image and its file system. Idempotent. If the image is mounted, the kernel requires CAP_SYS_RESOURCE. */
+export async function growImage(exec: Exec, image: string, size_bytes: number): Promise<void> {
+  if (statSync(image).size < imageSize_bytes(size_bytes)) truncateSync(image, imageSize_bytes(size_bytes));
+  const device = await loopDeviceOf(exec, image);
+  if (device) {
+    await exec("losetup", ["--set-capacity", device]);
+    await exec("resize2fs", [device]);
+  } else {
+    // After a power failure, the journal must be replayed first. A full check would create lost+found.
+    await exec("e2fsck", ["-p", "-E", "journal_only", image]);
+    await exec("resize2fs", ["-f", image]);
+  }
+  syncFile(image);
+}
+
+function syncFile(path: string): void {
+  const fd = openSync(path, "r");
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
