@@ -34,7 +34,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "services/apiserver": ["base", "api", "cel", "kube-cel", "client", "controller", "rpc", "pki", "process", "streaming"],
   "services/scheduler": ["base", "api", "cel", "kube-cel", "client", "pki", "process"],
   "services/controller-manager": ["base", "api", "kube-cel", "client", "controller", "pki", "process"],
-  "services/kubelet": ["base", "api", "client", "cri", "rpc", "pki", "process", "streaming", "oci"],
+  "services/kubelet": ["base", "api", "client", "cri", "linux", "rpc", "pki", "process", "streaming", "oci"],
   "services/kube-proxy": ["base", "api", "client", "forwarding", "process"],
   "cluster/overlay": ["base", "api", "client", "linux", "forwarding", "process"],
   "extras/cloud/provider": ["base", "api", "cloud-api", "forwarding", "pki", "process", "rpc"],

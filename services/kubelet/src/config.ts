@@ -59,6 +59,8 @@ export interface KubeletConfig {
   shutdownSteps: readonly ShutdownStep[];
   /** The parent cgroup for containers. "" means the runtime's default. */
   cgroupRoot: string;
+  /** The cgroup that contains the whole node. Undefined if the node is its host. */
+  nodeCgroup?: string | undefined;
   defaultRuntimeHandler: string;
   staticPodRuntimeHandler: string;
   server: ServerConfig;

@@ -46,6 +46,11 @@ export const KUBELET_FLAGS = {
     help: "addresses of additional CRI runtimes, by the runtime handler whose pods they run, e.g. process=unix:///run/cri.sock",
   },
   "cgroup-root": { type: "string", default: "", help: "cgroup in which the runtime creates those of pods; empty: the runtime's default" },
+  "node-cgroup": {
+    type: "string",
+    default: "",
+    help: "cgroup that contains this whole node; its limits and usage count instead of the host's. Empty: the node is the host",
+  },
   "default-runtime-handler": { type: "string", default: "", help: "runtime handler of pods that name no RuntimeClass" },
   "static-pod-runtime-handler": {
     type: "string",

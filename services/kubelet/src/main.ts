@@ -4,8 +4,10 @@ import { type Component, type MainDeps, runMain } from "@flotilla/process";
 import { createKubelet } from "./app.ts";
 import { bootstrap } from "./bootstrap/bootstrap.ts";
 import { renewCertificate } from "./bootstrap/renew.ts";
+import { readNodeLimits } from "./cgroups/node-cgroup.ts";
 import { configOf, type KubeletFlags } from "./configuration/from-flags.ts";
 import { withConfigFile } from "./configuration/read.ts";
+import { withCpuQuotaCap } from "./cri/cpu-quota-cap.ts";
 import { multiplexRuntimes } from "./cri/multiplexer.ts";
 import { withOomKillDetection } from "./cri/oom-kill-detection.ts";
 import { connectRuntime } from "./cri/runtime.ts";
@@ -24,7 +26,9 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
     connectRuntime(flags["container-runtime-endpoint"], deps.clock, flags["runtime-request-timeout"]),
     deps.clock,
   );
-  const runtime = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
+  const runtimes = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
+  const cpus = config.nodeCgroup ? readNodeLimits(config.nodeCgroup).cpus : undefined;
+  const runtime = cpus ? withCpuQuotaCap(runtimes, cpus) : runtimes;
   const connect = (client: ClientConfig) => createClient({ ...deps, readFile }, { ...client, userAgent: "kubelet" });
   const wantsApi = flags.kubeconfig !== "";
   if (wantsApi && !existsSync(flags.kubeconfig) && flags["bootstrap-kubeconfig"]) {

@@ -193,3 +193,19 @@ test("the kubelet's expansion of variables doesn't change the directory that is 
   assert.equal(w.api.all(Pods)[0]?.spec?.containers[0]?.command?.at(-1), `/a$$$$b/pvc-${metadata.uid}`);
   w.stop.abort();
 });
+
+test("a claim with a file system keeps its capacity until the kubelet has grown that", async () => {
+  const w = await setUp({ nodePath: "/volumes", helperImage: "i:1", fsType: "ext4" });
+  await w.claim("data");
+  const body = { spec: { resources: { requests: { storage: "2Gi" } } } };
+  await w.api.patch(PersistentVolumeClaims, "data", { type: "merge", body }, { namespace: "n" });
+  await w.run();
+  const status = w.api.all(PersistentVolumeClaims)[0]?.status;
+  assert.equal(w.api.all(PersistentVolumes)[0]?.spec?.capacity?.["storage"], "2Gi");
+  assert.equal(status?.capacity?.["storage"], "1Gi");
+  assert.deepEqual(
+    status?.conditions?.map(({ type }) => type),
+    ["FileSystemResizePending"],
+  );
+  w.stop.abort();
+});

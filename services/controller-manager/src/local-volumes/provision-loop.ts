@@ -9,6 +9,7 @@ import {
   StorageClasses,
   storageClassOf,
 } from "@flotilla/api";
+import { rfc3339 } from "@flotilla/base";
 import { type EventRecorder, type Informer, objectKey, splitKey } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -52,11 +53,12 @@ export function startProvisioning(context: Needs<"client" | "informers">, { reco
   });
 
   async function expand(claim: PersistentVolumeClaim): Promise<void> {
-    const step = planExpansion(claim, volumes.lister.get(claim.spec?.volumeName ?? ""));
+    const step = planExpansion(claim, volumes.lister.get(claim.spec?.volumeName ?? ""), rfc3339(context.clock.now()));
     if (!step) return;
     if (step.volume) await client.update(PersistentVolumes, step.volume);
     await client.updateStatus(PersistentVolumeClaims, step.claim);
-    recorder.event(claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
+    if (step.needsNode) recorder.event(claim, "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node");
+    else recorder.event(claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
   }
 
   loop.watch(claims, selfKey);

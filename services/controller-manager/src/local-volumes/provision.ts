@@ -1,4 +1,5 @@
 import {
+  LOCAL_PATH_FS_TYPE,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -22,6 +23,8 @@ interface Parameters {
   nodePath?: string;
   /** Image that contains `rm`, for the pod that deletes the directory. */
   helperImage?: string;
+  /** With "ext4", the kubelet creates a file system of the claim's size in the directory, which needs loop devices on the node. */
+  fsType?: string;
 }
 
 export type Provision =
@@ -36,8 +39,9 @@ export function planProvision(
   const requested = STORAGE_PROVISIONER.some((name) => claim.metadata.annotations?.[name] === PROVISIONER);
   if (!requested || claim.spec?.volumeName || claim.metadata.deletionTimestamp || !storageClass) return { kind: "none" };
   const refuse = (why: string): Provision => ({ kind: "refuse", why });
-  const { nodePath, helperImage }: Parameters = storageClass.parameters ?? {};
+  const { nodePath, helperImage, fsType = "" }: Parameters = storageClass.parameters ?? {};
   if (!nodePath?.startsWith("/") || !helperImage) return refuse("the parameters nodePath (an absolute path) and helperImage are required");
+  if (fsType !== "" && fsType !== "ext4") return refuse(`fsType "${fsType}" is not supported: use ext4`);
   if (claim.spec?.selector) return refuse("claim.Spec.Selector is not supported");
   if (claim.spec?.volumeMode === "Block") return refuse("block volumes are not supported: a local volume is a directory");
   if (claim.spec?.dataSource ?? claim.spec?.dataSourceRef) return refuse("volumes cannot be filled from a data source");
@@ -47,7 +51,7 @@ export function planProvision(
   const selected = claim.metadata.annotations?.[SELECTED_NODE];
   if (!selected) return refuse("no node was specified: the StorageClass needs volumeBindingMode WaitForFirstConsumer");
   if (!node) return refuse(`node "${selected}" not found`);
-  return { kind: "create", volume: volumeFor(claim, storageClass, node, { nodePath, helperImage }) };
+  return { kind: "create", volume: volumeFor(claim, storageClass, node, { nodePath, helperImage, fsType }) };
 }
 
 function volumeFor(
@@ -63,7 +67,11 @@ function volumeFor(
   return {
     metadata: {
       name,
-      annotations: { [PROVISIONED_BY]: PROVISIONER, [HELPER_IMAGE]: parameters.helperImage },
+      annotations: {
+        [PROVISIONED_BY]: PROVISIONER,
+        [HELPER_IMAGE]: parameters.helperImage,
+        ...(parameters.fsType && { [LOCAL_PATH_FS_TYPE]: parameters.fsType }),
+      },
       finalizers: [FINALIZER],
     },
     spec: {

@@ -43,7 +43,7 @@ export async function readCgroup(pid: number, containerId: string, proc = "/proc
   const membership = await readFile(join(proc, String(pid), "cgroup"), "utf8").catch(() => "");
   const paths = new Map(membership.split("\n").flatMap((line) => membershipOf(line)));
   const path = [...paths.values()].find((each) => each.includes(containerId));
-  const root = roots.find((each) => existsSync(join(each, "cgroup.controllers")) || existsSync(join(each, "memory")));
+  const root = cgroupRoot(roots);
   if (!path || !root) return undefined;
   const isV2 = existsSync(join(root, "cgroup.controllers"));
   const files: Files = (controller, file) => {
@@ -53,6 +53,18 @@ export async function readCgroup(pid: number, containerId: string, proc = "/proc
   };
   return { path, ...(await (isV2 ? readV2(files) : readV1(files))) };
 }
+
+/** Reads a cgroup that has the same path in all hierarchies. */
+export async function readCgroupAt(path: string, root = cgroupRoot()): Promise<CgroupUsage | undefined> {
+  if (!root) return undefined;
+  const isV2 = existsSync(join(root, "cgroup.controllers"));
+  const files: Files = (controller, file) => readFile(join(root, controller, path, file), "utf8").catch(() => "");
+  return { path, ...(await (isV2 ? readV2(files) : readV1(files))) };
+}
+
+/** Returns where cgroups are mounted. */
+export const cgroupRoot = (roots = ROOTS): string | undefined =>
+  roots.find((each) => existsSync(join(each, "cgroup.controllers")) || existsSync(join(each, "memory")));
 
 /**
  * Parses a line of /proc/PID/cgroup. "4:cpu,cpuacct:/docker/ID" leads to one entry for each controller. In v2 the controller is

@@ -111,6 +111,7 @@ const podSettings = (flags: KubeletFlags) => ({
     period_ms: flags["container-log-monitor-interval"],
   },
   cgroupRoot: flags["cgroup-root"],
+  nodeCgroup: flags["node-cgroup"] || undefined,
   defaultRuntimeHandler: flags["default-runtime-handler"],
   staticPodRuntimeHandler: flags["static-pod-runtime-handler"],
 });

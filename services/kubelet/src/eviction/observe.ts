@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { statfs } from "node:fs/promises";
+import { readUsage } from "@flotilla/linux/cgroups.ts";
 import type { Signal } from "./thresholds.ts";
 
 export interface Observation {
@@ -9,10 +10,16 @@ export interface Observation {
 
 export type Observations = ReadonlyMap<Signal, Observation>;
 
+/** The cgroup that contains the whole node, and the node's memory capacity. */
+interface NodeCgroup {
+  path: string;
+  memory_bytes: number;
+}
+
 /** Returns the node's free resources. Those that can't be read are omitted, so no pod is evicted because of them. */
-export async function observe(dirs: { node: string; images?: string }): Promise<Observations> {
+export async function observe(dirs: { node: string; images?: string }, cgroup?: NodeCgroup): Promise<Observations> {
   const found: [Signal, Observation | undefined][] = [
-    ["memory.available", memory()],
+    ["memory.available", (cgroup && cgroupMemory(cgroup)) ?? hostMemory()],
     ["pid.available", processes()],
   ];
   for (const [name, dir] of [["nodefs", dirs.node] as const, ["imagefs", dirs.images] as const]) {
@@ -34,7 +41,13 @@ function readProc(path: string): string {
   }
 }
 
-function memory(): Observation | undefined {
+/** As upstream, what is available is the capacity minus the working set. */
+function cgroupMemory({ path, memory_bytes }: NodeCgroup): Observation | undefined {
+  const usage = readUsage(path);
+  return usage && { available: Math.max(0, memory_bytes - usage.memory_bytes), capacity: memory_bytes };
+}
+
+function hostMemory(): Observation | undefined {
   const text = readProc("/proc/meminfo");
   const bytes = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+) kB`, "m").exec(text)?.[1] ?? Number.NaN) * 1024;
   const observation = { available: bytes("MemAvailable"), capacity: bytes("MemTotal") };

@@ -34,12 +34,13 @@ export interface LinuxDeps extends BaseDeps {
 export function createLinuxHost({ clock, random, log, runtime, exec, bindMount }: LinuxDeps, config: KubeletConfig): Host {
   const { nodeName, rootDirectory } = config;
   const machineInfo = readMachineInfo(nodeName);
+  const resources = readResources(config);
   return {
     machineInfo,
-    resources: readResources("/"),
+    resources,
     oomScoreAdjMin: lowestOomScoreAdj(),
     files: linuxFiles(rootDirectory, bindMount),
-    stats: linuxStats(exec),
+    stats: linuxStats(exec, config.nodeCgroup, resources.memory_bytes),
     network: new PodNetwork({ log, exec }, { nodeName, cniDirectory: config.cniConfDirectory, ipamDirectory: join(rootDirectory, "cni") }),
     probeClient: createProbeClient(runtime),
     isStarved,
@@ -66,8 +67,8 @@ export function createLinuxHost({ clock, random, log, runtime, exec, bindMount }
   };
 }
 
-const linuxStats = (exec: Exec): HostStats => ({
-  observe,
+const linuxStats = (exec: Exec, nodeCgroup: string | undefined, memory_bytes: number): HostStats => ({
+  observe: (directories) => observe(directories, nodeCgroup ? { path: nodeCgroup, memory_bytes } : undefined),
   cgroup: readCgroup,
   async disk(path) {
     const { blocks, bavail, bsize } = await statfs(path);

@@ -9,7 +9,7 @@ export interface HostResources {
 /** Returns the node's resources. Those in `override` replace them. */
 export function machineCapacity(host: HostResources, settings: { maxPods: number; override: ResourceList }): ResourceList {
   return {
-    cpu: String(host.cpus),
+    cpu: Number.isInteger(host.cpus) ? String(host.cpus) : `${Math.round(host.cpus * 1000)}m`,
     "ephemeral-storage": `${Math.floor(host.disk_bytes / 1024)}Ki`,
     "hugepages-1Gi": "0",
     "hugepages-2Mi": "0",

@@ -1,6 +1,8 @@
 import { readFileSync, statfsSync } from "node:fs";
 import os from "node:os";
+import { dirname } from "node:path";
 import { goArchitecture } from "@flotilla/base";
+import { readNodeLimits } from "../cgroups/node-cgroup.ts";
 import type { HostResources } from "./capacity.ts";
 import type { MachineInfo } from "./status.ts";
 
@@ -20,15 +22,24 @@ export function readMachineInfo(hostname: string): MachineInfo & { appArmor: boo
   };
 }
 
-export function readResources(path: string): HostResources {
-  let disk_bytes = 0;
+/** Returns the size of the node: that of its host, unless the node's cgroup has limits, and that of the kubelet's file system. */
+export function readResources({ rootDirectory, nodeCgroup }: { rootDirectory: string; nodeCgroup?: string | undefined }): HostResources {
+  const limits = nodeCgroup ? readNodeLimits(nodeCgroup) : undefined;
+  return {
+    cpus: limits?.cpus ?? os.availableParallelism(),
+    memory_bytes: Math.min(limits?.memory_bytes ?? Number.POSITIVE_INFINITY, os.totalmem()),
+    disk_bytes: diskSize_bytes(rootDirectory),
+  };
+}
+
+/** Returns the size of the file system in which a directory is, or will be created. */
+function diskSize_bytes(path: string): number {
   try {
-    const fs = statfsSync(path);
-    disk_bytes = fs.blocks * fs.bsize;
+    const { blocks, bsize } = statfsSync(path);
+    return blocks * bsize;
   } catch {
-    // the size is unknown, so the node offers no disk space
+    return path === dirname(path) ? 0 : diskSize_bytes(dirname(path));
   }
-  return { cpus: os.availableParallelism(), memory_bytes: os.totalmem(), disk_bytes };
 }
 
 /** Returns the first IPv4 address that isn't a loopback address. */

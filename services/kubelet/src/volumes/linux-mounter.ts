@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { chmod, chown, lstat, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { PROVISIONED_BY, storageCapacity } from "@flotilla/api";
+import { LOCAL_PATH_FS_TYPE, type PersistentVolume, PROVISIONED_BY, quantityValue, storageCapacity } from "@flotilla/api";
 import { type Clock, type Random, randomInt, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
 import { mountsIn, mountsThatPropagate } from "@flotilla/process/mount-table.ts";
 import type { VolumeExpansion } from "../csi/expansion.ts";
@@ -14,6 +14,7 @@ import { writeAtomically } from "./atomic-writer.ts";
 import type { ResolvedVolume } from "./claims.ts";
 import { volumeFiles } from "./files.ts";
 import { blockDevice, mountOf, onHost, prepareHostPath } from "./host-path.ts";
+import { expandImageBacked, mountImageBacked } from "./image-backed.ts";
 import { type MountTmpfs, moveToMemory, tmpfsMounter } from "./in-memory.ts";
 import { expandLocal, mountLocal } from "./local.ts";
 import type { VolumeMounter, VolumeSources } from "./manager.ts";
@@ -77,6 +78,8 @@ export class LinuxMounter implements VolumeMounter {
       case "hostPath": {
         const path = onHost(this.hostPathMounts, plan.path);
         if (block) return blockDevice(path);
+        if (persistent?.metadata.annotations?.[LOCAL_PATH_FS_TYPE])
+          return this.imageBacked(pod, path, { ...resolved, persistent }, isMounted);
         // Without a type, the runtime would create the directory.
         const wouldCreate =
           (plan.type === "" || plan.type.endsWith("OrCreate")) && this.isOnReadOnlyMount(pod, volume) && !existsSync(path);
@@ -122,6 +125,25 @@ export class LinuxMounter implements VolumeMounter {
     const expand = async () => block || expandLocal(exec, local, path);
     await localExpansion?.expand({ expands: async () => true, expand, isFinal: () => true }, { pod, use, claim, mounted });
     return path;
+  }
+
+  private async imageBacked(
+    pod: Pod,
+    directory: string,
+    { claim, persistent, readOnly }: ResolvedVolume & { persistent: PersistentVolume },
+    mounted: boolean,
+  ): Promise<string> {
+    const { exec, localExpansion } = this.deps;
+    const { name = "", uid = "" } = persistent.metadata;
+    const use = { name, driver: "local-path", handle: uid, size: storageCapacity(persistent), readOnly };
+    const volume = { directory, size_bytes: quantityValue(use.size), mountOptions: persistent.spec?.mountOptions ?? [] };
+    // An expansion that had to wait for the previous pods to exit comes before the mount.
+    if (!mounted) localExpansion?.forget(use);
+    const expander = { expands: async () => true, expand: () => expandImageBacked(exec, volume), isFinal: () => true };
+    await localExpansion?.expand(expander, { pod, use, claim, mounted });
+    const target = join(podDirectory(this.root, pod.metadata.uid), "volumes", "flotilla.dev~local-path", name);
+    await mountImageBacked(exec, volume, target);
+    return target;
   }
 
   private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {

@@ -18,10 +18,10 @@ export function statsRoutes(
   config: KubeletConfig,
   metrics: KubeletMetrics,
 ): Route[] {
-  const usage = new UsageSource(deps);
+  const usage = new UsageSource(deps, config.nodeCgroup);
   const processes = new ProcessMeter(deps.clock, deps.runtime);
   const volumes = new VolumeMetrics(deps.clock);
-  const { cpus, memory_bytes } = readResources("/");
+  const { cpus, memory_bytes } = readResources(config);
   const machineInfo = { ...readMachineInfo(config.nodeName), cpus, memory_bytes };
   const input = { nodeName: config.nodeName, startedAt_ms: deps.clock.now(), memory_bytes, rootDirectory: config.rootDirectory };
   const methods = ["GET", "HEAD"];

@@ -1,6 +1,7 @@
 import { sleep } from "@flotilla/base";
+import { readUsage } from "@flotilla/linux/cgroups.ts";
 import type * as cri from "@flotilla/rpc/cri";
-import { type CgroupUsage, readCgroup } from "../../cgroups/cgroup.ts";
+import { type CgroupUsage, readCgroup, readCgroupAt } from "../../cgroups/cgroup.ts";
 import { nodePressures, type PressureStalls } from "../../cgroups/pressure.ts";
 import { LABEL } from "../../cri/labels.ts";
 import { emptyObservation, latest } from "../../cri/observed.ts";
@@ -31,12 +32,18 @@ export interface PodUsage {
   interfaces: InterfaceCounters[];
 }
 
-export interface NodeUsage {
-  at_ms: number;
-  /** The CPU time of all pods, including terminated ones. The kernel's total isn't used, because other nodes may run on the same host. */
+interface Totals {
   cpu_ns: number;
   cpu_nanoCores: number;
   workingSet_bytes: number;
+}
+
+/** The totals are those of the node's cgroup, or without one those of its pods. The host's would include other nodes. */
+export interface NodeUsage extends Totals {
+  at_ms: number;
+  /** The CPU time includes terminated pods. */
+  allPods: Totals;
+  cgroup: CgroupUsage | undefined;
   pressures: PressureStalls;
   pods: PodUsage[];
 }
@@ -49,6 +56,7 @@ const SAMPLE_MAX_MS = 60_000;
 interface Sample {
   at_ms: number;
   cpu_ns: Map<string, number>;
+  node: Totals | undefined;
 }
 
 type UsageDeps = Pick<WorkerDeps, "clock" | "podCache" | "runtime">;
@@ -59,13 +67,15 @@ type UsageDeps = Pick<WorkerDeps, "clock" | "podCache" | "runtime">;
  */
 export class UsageSource {
   private readonly deps: UsageDeps;
+  private readonly nodeCgroup: string | undefined;
   private last: Sample | undefined;
   private total_ns = 0;
   private readonly processes = new Map<string, number | undefined>();
   private reading: Promise<NodeUsage> | undefined;
 
-  constructor(deps: UsageDeps) {
+  constructor(deps: UsageDeps, nodeCgroup: string | undefined) {
     this.deps = deps;
+    this.nodeCgroup = nodeCgroup;
   }
 
   read(): Promise<NodeUsage> {
@@ -87,22 +97,31 @@ export class UsageSource {
     const pods = await this.pods(stats, rates);
     const containers = pods.flatMap((pod) => pod.containers);
     const sum = (of: (container: ContainerUsage) => number) => containers.reduce((total, container) => total + of(container), 0);
-    return {
-      at_ms: clock.now(),
+    const allPods = {
       cpu_ns: this.total_ns,
       cpu_nanoCores: sum((container) => container.cpu_nanoCores),
       workingSet_bytes: sum((container) => container.workingSet_bytes),
-      pressures: await nodePressures(),
-      pods,
     };
+    const node = this.last?.node;
+    const cgroup = node && this.nodeCgroup ? await readCgroupAt(this.nodeCgroup) : undefined;
+    return { at_ms: clock.now(), ...(node ?? allPods), allPods, cgroup, pressures: cgroup?.pressures ?? (await nodePressures()), pods };
+  }
+
+  /** Reads the node's cgroup. @param seconds the time since the last sample */
+  private nodeTotals(seconds: number): Totals | undefined {
+    const usage = this.nodeCgroup ? readUsage(this.nodeCgroup) : undefined;
+    if (!usage) return undefined;
+    const used_ns = Math.max(0, usage.cpu_ns - (this.last?.node?.cpu_ns ?? usage.cpu_ns));
+    return { cpu_ns: usage.cpu_ns, cpu_nanoCores: Math.round(used_ns / seconds), workingSet_bytes: usage.memory_bytes };
   }
 
   /** Takes a new sample. Returns the CPU usage of each container since the last one, in nanocores. */
   private advance(stats: readonly cri.ContainerStats[]): Map<string, number> {
     const before = this.last;
-    const now: Sample = { at_ms: this.deps.clock.monotonic(), cpu_ns: new Map(stats.map((each) => [idOf(each), cpuOf(each)])) };
+    const at_ms = this.deps.clock.monotonic();
+    const seconds = Math.max(0.001, (at_ms - (before?.at_ms ?? at_ms)) / 1000);
+    const now: Sample = { at_ms, cpu_ns: new Map(stats.map((each) => [idOf(each), cpuOf(each)])), node: this.nodeTotals(seconds) };
     this.last = now;
-    const seconds = Math.max(0.001, (now.at_ms - (before?.at_ms ?? now.at_ms)) / 1000);
     const rates = new Map<string, number>();
     for (const [id, cpu_ns] of now.cpu_ns) {
       const used_ns = Math.max(0, cpu_ns - (before?.cpu_ns.get(id) ?? 0));

@@ -24,12 +24,7 @@ export async function summaryOf(
 ): Promise<object> {
   const time = rfc3339(usage.at_ms);
   const disk = onlyCpuAndMemory ? undefined : await diskOf(input.rootDirectory, time);
-  const cpu = (cpu_nanoCores: number, cpu_ns: number, psi?: PressureStall) => ({
-    time,
-    usageNanoCores: cpu_nanoCores,
-    usageCoreNanoSeconds: Math.round(cpu_ns),
-    psi,
-  });
+  const cpu = cpuAt(time);
   const io = (psi: PressureStall | undefined) => (psi ? { io: { time, psi } } : {});
   const container = (each: ContainerUsage) => ({
     name: each.name,
@@ -54,14 +49,20 @@ export async function summaryOf(
     };
   };
   const available = Math.max(0, input.memory_bytes - usage.workingSet_bytes);
-  const memory = { time, availableBytes: available, ...memoryOf(usage.pods.flatMap(({ containers }) => containers)) };
+  const podsMemory = { time, availableBytes: available, ...memoryOf(usage.pods.flatMap(({ containers }) => containers)) };
+  const memory = usage.cgroup ? { ...podsMemory, ...memoryOf([usage]) } : podsMemory;
   const systemContainer = ({ name, startedAt_ms, cpu_nanoCores, cpu_ns, memory_bytes }: ProcessUsage) => ({
     name,
     startTime: rfc3339(startedAt_ms),
     cpu: cpu(cpu_nanoCores, cpu_ns),
     memory: { time, usageBytes: memory_bytes, workingSetBytes: memory_bytes, rssBytes: memory_bytes },
   });
-  const allPods = { name: "pods", startTime: rfc3339(input.startedAt_ms), cpu: cpu(usage.cpu_nanoCores, usage.cpu_ns), memory };
+  const allPods = {
+    name: "pods",
+    startTime: rfc3339(input.startedAt_ms),
+    cpu: cpu(usage.allPods.cpu_nanoCores, usage.allPods.cpu_ns),
+    memory: podsMemory,
+  };
   const node = {
     nodeName: input.nodeName,
     systemContainers: [...processes.map(systemContainer), allPods],
@@ -74,12 +75,20 @@ export async function summaryOf(
   return { node, pods: usage.pods.map(pod) };
 }
 
+/** Returns a function that formats the CPU usage at this time. */
+const cpuAt = (time: string) => (cpu_nanoCores: number, cpu_ns: number, psi?: PressureStall) => ({
+  time,
+  usageNanoCores: cpu_nanoCores,
+  usageCoreNanoSeconds: Math.round(cpu_ns),
+  psi,
+});
+
 /**
  * Returns what these containers use together. Clients expect all of these fields. If a container's cgroup can't be read, only its working
  * set is known, which then also counts as its usage.
  */
-function memoryOf(containers: readonly ContainerUsage[]): object {
-  const sum = (of: (container: ContainerUsage) => number | undefined) => containers.reduce((total, one) => total + (of(one) ?? 0), 0);
+function memoryOf<T extends Pick<ContainerUsage, "cgroup" | "workingSet_bytes">>(containers: readonly T[]): object {
+  const sum = (of: (container: T) => number | undefined) => containers.reduce((total, one) => total + (of(one) ?? 0), 0);
   return {
     usageBytes: sum((one) => one.cgroup?.memory.usage ?? one.workingSet_bytes),
     workingSetBytes: sum((one) => one.workingSet_bytes),
