@@ -4,7 +4,7 @@ import { type Clock, hasErrorCode, undefinedIfMissing } from "@flotilla/base";
 import { NO_LIMITS, openCgroups } from "@flotilla/linux/cgroups.ts";
 import { sliceOf } from "@flotilla/linux/systemd-slice.ts";
 import { capture } from "@flotilla/process/command.ts";
-import { type ProcessId, readStat } from "@flotilla/process/proc.ts";
+import { childrenOf, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import { terminateProcess } from "./supervised.ts";
 
 const ROOT = "/sys/fs/cgroup";
@@ -17,15 +17,7 @@ const WEIGHT = 100;
  * starves the user's processes: with a weight of 2, `kubectl get` takes twice as long.
  */
 export const CLUSTER_WEIGHT = 1;
-/**
- * The CPU weight of all containers of one node's containerd, relative to the cluster's other cgroups. It is about that of an API server, so
- * that user pods can't starve the control plane.
- */
-export const NODE_WEIGHT = 0.25;
-/**
- * The CPU shares of all kubelets and container runtimes together. An API server has about as many, so it stays responsive while hundreds of
- * containers start.
- */
+/** The CPU shares of a node's kubelet and container runtime together, relative to its pods. An API server has about as many. */
 const DAEMONS_SHARES = 256;
 
 /** Creates a cgroup with the CPU weight of `processes` regular processes. */
@@ -43,13 +35,18 @@ export function setCgroupWeight(parent: string, processes: number, root = ROOT):
   }
 }
 
-/** Moves a kubelet or a container runtime into the cluster's cgroup, next to the containers. */
+/** Moves a kubelet or a container runtime into its node's cgroup, next to the containers. */
 export function joinDaemons(parent: string, pid: number, root?: string): void {
   try {
     const dirs = openCgroups(parent, root).create("daemons", { ...NO_LIMITS, cpuShares: DAEMONS_SHARES });
-    for (const dir of dirs) writeFileSync(join(dir, "cgroup.procs"), String(pid));
+    const move = (member: number) => {
+      for (const dir of dirs) writeFileSync(join(dir, "cgroup.procs"), String(member));
+      // A wrapper may have forked before it was moved.
+      childrenOf(member).forEach(move);
+    };
+    move(pid);
   } catch {
-    // The process stays in its cgroup, which only affects its CPU share under contention.
+    // Cgroups aren't writable, or the process has exited already.
   }
 }
 

@@ -1,8 +1,10 @@
 /** Starts, supervises and finds processes. Start with `supervised.ts`. */
 
-export { CLUSTER_WEIGHT, cgroupProcesses, joinDaemons, NODE_WEIGHT, removeCgroups, setCgroupWeight } from "./cgroups.ts";
+export { CLUSTER_WEIGHT, cgroupProcesses, joinDaemons, removeCgroups, setCgroupWeight } from "./cgroups.ts";
 export { SystemContainers } from "./containers.ts";
 export { CRI_PREFIX, containerLogs, previousContainerLog, readLog } from "./logs.ts";
+export { cgroupLimitsProblem, limitNodeCgroup } from "./node-cgroup.ts";
+export { NodeDisk } from "./node-disk.ts";
 export { nodeProcesses } from "./node-processes.ts";
 export { allPids, hasOtherRecord, inspect, isLabeled, seesDirectory, withOwnerLabel } from "./owner.ts";
 export { readRecord, writeRecord } from "./record.ts";

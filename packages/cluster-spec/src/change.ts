@@ -3,7 +3,8 @@ import type { ClusterFile } from "./cluster-file.ts";
 import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
 import { familiesOf } from "./network.ts";
-import type { GrpcTransport } from "./spec.ts";
+import { changeResources, resourcesOf } from "./resources.ts";
+import type { GrpcTransport, NodeResources } from "./spec.ts";
 import { type CloudSpec, type ClusterSpec, controlPlanesOf, type NodeSpec, type Runtime, withNode, workersOf } from "./spec.ts";
 
 /** The settings requested by `flotilla up`. A field is undefined if neither the command line nor the cluster file sets it. */
@@ -19,6 +20,7 @@ export interface ChangeRequest {
   grpcTransport?: GrpcTransport;
   cloud?: CloudSpec;
   federation?: true;
+  nodeResources?: NodeResources;
   flags: readonly FlagChange[];
 }
 
@@ -48,8 +50,8 @@ export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[
 }
 
 /**
- * Plans the update of an existing cluster by `flotilla up`. Workers, flags and failover may change. Everything else is immutable, and
- * `refused` explains each attempt to change it. Pure.
+ * Plans the update of an existing cluster by `flotilla up`. Workers, CPU, memory, flags and failover may change. Everything else is
+ * immutable, and `refused` explains each attempt to change it. Pure.
  */
 export function planChange(before: ClusterSpec, request: ChangeRequest): Change {
   const { file } = request;
@@ -81,7 +83,13 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
     failover: request.failover ?? file?.failover ?? before.failover,
     servicesPort: request.servicesPort ?? before.servicesPort,
     flags: changeFlags(file?.flags ?? before.flags, request.flags),
+    ...changeResources(before.nodeResources, request.nodeResources),
   };
+  for (const old of before.nodes) {
+    const was = resourcesOf(before, old).disk;
+    const { disk } = resourcesOf(spec, nodes.find(({ name }) => name === old.name) ?? old);
+    if (disk !== was) refused.push(`the disk size of ${old.name} is ${was ?? "not set"} and cannot become ${disk ?? "unset"}`);
+  }
   const flagged = COMPONENT_NAMES.filter((name) => !isDeepStrictEqual(before.flags[name] ?? {}, spec.flags[name] ?? {}));
   return { spec, toRemove, flagged, refused };
 }

@@ -11,9 +11,10 @@ import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
 import { fromKindFile, isKindFile } from "./kind-file.ts";
 import { DEFAULT_NETWORK, ipv6NodeSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
+import { amountProblem, RESOURCE_NAMES, type ResourceName } from "./resources.ts";
 import { CLUSTER_SCHEMA } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
-import { type CloudSpec, type NodeSpec, type PortMapping, type Runtime, SpecError, withNode } from "./spec.ts";
+import { type CloudSpec, type NodeResources, type NodeSpec, type PortMapping, type Runtime, SpecError, withNode } from "./spec.ts";
 
 /** A cluster file with defaults filled in. A field is undefined if the file doesn't mention it and a flag may still set it. */
 export interface ClusterFile {
@@ -44,6 +45,7 @@ interface NodeDoc {
   taints?: Taint[];
   extraMounts?: { hostPath: string; containerPath: string; readOnly?: boolean }[];
   extraPortMappings?: { containerPort: number; hostPort: number; listenAddress?: string; protocol?: PortMapping["protocol"] }[];
+  resources?: Partial<Record<ResourceName, unknown>>;
   kubeletFlags?: Record<string, unknown>;
 }
 
@@ -213,6 +215,20 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
     ...(mounts ? { mounts: Object.fromEntries(mounts) } : {}),
     ...(readOnlyMounts.length > 0 ? { readOnlyMounts } : {}),
     ...(ports ? { ports } : {}),
+    ...(node.resources ? { resources: resourcesFrom(node, `${path}.resources`, errors) } : {}),
     ...(flags ? { kubeletFlags: flags } : {}),
   };
+}
+
+function resourcesFrom({ resources, role }: NodeDoc, path: string, errors: FieldErrors): NodeResources {
+  const amounts: NodeResources = {};
+  for (const name of RESOURCE_NAMES) {
+    const value = resources?.[name];
+    if (value === undefined) continue;
+    const amount = typeof value === "string" ? value : JSON.stringify(value);
+    const problem = amountProblem(name, amount, role);
+    if (problem) errors.invalid(`${path}.${name}`, value, problem);
+    amounts[name] = amount;
+  }
+  return amounts;
 }

@@ -22,6 +22,7 @@ export {
   rangesOf,
 } from "./network.ts";
 export { hostPathOf, isWithin, KUBERNETES_DIRECTORIES, NODE_PATHS } from "./node-paths.ts";
+export { amountProblem, changeResources, RESOURCE_FLAGS, RESOURCE_NAMES, type ResourceName, resourcesOf } from "./resources.ts";
 export {
   apiServiceAddress,
   type ClusterSpec,

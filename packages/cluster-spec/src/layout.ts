@@ -35,6 +35,8 @@ export interface Layout {
   logs: string;
   adminKubeconfig: string;
   node(name: string): NodeLayout;
+  /** The image that is mounted on a node's root directory, if nodes have disks. */
+  nodeDisk(name: string): string;
 }
 
 export interface NodeLayout {
@@ -85,6 +87,7 @@ export function clusterLayout(state: string): Layout {
     images: join(state, "images"),
     logs: join(state, "logs"),
     adminKubeconfig: join(state, "admin.conf"),
+    nodeDisk: (name) => join(state, "disks", `${name}.img`),
     node: (name) => nodeLayout(join(state, "nodes", name)),
   };
 }

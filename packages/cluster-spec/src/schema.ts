@@ -38,6 +38,14 @@ const taint = object(
   ["key", "effect"],
 );
 
+/** A Kubernetes quantity, which YAML may give as a number. */
+const quantity: JsonSchema = { "x-kubernetes-preserve-unknown-fields": true };
+const resources = object({
+  cpu: described("The CPUs that the node may use, such as `2` or `500m`.", quantity),
+  memory: described("The node's memory, such as `2Gi`.", quantity),
+  disk: described("The size of the node's disk, such as `10Gi`. It can't be changed later.", quantity),
+});
+
 const node = object(
   {
     role: described("Whether the node runs the control plane. At least one node must.", choice("control-plane", "worker")),
@@ -58,6 +66,10 @@ const node = object(
       list(mount),
     ),
     extraPortMappings: described("Host ports that are forwarded to the node.", list(portMapping)),
+    resources: described(
+      "The node's size, which is enforced. It takes precedence over `--cpus`, `--memory` and `--disk-size`. Defaults to the size of the host.",
+      resources,
+    ),
     kubeletFlags: described("Flags for this node's kubelet, which take precedence over `flags.kubelet`.", flags),
   },
   ["role"],

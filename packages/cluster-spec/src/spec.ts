@@ -28,6 +28,12 @@ export interface ClusterSpec {
   network: Network;
   /** The user's flags for components. They take precedence over the flags that the cluster itself sets. */
   flags: ComponentFlags;
+  /** The resources of nodes that don't specify their own. */
+  nodeResources?: NodeResources;
+  /** Whether each node has a disk of its own, or only a directory on the host's. It is decided when the cluster is created. */
+  nodeStorage?: { kind: "disk" } | { kind: "directory"; reason: string };
+  /** Why Docker's containers run outside the cgroups of their nodes, if they do. */
+  dockerCgroupProblem?: string;
   /** Undefined if the cluster uses Flotilla's etcd. */
   etcd?: UpstreamEtcd;
   /** The simulated cloud whose instances are the nodes, if any. */
@@ -73,10 +79,19 @@ export interface NodeSpec {
   /** The keys of `mounts` that pods can only read. */
   readOnlyMounts?: string[];
   ports?: PortMapping[];
+  /** They take precedence over `ClusterSpec.nodeResources`. `resourcesOf` combines both. */
+  resources?: NodeResources;
   /** Set if the cloud created this node. Only the cloud removes it, and `flotilla up --workers` doesn't count it. */
   cloudManaged?: true;
   /** Flags for this node's kubelet only. They take precedence over `ClusterSpec.flags.kubelet`. */
   kubeletFlags?: Record<string, string>;
+}
+
+/** The size of a node, in Kubernetes quantities. Without one of these, the node may use as much as the host has. */
+export interface NodeResources {
+  cpu?: string;
+  memory?: string;
+  disk?: string;
 }
 
 /** Forwards a host port to a port on a node. */

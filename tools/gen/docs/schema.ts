@@ -17,7 +17,7 @@ function typeOf(schema: JsonSchema): string {
   if (schema["type"] === "array") return `list of ${typeOf(schema["items"])}`;
   if (schema["additionalProperties"])
     return schema["additionalProperties"].type ? `map of ${typeOf(schema["additionalProperties"])}` : "map";
-  return schema["pattern"] === duration["pattern"] ? "duration" : schema["type"];
+  return schema["pattern"] === duration["pattern"] ? "duration" : (schema["type"] ?? "string or number");
 }
 
 /** Describes the allowed values and the default. */

@@ -4,7 +4,7 @@ import type { CommandContext } from "../command-context.ts";
 import { common } from "./common.ts";
 
 const ACTIONS: [string, LifecycleAction, string][] = [
-  ["kill", LifecycleAction.KILL, "Kill a component, or every process on a node (SIGKILL)"],
+  ["kill", LifecycleAction.KILL, "Kill a component (SIGKILL), or cut a node's power"],
   ["pause", LifecycleAction.PAUSE, "Pause a component or node (SIGSTOP)"],
   ["resume", LifecycleAction.RESUME, "Resume a paused component or node"],
   ["restart", LifecycleAction.RESTART, "Gracefully restart a component or node"],

@@ -39,6 +39,9 @@ export function upCommand(program: Command, context: Context): void {
         "fast: shorter elections, leases and node timeouts than upstream's, and retries in kube-proxy",
       ).choices(["default", "fast"]),
     )
+    .option("--cpus <quantity>", "CPUs of each node, such as 2 or 500m, or no-limit (default: those of the host)")
+    .option("--memory <quantity>", "memory of each node, such as 2Gi, or no-limit (default: that of the host)")
+    .option("--disk-size <quantity>", "disk size of each node, such as 10Gi (default: the host's free space, up to 100Gi)")
     .option("--etcd-binary <file>", "path to an upstream etcd binary to run instead of Flotilla's etcd", (file: string) => resolve(file))
     .addOption(
       new Option("--grpc-transport <name>", "gRPC transport for etcd and the API server (default: builtin, which is faster)").choices([
@@ -87,6 +90,11 @@ export function configOf(context: Context, clusterName: string, options: any, cl
     configDir: clusterFile?.dir ?? "",
     cloudZones: zonesOf(options.cloud),
     federation: options.federation === true,
+    nodeResources: {
+      ...(options.cpus && { cpu: options.cpus }),
+      ...(options.memory && { memory: options.memory }),
+      ...(options.diskSize && { disk: options.diskSize }),
+    },
     flags: componentChanges(options),
   };
 }

@@ -151,7 +151,7 @@ export class Cluster {
     const hosts = driver.ensure(nodesOf(this.spec), this.spec.network);
     const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
-      await this.provisioner.prepareAll();
+      await Promise.all([this.provisioner.prepareAll(), ...this.all().map(({ power }) => power.prepareDisk())]);
       await this.reserveApiPort();
       for (const { name } of nodesOf(this.spec)) for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
       adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), { now_ms: clock.now(), random });

@@ -6,6 +6,7 @@ import {
   COMPONENTS,
   type ComponentName,
   changeFlags,
+  changeResources,
   chooseNetwork,
   cloudOf,
   componentCommand,
@@ -47,6 +48,7 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
     grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
     cloud: config.cloudZones.length > 0 ? cloudOf({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
     ...(config.federation ? { federation: true } : {}),
+    nodeResources: config.nodeResources,
     flags: config.flags.map(({ component, name, value, remove }) => {
       if (!COMPONENT_NAMES.includes(component as ComponentName)) throw new SpecError(`there is no component "${component}"`);
       return { component: component as ComponentName, name, value: remove ? undefined : value };
@@ -95,6 +97,7 @@ export function initialSpec(
     dockerEndpoint: config.dockerEndpoint,
     network,
     flags: changeFlags(file?.flags ?? {}, requested.flags),
+    ...changeResources(undefined, requested.nodeResources),
   };
 }
 

@@ -20,6 +20,7 @@ export async function serveCluster(layout: Layout, deps: DaemonDeps, dashboardOp
   const dashboard = new Dashboard(layout, daemon, deps.install, deps, dashboardOptions);
   await dashboard.open();
   const resumed = daemon.resume();
+  void resumed.then(() => daemon.watchDisks());
   const server = await startServer({
     address: `unix:${layout.controlSocket}`,
     services: [bind(ControlService, flotilladHandlers(daemon, dashboard))],

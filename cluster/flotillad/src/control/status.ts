@@ -64,7 +64,8 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
   );
   const cloudZones = spec.cloud?.zones ?? [];
   const extra = { configFile: "", configDir: "", flags, etcdBinary, cloudZones, federation: spec.federation === true };
-  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, ...extra };
+  const nodeResources = { ...spec.nodeResources };
+  return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, nodeResources, ...extra };
 }
 
 /** Returns kube-proxy's events about NetworkPolicies that a node can't enforce. It repeats them while the problem persists. */

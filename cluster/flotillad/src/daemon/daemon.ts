@@ -17,10 +17,10 @@ import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
 import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";
 import { type ClusterState, checkFlags, parseUpRequest, readState, upstreamEtcd } from "../config/index.ts";
-import { type Finding, formatFinding, isProblem } from "../doctor/index.ts";
+import { DISK_FULL_BYTES, type Finding, formatFinding, isProblem } from "../doctor/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
-import { manifestWriter } from "../nodes/index.ts";
+import { checkResources, chooseNodeStorage, freeSpace_bytes, manifestWriter, thisHost } from "../nodes/index.ts";
 import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
 import { rollOut } from "./up/rollout.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
@@ -36,6 +36,7 @@ const TIMEOUT_MS = 120_000;
 /** Grace period in which the chaos controller heals its faults. */
 const STOP_GRACE_MS = 3000;
 const RESUME_RETRY = { initial_ms: 200, max_ms: 5000 };
+const DISK_CHECK_INTERVAL_MS = 10_000;
 
 /** Manages the lifecycle of one cluster for the control API. */
 export class Daemon {
@@ -78,6 +79,20 @@ export class Daemon {
     while (!this.released.signal.aborted) {
       if (await launched().catch((error) => void log.error("could not resume the cluster", { error }))) return;
       await sleep(clock, backoff.next(""), this.released.signal);
+    }
+  }
+
+  /** Restarts nodes whose disks have failed because the host's disk was full, once that has room again. Runs until `release`. */
+  async watchDisks(): Promise<void> {
+    const { clock, log } = this.deps;
+    while (!this.released.signal.aborted) {
+      try {
+        const nodes = this.running()?.all() ?? [];
+        if (nodes.some(({ power }) => power.hasFailedDisk) && freeSpace_bytes(this.layout.state) >= DISK_FULL_BYTES) await this.resume();
+      } catch (error) {
+        log.warn("could not check the nodes' disks", { error });
+      }
+      await sleep(clock, DISK_CHECK_INTERVAL_MS, this.released.signal);
     }
   }
 
@@ -262,10 +277,15 @@ export class Daemon {
     validateSpec(spec);
     const errors = findings.filter(({ status }) => status === "error").map((finding) => ` ✗ ${formatFinding(finding)}`);
     if (errors.length > 0) throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
+    spec.nodeStorage = await chooseNodeStorage(this.layout, spec, this.deps.log);
+    checkResources(spec, thisHost(this.layout));
     await checkFlags(spec, this.deps.install, this.layout);
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
     steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
+    if (spec.nodeStorage.kind === "directory") {
+      steps.info(`Node disks: none (${spec.nodeStorage.reason}), so claims have no size limit, and power failures lose no writes`);
+    }
     reportProblems(findings, steps);
     this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [] });
     this.current.save();
@@ -301,6 +321,7 @@ export class Daemon {
       throw new UsageError(`cluster "${name}" exists: ${refused.join("; ")}. Remove it first with: flotilla down --name ${name}`);
     }
     validateSpec(spec);
+    checkResources(spec, thisHost(this.layout));
     if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
     await Promise.all([checkFlags(spec, this.deps.install, this.layout, cluster.spec), this.warnAboutHost(cluster, steps)]);
     const joining = spec.nodes.length - cluster.spec.nodes.length;

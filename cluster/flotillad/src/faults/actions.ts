@@ -4,7 +4,7 @@ import { isAlive, readStat, signal } from "@flotilla/process/proc.ts";
 import { LifecycleAction, type RunActionReply } from "@flotilla/rpc/control";
 import { terminateProcess } from "@flotilla/supervisor";
 import { type Cluster, findTarget } from "../cluster/index.ts";
-import type { ComponentStatus, NodeHandle } from "../nodes/index.ts";
+import { type ComponentStatus, type NodeHandle, powerFailureLimit } from "../nodes/index.ts";
 
 const RESTART_GRACE_MS = 5000;
 
@@ -32,10 +32,12 @@ const PAST_TENSE: Record<LifecycleAction, string> = {
 /** Resolves to a message for the user. */
 async function actOnNode(cluster: Cluster, node: NodeHandle, action: LifecycleAction): Promise<string> {
   switch (action) {
-    case LifecycleAction.KILL:
+    case LifecycleAction.KILL: {
       cluster.setDown(node.name, true);
       await node.power.kill();
-      return `killed ${node.name} and all of its processes; start it with: flotilla start ${node.name}`;
+      const limit = powerFailureLimit(cluster.spec);
+      return `killed ${node.name} by a power failure${limit ? `, but ${limit}` : ""}; start it with: flotilla start ${node.name}`;
+    }
     case LifecycleAction.PAUSE:
       if (node.state === "dead") throw new UsageError(`${node.name} is not running; start it with: flotilla start ${node.name}`);
       await node.power.pause();

@@ -3,7 +3,7 @@ import type { Effect, InjectedFault } from "@flotilla/control";
 import { isAlive, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { ProcessFault_State } from "@flotilla/rpc/control";
 import type { Cluster } from "../cluster/index.ts";
-import type { NodeHandle } from "../nodes/index.ts";
+import { type NodeHandle, powerFailureLimit } from "../nodes/index.ts";
 
 /** How long to wait for a signal to take effect. */
 const SIGNAL_MS = 500;
@@ -90,7 +90,9 @@ export class NodePowerFault implements InjectedFault {
 
   async effect(): Promise<Effect> {
     const done = this.state === ProcessFault_State.PAUSED ? "paused" : "powered off";
-    return { hits: this.hits, text: this.hits > 0 ? `${done} ${this.node.name}` : `${this.node.name} was not running` };
+    const limit = this.state === ProcessFault_State.PAUSED ? undefined : powerFailureLimit(this.cluster.spec);
+    const text = `${done} ${this.node.name}${limit ? `, but ${limit}` : ""}`;
+    return { hits: this.hits, text: this.hits > 0 ? text : `${this.node.name} was not running` };
   }
 
   async heal(): Promise<void> {

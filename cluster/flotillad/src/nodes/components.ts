@@ -15,6 +15,7 @@ import {
   isIPv6Only,
   type NodeSpec,
   nodeCommand,
+  resourcesOf,
   withFlags,
 } from "@flotilla/cluster-spec";
 import { joinDaemons, type ProcessSpec } from "@flotilla/supervisor";
@@ -23,6 +24,7 @@ import { containerdPaths, findBinary } from "./containerd.ts";
 import type { NodeNamespaces, PidNamespaceMode } from "./driver.ts";
 import { extraKubeletArgs, KUBELET_DEFAULTS, splitKubeletSettings } from "./kubelet-config.ts";
 import { hostPathMappings, type NodeView } from "./node-view.ts";
+import { nodeCgroup } from "./resources.ts";
 
 /**
  * Labels on every Docker container of a cluster. `flotilla kill` and `flotilla down` find the containers by them. The name isn't enough,
@@ -34,9 +36,6 @@ export const nodeContainerLabels = ({ spec, node, layout }: Pick<NodeContext, "s
   ...clusterLabels(spec.name, layout),
   `flotilla.node=${node.name}`,
 ];
-
-/** Name of the parent cgroup of a node's containerd containers. */
-export const containerdCgroup = (layout: Layout, node: string): string => `${layout.cgroup}/${node}`;
 
 export interface NodeContext {
   /** The current spec. A later `flotilla up` may change it, so don't keep a copy. */
@@ -101,7 +100,7 @@ function processSpec(
     env: componentEnv(context.install, component, context.spec),
     logFile: join(paths.logs, `${component}.log`),
     recordFile: join(paths.run, `${component}.json`),
-    started: (pid) => joinDaemons(context.layout.cgroup, pid),
+    started: (pid) => joinDaemons(nodeCgroup(context.layout, context.node), pid),
   };
 }
 
@@ -118,7 +117,7 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
     `--cni-conf-dir=${paths.cniConf}`,
     `--cni-bin-dir=${context.cniBinDir}`,
     `--image-dir=${context.layout.images}`,
-    `--cgroup-parent=${context.layout.cgroup}`,
+    `--cgroup-parent=${nodeCgroup(context.layout, context.node)}`,
     `--image-store=${context.layout.imageStore}`,
     `--registries-config=${context.layout.registriesFile}`,
     `--docker-config=${context.registries.dockerConfig}`,
@@ -137,11 +136,13 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
 }
 
 /**
- * Eviction thresholds so low that pods are only evicted when the control plane itself is at risk. All nodes share the host's disk, which
- * may be nearly full of the user's files, so upstream's threshold of 10 % would immediately evict all pods of a new cluster. The pressure
- * transition period is 30 seconds instead of upstream's five minutes.
+ * A node with a disk size has upstream's eviction thresholds. Any other may be on a host disk that is nearly full of the user's files, where
+ * a threshold of 10 % would immediately evict all pods. The pressure transition period is 30 seconds instead of upstream's five minutes.
  */
-const EVICTION_FLAGS = ["--eviction-hard=memory.available<100Mi,nodefs.available<50Mi", "--eviction-pressure-transition-period=30s"];
+const evictionFlags = ({ spec, node }: NodeContext): string[] => [
+  `--eviction-hard=memory.available<100Mi,${resourcesOf(spec, node).disk ? "nodefs.available<10%,nodefs.inodesFree<5%" : "nodefs.available<50Mi"}`,
+  "--eviction-pressure-transition-period=30s",
+];
 /** The kubelet only garbage collects containerd's images. Docker's images belong to the user, and the process runtime collects its own. */
 const imageGcFlags = (runtime: ClusterSpec["runtime"]): string[] =>
   runtime === "containerd" ? IMAGE_GC_FLAGS : ["--image-gc-high-threshold=100"];
@@ -152,7 +153,7 @@ function runtimeEndpoints({ spec, node, layout }: NodeContext, paths: NodeLayout
   return [
     `--container-runtime-endpoint=unix://${containerdPaths(paths).socket}`,
     `--runtime-handler-endpoints=process=unix://${paths.criSocket}`,
-    `--cgroup-root=/${containerdCgroup(layout, node.name)}`,
+    `--cgroup-root=/${nodeCgroup(layout, node)}`,
   ];
 }
 
@@ -215,7 +216,8 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token volume would then be empty.
     `--secrets-in-memory=${spec.runtime !== "docker"}`,
     `--parallel-starts-dir=${context.layout.starts}`,
-    ...EVICTION_FLAGS,
+    ...(spec.dockerCgroupProblem ? [] : [`--node-cgroup=/${nodeCgroup(context.layout, node)}`]),
+    ...evictionFlags(context),
     ...imageGcFlags(spec.runtime),
     ...(isControlPlane ? [...failoverArgs(spec, "control-plane-kubelet"), "--static-pod-runtime-handler=process"] : []),
     // The cloud provider's network has the routes to other nodes' pods.

@@ -1,9 +1,9 @@
-import { accessSync, chmodSync, constants, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { accessSync, constants, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { joinHostPort, shellQuote, unlessErrorCode } from "@flotilla/base";
 import type { NodeLayout } from "@flotilla/cluster-spec";
 import { gatewayOf, type Install, type Network, nodeCommand } from "@flotilla/cluster-spec";
-import { lowestOomScoreAdj } from "@flotilla/process";
+import { lowestOomScoreAdj, replaceFile } from "@flotilla/process";
 
 /** The address of the registry mirror (`serveMirror`) in the node network. */
 export const mirrorOf = (network: Network): string => joinHostPort(gatewayOf(network), 5000);
@@ -45,7 +45,7 @@ export function writeContainerdFiles(layout: NodeLayout, install: Install, cniBi
   const paths = containerdPaths(layout);
   const write = (file: string, text: string) => {
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, text);
+    replaceFile(file, text, file.startsWith(paths.cniBin) ? 0o755 : 0o666);
   };
   write(paths.config, config(paths, findBinary("runc", install.path) ?? "runc"));
   write(join(paths.registries, "_default/hosts.toml"), `server = "http://${mirrorOf(network)}"\n\n[host]\n`);
@@ -54,7 +54,6 @@ export function writeContainerdFiles(layout: NodeLayout, install: Install, cniBi
   const quoted = nodeCommand(install, "cni").map(shellQuote);
   write(join(paths.cniBin, "flotilla"), `#!/bin/sh\nexec ${quoted.join(" ")}\n`);
   write(join(paths.cniBin, "loopback"), LOOPBACK);
-  for (const name of ["flotilla", "loopback"]) chmodSync(join(paths.cniBin, name), 0o755);
 }
 
 /** containerd calls this plugin for every pod, in addition to the configured ones. */
@@ -87,6 +86,7 @@ disable = true
 sandbox_image = "${PAUSE.repository}:${PAUSE.tag}"
 netns_mounts_under_state_dir = true
 tolerate_missing_hugetlb_controller = true
+image_pull_with_sync_fs = true
 restrict_oom_score_adj = ${lowestOomScoreAdj() > -1000}
 
 [plugins."io.containerd.grpc.v1.cri".cni]
@@ -127,8 +127,8 @@ export function removeContainerdLeftovers(layout: NodeLayout): void {
   }
 }
 
-/** Error codes which show that a path wasn't left by our containerd. */
-const FOREIGN_FILE_ERRORS = ["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM"];
+/** Error codes which show that a path wasn't left by our containerd, or that the node's disk has failed. */
+const FOREIGN_FILE_ERRORS = ["ENOENT", "ENOTDIR", "EISDIR", "EACCES", "EPERM", "EIO"];
 
 const listed = (dir: string): string[] => unlessErrorCode(FOREIGN_FILE_ERRORS, () => readdirSync(dir)) ?? [];
 const read = (file: string): string => unlessErrorCode(FOREIGN_FILE_ERRORS, () => readFileSync(file, "utf8")) ?? "";

@@ -10,6 +10,8 @@ export type PidNamespaceMode = "member" | "exec";
 export interface NodeNamespaces {
   /** Returns the command prefix that runs a process on a node. Without a view, it only joins the network and UTS namespaces. */
   enter(node: NodeSpec, view?: PidNamespaceMode): string[];
+  /** Sets a node's link to the bridge up or down. While it is down, nothing that the node sends arrives, and nothing responds for it. */
+  setLink(node: NodeSpec, state: "up" | "down"): Promise<void>;
   /** Identifies a node's network namespace by the link target of /proc/PID/ns/net; undefined if the node has none. */
   network(node: NodeSpec): string | undefined;
   /** Returns the file of a node's PID namespace, creating it if needed. Undefined if the node shares this process's namespace. */

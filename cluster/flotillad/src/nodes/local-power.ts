@@ -1,11 +1,15 @@
 import { mkdirSync } from "node:fs";
-import { type Clock, type Logger, parseDuration } from "@flotilla/base";
-import { nodeDirs } from "@flotilla/cluster-spec";
+import { quantityValue } from "@flotilla/api";
+import { type Clock, type Logger, Mutex, parseDuration } from "@flotilla/base";
+import { nodeDirs, resourcesOf } from "@flotilla/cluster-spec";
 import { type ProcessId, signal } from "@flotilla/process/proc.ts";
-import { cgroupProcesses, nodeProcesses, type Supervised, type SystemContainers, terminateProcess } from "@flotilla/supervisor";
-import { containerdCgroup, type NodeContext, nodeContainerLabels } from "./components.ts";
+import { cgroupProcesses, NodeDisk, nodeProcesses, type Supervised, type SystemContainers, terminateProcess } from "@flotilla/supervisor";
+import { type NodeContext, nodeContainerLabels } from "./components.ts";
+import { forgetConnections } from "./connections.ts";
+import { defaultDisk_bytes } from "./disk-support.ts";
 import { type Docker, eachContainer } from "./docker.ts";
 import type { Power, PowerState } from "./power.ts";
+import { applyResources, nodeCgroup } from "./resources.ts";
 import { shareMounts } from "./share-mounts.ts";
 
 /** Grace period for processes when a node is stopped. After that they are killed. */
@@ -19,6 +23,8 @@ export class LocalPower implements Power {
   private readonly deps: { clock: Clock; log: Logger; docker: Docker };
   private readonly supervised: readonly Supervised[];
   private readonly containers: SystemContainers;
+  /** Serializes everything that mounts or unmounts the disk. */
+  private readonly mutex = new Mutex();
   private paused = false;
   private up = false;
   /** False until this flotillad starts or stops the node. Until then, a previous flotillad's processes may be running on it. */
@@ -41,27 +47,88 @@ export class LocalPower implements Power {
     return !this.up ? "dead" : this.paused ? "paused" : "running";
   }
 
+  get hasFailedDisk(): boolean {
+    return this.up && this.disk?.state === "failed";
+  }
+
+  prepareDisk(): Promise<void> {
+    return this.mutex.runExclusive(() => {
+      if (this.hasFailedDisk) {
+        this.up = false;
+        this.paused = false;
+      }
+      return this.mountDisk();
+    });
+  }
+
   async start(): Promise<void> {
     if (this.up) return;
     this.touched = true;
-    for (const dir of nodeDirs(this.paths)) mkdirSync(dir, { recursive: true });
     this.up = true;
-    await shareMounts(this.paths.kubelet, this.deps.log);
+    try {
+      await this.mutex.runExclusive(() => this.boot());
+    } catch (error) {
+      this.up = false;
+      throw error;
+    }
+  }
+
+  private async boot(): Promise<void> {
+    const { spec, node, layout, hosts } = this.context;
+    await this.mountDisk();
+    for (const dir of nodeDirs(this.paths)) mkdirSync(dir, { recursive: true });
+    applyResources(layout, spec, node);
+    await Promise.all([shareMounts(this.paths.kubelet, this.deps.log), hosts.setLink(node, "up")]);
     if (!this.up) return; // it was powered off in the meantime
     for (const process of this.supervised) process.start();
   }
 
-  async kill(): Promise<void> {
+  private async mountDisk(): Promise<void> {
+    const { disk } = this;
+    if (!disk) return;
+    if (disk.state === "missing") {
+      const size = resourcesOf(this.context.spec, this.context.node).disk;
+      await disk.create(size ? quantityValue(size) : defaultDisk_bytes(this.context.layout));
+    }
+    if (disk.state === "unmounted") await disk.mount();
+    if (disk.state === "failed") await this.recoverDisk(disk);
+  }
+
+  /** The host's disk was full, or a previous flotillad crashed during a power failure. */
+  private async recoverDisk(disk: NodeDisk): Promise<void> {
+    this.deps.log.warn("the node's disk has failed; restarting the node");
+    // Their records may be unreadable, but the daemons are also found in the node's network namespace.
+    await Promise.allSettled(this.supervised.map((process) => process.stop(0)));
+    await this.killAll(this.residents());
+    await disk.remount();
+  }
+
+  kill(): Promise<void> {
     this.touched = true;
     this.up = false;
     this.paused = false;
-    await Promise.all([
-      ...this.supervised.map((process) => process.stop(0)),
-      this.terminateRemaining(0),
-      this.eachContainer((id) => this.deps.docker.kill(id)),
-    ]);
+    return this.mutex.runExclusive(async () => {
+      const { node, hosts } = this.context;
+      // A pod's processes can only be identified while its pause process runs.
+      const victims = this.residents();
+      const isOn = victims.length > 0;
+      // The order matters: a dying process closes its connections, and unmounting a container's root syncs the disk.
+      if (isOn) await hosts.setLink(node, "down");
+      if (isOn) this.disk?.cutPower();
+      await Promise.all([Promise.allSettled(this.supervised.map((process) => process.stop(0))), this.killAll(victims)]);
+      if (!isOn) return;
+      await Promise.all([
+        forgetConnections(hosts.enter(node)).catch((error) => this.deps.log.warn("peers may still see connections close", { error })),
+        this.disk?.remount(),
+      ]);
+    });
+  }
+
+  private async killAll(victims: readonly ProcessId[]): Promise<void> {
+    const kill = (all: readonly ProcessId[]) => Promise.all(all.map((id) => terminateProcess(this.deps.clock, id, 0)));
+    await Promise.all([kill(victims), this.eachContainer((id) => this.deps.docker.kill(id))]);
     // A process that was just being started may have been missed.
-    await this.terminateRemaining(0);
+    await kill(this.residents());
   }
 
   async quiesce(): Promise<void> {
@@ -81,6 +148,7 @@ export class LocalPower implements Power {
     await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
     await Promise.all([this.terminateRemaining(STOP_GRACE_MS), this.eachContainer((id) => this.deps.docker.kill(id))]);
     await this.terminateRemaining(0);
+    await this.mutex.runExclusive(() => this.disk?.sync());
   }
 
   async pause(): Promise<void> {
@@ -100,13 +168,20 @@ export class LocalPower implements Power {
     return this.context.layout.node(this.context.node.name);
   }
 
-  private allProcesses(): ProcessId[] {
-    const daemons = this.supervised.flatMap((process) => process.process ?? []);
+  private get disk(): NodeDisk | undefined {
+    const { spec, node, layout } = this.context;
+    return spec.nodeStorage?.kind === "disk" ? new NodeDisk(layout.nodeDisk(node.name), this.paths.root, this.deps.log) : undefined;
+  }
+
+  /** Finds the node's processes without reading its disk. Docker's containers are left to Docker. */
+  private residents(): ProcessId[] {
     const { spec, node, layout, hosts } = this.context;
-    const rest = spec.runtime === "containerd" ? cgroupProcesses(containerdCgroup(layout, node.name)) : [];
-    const all = new Map([...daemons, ...nodeProcesses(hosts.network(node), this.paths.cri), ...rest].map((id) => [id.pid, id]));
-    all.delete(process.pid);
-    return [...all.values()];
+    const inCgroup = spec.runtime === "docker" ? [] : cgroupProcesses(nodeCgroup(layout, node));
+    return distinct([...nodeProcesses(hosts.network(node), this.paths.cri), ...inCgroup]);
+  }
+
+  private allProcesses(): ProcessId[] {
+    return distinct([...this.supervised.flatMap((process) => process.process ?? []), ...this.residents()]);
   }
 
   private async terminateRemaining(grace_ms: number): Promise<void> {
@@ -117,6 +192,9 @@ export class LocalPower implements Power {
     if (this.context.spec.runtime === "docker") await eachContainer(this.deps, nodeContainerLabels(this.context), act);
   }
 }
+
+const distinct = (all: readonly ProcessId[]): ProcessId[] =>
+  [...new Map(all.map((id) => [id.pid, id])).values()].filter(({ pid }) => pid !== process.pid);
 
 /** Returns the graceful node shutdown period that the kubelet's flags configure. */
 function shutdownPeriod_ms({ spec, node }: NodeContext): number {

@@ -131,7 +131,15 @@ export class NetnsDriver implements Driver {
     return { network: this.networkFile(undefined), device: `m-${name}` };
   }
 
+  async setLink(node: NodeSpec, state: "up" | "down"): Promise<void> {
+    await run([...this.enter(undefined), "ip", "link", "set", this.bridgePort(node).device, state]);
+  }
+
   async remove(node: NodeSpec): Promise<void> {
+    // A socket that is still closing would keep the namespace and its veth pair alive, and a new node couldn't get the name.
+    await run([...this.enter(undefined), "ip", "link", "delete", this.bridgePort(node).device]).catch((error) =>
+      this.log.debug("a node had no veth pair to delete", { node: node.name, error }),
+    );
     this.processNamespaces.remove(node.name);
     await this.unpin(node.name);
   }

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
+import { resourcesOf } from "@flotilla/cluster-spec";
 import type { NodeService, NodeServiceRequest, NodeShellReply } from "@flotilla/rpc/control";
 import { containerLogs, isPaused, Supervised, SystemContainers } from "@flotilla/supervisor";
 import { kubeletConfig, type NodeContext, nodeProcessSpecs, type ServiceSpec } from "./components.ts";
@@ -71,9 +72,10 @@ export class NodeHandle {
     if (this.state === "running") for (const service of this.supervised) service.start();
   }
 
-  /** The kubelet's command line and configuration. It must be restarted when they change. */
+  /** The kubelet's command line and configuration, and the size of its node. It must be restarted when they change. */
   get kubeletSettings(): string {
-    return `${this.find("kubelet")?.spec.argv().join(" ")}\n${kubeletConfig(this.context)}`;
+    const { spec, node } = this.context;
+    return JSON.stringify([this.find("kubelet")?.spec.argv(), kubeletConfig(this.context), resourcesOf(spec, node)]);
   }
 
   /** The file of the node's PID namespace, if it has one. */

@@ -5,16 +5,17 @@ import { type ClusterSpec, type Install, installDirsOf, type NodeSpec, nodesOf }
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
-import { CLUSTER_WEIGHT, NODE_WEIGHT, removeCgroups, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
+import { CLUSTER_WEIGHT, NodeDisk, removeCgroups, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
 import { loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
-import { containerdCgroup, kubeletConfig, type NodeContext, nodeContainerLabels } from "./components.ts";
+import { kubeletConfig, type NodeContext, nodeContainerLabels } from "./components.ts";
 import { removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
 import { removeContainers } from "./docker.ts";
 import type { NodeNamespaces } from "./driver.ts";
 import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
 import { type PrepareResult, prepareNode } from "./prepare.ts";
 import { nodeResolvConf } from "./resolv-conf.ts";
+import { nodeCgroup } from "./resources.ts";
 import { writeSystemFiles } from "./system-files.ts";
 
 export interface ProvisionerDeps extends NodeHandleDeps {
@@ -58,10 +59,7 @@ export class NodeProvisioner {
     const { install, cniBinDir } = this.deps;
     const spec = this.spec();
     const layout = this.layout.node(name);
-    if (spec.runtime === "containerd") {
-      writeContainerdFiles(layout, install, cniBinDir, spec.network);
-      setCgroupWeight(containerdCgroup(this.layout, name), NODE_WEIGHT);
-    }
+    if (spec.runtime === "containerd") writeContainerdFiles(layout, install, cniBinDir, spec.network);
     const context = this.context(name);
     writeSystemFiles(context);
     const cas = this.cas();
@@ -91,7 +89,8 @@ export class NodeProvisioner {
     await this.removeContainers(name);
     await unmountForRemoval(paths.root, log);
     removeContainerdLeftovers(paths);
-    await removeCgroups(clock, containerdCgroup(this.layout, name));
+    await removeCgroups(clock, nodeCgroup(this.layout, this.find(name)));
+    await new NodeDisk(this.layout.nodeDisk(name), paths.root, log).remove();
     await removeTree(paths.root);
   }
 

@@ -2,8 +2,9 @@ import type { StorageClass } from "@flotilla/api";
 import type { AddonConfig } from "./objects.ts";
 
 /**
- * The default StorageClass. As in kind, it is named "standard", and a volume is a directory on the node of the claim's first consumer. A
- * default class that users install overrides it, because the newest default wins.
+ * The default StorageClass. As in kind, it is named "standard", and a volume is a directory on the node of the claim's first consumer. If
+ * nodes can mount loop devices, the directory holds a file system of the claim's size.
+ * A default class that users install overrides it, because the newest default wins.
  */
 export function standardStorageClass(config: Pick<AddonConfig, "nodesDir" | "image"> & Partial<Pick<AddonConfig, "spec">>): StorageClass {
   return {
@@ -14,6 +15,7 @@ export function standardStorageClass(config: Pick<AddonConfig, "nodesDir" | "ima
     parameters: {
       nodePath: config.spec?.multiHost ? "/var/lib/flotilla/volumes" : `${config.nodesDir}/$(NODE_NAME)/var/lib/volumes`,
       helperImage: config.image("kube-proxy"),
+      ...(config.spec?.nodeStorage?.kind === "disk" && { fsType: "ext4" }),
     },
     reclaimPolicy: "Delete",
     volumeBindingMode: "WaitForFirstConsumer",

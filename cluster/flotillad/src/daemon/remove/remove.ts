@@ -52,8 +52,9 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
   await removeTree(layout.clusterFile);
   await killAll(clock, () => [...supervised(), ...inNamespaces()]);
   await deps.hostLink?.close(spec?.network ?? ANY_NETWORK);
-  await unmountForRemoval(layout.state, log);
   for (const name of nodeNames(layout)) removeContainerdLeftovers(layout.node(name));
+  // This frees the loop devices of node disks and volumes, too.
+  await unmountForRemoval(layout.state, log);
   await removeCgroups(clock, layout.cgroup);
   await removeSharedImages(layout, log, docker);
   await removeOwnedDirectory(layout.state, CLUSTER_DIRECTORY);

@@ -6,7 +6,7 @@ import type { ClusterConfig } from "@flotilla/rpc/control";
 import { initialSpec } from "../../config/index.ts";
 import { type DockerFacts, diagnose, dockerProblem, type Finding, inspectDocker, inspectHost } from "../../doctor/index.ts";
 import { clusterRanges, routedRanges } from "../../egress/index.ts";
-import type { Docker } from "../../nodes/index.ts";
+import { type Docker, dockerCgroupProblem, dockerResourceProblem } from "../../nodes/index.ts";
 
 export interface PreflightDeps {
   install: Install;
@@ -38,9 +38,12 @@ export async function planCluster(
     dockerFor(layout, requestedRuntime ?? "docker", config.dockerEndpoint, deps),
     routedRanges(),
   ]);
-  const noDocker = docker && dockerProblem(docker, deps.isRoot)?.message;
   const taken = [...routes, ...clusterRanges(dirname(layout.state))];
-  const spec = initialSpec(config, requested, requestedRuntime ?? (noDocker ? "process" : "docker"), taken);
+  const initial = initialSpec(config, requested, requestedRuntime ?? "docker", taken);
+  const cgroupProblem = docker?.state === "running" ? dockerCgroupProblem(docker.engine.cgroupDriver) : undefined;
+  const preferred = cgroupProblem ? { ...initial, dockerCgroupProblem: cgroupProblem } : initial;
+  const noDocker = docker && (dockerProblem(docker, deps.isRoot)?.message ?? dockerResourceProblem(preferred));
+  const spec: ClusterSpec = noDocker && !requestedRuntime ? { ...initial, runtime: "process" } : preferred;
   const facts = await inspectHost({ ...deps, path: deps.install.path, layout, spec, isRunning: false, docker });
   return { spec, runtimeNote: requestedRuntime ? "" : (noDocker ?? `at ${config.dockerEndpoint}`), findings: diagnose(facts) };
 }

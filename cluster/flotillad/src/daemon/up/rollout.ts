@@ -2,7 +2,7 @@ import { type Clock, sleep } from "@flotilla/base";
 import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
-import { ComponentFailedError, type NodeHandle } from "../../nodes/index.ts";
+import { applyResources, ComponentFailedError, type NodeHandle } from "../../nodes/index.ts";
 import { pollUntil, readyzOnNode } from "./wait.ts";
 
 const KUBELET_GRACE_MS = 5000;
@@ -18,9 +18,13 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
   const before = cluster.spec;
   const running = cluster.all().filter((node) => node.state === "running");
   const settings = new Map(running.map((node) => [node, node.kubeletSettings]));
+  const resizeNodes = () => {
+    for (const node of running) applyResources(cluster.layout, cluster.spec, node.context.node);
+  };
   cluster.change(spec);
   const touched: string[] = [];
   try {
+    resizeNodes();
     for (const { name } of controlPlanesOf(spec)) {
       const node = running.find((other) => other.name === name);
       if (!node) continue;
@@ -38,6 +42,7 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
     );
   } catch (error) {
     cluster.change(before);
+    resizeNodes();
     for (const name of touched) cluster.prepare(name, false);
     for (const node of running) if (settings.get(node) !== node.kubeletSettings) await node.find("kubelet")!.restart(KUBELET_GRACE_MS);
     throw new Error(`${(error as Error).message}. The change was rolled back`, { cause: error });

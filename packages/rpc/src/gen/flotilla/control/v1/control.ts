@@ -85,6 +85,12 @@ export interface ClusterConfig {
   cloudZones: string[];
   federation: boolean;
   grpcTransport: string;
+  nodeResources: { [key: string]: string };
+}
+
+export interface ClusterConfig_NodeResourcesEntry {
+  key: string;
+  value: string;
 }
 
 export interface FlagChange {
@@ -1308,6 +1314,7 @@ function createBaseClusterConfig(): ClusterConfig {
     cloudZones: [],
     federation: false,
     grpcTransport: "",
+    nodeResources: {},
   };
 }
 
@@ -1358,6 +1365,9 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     if (message.grpcTransport !== "") {
       writer.uint32(122).string(message.grpcTransport);
     }
+    globalThis.Object.entries(message.nodeResources).forEach(([key, value]: [string, string]) => {
+      ClusterConfig_NodeResourcesEntry.encode({ key: key as any, value }, writer.uint32(162).fork()).join();
+    });
     return writer;
   },
 
@@ -1494,6 +1504,17 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
             message.grpcTransport = reader.string();
             continue;
           }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            const entry20 = ClusterConfig_NodeResourcesEntry.decode(reader, reader.uint32());
+            if (entry20.value !== undefined) {
+              message.nodeResources[entry20.key] = entry20.value;
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1526,6 +1547,82 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     message.cloudZones = object.cloudZones?.map((e) => e) || [];
     message.federation = object.federation ?? false;
     message.grpcTransport = object.grpcTransport ?? "";
+    message.nodeResources = (globalThis.Object.entries(object.nodeResources ?? {}) as [string, string][]).reduce(
+      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
+        if (value !== undefined) {
+          acc[key] = globalThis.String(value);
+        }
+        return acc;
+      },
+      {},
+    );
+    return message;
+  },
+};
+
+function createBaseClusterConfig_NodeResourcesEntry(): ClusterConfig_NodeResourcesEntry {
+  return { key: "", value: "" };
+}
+
+export const ClusterConfig_NodeResourcesEntry: MessageFns<ClusterConfig_NodeResourcesEntry> = {
+  encode(message: ClusterConfig_NodeResourcesEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ClusterConfig_NodeResourcesEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseClusterConfig_NodeResourcesEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ClusterConfig_NodeResourcesEntry>): ClusterConfig_NodeResourcesEntry {
+    return ClusterConfig_NodeResourcesEntry.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ClusterConfig_NodeResourcesEntry>): ClusterConfig_NodeResourcesEntry {
+    const message = createBaseClusterConfig_NodeResourcesEntry();
+    message.key = object.key ?? "";
+    message.value = object.value ?? "";
     return message;
   },
 };

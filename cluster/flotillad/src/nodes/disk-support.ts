@@ -1,0 +1,68 @@
+import { mkdirSync, readFileSync, statfsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Logger } from "@flotilla/base";
+import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
+import { CommandError } from "@flotilla/process/command.ts";
+import { namespaceOf } from "@flotilla/process/proc.ts";
+import { allPids, inspect, NodeDisk, seesDirectory } from "@flotilla/supervisor";
+
+const GIB = 2 ** 30;
+/** Images are sparse. If the host's disk fills up, they fail with I/O errors, where a directory would only be full. */
+const FREE_BYTES_MIN = 4 * GIB;
+const DEFAULT_DISK_BYTES_MAX = 100 * GIB;
+
+/** Returns the free space of the file system that has this path. */
+export const freeSpace_bytes = (path: string): number => {
+  const { bavail, bsize } = statfsSync(path);
+  return bavail * bsize;
+};
+
+/** The size of a new disk whose size the user hasn't chosen: the host's free space, within bounds. */
+export const defaultDisk_bytes = (layout: Layout): number =>
+  Math.min(DEFAULT_DISK_BYTES_MAX, Math.max(FREE_BYTES_MIN, freeSpace_bytes(layout.state)));
+
+/** Decides whether the nodes of a new cluster get disks of their own, by mounting a small one. */
+export async function chooseNodeStorage(layout: Layout, spec: ClusterSpec, log: Logger): Promise<NonNullable<ClusterSpec["nodeStorage"]>> {
+  const reason = knownProblem(layout, spec) ?? (await mountProblem(layout, log));
+  return reason ? { kind: "directory", reason } : { kind: "disk" };
+}
+
+function knownProblem(layout: Layout, spec: ClusterSpec): string | undefined {
+  if (process.getuid?.() !== 0) return "loop devices need root";
+  // A container's /dev is a copy, in which new loop devices don't appear.
+  if (!/^\S+ \/dev devtmpfs /m.test(readFileSync("/proc/self/mounts", "utf8"))) return "this container has no loop devices";
+  if (freeSpace_bytes(layout.state) < FREE_BYTES_MIN) return `${dirname(layout.state)} had less than ${FREE_BYTES_MIN / GIB} GiB free`;
+  if (spec.runtime === "docker" && !dockerSeesMounts(spec.dockerEndpoint)) return "the Docker daemon doesn't see this host's mounts";
+  return undefined;
+}
+
+/** Whether a Docker daemon runs in this process's mount namespace. Otherwise it would bind empty directories into containers. */
+function dockerSeesMounts(endpoint: string): boolean {
+  const socket = endpoint.replace(/^unix:\/\//, "");
+  const daemons = allPids().filter((pid) => inspect(() => readFileSync(`/proc/${pid}/comm`, "utf8")) === "dockerd\n");
+  const candidates = daemons.filter((pid) => seesDirectory(pid, socket, socket));
+  return candidates.length > 0 && candidates.every((pid) => namespaceOf(pid, "mnt") === namespaceOf("self", "mnt"));
+}
+
+async function mountProblem(layout: Layout, log: Logger): Promise<string | undefined> {
+  mkdirSync(layout.run, { recursive: true });
+  const disk = new NodeDisk(join(layout.run, "probe.img"), join(layout.run, "probe"), log);
+  try {
+    await disk.remove();
+    await disk.create(0);
+    await disk.mount();
+    return disk.state === "mounted" ? undefined : "/sys doesn't list loop devices";
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    if (error.code === "ENOENT") return "e2fsprogs is not installed";
+    return `a loop device could not be mounted: ${error.printed.split("\n")[0]}`;
+  } finally {
+    await disk.remove();
+  }
+}
+
+/** Describes what a power failure can't do to this cluster's nodes, or returns undefined if it does everything. */
+export function powerFailureLimit({ nodeStorage, cloud }: ClusterSpec): string | undefined {
+  if (nodeStorage?.kind === "disk") return cloud && "unsynced writes to cloud volumes were not lost";
+  return `unsynced writes were not lost, because the node has no disk of its own${nodeStorage ? ` (${nodeStorage.reason})` : ""}`;
+}

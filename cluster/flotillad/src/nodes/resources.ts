@@ -1,0 +1,96 @@
+import { readFileSync } from "node:fs";
+import { availableParallelism, totalmem } from "node:os";
+import { quantityMilliValue, quantityValue } from "@flotilla/api";
+import {
+  amountProblem,
+  type ClusterSpec,
+  type Layout,
+  type NodeSpec,
+  RESOURCE_FLAGS,
+  RESOURCE_NAMES,
+  type ResourceName,
+  resourcesOf,
+  SpecError,
+} from "@flotilla/cluster-spec";
+import { cgroupLimitsProblem, limitNodeCgroup, setCgroupWeight } from "@flotilla/supervisor";
+
+/**
+ * CPU weights, relative to one regular process. A control plane node has about the sum of its pods' requests. All workers together have
+ * less, so that neither user pods nor a large number of kubelets can starve the control plane.
+ */
+const CONTROL_PLANE_WEIGHT = 0.75;
+const ALL_WORKERS_WEIGHT = 0.5;
+
+const workersCgroup = (layout: Layout): string => `${layout.cgroup}/workers`;
+
+/** The cgroup that contains a node's daemons and pods. The prefix avoids the names of a cgroup's own files, such as "tasks". */
+export const nodeCgroup = (layout: Layout, { name, role }: NodeSpec): string =>
+  `${role === "worker" ? workersCgroup(layout) : layout.cgroup}/node-${name}`;
+
+/** Creates a node's cgroup and sets its limits according to the spec. Idempotent. @throws Error if a limit can't be set */
+export function applyResources(layout: Layout, spec: ClusterSpec, node: NodeSpec): void {
+  const { cpu, memory } = resourcesOf(spec, node);
+  limitNodeCgroup(nodeCgroup(layout, node), {
+    cpu_millicores: cpu === undefined ? undefined : quantityMilliValue(cpu),
+    memory_bytes: memory === undefined ? undefined : quantityValue(memory),
+  });
+  if (node.role === "worker") setCgroupWeight(workersCgroup(layout), ALL_WORKERS_WEIGHT);
+  else setCgroupWeight(nodeCgroup(layout, node), CONTROL_PLANE_WEIGHT);
+}
+
+/** Returns why Docker's containers can't be placed in their node's cgroup, or undefined if they can. */
+export function dockerCgroupProblem(driver: string): string | undefined {
+  if (driver !== "cgroupfs") return `Docker's cgroup driver is ${driver}`;
+  return readFileSync("/proc/1/cgroup", "utf8").includes(":/..") ? "this container sees other cgroups than Docker" : undefined;
+}
+
+/** Returns why the Docker runtime can't enforce the resources of these nodes, or undefined if it can. */
+export function dockerResourceProblem(spec: ClusterSpec): string | undefined {
+  const limited = RESOURCE_NAMES.filter((name) => spec.nodes.some((node) => resourcesOf(spec, node)[name] !== undefined));
+  return limited.map((name) => dockerObstacle(spec, name)).find((problem) => problem !== undefined);
+}
+
+const dockerObstacle = (spec: ClusterSpec, name: ResourceName): string | undefined =>
+  name === "disk" ? "Docker keeps containers' files on the host's disk" : spec.dockerCgroupProblem;
+
+/** The size of the host, and what keeps it from enforcing limits. */
+export interface ResourceHost {
+  cpus: number;
+  memory_bytes: number;
+  cgroupProblem(): string | undefined;
+}
+
+export const thisHost = (layout: Layout): ResourceHost => ({
+  cpus: availableParallelism(),
+  memory_bytes: totalmem(),
+  cgroupProblem: () => cgroupLimitsProblem(layout.cgroup),
+});
+
+/** @throws SpecError if a node has resources that are invalid or can't be enforced on this host */
+export function checkResources(spec: ClusterSpec, host: ResourceHost): void {
+  for (const node of spec.nodes) {
+    for (const name of RESOURCE_NAMES) {
+      const amount = resourcesOf(spec, node)[name];
+      if (amount === undefined) continue;
+      const problem = amountProblem(name, amount, node.role) ?? enforcementProblem(spec, host, name, amount);
+      const source = node.resources?.[name] === undefined ? RESOURCE_FLAGS[name] : `${node.name}: resources.${name}`;
+      if (problem) throw new SpecError(`${source} ${amount}: ${problem}`);
+    }
+  }
+}
+
+function enforcementProblem(spec: ClusterSpec, host: ResourceHost, name: ResourceName, amount: string): string | undefined {
+  const unenforceable = (reason: string | undefined) => reason && `can't be enforced, because ${reason}`;
+  const withDocker = spec.runtime === "docker" && dockerObstacle(spec, name);
+  if (withDocker) return unenforceable(`${withDocker}. Use --runtime process`);
+  if (name === "disk") {
+    return spec.nodeStorage?.kind === "disk"
+      ? undefined
+      : unenforceable(spec.nodeStorage?.reason ?? "the nodes have no disks of their own");
+  }
+  if (name === "cpu" && quantityMilliValue(amount) > host.cpus * 1000) return `the host has only ${host.cpus} CPUs`;
+  if (name === "memory" && quantityValue(amount) > host.memory_bytes) {
+    return `the host has only ${Math.floor(host.memory_bytes / 2 ** 20)}Mi of memory`;
+  }
+  return unenforceable(host.cgroupProblem());
+}
