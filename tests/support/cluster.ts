@@ -2,9 +2,11 @@ import { spawn } from "node:child_process";
 import { chownSync, copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { silentLogger } from "@flotilla/base";
 import { systemClock } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
 import { ControlService, type StatusReply } from "@flotilla/rpc/control";
+import { NodeDisk } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
 import { kubectl, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
 import { keepLogs } from "./logs.ts";
@@ -42,6 +44,14 @@ export class TestCluster {
   async useSmallDisk(size: string): Promise<void> {
     mkdirSync(this.stateDir);
     await ok("mount", ["-t", "tmpfs", "-o", `size=${size}`, "tmpfs", this.stateDir]);
+    this.hasOwnDisk = true;
+  }
+
+  /** Like `useSmallDisk`, for sizes that don't fit in memory. It needs loop devices. */
+  async useSparseDisk(size_bytes: number): Promise<void> {
+    const disk = new NodeDisk(join(this.home, "host.img"), this.stateDir, silentLogger);
+    await disk.create(size_bytes);
+    await disk.mount();
     this.hasOwnDisk = true;
   }
 

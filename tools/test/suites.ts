@@ -17,6 +17,7 @@ export const SUITES = {
   image: "deploy/Dockerfile, built without Docker Hub",
   ipv6: "an IPv6-only cluster",
   packages: "the npm packages, the GitHub Action and the GitLab job",
+  power: "power failures, and nodes with their own CPU, memory and disk",
   recovery: "up and down after damage to a cluster's state",
   volumes: "every kind of volume across updates and restarts, with each runtime",
 };

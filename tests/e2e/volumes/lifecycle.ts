@@ -133,6 +133,11 @@ class VolumePod {
     await this.expect(writtenFiles(value));
   }
 
+  /** Makes what was written survive a power failure. */
+  async sync(): Promise<void> {
+    await this.sh(`set -e; for name in ${WRITABLE.join(" ")}; do dd if=/dev/null of=/sub/$name/value conv=notrunc,fsync; done`);
+  }
+
   async expect(files: Files): Promise<void> {
     const expected = { ...files, ...(this.hasImageVolumes ? { "/whole/image/data/value": "image", "/sub/image/value": "image" } : {}) };
     assert.deepEqual(await this.read(Object.keys(expected)), expected);
@@ -205,6 +210,7 @@ export function volumeLifecycleSuite(runtime: Runtime): void {
     test("after a node restart, all data on disk is still there, and updates go on", async () => {
       await pod.update("v4");
       const previous = await pod.containerId();
+      await pod.sync();
       await pod.cluster.flotilla(["kill", NODE]);
       await pod.cluster.flotilla(["start", NODE]);
       await pod.runsAfter(previous);
@@ -222,7 +228,8 @@ export function volumeLifecycleSuite(runtime: Runtime): void {
       await pod.cluster.quick("delete", "pod", "app");
       await eventually("the pod's directory is removed", () => !existsSync(directory));
       assert.deepEqual(mountsIn(directory), []);
-      for (const volume of [join(pod.host, "host-path"), join(pod.host, "local"), provisioned]) {
+      assert.equal(await ok("debugfs", ["-R", "cat dir/value", join(provisioned, "disk.img")]), "w4");
+      for (const volume of [join(pod.host, "host-path"), join(pod.host, "local")]) {
         assert.equal(readFileSync(join(volume, "dir/value"), "utf8"), "w4", volume);
       }
     });

@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
+import { BUSYBOX } from "../../../support/images.ts";
+import { observePowerFailure } from "../../../support/power-failure.ts";
 import { expectHashesToIncrease, hashes } from "./dockercoins.ts";
 
 interface Victim {
@@ -80,9 +82,10 @@ export function killsSuite(cluster: TestCluster): void {
     });
   }
 
-  test("the pods of a dead worker node are replaced on other nodes after the timeouts", async () => {
+  test("a worker that loses power goes silent, its pods are replaced after the timeouts, and its synced data survives", async () => {
     const pods = await cluster.json("get", "pods", "-l", "app=worker");
     const victim: string = pods.items[0].spec.nodeName;
+    const checks = await observePowerFailure(cluster, BUSYBOX, victim, victim === "worker1" ? "worker2" : "worker1");
     await cluster.flotilla(["kill", victim]);
     await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready=Unknown", "--timeout=5m");
     assert.match(await cluster.kubectl("get", "nodes"), new RegExp(`${victim}\\s+NotReady`));
@@ -96,8 +99,11 @@ export function killsSuite(cluster: TestCluster): void {
     );
     await eventually("the page responds", () => hashes(url));
     await expectHashesToIncrease(url);
+    await checks.expectSilence();
     await cluster.flotilla(["start", victim]);
     await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready", "--timeout=5m");
+    await checks.expectSyncedData();
+    await cluster.quick("delete", "pod", "server", "client", "--wait=false");
   });
 
   test("pause and resume of the etcd leader", async () => {

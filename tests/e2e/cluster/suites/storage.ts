@@ -10,7 +10,7 @@ export function storageSuite(cluster: TestCluster, image: string): void {
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: diary}
-spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 4Mi}}}
 ---
 apiVersion: v1
 kind: Pod
@@ -22,12 +22,15 @@ spec:
   volumes: [{name: d, persistentVolumeClaim: {claimName: diary}}]
 `);
 
-  test("a claim keeps data between pods, and its directory is deleted with it", async () => {
+  test("a claim keeps data between pods, has its size if nodes have disks, and its directory is deleted with it", async () => {
     await useClaim("first", "echo dear diary > /d/page");
     await cluster.quick("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/first", "--timeout=5m");
-    await useClaim("second", "cat /d/page");
+    await useClaim("second", "cat /d/page; dd if=/dev/zero of=/d/big bs=1M count=5 2>&1; true");
     await cluster.quick("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/second", "--timeout=5m");
-    assert.equal((await cluster.kubectl("logs", "second")).trim(), "dear diary");
+    const log = await cluster.kubectl("logs", "second");
+    assert.match(log, /^dear diary\n/);
+    const isSized = (await cluster.json("get", "storageclass", "standard")).parameters.fsType === "ext4";
+    assert.match(log, isSized ? /No space left on device/ : /5\+0 records out/);
     const { spec } = await cluster.json("get", "pvc", "diary");
     const { path } = (await cluster.json("get", "pv", spec.volumeName)).spec.hostPath;
     assert.ok(existsSync(path), path);
