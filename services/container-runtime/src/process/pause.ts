@@ -62,7 +62,7 @@ const notStarted = (why: string) => criErrors.failed("failed to start the sandbo
 function installPause(rootDir: string): string {
   const path = `${realpathSync(rootDir)}/pause`;
   if (!existsSync(path)) {
-    replaceFile(path, pauseBinary());
+    replaceFile(path, pauseBinary(), 0o755);
     chmodSync(path, 0o755);
   }
   return path;
