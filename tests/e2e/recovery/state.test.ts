@@ -105,7 +105,8 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
     assert.ok(await links());
 
     for (const id of processesIn(cluster.home)) if (commandLine(id.pid).includes("flotillad.mjs\0")) signal(id, "SIGSTOP");
-    await ok("find", [state, "-xdev", "-type", "f", "-name", "*.json", "-exec", "truncate", "--size=0", "{}", "+"]);
+    const fileSystems = [state, join(state, "nodes/cp1"), join(state, "nodes/worker1")];
+    await ok("find", [...fileSystems, "-xdev", "-type", "f", "-name", "*.json", "-exec", "truncate", "--size=0", "{}", "+"]);
     rmSync(join(state, "logs"), { recursive: true });
     writeFileSync(join(state, "logs"), "");
     await cluster.flotilla(["down"]);
