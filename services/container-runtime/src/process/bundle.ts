@@ -3,7 +3,7 @@
 // All of it is mounted in a mount namespace that only crun and its monitor are in. Nothing appears on the node, and nothing has to be
 // unmounted: the mounts disappear with these processes, however they exit.
 import { chmodSync, chownSync, closeSync, constants, existsSync, mkdirSync, openSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { criErrors, isNodeRootfs, PAUSE_COMMAND } from "@flotilla/cri";
 import { attachTree, bindMount, cloneTree, kernelAtLeast, MS, mount, mountOverlay } from "@flotilla/linux/mounts.ts";
 import { mknod } from "@flotilla/linux/syscalls.ts";
@@ -28,7 +28,7 @@ export interface BundlePlan {
   overlay: boolean;
   /** Images that `volumes` show. */
   overlays: readonly Overlay[];
-  /** Directories to create in the root file system, for the image's own volumes. These paths have no symlinks. */
+  /** Directories to create in the root file system, for the image's own volumes and the working directory. These paths have no symlinks. */
   directories: readonly string[];
   volumes: readonly Volume[];
   /** The namespaces to join. `path` is /proc/PID/ns/<kind>. */
@@ -144,8 +144,9 @@ function mountRoot({ dir, tree, overlay, overlays, directories, volumes, ids }: 
     describeFailure("mount the image", () => mountOverlay(rootfs, lower, writable));
   } else bindMount(`${dir}/root`, rootfs, { recursive: true });
   for (const directory of directories) {
-    const isNew = describeFailure(`create the volume ${directory}`, () => mkdirSync(rootfs + directory, { recursive: true }));
-    if (isNew && ids) chownSync(rootfs + directory, ids.first, ids.first);
+    const first = describeFailure(`create ${directory}`, () => mkdirSync(rootfs + directory, { recursive: true }));
+    if (!first || !ids) continue;
+    for (let path = rootfs + directory; path.startsWith(first); path = dirname(path)) chownSync(path, ids.first, ids.first);
   }
 }
 

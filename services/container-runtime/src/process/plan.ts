@@ -20,7 +20,7 @@ import { nodeDevices } from "./devices.ts";
 import { type PlannedMount, planImageVolumes } from "./image-volumes.ts";
 import { isPlain, planVolumes } from "./mounts.ts";
 import { shmOf } from "./shm.ts";
-import { BUNDLE, needsNodev, type ProcessInput, type SharedNamespace } from "./spec/input.ts";
+import { BUNDLE, needsNodev, type ProcessInput, type SharedNamespace, type Volume } from "./spec/input.ts";
 import { containerSpec } from "./spec/spec.ts";
 import type { ContainerRecord, SandboxState } from "./state.ts";
 import { idRangeOf } from "./user-namespace.ts";
@@ -59,9 +59,10 @@ export function planContainer(context: ProcessContext, record: ContainerRecord, 
   if (ids && !overlay) throw criErrors.unsupported("pods with their own user namespace need overlayfs, which doesn't work here");
   const tree = rootfsLayersOf(image);
   const { mounts, overlays } = planImageVolumes(dir, mountsOf(context, config, sandbox), record.volumeImages ?? {});
-  const directories = declaredVolumes(record);
-  const declared = directories.map((path) => declaredMount(tree, dir, path));
+  const imageVolumes = declaredVolumes(record);
+  const declared = imageVolumes.map((path) => declaredMount(tree, dir, path));
   const volumes = planVolumes(tree, [...mounts, ...declared], needsNodev({ ...process, ids }));
+  const directories = [...imageVolumes, ...missingWorkdir(tree, cwd, volumes)];
   const namespaces = namespacesToJoin(context, sandbox, process.security);
   const spec = containerSpec({
     ...process,
@@ -116,7 +117,18 @@ function declaredVolumes({ image, config }: ContainerRecord): string[] {
   const { volumes = [] } = image;
   if (volumes.length > IMAGE_VOLUMES_MAX) throw criErrors.invalid(`the image declares more than ${IMAGE_VOLUMES_MAX} volumes`);
   const paths = new Set(volumes.map(resolve));
-  return [...paths].filter((path) => !taken.includes(path) && !/^\/(proc|sys|dev)?(\/|$)/.test(path));
+  return [...paths].filter((path) => !taken.includes(path) && isInRootfs(path));
+}
+
+/** Whether a path is below the root, and not in one of the kernel's file systems. */
+const isInRootfs = (path: string): boolean => !/^\/(proc|sys|dev)?(\/|$)/.test(path);
+
+/** Returns the working directory if it has to be created in the root file system. crun 0.17, as in Ubuntu 22.04, doesn't do that. */
+function missingWorkdir(tree: readonly string[], cwd: string, volumes: readonly Volume[]): string[] {
+  if (isNodeRootfs(tree)) return [];
+  const path = resolveIn(tree, cwd);
+  const isInVolume = volumes.some(({ at }) => `${path}/`.startsWith(`${at}/`));
+  return isInRootfs(path) && !isInVolume && locate(tree, path) === undefined ? [path] : [];
 }
 
 /** Such a volume starts with the image's files and stays writable in a read-only root, so it is a second mount of that directory. */

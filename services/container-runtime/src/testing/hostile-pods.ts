@@ -102,7 +102,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
       mounts: [mount(`${volume}/sub`, "/data")],
       workingDir: `/proc/self/fd/${descriptor}`,
     }),
-    refused: /chdir .*: (No such file or|Not a) directory/,
+    refused: /chdir.*: (No such file or|Not a) directory/,
   })),
   {
     name: "CVE-2016-9962, CVE-2024-21626: the container inherits open files of the runtime",
@@ -115,6 +115,13 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     container: () => ({ workingDir: "/../../../../../.." }),
     script: "ls -d bin secret outside 2>/dev/null",
     prints: "bin",
+  },
+  {
+    name: "the working directory is created behind a link to the node",
+    image: (root, { outside }) => link(outside, `${root}/work`),
+    container: () => ({ workingDir: "/work/made" }),
+    script: "ls .. && busybox basename $PWD",
+    prints: "made\nmade",
   },
   {
     name: "no attack: a ConfigMap inside of an emptyDir",
