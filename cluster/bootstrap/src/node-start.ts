@@ -59,7 +59,7 @@ export async function startNode(
 /** Installs the components and registers them as images for static pods. */
 export async function installNode(layout: HostLayout, dist: string): Promise<void> {
   installBinaries(layout, dist);
-  await registerComponentImages(layout.images, hostInstall(layout), {} as ClusterSpec);
+  await registerComponentImages(layout.images, hostInstall(layout), { multiHost: {} } as ClusterSpec);
 }
 
 const KUBELET_HELP = (logs: string): string => `
