@@ -14,7 +14,7 @@ const DISK_DRIVER = "disk.flotilla.dev";
 export const cloudDisk = ({ nodesDir, image }: AddonConfig): DaemonSet =>
   networkDaemon(
     "cloud-disk",
-    {},
+    { runtimeClassName: "process" },
     {
       name: "cloud-disk",
       image: image("cloud-disk"),
