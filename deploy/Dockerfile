@@ -75,7 +75,7 @@ ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/busyb
 # In the volume, so that kubectl also knows the cluster in a new container.
 ENV KUBECONFIG=/var/lib/flotilla/kubeconfig
 # flotillad's flags, whichever command starts it. Docker forwards published ports to the container's IP address.
-ENV FLOTILLAD_BIND_ADDRESS=0.0.0.0 FLOTILLAD_DASHBOARD_PORT=7069 FLOTILLAD_SWITCHES_DIR=/run/flotilla/switches
+ENV FLOTILLAD_BIND_ADDRESS=0.0.0.0 FLOTILLAD_DASHBOARD_PORT=7069
 LABEL io.flotilla.cluster=yes
 # Layers of images can't be mounted on top of the container's own layers.
 VOLUME /var/lib/flotilla

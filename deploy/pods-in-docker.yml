@@ -8,14 +8,15 @@
 #
 # If `docker info` names another "Docker Root Dir" than /var/lib/docker, set DOCKER_ROOT to it.
 
-services:
-  flotilla:
-    pid: host
-    environment:
-      FLOTILLA_RUNTIME: docker
-      FLOTILLA_HOME: ${DOCKER_ROOT:-/var/lib/docker}/volumes/${FLOTILLA_VOLUME:-flotilla-compose}/_data
-    volumes:
-      - /var/run/docker.sock:/var/run/docker.sock
-      - ${DOCKER_ROOT:-/var/lib/docker}/containers:${DOCKER_ROOT:-/var/lib/docker}/containers:ro # the logs
-      # Docker also has to see what the cluster mounts there.
-      - ${DOCKER_ROOT:-/var/lib/docker}/volumes/${FLOTILLA_VOLUME:-flotilla-compose}/_data:${DOCKER_ROOT:-/var/lib/docker}/volumes/${FLOTILLA_VOLUME:-flotilla-compose}/_data:rshared
+x-docker: &docker
+  pid: host
+  environment:
+    FLOTILLA_RUNTIME: docker
+    FLOTILLA_HOME: ${DOCKER_ROOT:-/var/lib/docker}/volumes/${FLOTILLA_VOLUME:-flotilla-compose}/_data
+  volumes:
+    - /var/run/docker.sock:/var/run/docker.sock
+    - ${DOCKER_ROOT:-/var/lib/docker}/containers:${DOCKER_ROOT:-/var/lib/docker}/containers:ro # the logs
+    # Docker also has to see what the cluster mounts there.
+    - ${DOCKER_ROOT:-/var/lib/docker}/volumes/${FLOTILLA_VOLUME:-flotilla-compose}/_data:${DOCKER_ROOT:-/var/lib/docker}/volumes/${FLOTILLA_VOLUME:-flotilla-compose}/_data:rshared
+
+services: { flotilla: *docker, cp1: *docker, cp2: *docker, cp3: *docker, worker: *docker }

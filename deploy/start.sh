@@ -1,12 +1,17 @@
 #!/bin/sh
 # The entrypoint (PID 1) of Flotilla's image.
 #
-#   up [OPTIONS]   a whole cluster in this container; the options are those of `flotilla up`
+#   up [OPTIONS]   a cluster, with the options of `flotilla up`. Its nodes are in this container, unless FLOTILLAD_COMPOSE_CLUSTER is set
+#   agent NAME     one node of such a cluster (docker-compose.yml)
+#   is-ready       the health check of both
 #   pod-node …     one node of a cluster whose nodes are pods in a host cluster (docs/guides/helm.md)
-#   switch NAME    the power switch of one of the cluster's nodes (see docker-compose.yml)
 #   COMMAND        any other command in the image
 set -u
-PIPES=$FLOTILLAD_SWITCHES_DIR
+AGENTS=$FLOTILLA_HOME/flotilla/run/agents
+# This file exists once `flotilla up` has finished.
+IS_UP=/run/flotilla-is-up
+# A copy of /etc/flotilla, where users mount registries.yaml and ca.crt. It is in the volume, so that the nodes have it too.
+SETTINGS=$FLOTILLA_HOME/.settings
 
 # Sets up what Docker only provides to privileged containers; this container's capabilities suffice. The network sysctls and cgroups
 # are the container's own, and the host's stay out of reach.
@@ -40,7 +45,7 @@ cluster_exists() {
 # Docker Compose keeps restarting a failed container, so only its log can say what to do.
 explain_options() {
   case ${FLOTILLA_REMOVAL:-} in *compose*) ;; *) return ;; esac
-  echo "No cluster was created. docker-compose.yml takes these options from variables such as FLOTILLA_WORKERS, which the file .env or your shell sets. Correct them, then run: docker compose up -d" >&2
+  echo "No cluster was created. docker-compose.yml takes these options from variables such as FLOTILLA_FAILOVER, which the file .env or your shell sets. Correct them, then run: docker compose up -d" >&2
 }
 
 # On an overloaded host, `flotilla up` may time out; a retry resumes it. Other problems need manual action, such as a
@@ -64,13 +69,27 @@ desired() {
   for option; do case $option in --config=*) cat "${option#*=}" ;; esac; done
 }
 
+publish_settings() {
+  rm -rf "$SETTINGS"
+  [ -d /etc/flotilla ] && cp -RL /etc/flotilla "$SETTINGS"
+  [ -e "$SETTINGS/registries.yaml" ] && ln -sf "$SETTINGS/registries.yaml" "$FLOTILLA_HOME/registries.yaml"
+  trust_ca
+}
+
+trust_ca() {
+  mkdir -p /etc/ssl/certs && ln -sf "$SETTINGS/ca.crt" /etc/ssl/certs/flotilla-ca.pem
+}
+
 whole_cluster() {
   if [ -e "$FLOTILLA_HOME/pki" ] || [ -e "$FLOTILLA_HOME/compose/pki" ]; then
     echo "This volume contains a cluster from an earlier version of docker-compose.yml, which is incompatible. Remove it with: docker compose down -v" >&2
     exit 1
   fi
   own_system
-  trap 'flotilla stop; exit 0' TERM INT
+  publish_settings
+  rm -f $IS_UP
+  # Nodes in containers of their own keep running without this one.
+  if [ -n "${FLOTILLAD_COMPOSE_CLUSTER:-}" ]; then trap 'exit 0' TERM INT; else trap 'flotilla stop; exit 0' TERM INT; fi
   # Each command runs in the background, because the shell only handles signals while it waits.
   if cluster_exists; then flotilla start & wait $!; fi
   # Unchanged options aren't reapplied, because a user may have added workers meanwhile.
@@ -79,50 +98,46 @@ whole_cluster() {
     now=$(desired "$@")
     if ! cluster_exists || [ "$(cat "$last" 2>/dev/null)" != "$now" ]; then bring_up "$@"; fi
     echo "$now" >"$last"
+    : >$IS_UP
     # The cluster file may change while the container runs: in Kubernetes it comes from a ConfigMap. PID 1 also
     # inherits orphaned processes, which `wait` reaps.
     sleep 10 & wait $!
   done
 }
 
-# PID 1 inherits orphaned processes, which `wait` reaps.
+# Runs a node's main process. Everything else in the container is killed when that exits.
 single_node() {
   own_system
-  node --max-old-space-size=256 /opt/flotilla/dist/bootstrap.mjs pod "$@" &
+  "$@" &
   pid=$!
-  # Everything else in the container is killed when this process exits.
   trap 'kill $pid; wait $pid; exit 0' TERM INT
-  while kill -0 $pid 2>/dev/null; do sleep 2 & wait $!; done
-  wait $pid
+  wait $pid # this also reaps the orphaned processes that PID 1 inherits
 }
 
-# flotillad reads the pipe (cluster/flotillad/src/switches). The kernel closes it when this container exits for any reason.
-power_switch() {
-  pipe=$PIPES/$1
-  connect() { [ -p "$pipe" ] || mkfifo "$pipe"; exec 3<>"$pipe"; }
-  trap 'printf 0 >&3; while [ -p "$pipe" ]; do sleep 0.2; done; exit 0' TERM INT
-  connect
-  printf 1 >&3
-  while sleep 1 & wait $!; do
-    [ -p "$pipe" ] || connect
-    printf . >&3
-  done
-}
+case "${1:-up}" in up | agent | pod-node)
+  has_rights || exit 1
+  # With cgroup v1, processes see the host's cgroup paths. From here on they see them relative to this container.
+  if [ -e /sys/fs/cgroup/memory ] && [ -z "${FLOTILLA_OWN_VIEW:-}" ]; then FLOTILLA_OWN_VIEW=yes exec unshare --cgroup "$0" "$@"; fi
+esac
 
 case "${1:-up}" in
   up)
-    has_rights || exit 1
-    # With cgroup v1, processes see the host's cgroup paths. From here on they see them relative to this container.
-    if [ -e /sys/fs/cgroup/memory ] && [ -z "${FLOTILLA_OWN_VIEW:-}" ]; then FLOTILLA_OWN_VIEW=yes exec unshare --cgroup "$0" "$@"; fi
     [ $# -gt 0 ] && shift
     whole_cluster "$@" ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"}
     ;;
-  pod-node)
-    # As above.
-    if [ -e /sys/fs/cgroup/memory ] && [ -z "${FLOTILLA_OWN_VIEW:-}" ]; then FLOTILLA_OWN_VIEW=yes exec unshare --cgroup "$0" "$@"; fi
-    shift
-    single_node "$@"
+  agent)
+    [ -d /etc/flotilla ] || ln -sfT "$SETTINGS" /etc/flotilla
+    trust_ca
+    single_node node --max-semi-space-size=4 --max-old-space-size=64 --v8-pool-size=1 --use-openssl-ca \
+      /opt/flotilla/dist/node-agent.mjs --container --name="$2" --socket-dir="$AGENTS"
     ;;
-  switch) power_switch "$2" ;;
+  is-ready)
+    read -r name </etc/hostname
+    [ -e $IS_UP ] || [ -e "$AGENTS/$name.ready" ]
+    ;;
+  pod-node)
+    shift
+    single_node node --max-old-space-size=256 /opt/flotilla/dist/bootstrap.mjs pod "$@"
+    ;;
   *) exec "$@" ;;
 esac

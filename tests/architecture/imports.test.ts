@@ -50,7 +50,9 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "learn/lab-runner": ["base", "api", "client", "labs", "oci", "process", "rpc"],
   "services/ingress": ["base", "api", "client", "controller", "pki", "process"],
   "packages/cluster-spec": ["api", "base", "client", "cri", "pki", "process"],
-  "cluster/supervisor": ["base", "linux", "process", "rpc"],
+  "cluster/supervisor": ["base", "linux", "oci", "process", "rpc"],
+  // It knows its node, and nothing about the cluster: neither its spec nor its API.
+  "cluster/node-agent": ["base", "control", "cri", "linux", "process", "rpc", "supervisor"],
   "cluster/control": ["api", "base", "client", "cluster-spec", "process", "recording", "rpc"],
   "learn/dashboard-server": ["api", "base", "client", "cluster-spec", "control", "cri", "process", "recording", "rpc"],
   "cluster/bootstrap": [
@@ -69,6 +71,8 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "supervisor",
   ],
   "cluster/flotillad": [
+    "linux",
+    "node-agent",
     "api",
     "base",
     "client",
@@ -86,7 +90,20 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
     "streaming",
     "supervisor",
   ],
-  "cluster/cli": ["base", "api", "client", "cloud-api", "cluster-spec", "cri", "federation-api", "explain", "kubectl", "rpc", "process"],
+  "cluster/cli": [
+    "base",
+    "api",
+    "client",
+    "cloud-api",
+    "cluster-spec",
+    "cri",
+    "federation-api",
+    "explain",
+    "kubectl",
+    "node-agent",
+    "rpc",
+    "process",
+  ],
   "learn/playground": [
     ...["api", "base", "client", "explain", "kubectl", "labs", "mvcc", "oci", "process", "recording", "rpc", "streaming"],
     ...["apiserver", "controller-manager", "dns", "etcd", "kube-proxy", "kubelet", "scheduler", "lab-runner"],

@@ -31,7 +31,7 @@ const API_SERVER: readonly string[][] = [
 const FLOTILLAD: readonly string[][] = [
   ["main.ts", "index.ts", "relay", "watchdog"],
   ["app.ts"],
-  ["switches"],
+  ["containers"],
   ["control"],
   ["dashboard"],
   ["daemon"],

@@ -9,9 +9,9 @@ import { ROOT } from "../support/run.ts";
 test("the docker-compose.yml of a release needs nothing but its image", () => {
   const text = releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), "flotilla/node:0.2.0");
   const { services, volumes } = parse(text, { merge: true }) as { services: Record<string, object>; volumes: object };
-  const mounts = /^(state|switches):/;
-  assert.deepEqual(Object.keys(volumes), ["state", "switches"]);
-  assert.equal(Object.keys(services).length, 7);
+  const mounts = /^state:/;
+  assert.deepEqual(Object.keys(volumes), ["state"]);
+  assert.equal(Object.keys(services).length, 5);
   for (const service of Object.values(services) as { image: string; volumes: string[] }[]) {
     assert.match(service.image, /:-flotilla\/node:0\.2\.0\}$/);
     assert.ok(!("build" in service) && !("pull_policy" in service), "it isn't built");

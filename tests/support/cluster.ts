@@ -55,7 +55,8 @@ export class TestCluster {
     this.hasOwnDisk = true;
   }
 
-  private command(args: string[]): [string, string[]] {
+  /** Returns the program and the arguments that run `flotilla` as this cluster's user. */
+  command(args: string[]): [string, string[]] {
     // The Node on the PATH may be too old. It would only start ours, which takes as long as the command itself.
     const command = this.program === FLOTILLA ? [process.execPath, FLOTILLA] : [this.program];
     const user = this.uid === undefined ? [] : ["setpriv", `--reuid=${this.uid}`, `--regid=${this.uid}`, "--clear-groups"];

@@ -34,6 +34,7 @@ const PROGRAMS = {
   "node-tools": "cluster/cli/src/node-tools/main.ts",
   kubectl: "cluster/cli/src/kubectl/main.ts",
   flotillad: "cluster/flotillad/src/main.ts",
+  "node-agent": "cluster/node-agent/src/main.ts",
   watchdog: "cluster/flotillad/src/watchdog/main.ts",
   relay: "cluster/flotillad/src/relay/main.ts",
   bootstrap: "cluster/bootstrap/src/main.ts",

@@ -16,6 +16,7 @@ export const SUITES = {
   hosts: "init, join and reset on several hosts",
   image: "deploy/Dockerfile, built without Docker Hub",
   ipv6: "an IPv6-only cluster",
+  nodes: "the contract of a node, under each driver",
   packages: "the npm packages, the GitHub Action and the GitLab job",
   power: "power failures, and nodes with their own CPU, memory and disk",
   recovery: "up and down after damage to a cluster's state",

@@ -9,8 +9,6 @@ import type {
   KubeconfigReply,
   LifecycleAction,
   LogsRequest,
-  NodeService,
-  NodeServiceRequest,
   NodeShellReply,
   RunActionReply,
   ServiceUrlRequest,
@@ -63,10 +61,8 @@ export interface ControlBackend extends FaultBackend {
   kubeconfig?(): KubeconfigReply;
   /** Returns the addresses of etcd's members, and client credentials. */
   etcdAccess?(): EtcdAccessReply | Promise<EtcdAccessReply>;
-  /** Returns the command that opens a shell on a node. */
+  /** Returns the socket of the agent that runs a shell on a node. */
   nodeShell?(node: string): NodeShellReply;
-  /** Serves `systemctl` in that shell. Returns all services of the node. */
-  nodeServices?(request: NodeServiceRequest): Promise<NodeService[]>;
   /** @param once whether the URL's token is valid only once */
   dashboard?(once: boolean): DashboardReply;
   /** The request's namespace is never empty. */

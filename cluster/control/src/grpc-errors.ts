@@ -3,7 +3,7 @@ import { Code, type ResponseStream, RpcError } from "@flotilla/rpc";
 import { HealedFaultError, NoSuchFaultError } from "./errors.ts";
 
 /** Maps an error to a gRPC status: INVALID_ARGUMENT if no cluster could serve the request, FAILED_PRECONDITION if this one can't. */
-function toGrpc(error: unknown): RpcError {
+export function toGrpc(error: unknown): RpcError {
   return new RpcError(codeOf(error), (error as Error).message);
 }
 

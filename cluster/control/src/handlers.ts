@@ -76,7 +76,6 @@ function accessHandlers(backend: ControlBackend): ControlHandlers {
   const kubeconfig = backend.kubeconfig?.bind(backend);
   const etcdAccess = backend.etcdAccess?.bind(backend);
   const nodeShell = backend.nodeShell?.bind(backend);
-  const nodeServices = backend.nodeServices?.bind(backend);
   const dashboard = backend.dashboard?.bind(backend);
   const serviceUrls = backend.serviceUrls?.bind(backend);
   const tunnel = backend.tunnel?.bind(backend);
@@ -84,7 +83,6 @@ function accessHandlers(backend: ControlBackend): ControlHandlers {
     kubeconfig: kubeconfig && unaryHandler(() => kubeconfig()),
     etcdAccess: etcdAccess && unaryHandler(() => etcdAccess()),
     nodeShell: nodeShell && unaryHandler(({ node }) => nodeShell(node)),
-    nodeServices: nodeServices && unaryHandler(async (request) => ({ services: await nodeServices(request) })),
     dashboard: dashboard && unaryHandler(({ once }) => dashboard(once)),
     serviceUrl:
       serviceUrls &&

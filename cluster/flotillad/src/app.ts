@@ -1,16 +1,17 @@
 import { chmodSync, mkdirSync } from "node:fs";
-import type { Install } from "@flotilla/cluster-spec";
+import type { Install, Layout } from "@flotilla/cluster-spec";
 import { clusterLayout, SpecError } from "@flotilla/cluster-spec";
 import type { Proxies } from "@flotilla/oci";
 import type { BaseDeps, Component } from "@flotilla/process";
 import type { ClusterConfig } from "@flotilla/rpc/control";
+import { createDocker } from "@flotilla/supervisor";
 import { parseUpRequest, readState } from "./config/index.ts";
+import { followContainers } from "./containers/index.ts";
 import { serveCluster } from "./control/index.ts";
 import { acquireSingletonLock, checkCluster, createWatchdog, planCluster, removeCluster, singletonLockName } from "./daemon/index.ts";
 import type { Finding } from "./doctor/index.ts";
-import { HostLink, UserModeNetwork } from "./egress/index.ts";
-import { createDocker, NetnsDriver } from "./nodes/index.ts";
-import { watchSwitches } from "./switches/index.ts";
+import { HostLink, type Uplink, UserModeNetwork } from "./egress/index.ts";
+import { ContainerDriver, type Driver, NetnsDriver } from "./nodes/index.ts";
 
 export interface FlotilladConfig {
   /** Absolute path of the cluster's state directory. */
@@ -28,8 +29,8 @@ export interface FlotilladConfig {
   dashboardUrl: string;
   /** The dashboard's access token. Empty: a random token. */
   dashboardToken: string;
-  /** The directory with the named pipes through which containers power nodes on and off. Empty: disabled. */
-  switchesDir: string;
+  /** Whether the nodes are the containers of a Compose project, rather than namespaces. */
+  hasContainerNodes: boolean;
   isRoot: boolean;
   /** The command line of this process. The watchdog uses it to restart flotillad after a crash. */
   command: readonly string[];
@@ -79,10 +80,7 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
     deps.exit();
     return { stop: async () => {} };
   }
-  const driver = new NetnsDriver(layout.namespaces, isRoot, deps);
-  const uplink = isRoot
-    ? new HostLink(layout.id, driver.outside().net, deps.log)
-    : new UserModeNetwork(layout, () => driver.outside(), { ...deps, driver, install });
+  const { driver, uplink } = createDriver(layout, deps, config);
   const watchdog = createWatchdog(layout, install, command, deps);
   const tools = { install, cniBinDir, isRoot, connectDocker: createDocker, registries: config, bindAddress };
   const flotillad = await serveCluster(
@@ -90,11 +88,21 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
     { ...deps, ...tools, driver, uplink, watchdog },
     { host: bindAddress, port: config.dashboardPort, url: config.dashboardUrl, token: config.dashboardToken },
   );
-  const switches = config.switchesDir ? watchSwitches(config.switchesDir, flotillad, deps) : undefined;
+  const containers = config.hasContainerNodes ? followContainers(flotillad.daemon, deps) : undefined;
   return {
     async stop() {
-      switches?.close();
+      containers?.close();
       await flotillad.stop();
     },
   };
+}
+
+function createDriver(layout: Layout, deps: BaseDeps, config: FlotilladConfig): { driver: Driver; uplink: Uplink | undefined } {
+  const { install, isRoot } = config;
+  if (config.hasContainerNodes) return { driver: new ContainerDriver(layout, deps), uplink: undefined };
+  const driver = new NetnsDriver(layout.namespaces, isRoot, deps);
+  const uplink = isRoot
+    ? new HostLink(layout.id, driver.outside().net, deps.log)
+    : new UserModeNetwork(layout, () => driver.outside(), { ...deps, driver, install });
+  return { driver, uplink };
 }

@@ -1,5 +1,5 @@
 import { readFileSync, realpathSync, writeSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { unlessErrorCode } from "@flotilla/base";
@@ -51,10 +51,10 @@ const FLAGS = {
     isFile: true,
     help: "file with the token that opens the dashboard; default: a random one, which is kept in the cluster's directory",
   },
-  "switches-dir": {
+  "compose-cluster": {
     type: "string",
     default: "",
-    help: "the directory with the pipes through which Docker containers power nodes on and off (docker-compose.yml)",
+    help: "the name of the cluster whose nodes are containers next to this one (docker-compose.yml); those of any other are namespaces",
   },
 } as const satisfies FlagSpecs;
 
@@ -104,7 +104,7 @@ await runMain(
         dashboardPort: flags["dashboard-port"],
         dashboardUrl: flags["dashboard-url"],
         dashboardToken: flags["dashboard-token-file"] ? readFileSync(flags["dashboard-token-file"], "utf8").trim() : "",
-        switchesDir: flags["switches-dir"],
+        hasContainerNodes: flags["compose-cluster"] === basename(stateDir),
         isRoot,
         command: [process.execPath, ...process.execArgv, ...process.argv.slice(1, 2), ...withEnvironment(process.argv.slice(2))],
       },

@@ -9,11 +9,11 @@ export interface SystemContainer {
   component: string;
   /** The container's restart count. */
   attempt: number;
-  state: "running" | "paused" | "exited";
+  /** Undefined if it has exited. */
   main: ProcessId | undefined;
 }
 
-type ContainerInfo = Pick<SystemContainer, "component" | "attempt" | "main"> & { pod: string };
+type ContainerInfo = SystemContainer & { pod: string };
 
 /** Short, because `flotilla status` and others must not block on a hung runtime. */
 const TIMEOUT_MS = 2000;
@@ -36,14 +36,16 @@ export class SystemContainers {
     this.podLogs = podLogs;
   }
 
-  async list(): Promise<SystemContainer[]> {
+  /** Queries the runtime. It never fails. */
+  async refresh(): Promise<void> {
     // A paused or killed runtime fails in many ways, and is a normal state here; see above.
     this.last = await this.fetch().catch(() => this.last);
+  }
+
+  /** Returns the containers of the last response. */
+  known(): SystemContainer[] {
     const known = this.last ?? loggedComponents(this.podLogs).map((component) => ({ component, attempt: 0, main: undefined }));
-    return known.map(({ component, attempt, main }) => {
-      const state = !main || !isAlive(main) ? "exited" : readStat(main.pid)?.state === "T" ? "paused" : "running";
-      return { component, attempt, state, main: state === "exited" ? undefined : main };
-    });
+    return known.map(({ component, attempt, main }) => ({ component, attempt, main: isAlive(main) ? main : undefined }));
   }
 
   close(): void {

@@ -2,7 +2,8 @@
 
 export { CLUSTER_WEIGHT, cgroupProcesses, joinDaemons, removeCgroups, setCgroupWeight } from "./cgroups.ts";
 export { SystemContainers } from "./containers.ts";
-export { CRI_PREFIX, containerLogs, previousContainerLog, readLog } from "./logs.ts";
+export { type ContainerInspect, createDocker, type Docker, eachContainer, removeContainers } from "./docker.ts";
+export { CRI_PREFIX, containerLogs, loggedComponents, previousContainerLog, readLog } from "./logs.ts";
 export { cgroupLimitsProblem, limitNodeCgroup } from "./node-cgroup.ts";
 export { NodeDisk } from "./node-disk.ts";
 export { nodeProcesses } from "./node-processes.ts";

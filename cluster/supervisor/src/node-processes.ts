@@ -7,17 +7,17 @@ import { allPids, runsBinaryIn } from "./owner.ts";
  *
  * A process belongs to the node if it is in the network namespace of the node or of one of its pods. Pods are found by their pause process,
  * whose binary is in the container runtime's directory.
- * @param network the node's network namespace, such as "net:[4026531840]", or undefined if it has none
+ * @param network the node's network namespace, such as "net:[4026531840]", or undefined if it has none. It must not be the host's
  * @param runtimeDir the runtime's --root-dir
  */
 export function nodeProcesses(network: string | undefined, runtimeDir: string): ProcessId[] {
   const processes = allPids().map((pid) => ({ pid, network: namespaceOf(pid, "net") }));
   const holders = processes.filter(({ pid }) => runsBinaryIn(pid, runtimeDir));
   const networks = new Set(holders.map((holder) => holder.network));
-  networks.add(network);
   // If a user runs that binary by hand, don't match (and then kill) all other processes on the host.
   networks.delete(namespaceOf("self", "net"));
   networks.delete(namespaceOf(1, "net"));
+  networks.add(network);
   networks.delete(undefined);
   return processes.flatMap(({ pid, network }) => {
     const stat = networks.has(network) ? readStat(pid) : undefined;

@@ -4,7 +4,6 @@ import { userInfo } from "node:os";
 import type { Clock } from "@flotilla/base";
 import type { Install, Layout } from "@flotilla/cluster-spec";
 import { inTerminal, resizeTerminal } from "@flotilla/cri/terminal.ts";
-import type { NodeShellReply } from "@flotilla/rpc/control";
 import type { WebSocket } from "ws";
 import { hostEnvironment } from "./cli-wrapper.ts";
 
@@ -22,7 +21,8 @@ interface Command {
 
 export interface TerminalDeps {
   clock: Clock;
-  daemon: { enter(node: string): NodeShellReply };
+  /** Returns the command line that opens a shell on a node. @throws UsageError */
+  nodeShell: (node: string) => string[];
   layout: Layout;
   install: Install;
 }
@@ -69,14 +69,11 @@ function parseSize(text: string): { columns: number; rows: number } | undefined 
 }
 
 /** @throws UsageError if the node doesn't exist or isn't running */
-function commandOf({ daemon, layout, install }: TerminalDeps, query: URLSearchParams): Command {
+function commandOf({ nodeShell, layout, install }: TerminalDeps, query: URLSearchParams): Command {
   const { homedir, shell } = userInfo();
   const host = hostEnvironment(layout, install);
   const [node, pod, container] = ["node", "pod", "container"].map((name) => query.get(name));
-  if (node) {
-    const { argv, shell, env, workdir } = daemon.enter(node);
-    return { argv: [...argv, shell], cwd: workdir, env: { ...env, HOME: homedir, PATH: install.path } };
-  }
+  if (node) return { argv: nodeShell(node), cwd: homedir, env: host };
   if (pod) {
     const [namespace = "", name = ""] = pod.split("/");
     const containerFlag = container ? [`--container=${container}`] : [];

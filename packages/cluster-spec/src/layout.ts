@@ -30,6 +30,9 @@ export interface Layout {
   registriesFile: string;
   run: string;
   namespaces: string;
+  /** Directory with the sockets of the nodes' agents. */
+  agents: string;
+  agentSocket(node: string): string;
   pki: string;
   images: string;
   logs: string;
@@ -83,6 +86,8 @@ export function clusterLayout(state: string): Layout {
     registriesFile: join(dirname(state), "registries.yaml"),
     run,
     namespaces: join(run, "ns"),
+    agents: join(run, "agents"),
+    agentSocket: (node) => join(run, "agents", `${node}.sock`),
     pki: join(state, "pki"),
     images: join(state, "images"),
     logs: join(state, "logs"),

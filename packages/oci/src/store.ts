@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import {
   chmodSync,
   existsSync,
@@ -22,6 +22,9 @@ import { removeLayers, removeLeftovers } from "./leftovers.ts";
 import type { ImageConfig } from "./manifest.ts";
 import { canonicalName } from "./reference.ts";
 import { maskDirectories } from "./stack.ts";
+
+/** Names this process's temporary files. Its pid wouldn't do, because processes in other containers share the store. */
+const WRITER = randomUUID();
 
 /** An image in the store. An image with several names has several records. */
 export interface StoredImage {
@@ -233,7 +236,7 @@ export class ImageStore {
     const name = layerDirName(hashOf([diffId, ...below].join()));
     const dir = this.ensurePath("layers", name);
     if (existsSync(`${dir}.json`)) return name;
-    const fresh = `${dir}.${process.pid}.new`;
+    const fresh = `${dir}.${WRITER}.new`;
     const whiteout = `${fresh}.whiteout`;
     rmSync(fresh, { recursive: true, force: true });
     rmSync(whiteout, { force: true });
@@ -278,7 +281,7 @@ export class ImageStore {
   /** Writes a record atomically. */
   private write(file: string, record: object): void {
     mkdirSync(join(file, ".."), { recursive: true });
-    const fresh = join(file, "..", `.${basename(file)}.${process.pid}`);
+    const fresh = join(file, "..", `.${basename(file)}.${WRITER}`);
     writeFileSync(fresh, JSON.stringify(record));
     renameSync(fresh, file);
   }

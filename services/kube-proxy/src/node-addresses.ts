@@ -32,14 +32,19 @@ export function inCIDR(ip: string, cidr: string): boolean {
   return list.check(ip, net.isIPv6(ip) ? "ipv6" : "ipv4") && (net.isIPv6(ip) ? "ipv6" : "ipv4") === family;
 }
 
-/** Returns the addresses of the interface with the default route. @param routes contents of /proc/net/route */
+/**
+ * Returns the addresses of the interface with the default route. One that lo has too is preferred, because routes with that source address
+ * outlast the interface. A node in a container has its own address on both, next to one of Docker's.
+ * @param routes contents of /proc/net/route
+ */
 export function mainAddresses(
   routes: string,
   interfaces: Record<string, NetworkInterfaceInfo[] | undefined>,
 ): Partial<Record<IpFamily, string>> {
   const [device = ""] = /^\S+\t0{8}\t/m.exec(routes)?.[0].split("\t") ?? [];
   const global = (interfaces[device] ?? []).filter(({ scopeid }) => !scopeid);
-  return Object.fromEntries(global.toReversed().map(({ family, address }) => [family, address])); // the first address of each family wins
+  const stable = global.filter(({ address }) => interfaces["lo"]?.some((other) => other.address === address));
+  return Object.fromEntries([...stable, ...global].toReversed().map(({ family, address }) => [family, address])); // the first address of each family wins
 }
 
 /** Returns the IP families of the node's addresses. Kernels without IPv6 reject IPv6 rules. */

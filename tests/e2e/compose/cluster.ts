@@ -11,7 +11,7 @@ import { ok, ROOT, run } from "../../support/run.ts";
 import type { DashboardCluster } from "../cluster/suites/dashboard-browser.ts";
 
 /** The name of the Compose project. Its volumes begin with it. */
-export const PROJECT = "flotilla-e2e-compose";
+export const PROJECT = process.env["FLOTILLA_TEST_PROJECT"] ?? "flotilla-e2e-compose";
 /** The image of its containers. */
 export const IMAGE = process.env["FLOTILLA_IMAGE"] ?? "flotilla/node:dev";
 /** The cluster may take this long to start on a busy host. */
@@ -44,10 +44,12 @@ export async function areReady(count?: number): Promise<boolean> {
 /**
  * Builds the image, unless FLOTILLA_IMAGE names an existing one, and starts the cluster with Testcontainers, as a user's tests would.
  * Resolves when its six nodes are Ready.
+ * @param variables more of those that docker-compose.yml reads
  */
-export async function startCluster(): Promise<StartedFlotillaContainer> {
+export async function startCluster(variables: Record<string, string> = {}): Promise<StartedFlotillaContainer> {
+  Object.assign(env, variables);
   const ports = await freePorts(3);
-  for (const [index, name] of ["API", "PAGE", "SERVICES"].entries())
+  for (const [index, name] of ["API", "DASHBOARD", "SERVICES"].entries())
     Object.assign(env, { [`FLOTILLA_${name}_PORT`]: String(ports[index]) });
   if (!process.env["FLOTILLA_IMAGE"]) await ok("sh", ["deploy/build-image.sh"], { env: { KUBECTL: clients.kubectl() } });
   const project = new DockerComposeEnvironment(ROOT, "docker-compose.yml")
@@ -56,6 +58,7 @@ export async function startCluster(): Promise<StartedFlotillaContainer> {
     .withClientOptions({ executable: { standalone: true, executablePath: "docker-compose" } })
     .withAutoCleanup(false) // that would need a container from Docker Hub
     .withWaitStrategy(`${PROJECT}_flotilla_1`, Wait.forLogMessage(IS_UP))
+    .withDefaultWaitStrategy(Wait.forHealthCheck())
     .withStartupTimeout(STARTUP_TIMEOUT_MS);
   const cluster = new StartedFlotillaContainer((await project.up()).getContainer(`${PROJECT}_flotilla_1`));
   writeFileSync(env.KUBECONFIG, await cluster.getKubeConfig(), { mode: 0o600 });

@@ -52,10 +52,10 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
     // A request that timed out may still have created the object.
     const write = () => kubectl("create", "configmap", "meanwhile").catch((error) => /AlreadyExists/.test(error.message));
     await eventually("kubectl still writes", write);
-    await compose("pause", "worker2");
+    await ok("docker", ["pause", `${PROJECT}_worker_2`]);
     await eventually("worker2 is paused", async () => (await stateOf("worker2")) === "paused");
     await eventually("two nodes are not Ready", () => areReady(4), STARTUP_TIMEOUT_MS);
-    await compose("unpause", "worker2");
+    await ok("docker", ["unpause", `${PROJECT}_worker_2`]);
     await compose("up", "-d");
     await eventually("six nodes are Ready again", () => areReady(6), STARTUP_TIMEOUT_MS);
   });

@@ -64,8 +64,8 @@ describe("all features of a cluster in Docker", { concurrency: 1 }, () => {
   });
 
   test("two workers are added to the running cluster", async () => {
-    await cluster.flotilla("up", "--workers", "5", "--timeout", "600");
-    assert.ok(await areReady(8));
+    await compose("up", "-d", "--scale", "worker=5");
+    await eventually("eight nodes are Ready", () => areReady(8), STARTUP_TIMEOUT_MS);
   });
 
   for (const file of readdirSync(join(ROOT, "examples/chaos")).filter((name) => name.endsWith(".yaml"))) {

@@ -11,6 +11,12 @@ import {
 
 const WATCH = "/etcdserverpb.Watch/Watch";
 
+/** The proxy's own connections to etcd come from these ports, so that they aren't redirected. Linux picks ephemeral ports below them. */
+export const SOURCE_PORTS = { first: 61_000, last: 65_535 } as const;
+let connections = process.pid; // an earlier process's ports may still be in use
+
+const nextSourcePort = (): number => SOURCE_PORTS.first + (connections++ % (SOURCE_PORTS.last - SOURCE_PORTS.first + 1));
+
 interface Identity {
   ca: string | Buffer;
   cert: string | Buffer;
@@ -36,7 +42,8 @@ export class EtcdProxy {
     this.client = client;
     this.server = createSecureServer({ ...server, requestCert: true });
     this.server.on("session", (session) => {
-      const upstream = connect(`https://${this.member}`, this.client);
+      const options = { ...this.client, localPort: nextSourcePort() };
+      const upstream = connect(`https://${this.member}`, options);
       this.join(session, upstream);
       this.join(upstream, session);
       session.on("stream", (stream, headers) => this.forward(stream, headers, upstream));

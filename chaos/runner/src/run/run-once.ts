@@ -45,6 +45,15 @@ const RESTART_TIMEOUT_MS = 330_000;
 const RESTART_POLL_INTERVAL_MS = 250;
 /** The loads run this long before the fault, so that the report shows what is normal. */
 const BASELINE_MS = 2000;
+const NEEDS_FAULT_AGENT = new Set([
+  "NetworkChaos",
+  "HTTPChaos",
+  "DNSChaos",
+  "StressChaos",
+  "TimeChaos",
+  "PhysicalMachineChaos",
+  "Schedule",
+]);
 const POLL_INTERVAL_MS = 50;
 
 /** Runs an experiment once. Failures are returned in the result, so that a report is always written. */
@@ -78,7 +87,8 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     await Promise.all([probeRunner.start(experiment), view.start(runFinished.signal)]);
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
-    await control.prepareFaults();
+    // That starts a process on every node, which killing and pausing don't need.
+    if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
     const workflowFinished = new AbortController();
     const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);

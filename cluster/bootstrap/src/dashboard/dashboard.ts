@@ -13,7 +13,6 @@ import {
 } from "@flotilla/dashboard-server";
 import { entriesOf } from "@flotilla/recording";
 import type { Channel } from "@flotilla/rpc";
-import type { NodeShellReply } from "@flotilla/rpc/control";
 import { type DashboardHandle, type HostActor, inHostMountNamespace } from "../control/index.ts";
 import { etcdChannel } from "../etcd.ts";
 import { MultiHostCluster } from "./cluster.ts";
@@ -73,7 +72,7 @@ export async function openHostDashboard(
         socket.send(JSON.stringify({ problem: "Labs need a cluster of `flotilla up`. Lab 32 is about hosts: flotilla lab start 32" }));
         socket.close();
       },
-      terminal: (socket, query) => openTerminal({ clock: deps.clock, daemon: { enter }, layout, install }, socket, query),
+      terminal: (socket, query) => openTerminal({ clock: deps.clock, nodeShell, layout, install }, socket, query),
     },
     collectors: (sources) => [
       componentCollector(sources),
@@ -84,16 +83,14 @@ export async function openHostDashboard(
   });
 
   /** Returns the command that opens a shell on a host. Remote hosts are entered through their pod-network pod. */
-  function enter(name: string): NodeShellReply {
-    const common = { shell: "/bin/sh", env: { PS1: `${name}# `, KUBECONFIG: layout.adminKubeconfig }, workdir: "/", etcdctlArgv: [] };
-    if (name === actor.hosts.self) return { argv: ["env"], ...common };
+  function nodeShell(name: string): string[] {
+    const shell = ["env", "--chdir=/", `PS1=${name}# `, "/bin/sh"];
+    if (name === actor.hosts.self) return shell;
     const [helperPod] = [...entriesOf(live.table, "pod")].find(
       ([key, { node: nodeName, ready }]) => nodeName === name && ready && key.startsWith("pod/kube-system/pod-network-"),
     ) ?? [""];
     if (!helperPod) throw new UsageError(`${name} can't be reached: no pod of the DaemonSet pod-network is ready there`);
-    const inside = inHostMountNamespace(["env", `PS1=${name}# `]);
-    const argv = ["kubectl", "exec", "-it", "--namespace=kube-system", afterLast(helperPod, "/"), "--", ...inside];
-    return { argv, ...common };
+    return ["kubectl", "exec", "-it", "--namespace=kube-system", afterLast(helperPod, "/"), "--", ...inHostMountNamespace(shell)];
   }
 
   return {

@@ -1,6 +1,8 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { ControlService, type NodeShellReply } from "@flotilla/rpc/control";
+import { execOnNode } from "@flotilla/node-agent/exec-client.ts";
+import { Channel, Code, RpcError } from "@flotilla/rpc";
+import { ControlService } from "@flotilla/rpc/control";
 import { Command } from "commander";
 import { type Context, withControl } from "../context.ts";
 import { common } from "./common.ts";
@@ -11,7 +13,7 @@ export function nodeExecCommands(program: Command, context: Context): void {
     .command("etcdctl [arguments...]")
     .summary("Run etcdctl against the cluster's etcd")
     .description(
-      "Runs etcdctl on a control plane node, with the endpoints and certificates of the cluster's etcd:\n\n  etcdctl endpoint status -w table\n  etcdctl get /registry/namespaces --prefix --keys-only",
+      "Runs etcdctl on the node network, with the endpoints and certificates of the cluster's etcd:\n\n  etcdctl endpoint status -w table\n  etcdctl get /registry/namespaces --prefix --keys-only",
     )
     .allowUnknownOption()
     .helpOption(false)
@@ -21,10 +23,10 @@ export function nodeExecCommands(program: Command, context: Context): void {
         const { nodes } = await control.call(ControlService.status, {});
         const node = nodes.find(({ role, state }) => role === "control-plane" && state === "running")?.name;
         if (!node) throw new Error("no control plane node is running; see: flotilla status");
-        const enter = await control.call(ControlService.nodeShell, { node });
+        const { etcdctlArgv } = await control.call(ControlService.nodeShell, { node });
         // Entering a rootless cluster resets the working directory.
         const etcdctl = ["env", `--chdir=${process.cwd()}`, process.execPath, join(context.hostEnv.dist, "etcdctl.mjs")];
-        process.exitCode = await runOnNode({ ...enter, argv: enter.etcdctlArgv }, [...etcdctl, ...rest], context.hostEnv.path);
+        process.exitCode = await runLocally([...etcdctlArgv, ...etcdctl, ...rest], context.hostEnv.path);
       });
     });
 
@@ -34,8 +36,8 @@ export function nodeExecCommands(program: Command, context: Context): void {
     .action((node: string, rest: string[], before) => {
       const { command, options } = splitOptions(ssh, rest);
       return withControl(context, { ...before, ...options }, async ({ control }) => {
-        const enter = await control.call(ControlService.nodeShell, { node });
-        process.exitCode = await runOnNode(enter, command, context.hostEnv.path);
+        const { agentSocket } = await control.call(ControlService.nodeShell, { node });
+        process.exitCode = await runOnNode(node, agentSocket, command, context);
       });
     });
 }
@@ -70,18 +72,36 @@ function clusterOptions(args: readonly string[]): { selector: { name?: string; s
   return { selector: { ...(name && { name }), ...(stateDir && { stateDir }) }, rest };
 }
 
-/** Runs a command on a node, attached to the user's terminal. Resolves to its exit code. */
-function runOnNode(enter: NodeShellReply, command: string[], path: string): Promise<number> {
-  const inner = command.length === 0 ? [enter.shell] : command.length === 1 ? [enter.shell, "-c", ...command] : command;
-  const [program, ...args] = [...enter.argv, ...inner];
+/** Runs a command on a node, as ssh does. It gets a terminal if this process has one. Resolves to its exit code. */
+async function runOnNode(node: string, agentSocket: string, words: string[], { clock, hostEnv }: Context): Promise<number> {
+  const { stdin, stdout, stderr } = process;
+  const command = words.length === 0 ? ["/bin/sh"] : words.length === 1 ? ["/bin/sh", "-c", ...words] : words;
+  const size = () => ({ columns: stdout.columns, rows: stdout.rows });
+  const terminal = stdin.isTTY && stdout.isTTY ? size() : undefined;
+  const channel = new Channel(`unix://${agentSocket}`, { clock });
+  const streams = { stdin, stdout: (data: Buffer) => void stdout.write(data), stderr: (data: Buffer) => void stderr.write(data) };
+  const running = execOnNode(channel, { command, env: { PATH: hostEnv.path, TERM: "xterm-256color" }, terminal }, streams);
+  if (terminal) {
+    stdin.setRawMode(true); // the terminal on the node handles Ctrl-C and echoes
+    stdout.on("resize", () => running.resize(size()));
+  }
+  try {
+    return await running.exitCode;
+  } catch (error) {
+    const isLost = error instanceof RpcError && error.code === Code.UNAVAILABLE;
+    throw isLost ? new Error(`the connection to ${node} was closed`, { cause: error }) : error;
+  } finally {
+    if (terminal) stdin.setRawMode(false);
+    stdin.destroy();
+    channel.close();
+  }
+}
+
+/** Runs a command attached to the user's terminal. Resolves to its exit code. */
+function runLocally([program = "", ...args]: string[], path: string): Promise<number> {
   return new Promise((resolve, reject) => {
-    const child = spawn(program!, args, {
-      stdio: "inherit",
-      cwd: enter.workdir,
-      env: { ...enter.env, PATH: path, TERM: "xterm-256color" },
-    });
-    // The command on the node handles Ctrl-C.
-    process.on("SIGINT", () => {});
+    const child = spawn(program, args, { stdio: "inherit", env: { PATH: path, TERM: "xterm-256color" } });
+    process.on("SIGINT", () => {}); // the command handles Ctrl-C
     child.on("error", reject);
     child.on("exit", (code, signal) => resolve(code ?? (signal ? 130 : 1)));
   });

@@ -1,4 +1,4 @@
-import type { NodeService } from "@flotilla/rpc/control";
+import type { NodeService } from "@flotilla/rpc/node";
 import type { NodeToolDeps } from "./units.ts";
 
 export interface JournalEntry {

@@ -1,4 +1,4 @@
-import { NodeServiceRequest_Action as Action } from "@flotilla/rpc/control";
+import { NodeServiceRequest_Action as Action } from "@flotilla/rpc/node";
 import { Command, Option } from "commander";
 import { Journal, type JournalEntry, shortLine } from "./journal.ts";
 import { findUnit, type NodeToolDeps } from "./units.ts";

@@ -1,11 +1,10 @@
-// `node-tools SOCKET NODE TOOL ARGUMENT...`: the commands in a node's shell that flotillad implements. Its scripts on the node run this.
+// `node-tools SOCKET NODE TOOL ARGUMENT...`: the commands in a node's shell that its agent implements. Its scripts on the node run this.
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { sleep, unlessErrorCode } from "@flotilla/base";
 import { systemClock as clock } from "@flotilla/process/system-clock.ts";
 import { Channel } from "@flotilla/rpc";
-import { ControlService } from "@flotilla/rpc/control";
-import { Control } from "../control.ts";
+import { NodeAgentService } from "@flotilla/rpc/node";
 import { runNodeTool } from "./program.ts";
 import type { LogChunk, NodeToolDeps } from "./units.ts";
 
@@ -28,13 +27,13 @@ function readLog(file: string, offset: number): LogChunk {
 const [socket = "", node = "", tool = "", ...argv] = process.argv.slice(2);
 process.title = tool;
 process.stdout.on("error", () => process.exit(1)); // happens with `journalctl | head`
-const control = new Control(new Channel(`unix://${socket}`, { clock }));
+const agent = new Channel(`unix://${socket}`, { clock });
 const deps: NodeToolDeps = {
   hostname: node,
   now_ms: () => clock.now(),
   print: (text) => void process.stdout.write(text),
   printErr: (text) => void process.stderr.write(text),
-  services: async (action, name) => (await control.call(ControlService.nodeServices, { node, action, name })).services,
+  services: async (action, name) => (await agent.call(NodeAgentService.services, { action, name })).services,
   readLog,
   writeFile(file, text) {
     mkdirSync(dirname(file), { recursive: true });
@@ -43,4 +42,4 @@ const deps: NodeToolDeps = {
   sleep: (ms) => sleep(clock, ms),
 };
 process.exitCode = await runNodeTool(deps, tool, argv);
-control.close();
+agent.close();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { NodeServiceRequest_Action as Action, NodeService, NodeService_State as State } from "@flotilla/rpc/control";
+import { NodeServiceRequest_Action as Action, NodeService, NodeService_State as State } from "@flotilla/rpc/node";
 import { Journal } from "./journal.ts";
 import { parseTimestamp } from "./journalctl.ts";
 import { runNodeTool } from "./program.ts";

@@ -1,4 +1,4 @@
-import { NodeServiceRequest_Action as Action, type NodeService, NodeService_State as State } from "@flotilla/rpc/control";
+import { NodeServiceRequest_Action as Action, type NodeService, NodeService_State as State } from "@flotilla/rpc/node";
 import { Command } from "commander";
 import { Journal, shortLine } from "./journal.ts";
 import { descriptionOf, findUnit, type NodeToolDeps, unitFile, unitName, unitPath } from "./units.ts";

@@ -1,4 +1,4 @@
-import type { NodeService, NodeServiceRequest_Action } from "@flotilla/rpc/control";
+import type { NodeService, NodeServiceRequest_Action } from "@flotilla/rpc/node";
 
 export interface LogChunk {
   data: Buffer;

@@ -39,7 +39,7 @@ export function createCloud(
       argv: () => {
         const { cloud, network } = spec();
         return [
-          ...driver.enter(undefined),
+          ...driver.enterGateway(),
           ...nodeCommand(install, "cloud"),
           `--address=${gatewayOf(network, "IPv4")}`,
           `--port=${CLOUD_PORTS.api}`,

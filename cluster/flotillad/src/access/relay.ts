@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { type Clock, joinHostPort, type Logger, type Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, componentEnv, controlPlanesOf, type Install, nodeCommand } from "@flotilla/cluster-spec";
+import { type ClusterSpec, componentEnv, controlPlanesOf, type Install, isIPv6Only, nodeCommand } from "@flotilla/cluster-spec";
 import { type InheritedDescriptor, Supervised } from "@flotilla/supervisor";
 import { type Driver, mirrorOf } from "../nodes/index.ts";
 
@@ -12,18 +12,21 @@ import { type Driver, mirrorOf } from "../nodes/index.ts";
 export function createRelay(
   layout: Layout,
   spec: () => ClusterSpec,
-  deps: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install },
+  deps: { clock: Clock; random: Random; log: Logger; driver: Driver; install: Install; bindAddress: string },
   listen: () => Promise<InheritedDescriptor>,
 ): Supervised {
-  const { driver, install } = deps;
+  const { driver, install, bindAddress } = deps;
+  // In a container that is itself the gateway, the socket for the published port may already have the load balancer's address.
+  const coversLoadBalancer = () =>
+    driver.kind === "containers" && spec().apiPort === 6443 && bindAddress === "0.0.0.0" && !isIPv6Only(spec().network);
   return new Supervised(
     {
       component: "relay",
       argv: () => [
-        ...driver.enter(undefined),
+        ...driver.enterGateway(),
         ...nodeCommand(install, "relay"),
         "--listen-fd=3",
-        `--listen=${joinHostPort(spec().loadBalancer, 6443)}`,
+        ...(coversLoadBalancer() ? [] : [`--listen=${joinHostPort(spec().loadBalancer, 6443)}`]),
         `--backends=${controlPlanesOf(spec())
           .map(({ address }) => `${address}:6443`)
           .join(",")}`,

@@ -1,12 +1,14 @@
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { type ApiClient, createClient, loadKubeconfig } from "@flotilla/client";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ClusterSpec, controlPlanesOf, describeSpec, nodesOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, controlPlanesOf, describeSpec, hostAddressOf, nodesOf } from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
-import { CRI_PREFIX, type Supervised, unmountAll, unmountSecrets } from "@flotilla/supervisor";
+import { PowerRequest_Action } from "@flotilla/rpc/node";
+import { CRI_PREFIX, removeContainers, type Supervised, unmountAll, unmountSecrets } from "@flotilla/supervisor";
 import {
   choosePort,
   cloudToken,
@@ -25,20 +27,21 @@ import {
   CrashLoopDetector,
   clusterLabels,
   currentContainerId,
-  type Driver,
   lastError,
   type NodeHandle,
   NodeProvisioner,
   type PrepareResult,
   type ProvisionerDeps,
-  removeContainers,
 } from "../nodes/index.ts";
 import { ServiceProxy } from "../service-proxy/index.ts";
 import { EtcdLeaderFinder } from "./leaders.ts";
 
-export interface ClusterDeps extends Omit<ProvisionerDeps, "hosts"> {
-  driver: Driver;
-  uplink: Uplink;
+/** How long a start waits for a node's container. After that the node is down until its container starts. */
+const CONTAINER_WAIT_MS = 20_000;
+
+export interface ClusterDeps extends ProvisionerDeps {
+  /** Undefined if the gateway and the nodes already have one. */
+  uplink: Uplink | undefined;
   /** The address at which the API and the port for Services listen on the host. */
   bindAddress: string;
 }
@@ -56,6 +59,9 @@ export class Cluster {
   private readonly deps: ClusterDeps;
   private readonly provisioner: NodeProvisioner;
   private readonly nodes = new Map<string, NodeHandle>();
+  /** The nodes whose files this flotillad has written, and those that are being handed to a new agent. */
+  private readonly prepared = new Set<string>();
+  private readonly adopting = new Set<string>();
   private readonly relay: Supervised;
   /** The simulated cloud provider. It only runs if the spec enables it. */
   private readonly cloud: Supervised;
@@ -77,7 +83,7 @@ export class Cluster {
     this.layout = layout;
     this.state = state;
     this.deps = deps;
-    this.provisioner = new NodeProvisioner(layout, () => this.spec, { ...deps, hosts: deps.driver });
+    this.provisioner = new NodeProvisioner(layout, () => this.spec, deps);
     this.relay = createRelay(
       layout,
       () => this.spec,
@@ -96,7 +102,7 @@ export class Cluster {
     const { forwardSocket } = layout;
     this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
     this.hostServices = new HostServices(layout, deps);
-    for (const { name } of nodesOf(this.spec)) this.nodes.set(name, this.provisioner.create(name));
+    for (const { name } of nodesOf(this.spec)) this.addHandle(name);
   }
 
   get spec(): ClusterSpec {
@@ -109,6 +115,31 @@ export class Cluster {
 
   node(name: string): NodeHandle | undefined {
     return this.nodes.get(name);
+  }
+
+  /** @throws UsageError that lists the nodes, if there is no such node */
+  requireNode(name: string): NodeHandle {
+    const found = this.nodes.get(name);
+    if (!found) throw new UsageError(`there is no node "${name}"; there are ${[...this.nodes.keys()].join(", ")}`);
+    return found;
+  }
+
+  private addHandle(name: string): void {
+    const node = this.provisioner.create(name);
+    node.onNewAgent = () => {
+      if (!this.prepared.has(name) || this.adopting.has(name) || this.state.desired !== "running") return;
+      this.adopting.add(name);
+      this.adopt(node)
+        .catch((error) => this.deps.log.warn("could not start a node with its new agent", { node: name, error }))
+        .finally(() => this.adopting.delete(name));
+    };
+    this.nodes.set(name, node);
+  }
+
+  /** A node's agent has crashed and takes over its processes again, or a user has started the node's container. */
+  private adopt(node: NodeHandle): Promise<void> {
+    if (this.deps.driver.kind === "containers") this.setDown(node.name, false);
+    return this.state.down.includes(node.name) ? node.configure() : node.start();
   }
 
   /** Records that the user stopped or killed a node (`down`), or started it. A node stays down until it is explicitly started. */
@@ -147,11 +178,11 @@ export class Cluster {
    */
   async launch(steps: Steps, restore: readonly string[]): Promise<void> {
     const { clock, random, driver, uplink, log } = this.deps;
-    // Child processes create the node networks while this process issues the certificates.
-    const hosts = driver.ensure(nodesOf(this.spec), this.spec.network);
+    // Child processes create the node networks and start the agents while this process issues the certificates.
+    const hosts = driver.ensure(nodesOf(this.spec), this.spec.network).then(() => this.startAgents());
     const preparing = steps.step("prepare", "Preparing certificates and manifests", async () => {
       if (this.spec.cloud) cloudToken(this.layout, random);
-      await Promise.all([this.provisioner.prepareAll(), ...this.all().map(({ power }) => power.prepareDisk())]);
+      await Promise.all([this.provisioner.prepareAll(), this.spec.nodeStorage?.kind === "disk" && hosts]);
       await this.reserveApiPort();
       for (const { name } of nodesOf(this.spec)) for (const message of this.prepare(name, restore.includes(name)).kept) steps.info(message);
       adminKubeconfig(this.layout, this.spec, this.provisioner.cas(), { now_ms: clock.now(), random });
@@ -166,17 +197,31 @@ export class Cluster {
       this.relay.start();
       if (this.spec.cloud) this.cloud.start();
       await this.startNodes();
-      const missing = await tryOpenUplink(uplink, this.spec.network, log);
+      const missing = uplink ? await tryOpenUplink(uplink, this.spec.network, log) : [];
       for (const message of [...missing, ...driver.limits()]) steps.info(message);
     });
     await this.connectEtcd();
-    await this.hostServices.open(this.spec, this.apiClient(), driver.hostAddress(this.spec.network));
+    await this.hostServices.open(this.spec, this.apiClient(), hostAddressOf(this.spec.network));
     await this.forwards.restore(this.state.forwards);
   }
 
+  /** Starts the agents that flotillad runs, and has them mount the nodes' disks. */
+  private async startAgents(): Promise<void> {
+    if (this.deps.driver.kind === "containers") return;
+    mkdirSync(this.layout.agents, { recursive: true });
+    const start = async (node: NodeHandle) => {
+      await node.configure();
+      if (this.spec.nodeStorage?.kind === "disk") await node.power(PowerRequest_Action.MOUNT_DISK);
+    };
+    await Promise.all(this.all().map(start));
+  }
+
   private async startNodes(): Promise<void> {
-    const predicate = this.all().filter(({ name }) => !this.state.down.includes(name));
-    await Promise.all(predicate.map(({ power }) => power.start()));
+    const start = async (node: NodeHandle) => {
+      if (node.container === "absent" && !(await node.agent.waitUntilPresent(CONTAINER_WAIT_MS))) this.setDown(node.name, true);
+      if (node.container === "responsive") await node.start();
+    };
+    await Promise.all(this.all().flatMap((node) => (this.state.down.includes(node.name) ? [] : [start(node)])));
   }
 
   private async connectEtcd(): Promise<void> {
@@ -193,7 +238,9 @@ export class Cluster {
 
   /** Writes a node's files according to the current spec. See `NodeProvisioner.prepare`. */
   prepare(name: string, restore: boolean): PrepareResult {
-    return this.provisioner.prepare(name, restore);
+    const result = this.provisioner.prepare(name, restore);
+    this.prepared.add(name);
+    return result;
   }
 
   /** Opens the host ports for the Service proxy and the port mappings. @throws Error if one can't be bound */
@@ -245,11 +292,12 @@ export class Cluster {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.all().map((node) => node.power.quiesce()));
-    await Promise.all(this.all().map((node) => node.power.stop()));
+    await Promise.all(this.all().map((node) => node.powerOff(PowerRequest_Action.QUIESCE)));
+    await Promise.all(this.all().map((node) => node.powerOff(PowerRequest_Action.SHUT_DOWN)));
+    await Promise.all(this.all().map((node) => node.stopAgent()));
     await Promise.all([this.relay.stop(1000), this.cloud.stop(1000)]);
     this.release();
-    await this.deps.uplink.close(this.spec.network);
+    await this.deps.uplink?.close(this.spec.network);
     await this.deps.driver.destroy();
     await unmountSecrets(this.layout.state, this.deps.log);
     // If flotillad runs in a container, that container may be removed next, and the pods' containers would be leaked.
@@ -279,21 +327,28 @@ export class Cluster {
   /** Replaces the spec. New nodes are started by the next `launch`. */
   change(spec: ClusterSpec): void {
     this.state.spec = spec;
-    for (const name of this.nodes.keys()) if (!nodesOf(spec).some((node) => node.name === name)) this.nodes.delete(name);
-    for (const { name } of nodesOf(spec)) if (!this.nodes.has(name)) this.nodes.set(name, this.provisioner.create(name));
+    for (const name of this.nodes.keys()) if (!nodesOf(spec).some((node) => node.name === name)) this.dropHandle(name);
+    for (const { name } of nodesOf(spec)) if (!this.nodes.has(name)) this.addHandle(name);
     this.save();
   }
 
   /** Removes a node and its data. */
   async remove(name: string): Promise<void> {
-    const node = this.nodes.get(name)!;
-    await node.power.kill();
+    const node = this.requireNode(name);
+    await node.powerOff(PowerRequest_Action.CUT);
+    await node.stopAgent();
     await this.deps.driver.remove(node.context.node);
     await this.provisioner.erase(name);
-    this.nodes.delete(name);
+    this.dropHandle(name);
     this.state.down = this.state.down.filter((other) => other !== name);
     this.state.spec = { ...this.spec, nodes: this.spec.nodes.filter((node) => node.name !== name) };
     this.save();
+  }
+
+  private dropHandle(name: string): void {
+    this.nodes.get(name)?.release();
+    this.nodes.delete(name);
+    this.prepared.delete(name);
   }
 
   /** Reserves the API port on the host. The port from the first `up` is kept unless another process has taken it. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import type { Docker } from "../nodes/index.ts";
+import type { Docker } from "@flotilla/supervisor";
 import { claimSharedImages, removeSharedImages } from "./shared-images.ts";
 
 test("images, including those in Docker, are kept while another cluster may use them", async (t) => {

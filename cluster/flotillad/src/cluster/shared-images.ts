@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { Logger } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { claimDirectory, type DirectoryKind, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
-import type { Docker } from "../nodes/index.ts";
+import type { Docker } from "@flotilla/supervisor";
 
 /**
  * Label of the images that labs build in the user's Docker engine. The pause image is never pruned, because another user's cluster may be

@@ -17,7 +17,7 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
     faults: daemon.faults,
     act: (action, target) => dashboard.act(action, target),
     beforeFault: () => dashboard.beforeFault(),
-    prepareFaults: () => daemon.faults.agent.prepare(),
+    prepareFaults: () => daemon.faults.warmUp(),
     status: () => status(daemon.cluster()),
     leader: (component) => daemon.cluster().leader(component),
     up: (config, timeout_ms, steps) => daemon.up(config, timeout_ms, steps),
@@ -29,7 +29,6 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
     kubeconfig: () => daemon.kubeconfig(),
     etcdAccess: () => etcdAccess(daemon.cluster(), daemon.deps),
     nodeShell: (node) => daemon.enter(node),
-    nodeServices: (request) => daemon.nodeServices(request),
     dashboard(once) {
       const port = daemon.running()?.serviceProxy.port;
       return { url: dashboard.url(once), servicesUrl: port ? `http://localhost:${port}` : "" };
@@ -59,13 +58,13 @@ async function logFile(daemon: Daemon, targetName: string, previous: boolean): P
   const { component, node: name } = target.components[0]!;
   const node = cluster.node(name);
   if (previous) {
-    if (node?.find(component))
+    if (node?.isService(component))
       throw new UsageError(`${targetName} does not run in a container, and its log includes all previous runs; omit --previous`);
     const earlier = previousContainerLog(cluster.layout.node(name).podLogs, component);
     if (!earlier) throw new UsageError(`previous terminated container of ${targetName} not found`);
     return earlier;
   }
-  const file = node?.logFile(component);
+  const file = node?.logFiles(component)[0];
   if (!file) throw new UsageError(`${targetName} has not written a log yet`);
   return file;
 }

@@ -1,13 +1,20 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import type { Clock } from "@flotilla/base";
-import type { Layout } from "@flotilla/cluster-spec";
+import { isWithin, type Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { addImage, createUnpackDir, listImages, type ProcessImage, removeImage } from "@flotilla/cri/images.ts";
 import { dialDirectly, ImageStore, loadArchive, type PullProgress, prune, pullImage, type StoredImage } from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
 import type { AddImageRequest, Image, PruneImagesReply } from "@flotilla/rpc/control";
 import type { RegistryAccess } from "../config/index.ts";
+import type { Driver } from "../nodes/index.ts";
 import type { ContainerdImages } from "./containerd-images.ts";
+
+interface ImagesDeps {
+  clock: Clock;
+  registries: RegistryAccess;
+  driver: Pick<Driver, "kind">;
+}
 
 /**
  * Implements `flotilla image`: manages the images registered with this cluster, and pulled images. Pulled images are shared by all clusters
@@ -15,11 +22,11 @@ import type { ContainerdImages } from "./containerd-images.ts";
  */
 export class Images {
   private readonly layout: Layout;
-  private readonly deps: { clock: Clock; registries: RegistryAccess };
+  private readonly deps: ImagesDeps;
   private readonly store: ImageStore;
   private readonly containerd: ContainerdImages | undefined;
 
-  constructor(layout: Layout, deps: { clock: Clock; registries: RegistryAccess }, containerd: ContainerdImages | undefined) {
+  constructor(layout: Layout, deps: ImagesDeps, containerd: ContainerdImages | undefined) {
     this.containerd = containerd;
     this.layout = layout;
     this.deps = deps;
@@ -33,13 +40,24 @@ export class Images {
     if (!path.startsWith("/") || !existsSync(path)) throw new UsageError(`--path ${path}: there is no such directory or archive`);
     const stored = await addImage(dir, {
       name: image.name,
-      rootfs: statSync(path).isDirectory() ? path : await unpack(dir, image.name, path),
+      rootfs: statSync(path).isDirectory() ? await this.share(image.name, path) : await unpack(dir, image.name, path),
       entrypoint: image.entrypoint,
       cmd: image.cmd,
       env: Object.entries(image.env).map(([key, value]) => `${key}=${value}`),
       workdir: image.workdir,
     });
     return toMessage(stored);
+  }
+
+  /** Returns a directory with the files of `path` that the nodes can read. In containers, they only see the cluster's volume. */
+  private async share(name: string, path: string): Promise<string> {
+    if (this.deps.driver.kind !== "containers" || isWithin(path, this.layout.state)) return path;
+    const copy = await createUnpackDir(this.layout.images, name);
+    await run(["cp", "--archive", "--no-target-directory", path, copy]).catch((error) => {
+      rmSync(copy, { recursive: true, force: true });
+      throw error;
+    });
+    return copy;
   }
 
   async list(): Promise<Image[]> {

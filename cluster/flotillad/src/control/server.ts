@@ -18,6 +18,7 @@ export async function serveCluster(layout: Layout, deps: DaemonDeps, dashboardOp
   rmSync(layout.controlSocket, { force: true }); // left behind by a flotillad that crashed
   const daemon = new Daemon(layout, deps);
   const dashboard = new Dashboard(layout, daemon, deps.install, deps, dashboardOptions);
+  await daemon.connected();
   await dashboard.open();
   const resumed = daemon.resume();
   void resumed.then(() => daemon.watchDisks());

@@ -1,12 +1,12 @@
 import { controlHandlers, unaryHandler } from "@flotilla/control";
 import type { Handlers } from "@flotilla/rpc";
 import type { ControlService } from "@flotilla/rpc/control";
+import { NodeAgentService } from "@flotilla/rpc/node";
 import { cloudAccess } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
 import type { Dashboard } from "../dashboard/index.ts";
 import { controlBackend } from "./backend.ts";
 import { imageHandlers } from "./image-handlers.ts";
-import { listeningPods } from "./listening.ts";
 import { cloudInstances } from "./status.ts";
 
 /** Implements flotilla.control.v1: the handlers that all kinds of clusters share, and the RPCs that only flotillad has. */
@@ -20,8 +20,10 @@ export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handler
   }),
   listening: unaryHandler(async ({ pods }) => {
     const cluster = daemon.cluster();
-    const local = pods.filter(({ node }) => cluster.node(node));
-    return { pods: await listeningPods(daemon.faults.runtime, local) };
+    const byNode = [...Map.groupBy(pods, ({ node }) => node)];
+    // The ports are only a hint for `flotilla why`, so nodes that don't respond are omitted.
+    const replies = await Promise.allSettled(byNode.map(([name, pods]) => cluster.node(name)?.call(NodeAgentService.listening, { pods })));
+    return { pods: replies.flatMap((reply) => (reply.status === "fulfilled" && reply.value?.pods) || []) };
   }),
 });
 

@@ -5,14 +5,8 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ChangeRequest, controlPlanesOf, planChange, validateSpec, withNode } from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import {
-  type ClusterConfig,
-  type KubeconfigReply,
-  type NodeService,
-  type NodeServiceRequest,
-  type NodeShellReply,
-  Progress_State,
-} from "@flotilla/rpc/control";
+import { type ClusterConfig, type KubeconfigReply, type NodeShellReply, Progress_State } from "@flotilla/rpc/control";
+import { PowerRequest_Action } from "@flotilla/rpc/node";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
 import { Cluster, type ClusterDeps, claimSharedImages } from "../cluster/index.ts";
@@ -20,7 +14,8 @@ import { type ClusterState, checkFlags, parseUpRequest, readState, upstreamEtcd 
 import { DISK_FULL_BYTES, type Finding, formatFinding, isProblem } from "../doctor/index.ts";
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
-import { checkResources, chooseNodeStorage, freeSpace_bytes, manifestWriter, thisHost } from "../nodes/index.ts";
+import { checkResources, chooseNodeStorage, ENGINE_POOLS, freeSpace_bytes, manifestWriter, nodeShell, thisHost } from "../nodes/index.ts";
+import { forContainers } from "./up/container-request.ts";
 import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
 import { rollOut } from "./up/rollout.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
@@ -88,7 +83,7 @@ export class Daemon {
     while (!this.released.signal.aborted) {
       try {
         const nodes = this.running()?.all() ?? [];
-        if (nodes.some(({ power }) => power.hasFailedDisk) && freeSpace_bytes(this.layout.state) >= DISK_FULL_BYTES) await this.resume();
+        if (nodes.some(({ hasFailedDisk }) => hasFailedDisk) && freeSpace_bytes(this.layout.state) >= DISK_FULL_BYTES) await this.resume();
       } catch (error) {
         log.warn("could not check the nodes' disks", { error });
       }
@@ -112,7 +107,8 @@ export class Daemon {
     return this.mutex.runExclusive(async () => {
       const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
       try {
-        const requested = parseUpRequest(config);
+        const parsed = parseUpRequest(config);
+        const requested = this.deps.driver.kind === "containers" ? forContainers(parsed, this.current) : parsed;
         const toRemove = this.current
           ? await this.change(this.current, requested, waitTimeout_ms, steps)
           : await this.create(config, requested, steps);
@@ -142,8 +138,8 @@ export class Daemon {
       const infoOnly = new Steps(this.deps.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
       return steps.step("start", `Starting ${node}`, async () => {
         await cluster.launch(infoOnly, [node]);
-        await this.node(node).power.start(); // throws the reason if the node can't start
-        this.node(node).startServices();
+        await this.node(node).start(); // throws the reason if the node can't start
+        await this.node(node).startServices();
         await waitForNode(cluster, this.deps.clock, node, waitTimeout_ms, signal);
       });
     });
@@ -204,11 +200,15 @@ export class Daemon {
   }
 
   enter(name: string): NodeShellReply {
-    return this.runningNode(name).shell();
+    const node = this.node(name);
+    if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+    if (node.container === "silent") throw new UsageError(`the container of ${name} is paused`);
+    return nodeShell(node.context);
   }
 
-  nodeServices(request: NodeServiceRequest): Promise<NodeService[]> {
-    return this.runningNode(request.node).services(request);
+  /** Resolves when the state of each node is known. */
+  async connected(): Promise<void> {
+    await Promise.all(this.current?.all().map(({ agent }) => agent.settled) ?? []);
   }
 
   /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
@@ -217,25 +217,14 @@ export class Daemon {
     this.current?.release();
   }
 
-  private runningNode(name: string) {
-    const node = this.node(name);
-    if (node.state === "dead") throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
-    return node;
-  }
-
   private node(name: string) {
-    const found = this.cluster().node(name);
-    if (found) return found;
-    const names = this.cluster()
-      .all()
-      .map((node) => node.name);
-    throw new UsageError(`there is no node "${name}"; there are ${names.join(", ")}`);
+    return this.cluster().requireNode(name);
   }
 
   private stopNode(name: string, steps: Steps): Promise<void> {
     const node = this.node(name);
     this.cluster().setDown(name, true);
-    return steps.step("stop", `Stopping ${name}`, () => node.power.stop());
+    return steps.step("stop", `Stopping ${name}`, () => node.powerOff(PowerRequest_Action.SHUT_DOWN));
   }
 
   private async stopAll(steps: Steps): Promise<void> {
@@ -266,13 +255,14 @@ export class Daemon {
     cluster.state.desired = "running";
     cluster.save();
     await this.launch(cluster, steps, restore);
-    for (const node of cluster.all()) node.startServices();
+    await Promise.all(cluster.all().map((node) => node.startServices()));
     await cluster.openPorts();
     await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, toRemove);
   }
 
   private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {
-    const { spec: first, runtimeNote, findings } = await planCluster(this.layout, config, requested, this.deps);
+    const reserved = this.deps.driver.kind === "containers" ? ENGINE_POOLS : [];
+    const { spec: first, runtimeNote, findings } = await planCluster(this.layout, config, requested, this.deps, reserved);
     const spec = requested.etcdBinary ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) } : first;
     validateSpec(spec);
     const errors = findings.filter(({ status }) => status === "error").map((finding) => ` ✗ ${formatFinding(finding)}`);

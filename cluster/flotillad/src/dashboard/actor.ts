@@ -4,9 +4,8 @@ import { ACTION_NAMES } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { Key, LiveTable, Recording } from "@flotilla/recording";
 import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
-import { act } from "../faults/index.ts";
+import { act, actOnPod } from "../faults/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
-import { actOnPod } from "./pod-actions.ts";
 
 export interface ActorDeps {
   clock: Clock;
@@ -51,6 +50,6 @@ export class Actor {
     // The recording has the pod even if all API servers are down.
     const pod = (await recording.object(key, clock.now())) as KubeObject | undefined;
     if (!node || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`);
-    return actOnPod(clock, node, daemon.faults.runtime(node.name), pod.metadata.uid!, key, action);
+    return actOnPod(node, pod.metadata.uid!, key, action);
   }
 }

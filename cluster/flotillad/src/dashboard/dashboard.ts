@@ -38,6 +38,10 @@ export class Dashboard {
       beforeFault: () => this.beforeFault(),
       faults,
     };
+    const nodeShell = (node: string) => {
+      daemon.enter(node); // throws the reason if there can't be a shell
+      return ["flotilla", "ssh", node];
+    };
     this.content = {
       assets: assetsOf(install),
       routes: {
@@ -46,7 +50,7 @@ export class Dashboard {
       },
       sockets: {
         labs: (socket, query) => connectLabs({ layout, install }, socket, query),
-        terminal: (socket, query) => openTerminal({ clock, daemon, layout, install }, socket, query),
+        terminal: (socket, query) => openTerminal({ clock, nodeShell, layout, install }, socket, query),
       },
       collectors: (sources) => COLLECTORS.map((make) => make({ ...sources, faults })),
       cluster: () => daemon.running(),

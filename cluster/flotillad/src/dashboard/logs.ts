@@ -19,7 +19,7 @@ export function logHandlers(daemon: DashboardDaemon, live: LiveTable): Record<"G
     const key = query.get("key") ?? "";
     const [type, first = "", second = ""] = key.split("/");
     const file =
-      type === "process" ? daemon.cluster().node(first)?.logFile(second) : podLog(daemon, live, first, second, query.get("container"));
+      type === "process" ? daemon.cluster().node(first)?.logFiles(second)[0] : podLog(daemon, live, first, second, query.get("container"));
     if (!file || !existsSync(file)) throw new NotFoundError(`${key} has not written a log yet`);
     return file;
   };

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { createDocker } from "../nodes/index.ts";
+import { createDocker } from "@flotilla/supervisor";
 import { dockerProblem, inspectDocker } from "./docker.ts";
 
 const ID = "4f".repeat(32);

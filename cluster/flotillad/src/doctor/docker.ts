@@ -1,5 +1,6 @@
 import { DOCKER_API_VERSIONS, negotiateApiVersion } from "@flotilla/oci/docker-api-version.ts";
-import { currentContainerId, type Docker } from "../nodes/index.ts";
+import type { Docker } from "@flotilla/supervisor";
+import { currentContainerId } from "../nodes/index.ts";
 import type { DockerFacts } from "./facts.ts";
 import { error, type Verdict } from "./report.ts";
 

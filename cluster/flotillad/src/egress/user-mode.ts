@@ -86,7 +86,7 @@ export class UserModeNetwork implements Uplink {
       { chain: "output", ...toHost },
       { chain: "postrouting", nft: 'oifname "uplink" masquerade', iptables: "-o uplink -j MASQUERADE" },
     ]);
-    await run([...this.driver.enter(undefined), "sh", "-eu"], { stdin: `echo 1 > /proc/sys/net/ipv4/ip_forward\n${rules}` });
+    await run([...this.driver.enterGateway(), "sh", "-eu"], { stdin: `echo 1 > /proc/sys/net/ipv4/ip_forward\n${rules}` });
     this.process.start();
     return isIPv6Only(network) ? [IPV4_ONLY] : [];
   }

@@ -3,24 +3,25 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
 import { componentEnv, controlPlanesOf, type Install, nodeCommand } from "@flotilla/cluster-spec";
 import { FaultLeases, type FaultLeasesDeps, pinTarget, type SavedFault } from "@flotilla/control";
+import { createGatewayFault, FaultAgent, LocalFaults } from "@flotilla/node-agent";
 import { replaceVolatileFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
-import { Channel } from "@flotilla/rpc";
+import type { Channel } from "@flotilla/rpc";
 import type { HealReply } from "@flotilla/rpc/control";
+import { NodeAgentService } from "@flotilla/rpc/node";
 import { Supervised } from "@flotilla/supervisor";
 import { etcdCredentials, loadCas } from "../certificates/index.ts";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import type { Driver } from "../nodes/index.ts";
-import { FaultAgent } from "./fault-agent.ts";
 import { interruptExperiments, stopFaultSources } from "./fault-sources.ts";
 import { openMemberChannel } from "./member-channel.ts";
 import { memoize } from "./memoize.ts";
-import { nodeRuntime } from "./node-runtime.ts";
 import { prepareFault } from "./prepare.ts";
 
 export interface ClusterFaults {
   leases: FaultLeases;
-  agent: FaultAgent;
+  /** Starts the fault agents, so that a fault injected within the next minute starts immediately. */
+  warmUp: () => Promise<void>;
   /** The controller that reconciles Chaos Mesh resources. */
   controller: Supervised;
   /** Heals all faults, and stops what would cause new ones. */
@@ -31,8 +32,6 @@ export interface ClusterFaults {
   etcdPeer: (node: string) => Promise<Channel>;
   /** Returns a shared channel to an etcd member's client port. */
   etcdClient: (node: string) => Promise<Channel>;
-  /** Returns a shared channel to a node's container runtime. */
-  runtime: (node: string) => Pick<Channel, "call">;
 }
 
 /** Wires up fault injection for a cluster. */
@@ -52,18 +51,19 @@ export function clusterFaults(
   // Faults on the same node share its channels, which stay open until flotillad exits.
   const etcdPeer = memoize(openMember("peer"));
   const etcdClient = memoize(openMember("client"));
-  const runtime = memoize((name: string) => nodeRuntime(name, new Channel(`unix://${layout.node(name).criSocket}`, { clock })));
   const agent = new FaultAgent({
     clock,
-    command: () => [...driver.enter(undefined), ...nodeCommand(deps.install, "fault-agent")],
+    command: () => [...driver.enterGateway(), ...nodeCommand(deps.install, "fault-agent")],
     env: componentEnv(deps.install),
   });
+  const gatewayNetwork = () => ({ enter: driver.enterGateway(), link: () => driver.gatewayLink() });
+  const gateway = new LocalFaults(async (fault) => createGatewayFault(gatewayNetwork(), { clock, agent }, fault), deps);
   const leaseDeps: FaultLeasesDeps = {
     clock,
     random,
     log,
     pinTarget: (fault) => pinTarget(fault, (text) => findTarget(cluster(), clock, text)),
-    prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, driver, agent, etcdPeer, etcdClient, runtime }, id, fault),
+    prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, gateway, etcdPeer, etcdClient }, id, fault),
     save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };
   const leases = new FaultLeases(leaseDeps, orphans);
@@ -84,11 +84,16 @@ export function clusterFaults(
   );
   return {
     leases,
-    agent,
     controller,
     etcdPeer,
     etcdClient,
-    runtime,
+    async warmUp() {
+      const running = cluster()
+        .all()
+        .filter(({ state }) => state === "running");
+      // If a node fails, so will the first fault that needs it, with a better message.
+      await Promise.allSettled([agent.prepare(), ...running.map((node) => node.call(NodeAgentService.warmUp, {}))]);
+    },
     async healAll() {
       const healing = leases.healAll();
       const experiments = interruptExperiments(layout);

@@ -1,7 +1,4 @@
 /** Fault injection and healing. Start with `prepare.ts`, which lists all kinds of faults. */
 
-export { act } from "./actions.ts";
+export { act, actOnPod } from "./actions.ts";
 export { type ClusterFaults, clusterFaults } from "./cluster-faults.ts";
-export { listeningIn } from "./listening.ts";
-export { podContainers, processesOf } from "./pod-containers.ts";
-export { sandboxProcess } from "./pod-sandbox.ts";

@@ -1,43 +1,65 @@
-import type { Clock } from "@flotilla/base";
-import type { Effect, InjectedFault } from "@flotilla/control";
-import { deleteTableScript, droppedPackets, networkRules, tableOf } from "@flotilla/control";
-import { run } from "@flotilla/process/command.ts";
+import { lookup } from "node:dns/promises";
+import { errorMessage } from "@flotilla/base";
+import { hostAddressOf } from "@flotilla/cluster-spec";
+import { type Effect, type InjectedFault, isLossOnly } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { isIpOrCidr, lossEffect } from "@flotilla/node-agent";
 import type { NetworkFault } from "@flotilla/rpc/control";
+import type { Cluster } from "../cluster/index.ts";
+import { HOST_NAME } from "../egress/index.ts";
+import type { FaultDeps } from "./dependencies.ts";
+import { divideNetworkFault } from "./network-shares.ts";
+import { agentHost, type Share, SharedFault, totalHits } from "./shared-fault.ts";
 
-/** Drops packets on the node bridge with nftables, so it needs no running process. */
-export class PacketLoss implements InjectedFault {
-  private readonly id: string;
-  private readonly fault: NetworkFault;
-  private readonly enter: readonly string[];
-  private readonly clock: Clock;
-  since_ms: number | undefined;
+/** No node can have this name. */
+const GATEWAY = "the gateway";
+const INTERVAL_MS = 1000;
 
-  /** @param enter the command prefix that runs a process in the node network */
-  constructor(id: string, fault: NetworkFault, enter: readonly string[], clock: Clock) {
-    this.id = id;
-    this.fault = fault;
-    this.enter = enter;
-    this.clock = clock;
-  }
+/** @throws UsageError if a flow is invalid */
+export async function networkFault(cluster: Cluster, deps: FaultDeps, id: string, requested: NetworkFault): Promise<InjectedFault> {
+  checkFlows(cluster, requested);
+  const hostAddress = hostAddressOf(cluster.spec.network);
+  const podFlows = requested.podFlows.map(async (flow) => ({ ...flow, addresses: await resolve(flow.addresses, hostAddress) }));
+  const fault = { ...requested, podFlows: await Promise.all(podFlows) };
+  const shares = (): Share[] => {
+    const attached = cluster.all().filter(({ macAddress }) => macAddress !== "");
+    // No flow can name the gateway, so nobody needs its address.
+    const hosts = new Map([...attached.map(({ name, macAddress }) => [name, macAddress] as const), [GATEWAY, ""]]);
+    return [...divideNetworkFault(fault, hosts)].flatMap(([name, kind]) => {
+      const node = cluster.node(name);
+      // A paused container gets its share when it resumes.
+      return node?.container === "silent"
+        ? []
+        : [{ name, host: node ? agentHost(node) : deps.gateway, fault: { id, components: [], kind } }];
+    });
+  };
+  const combine = isLossOnly(fault) ? (effects: readonly Effect[]) => lossEffect(totalHits(effects)) : listByHost;
+  return SharedFault.prepare({ shares, interval_ms: INTERVAL_MS, combine }, deps.clock);
+}
 
-  async apply(): Promise<void> {
-    if (this.since_ms !== undefined) return;
-    await this.nft(["-f", "-"], networkRules(this.id, this.fault));
-    this.since_ms = this.clock.now();
-  }
+function listByHost(effects: readonly (Effect & { name: string })[]): Effect {
+  const texts = effects.filter(({ hits }) => hits > 0).map(({ name, text }) => (effects.length > 1 ? `${name}: ${text}` : text));
+  return { hits: totalHits(effects), text: texts.join("; ") || "no packet yet" };
+}
 
-  async effect(): Promise<Effect> {
-    const hits = this.since_ms !== undefined ? droppedPackets(await this.nft(["-j", "list", "table", "bridge", tableOf(this.id)])) : 0;
-    // An idle link drops nothing, even though it is partitioned.
-    return { hits, text: hits > 0 ? `${hits} packets lost` : "no packet yet" };
-  }
+function checkFlows(cluster: Cluster, { flows, podFlows }: NetworkFault): void {
+  if (flows.length + podFlows.length === 0) throw new UsageError("a network fault needs at least one flow");
+  const loop = flows.find(({ from, to }) => from === to);
+  if (loop) throw new UsageError(`packets from "${loop.from}" to itself don't pass the network between nodes`);
+  const names = [...flows.flatMap(({ from, to }) => [from, to]).filter(Boolean), ...podFlows.map(({ pod }) => pod?.node ?? "")];
+  const unknown = names.find((name) => !cluster.node(name));
+  if (unknown !== undefined) throw new UsageError(`there is no node "${unknown}"`);
+}
 
-  async heal(): Promise<void> {
-    await this.nft(["-f", "-"], deleteTableScript(this.id));
-    this.since_ms = undefined;
-  }
-
-  private nft(args: readonly string[], stdin = ""): Promise<string> {
-    return run([...this.enter, "nft", ...args], { stdin });
-  }
+/** Resolves hostnames, including HOST_NAME, to addresses with the host's resolver. The caller has already resolved Service names. */
+async function resolve(texts: readonly string[], hostAddress: string): Promise<string[]> {
+  const found = texts.map(async (text) => {
+    if (isIpOrCidr(text)) return [text];
+    if (text === HOST_NAME) return [hostAddress];
+    const addresses = await lookup(text, { all: true }).catch((cause) => {
+      throw new UsageError(`"${text}" is not a Service, and the host can't resolve it: ${errorMessage(cause)}`, { cause });
+    });
+    return addresses.map(({ address }) => address);
+  });
+  return (await Promise.all(found)).flat();
 }

@@ -1,81 +1,70 @@
-import type { Clock } from "@flotilla/base";
-import { controlPlanesOf } from "@flotilla/cluster-spec";
+import { join } from "node:path";
+import { controlPlanesOf, type NodeSpec } from "@flotilla/cluster-spec";
 import type { InjectedFault } from "@flotilla/control";
-import { isLossOnly } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { isAlive, readStat } from "@flotilla/process/proc.ts";
-import { type ContainerFault, type Fault, type NetworkFault, type ProcessFault, ProcessFault_State } from "@flotilla/rpc/control";
-import { type Cluster, findTarget } from "../cluster/index.ts";
-import { AgentFault } from "./agent-fault.ts";
-import { planAgent } from "./agent-plans.ts";
+import type { EtcdFault, Fault } from "@flotilla/rpc/control";
+import type { EtcdWatchTask } from "@flotilla/rpc/control/agent";
+import type { NodeFault } from "@flotilla/rpc/node";
+import { type Cluster, findTarget, type Target } from "../cluster/index.ts";
 import { cloudFault } from "./cloud-fault.ts";
 import type { FaultDeps } from "./dependencies.ts";
 import { EtcdMemberFault } from "./etcd-fault.ts";
 import { ExpiredCertificate } from "./expired-certificate.ts";
-import { PacketLoss } from "./network-fault.ts";
-import { type PodContainer, podContainers, processesOf } from "./pod-containers.ts";
-import { hasSandbox } from "./pod-sandbox.ts";
-import { type NamedProcess, NodePowerFault, ProcessesFault } from "./process-fault.ts";
-import { RestartFault } from "./restart-fault.ts";
+import { networkFault } from "./network-fault.ts";
+import { NodePowerFault } from "./power-fault.ts";
 import { revisionsOf } from "./revisions.ts";
+import { agentHost, SharedFault } from "./shared-fault.ts";
 import { StaleReads } from "./stale-reads.ts";
-import { StoppedContainers } from "./stopped-containers.ts";
+import { tlsFiles } from "./tls-files.ts";
+
+const ETCD_PORT = 2379;
+
+/** The fault that is being prepared, and its cluster. */
+interface Preparation extends FaultDeps {
+  cluster: Cluster;
+  id: string;
+}
 
 /** Resolves the targets of a fault. @throws UsageError if there are none */
 export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string, { kind }: Fault): Promise<InjectedFault> {
+  const preparation = { ...deps, cluster, id };
   switch (kind?.$case) {
-    case "process":
-      return processFault(cluster, deps.clock, kind.value);
+    case "process": {
+      const target = await findTarget(cluster, deps.clock, kind.value.target);
+      if (target.kind !== "node") return onComponents(preparation, target, kind);
+      return exclusively(new NodePowerFault(cluster, cluster.requireNode(target.name), kind.value.state), [`the node ${target.name}`]);
+    }
     case "network":
-      checkFlows(cluster, kind.value);
-      // nftables can drop packets on our bridge. Every other network fault redirects them through the agent.
-      if (isLossOnly(kind.value)) return new PacketLoss(id, kind.value, deps.driver.enter(undefined), deps.clock);
-      return new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
-    case "http":
+      return networkFault(cluster, deps, id, kind.value);
+    case "container":
+    case "restart":
+      return onNode(preparation, kind.value.node, kind);
+    case "http": {
+      const fault = kind.value;
+      const tls = fault.tls && (await tlsFiles(cluster.apiClient(), fault.tls));
+      return onNode(preparation, fault.pod?.node, { $case: "http", value: { fault, tls, network: "" } });
+    }
     case "dns":
+      return onNode(preparation, kind.value.pod?.node, kind);
     case "stress":
-    case "clock":
-      return new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
+    case "clock": {
+      const { pod, target } = kind.value;
+      return pod ? onNode(preparation, pod.node, kind) : onComponents(preparation, await findTarget(cluster, deps.clock, target), kind);
+    }
     case "staleReads": {
       const node = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.node);
       if (!node) throw new UsageError(`no API server runs on "${kind.value.node}"; use a control plane node`);
-      const watchStall = new AgentFault(id, () => planAgent(cluster, deps, kind), deps);
+      const watchStall = await onNode(preparation, node.name, { $case: "etcdWatch", value: etcdWatchTask(cluster, node) });
       return exclusively(new StaleReads(watchStall, revisionsOf(node, deps)), [`the watch of kube-apiserver@${node.name}`]);
     }
-    case "etcd": {
-      const { node, faults } = kind.value;
-      const members = controlPlanesOf(cluster.spec).map(({ name }) => name);
-      if (!members.includes(node)) throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
-      const { etcd } = cluster.spec;
-      if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
-      const { disk, network, clock } = faults;
-      if (etcd && clock && !disk && !network && clock.driftPpm === 0) {
-        const value = { target: `etcd@${node}`, pod: undefined, containers: [], offsetMs: clock.offsetMs };
-        return new AgentFault(id, () => planAgent(cluster, deps, { $case: "clock", value }), deps);
-      }
-      if (etcd) throw new UsageError(`this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`);
-      const runs = async () => {
-        const components = await cluster.components(({ name }) => name === node);
-        return components.some(({ component, pid }) => component === "etcd" && pid > 0 && readStat(pid) !== undefined);
-      };
-      const resources = Object.entries({ disk, network, clock }).flatMap(([subsystem, set]) =>
-        set ? [`the ${subsystem} of etcd@${node}`] : [],
-      );
-      return exclusively(new EtcdMemberFault(faults, await deps.etcdPeer(node), deps.clock, runs), resources);
-    }
+    case "etcd":
+      return etcdFault(preparation, kind.value);
     case "certificate": {
       const certificate = `the certificate of ${kind.value.component}@${kind.value.node}`;
       return exclusively(new ExpiredCertificate(deps.layout, cluster.spec, kind.value, deps), [certificate]);
     }
     case "cloud":
       return cloudFault(cluster, id, kind.value);
-    case "container":
-      return containerFault(cluster, deps, id, kind.value);
-    case "restart": {
-      const { node } = kind.value;
-      if (!cluster.node(node)) throw new UsageError(`there is no node "${node}"`);
-      return new RestartFault(node, cluster.layout.node(node).kubelet, deps.clock);
-    }
     default:
       throw new UsageError(
         "the fault has no kind: give process, network, etcd, container, http, dns, stress, clock, certificate, restart, staleReads or cloud",
@@ -85,68 +74,57 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
 
 const exclusively = (injected: InjectedFault, exclusive: readonly string[]): InjectedFault => Object.assign(injected, { exclusive });
 
-async function processFault(cluster: Cluster, clock: Clock, { target: text, state }: ProcessFault): Promise<InjectedFault> {
-  const target = await findTarget(cluster, clock, text);
+const onNode = (preparation: Preparation, node: string | undefined, kind: NodeFault["kind"]): Promise<InjectedFault> =>
+  onNodes(preparation, new Map([[node ?? "", []]]), kind);
+
+function onComponents(preparation: Preparation, target: Target, kind: NodeFault["kind"]): Promise<InjectedFault> {
   if (target.kind === "unknown") throw new UsageError(target.why);
   if (target.kind === "node") {
-    return exclusively(new NodePowerFault(cluster, cluster.node(target.name)!, state), [`the node ${target.name}`]);
+    throw new UsageError(`${target.name} is a whole node; name a component on it, such as kube-apiserver@${target.name}`);
   }
-  const hit = new Set(target.components.map(({ name }) => name));
-  const nodes = new Set(target.components.map(({ node }) => node));
-  const identify = (components: readonly { name: string; pid: number }[]): NamedProcess[] =>
-    components.flatMap(({ name, pid }) => {
-      const id = pid > 0 ? readStat(pid) : undefined;
-      return id ? [{ name, id }] : [];
-    });
-  let found = identify(target.components);
-  const findRunning = async () => {
-    // Listing components is slow, and paused processes don't change.
-    if (found.length < hit.size || !found.every(({ id }) => isAlive(id) && readStat(id.pid)?.state === "T")) {
-      found = identify((await cluster.components(({ name }) => nodes.has(name))).filter(({ name }) => hit.has(name)));
-    }
-    return found;
-  };
-  return exclusively(new ProcessesFault(findRunning, state, clock), state === ProcessFault_State.PAUSED ? [...hit] : []);
+  const byNode = [...Map.groupBy(target.components, ({ node }) => node)];
+  return onNodes(preparation, new Map(byNode.map(([node, found]) => [node, found.map(({ component }) => component)])), kind);
 }
 
-/** How long the container list is cached. The kubelet may restart containers at any time. */
-const CONTAINER_CACHE_MS = 1000;
-
-async function containerFault(cluster: Cluster, deps: FaultDeps, id: string, fault: ContainerFault): Promise<InjectedFault> {
-  const { node, podUid, containers, state } = fault;
-  const host = cluster.node(node);
-  if (!host) throw new UsageError(`there is no node "${node}"`);
-  const runtime = deps.runtime(node);
-  const listProcesses = async () => {
-    const found = await podContainers(runtime, podUid, containers);
-    const processes = (container: PodContainer) =>
-      state === ProcessFault_State.PAUSED ? processesOf(container, host.processNamespace) : [container.main];
-    return found.flatMap((container) => processes(container).map((id) => ({ name: `container ${container.name}`, id })));
-  };
-  let last = await listProcesses();
-  let listed_ms = deps.clock.monotonic();
-  // Another fault may already keep the containers stopped, and this one may overlap with it.
-  if (last.length === 0 && !fault.keepStopped) throw new UsageError(`no container of the pod runs on ${node}`);
-  const recent = async () => {
-    if (deps.clock.monotonic() - listed_ms > CONTAINER_CACHE_MS) {
-      last = await listProcesses();
-      listed_ms = deps.clock.monotonic();
-    }
-    return last;
-  };
-  const signaling = new ProcessesFault(recent, state, deps.clock);
-  if (state === ProcessFault_State.PAUSED)
-    return exclusively(signaling, [...new Set(last.map(({ name }) => `${name} of the pod ${podUid}`))]);
-  if (!fault.keepStopped) return signaling;
-  if (last.length === 0 && !(await hasSandbox(runtime, podUid))) throw new UsageError(`the pod does not run on ${node}`);
-  return new StoppedContainers(id, fault, cluster.layout.node(node).kubelet, signaling, deps.clock);
+/** Hands a fault to the agents of some nodes. @param targets the target components, by node */
+function onNodes({ cluster, clock, id }: Preparation, targets: Map<string, string[]>, kind: NodeFault["kind"]): Promise<InjectedFault> {
+  const all = [...targets].map(([name, components]) => {
+    const node = cluster.requireNode(name);
+    return { node, name, host: agentHost(node), fault: { id, components, kind } };
+  });
+  // Experiments suspend the backoff on all nodes, so that one must not fail for a container that doesn't run.
+  const shares = () => all.filter(({ node }) => kind?.$case !== "restart" || node.container === "responsive");
+  // A process must be killed again as soon as it is back. The agent rate-limits the other faults itself.
+  const interval_ms = kind?.$case === "process" || kind?.$case === "container" ? 0 : 1000;
+  return SharedFault.prepare({ shares, interval_ms }, clock);
 }
 
-function checkFlows(cluster: Cluster, { flows, podFlows }: NetworkFault): void {
-  if (flows.length + podFlows.length === 0) throw new UsageError("a network fault needs at least one flow");
-  for (const { from, to } of flows) {
-    if (from === to) throw new UsageError(`packets from "${from}" to itself don't pass the network between nodes`);
-    const unknown = [from, to].find((name) => name !== "" && !cluster.node(name));
-    if (unknown) throw new UsageError(`there is no node "${unknown}"`);
+async function etcdFault(preparation: Preparation, { node, faults }: EtcdFault): Promise<InjectedFault> {
+  const { cluster, clock, etcdPeer } = preparation;
+  const members = controlPlanesOf(cluster.spec).map(({ name }) => name);
+  if (!members.includes(node)) throw new UsageError(`no etcd member runs on "${node}"; they run on ${members.join(", ")}`);
+  if (!faults) throw new UsageError("an etcd fault needs at least one of disk, network and clock");
+  const { etcd } = cluster.spec;
+  const { disk, network, clock: skew } = faults;
+  if (etcd && skew && !disk && !network && skew.driftPpm === 0) {
+    const value = { target: `etcd@${node}`, pod: undefined, containers: [], offsetMs: skew.offsetMs };
+    return onNodes(preparation, new Map([[node, ["etcd"]]]), { $case: "clock", value });
   }
+  if (etcd) throw new UsageError(`this cluster runs upstream etcd ${etcd.version}, and only Flotilla's etcd supports disk faults`);
+  const runs = async () => (await cluster.requireNode(node).components()).some(({ component, pid }) => component === "etcd" && pid > 0);
+  const resources = Object.entries({ disk, network, clock: skew }).flatMap(([subsystem, set]) =>
+    set ? [`the ${subsystem} of etcd@${node}`] : [],
+  );
+  return exclusively(new EtcdMemberFault(faults, await etcdPeer(node), clock, runs), resources);
+}
+
+/** The agent gets the certificates of both sides, so that it can intercept the connection transparently. */
+function etcdWatchTask({ spec, layout }: Cluster, node: NodeSpec): EtcdWatchTask {
+  const file = (name: string, path: string) => join(layout.node(name).pki, path);
+  const pair = (name: string, path: string) => ({ cert: file(name, `${path}.crt`), key: file(name, `${path}.key`) });
+  return {
+    client: pair(node.name, "apiserver-etcd-client"),
+    ca: file(node.name, "etcd/ca.crt"),
+    members: controlPlanesOf(spec).map(({ name, address }) => ({ address, port: ETCD_PORT, server: pair(name, "etcd/server") })),
+  };
 }

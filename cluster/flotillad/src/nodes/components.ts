@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { getuid } from "node:process";
-import { unlessErrorCode } from "@flotilla/base";
 import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
 import {
   addressesOf,
@@ -18,11 +16,11 @@ import {
   resourcesOf,
   withFlags,
 } from "@flotilla/cluster-spec";
-import { joinDaemons, type ProcessSpec } from "@flotilla/supervisor";
+import { ServiceConfig } from "@flotilla/rpc/node";
 import type { RegistryAccess } from "../config/index.ts";
 import { containerdPaths, findBinary } from "./containerd.ts";
-import type { NodeNamespaces, PidNamespaceMode } from "./driver.ts";
-import { extraKubeletArgs, KUBELET_DEFAULTS, splitKubeletSettings } from "./kubelet-config.ts";
+import type { Driver } from "./driver.ts";
+import { KUBELET_DEFAULTS, splitKubeletSettings } from "./kubelet-config.ts";
 import { hostPathMappings, type NodeView } from "./node-view.ts";
 import { nodeCgroup } from "./resources.ts";
 
@@ -45,11 +43,8 @@ export interface NodeContext {
   install: Install;
   cniBinDir: string;
   registries: RegistryAccess;
-  hosts: NodeNamespaces;
+  driver: Driver;
 }
-
-/** A process that flotillad supervises on a node. `command` is its command line without the prefix that enters the node. */
-export type ServiceSpec = ProcessSpec & { command: () => string[] };
 
 /** Returns what a node sees of the file system. NixOS has its programs in /run, so those directories of PATH stay visible. */
 export function viewOf({ spec, node, layout, install }: NodeContext): NodeView {
@@ -61,47 +56,30 @@ export function viewOf({ spec, node, layout, install }: NodeContext): NodeView {
   };
 }
 
-/**
- * Returns the processes that flotillad supervises on a node: the container runtimes and the kubelet. The kubelet starts everything else.
- */
-export function nodeProcessSpecs(context: NodeContext): ServiceSpec[] {
-  const paths = context.layout.node(context.node.name);
+/** Returns the processes that a node's agent supervises: the container runtimes and the kubelet. The kubelet starts everything else. */
+export function nodeServices(context: NodeContext): ServiceConfig[] {
+  const { spec, node, layout, install } = context;
+  const paths = layout.node(node.name);
+  const service = (name: string, argv: string[], more: Partial<ServiceConfig> = {}) =>
+    ServiceConfig.create({
+      name,
+      command: { argv, env: componentEnv(install, name, spec) },
+      logFile: join(paths.logs, `${name}.log`),
+      recordFile: join(paths.run, `${name}.json`),
+      ...more,
+    });
+  const containerd = () => [findBinary("containerd", install.path) ?? "containerd", "--config", containerdPaths(paths).config];
   return [
-    ...(context.spec.runtime === "containerd" ? [containerd(context, paths)] : []),
-    process(context, paths, "container-runtime", undefined, () => runtimeArgs(context, paths)),
-    process(context, paths, "kubelet", "member", () => kubeletArgs(context, paths)),
+    ...(spec.runtime === "containerd" ? [service("containerd", containerd())] : []),
+    service("container-runtime", [...nodeCommand(install, "container-runtime"), ...runtimeArgs(context, paths)], {
+      pidNamespaceFlag: "--pid-namespace",
+    }),
+    service("kubelet", [...nodeCommand(install, "kubelet"), ...kubeletArgs(context, paths)], {
+      joinsPidNamespace: true,
+      environmentFile: paths.root + KUBELET_DEFAULTS,
+      argumentsVariable: "KUBELET_EXTRA_ARGS",
+    }),
   ];
-}
-
-const process = (
-  context: NodeContext,
-  paths: NodeLayout,
-  component: string,
-  view: PidNamespaceMode | undefined,
-  args: () => string[],
-): ServiceSpec => processSpec(context, paths, component, view, () => [...nodeCommand(context.install, component), ...args()]);
-
-const containerd = (context: NodeContext, paths: NodeLayout): ServiceSpec =>
-  processSpec(context, paths, "containerd", undefined, () => {
-    return [findBinary("containerd", context.install.path) ?? "containerd", "--config", containerdPaths(paths).config];
-  });
-
-function processSpec(
-  context: NodeContext,
-  paths: NodeLayout,
-  component: string,
-  view: PidNamespaceMode | undefined,
-  command: () => string[],
-): ServiceSpec {
-  return {
-    component,
-    command,
-    argv: () => [...context.hosts.enter(context.node, view), ...command()],
-    env: componentEnv(context.install, component, context.spec),
-    logFile: join(paths.logs, `${component}.log`),
-    recordFile: join(paths.run, `${component}.json`),
-    started: (pid) => joinDaemons(nodeCgroup(context.layout, context.node), pid),
-  };
 }
 
 /**
@@ -124,8 +102,6 @@ function runtimeArgs(context: NodeContext, paths: NodeLayout): string[] {
     `--registry-dial-socket=${context.layout.registrySocket}`,
     ...IMAGE_GC_FLAGS,
   ];
-  const processes = context.hosts.processes(context.node);
-  if (processes) args.push(`--pid-namespace=${processes}`);
   if (context.spec.runtime !== "docker") return args;
   return [
     ...args,
@@ -172,8 +148,7 @@ function kubeletArgs(context: NodeContext, paths: NodeLayout): string[] {
   const settings = kubeletSettings(context, paths);
   const hasOwnConfig = "config" in { ...context.spec.flags.kubelet, ...context.node.kubeletFlags };
   const flags = hasOwnConfig ? settings : splitKubeletSettings(settings, paths).flags;
-  const defaults = unlessErrorCode(["ENOENT", "EIO"], () => readFileSync(paths.root + KUBELET_DEFAULTS, "utf8")) ?? "";
-  return [...withFlags(flags, context.spec.flags.kubelet, context.node.kubeletFlags), ...extraKubeletArgs(defaults)];
+  return withFlags(flags, context.spec.flags.kubelet, context.node.kubeletFlags);
 }
 
 /** Returns the text of the kubelet's config.yaml. */
@@ -184,6 +159,8 @@ export function kubeletConfig(context: NodeContext): string {
 
 function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
   const { node, spec } = context;
+  // The root cgroup of a container has its limits, and only the volume is shared with the other nodes.
+  const isContainer = context.driver.kind === "containers";
   const isControlPlane = node.role === "control-plane";
   const role = isControlPlane ? "node-role.kubernetes.io/control-plane" : "node-role.kubernetes.io/worker";
   const pki = (name: string) => join(paths.kubelet, "pki", name);
@@ -215,8 +192,8 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     `--mount-subpaths=${needsSubPathMounts(context)}`,
     // We don't start the Docker daemon, so it may not see the kubelet's mounts. Every pod's token volume would then be empty.
     `--secrets-in-memory=${spec.runtime !== "docker"}`,
-    `--parallel-starts-dir=${context.layout.starts}`,
-    ...(spec.dockerCgroupProblem ? [] : [`--node-cgroup=/${nodeCgroup(context.layout, node)}`]),
+    `--parallel-starts-dir=${isContainer ? join(context.layout.run, "starts") : context.layout.starts}`,
+    ...(spec.dockerCgroupProblem ? [] : [`--node-cgroup=/${isContainer ? "" : nodeCgroup(context.layout, node)}`]),
     ...evictionFlags(context),
     ...imageGcFlags(spec.runtime),
     ...(isControlPlane ? [...failoverArgs(spec, "control-plane-kubelet"), "--static-pod-runtime-handler=process"] : []),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import { parse } from "yaml";
-import { extraKubeletArgs, splitKubeletSettings } from "./kubelet-config.ts";
+import { splitKubeletSettings } from "./kubelet-config.ts";
 
 test("what kubeadm sets in config.yaml moves there, with the node's paths", () => {
   const paths = clusterLayout("/var/lib/flotilla/a").node("cp1");
@@ -19,10 +19,4 @@ test("what kubeadm sets in config.yaml moves there, with the node's paths", () =
     staticPodPath: "/etc/kubernetes/manifests",
     evictionHard: { "memory.available": "1Mi", "nodefs.available": "10%" },
   });
-});
-
-test("the last KUBELET_EXTRA_ARGS applies, with or without quotes", () => {
-  assert.deepEqual(extraKubeletArgs("KUBELET_EXTRA_ARGS=\n"), []);
-  assert.deepEqual(extraKubeletArgs('KUBELET_EXTRA_ARGS=--v=1\nKUBELET_EXTRA_ARGS="--v=2  --max-pods=9"\n'), ["--v=2", "--max-pods=9"]);
-  assert.deepEqual(extraKubeletArgs("# KUBELET_EXTRA_ARGS=--v=1\n"), []);
 });

@@ -48,9 +48,3 @@ export function splitKubeletSettings(settings: readonly string[], paths: NodeLay
 }
 
 export const KUBELET_DEFAULTS = "/etc/default/kubelet";
-
-/** Returns the words of KUBELET_EXTRA_ARGS in the text of /etc/default/kubelet, as kubeadm's systemd unit passes them to the kubelet. */
-export function extraKubeletArgs(text: string): string[] {
-  const value = [...text.matchAll(/^\s*KUBELET_EXTRA_ARGS=(["']?)(.*)\1\s*$/gm)].at(-1)?.[2] ?? "";
-  return value.split(/\s+/).filter((word) => word !== "");
-}

@@ -1,31 +1,23 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { hasErrorCode, type Logger, shellQuote } from "@flotilla/base";
-import {
-  familiesOf,
-  gatewayOf,
-  hostAddressOf,
-  ipv6Of,
-  localAddressCommands,
-  type Network,
-  type NodeSpec,
-  rangesOf,
-} from "@flotilla/cluster-spec";
+import { type Logger, shellQuote } from "@flotilla/base";
+import { familiesOf, gatewayOf, hostAddressOf, ipv6Of, localAddressCommands, type Network, type NodeSpec } from "@flotilla/cluster-spec";
+import { type Link, ProcessNamespaces } from "@flotilla/node-agent";
 import { run } from "@flotilla/process/command.ts";
 import { mountPoints } from "@flotilla/process/mount-table.ts";
-import { hasOtherUsers, isAlive, PROCESS_GONE_OR_FOREIGN, type ProcessId, signal } from "@flotilla/process/proc.ts";
+import { hasOtherUsers, isAlive, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { startMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
-import { readRecord, SHELL_WRAPPER, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
-import type { BridgePort, Driver, PidNamespaceMode } from "./driver.ts";
-import { masqueradePods } from "./nat.ts";
-import { ProcessNamespaces } from "./process-namespaces.ts";
+import type { NodeConfig } from "@flotilla/rpc/node";
+import { readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
+import type { Driver } from "./driver.ts";
+import { FORWARD_IPV6, routerScript, routesThrough } from "./node-network.ts";
 
 /** Every node subnet is a /24. */
 const PREFIX_LENGTH = 24;
-
-const FORWARD_IPV6 = "/proc/sys/net/ipv6/conf/all/forwarding";
-/** Duplicate address detection. It delays neighbor discovery on a new interface, such as the pod bridge, by a second. */
-const ACCEPT_DAD = "/proc/sys/net/ipv6/conf/default/accept_dad";
+/** Returns a locally administered MAC address that ends with the last byte of an IPv4 address. */
+const macOf = (address: string): string => `02:66:6c:74:00:${Number(address.split(".")[3]).toString(16).padStart(2, "0")}`;
+/** The gateway's interface. Without an address of its own, a bridge would change it as nodes come and go. */
+const BRIDGE = { device: "nodes", macAddress: macOf("0.0.0.1") };
 
 /**
  * Implements nodes as network namespaces. A veth pair connects each to a bridge in the cluster's outer namespace:
@@ -41,6 +33,7 @@ const ACCEPT_DAD = "/proc/sys/net/ipv6/conf/default/accept_dad";
  * 3. `<run>/ns/<node>.making` exists while the node's network is being created. If that was interrupted, it is recreated.
  */
 export class NetnsDriver implements Driver {
+  readonly kind = "namespaces";
   private readonly dir: string;
   private readonly isRoot: boolean;
   private readonly log: Logger;
@@ -50,7 +43,7 @@ export class NetnsDriver implements Driver {
     this.dir = dir;
     this.isRoot = isRoot;
     this.log = deps.log;
-    this.processNamespaces = new ProcessNamespaces(join(dir, "processes"), () => this.enter(undefined));
+    this.processNamespaces = new ProcessNamespaces(join(dir, "processes"));
   }
 
   async ensure(nodes: readonly NodeSpec[], network: Network): Promise<void> {
@@ -58,7 +51,7 @@ export class NetnsDriver implements Driver {
     if (!this.isRoot) await this.ensureHolder();
     for (const name of this.interrupted()) {
       // The kernel deletes a namespace's interfaces asynchronously, and until then their names can't be reused.
-      await run([...this.enter(undefined), "ip", "link", "delete", `m-${name}`]).catch((error) =>
+      await run([...this.enterGateway(), "ip", "link", "delete", `m-${name}`]).catch((error) =>
         this.log.debug("an incomplete network had no veth pair to delete", { name, error }),
       );
       await this.unpin(name);
@@ -72,10 +65,6 @@ export class NetnsDriver implements Driver {
     if (outer.length + missing.length > 0) await run([...this.privileged(), "sh", "-eu"], { stdin: script.join("\n") });
   }
 
-  hostAddress(network: Network): string {
-    return hostAddressOf(network);
-  }
-
   limits(): string[] {
     // If the host has no subordinate IDs, the doctor reports that.
     if (this.isRoot || hasOtherUsers(this.holder().pid) || subordinateIdsProblem()) return [];
@@ -83,12 +72,7 @@ export class NetnsDriver implements Driver {
   }
 
   async routeThrough(node: NodeSpec, network: Network): Promise<void> {
-    const route = (range: string, via: string) => `route replace ${range} via ${via} onlink dev nodes`;
-    const routes = [
-      ...rangesOf(network, "IPv4").map((range) => route(range, node.address)),
-      ...rangesOf(network, "IPv6").map((range) => route(range, ipv6Of(node.address))),
-    ];
-    await run([...this.enter(undefined), "ip", "-batch", "-"], { stdin: routes.join("\n") });
+    await run([...this.enterGateway(), "ip", "-batch", "-"], { stdin: routesThrough(node, network, BRIDGE.device).join("\n") });
   }
 
   /** The files of the outer namespace and of the user namespace that owns it, as processes outside of both see them. */
@@ -100,44 +84,34 @@ export class NetnsDriver implements Driver {
       : { net: `/proc/${pid}/root${outer}`, user: `/proc/${pid}/ns/user` };
   }
 
-  enter(node: NodeSpec | undefined, view?: PidNamespaceMode): string[] {
-    if (!node) return [...this.privileged(), "nsenter", `--net=${this.file("outer", "net")}`];
-    const network = [...this.privileged(), "nsenter", `--net=${this.file(node.name, "net")}`, `--uts=${this.file(node.name, "uts")}`];
-    if (!view) return network;
-    const inside = [...network, `--pid=${this.processes(node)}`];
-    return view === "exec" ? inside : [...inside, "--no-fork", ...SHELL_WRAPPER];
+  enterGateway(): string[] {
+    return [...this.privileged(), "nsenter", `--net=${this.file("outer", "net")}`];
   }
 
-  processes(node: NodeSpec): string {
-    return this.processNamespaces.open(node.name);
+  async gatewayLink(): Promise<Link> {
+    return BRIDGE;
   }
 
-  network(node: NodeSpec): string | undefined {
-    try {
-      // When rootless, this mount is only visible in the cluster's mount namespace.
-      const root = this.isRoot ? "" : `/proc/${readRecord(this.holderFile)?.pid}/root`;
-      return `net:[${statSync(root + this.file(node.name, "net")).ino}]`;
-    } catch (error) {
-      if (!hasErrorCode(error, ...PROCESS_GONE_OR_FOREIGN)) throw error;
-      return undefined;
-    }
-  }
+  readonly enterNode = ({ name }: NodeSpec): string[] => [
+    ...this.privileged(),
+    "nsenter",
+    `--net=${this.file(name, "net")}`,
+    `--uts=${this.file(name, "uts")}`,
+  ];
 
-  networkFile(node: NodeSpec | undefined): string {
-    return this.file(node?.name ?? "outer", "net");
-  }
-
-  bridgePort({ name }: NodeSpec): BridgePort {
-    return { network: this.networkFile(undefined), device: `m-${name}` };
-  }
-
-  async setLink(node: NodeSpec, state: "up" | "down"): Promise<void> {
-    await run([...this.enter(undefined), "ip", "link", "set", this.bridgePort(node).device, state]);
+  sandbox({ name, address }: NodeSpec): NodeConfig["sandbox"] {
+    const value = {
+      bridgeNetwork: this.file("outer", "net"),
+      bridgePort: `m-${name}`,
+      macAddress: macOf(address),
+      pidNamespacesDir: join(this.dir, "processes"),
+    };
+    return { $case: "namespaces", value };
   }
 
   async remove(node: NodeSpec): Promise<void> {
     // A socket that is still closing would keep the namespace and its veth pair alive, and a new node couldn't get the name.
-    await run([...this.enter(undefined), "ip", "link", "delete", this.bridgePort(node).device]).catch((error) =>
+    await run([...this.enterGateway(), "ip", "link", "delete", `m-${node.name}`]).catch((error) =>
       this.log.debug("a node had no veth pair to delete", { node: node.name, error }),
     );
     this.processNamespaces.remove(node.name);
@@ -185,7 +159,7 @@ export class NetnsDriver implements Driver {
       `unshare --net=${outer} true`,
       `${inside} ip -batch - <<'END'`,
       "link set lo up",
-      "link add nodes type bridge stp_state 0 forward_delay 0",
+      `link add nodes address ${BRIDGE.macAddress} type bridge stp_state 0 forward_delay 0`,
       `address add ${gatewayOf(network, "IPv4")}/${PREFIX_LENGTH} dev nodes`,
       ...(hasIPv6 ? [`address add ${gatewayOf(network, "IPv6")}/64 dev nodes nodad`] : []),
       "link set nodes up",
@@ -209,7 +183,7 @@ export class NetnsDriver implements Driver {
       `unshare --net=${net} --uts=${uts} hostname ${node.name}`,
       // ip's batch mode has no escaping, so the namespace is passed as a file descriptor.
       `nsenter --net=${shellQuote(this.file("outer", "net"))} ip -batch - 3< ${net} <<'END'`,
-      `link add ${veth} type veth peer name eth0 netns /proc/self/fd/3`,
+      `link add ${veth} type veth peer name eth0 address ${macOf(node.address)} netns /proc/self/fd/3`,
       `link set ${veth} master nodes up`,
       "END",
       `nsenter --net=${net} sh -eu <<'OUT'`,
@@ -227,9 +201,7 @@ export class NetnsDriver implements Driver {
           ]
         : []),
       "END",
-      ...(hasIPv6 ? [`echo 1 > ${FORWARD_IPV6}`, `echo 0 > ${ACCEPT_DAD}`] : []),
-      "echo 1 > /proc/sys/net/ipv4/ip_forward",
-      masqueradePods(network),
+      ...routerScript(network),
       "OUT",
       `rm ${marker}`,
     ];

@@ -1,13 +1,24 @@
+import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import { resourcesOf } from "@flotilla/cluster-spec";
-import type { NodeService, NodeServiceRequest, NodeShellReply } from "@flotilla/rpc/control";
-import { containerLogs, isPaused, Supervised, SystemContainers } from "@flotilla/supervisor";
-import { kubeletConfig, type NodeContext, nodeProcessSpecs, type ServiceSpec } from "./components.ts";
-import type { Docker } from "./docker.ts";
-import { LocalPower } from "./local-power.ts";
-import type { Power, PowerState } from "./power.ts";
-import { controlServices } from "./services.ts";
-import { nodeShell } from "./shell.ts";
+import { componentEnv, nodeCommand, resourcesOf } from "@flotilla/cluster-spec";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { Code, RpcError, type UnaryMethod } from "@flotilla/rpc";
+import {
+  NodeAgentService as Agent,
+  type NodeComponent,
+  NodeComponent_State,
+  NodeService_State,
+  NodeServiceRequest_Action,
+  type NodeStatus,
+  NodeStatus_Power,
+  PowerRequest_Action,
+} from "@flotilla/rpc/node";
+import { containerLogs, type Docker, loggedComponents, Supervised } from "@flotilla/supervisor";
+import { AgentClient, type Presence } from "./agent-client.ts";
+import { kubeletConfig, type NodeContext, nodeServices } from "./components.ts";
+import { nodeConfig } from "./node-config.ts";
+
+export type PowerState = "running" | "paused" | "dead";
 
 export interface ComponentStatus {
   name: string;
@@ -25,99 +36,202 @@ export interface NodeHandleDeps {
   docker: Docker;
 }
 
-/** A node of the cluster, as opposed to its Node object. `power` starts and stops it; the other members inspect what runs on it. */
+const POWER_STATES: Record<NodeStatus_Power, PowerState> = {
+  [NodeStatus_Power.OFF]: "dead",
+  [NodeStatus_Power.ON]: "running",
+  [NodeStatus_Power.PAUSED]: "paused",
+};
+const COMPONENT_STATES: Record<NodeComponent_State, ComponentStatus["state"]> = {
+  [NodeComponent_State.EXITED]: "exited",
+  [NodeComponent_State.RUNNING]: "running",
+  [NodeComponent_State.PAUSED]: "paused",
+};
+
+/** On an overloaded host, a process may need more than a minute to start. */
+const AGENT_START_MS = 180_000;
+const AGENT_STOP_MS = 1000;
+/** The agent waits up to two seconds for the container runtime. */
+const STATUS_TIMEOUT_MS = 10_000;
+/** A shutdown takes as long as the pods' grace periods allow. */
+const POWER_TIMEOUT_MS = 3_600_000;
+
+/**
+ * A node of the cluster, as opposed to its Node object. Everything that happens on it is a call to its agent.
+ *
+ * If flotillad runs the agent, the node keeps running while the agent restarts, and calls wait for it. In a container, the node is dead
+ * when its agent is gone, and paused when it is silent.
+ */
 export class NodeHandle {
+  readonly name: string;
   readonly context: NodeContext;
-  readonly power: Power;
-  private readonly specs: readonly ServiceSpec[];
-  private readonly supervised: readonly Supervised[];
-  private readonly containers: SystemContainers;
+  readonly agent: AgentClient;
+  /** Called with each status of an agent that hasn't been configured yet. */
+  onNewAgent: () => void = () => {};
+  private readonly process: Supervised | undefined;
+  private readonly podLogs: string;
+  /** The last status of a configured agent. */
+  private status: NodeStatus | undefined;
 
   constructor(context: NodeContext, deps: NodeHandleDeps) {
-    this.context = context;
+    const { layout, install, driver } = context;
     const { name } = context.node;
-    const paths = context.layout.node(name);
     const log = deps.log.with({ node: name });
-    this.specs = nodeProcessSpecs(context);
-    this.supervised = this.specs.map((spec) => new Supervised(spec, { ...deps, log }));
-    this.containers = new SystemContainers(paths.criSocket, paths.podLogs, deps.clock);
-    this.power = new LocalPower(context, { ...deps, log }, this.supervised, this.containers);
+    this.name = name;
+    this.context = context;
+    this.podLogs = layout.node(name).podLogs;
+    const { enterNode } = driver;
+    const flags = [`--name=${name}`, `--socket-dir=${layout.agents}`];
+    // These files aren't on the node's disk, because the agent outlives its failure.
+    const files = { logFile: join(layout.logs, `agent-${name}.log`), recordFile: join(layout.run, `agent-${name}.json`) };
+    const argv = () => [...(enterNode?.(context.node) ?? []), ...nodeCommand(install, "node-agent"), ...flags];
+    this.process = enterNode && new Supervised({ component: "node-agent", argv, env: componentEnv(install), ...files }, { ...deps, log });
+    const events = {
+      onStatus: (status: NodeStatus) => {
+        if (status.configured) this.status = status;
+        else this.onNewAgent();
+      },
+      onDisconnect: () => {
+        if (!this.process) this.markDead();
+      },
+    };
+    this.agent = new AgentClient(layout.agentSocket(name), events, { clock: deps.clock, log });
   }
 
-  get name(): string {
-    return this.context.node.name;
+  /** What is known about the node's container. Without one, the agent counts as responsive, because flotillad keeps it running. */
+  get container(): Presence {
+    return this.process ? "responsive" : this.agent.presence;
   }
 
   get state(): PowerState {
-    return this.power.state;
+    const state = POWER_STATES[this.status?.power ?? NodeStatus_Power.OFF];
+    return this.container === "silent" && state === "running" ? "paused" : state;
   }
 
-  /** Returns the command prefix that runs a process in the node's network. */
-  enter(): string[] {
-    return this.context.hosts.enter(this.context.node);
+  /** Whether the node is on, but its disk rejects all writes, because the host's disk was full. */
+  get hasFailedDisk(): boolean {
+    return this.status?.diskFailed ?? false;
   }
 
-  /** Returns how to open a shell on the node. */
-  shell(): NodeShellReply {
-    return nodeShell(this.context);
+  /** The address of the node's network interface, or "" if it has none. */
+  get macAddress(): string {
+    return this.status?.macAddress ?? "";
   }
 
-  /** Starts, stops or restarts the kubelet or a container runtime, and returns the state of all of them. @throws UsageError */
-  services(request: Pick<NodeServiceRequest, "action" | "name">): Promise<NodeService[]> {
-    return controlServices(this.supervised, request, (name) => this.specs.find(({ component }) => component === name)?.command() ?? []);
+  /** The kubelet's command line, its configuration and the node's size. The kubelet must be restarted when they change. */
+  get kubeletSettings(): string {
+    const { context } = this;
+    const kubelet = nodeServices(context).find(({ name }) => name === "kubelet");
+    return JSON.stringify([kubelet, kubeletConfig(context), resourcesOf(context.spec, context.node)]);
+  }
+
+  /** Calls the agent. @throws UsageError if it refuses or can't be reached */
+  async call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms?: number): Promise<R> {
+    const { name, container } = this;
+    if (container === "absent") throw new UsageError(`the container of ${name} is not running; start it with: docker compose up -d`);
+    if (container === "silent") throw new UsageError(`the container of ${name} is paused; resume it with: docker compose unpause`);
+    if (this.process?.isRestarting) await this.agent.waitUntilPresent(AGENT_START_MS);
+    try {
+      return await this.agent.call(method, request, timeout_ms);
+    } catch (error) {
+      if (!(error instanceof RpcError && (error.code === Code.UNAVAILABLE || error.code === Code.DEADLINE_EXCEEDED))) throw error;
+      const hint = this.process ? `; see ${this.process.spec.logFile}` : "";
+      throw new UsageError(`the agent of ${name} is not responding${hint}`, { cause: error });
+    }
+  }
+
+  /** Starts the agent if flotillad runs it, and sends it the node's current configuration. The node's sandbox must exist. */
+  async configure(): Promise<void> {
+    if (this.process) {
+      this.process.start();
+      await this.agent.waitUntilPresent(AGENT_START_MS);
+    }
+    this.agent.accept(await this.call(Agent.configure, nodeConfig(this.context)));
+  }
+
+  /** Powers the node on, with its current configuration. */
+  async start(): Promise<void> {
+    await this.configure();
+    await this.power(PowerRequest_Action.ON);
+  }
+
+  async power(action: PowerRequest_Action): Promise<void> {
+    this.agent.accept(await this.call(Agent.power, { action }, POWER_TIMEOUT_MS));
+  }
+
+  /** Like `power`, for an action that turns the node off. It does nothing if there is no agent, since nothing runs then. */
+  async powerOff(action: PowerRequest_Action): Promise<void> {
+    const hasAgent = this.process ? this.process.adoptable() || this.process.isRestarting : this.container !== "absent" && this.status;
+    if (!hasAgent) return;
+    await this.configure();
+    await this.power(action);
+  }
+
+  /** Stops the agent if flotillad runs it. The node must be off. */
+  async stopAgent(): Promise<void> {
+    await this.process?.stop(AGENT_STOP_MS);
   }
 
   /** Starts the services that were stopped with `systemctl stop`. */
-  startServices(): void {
-    if (this.state === "running") for (const service of this.supervised) service.start();
+  async startServices(): Promise<void> {
+    if (this.state !== "running") return;
+    const { services } = await this.call(Agent.services, { action: NodeServiceRequest_Action.LIST, name: "" });
+    for (const { name } of services.filter(({ state }) => state === NodeService_State.STOPPED)) {
+      await this.call(Agent.services, { action: NodeServiceRequest_Action.START, name });
+    }
   }
 
-  /** The kubelet's command line and configuration, and the size of its node. It must be restarted when they change. */
-  get kubeletSettings(): string {
-    const { spec, node } = this.context;
-    return JSON.stringify([this.find("kubelet")?.spec.argv(), kubeletConfig(this.context), resourcesOf(spec, node)]);
+  /** Whether the agent runs this component, rather than the kubelet. */
+  isService(component: string): boolean {
+    return nodeServices(this.context).some(({ name }) => name === component);
   }
 
-  /** The file of the node's PID namespace, if it has one. */
-  get processNamespace(): string | undefined {
-    return this.context.hosts.processes(this.context.node);
-  }
-
-  /** Path of a component's log. For a component that runs in a container this is the log of its newest container. */
-  logFile(component: string): string | undefined {
-    return this.logFiles(component)[0];
-  }
-
-  /** Paths of a component's logs. If it runs in containers, the newest one's comes first. */
+  /** Paths of a component's logs. If it runs in containers, the newest one's comes first. They can also be read while the node is dead. */
   logFiles(component: string): string[] {
-    const daemon = this.find(component)?.spec.logFile;
-    return daemon ? [daemon] : containerLogs(this.context.layout.node(this.name).podLogs, component);
+    const service = nodeServices(this.context).find(({ name }) => name === component);
+    return service ? [service.logFile] : containerLogs(this.podLogs, component);
+  }
+
+  /** Returns the components as the agent has last reported them. Without a report, they are inferred from their logs. */
+  knownComponents(): NodeComponent[] {
+    const { status } = this;
+    const exited = (service: boolean) => (component: string) => ({ ...EXITED, component, service, restarts: 0 });
+    if (!status) {
+      const services = nodeServices(this.context).map(({ name }) => name);
+      return [...loggedComponents(this.podLogs).map(exited(false)), ...services.map(exited(true))];
+    }
+    if (this.container !== "silent") return status.components;
+    return status.components.map((each) => (each.pid > 0 ? { ...each, state: NodeComponent_State.PAUSED } : each));
+  }
+
+  /** Has the agent list the components again. If it doesn't respond, they are those of its last report. */
+  async components(): Promise<ComponentStatus[]> {
+    if (this.agent.presence === "responsive") {
+      const [result] = await Promise.allSettled([this.agent.call(Agent.status, {}, STATUS_TIMEOUT_MS)]);
+      if (result.status === "fulfilled") this.agent.accept(result.value);
+    }
+    return this.knownComponents().map(({ component, pid, state, restarts }) => ({
+      name: `${component}-${this.name}`,
+      component,
+      node: this.name,
+      pid,
+      state: componentState(state),
+      restarts,
+    }));
   }
 
   /** Closes this object's connections. The node keeps running. */
   release(): void {
-    this.containers.close();
+    this.agent.close();
   }
 
-  find(component: string): Supervised | undefined {
-    return this.supervised.find((process) => process.spec.component === component);
-  }
-
-  async components(): Promise<ComponentStatus[]> {
-    const status = (component: string, rest: Pick<ComponentStatus, "pid" | "state" | "restarts">): ComponentStatus => ({
-      name: `${component}-${this.name}`,
-      component,
-      node: this.name,
-      ...rest,
-    });
-    const daemon = this.supervised.map((each) => {
-      const id = each.process;
-      const state = !id ? "exited" : isPaused(id) ? "paused" : "running";
-      return status(each.spec.component, { pid: id?.pid ?? 0, state, restarts: each.restartCount });
-    });
-    const pods = (await this.containers.list()).map(({ component, main, state, attempt }) =>
-      status(component, { pid: main?.pid ?? 0, state, restarts: attempt }),
-    );
-    return [...pods, ...daemon];
+  private markDead(): void {
+    const { status } = this;
+    if (!status) return;
+    const components = status.components.map((each) => ({ ...each, ...EXITED }));
+    this.status = { ...status, power: NodeStatus_Power.OFF, macAddress: "", components };
   }
 }
+
+const EXITED = { state: NodeComponent_State.EXITED, pid: 0, startedMs: 0 };
+
+export const componentState = (state: NodeComponent_State): ComponentStatus["state"] => COMPONENT_STATES[state];

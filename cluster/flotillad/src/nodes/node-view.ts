@@ -87,7 +87,7 @@ export function writeIfChanged(file: string, text: string, mode = 0o644): void {
 export const linkIfMissing = (target: string, path: string): void => void unlessErrorCode(["EEXIST"], () => symlinkSync(target, path));
 
 /** Returns the entries of the private directories that stay the host's, such as /var/lib/flotilla if the cluster's state is in there. */
-function sharedEntries({ required, usesDocker }: NodeView): string[] {
+export function sharedEntries({ required, usesDocker }: NodeView): string[] {
   const entries = required.flatMap((path) => {
     const directory = PRIVATE_DIRECTORIES.find((each) => path !== each && isWithin(path, each));
     return directory && existsSync(path) ? [`${directory}/${path.slice(directory.length + 1).split("/")[0]}`] : [];

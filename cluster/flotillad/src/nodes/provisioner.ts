@@ -5,21 +5,21 @@ import { type ClusterSpec, type Install, installDirsOf, type NodeSpec, nodesOf }
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
-import { CLUSTER_WEIGHT, NodeDisk, removeCgroups, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
+import { CLUSTER_WEIGHT, NodeDisk, removeCgroups, removeContainers, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
 import { loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import { kubeletConfig, type NodeContext, nodeContainerLabels } from "./components.ts";
 import { removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
-import { removeContainers } from "./docker.ts";
-import type { NodeNamespaces } from "./driver.ts";
+import type { Driver } from "./driver.ts";
 import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
 import { type PrepareResult, prepareNode } from "./prepare.ts";
 import { nodeResolvConf } from "./resolv-conf.ts";
 import { nodeCgroup } from "./resources.ts";
+import { writeShellTools } from "./shell.ts";
 import { writeSystemFiles } from "./system-files.ts";
 
 export interface ProvisionerDeps extends NodeHandleDeps {
-  hosts: NodeNamespaces;
+  driver: Driver;
   install: Install;
   cniBinDir: string;
   registries: RegistryAccess;
@@ -62,6 +62,8 @@ export class NodeProvisioner {
     if (spec.runtime === "containerd") writeContainerdFiles(layout, install, cniBinDir, spec.network);
     const context = this.context(name);
     writeSystemFiles(context);
+    // `docker compose exec` opens a shell without asking flotillad.
+    if (context.driver.kind === "containers") writeShellTools(context);
     const cas = this.cas();
     const env = this.env();
     const cloudToken = spec.cloud ? readFileSync(join(this.layout.cloud, "token"), "utf8") : "";
@@ -113,13 +115,13 @@ export class NodeProvisioner {
 
   private context(name: string): NodeContext {
     const provisioner = this;
-    const { install, cniBinDir, registries, hosts } = this.deps;
+    const { install, cniBinDir, registries, driver } = this.deps;
     return {
       layout: this.layout,
       install,
       cniBinDir,
       registries,
-      hosts,
+      driver,
       get spec() {
         return provisioner.spec();
       },

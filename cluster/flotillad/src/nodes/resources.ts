@@ -12,7 +12,8 @@ import {
   resourcesOf,
   SpecError,
 } from "@flotilla/cluster-spec";
-import { cgroupLimitsProblem, limitNodeCgroup, setCgroupWeight } from "@flotilla/supervisor";
+import type { CgroupConfig } from "@flotilla/rpc/node";
+import { cgroupLimitsProblem } from "@flotilla/supervisor";
 
 /**
  * CPU weights, relative to one regular process. A control plane node has about the sum of its pods' requests. All workers together have
@@ -27,15 +28,16 @@ const workersCgroup = (layout: Layout): string => `${layout.cgroup}/workers`;
 export const nodeCgroup = (layout: Layout, { name, role }: NodeSpec): string =>
   `${role === "worker" ? workersCgroup(layout) : layout.cgroup}/node-${name}`;
 
-/** Creates a node's cgroup and sets its limits according to the spec. Idempotent. @throws Error if a limit can't be set */
-export function applyResources(layout: Layout, spec: ClusterSpec, node: NodeSpec): void {
+/** Returns a node's cgroup with its limits according to the spec. */
+export function cgroupConfig(layout: Layout, spec: ClusterSpec, node: NodeSpec): CgroupConfig {
   const { cpu, memory } = resourcesOf(spec, node);
-  limitNodeCgroup(nodeCgroup(layout, node), {
-    cpu_millicores: cpu === undefined ? undefined : quantityMilliValue(cpu),
-    memory_bytes: memory === undefined ? undefined : quantityValue(memory),
-  });
-  if (node.role === "worker") setCgroupWeight(workersCgroup(layout), ALL_WORKERS_WEIGHT);
-  else setCgroupWeight(nodeCgroup(layout, node), CONTROL_PLANE_WEIGHT);
+  const name = nodeCgroup(layout, node);
+  return {
+    name,
+    cpuMillicores: cpu === undefined ? undefined : quantityMilliValue(cpu),
+    memoryBytes: memory === undefined ? undefined : quantityValue(memory),
+    weights: node.role === "worker" ? { [workersCgroup(layout)]: ALL_WORKERS_WEIGHT } : { [name]: CONTROL_PLANE_WEIGHT },
+  };
 }
 
 /** Returns why Docker's containers can't be placed in their node's cgroup, or undefined if they can. */

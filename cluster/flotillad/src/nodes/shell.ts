@@ -4,29 +4,42 @@ import { shellQuote, unlessErrorCode } from "@flotilla/base";
 import { controlPlanesOf, NODE_PATHS, type NodeLayout } from "@flotilla/cluster-spec";
 import { bundleScript, etcdctlScript } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { NodeShellReply } from "@flotilla/rpc/control";
+import type { Command } from "@flotilla/rpc/node";
 import { type NodeContext, viewOf } from "./components.ts";
 import { findBinary } from "./containerd.ts";
 import { shellCommand, writeIfChanged, writeNodeView } from "./node-view.ts";
 
+const toolsDirectory = ({ layout, node }: NodeContext): string => join(layout.node(node.name).root, "usr/local/bin");
+
+/** Returns the command prefix and the environment with which a node's agent runs users' commands. */
+export function shellEnvironment(context: NodeContext): Command {
+  const { node, layout, install } = context;
+  return {
+    argv: shellCommand(viewOf(context), toolsDirectory(context)),
+    env: {
+      NODE_NAME: node.name,
+      NODE_ROOT: layout.node(node.name).root,
+      KUBECONFIG: adminKubeconfig(context),
+      PATH: install.path,
+      PS1: `${node.name}# `,
+    },
+  };
+}
+
+export function writeShellTools(context: NodeContext): void {
+  for (const [name, script] of Object.entries(toolScripts(context))) writeIfChanged(join(toolsDirectory(context), name), script, 0o755);
+}
+
 /** Writes the tools of a node's shell, and returns how to start one. */
 export function nodeShell(context: NodeContext): NodeShellReply {
-  const { node, layout, hosts } = context;
-  const paths = layout.node(node.name);
-  const view = viewOf(context);
-  const bin = join(paths.root, "usr/local/bin");
+  const { node, layout, driver } = context;
   // A full disk is a reason to open a shell, even without these tools.
   unlessErrorCode(["ENOSPC", "EDQUOT"], () => {
-    writeNodeView(view); // an earlier shell may have deleted its mount points
-    for (const [name, script] of Object.entries(toolScripts(context))) writeIfChanged(join(bin, name), script, 0o755);
+    writeNodeView(viewOf(context)); // an earlier shell may have deleted its mount points
+    writeShellTools(context);
   });
-  const variables = Object.entries(etcdctlEnv(context, paths)).map(([name, value]) => `${name}=${value}`);
-  return {
-    argv: [...hosts.enter(node, "exec"), ...shellCommand(view, bin)],
-    shell: "/bin/sh",
-    env: { NODE_NAME: node.name, NODE_ROOT: paths.root, KUBECONFIG: adminKubeconfig(context), PS1: `${node.name}# ` },
-    workdir: paths.root,
-    etcdctlArgv: [...hosts.enter(node), "env", ...variables],
-  };
+  const variables = Object.entries(etcdctlEnv(context, layout.node(node.name))).map(([name, value]) => `${name}=${value}`);
+  return { agentSocket: layout.agentSocket(node.name), etcdctlArgv: [...driver.enterGateway(), "env", ...variables] };
 }
 
 /** The host's kubeconfig names a port on the host's loopback. A worker has no admin.conf, so it uses that of a control plane node. */
@@ -38,7 +51,7 @@ function adminKubeconfig({ spec, node, layout }: NodeContext): string {
 /** Returns the scripts by name. Where the host has upstream's program and it works with this cluster, they run that. */
 function toolScripts(context: NodeContext): Record<string, string> {
   const { spec, node, layout, install } = context;
-  const nodeTool = (name: string) => bundleScript(install, "node-tools", layout.controlSocket, node.name, name);
+  const nodeTool = (name: string) => bundleScript(install, "node-tools", layout.agentSocket(node.name), node.name, name);
   const etcdctl = findBinary("etcdctl", install.path);
   const crictl = findBinary("crictl", install.path);
   const defaults = Object.entries(etcdctlEnv(context, NODE_PATHS)).map(([variable, value]) => defaultUnlessGiven(variable, value));

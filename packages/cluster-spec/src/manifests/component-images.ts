@@ -51,6 +51,7 @@ function writeEtcdTools(dir: string, install: Install): string {
 
 export const bundlesNeeded = (): string[] => [
   ...COMPONENTS.map(bundleOf),
+  "node-agent",
   "kubelet",
   "container-runtime",
   "relay",

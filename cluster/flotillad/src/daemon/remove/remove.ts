@@ -6,11 +6,11 @@ import { removeTree } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { claimDirectory, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
-import { removeCgroups, unmountForRemoval } from "@flotilla/supervisor";
+import { type Docker, removeCgroups, removeContainers, unmountForRemoval } from "@flotilla/supervisor";
 import { removeSharedImages } from "../../cluster/index.ts";
 import { readState } from "../../config/index.ts";
 import type { Uplink } from "../../egress/index.ts";
-import { clusterLabels, type Docker, removeContainerdLeftovers, removeContainers } from "../../nodes/index.ts";
+import { clusterLabels, removeContainerdLeftovers } from "../../nodes/index.ts";
 import { acquireSingletonLock, singletonLockName } from "../singleton-lock.ts";
 import { findDaemon, findInNamespaces, findSupervised, killAll, nodeNames } from "./processes.ts";
 

@@ -3,10 +3,11 @@ import { release } from "node:os";
 import { dirname } from "node:path";
 import type { ChangeRequest, ClusterSpec, Install, Layout } from "@flotilla/cluster-spec";
 import type { ClusterConfig } from "@flotilla/rpc/control";
+import type { Docker } from "@flotilla/supervisor";
 import { initialSpec } from "../../config/index.ts";
 import { type DockerFacts, diagnose, dockerProblem, type Finding, inspectDocker, inspectHost } from "../../doctor/index.ts";
 import { clusterRanges, routedRanges } from "../../egress/index.ts";
-import { type Docker, dockerCgroupProblem, dockerResourceProblem } from "../../nodes/index.ts";
+import { dockerCgroupProblem, dockerResourceProblem } from "../../nodes/index.ts";
 
 export interface PreflightDeps {
   install: Install;
@@ -25,6 +26,7 @@ interface PlannedCluster {
 
 /**
  * Chooses the runtime and the CIDRs of a new cluster to suit this host, and checks the host for it. It changes nothing.
+ * @param reserved more CIDRs to avoid
  * @throws SpecError
  */
 export async function planCluster(
@@ -32,13 +34,14 @@ export async function planCluster(
   config: ClusterConfig,
   requested: ChangeRequest,
   deps: PreflightDeps,
+  reserved: readonly string[] = [],
 ): Promise<PlannedCluster> {
   const requestedRuntime = requested.runtime ?? requested.file?.runtime;
   const [docker, routes] = await Promise.all([
     dockerFor(layout, requestedRuntime ?? "docker", config.dockerEndpoint, deps),
     routedRanges(),
   ]);
-  const taken = [...routes, ...clusterRanges(dirname(layout.state))];
+  const taken = [...routes, ...reserved, ...clusterRanges(dirname(layout.state))];
   const initial = initialSpec(config, requested, requestedRuntime ?? "docker", taken);
   const cgroupProblem = docker?.state === "running" ? dockerCgroupProblem(docker.engine.cgroupDriver) : undefined;
   const preferred = cgroupProblem ? { ...initial, dockerCgroupProblem: cgroupProblem } : initial;

@@ -1,11 +1,12 @@
 import { type Clock, sleep } from "@flotilla/base";
 import { type ClusterSpec, controlPlanesOf } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
+import { NodeAgentService, NodeServiceRequest_Action } from "@flotilla/rpc/node";
 import type { Cluster } from "../../cluster/index.ts";
-import { applyResources, ComponentFailedError, type NodeHandle } from "../../nodes/index.ts";
+import { ComponentFailedError, type NodeHandle } from "../../nodes/index.ts";
 import { pollUntil, readyzOnNode } from "./wait.ts";
 
-const KUBELET_GRACE_MS = 5000;
+const RESTART_KUBELET = { action: NodeServiceRequest_Action.RESTART, name: "kubelet" };
 /** How long a restarted kubelet must stay up. One with invalid flags exits within this time. */
 const KUBELET_MIN_UPTIME_MS = 1500;
 
@@ -18,13 +19,11 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
   const before = cluster.spec;
   const running = cluster.all().filter((node) => node.state === "running");
   const settings = new Map(running.map((node) => [node, node.kubeletSettings]));
-  const resizeNodes = () => {
-    for (const node of running) applyResources(cluster.layout, cluster.spec, node.context.node);
-  };
+  const configureAll = () => Promise.all(running.map((node) => node.configure()));
   cluster.change(spec);
   const touched: string[] = [];
   try {
-    resizeNodes();
+    await configureAll();
     for (const { name } of controlPlanesOf(spec)) {
       const node = running.find((other) => other.name === name);
       if (!node) continue;
@@ -42,9 +41,10 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
     );
   } catch (error) {
     cluster.change(before);
-    resizeNodes();
+    await configureAll();
     for (const name of touched) cluster.prepare(name, false);
-    for (const node of running) if (settings.get(node) !== node.kubeletSettings) await node.find("kubelet")!.restart(KUBELET_GRACE_MS);
+    for (const node of running)
+      if (settings.get(node) !== node.kubeletSettings) await node.call(NodeAgentService.services, RESTART_KUBELET);
     throw new Error(`${(error as Error).message}. The change was rolled back`, { cause: error });
   }
 }
@@ -68,12 +68,12 @@ async function restartPods(cluster: Cluster, clock: Clock, node: NodeHandle, ste
 }
 
 async function restartKubelet(cluster: Cluster, clock: Clock, node: NodeHandle): Promise<void> {
-  const kubelet = node.find("kubelet")!;
-  await kubelet.restart(KUBELET_GRACE_MS);
-  const restarts = kubelet.restartCount;
+  const kubelet = async () => (await node.components()).find(({ component }) => component === "kubelet");
+  await node.call(NodeAgentService.services, RESTART_KUBELET);
+  const started = await kubelet();
   await sleep(clock, KUBELET_MIN_UPTIME_MS);
-  if (kubelet.restartCount === restarts) return;
-  const status = (await node.components()).find(({ component }) => component === "kubelet");
-  const why = cluster.lastErrorOf(status!);
+  const status = await kubelet();
+  if (!status || (status.state !== "exited" && status.restarts === started?.restarts)) return;
+  const why = cluster.lastErrorOf(status);
   throw new ComponentFailedError(`the kubelet of ${node.name} can't start${why ? `: ${why}` : ""}`);
 }

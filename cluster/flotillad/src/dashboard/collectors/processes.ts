@@ -1,128 +1,66 @@
 import { CONTROL_PLANE_COMPONENTS } from "@flotilla/cluster-spec/manifests/index.ts";
-import { type Collector, PerTargetRunner, type Sources } from "@flotilla/dashboard-server/core.ts";
-import { type ProcessId, readStat, startTime_ms } from "@flotilla/process/proc.ts";
+import type { Collector, Sources } from "@flotilla/dashboard-server/core.ts";
 import type { Key, ProcessEntry } from "@flotilla/recording";
+import type { NodeComponent } from "@flotilla/rpc/node";
 import type { Cluster } from "../../cluster/index.ts";
-import type { ComponentStatus, NodeHandle } from "../../nodes/index.ts";
+import { componentState } from "../../nodes/index.ts";
 import { recordNodes } from "./nodes.ts";
 
-/** Interval at which a node's container runtime is relisted when nothing has changed. */
-const REFRESH_MS = { watched: 2000, idle: 30_000 };
-/** Relist interval while a component is down, since its kubelet will restart it soon. */
-const EXITED_REFRESH_MS = 100;
-
 const STATIC_PODS = new Set<string>(CONTROL_PLANE_COMPONENTS);
+/** Polls that are closer together than this show that a browser is connected, or that a fault is about to be injected. */
+const FAST_POLL_MS = 1000;
 
-interface Known {
-  id: ProcessId | undefined;
-  entry: ProcessEntry;
-}
-
-/** Collects the nodes and the processes of the cluster's components. */
+/** Collects the nodes and the processes of the cluster's components. It only reads what the nodes' agents have reported. */
 export function processes(sources: Sources): Collector<Cluster> {
-  const table = new ProcessTable(sources);
+  const { clock, live } = sources;
+  const known = new Map<Key<"process">, ProcessEntry>();
+  let polled_ms = Number.NEGATIVE_INFINITY;
   return {
     name: "processes",
     watched_ms: 80,
     idle_ms: 2000,
     poll(cluster) {
-      table.poll(cluster);
+      const existing = new Set<Key>();
+      for (const node of cluster.all()) {
+        node.agent.watchFast(clock.monotonic() - polled_ms < FAST_POLL_MS);
+        // Components that run in regular pods, such as kube-proxy, are shown as pods.
+        for (const component of node.knownComponents().filter((each) => each.service || STATIC_PODS.has(each.component))) {
+          const key: Key<"process"> = `process/${node.name}/${component.component}`;
+          existing.add(key);
+          known.set(key, record(sources, key, known.get(key), component));
+        }
+      }
+      polled_ms = clock.monotonic();
+      for (const key of [...known.keys()].filter((each) => !existing.has(each))) {
+        known.delete(key);
+        live.delete(key);
+      }
       recordNodes(sources, cluster);
     },
   };
 }
 
-/**
- * Reads the state of known processes from /proc, which is cheap. Container runtimes are only queried for new processes: after an exit, and
- * periodically.
- */
-class ProcessTable {
-  private readonly sources: Sources;
-  private readonly known = new Map<Key<"process">, Known>();
-  private readonly listed_ms = new Map<string, number>();
-  private readonly turns = new PerTargetRunner();
-
-  constructor(sources: Sources) {
-    this.sources = sources;
+/** Records a component's state, and reports whether it has exited or started since the last poll. It may have done both. */
+function record(
+  { clock, live, since_ms }: Sources,
+  key: Key<"process">,
+  before: ProcessEntry | undefined,
+  now: NodeComponent,
+): ProcessEntry {
+  const state = componentState(now.state);
+  const wasRunning = before !== undefined && before.state !== "exited";
+  const isSame = wasRunning && before.pid === now.pid;
+  if (wasRunning && !isSame) {
+    const at = Math.min(clock.now(), now.startedMs || Number.POSITIVE_INFINITY);
+    live.report({ type: "process-exited", at, process: key, pid: before.pid });
   }
-
-  poll(cluster: Cluster): void {
-    const { clock, isWatched } = this.sources;
-    const missing = this.check(cluster);
-    const refresh_ms = isWatched() ? REFRESH_MS.watched : REFRESH_MS.idle;
-    for (const node of cluster.all()) {
-      const age_ms = clock.monotonic() - (this.listed_ms.get(node.name) ?? Number.NEGATIVE_INFINITY);
-      if (age_ms > (missing.has(node.name) && node.state === "running" ? EXITED_REFRESH_MS : refresh_ms))
-        this.turns.run(node.name, () => this.relist(node));
-    }
+  const entry: ProcessEntry =
+    state === "exited" || isSame
+      ? { pid: 0, ...before, state, restarts: now.restarts }
+      : { state, pid: now.pid, startedAt: now.startedMs, restarts: now.restarts };
+  if (!before || before.state !== state || before.restarts !== now.restarts || before.pid !== entry.pid) live.set(key, entry);
+  if (state !== "exited" && !isSame && now.startedMs >= since_ms) {
+    live.report({ type: "process-started", at: now.startedMs, process: key, pid: now.pid });
   }
-
-  /** Checks whether known processes have exited or been paused. Returns the nodes that have an exited process. */
-  private check(cluster: Cluster): Set<string> {
-    const missing = new Set<string>();
-    for (const [key, process] of this.known) {
-      const node = key.split("/")[1]!;
-      if (!cluster.node(node)) {
-        this.forget(key);
-        continue;
-      }
-      this.update(key, process);
-      if (process.entry.state === "exited") missing.add(node);
-    }
-    return missing;
-  }
-
-  /** Reads the state of a known process, and reports its exit. */
-  private update(key: Key<"process">, process: Known): void {
-    const { clock, live } = this.sources;
-    const { id, entry } = process;
-    const state = stateOf(id);
-    if (state === entry.state) return;
-    if (state === "exited") live.report({ type: "process-exited", at: clock.now(), process: key, pid: entry.pid });
-    process.entry = { ...entry, state };
-    live.set(key, process.entry);
-  }
-
-  private async relist(node: NodeHandle): Promise<void> {
-    const isFirst = !this.listed_ms.has(node.name);
-    this.listed_ms.set(node.name, this.sources.clock.monotonic());
-    // Components that run in regular pods, such as kube-proxy, are shown as pods.
-    const isProcess = ({ component }: ComponentStatus) => STATIC_PODS.has(component) || node.find(component) !== undefined;
-    const found = (await node.components()).filter(isProcess);
-    // A process may have exited during the call. Report that first, because the response overwrites its entry.
-    const earlier = [...this.known].filter(([key]) => key.startsWith(`process/${node.name}/`));
-    for (const [key, process] of earlier) this.update(key, process);
-    for (const status of found) this.record(status, isFirst);
-    const existing = new Set(found.map(({ component }) => `process/${node.name}/${component}`));
-    for (const [key] of earlier) if (!existing.has(key)) this.forget(key);
-  }
-
-  private record(status: ComponentStatus, isFirst: boolean): void {
-    const { clock, live, since_ms } = this.sources;
-    const key: Key<"process"> = `process/${status.node}/${status.component}`;
-    const before = this.known.get(key);
-    const { pid, restarts, state } = status;
-    const id = pid > 0 ? readStat(pid) : undefined;
-    // The container runtime may not have noticed the exit yet.
-    if (!id && before?.entry.state === "exited") return;
-    const startedAt = id ? startTime_ms(id, clock.now()) : before?.entry.startedAt;
-    const isSame = id !== undefined && before?.id?.pid === id.pid && before.id.start_ticks === id.start_ticks;
-    const entry = isSame ? { ...before.entry, state, restarts } : { state: id ? state : "exited", pid, startedAt, restarts };
-    this.known.set(key, { id, entry });
-    live.set(key, entry);
-    if (!isSame && id && startedAt !== undefined && !(isFirst && startedAt < since_ms))
-      live.report({ type: "process-started", at: startedAt, process: key, pid });
-  }
-
-  private forget(key: Key<"process">): void {
-    this.known.delete(key);
-    this.sources.live.delete(key);
-  }
-}
-
-function stateOf(id: ProcessId | undefined): ProcessEntry["state"] {
-  const stat = id && readStat(id.pid);
-  // The pid may have been reused. A zombie counts as exited.
-  if (!stat || stat.start_ticks !== id.start_ticks || stat.state === "Z") return "exited";
-  return stat.state === "T" ? "paused" : "running";
+  return entry;
 }

@@ -51,8 +51,6 @@ export interface DnsTask {
 }
 
 export interface EtcdWatchTask {
-  network: string;
-  address: string;
   client: KeyFiles | undefined;
   ca: string;
   members: EtcdEndpoint[];
@@ -654,25 +652,19 @@ export const DnsTask: MessageFns<DnsTask> = {
 };
 
 function createBaseEtcdWatchTask(): EtcdWatchTask {
-  return { network: "", address: "", client: undefined, ca: "", members: [] };
+  return { client: undefined, ca: "", members: [] };
 }
 
 export const EtcdWatchTask: MessageFns<EtcdWatchTask> = {
   encode(message: EtcdWatchTask, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.network !== "") {
-      writer.uint32(10).string(message.network);
-    }
-    if (message.address !== "") {
-      writer.uint32(18).string(message.address);
-    }
     if (message.client !== undefined) {
-      KeyFiles.encode(message.client, writer.uint32(26).fork()).join();
+      KeyFiles.encode(message.client, writer.uint32(10).fork()).join();
     }
     if (message.ca !== "") {
-      writer.uint32(34).string(message.ca);
+      writer.uint32(18).string(message.ca);
     }
     for (const v of message.members) {
-      EtcdEndpoint.encode(v!, writer.uint32(42).fork()).join();
+      EtcdEndpoint.encode(v!, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -695,7 +687,7 @@ export const EtcdWatchTask: MessageFns<EtcdWatchTask> = {
               break;
             }
 
-            message.network = reader.string();
+            message.client = KeyFiles.decode(reader, reader.uint32());
             continue;
           }
           case 2: {
@@ -703,27 +695,11 @@ export const EtcdWatchTask: MessageFns<EtcdWatchTask> = {
               break;
             }
 
-            message.address = reader.string();
+            message.ca = reader.string();
             continue;
           }
           case 3: {
             if (tag !== 26) {
-              break;
-            }
-
-            message.client = KeyFiles.decode(reader, reader.uint32());
-            continue;
-          }
-          case 4: {
-            if (tag !== 34) {
-              break;
-            }
-
-            message.ca = reader.string();
-            continue;
-          }
-          case 5: {
-            if (tag !== 42) {
               break;
             }
 
@@ -747,8 +723,6 @@ export const EtcdWatchTask: MessageFns<EtcdWatchTask> = {
   },
   fromPartial(object: DeepPartial<EtcdWatchTask>): EtcdWatchTask {
     const message = createBaseEtcdWatchTask();
-    message.network = object.network ?? "";
-    message.address = object.address ?? "";
     message.client = (object.client !== undefined && object.client !== null)
       ? KeyFiles.fromPartial(object.client)
       : undefined;

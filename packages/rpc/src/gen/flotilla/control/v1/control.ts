@@ -490,56 +490,8 @@ export interface NodeShellRequest {
 }
 
 export interface NodeShellReply {
-  argv: string[];
-  shell: string;
-  env: { [key: string]: string };
-  workdir: string;
+  agentSocket: string;
   etcdctlArgv: string[];
-}
-
-export interface NodeShellReply_EnvEntry {
-  key: string;
-  value: string;
-}
-
-export interface NodeServiceRequest {
-  node: string;
-  action: NodeServiceRequest_Action;
-  name: string;
-}
-
-export const NodeServiceRequest_Action = { LIST: 0, START: 1, STOP: 2, RESTART: 3 } as const;
-
-export type NodeServiceRequest_Action = typeof NodeServiceRequest_Action[keyof typeof NodeServiceRequest_Action];
-
-export namespace NodeServiceRequest_Action {
-  export type LIST = typeof NodeServiceRequest_Action.LIST;
-  export type START = typeof NodeServiceRequest_Action.START;
-  export type STOP = typeof NodeServiceRequest_Action.STOP;
-  export type RESTART = typeof NodeServiceRequest_Action.RESTART;
-}
-
-export interface NodeServicesReply {
-  services: NodeService[];
-}
-
-export interface NodeService {
-  name: string;
-  state: NodeService_State;
-  pid: number;
-  sinceMs: number;
-  command: string[];
-  logFile: string;
-}
-
-export const NodeService_State = { STOPPED: 0, RUNNING: 1, RESTARTING: 2 } as const;
-
-export type NodeService_State = typeof NodeService_State[keyof typeof NodeService_State];
-
-export namespace NodeService_State {
-  export type STOPPED = typeof NodeService_State.STOPPED;
-  export type RUNNING = typeof NodeService_State.RUNNING;
-  export type RESTARTING = typeof NodeService_State.RESTARTING;
 }
 
 export interface ListeningRequest {
@@ -6599,25 +6551,16 @@ export const NodeShellRequest: MessageFns<NodeShellRequest> = {
 };
 
 function createBaseNodeShellReply(): NodeShellReply {
-  return { argv: [], shell: "", env: {}, workdir: "", etcdctlArgv: [] };
+  return { agentSocket: "", etcdctlArgv: [] };
 }
 
 export const NodeShellReply: MessageFns<NodeShellReply> = {
   encode(message: NodeShellReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    for (const v of message.argv) {
-      writer.uint32(10).string(v!);
-    }
-    if (message.shell !== "") {
-      writer.uint32(18).string(message.shell);
-    }
-    globalThis.Object.entries(message.env).forEach(([key, value]: [string, string]) => {
-      NodeShellReply_EnvEntry.encode({ key: key as any, value }, writer.uint32(26).fork()).join();
-    });
-    if (message.workdir !== "") {
-      writer.uint32(34).string(message.workdir);
+    if (message.agentSocket !== "") {
+      writer.uint32(10).string(message.agentSocket);
     }
     for (const v of message.etcdctlArgv) {
-      writer.uint32(42).string(v!);
+      writer.uint32(18).string(v!);
     }
     return writer;
   },
@@ -6640,38 +6583,11 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
               break;
             }
 
-            message.argv.push(reader.string());
+            message.agentSocket = reader.string();
             continue;
           }
           case 2: {
             if (tag !== 18) {
-              break;
-            }
-
-            message.shell = reader.string();
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            const entry3 = NodeShellReply_EnvEntry.decode(reader, reader.uint32());
-            if (entry3.value !== undefined) {
-              message.env[entry3.key] = entry3.value;
-            }
-            continue;
-          }
-          case 4: {
-            if (tag !== 34) {
-              break;
-            }
-
-            message.workdir = reader.string();
-            continue;
-          }
-          case 5: {
-            if (tag !== 42) {
               break;
             }
 
@@ -6695,335 +6611,8 @@ export const NodeShellReply: MessageFns<NodeShellReply> = {
   },
   fromPartial(object: DeepPartial<NodeShellReply>): NodeShellReply {
     const message = createBaseNodeShellReply();
-    message.argv = object.argv?.map((e) => e) || [];
-    message.shell = object.shell ?? "";
-    message.env = (globalThis.Object.entries(object.env ?? {}) as [string, string][]).reduce(
-      (acc: { [key: string]: string }, [key, value]: [string, string]) => {
-        if (value !== undefined) {
-          acc[key] = globalThis.String(value);
-        }
-        return acc;
-      },
-      {},
-    );
-    message.workdir = object.workdir ?? "";
+    message.agentSocket = object.agentSocket ?? "";
     message.etcdctlArgv = object.etcdctlArgv?.map((e) => e) || [];
-    return message;
-  },
-};
-
-function createBaseNodeShellReply_EnvEntry(): NodeShellReply_EnvEntry {
-  return { key: "", value: "" };
-}
-
-export const NodeShellReply_EnvEntry: MessageFns<NodeShellReply_EnvEntry> = {
-  encode(message: NodeShellReply_EnvEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.key !== "") {
-      writer.uint32(10).string(message.key);
-    }
-    if (message.value !== "") {
-      writer.uint32(18).string(message.value);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): NodeShellReply_EnvEntry {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseNodeShellReply_EnvEntry();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.key = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 18) {
-              break;
-            }
-
-            message.value = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-
-  create(base?: DeepPartial<NodeShellReply_EnvEntry>): NodeShellReply_EnvEntry {
-    return NodeShellReply_EnvEntry.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeShellReply_EnvEntry>): NodeShellReply_EnvEntry {
-    const message = createBaseNodeShellReply_EnvEntry();
-    message.key = object.key ?? "";
-    message.value = object.value ?? "";
-    return message;
-  },
-};
-
-function createBaseNodeServiceRequest(): NodeServiceRequest {
-  return { node: "", action: 0, name: "" };
-}
-
-export const NodeServiceRequest: MessageFns<NodeServiceRequest> = {
-  encode(message: NodeServiceRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.node !== "") {
-      writer.uint32(10).string(message.node);
-    }
-    if (message.action !== 0) {
-      writer.uint32(16).int32(message.action);
-    }
-    if (message.name !== "") {
-      writer.uint32(26).string(message.name);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): NodeServiceRequest {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseNodeServiceRequest();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.node = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 16) {
-              break;
-            }
-
-            message.action = reader.int32() as any;
-            continue;
-          }
-          case 3: {
-            if (tag !== 26) {
-              break;
-            }
-
-            message.name = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-
-  create(base?: DeepPartial<NodeServiceRequest>): NodeServiceRequest {
-    return NodeServiceRequest.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeServiceRequest>): NodeServiceRequest {
-    const message = createBaseNodeServiceRequest();
-    message.node = object.node ?? "";
-    message.action = object.action ?? 0;
-    message.name = object.name ?? "";
-    return message;
-  },
-};
-
-function createBaseNodeServicesReply(): NodeServicesReply {
-  return { services: [] };
-}
-
-export const NodeServicesReply: MessageFns<NodeServicesReply> = {
-  encode(message: NodeServicesReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    for (const v of message.services) {
-      NodeService.encode(v!, writer.uint32(10).fork()).join();
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): NodeServicesReply {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseNodeServicesReply();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.services.push(NodeService.decode(reader, reader.uint32()));
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-
-  create(base?: DeepPartial<NodeServicesReply>): NodeServicesReply {
-    return NodeServicesReply.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeServicesReply>): NodeServicesReply {
-    const message = createBaseNodeServicesReply();
-    message.services = object.services?.map((e) => NodeService.fromPartial(e)) || [];
-    return message;
-  },
-};
-
-function createBaseNodeService(): NodeService {
-  return { name: "", state: 0, pid: 0, sinceMs: 0, command: [], logFile: "" };
-}
-
-export const NodeService: MessageFns<NodeService> = {
-  encode(message: NodeService, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.name !== "") {
-      writer.uint32(10).string(message.name);
-    }
-    if (message.state !== 0) {
-      writer.uint32(16).int32(message.state);
-    }
-    if (message.pid !== 0) {
-      writer.uint32(24).int32(message.pid);
-    }
-    if (message.sinceMs !== 0) {
-      writer.uint32(33).double(message.sinceMs);
-    }
-    for (const v of message.command) {
-      writer.uint32(42).string(v!);
-    }
-    if (message.logFile !== "") {
-      writer.uint32(50).string(message.logFile);
-    }
-    return writer;
-  },
-
-  decode(input: BinaryReader | Uint8Array, length?: number): NodeService {
-    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
-    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
-    if (previousRecursionDepth >= 100) {
-      throw new globalThis.Error("protobuf decode recursion limit exceeded");
-    }
-    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
-    try {
-      const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseNodeService();
-      while (reader.pos < end) {
-        const tag = reader.uint32();
-        switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.name = reader.string();
-            continue;
-          }
-          case 2: {
-            if (tag !== 16) {
-              break;
-            }
-
-            message.state = reader.int32() as any;
-            continue;
-          }
-          case 3: {
-            if (tag !== 24) {
-              break;
-            }
-
-            message.pid = reader.int32();
-            continue;
-          }
-          case 4: {
-            if (tag !== 33) {
-              break;
-            }
-
-            message.sinceMs = reader.double();
-            continue;
-          }
-          case 5: {
-            if (tag !== 42) {
-              break;
-            }
-
-            message.command.push(reader.string());
-            continue;
-          }
-          case 6: {
-            if (tag !== 50) {
-              break;
-            }
-
-            message.logFile = reader.string();
-            continue;
-          }
-        }
-        if ((tag & 7) === 4 || tag === 0) {
-          break;
-        }
-        reader.skip(tag & 7);
-      }
-      return message;
-    } finally {
-      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
-    }
-  },
-
-  create(base?: DeepPartial<NodeService>): NodeService {
-    return NodeService.fromPartial(base ?? {});
-  },
-  fromPartial(object: DeepPartial<NodeService>): NodeService {
-    const message = createBaseNodeService();
-    message.name = object.name ?? "";
-    message.state = object.state ?? 0;
-    message.pid = object.pid ?? 0;
-    message.sinceMs = object.sinceMs ?? 0;
-    message.command = object.command?.map((e) => e) || [];
-    message.logFile = object.logFile ?? "";
     return message;
   },
 };
@@ -8291,15 +7880,6 @@ export const ControlService = {
     responseSerialize: (value: NodeShellReply): Buffer => Buffer.from(NodeShellReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): NodeShellReply => NodeShellReply.decode(value),
   },
-  nodeServices: {
-    path: "/flotilla.control.v1.Control/NodeServices" as const,
-    requestStream: false as const,
-    responseStream: false as const,
-    requestSerialize: (value: NodeServiceRequest): Buffer => Buffer.from(NodeServiceRequest.encode(value).finish()),
-    requestDeserialize: (value: Buffer): NodeServiceRequest => NodeServiceRequest.decode(value),
-    responseSerialize: (value: NodeServicesReply): Buffer => Buffer.from(NodeServicesReply.encode(value).finish()),
-    responseDeserialize: (value: Buffer): NodeServicesReply => NodeServicesReply.decode(value),
-  },
   serviceUrl: {
     path: "/flotilla.control.v1.Control/ServiceUrl" as const,
     requestStream: false as const,
@@ -8430,7 +8010,6 @@ export interface ControlServer extends UntypedServiceImplementation {
   logs: handleServerStreamingCall<LogsRequest, LogsReply>;
   dashboard: handleUnaryCall<DashboardRequest, DashboardReply>;
   nodeShell: handleUnaryCall<NodeShellRequest, NodeShellReply>;
-  nodeServices: handleUnaryCall<NodeServiceRequest, NodeServicesReply>;
   serviceUrl: handleUnaryCall<ServiceUrlRequest, ServiceUrlReply>;
   listening: handleUnaryCall<ListeningRequest, ListeningReply>;
   addImage: handleUnaryCall<AddImageRequest, Image>;

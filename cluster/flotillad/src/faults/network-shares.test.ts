@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { NetworkFault } from "@flotilla/rpc/control";
+import { divideNetworkFault } from "./network-shares.ts";
+
+const HOSTS = new Map(["cp1", "cp2", "gateway"].map((name) => [name, `mac of ${name}`]));
+
+/** Returns the peers that each host's share selects. */
+function peersOf(flows: { from: string; to: string }[], what: Partial<NetworkFault>): Record<string, string[]> {
+  const shares = [...divideNetworkFault(NetworkFault.create({ flows, ...what }), HOSTS)].map(([name, kind]) => {
+    const peers = kind?.$case === "loss" ? kind.value.senders : kind?.$case === "impairment" ? kind.value.receivers : [];
+    return [name, peers.map(({ macAddress }) => macAddress)];
+  });
+  return Object.fromEntries(shares);
+}
+
+test("the receiver drops packets, and the sender delays them", () => {
+  const flows = [{ from: "cp1", to: "cp2" }];
+  assert.deepEqual(peersOf(flows, { lossPermille: 1000 }), { cp2: ["mac of cp1"] });
+  assert.deepEqual(peersOf(flows, { delayMs: 100 }), { cp1: ["mac of cp2"] });
+});
+
+test("all hosts take part in isolating a node, including the gateway", () => {
+  const flows = [
+    { from: "cp1", to: "" },
+    { from: "", to: "cp1" },
+  ];
+  const shares = { cp1: [""], cp2: ["mac of cp1"], gateway: ["mac of cp1"] };
+  assert.deepEqual(peersOf(flows, { lossPermille: 1000 }), shares);
+  assert.deepEqual(peersOf(flows, { delayMs: 100 }), shares);
+});
+
+test("a peer without an interface selects no packets, rather than all", () => {
+  assert.deepEqual(peersOf([{ from: "stopped", to: "cp2" }], { lossPermille: 1000 }), { cp2: [] });
+});

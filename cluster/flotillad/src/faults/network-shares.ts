@@ -1,0 +1,34 @@
+import { isLossOnly } from "@flotilla/control";
+import type { Flow, NetworkFault } from "@flotilla/rpc/control";
+import type { NodeFault, PeerFlow } from "@flotilla/rpc/node";
+
+/** Hosts on the node network by name, with their MAC addresses. */
+export type MacAddresses = ReadonlyMap<string, string>;
+
+/**
+ * Divides a network fault among the hosts. A loss is up to the receivers, and everything else to the senders, because only outgoing
+ * packets can be diverted. If a flow leaves that side open, all other hosts take part. Flows of hosts that aren't in `hosts` are omitted.
+ * @returns each host's share. It is empty if the flow's other side is missing, so that an earlier share is replaced
+ */
+export function divideNetworkFault(fault: NetworkFault, hosts: MacAddresses): Map<string, NodeFault["kind"]> {
+  const isLoss = isLossOnly(fault);
+  const sides = ({ from, to }: Flow) => (isLoss ? { own: to, peer: from } : { own: from, peer: to });
+  const shares = new Map<string, NodeFault["kind"]>();
+  for (const name of hosts.keys()) {
+    const flows = fault.flows.filter((flow) => [name, ""].includes(sides(flow).own) && sides(flow).peer !== name);
+    const podFlows = fault.podFlows.filter(({ pod }) => pod?.node === name);
+    if (flows.length + podFlows.length === 0) continue;
+    const peers = flows.flatMap((flow): PeerFlow[] => {
+      const { peer } = sides(flow);
+      const macAddress = peer && hosts.get(peer);
+      return macAddress === undefined ? [] : [{ macAddress, toPorts: flow.toPorts, fromPorts: flow.fromPorts }];
+    });
+    shares.set(
+      name,
+      isLoss
+        ? { $case: "loss", value: { senders: peers, lossPermille: fault.lossPermille } }
+        : { $case: "impairment", value: { receivers: peers, fault: { ...fault, flows: [], podFlows } } },
+    );
+  }
+  return shares;
+}

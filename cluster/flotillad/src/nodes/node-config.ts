@@ -1,0 +1,36 @@
+import { quantityValue } from "@flotilla/api";
+import { parseDuration } from "@flotilla/base";
+import { componentEnv, nodeCommand, nodeDirs, resourcesOf } from "@flotilla/cluster-spec";
+import type { NodeConfig } from "@flotilla/rpc/node";
+import { type NodeContext, nodeContainerLabels, nodeServices, viewOf } from "./components.ts";
+import { defaultDisk_bytes } from "./disk-support.ts";
+import { cgroupConfig } from "./resources.ts";
+import { shellEnvironment } from "./shell.ts";
+
+/** Describes a node to its agent, which knows nothing about the rest of the cluster. */
+export function nodeConfig(context: NodeContext): NodeConfig {
+  const { spec, node, layout, install, driver } = context;
+  const paths = layout.node(node.name);
+  const { root, kubelet, cri, criSocket, podLogs } = paths;
+  const diskSize = resourcesOf(spec, node).disk;
+  const disk = () => ({ image: layout.nodeDisk(node.name), sizeBytes: diskSize ? quantityValue(diskSize) : defaultDisk_bytes(layout) });
+  return {
+    name: node.name,
+    paths: { root, kubelet, runtime: cri, criSocket, podLogs, directories: nodeDirs(paths) },
+    services: nodeServices(context),
+    cgroup: cgroupConfig(layout, spec, node),
+    disk: spec.nodeStorage?.kind === "disk" ? disk() : undefined,
+    docker: spec.runtime === "docker" ? { endpoint: spec.dockerEndpoint, labels: nodeContainerLabels(context) } : undefined,
+    shutdownPeriodMs: Math.ceil(shutdownPeriod_ms(context)),
+    shell: shellEnvironment(context),
+    faultAgent: { argv: nodeCommand(install, "fault-agent"), env: componentEnv(install) },
+    sandbox: driver.sandbox(node, spec.network, viewOf(context)),
+  };
+}
+
+/** Returns the graceful node shutdown period that the kubelet's flags configure. */
+function shutdownPeriod_ms({ spec, node }: NodeContext): number {
+  const flags = { ...spec.flags.kubelet, ...node.kubeletFlags };
+  const steps = (flags["shutdown-grace-period-by-pod-priority"] ?? "").split(",").map((step) => Number(step.split("=")[1] ?? 0) * 1000);
+  return (parseDuration(flags["shutdown-grace-period"] ?? "0") ?? 0) + steps.reduce((sum, ms) => sum + ms, 0);
+}

@@ -1,0 +1,140 @@
+import { closeSync, openSync } from "node:fs";
+import { sleep, unlessErrorCode } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { streamHandler, toGrpc, unaryHandler } from "@flotilla/control/grpc-errors.ts";
+import { sendDescriptor } from "@flotilla/linux/console.ts";
+import type { BaseDeps } from "@flotilla/process";
+import type { Handlers } from "@flotilla/rpc";
+import { type NodeAgentService, NodeComponent_State, type NodeConfig, type NodeStatus, NodeStatus_Power } from "@flotilla/rpc/node";
+import { FaultAgent } from "./faults/fault-agent.ts";
+import { LocalFaults } from "./faults/fault-host.ts";
+import { createNodeFault } from "./faults/node-faults.ts";
+import { serveExec } from "./node/exec.ts";
+import { listeningPods } from "./node/listening.ts";
+import { Node } from "./node/node.ts";
+import { signalTarget } from "./node/signals.ts";
+
+const HEARTBEAT_MS = 1000;
+/** How often a watch reads the state of known processes, and how often it asks the container runtime for new ones. */
+const WATCH_MS = { fast: { poll: 80, list: 2000 }, idle: { poll: HEARTBEAT_MS, list: 30_000 } };
+/** The engine creates this file with the container, mounts it there, and deletes it with the container. */
+const CONTAINER_FILE = "/etc/hostname";
+
+/** What exists once the agent is configured. */
+interface Configured {
+  node: Node;
+  faultAgent: FaultAgent;
+  faults: LocalFaults;
+}
+
+/** Implements flotilla.node.v1.NodeAgent. */
+export class Agent {
+  private readonly deps: BaseDeps;
+  private configured: Configured | undefined;
+  private sequence = 0;
+
+  constructor(deps: BaseDeps) {
+    this.deps = deps;
+  }
+
+  /** Undefined until the agent is configured. */
+  get node(): Node | undefined {
+    return this.configured?.node;
+  }
+
+  handlers(): Handlers<typeof NodeAgentService> {
+    const { clock, log } = this.deps;
+    const done = async (work: Promise<void>) => work.then(() => ({}));
+    return {
+      configure: unaryHandler((config) => this.configure(config)),
+      status: unaryHandler(async () => {
+        await this.node?.components.list();
+        return this.status();
+      }),
+      watch: streamHandler(({ fast }, send, signal) => this.watch(fast, send, signal)),
+      power: unaryHandler(async ({ action }) => {
+        await this.require().node.power.perform(action);
+        return this.status();
+      }),
+      services: unaryHandler(async (request) => ({ services: await this.runningNode().services.control(request) })),
+      signal: unaryHandler(async (request) => ({ processes: await signalTarget(this.require().node, clock, request) })),
+      exec: (stream) => serveExec(stream, () => this.runningNode(), clock),
+      listening: unaryHandler(async ({ pods }) => ({ pods: await listeningPods(this.require().node.runtime, pods) })),
+      warmUp: unaryHandler(() => done(this.require().faultAgent.prepare())),
+      prepareFault: unaryHandler((fault) => this.require().faults.prepare(fault)),
+      applyFault: unaryHandler((fault) => this.require().faults.apply(fault)),
+      faultEffect: unaryHandler((fault) => this.require().faults.effect(fault)),
+      healFault: unaryHandler((fault) => done(this.require().faults.heal(fault))),
+      sendContainerFile: unaryHandler(({ socket }) => {
+        const fd = openSync(CONTAINER_FILE, "r");
+        try {
+          sendDescriptor(socket, fd);
+        } finally {
+          closeSync(fd);
+        }
+        log.debug("sent the container's file", { socket });
+        return {};
+      }),
+    };
+  }
+
+  configure(config: NodeConfig): NodeStatus {
+    this.configured ??= this.create(config);
+    const { node } = this.configured;
+    node.config = config;
+    if (node.power.state !== NodeStatus_Power.OFF) node.power.applyResources();
+    return this.status();
+  }
+
+  private create(config: NodeConfig): Configured {
+    const { deps } = this;
+    const node = new Node(config, deps);
+    const { argv = [], env = {} } = config.faultAgent ?? {};
+    const faultAgent = new FaultAgent({ clock: deps.clock, command: () => argv, env });
+    const faults = new LocalFaults((fault) => createNodeFault(node, { clock: deps.clock, agent: faultAgent }, fault), deps);
+    return { node, faultAgent, faults };
+  }
+
+  private require(): Configured {
+    if (!this.configured) throw new UsageError("the node is still starting; retry");
+    return this.configured;
+  }
+
+  private runningNode(): Node {
+    const { node } = this.require();
+    const { name } = node.config;
+    if (node.power.state !== NodeStatus_Power.OFF) return node;
+    throw toGrpc(new UsageError(`${name} is not running; start it with: flotilla start ${name}`));
+  }
+
+  private status(): NodeStatus {
+    const { node } = this;
+    return {
+      sequence: ++this.sequence,
+      configured: node !== undefined,
+      power: node?.power.state ?? NodeStatus_Power.OFF,
+      // Those that the agent hasn't seen yet are read from the node's disk, which may have failed.
+      components: unlessErrorCode(["EIO"], () => node?.components.describe()) ?? [],
+      diskFailed: node?.power.hasFailedDisk ?? false,
+      macAddress: node?.sandbox.link()?.macAddress ?? "",
+    };
+  }
+
+  private async watch(fast: boolean, send: (status: NodeStatus) => void, signal: AbortSignal): Promise<void> {
+    const { clock } = this.deps;
+    const { poll, list } = fast ? WATCH_MS.fast : WATCH_MS.idle;
+    let sent = { text: "", at_ms: 0 };
+    while (!signal.aborted) {
+      const status = this.status();
+      const text = JSON.stringify({ ...status, sequence: 0 });
+      if (text !== sent.text || clock.monotonic() - sent.at_ms >= HEARTBEAT_MS - poll) {
+        send(status);
+        sent = { text, at_ms: clock.monotonic() };
+      }
+      // The kubelet will soon restart a component that has exited.
+      const hasExited = status.components.some(({ state }) => state === NodeComponent_State.EXITED);
+      if (status.power === NodeStatus_Power.ON) this.node?.components.refresh(hasExited ? poll : list);
+      await sleep(clock, poll, signal);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+import { existsSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
+import { sleep } from "@flotilla/base";
+import type { BaseDeps, Component } from "@flotilla/process";
+import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
+import { bind, startServer } from "@flotilla/rpc";
+import { NodeAgentService } from "@flotilla/rpc/node";
+import { Agent } from "./agent.ts";
+
+const DIRECTORY_POLL_MS = 100;
+/** A container's engine has its own, shorter timeout. */
+const SHUTDOWN_TIMEOUT_MS = 3_600_000;
+
+/**
+ * Serves a node's agent on a unix socket. When it is stopped, a node in a container shuts down. Any other keeps running, and the next agent
+ * adopts its services.
+ * @throws Error if another agent serves this socket
+ */
+export async function createNodeAgent(deps: BaseDeps, socket: string): Promise<Component> {
+  const { clock, log } = deps;
+  // The directory is in the cluster's state, which only flotillad may create.
+  if (!existsSync(dirname(socket))) log.info("waiting for flotillad", { directory: dirname(socket) });
+  while (!existsSync(dirname(socket))) await sleep(clock, DIRECTORY_POLL_MS);
+  if (await acceptsConnections(socket)) throw new Error(`another agent serves ${socket}, so two nodes have the same name`);
+  rmSync(socket, { force: true });
+  const agent = new Agent(deps);
+  const server = await startServer({ address: `unix:${socket}`, services: [bind(NodeAgentService, agent.handlers())] });
+  log.info("serving", { socket });
+  return {
+    shutdownTimeout_ms: SHUTDOWN_TIMEOUT_MS,
+    async stop() {
+      const { node } = agent;
+      if (node?.config.sandbox?.$case === "container") await node.power.shutDownForGood();
+      node?.close();
+      await server.stop();
+    },
+  };
+}

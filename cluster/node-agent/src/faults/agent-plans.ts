@@ -1,0 +1,105 @@
+// For each fault that the fault agent implements, a function that resolves its targets. They throw UsageError if there are none.
+import { UsageError } from "@flotilla/control/errors.ts";
+import { isAlive, type ProcessId } from "@flotilla/process/proc.ts";
+import type { ClockFault, DnsFault, PodRef, StressFault } from "@flotilla/rpc/control";
+import type { EtcdWatchTask, HttpTask } from "@flotilla/rpc/control/agent";
+import type { ImpairmentFault } from "@flotilla/rpc/node";
+import { listensOn } from "../node/listening.ts";
+import type { Node } from "../node/node.ts";
+import { type PodContainer, podContainers } from "../node/pod-containers.ts";
+import { networkOf, sandboxProcess } from "../node/pod-sandbox.ts";
+import { findComponents } from "../node/signals.ts";
+import type { AgentPlan, Task } from "./agent-fault.ts";
+import { limitsOf } from "./container-limits.ts";
+import { mergeInterfaces, peerMatches, podInterface } from "./network-interfaces.ts";
+import { findVethPair, NODE_NETWORK } from "./veth-pairs.ts";
+
+const DNS_PORT = 53;
+
+const identify = (processes: readonly ProcessId[]): string => processes.map(({ pid, start_ticks }) => `${pid}/${start_ticks}`).join(" ");
+
+/**
+ * Tasks identify network namespaces by pid. If the process has exited and its pid is reused, the rules could land in the wrong namespace.
+ */
+function requireAlive(processes: readonly ProcessId[]): void {
+  if (!processes.every(isAlive)) throw new UsageError("the pod has just stopped");
+}
+
+function holderOf({ runtime }: Node, pod: PodRef | undefined): Promise<ProcessId> {
+  if (!pod) throw new UsageError("the fault names no pod");
+  return sandboxProcess(runtime, pod);
+}
+
+export async function planImpairment(node: Node, { fault, receivers }: ImpairmentFault): Promise<AgentPlan> {
+  const byPod = Map.groupBy(fault?.podFlows ?? [], ({ pod }) => pod?.uid);
+  const pods = await Promise.all([...byPod.values()].map(async (flows) => ({ flows, holder: await holderOf(node, flows[0]?.pod) })));
+  const holders = pods.map(({ holder }) => holder);
+  const link = receivers.length > 0 ? node.sandbox.link() : undefined;
+  const task = async (): Promise<Task> => {
+    const ofPods = pods.map(async ({ flows, holder }) => {
+      const pair = await findVethPair(holder);
+      return flows.map((flow) => podInterface(flow, pair));
+    });
+    const ofNode = link ? [{ network: NODE_NETWORK, device: link.device, matches: receivers.flatMap(peerMatches) }] : [];
+    const interfaces = mergeInterfaces([...ofNode, ...(await Promise.all(ofPods)).flat()]);
+    requireAlive(holders);
+    return { $case: "link", value: { interfaces, fault } };
+  };
+  return { identity: `${identify(holders)} ${JSON.stringify(link)}`, task };
+}
+
+export async function planHttp(node: Node, { fault, tls }: HttpTask): Promise<AgentPlan> {
+  const holder = await holderOf(node, fault?.pod);
+  const port = fault?.port ?? 0;
+  const task = async (): Promise<Task> => {
+    if (!listensOn(holder.pid, port)) {
+      throw new UsageError(`nothing listens on port ${port} of the pod; name the port of its container, not that of a Service`);
+    }
+    requireAlive([holder]);
+    return { $case: "http", value: { fault, tls, network: networkOf(holder) } };
+  };
+  return { identity: identify([holder]), task };
+}
+
+export async function planDns(node: Node, fault: DnsFault): Promise<AgentPlan> {
+  const holder = await holderOf(node, fault.pod);
+  const task = async (): Promise<Task> => {
+    const { inside, outside } = await findVethPair(holder);
+    const queries = { ...inside, matches: [`udp dport ${DNS_PORT}`] };
+    requireAlive([holder]);
+    return { $case: "dns", value: { queries, responses: { ...outside, matches: [] }, fault } };
+  };
+  return { identity: identify([holder]), task };
+}
+
+export async function planStress(node: Node, fault: StressFault, components: readonly string[]): Promise<AgentPlan> {
+  const found = await containersOf(node, fault, components);
+  const task = async (): Promise<Task> => ({
+    $case: "stress",
+    value: { containers: found.map(({ name, main }) => limitsOf(name, main.pid)), fault },
+  });
+  return { identity: identify(found.map(({ main }) => main)), task };
+}
+
+export async function planClock(node: Node, fault: ClockFault, components: readonly string[]): Promise<AgentPlan> {
+  const mains = (await containersOf(node, fault, components)).map(({ main }) => main);
+  const value = { processes: mains.map(({ pid, start_ticks }) => ({ pid, startTicks: start_ticks })), offsetMs: fault.offsetMs };
+  return { identity: identify(mains), task: async () => ({ $case: "clock", value }) };
+}
+
+export const planEtcdWatch = async (value: EtcdWatchTask): Promise<AgentPlan> => ({
+  identity: "",
+  task: async () => ({ $case: "etcdWatch", value }),
+});
+
+/** Finds the running containers of a regular pod, or of components. */
+async function containersOf(node: Node, fault: StressFault | ClockFault, components: readonly string[]): Promise<PodContainer[]> {
+  const { target, pod, containers } = fault;
+  const found = pod ? await podContainers(node.runtime, pod.uid, containers) : await namedComponents(node, components);
+  if (found.length === 0) throw new UsageError(pod ? `no container of the pod runs on ${pod.node}` : `${target} doesn't run`);
+  return found;
+}
+
+/** Finds running components, and gives them the names that users know, such as "etcd-cp1". */
+export const namedComponents = async (node: Node, components: readonly string[]): Promise<PodContainer[]> =>
+  (await findComponents(node, components)).map(({ name, main }) => ({ name: `${name}-${node.config.name}`, main }));

@@ -1,0 +1,77 @@
+import type { Clock } from "@flotilla/base";
+import { droppedPackets, type Effect, type InjectedFault, portMatches, tableOf } from "@flotilla/control";
+import { run } from "@flotilla/process/command.ts";
+import type { LossFault } from "@flotilla/rpc/node";
+import type { Link } from "../sandbox/sandbox.ts";
+
+/** The network namespace of a node or of the gateway. */
+export interface HostNetwork {
+  /** The command prefix that runs a process in it. */
+  enter: readonly string[];
+  /** Returns undefined while it isn't attached to the node network. */
+  link(): Promise<Link | undefined>;
+}
+
+/** Removes a fault's table whether it exists or not. */
+const deleteTable = (id: string): string => `table inet ${tableOf(id)}\ndelete table inet ${tableOf(id)}\n`;
+
+/** Translates a fault into an `nft` batch. The chain runs before connection tracking, and every rule counts the packets that it drops. */
+export function lossRules(id: string, { senders, lossPermille }: LossFault, { device, macAddress }: Link): string {
+  const sampling = lossPermille < 1000 ? ` numgen random mod 1000 < ${lossPermille}` : "";
+  const rules = senders.flatMap((flow) => {
+    // With br_netfilter, the gateway's hooks also see the frames that its bridge forwards between nodes.
+    const frames = `iifname "${device}" ether daddr ${macAddress}${flow.macAddress && ` ether saddr ${flow.macAddress}`}`;
+    const ports = portMatches(flow);
+    return (ports.length > 0 ? ports.map((port) => `${frames} ${port}`) : [frames]).map(
+      (match) => `    ${match}${sampling} counter drop\n`,
+    );
+  });
+  const chain = `  chain incoming {\n    type filter hook prerouting priority -400; policy accept;\n${rules.join("")}  }\n`;
+  return `${deleteTable(id)}table inet ${tableOf(id)} {\n${chain}}\n`;
+}
+
+/**
+ * Drops packets with nftables, so it needs no running process. The receiver drops them: a sender's TCP would learn of the drop, and behave
+ * as if its own queue were full.
+ */
+export class PacketLoss implements InjectedFault {
+  private readonly id: string;
+  private readonly fault: LossFault;
+  private readonly network: HostNetwork;
+  private readonly clock: Clock;
+  private rules: string | undefined;
+  since_ms: number | undefined;
+
+  constructor(id: string, fault: LossFault, network: HostNetwork, clock: Clock) {
+    this.id = id;
+    this.fault = fault;
+    this.network = network;
+    this.clock = clock;
+  }
+
+  async apply(): Promise<void> {
+    const link = await this.network.link();
+    const rules = link && lossRules(this.id, this.fault, link);
+    if (!rules || rules === this.rules) return;
+    await this.nft(["-f", "-"], rules);
+    this.rules = rules;
+    this.since_ms ??= this.clock.now();
+  }
+
+  async effect(): Promise<Effect> {
+    const hits = this.rules ? droppedPackets(await this.nft(["-j", "list", "table", "inet", tableOf(this.id)])) : 0;
+    return lossEffect(hits);
+  }
+
+  async heal(): Promise<void> {
+    await this.nft(["-f", "-"], deleteTable(this.id));
+    this.rules = undefined;
+  }
+
+  private nft(args: readonly string[], stdin = ""): Promise<string> {
+    return run([...this.network.enter, "nft", ...args], { stdin });
+  }
+}
+
+/** An idle link drops nothing, even though it is partitioned. */
+export const lossEffect = (hits: number): Effect => ({ hits, text: hits > 0 ? `${hits} packets lost` : "no packet yet" });

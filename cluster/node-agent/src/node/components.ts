@@ -1,0 +1,82 @@
+import type { Clock } from "@flotilla/base";
+import { type ProcessId, startTime_ms } from "@flotilla/process/proc.ts";
+import { type NodeComponent, NodeComponent_State as State } from "@flotilla/rpc/node";
+import { isPaused, SystemContainers } from "@flotilla/supervisor";
+import type { Node } from "./node.ts";
+
+export interface Component {
+  name: string;
+  /** Undefined if it has exited. */
+  main: ProcessId | undefined;
+  restarts: number;
+  isService: boolean;
+}
+
+/** The node's services, and the components of the cluster that run in its containers. */
+export class Components {
+  private readonly node: Pick<Node, "services">;
+  private readonly clock: Clock;
+  private readonly containers: SystemContainers;
+  private listed_ms = Number.NEGATIVE_INFINITY;
+  private refreshing: Promise<unknown> | undefined;
+  /** Start times by component. They are computed once, because each computation would round differently. */
+  private readonly started = new Map<string, ProcessId & { at_ms: number }>();
+
+  constructor(node: Pick<Node, "services" | "paths">, clock: Clock) {
+    this.node = node;
+    this.clock = clock;
+    this.containers = new SystemContainers(node.paths.criSocket, node.paths.podLogs, clock);
+  }
+
+  /** Queries the container runtime, unless it is down, and returns all components. */
+  async list(): Promise<Component[]> {
+    this.listed_ms = this.clock.monotonic();
+    await this.containers.refresh();
+    return this.known();
+  }
+
+  /** Lists the components in the background if the last list is older than this. */
+  refresh(age_ms_max: number): void {
+    if (this.refreshing || this.clock.monotonic() - this.listed_ms < age_ms_max) return;
+    this.refreshing = Promise.allSettled([this.list()]).finally(() => {
+      this.refreshing = undefined;
+    });
+  }
+
+  /** Returns the components of the last list with their current state. It only reads /proc, which is cheap. */
+  known(): Component[] {
+    return [
+      ...this.containers.known().map(({ component, main, attempt }) => ({ name: component, main, restarts: attempt, isService: false })),
+      ...this.node.services.all.map(({ spec, process, restartCount }) => ({
+        name: spec.component,
+        main: process,
+        restarts: restartCount,
+        isService: true,
+      })),
+    ];
+  }
+
+  /** Like `known`, for the node's status. */
+  describe(): NodeComponent[] {
+    return this.known().map(({ name, main, restarts, isService }) => ({
+      component: name,
+      state: !main ? State.EXITED : isPaused(main) ? State.PAUSED : State.RUNNING,
+      pid: main?.pid ?? 0,
+      restarts,
+      startedMs: main ? this.startOf(name, main) : 0,
+      service: isService,
+    }));
+  }
+
+  close(): void {
+    this.containers.close();
+  }
+
+  private startOf(name: string, main: ProcessId): number {
+    const before = this.started.get(name);
+    if (before?.pid === main.pid && before.start_ticks === main.start_ticks) return before.at_ms;
+    const at_ms = startTime_ms(main, this.clock.now());
+    this.started.set(name, { pid: main.pid, start_ticks: main.start_ticks, at_ms });
+    return at_ms;
+  }
+}

@@ -1,0 +1,94 @@
+import { readFileSync, statSync } from "node:fs";
+import { unlessErrorCode } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { BaseDeps } from "@flotilla/process";
+import {
+  NodeServiceRequest_Action as Action,
+  type NodeService,
+  type NodeServiceRequest,
+  type ServiceConfig,
+  NodeService_State as State,
+} from "@flotilla/rpc/node";
+import { inspect, joinDaemons, type ProcessSpec, SHELL_WRAPPER, Supervised } from "@flotilla/supervisor";
+import type { Node } from "./node.ts";
+
+const STOP_GRACE_MS = 5000;
+
+/** The processes that the agent supervises: the container runtimes and the kubelet. The kubelet starts everything else. */
+export class Services {
+  readonly all: readonly Supervised[];
+  private readonly node: Pick<Node, "config" | "sandbox">;
+
+  constructor(node: Pick<Node, "config" | "sandbox">, deps: BaseDeps) {
+    this.node = node;
+    this.all = node.config.services.map((service) => new Supervised(this.specOf(service), deps));
+  }
+
+  find(name: string): Supervised | undefined {
+    return this.all.find(({ spec }) => spec.component === name);
+  }
+
+  /** Implements `systemctl`: applies an action to one service, and returns the state of all. @throws UsageError if there is no such one */
+  async control({ action, name }: NodeServiceRequest): Promise<NodeService[]> {
+    if (action !== Action.LIST) {
+      const service = this.find(name);
+      if (!service) throw new UsageError(`there is no service "${name}"`);
+      if (action === Action.STOP) await service.stop(STOP_GRACE_MS);
+      else if (action === Action.RESTART || !service.process) await service.restart(STOP_GRACE_MS);
+    }
+    return this.all.map(({ spec, process, isRestarting }) => ({
+      name: spec.component,
+      state: process ? State.RUNNING : isRestarting ? State.RESTARTING : State.STOPPED,
+      pid: process ? this.pidOnNode(process.pid) : 0,
+      // The record is written when the process starts.
+      sinceMs: process ? Math.floor(statSync(spec.recordFile, { throwIfNoEntry: false })?.mtimeMs ?? 0) : 0,
+      command: this.commandOf(this.configOf(spec.component)),
+      logFile: spec.logFile,
+    }));
+  }
+
+  private configOf(name: string): ServiceConfig {
+    const found = this.node.config.services.find((service) => service.name === name);
+    if (!found) throw new Error(`the configuration no longer has the service "${name}"`);
+    return found;
+  }
+
+  private specOf({ name, command, logFile, recordFile, joinsPidNamespace }: ServiceConfig): ProcessSpec {
+    const { node } = this;
+    return {
+      component: name,
+      argv: () => {
+        const namespace = joinsPidNamespace ? node.sandbox.pidNamespace() : undefined;
+        const enter = namespace ? ["nsenter", `--pid=${namespace}`, "--no-fork", ...SHELL_WRAPPER] : [];
+        return [...enter, ...this.commandOf(this.configOf(name))];
+      },
+      env: command?.env ?? {},
+      logFile,
+      recordFile,
+      started: (pid) => node.config.cgroup && joinDaemons(node.config.cgroup.name, pid),
+    };
+  }
+
+  private commandOf({ command, pidNamespaceFlag, environmentFile, argumentsVariable }: ServiceConfig): string[] {
+    const namespace = pidNamespaceFlag && this.node.sandbox.pidNamespace();
+    const environment = environmentFile && unlessErrorCode(["ENOENT", "EIO"], () => readFileSync(environmentFile, "utf8"));
+    return [
+      ...(command?.argv ?? []),
+      ...(namespace ? [`${pidNamespaceFlag}=${namespace}`] : []),
+      ...(environment ? argumentsIn(environment, argumentsVariable) : []),
+    ];
+  }
+
+  /** Returns a process's pid in the node's PID namespace, or 0 if it runs outside of it. See NSpid in proc_pid_status(5). */
+  private pidOnNode(pid: number): number {
+    if (!this.node.sandbox.pidNamespace()) return pid;
+    const status = inspect(() => readFileSync(`/proc/${pid}/status`, "utf8")) ?? "";
+    return Number(/^NSpid:\t\d+\t(\d+)/m.exec(status)?.[1] ?? 0);
+  }
+}
+
+/** Returns the words of a variable in the text of an environment file, as kubeadm's systemd unit passes them to the kubelet. */
+export function argumentsIn(text: string, variable: string): string[] {
+  const value = [...text.matchAll(new RegExp(`^\\s*${variable}=(["']?)(.*)\\1\\s*$`, "gm"))].at(-1)?.[2] ?? "";
+  return value.split(/\s+/).filter((word) => word !== "");
+}

@@ -1,0 +1,104 @@
+// The node contract for docker-compose.yml, and what Docker's own commands do to a node.
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import { eventually } from "@flotilla/testing";
+import { ok, run } from "../../support/run.ts";
+import { areReady, compose, kubectl, PROJECT, removeCluster, STARTUP_TIMEOUT_MS, startCluster } from "../compose/cluster.ts";
+import { type ContractCluster, commandsOf, connect, nodeContract, terminalCommand } from "./contract.ts";
+
+const FLOTILLA = `${PROJECT}_flotilla_1`;
+const WORKER = `${PROJECT}_worker_1`;
+const NETWORK = `${PROJECT}_default`;
+
+const docker = (...args: string[]) => ok("docker", args);
+const contract: ContractCluster = {
+  worker: "worker1",
+  controlPlane: "cp1",
+  flotilla: (args, stdin) => run("docker", ["exec", "-i", FLOTILLA, "flotilla", ...args], { stdin }),
+  inTerminal: (args, stdin) => run("docker", ["exec", "-i", FLOTILLA, "script", ...terminalCommand(["flotilla", ...args])], { stdin }),
+  kubectl: (...args) => kubectl("--request-timeout=0", ...args),
+};
+const { node, component } = commandsOf(contract);
+const becomes = (name: string, state: string | undefined) =>
+  eventually(`${name} is ${state ?? "gone"}`, async () => (await node(name))?.state === state, STARTUP_TIMEOUT_MS);
+const isReachable = async () => (await connect(contract, "cp1", "worker1", 10)) === 0;
+const healthOf = async (container: string) => (await docker("inspect", "--format={{.State.Health.Status}}", container)).trim();
+
+describe("nodes as containers", { concurrency: 1 }, () => {
+  before(() => startCluster({ FLOTILLA_WORKERS: "1", FLOTILLA_WORKER_MEMORY: "1g", FLOTILLA_WORKER_CPUS: "1.5" }));
+  after(removeCluster);
+
+  test("when all containers are healthy, all nodes are Ready", async () => {
+    assert.ok(await areReady(4));
+  });
+
+  test("mem_limit and cpus are the node's capacity", async () => {
+    assert.equal(
+      await kubectl("get", "node", "worker1", "--output=jsonpath={.status.capacity.cpu} {.status.capacity.memory}"),
+      "1500m 1Gi",
+    );
+  });
+
+  test("logs, top and exec show the node", async () => {
+    assert.match(await compose("logs", "worker"), /"component":"kubelet"/);
+    assert.match(await compose("top", "cp1"), /apiserver\.mjs/);
+    assert.doesNotMatch(await compose("top", "worker", "flotilla"), /apiserver\.mjs/);
+    const script = "hostname; ls /etc/kubernetes/manifests; ls /var/lib; systemctl is-active kubelet; etcdctl endpoint health 2>&1";
+    assert.match(await compose("exec", "-T", "cp2", "sh", "-c", script), /^cp2\netcd\.yaml\n.*\nkubelet\n.*active\n.* is healthy/s);
+  });
+
+  nodeContract(contract);
+
+  test("network disconnect partitions a node, which keeps its address and its routes to pods and Services", async () => {
+    const routes = async () => (await docker("exec", WORKER, "ip", "route", "show", "root", "10.0.0.0/8")).replace(/ dev eth\d+/g, "");
+    const before = await eventually(
+      "three routes lead to pods",
+      async () => (await routes()).match(/proto 213/g)?.length === 3 && /10\.96\./.test(await routes()) && routes(),
+    );
+    await docker("network", "disconnect", NETWORK, WORKER);
+    assert.equal(await isReachable(), false);
+    assert.equal((await component("kubelet-worker1"))?.state, "running");
+    await eventually("worker1 is not Ready", () => areReady(3), STARTUP_TIMEOUT_MS);
+    await docker("network", "connect", NETWORK, WORKER);
+    await eventually("worker1 is reachable", isReachable);
+    assert.equal(await routes(), before);
+    await eventually("worker1 is Ready", () => areReady(4), STARTUP_TIMEOUT_MS);
+  });
+
+  test("pause freezes a node, kill powers it off, and stop shuts it down", async () => {
+    await compose("pause", "worker");
+    await becomes("worker1", "paused");
+    await compose("unpause", "worker");
+    await becomes("worker1", "running");
+    for (const command of ["kill", "stop"]) {
+      await compose(command, "worker");
+      await becomes("worker1", "dead");
+      await compose("start", "worker");
+      await becomes("worker1", "running");
+      await eventually("worker1 is reachable", isReachable);
+    }
+    assert.match(await compose("logs", "worker"), /"state":"OFF"/);
+  });
+
+  test("nodes keep running while flotillad's container restarts", async () => {
+    const before = await component("kubelet-cp1");
+    await compose("restart", "flotilla");
+    await eventually("it is healthy", async () => (await healthOf(FLOTILLA)) === "healthy", STARTUP_TIMEOUT_MS);
+    assert.deepEqual(await component("kubelet-cp1"), before);
+  });
+
+  test("scaling adds and removes nodes, but a stopped container keeps its node", async () => {
+    const scale = (count: number) => compose("up", "-d", "--no-recreate", "--scale", `worker=${count}`);
+    await scale(3);
+    await eventually("six nodes are Ready", () => areReady(6), STARTUP_TIMEOUT_MS);
+    await docker("stop", `${PROJECT}_worker_2`);
+    await docker("rm", "--force", `${PROJECT}_worker_3`);
+    await becomes("worker3", undefined);
+    assert.equal((await node("worker2"))?.state, "dead");
+    await scale(2);
+    await becomes("worker2", "running");
+    await scale(1);
+    await becomes("worker2", undefined);
+    assert.doesNotMatch(await kubectl("get", "nodes"), /worker[23]/);
+  });
+});

@@ -1,0 +1,193 @@
+// What every node does, whichever driver provides its sandbox. It only uses the `flotilla` command and kubectl, as a user would.
+import assert from "node:assert/strict";
+import { afterEach, test } from "node:test";
+import { shellQuote } from "@flotilla/base";
+import type { StatusReply } from "@flotilla/rpc/control";
+import { eventually } from "@flotilla/testing";
+import type { Result } from "../../support/run.ts";
+
+/** A running cluster. */
+export interface ContractCluster {
+  /** The node on which the tests act. */
+  worker: string;
+  controlPlane: string;
+  flotilla(args: string[], stdin?: string): Promise<Result>;
+  /** Runs `flotilla` in a terminal. See `terminalCommand`. */
+  inTerminal(args: string[], typed: string): Promise<Result>;
+  kubectl(...args: string[]): Promise<string>;
+}
+
+const TERMINAL = { rows: 33, columns: 111 };
+
+/** Returns the arguments for script(1) that run a command in a terminal. */
+export const terminalCommand = (argv: readonly string[]): string[] => [
+  "-qec",
+  `stty rows ${TERMINAL.rows} cols ${TERMINAL.columns}; exec ${argv.map(shellQuote).join(" ")}`,
+  "/dev/null",
+];
+
+/** Runs `flotilla` commands for a contract test, and reads the cluster's status. */
+export function commandsOf(cluster: Pick<ContractCluster, "flotilla">) {
+  const flotilla = async (...args: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await cluster.flotilla(args);
+    assert.equal(code, 0, `flotilla ${args.join(" ")}: ${stdout}${stderr}`);
+    return stdout;
+  };
+  const status = async (): Promise<StatusReply> => JSON.parse(await flotilla("status", "-o", "json"));
+  return {
+    flotilla,
+    node: async (name: string) => (await status()).nodes.find((node) => node.name === name),
+    component: async (name: string) => (await status()).components.find((component) => component.name === name),
+  };
+}
+
+/** Registers the tests. They must run one at a time. */
+export function nodeContract(cluster: ContractCluster): void {
+  // Otherwise one failed test would make the later ones fail too.
+  afterEach((t) => ("passed" in t && t.passed ? undefined : cluster.flotilla(["chaos", "stop", "--all"])));
+  shellContract(cluster);
+  processContract(cluster);
+  networkContract(cluster);
+  powerContract(cluster);
+}
+
+function shellContract(cluster: ContractCluster): void {
+  const { worker } = cluster;
+  const { flotilla } = commandsOf(cluster);
+
+  test("a shell has the node's hostname and processes", async () => {
+    assert.equal(await flotilla("ssh", worker, "hostname"), `${worker}\n`);
+    const processes = await flotilla("ssh", worker, "cat /proc/[0-9]*/cmdline | tr '\\0' ' '");
+    assert.equal(processes.match(/kubelet\.mjs/g)?.length, 1);
+    assert.doesNotMatch(processes, /apiserver\.mjs/);
+  });
+
+  test("a command gets its input, and its outputs and exit code come back", async () => {
+    const input = "0123456789".repeat(100_000);
+    const { code, stdout, stderr } = await cluster.flotilla(["ssh", worker, "cat; echo oops > /dev/stderr; exit 7"], input);
+    assert.deepEqual({ code, stderr, length: stdout.length }, { code: 7, stderr: "oops\n", length: input.length });
+  });
+
+  test("a terminal has its size and job control, and passes on the exit code", async () => {
+    const { code, stdout } = await cluster.inTerminal(["ssh", worker], "stty size; exit 3\n");
+    assert.match(stdout, new RegExp(`${TERMINAL.rows} ${TERMINAL.columns}`));
+    assert.doesNotMatch(stdout, /job control|process group/);
+    assert.equal(code, 3);
+  });
+
+  test("a background process doesn't keep the command from returning", async () => {
+    assert.equal(await flotilla("ssh", worker, "sleep 9999 & echo started"), "started\n");
+  });
+}
+
+function processContract(cluster: ContractCluster): void {
+  const { worker, controlPlane } = cluster;
+  const { flotilla, component } = commandsOf(cluster);
+  const isRestarted = async (name: string, pid: number | undefined) => {
+    const now = await component(name);
+    return now?.state === "running" && now.pid !== pid;
+  };
+
+  test("a killed kubelet is restarted by the agent, and a killed static pod by the kubelet", async () => {
+    for (const name of [`kubelet-${worker}`, `kube-scheduler-${controlPlane}`]) {
+      const pid = (await component(name))?.pid;
+      assert.match(await flotilla("kill", name), new RegExp(`^killed ${name} \\(pid ${pid}\\)`));
+      await eventually(`${name} runs again`, () => isRestarted(name, pid));
+    }
+  });
+
+  test("a component is paused and resumed, even the kubelet", async () => {
+    const name = `kubelet-${worker}`;
+    await flotilla("pause", name);
+    assert.equal((await component(name))?.state, "paused");
+    await flotilla("resume", name);
+    assert.equal((await component(name))?.state, "running");
+  });
+
+  test("a fault keeps a component paused until it is healed", async () => {
+    const name = `kubelet-${worker}`;
+    await flotilla("chaos", "inject", "pause", name, "--for", "30m");
+    assert.match(await flotilla("chaos", "ls"), new RegExp(`paused ${name} \\(pid \\d+\\)`));
+    assert.match((await cluster.flotilla(["chaos", "inject", "pause", name, "--for", "1m"])).stderr, /already has the fault/);
+    await flotilla("chaos", "stop", "--all");
+    assert.equal((await component(name))?.state, "running");
+  });
+
+  test("systemctl stops and starts the kubelet, whose log can be read meanwhile", async () => {
+    await flotilla("ssh", worker, "systemctl stop kubelet");
+    assert.equal((await component(`kubelet-${worker}`))?.state, "exited");
+    assert.match(await flotilla("logs", `kubelet@${worker}`), /"component":"kubelet"/);
+    await flotilla("ssh", worker, "systemctl start kubelet");
+    assert.equal((await component(`kubelet-${worker}`))?.state, "running");
+  });
+}
+
+/** Connects from one node to the kubelet of another. curl exits with 7 if it is refused, and with 28 if nothing answers. */
+export async function connect(cluster: Pick<ContractCluster, "flotilla">, from: string, to: string, timeout_s: number): Promise<number> {
+  const address = (await commandsOf(cluster).node(to))?.address;
+  const curl = `curl --insecure --silent --max-time ${timeout_s} https://${address}:10250`;
+  return (await cluster.flotilla(["ssh", from, curl])).code;
+}
+
+function networkContract(cluster: ContractCluster): void {
+  const { worker, controlPlane } = cluster;
+  const { flotilla } = commandsOf(cluster);
+  const isConnected = async () => (await connect(cluster, controlPlane, worker, 60)) === 0;
+  const reports = (effect: RegExp) => eventually("the fault reports its effect", async () => effect.test(await flotilla("chaos", "ls")));
+
+  test("no packet crosses a partition, but both agents can be reached", async () => {
+    await eventually("the kubelet listens", isConnected);
+    await flotilla("chaos", "inject", "cut", worker, controlPlane, "--for", "30m");
+    assert.equal(await connect(cluster, controlPlane, worker, 2), 28);
+    assert.equal(await connect(cluster, worker, controlPlane, 2), 28);
+    await reports(/\d+ packets lost/);
+    await flotilla("chaos", "stop", "--all");
+    assert.ok(await isConnected());
+  });
+
+  test("delayed packets arrive", async () => {
+    await flotilla("chaos", "inject", "delay", worker, controlPlane, "--latency", "50ms", "--for", "30m");
+    assert.ok(await isConnected());
+    await reports(/packets: \d+ delayed/);
+    await flotilla("chaos", "stop", "--all");
+  });
+
+  test("an API server's watch is stalled, and it serves stale data", async () => {
+    await flotilla("chaos", "inject", "stale-reads", controlPlane, "--for", "30m");
+    await reports(/serving revision \d+, and etcd is at \d+/);
+    await flotilla("chaos", "stop", "--all");
+  });
+}
+
+function powerContract(cluster: ContractCluster): void {
+  const { worker, controlPlane } = cluster;
+  const { flotilla, node, component } = commandsOf(cluster);
+
+  test("a paused node keeps its processes", async () => {
+    const before = await component(`kubelet-${worker}`);
+    await flotilla("pause", worker);
+    assert.equal((await node(worker))?.state, "paused");
+    assert.deepEqual(await component(`kubelet-${worker}`), { ...before, state: "paused" });
+    await flotilla("resume", worker);
+    assert.deepEqual(await component(`kubelet-${worker}`), before);
+  });
+
+  test("a stopped node refuses connections, and one without power doesn't answer", async () => {
+    await flotilla("stop", worker);
+    assert.equal(await connect(cluster, controlPlane, worker, 60), 7);
+    await flotilla("start", worker, "--timeout", "600");
+    await eventually("the kubelet listens", async () => (await connect(cluster, controlPlane, worker, 60)) === 0);
+    await flotilla("kill", worker);
+    assert.equal((await node(worker))?.state, "dead");
+    assert.equal((await component(`kubelet-${worker}`))?.state, "exited");
+    assert.equal(await connect(cluster, controlPlane, worker, 2), 28);
+    assert.match((await cluster.flotilla(["ssh", worker, "true"])).stderr, /is not running/);
+  });
+
+  test("a node comes back after a power failure, without the processes that it had", async () => {
+    await flotilla("start", worker, "--timeout", "600");
+    await eventually("the kubelet listens", async () => (await connect(cluster, controlPlane, worker, 60)) === 0);
+    assert.doesNotMatch(await flotilla("ssh", worker, "cat /proc/[0-9]*/comm"), /sleep/);
+    await cluster.kubectl("wait", `node/${worker}`, "--for=condition=Ready", "--timeout=5m");
+  });
+}
