@@ -131,7 +131,7 @@ table inet firewall {
     iifname != "eth0" accept
     ct state established,related accept
     meta l4proto icmp accept
-    tcp dport { 2379, 2380, 6443, 10250, 30000-32767 } accept
+    tcp dport { 2379, 2380, 6443, 10250, 10270, 30000-32767 } accept
     udp dport 8472 accept
     drop
   }

@@ -56,6 +56,7 @@ const ALLOWED_IMPORTS: Record<string, string[]> = {
   "cluster/control": ["api", "base", "client", "cluster-spec", "process", "recording", "rpc"],
   "learn/dashboard-server": ["api", "base", "client", "cluster-spec", "control", "cri", "process", "recording", "rpc"],
   "cluster/bootstrap": [
+    "node-agent",
     "api",
     "base",
     "client",

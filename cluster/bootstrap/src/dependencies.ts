@@ -11,7 +11,7 @@ export interface HostDeps extends BaseDeps {
   /** The PATH for system binaries. */
   path: string;
   /** Starts supervising the node's processes. If undefined, the init system or a detached process does it. */
-  supervise?: (layout: HostLayout, node: string) => void;
+  supervise?: (layout: HostLayout, node: string) => Promise<void>;
   /** The command that the user typed, such as `./flotilla`. */
   program: string;
 }

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { createServer } from "node:net";
+import { AGENT_PORT } from "./agent-port.ts";
 import type { Terminal } from "./output.ts";
 
 /** A preflight check. `problem` resolves to an error message, or to undefined if the check passes. */
@@ -63,4 +64,8 @@ export async function runChecks(checks: readonly Check[], ignored: readonly stri
 const BINARIES = ["crun", "catatonit", "ip", "nft", "nsenter", "unshare", "mount"];
 
 /** Preflight checks for every node. */
-export const nodeChecks = (path: string): Check[] => [...BINARIES.map((binary) => inPath(binary, path)), portOpen(10250)];
+export const nodeChecks = (path: string): Check[] => [
+  ...BINARIES.map((binary) => inPath(binary, path)),
+  portOpen(10250),
+  portOpen(AGENT_PORT),
+];

@@ -1,26 +1,37 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { componentEnv, type Install, nodeCommand } from "@flotilla/cluster-spec";
-import type { ProcessSpec } from "@flotilla/supervisor";
+import { componentEnv, nodeCommand } from "@flotilla/cluster-spec";
+import { NodeConfig } from "@flotilla/rpc/node";
+import { AGENT_PORT } from "./agent-port.ts";
 import { hostInstall } from "./install.ts";
 import type { HostLayout } from "./layout.ts";
 
-/** The two processes that make a host a node. The kubelet starts everything else. */
-export function nodeProcesses(layout: HostLayout): ProcessSpec[] {
+/** Describes this host to its agent. Two services make it a node, and the kubelet starts everything else. */
+export function hostConfig(layout: HostLayout, name: string): NodeConfig {
   const install = hostInstall(layout);
-  return [
-    processSpec(layout, install, "container-runtime", () => runtimeArgs(layout)),
-    processSpec(layout, install, "kubelet", () => [...kubeletArgs(layout), ...flagsOf(readFileSync(layout.kubeletFlags, "utf8"))]),
-  ];
+  const { root, kubelet, cri, criSocket, podLogs } = layout.host;
+  const command = (component: string, args: string[]) => ({
+    argv: [...nodeCommand(install, component), ...args],
+    env: componentEnv(install),
+  });
+  const service = (component: string, args: string[]) => ({
+    name: component,
+    command: command(component, args),
+    logFile: join(layout.logs, `${component}.log`),
+    recordFile: join(layout.run, `${component}.json`),
+  });
+  return NodeConfig.create({
+    name,
+    paths: { root, kubelet, runtime: cri, criSocket, podLogs },
+    services: [
+      service("container-runtime", runtimeArgs(layout)),
+      { ...service("kubelet", kubeletArgs(layout)), environmentFile: layout.kubeletFlags, argumentsVariable: VARIABLE },
+    ],
+    shell: { env: { PATH: install.path, HOME: "/root", PS1: `${name}# `, KUBECONFIG: layout.adminKubeconfig } },
+    faultAgent: command("fault-agent", []),
+    sandbox: { $case: "host", value: { agentPort: AGENT_PORT } },
+  });
 }
-
-const processSpec = (layout: HostLayout, install: Install, component: string, args: () => string[]): ProcessSpec => ({
-  component,
-  argv: () => [...nodeCommand(install, component), ...args()],
-  env: componentEnv(install),
-  logFile: join(layout.logs, `${component}.log`),
-  recordFile: join(layout.run, `${component}.json`),
-});
 
 const runtimeArgs = ({ host, images, imageStore, registriesFile, cgroup }: HostLayout): string[] => [
   `--listen=unix://${host.criSocket}`,
@@ -54,9 +65,3 @@ const VARIABLE = "KUBELET_KUBEADM_ARGS";
 
 /** Formats flags like kubeadm's `kubeadm-flags.env`. */
 export const flagsFile = (flags: readonly string[]): string => `${VARIABLE}="${flags.join(" ")}"\n`;
-
-/** Reads the flags from such a file, which users may have edited. */
-export function flagsOf(text: string): string[] {
-  const value = new RegExp(`^${VARIABLE}="?(.*?)"?$`, "m").exec(text)?.[1] ?? "";
-  return value.split(/\s+/).filter((flag) => flag !== "");
-}

@@ -1,5 +1,9 @@
+import { callAgent } from "@flotilla/control/nodes.ts";
+import { Channel } from "@flotilla/rpc";
+import { LifecycleAction } from "@flotilla/rpc/control";
+import { NodeAgentService } from "@flotilla/rpc/node";
+import { AGENT_SOCKET } from "./agent-port.ts";
 import { CERTIFICATE_NAMES, renew } from "./certs.ts";
-import { terminateLocal } from "./control/index.ts";
 import type { HostDeps } from "./dependencies.ts";
 
 /** Control plane components that load certificates only at startup. */
@@ -13,8 +17,13 @@ export async function renewCertificates(deps: HostDeps, name: string, restart: b
   for (const each of name === "all" ? CERTIFICATE_NAMES : [name]) renew(deps, each);
   const { terminal } = deps;
   if (restart) {
-    for (const component of COMPONENTS)
-      terminal.print(`[certs] Restarting ${component}: ${(await terminateLocal(component)) || "not running"}`);
+    const agent = new Channel(`unix://${AGENT_SOCKET}`, { clock: deps.clock });
+    for (const value of COMPONENTS) {
+      const request = { action: LifecycleAction.RESTART, target: { $case: "component", value } as const };
+      const { processes } = await callAgent(agent, NodeAgentService.signal, request, { unreachable: "this host's agent is not running" });
+      terminal.print(`[certs] Restarting ${value}: ${processes.map(({ pid }) => pid).join(", ") || "not running"}`);
+    }
+    agent.close();
   } else if (name === "all") {
     terminal.print(`
 Done renewing certificates. You must restart the kube-apiserver, kube-controller-manager, kube-scheduler and etcd, so that they can use the new certificates.`);

@@ -4,21 +4,23 @@ import { join } from "node:path";
 import type { Clock } from "@flotilla/base";
 import { clusterLayout } from "@flotilla/cluster-spec";
 import type { DashboardOptions } from "@flotilla/dashboard-server";
+import { Agent, type AgentDeps } from "@flotilla/node-agent";
 import { type BaseDeps, type Component, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { isAlive } from "@flotilla/process/proc.ts";
-import { readRecord, Supervised, terminateProcess, writeRecord } from "@flotilla/supervisor";
+import { PowerRequest_Action } from "@flotilla/rpc/node";
+import { readRecord, terminateProcess, writeRecord } from "@flotilla/supervisor";
+import { AGENT_PORT, AGENT_SOCKET, agentPortServer } from "./agent-port.ts";
 import { type HostActor, startControlServer } from "./control/index.ts";
 import { openHostDashboard } from "./dashboard/dashboard.ts";
 import { hostInstall } from "./install.ts";
 import { CLUSTER, type HostLayout } from "./layout.ts";
 import { readNode } from "./node-file.ts";
-import { nodeProcesses } from "./processes.ts";
+import { hostConfig } from "./processes.ts";
 
 const UNIT = "flotilla-node";
 const UNIT_FILE = `/etc/systemd/system/${UNIT}.service`;
 const GRACE_MS = 5_000;
-const KEEP_ALIVE_MS = 3_600_000;
 
 const hasSystemd = (): boolean => existsSync("/run/systemd/system");
 const command = (layout: HostLayout): string[] => {
@@ -45,23 +47,36 @@ WantedBy=multi-user.target
 /** The control API's socket on control plane hosts. The CLI has a copy of this path. */
 const HOST_SOCKET = "/run/flotilla/control.sock";
 
-/** Supervises the node's processes. They survive this process, and the next supervisor adopts them. */
-export function createSupervisor(layout: HostLayout, node: string, deps: BaseDeps, dashboardOptions: DashboardOptions = {}): Component {
-  mkdirSync(layout.run, { recursive: true });
+/** Runs the host's agent, and on a control plane also the control API. Services survive this process, and the next agent adopts them. */
+export async function createSupervisor(
+  layout: HostLayout,
+  node: string,
+  deps: AgentDeps,
+  dashboardOptions: DashboardOptions = {},
+): Promise<Component> {
+  mkdirSync(layout.run, { recursive: true, mode: 0o700 });
   mkdirSync(layout.logs, { recursive: true });
-  for (const spec of nodeProcesses(layout)) new Supervised(spec, deps).start();
-  if (!existsSync(layout.adminKubeconfig)) {
-    // A worker serves nothing here, and supervised processes don't keep Node's event loop alive. Without a timer this process would exit.
-    const keepAlive = deps.clock.setInterval(() => {}, KEEP_ALIVE_MS);
-    return { stop: async () => keepAlive.cancel() };
-  }
+  const agent = new Agent(deps);
+  agent.configure(hostConfig(layout, node));
+  await agent.node?.power.perform(PowerRequest_Action.ON);
+  await agent.serve(AGENT_SOCKET);
+  const port = agentPortServer(deps).listen(AGENT_PORT);
+  port.on("error", (error) => deps.log.error("other hosts can't reach this one's agent", { error }));
   const failover = readNode(layout.nodeFile)?.failover ?? "default";
   const openDashboard = (actor: HostActor) =>
     openHostDashboard(deps, clusterLayout(CLUSTER), hostInstall(layout), actor, failover, dashboardOptions);
-  const controlServer = startControlServer(deps, HOST_SOCKET, node, failover, openDashboard);
-  controlServer.catch((error) => deps.log.error("could not start the control server", { error }));
-  // A failure to start has been logged above.
-  return { stop: async () => (await controlServer.catch(() => undefined))?.stop() };
+  const controlServer = existsSync(layout.adminKubeconfig)
+    ? startControlServer(deps, HOST_SOCKET, node, failover, openDashboard).catch(
+        (error) => void deps.log.error("could not start the control server", { error }),
+      )
+    : undefined;
+  return {
+    async stop() {
+      await (await controlServer)?.stop();
+      port.close();
+      await agent.close();
+    },
+  };
 }
 
 const recordFile = (layout: HostLayout): string => join(layout.run, "host.json");

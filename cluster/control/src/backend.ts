@@ -62,7 +62,7 @@ export interface ControlBackend extends FaultBackend {
   /** Returns the addresses of etcd's members, and client credentials. */
   etcdAccess?(): EtcdAccessReply | Promise<EtcdAccessReply>;
   /** Returns the socket of the agent that runs a shell on a node. */
-  nodeShell?(node: string): NodeShellReply;
+  nodeShell?(node: string): NodeShellReply | Promise<NodeShellReply>;
   /** @param once whether the URL's token is valid only once */
   dashboard?(once: boolean): DashboardReply;
   /** The request's namespace is never empty. */

@@ -1,17 +1,16 @@
-import { closeSync, openSync } from "node:fs";
+import { closeSync, openSync, rmSync } from "node:fs";
 import { sleep, unlessErrorCode } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { streamHandler, toGrpc, unaryHandler } from "@flotilla/control/grpc-errors.ts";
 import { sendDescriptor } from "@flotilla/linux/console.ts";
-import type { BaseDeps } from "@flotilla/process";
-import type { Handlers } from "@flotilla/rpc";
-import { type NodeAgentService, NodeComponent_State, type NodeConfig, type NodeStatus, NodeStatus_Power } from "@flotilla/rpc/node";
+import { bind, type Handlers, type RunningServer, startServer } from "@flotilla/rpc";
+import { NodeAgentService, NodeComponent_State, type NodeConfig, type NodeStatus, NodeStatus_Power } from "@flotilla/rpc/node";
 import { FaultAgent } from "./faults/fault-agent.ts";
 import { LocalFaults } from "./faults/fault-host.ts";
 import { createNodeFault } from "./faults/node-faults.ts";
 import { serveExec } from "./node/exec.ts";
 import { listeningPods } from "./node/listening.ts";
-import { Node } from "./node/node.ts";
+import { type AgentDeps, Node } from "./node/node.ts";
 import { signalTarget } from "./node/signals.ts";
 
 const HEARTBEAT_MS = 1000;
@@ -29,11 +28,12 @@ interface Configured {
 
 /** Implements flotilla.node.v1.NodeAgent. */
 export class Agent {
-  private readonly deps: BaseDeps;
+  private readonly deps: AgentDeps;
   private configured: Configured | undefined;
+  private server: RunningServer | undefined;
   private sequence = 0;
 
-  constructor(deps: BaseDeps) {
+  constructor(deps: AgentDeps) {
     this.deps = deps;
   }
 
@@ -42,7 +42,21 @@ export class Agent {
     return this.configured?.node;
   }
 
-  handlers(): Handlers<typeof NodeAgentService> {
+  /** Serves the API on a unix socket. No other agent may be using it. */
+  async serve(socket: string): Promise<void> {
+    rmSync(socket, { force: true });
+    this.server = await startServer({ address: `unix:${socket}`, services: [bind(NodeAgentService, this.handlers())] });
+    this.deps.log.info("serving", { socket });
+  }
+
+  /** Heals all faults and stops serving. The node keeps running. */
+  async close(): Promise<void> {
+    await this.configured?.faults.healAll();
+    this.node?.close();
+    await this.server?.stop();
+  }
+
+  private handlers(): Handlers<typeof NodeAgentService> {
     const { clock, log } = this.deps;
     const done = async (work: Promise<void>) => work.then(() => ({}));
     return {

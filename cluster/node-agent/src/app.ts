@@ -1,10 +1,8 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { sleep } from "@flotilla/base";
 import type { BaseDeps, Component } from "@flotilla/process";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
-import { bind, startServer } from "@flotilla/rpc";
-import { NodeAgentService } from "@flotilla/rpc/node";
 import { Agent } from "./agent.ts";
 
 const DIRECTORY_POLL_MS = 100;
@@ -22,17 +20,14 @@ export async function createNodeAgent(deps: BaseDeps, socket: string): Promise<C
   if (!existsSync(dirname(socket))) log.info("waiting for flotillad", { directory: dirname(socket) });
   while (!existsSync(dirname(socket))) await sleep(clock, DIRECTORY_POLL_MS);
   if (await acceptsConnections(socket)) throw new Error(`another agent serves ${socket}, so two nodes have the same name`);
-  rmSync(socket, { force: true });
   const agent = new Agent(deps);
-  const server = await startServer({ address: `unix:${socket}`, services: [bind(NodeAgentService, agent.handlers())] });
-  log.info("serving", { socket });
+  await agent.serve(socket);
   return {
     shutdownTimeout_ms: SHUTDOWN_TIMEOUT_MS,
     async stop() {
       const { node } = agent;
       if (node?.config.sandbox?.$case === "container") await node.power.shutDownForGood();
-      node?.close();
-      await server.stop();
+      await agent.close();
     },
   };
 }

@@ -57,7 +57,7 @@ export const directServer = (address: string): Server =>
   });
 
 /** Pipes two sockets to each other. Closing one closes the other. */
-function joinSockets(client: Socket, inside: Socket): void {
+export function joinSockets(client: Socket, inside: Socket): void {
   inside.on("error", () => client.destroy());
   inside.on("close", () => client.destroy());
   client.on("close", () => inside.destroy());

@@ -7,7 +7,8 @@ import { after, before, describe, test } from "node:test";
 import { TestCluster } from "../../support/cluster.ts";
 import { GROUP_CONCURRENCY, inNamespace, type Suite } from "../../support/groups.ts";
 import { busyboxRootfs } from "../../support/images.ts";
-import { FLOTILLA, isAlive } from "../../support/run.ts";
+import { isAlive } from "../../support/run.ts";
+import { USERS } from "../../support/users.ts";
 import { bugReportSuite } from "./suites/bug-report.ts";
 import { changesSuite } from "./suites/changes.ts";
 import { connectivitySuite } from "./suites/connectivity.ts";
@@ -21,26 +22,8 @@ import { processesSuite } from "./suites/processes.ts";
 import { sourceAddressSuite } from "./suites/source-address.ts";
 import { storageSuite } from "./suites/storage.ts";
 
-const NOBODY = 65534;
 const IMAGE = "busybox:1";
 
-/**
- * Whether the tests without root can run. Other users must be able to read the repository, and user namespaces must be allowed.
- */
-const rootless = spawnSync("setpriv", [
-  `--reuid=${NOBODY}`,
-  `--regid=${NOBODY}`,
-  "--clear-groups",
-  "sh",
-  "-c",
-  `test -r ${FLOTILLA} && unshare --user --map-root-user --net true`,
-]);
-const cannot = rootless.status === 0 ? false : "another user cannot read this checkout, or may not make a user namespace";
-
-const USERS = [
-  { who: "root", uid: undefined, skip: process.getuid?.() !== 0 && "not root" },
-  { who: "somebody without root", uid: NOBODY, skip: cannot },
-];
 describe("small clusters with the process runtime", { concurrency: USERS.length }, () => {
   for (const { who, uid, skip } of USERS) describe(`by ${who}`, { concurrency: 1, skip }, () => suite(uid));
 });

@@ -45,14 +45,15 @@ export async function areReady(count?: number): Promise<boolean> {
  * Builds the image, unless FLOTILLA_IMAGE names an existing one, and starts the cluster with Testcontainers, as a user's tests would.
  * Resolves when its six nodes are Ready.
  * @param variables more of those that docker-compose.yml reads
+ * @param overrides more Compose files
  */
-export async function startCluster(variables: Record<string, string> = {}): Promise<StartedFlotillaContainer> {
+export async function startCluster(variables: Record<string, string> = {}, overrides: string[] = []): Promise<StartedFlotillaContainer> {
   Object.assign(env, variables);
   const ports = await freePorts(3);
   for (const [index, name] of ["API", "DASHBOARD", "SERVICES"].entries())
     Object.assign(env, { [`FLOTILLA_${name}_PORT`]: String(ports[index]) });
   if (!process.env["FLOTILLA_IMAGE"]) await ok("sh", ["deploy/build-image.sh"], { env: { KUBECTL: clients.kubectl() } });
-  const project = new DockerComposeEnvironment(ROOT, "docker-compose.yml")
+  const project = new DockerComposeEnvironment(ROOT, ["docker-compose.yml", ...overrides])
     .withProjectName(PROJECT)
     .withEnvironment(env)
     .withClientOptions({ executable: { standalone: true, executablePath: "docker-compose" } })

@@ -114,7 +114,7 @@ describe("the dashboard of a multi-host cluster", { concurrency: 1, skip: proces
     const isThere = (key: string) => key.startsWith("pod/kube-system/kube-proxy-") && (entries[key as Key] as PodEntry).node === "madrid";
     const pod = Object.keys(entries).find(isThere)!;
     const { message } = await sendRequest<ActionReply>("POST", "act", { action: "kill", target: pod });
-    assert.match(message, /^killed pod\/kube-system\/kube-proxy-\S+ \(pid \d+/);
+    assert.match(message, /^killed kube-proxy \(pid \d+\) of pod\/kube-system\/kube-proxy-/);
     const restarts = () =>
       kube("get", `pod/${pod.split("/")[2]}`, "--namespace=kube-system", "-o", "jsonpath={.status.containerStatuses[0].restartCount}");
     await eventually("it runs again", async () => Number(await restarts()) > 0);

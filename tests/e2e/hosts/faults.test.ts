@@ -85,7 +85,6 @@ describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getui
     const before = await madrid.sh("pgrep -f '/dist/kube-proxy.mjs'");
     assert.match(await flotilla("kill", "kube-proxy@madrid"), /^killed kube-proxy-madrid \(pid [\d, ]+\)$/m);
     await eventually("another one runs", async () => ![before, ""].includes(await madrid.sh("pgrep -f '/dist/kube-proxy.mjs' || true")));
-    // Commands reach the other host through its kubelet and this pod.
     const kubelet = () => madrid.sh("pgrep -f '[/]dist/kubelet.mjs' || true"); // the brackets keep pgrep from finding its own shell
     const first = await kubelet();
     assert.match(await flotilla("kill", "kubelet@madrid"), /^killed kubelet-madrid \(pid \d+\)$/m);

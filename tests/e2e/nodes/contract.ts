@@ -11,6 +11,8 @@ export interface ContractCluster {
   /** The node on which the tests act. */
   worker: string;
   controlPlane: string;
+  /** Whether its nodes are hosts or pods. Their agents don't own them, so they can't power them off. */
+  isMultiHost?: boolean;
   flotilla(args: string[], stdin?: string): Promise<Result>;
   /** Runs `flotilla` in a terminal. See `terminalCommand`. */
   inTerminal(args: string[], typed: string): Promise<Result>;
@@ -48,6 +50,8 @@ export function nodeContract(cluster: ContractCluster): void {
   shellContract(cluster);
   processContract(cluster);
   networkContract(cluster);
+  if (cluster.isMultiHost) return;
+  managedContract(cluster);
   powerContract(cluster);
 }
 
@@ -104,6 +108,11 @@ function processContract(cluster: ContractCluster): void {
     assert.equal((await component(name))?.state, "running");
   });
 
+  test("a paused API server can be resumed", async () => {
+    await flotilla("pause", `kube-apiserver@${controlPlane}`);
+    await flotilla("resume", `kube-apiserver@${controlPlane}`);
+  });
+
   test("a fault keeps a component paused until it is healed", async () => {
     const name = `kubelet-${worker}`;
     await flotilla("chaos", "inject", "pause", name, "--for", "30m");
@@ -111,14 +120,6 @@ function processContract(cluster: ContractCluster): void {
     assert.match((await cluster.flotilla(["chaos", "inject", "pause", name, "--for", "1m"])).stderr, /already has the fault/);
     await flotilla("chaos", "stop", "--all");
     assert.equal((await component(name))?.state, "running");
-  });
-
-  test("systemctl stops and starts the kubelet, whose log can be read meanwhile", async () => {
-    await flotilla("ssh", worker, "systemctl stop kubelet");
-    assert.equal((await component(`kubelet-${worker}`))?.state, "exited");
-    assert.match(await flotilla("logs", `kubelet@${worker}`), /"component":"kubelet"/);
-    await flotilla("ssh", worker, "systemctl start kubelet");
-    assert.equal((await component(`kubelet-${worker}`))?.state, "running");
   });
 }
 
@@ -151,10 +152,26 @@ function networkContract(cluster: ContractCluster): void {
     await reports(/packets: \d+ delayed/);
     await flotilla("chaos", "stop", "--all");
   });
+}
+
+/** What needs flotillad's tools and proxies on the node. */
+function managedContract(cluster: ContractCluster): void {
+  const { worker, controlPlane } = cluster;
+  const { flotilla, component } = commandsOf(cluster);
+
+  test("systemctl stops and starts the kubelet, whose log can be read meanwhile", async () => {
+    await flotilla("ssh", worker, "systemctl stop kubelet");
+    assert.equal((await component(`kubelet-${worker}`))?.state, "exited");
+    assert.match(await flotilla("logs", `kubelet@${worker}`), /"component":"kubelet"/);
+    await flotilla("ssh", worker, "systemctl start kubelet");
+    assert.equal((await component(`kubelet-${worker}`))?.state, "running");
+  });
 
   test("an API server's watch is stalled, and it serves stale data", async () => {
     await flotilla("chaos", "inject", "stale-reads", controlPlane, "--for", "30m");
-    await reports(/serving revision \d+, and etcd is at \d+/);
+    await eventually("the fault reports its effect", async () =>
+      /serving revision \d+, and etcd is at/.test(await flotilla("chaos", "ls")),
+    );
     await flotilla("chaos", "stop", "--all");
   });
 }
@@ -187,7 +204,7 @@ function powerContract(cluster: ContractCluster): void {
   test("a node comes back after a power failure, without the processes that it had", async () => {
     await flotilla("start", worker, "--timeout", "600");
     await eventually("the kubelet listens", async () => (await connect(cluster, controlPlane, worker, 60)) === 0);
-    assert.doesNotMatch(await flotilla("ssh", worker, "cat /proc/[0-9]*/comm"), /sleep/);
+    assert.doesNotMatch(await flotilla("ssh", worker, "cat /proc/[0-9]*/cmdline | tr '\\0' ' '"), /sleep 9999/);
     await cluster.kubectl("wait", `node/${worker}`, "--for=condition=Ready", "--timeout=5m");
   });
 }

@@ -7,12 +7,11 @@ import { readRecord } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { run } from "../../support/run.ts";
+import { USERS } from "../../support/users.ts";
 import { type ContractCluster, commandsOf, nodeContract, terminalCommand } from "./contract.ts";
 
-const NOBODY = 65534;
-
-for (const uid of process.getuid?.() === 0 ? [undefined, NOBODY] : [undefined]) {
-  describe(`nodes as namespaces${uid ? ", without root" : ""}`, { concurrency: 1 }, () => {
+for (const { who, uid, skip } of USERS) {
+  describe(`nodes as namespaces, by ${who}`, { concurrency: 1, skip }, () => {
     const cluster = new TestCluster("nodes", uid);
     const env = cluster.environment;
     const contract: ContractCluster = {

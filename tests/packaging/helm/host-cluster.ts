@@ -8,7 +8,7 @@ import type { Browser } from "playwright-core";
 import { type Host, Lan } from "../../e2e/hosts/lan.ts";
 import { importImages, kubeadm, prepareUpstreamNode, rootfsWith, success, UPSTREAM } from "../../e2e/hosts/upstream-node.ts";
 import { TestCluster } from "../../support/cluster.ts";
-import { ok, ROOT, type RunOptions } from "../../support/run.ts";
+import { ok, type Result, ROOT, type RunOptions, run } from "../../support/run.ts";
 
 /** A cluster as the chart's user sees it: with kubectl, Helm, and a way to load images onto its nodes. */
 export interface HostCluster {
@@ -17,6 +17,8 @@ export interface HostCluster {
   load(archive: string): Promise<void>;
   /** Runs a shell script where kubectl and helm use this cluster. @throws Error with its output if it fails */
   sh(script: string, options?: RunOptions): Promise<string>;
+  /** Like `sh`, but it doesn't throw. */
+  try(script: string, options?: RunOptions): Promise<Result>;
   /** Launches a browser in the network namespace in which kubectl forwards ports. */
   browser(): Promise<Browser>;
   stop(): Promise<void>;
@@ -37,7 +39,10 @@ export class FlotillaHost implements HostCluster {
     await this.cluster.flotilla(["image", "load", archive]);
   }
   sh(script: string, options: RunOptions = {}): Promise<string> {
-    return ok("sh", ["-ec", script], { ...options, env: { ...this.cluster.environment, PATH: PATH(), ...options.env } });
+    return this.try(script, options).then((result) => success(result, script));
+  }
+  try(script: string, options: RunOptions = {}): Promise<Result> {
+    return run("sh", ["-ec", script], { ...options, env: { ...this.cluster.environment, PATH: PATH(), ...options.env } });
   }
   browser(): Promise<Browser> {
     return launchBrowser();
@@ -100,8 +105,11 @@ export class UpstreamHost implements HostCluster {
   }
 
   sh(script: string, options: RunOptions = {}): Promise<string> {
-    const env = { KUBECONFIG: ADMIN, PATH: PATH(), ...options.env };
-    return this.host.try("sh", ["-ec", script], { ...options, env }).then((result) => success(result, script));
+    return this.try(script, options).then((result) => success(result, script));
+  }
+
+  try(script: string, options: RunOptions = {}): Promise<Result> {
+    return this.host.try("sh", ["-ec", script], { ...options, env: { KUBECONFIG: ADMIN, PATH: PATH(), ...options.env } });
   }
 
   browser(): Promise<Browser> {

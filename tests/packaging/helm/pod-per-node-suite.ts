@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { describe, test } from "node:test";
+import { shellQuote } from "@flotilla/base";
 import { eventually } from "@flotilla/testing";
+import { nodeContract, terminalCommand } from "../../e2e/nodes/contract.ts";
 import type { HostCluster } from "./host-cluster.ts";
 
 const TIMEOUT_MS = 300_000;
@@ -21,6 +23,21 @@ export function podPerNodeSuite(cluster: HostCluster, chart: string, tag: string
     await cluster.sh("kubectl rollout status -n apart statefulset/apart-flotilla-cp --timeout=5m");
     await bothReady();
     assert.match(await nodes(), /^apart-flotilla-cp-0 .*\napart-flotilla-worker-0 /);
+  });
+
+  describe("nodes as pods", { concurrency: 1 }, () => {
+    const exec = async (argv: string[], stdin?: string) => {
+      const result = await cluster.try(`${IN_POD.replace("exec", "exec -i")} ${argv.map(shellQuote).join(" ")}`, { stdin });
+      return { ...result, stderr: result.stderr.replace(/command terminated with exit code \d+\n$/, "") };
+    };
+    nodeContract({
+      worker: "apart-flotilla-worker-0",
+      controlPlane: "apart-flotilla-cp-0",
+      isMultiHost: true,
+      flotilla: (args, stdin) => exec(["flotilla", ...args], stdin),
+      inTerminal: (args, stdin) => exec(["script", ...terminalCommand(["flotilla", ...args])], stdin),
+      kubectl: (...args) => cluster.sh(`${IN_POD} kubectl ${args.map(shellQuote).join(" ")}`),
+    });
   });
 
   test("a node whose pod was killed returns with its data and its address", async () => {

@@ -1,15 +1,17 @@
 import { ignoreNotFound, Leases, Pods } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import { type Leaders, resolveTarget, type Target } from "@flotilla/control";
+import { type InjectedFault, type Leaders, resolveTarget, type Target } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import type { Fault } from "@flotilla/rpc/control";
+import { prepareNodeFault } from "@flotilla/control/nodes.ts";
+import type { Component, Fault } from "@flotilla/rpc/control";
+import { NodeAgentService, type NodeComponent } from "@flotilla/rpc/node";
 import { etcdLeader } from "../etcd.ts";
-import { addressOf, type Hosts } from "./hosts.ts";
-import { linkFaultCommands } from "./link-fault.ts";
-import { type Component, checkNotOnlyConnection, componentsIn, processFaultCommand } from "./processes.ts";
-import type { FaultCommand } from "./remote-fault.ts";
+import { addressOf, type HostNode, type Hosts } from "./hosts.ts";
 import { type ClusterSnapshot, componentsOf } from "./status.ts";
+
+/** An agent waits up to two seconds for its container runtime. */
+const STATUS_TIMEOUT_MS = 3000;
 
 /** Reads the cluster's current state and resolves targets to hosts. */
 export class ClusterView {
@@ -28,7 +30,16 @@ export class ClusterView {
   async snapshot(): Promise<ClusterSnapshot> {
     const pods = this.api.list(Pods, { namespace: "kube-system" });
     const [nodes, { items }, leaders] = await Promise.all([this.hosts.nodes(), pods, this.leaders()]);
-    return { nodes, pods: items, leaders };
+    return { nodes, pods: items, leaders, reported: await this.reportedComponents() };
+  }
+
+  /** Asks all agents, or only one, for their components. Hosts that don't respond are omitted, and only known from the API. */
+  private async reportedComponents(only?: string): Promise<Map<string, NodeComponent[]>> {
+    const list = async (host: HostNode) =>
+      [host.name, (await host.call(NodeAgentService.status, {}, STATUS_TIMEOUT_MS)).components] as const;
+    const hosts = this.hosts.all().filter(({ name }) => only === undefined || name === only);
+    const results = await Promise.allSettled(hosts.map(list));
+    return new Map(results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])));
   }
 
   /** Returns the leader's node for each component, or "" if it has no leader. */
@@ -48,21 +59,28 @@ export class ClusterView {
   }
 
   /** Resolves a target such as "kubelet@madrid" or "etcd-leader". */
-  readonly find = async (text: string): Promise<Target<Component>> => {
+  readonly findTarget = async (text: string): Promise<Target<Component>> => {
+    const target = text.includes("@") ? await this.findWithoutApi(text) : undefined;
+    if (target && target.kind !== "unknown") return target;
     const snapshot = await this.snapshot();
     const names = snapshot.nodes.map(({ metadata }) => metadata.name!);
     return resolveTarget(text, names, componentsOf(snapshot), snapshot.leaders);
   };
 
-  /**
-   * Returns the remote commands that inject a fault.
-   * @throws UsageError if multi-host clusters don't support the fault
-   */
-  async faultCommands(id: string, kind: Fault["kind"]): Promise<FaultCommand[]> {
-    if (kind?.$case === "network") return linkFaultCommands(this.hosts, id, kind.value);
-    if (kind?.$case !== "process") throw new UsageError("multi-host clusters only support these faults: cut, loss, delay, pause, down");
-    const [component] = componentsIn(await this.find(kind.value.target));
-    checkNotOnlyConnection(component!, this.hosts.self);
-    return [processFaultCommand(component!, kind.value)];
+  /** Only asks the agents of known hosts, so that a paused API server or etcd member can be resumed. */
+  private async findWithoutApi(text: string): Promise<Target<Component>> {
+    const leaders = { "kube-scheduler": "", "kube-controller-manager": "", etcd: "" };
+    const reported = await this.reportedComponents(text.split("@")[1]);
+    return resolveTarget(text, [...reported.keys()], componentsOf({ nodes: [], pods: [], leaders, reported }), leaders);
+  }
+
+  /** Resolves the targets of a fault. @throws UsageError if there are none, or if multi-host clusters don't support it */
+  async prepareFault(id: string, fault: Fault): Promise<InjectedFault> {
+    const { hosts, clock, findTarget } = this;
+    await hosts.nodes();
+    const cluster = { nodes: () => hosts.all(), findTarget, api: () => this.api };
+    const prepared = await prepareNodeFault({ cluster, clock, id }, fault);
+    if (!prepared) throw new UsageError("multi-host clusters don't support faults of etcd's disks, watches, certificates or the cloud");
+    return prepared;
   }
 }

@@ -1,58 +1,103 @@
-import { isPodReady, type Node, Nodes, Pods } from "@flotilla/api";
-import type { ApiClient, ClientConfig } from "@flotilla/client";
-import { UsageError } from "@flotilla/control/errors.ts";
-import { type HostProcess, startInPod, startLocal } from "./remote-process.ts";
+import { Readable } from "node:stream";
+import { type Node, Nodes } from "@flotilla/api";
+import { type Clock, joinHostPort } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import { type AgentNode, callAgent, requireNode } from "@flotilla/control/nodes.ts";
+import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
+import { execOnNode } from "@flotilla/node-agent/exec-client.ts";
+import { Channel, type UnaryMethod } from "@flotilla/rpc";
+import { AGENT_PORT, AGENT_SOCKET, agentTunnel } from "../agent-port.ts";
 
-/** Selects pods that share the host's network and PID namespaces. */
-const HELPERS = { namespace: "kube-system", labelSelector: "k8s-app=pod-network" };
+/** A host of the cluster, reached through its agent. */
+export class HostNode implements AgentNode {
+  readonly container = "responsive";
+  readonly name: string;
+  readonly address: string;
+  readonly peerAddress: string;
+  /** A local socket that leads to the agent. */
+  readonly socket: string;
+  readonly channel: Channel;
 
-/** Runs commands on any host of the cluster. It needs no agent or open port beyond what every node already has. */
-export class Hosts {
-  private readonly api: ApiClient;
-  private readonly access: ClientConfig;
-  /** The name of this host. */
-  readonly self: string;
-
-  constructor(api: ApiClient, access: ClientConfig, self: string) {
-    this.api = api;
-    this.access = access;
-    this.self = self;
+  constructor(node: Node, socket: string, clock: Clock) {
+    this.name = node.metadata.name ?? "";
+    this.address = addressOf(node);
+    // Behind NAT, its packets can't be told apart from those of other hosts there.
+    this.peerAddress = isBehindNat(node) ? "" : this.address;
+    this.socket = socket;
+    this.channel = new Channel(`unix://${socket}`, { clock });
   }
 
-  async nodes(): Promise<Node[]> {
-    return (await this.api.list(Nodes)).items;
-  }
-
-  /**
-   * Starts a process on a host as root.
-   * @throws UsageError if the host is unreachable
-   */
-  async start(host: string, command: readonly string[]): Promise<HostProcess> {
-    if (host === this.self) return startLocal(command);
-    const { items } = await this.api.list(Pods, { ...HELPERS, fieldSelector: `spec.nodeName=${host}` });
-    const pod = items.find(isPodReady);
-    if (!pod) throw new UsageError(`${host} can't be reached: no pod of the DaemonSet pod-network is ready there`);
-    return startInPod(this.access, pod.metadata.name, command);
-  }
-
-  /**
-   * Runs a command on a host to completion and resolves to its stdout.
-   * @throws Error with its stderr
-   */
-  async run(host: string, command: readonly string[]): Promise<string> {
-    const child = await this.start(host, command);
-    child.closeStdin();
-    const problem = await child.exited;
-    if (problem !== undefined) throw new Error(`${host}: ${problem}`);
-    return child.output();
+  call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms?: number): Promise<R> {
+    const unreachable = `the agent of ${this.name} can't be reached at ${joinHostPort(this.address, AGENT_PORT)}. The host is down, its firewall blocks that port, or it has joined with kubeadm`;
+    return callAgent(this.channel, method, request, { timeout_ms, unreachable });
   }
 }
 
-/** Wraps a command so that it runs in the host's mount namespace, even from a container. */
-export const inHostMountNamespace = (command: readonly string[]): string[] => ["nsenter", "--target=1", "--mount", "--", ...command];
+/** The hosts of the cluster. They are known from the API, and controlled without it. */
+export class Hosts {
+  /** The name of this host. */
+  readonly self: string;
+  private readonly api: ApiClient;
+  private readonly clock: Clock;
+  private readonly tunnels: TunnelSockets;
+  private known = new Map<string, HostNode>();
+
+  /** @param dir for the sockets that lead to other hosts */
+  constructor(api: ApiClient, clock: Clock, self: string, dir: string) {
+    this.api = api;
+    this.clock = clock;
+    this.self = self;
+    this.tunnels = new TunnelSockets(dir, (address) => agentTunnel(address));
+  }
+
+  /** Lists the Node objects, and updates `all`. */
+  async nodes(): Promise<Node[]> {
+    const { items } = await this.api.list(Nodes);
+    const reachable = items.filter((node) => addressOf(node) !== "");
+    const found = await Promise.all(reachable.map(async (node) => ({ node, socket: await this.socketOf(node) })));
+    const before = this.known;
+    const hosts = found.map(({ node, socket }) => {
+      const known = before.get(node.metadata.name ?? "");
+      return known?.address === addressOf(node) ? known : new HostNode(node, socket, this.clock);
+    });
+    this.known = new Map(hosts.map((host) => [host.name, host]));
+    for (const host of before.values()) if (!hosts.includes(host)) host.channel.close();
+    return items;
+  }
+
+  /** The hosts of the last list. */
+  all(): HostNode[] {
+    return [...this.known.values()];
+  }
+
+  /** The API is only asked about a host that isn't known yet. @throws UsageError if there is no such host */
+  async find(name: string): Promise<HostNode> {
+    if (!this.known.has(name)) await this.nodes();
+    return requireNode(this.all(), name);
+  }
+
+  /** Runs a command on a host and resolves to its stdout. @throws Error with its stderr */
+  async run(name: string, command: string[]): Promise<string> {
+    const stdout: Buffer[] = [];
+    const stderr: Buffer[] = [];
+    const streams = { stdin: Readable.from([]), stdout: (data: Buffer) => stdout.push(data), stderr: (data: Buffer) => stderr.push(data) };
+    const code = await execOnNode((await this.find(name)).channel, { command, env: {}, terminal: undefined }, streams).exitCode;
+    if (code !== 0) throw new Error(`${name}: ${command[0]} exited with ${code}: ${Buffer.concat(stderr).toString().trim()}`);
+    return Buffer.concat(stdout).toString();
+  }
+
+  close(): void {
+    for (const host of this.all()) host.channel.close();
+    this.tunnels.close();
+  }
+
+  private async socketOf(node: Node): Promise<string> {
+    return node.metadata.name === this.self ? AGENT_SOCKET : this.tunnels.open(joinHostPort(addressOf(node), AGENT_PORT));
+  }
+}
 
 /** Returns the node's InternalIP, or "". */
 export const addressOf = ({ status }: Node): string => status?.addresses?.find(({ type }) => type === "InternalIP")?.address ?? "";
 
 /** Whether the host is behind NAT. Its node IP is then the first address of its pod CIDR (`flotilla join --behind-nat`). */
-export const isBehindNat = (node: Node): boolean => node.spec?.podCIDRs?.some((range) => range.startsWith(`${addressOf(node)}/`)) === true;
+const isBehindNat = (node: Node): boolean => node.spec?.podCIDRs?.some((range) => range.startsWith(`${addressOf(node)}/`)) === true;

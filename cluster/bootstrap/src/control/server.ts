@@ -11,6 +11,7 @@ import type { BaseDeps, Component } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
 import { ClusterConfig, ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { parse } from "yaml";
+import { PKI } from "../certificates.ts";
 import { expiryAdvice } from "../certs.ts";
 import { etcdCredentials } from "../etcd.ts";
 import { CLUSTER, KUBERNETES } from "../layout.ts";
@@ -18,10 +19,15 @@ import { type DashboardHandle, HostActor } from "./actor.ts";
 import { ClusterView } from "./cluster-view.ts";
 import { Hosts } from "./hosts.ts";
 import { unreachableKubeletWarnings } from "./kubelet-ports.ts";
-import { RemoteFaultGroup } from "./remote-fault.ts";
 import { type ClusterSnapshot, componentsOf, hostWarnings, nodeStatusesOf } from "./status.ts";
 
 const ADMIN = join(KUBERNETES, "admin.conf");
+const ETCDCTL_ENVIRONMENT = [
+  "ETCDCTL_ENDPOINTS=https://127.0.0.1:2379",
+  `ETCDCTL_CACERT=${PKI}/etcd/ca.crt`,
+  `ETCDCTL_CERT=${PKI}/etcd/healthcheck-client.crt`,
+  `ETCDCTL_KEY=${PKI}/etcd/healthcheck-client.key`,
+];
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /**
@@ -42,13 +48,13 @@ export async function startControlServer(
   symlinkSync(ADMIN, join(CLUSTER, "admin.conf"));
   const access = loadKubeconfig(ADMIN, readFile);
   const api = createClient({ ...deps, readFile }, { ...access, userAgent: "flotilla" });
-  const hosts = new Hosts(api, access, self);
+  const hosts = new Hosts(api, deps.clock, self, dirname(socket));
   const view = new ClusterView(deps, api, hosts);
   const faults = new FaultLeases({
     ...deps,
-    pinTarget: (fault) => pinTarget(fault, view.find),
-    prepare: async (id, { kind }) => new RemoteFaultGroup({ clock: deps.clock, hosts }, await view.faultCommands(id, kind)),
-    // All faults are reverted when this process exits, so there is nothing to persist.
+    pinTarget: (fault) => pinTarget(fault, view.findTarget),
+    prepare: (id, fault) => view.prepareFault(id, fault),
+    // The agents heal faults that this process no longer renews, so there is nothing to persist.
     save: () => {},
   });
   const actor = new HostActor(api, view, faults);
@@ -65,13 +71,14 @@ export async function startControlServer(
       await faults.healAll();
       dashboard.close();
       tunnels.close();
+      hosts.close();
       await server.stop(500);
       api.close();
     },
   };
 }
 
-/** The control backend of a multi-host cluster. It knows the hosts only through the Kubernetes API. */
+/** The control backend of a multi-host cluster. It finds the hosts through the Kubernetes API. */
 function controlBackend(
   view: ClusterView,
   actor: HostActor,
@@ -101,6 +108,7 @@ function controlBackend(
     },
     leader: async (component) => (await view.leaders())[component],
     dashboard: (once) => ({ url: dashboard.url(once), servicesUrl: "" }),
+    nodeShell: async (node) => ({ agentSocket: (await view.hosts.find(node)).socket, etcdctlArgv: ["env", ...ETCDCTL_ENVIRONMENT] }),
     tunnel: (address) => tunnels.open(address),
     async etcdAccess() {
       const controlPlanes = nodeStatusesOf(await view.hosts.nodes()).filter(({ role }) => role === "control-plane");

@@ -2,16 +2,19 @@ import { isConditionTrue, type Node, type Pod } from "@flotilla/api";
 import { COMPONENT_ORDER } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { Leaders } from "@flotilla/control";
 import type { StatusReply } from "@flotilla/rpc/control";
+import { type NodeComponent, NodeComponent_State } from "@flotilla/rpc/node";
 import { addressOf } from "./hosts.ts";
 
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
-/** Nodes, system pods and leaders, as read from the API. */
+/** Nodes, system pods and leaders, as read from the API, and what the agents add. */
 export interface ClusterSnapshot {
   nodes: readonly Node[];
   /** The pods in kube-system. */
   pods: readonly Pod[];
   leaders: Leaders;
+  /** The components that the hosts' agents have reported, by host. */
+  reported: ReadonlyMap<string, readonly NodeComponent[]>;
 }
 
 type NodeSummary = StatusReply["nodes"][number];
@@ -35,36 +38,32 @@ export const nodeStatusesOf = (nodes: readonly Node[]): NodeSummary[] =>
 /** Static pods have the label `component`, and addons `k8s-app`. */
 const nameOf = ({ metadata }: Pod): string | undefined => metadata.labels?.["component"] ?? metadata.labels?.["k8s-app"];
 
-/** The pod's UID in the kubelet. A mirror pod's UID differs from that of its static pod. */
-function kubeletUidOf({ metadata }: Pod): string {
-  const uid = metadata.annotations?.["kubernetes.io/config.mirror"] ?? metadata.uid ?? "";
-  // The UID is used as a pattern for cgroup paths, where a short string or a regex would match other pods too.
-  return /^[0-9a-f-]{16,}$/.test(uid) ? uid : "";
-}
+const STATES = { [NodeComponent_State.EXITED]: "exited", [NodeComponent_State.PAUSED]: "paused", [NodeComponent_State.RUNNING]: "running" };
 
-/** `podUid` is empty for components that don't run in a pod. */
-export function componentsOf({ nodes, pods, leaders }: ClusterSnapshot): (Component & { podUid: string })[] {
-  const kubelets = nodeStatusesOf(nodes).map(({ name, state }) => ({
-    component: "kubelet",
-    node: name,
-    state,
-    restarts: 0,
-    podUid: "",
-  }));
+/** Combines what the API knows about components, such as their readiness, with what the agents see of their processes. */
+export function componentsOf({ nodes, pods, leaders, reported }: ClusterSnapshot): Component[] {
+  const kubelets = nodeStatusesOf(nodes).map(({ name, state }) => ({ component: "kubelet", node: name, state, restarts: 0, pid: 0 }));
   const others = pods.flatMap((pod) => {
     const component = nameOf(pod);
     const node = pod.spec?.nodeName;
     if (!component || !node) return [];
     const state = isConditionTrue(pod.status?.conditions, "Ready") ? "running" : "not ready";
     const restarts = (pod.status?.containerStatuses ?? []).reduce((sum, { restartCount = 0 }) => sum + restartCount, 0);
-    return [{ component, node, state, restarts, podUid: kubeletUidOf(pod) }];
+    return [{ component, node, state, restarts, pid: 0 }];
   });
   const rank = (component: string) => (COMPONENT_ORDER.indexOf(component) + COMPONENT_ORDER.length + 1) % (COMPONENT_ORDER.length + 1);
-  return [...others, ...kubelets]
+  const fromApi = [...others, ...kubelets];
+  const fromAgents = [...reported].flatMap(([node, components]) =>
+    components.map(({ component, state, restarts, pid }) => {
+      const isUnready = fromApi.some((each) => each.node === node && each.component === component && each.state === "not ready");
+      return { component, node, restarts, pid, state: isUnready && state === NodeComponent_State.RUNNING ? "not ready" : STATES[state] };
+    }),
+  );
+  const isReported = ({ node, component }: (typeof fromApi)[number]) => reported.get(node)?.some((each) => each.component === component);
+  return [...fromAgents, ...fromApi.filter((each) => !isReported(each))]
     .map((entry) => ({
       ...entry,
       name: `${entry.component}-${entry.node}`,
-      pid: 0,
       leader: leaders[entry.component as keyof Leaders] === entry.node,
     }))
     .sort((a, b) => rank(a.component) - rank(b.component) || (a.node < b.node ? -1 : 1));

@@ -1,4 +1,3 @@
-import { afterLast } from "@flotilla/base";
 import type { Failover, Install, Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import {
@@ -11,9 +10,8 @@ import {
   openTerminal,
   sharedRoutes,
 } from "@flotilla/dashboard-server";
-import { entriesOf } from "@flotilla/recording";
 import type { Channel } from "@flotilla/rpc";
-import { type DashboardHandle, type HostActor, inHostMountNamespace } from "../control/index.ts";
+import type { DashboardHandle, HostActor } from "../control/index.ts";
 import { etcdChannel } from "../etcd.ts";
 import { MultiHostCluster } from "./cluster.ts";
 import { componentCollector } from "./components.ts";
@@ -72,7 +70,8 @@ export async function openHostDashboard(
         socket.send(JSON.stringify({ problem: "Labs need a cluster of `flotilla up`. Lab 32 is about hosts: flotilla lab start 32" }));
         socket.close();
       },
-      terminal: (socket, query) => openTerminal({ clock: deps.clock, nodeShell, layout, install }, socket, query),
+      terminal: (socket, query) =>
+        openTerminal({ clock: deps.clock, nodeShell: (node) => ["flotilla", "ssh", node], layout, install }, socket, query),
     },
     collectors: (sources) => [
       componentCollector(sources),
@@ -81,17 +80,6 @@ export async function openHostDashboard(
     ],
     cluster: () => cluster,
   });
-
-  /** Returns the command that opens a shell on a host. Remote hosts are entered through their pod-network pod. */
-  function nodeShell(name: string): string[] {
-    const shell = ["env", "--chdir=/", `PS1=${name}# `, "/bin/sh"];
-    if (name === actor.hosts.self) return shell;
-    const [helperPod] = [...entriesOf(live.table, "pod")].find(
-      ([key, { node: nodeName, ready }]) => nodeName === name && ready && key.startsWith("pod/kube-system/pod-network-"),
-    ) ?? [""];
-    if (!helperPod) throw new UsageError(`${name} can't be reached: no pod of the DaemonSet pod-network is ready there`);
-    return ["kubectl", "exec", "-it", "--namespace=kube-system", afterLast(helperPod, "/"), "--", ...inHostMountNamespace(shell)];
-  }
 
   return {
     boost: () => observer.boost(),

@@ -1,7 +1,7 @@
 import { UsageError } from "@flotilla/control/errors.ts";
 import { linesUntil } from "@flotilla/dashboard-server";
 import { NotFoundError, type RouteHandler } from "@flotilla/dashboard-server/http/handler.ts";
-import { type Hosts, inHostMountNamespace } from "../control/index.ts";
+import type { Hosts } from "../control/index.ts";
 
 const LINES = 200;
 const BYTES = 400_000;
@@ -31,7 +31,7 @@ export function hostLogs(hosts: Hosts, nodeOf: (pod: string) => string | undefin
     const files = logFiles(key, query.get("container") ?? undefined);
     const host = key.startsWith("process/") ? key.split("/")[1] : nodeOf(key);
     if (!host) throw new NotFoundError(`${key} is on no host`);
-    const text = await hosts.run(host, inHostMountNamespace(["sh", "-c", SCRIPT, "sh", files])).catch((error) => {
+    const text = await hosts.run(host, ["sh", "-c", SCRIPT, "sh", files]).catch((error) => {
       throw new NotFoundError(`${key} has no log that can be read now: ${(error as Error).message}`, { cause: error });
     });
     return linesUntil(text, until, LINES);

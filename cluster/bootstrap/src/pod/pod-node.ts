@@ -53,7 +53,8 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
   const address = addressOf(range, ordinal);
   const network = await startNetwork(deps, flags, { name, range, address });
   const running: Component[] = [];
-  const supervise = () => void running.push(createSupervisor(layout, name, deps, dashboardOptions(flags)));
+  const wireAddress = (stable: string) => network.others.find((other) => other.stable === stable)?.pod ?? stable;
+  const supervise = async () => void running.push(await createSupervisor(layout, name, { ...deps, wireAddress }, dashboardOptions(flags)));
   const node = {
     name,
     address,
@@ -70,7 +71,7 @@ export async function startPodNode(deps: HostDeps, flags: Flags<typeof POD_FLAGS
     await renewCredentials(deps, layout, node);
     // The pod may have a newer image than last time.
     await installNode(layout, deps.dist);
-    supervise();
+    await supervise();
   } else await firstStart({ ...deps, supervise }, layout, node);
   const isFirst = ordinal.role === "control-plane" && ordinal.number === 0;
   const stopSync = isFirst ? syncJoinCredentials(deps, () => readJoinCredentials(flags["join-dir"])) : () => {};

@@ -1,4 +1,6 @@
+import { parseIp } from "@flotilla/base";
 import type { Flow, NetworkFault } from "@flotilla/rpc/control";
+import type { Effect } from "./injected.ts";
 
 /** Each fault has its own nftables table, so that faults can be added and removed independently. */
 export const tableOf = (id: string): string => `flotilla-fault-${id}`;
@@ -19,3 +21,12 @@ export function droppedPackets(json: string): number {
   const counters = nftables.flatMap(({ rule }) => rule?.expr ?? []).map(({ counter }) => counter?.packets ?? 0);
   return counters.reduce((sum, packets) => sum + packets, 0);
 }
+
+/** Whether a string is an IP address or a CIDR. Anything else must not be interpolated into nft rules. */
+export function isIpOrCidr(text: string): boolean {
+  const [address = "", prefix = "0", ...rest] = text.split("/");
+  return /^[\da-f.:]+$/i.test(address) && parseIp(address) !== undefined && /^\d{1,3}$/.test(prefix) && rest.length === 0;
+}
+
+/** An idle link drops nothing, even though it is partitioned. */
+export const lossEffect = (hits: number): Effect => ({ hits, text: hits > 0 ? `${hits} packets lost` : "no packet yet" });

@@ -4,7 +4,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, controlPlanesOf, describeSpec, hostAddressOf, nodesOf } from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
-import { UsageError } from "@flotilla/control/errors.ts";
+import { requireNode } from "@flotilla/control/nodes.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { PowerRequest_Action } from "@flotilla/rpc/node";
@@ -119,9 +119,7 @@ export class Cluster {
 
   /** @throws UsageError that lists the nodes, if there is no such node */
   requireNode(name: string): NodeHandle {
-    const found = this.nodes.get(name);
-    if (!found) throw new UsageError(`there is no node "${name}"; there are ${[...this.nodes.keys()].join(", ")}`);
-    return found;
+    return requireNode(this.all(), name);
   }
 
   private addHandle(name: string): void {
@@ -191,7 +189,9 @@ export class Cluster {
     await Promise.allSettled([preparing, hosts]); // don't return an error while networks are still being created
     this.isPrepared = true;
     await preparing;
-    await steps.step("nodes", `Starting ${describeSpec(this.spec)}`, async () => {
+    // Workers in containers are added as their containers appear.
+    const description = driver.kind === "containers" ? "the nodes in their containers" : describeSpec(this.spec);
+    await steps.step("nodes", `Starting ${description}`, async () => {
       await hosts;
       await this.updateRoutes();
       this.relay.start();

@@ -2,11 +2,12 @@ import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import { withNode } from "@flotilla/cluster-spec";
+import type { Presence } from "@flotilla/control/nodes.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
 import { eachContainer, unmountAll } from "@flotilla/supervisor";
 import type { Cluster } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
-import { type NodeHandle, nodeContainerLabels, type Presence, removeNode } from "../nodes/index.ts";
+import { type NodeHandle, nodeContainerLabels, removeNode } from "../nodes/index.ts";
 import { ContainerFile } from "./container-file.ts";
 import { Readiness } from "./readiness.ts";
 

@@ -2,9 +2,10 @@ import type { KubeObject } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { ACTION_NAMES } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
+import { actOnPod } from "@flotilla/control/nodes.ts";
 import type { Key, LiveTable, Recording } from "@flotilla/recording";
 import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
-import { act, actOnPod } from "../faults/index.ts";
+import { act } from "../faults/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
 
 export interface ActorDeps {

@@ -2,10 +2,10 @@
 import { createSocket } from "node:dgram";
 import { accessSync, constants, existsSync, readFileSync, statfsSync } from "node:fs";
 import { createServer, isIPv6 } from "node:net";
-import { freemem, release } from "node:os";
+import { freemem, networkInterfaces, release } from "node:os";
 import { dirname, join } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
-import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
+import { allRangesOf, type ClusterSpec, gatewayOf, type Layout, type Network } from "@flotilla/cluster-spec";
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
@@ -43,11 +43,17 @@ export async function inspectHost({ layout, spec, path, bindAddress, isRunning, 
     selinux: enforce === undefined ? "disabled" : enforce === "1" ? "enforcing" : "permissive",
     cgroups: inspectCgroups(),
     docker,
-    routes,
+    routes: routes.filter((route) => !gatewayRoutes(spec.network).includes(route)),
     ports,
     availableMemory_bytes: Math.min(freemem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
     disk: inspectDisk(layout.state),
   };
+}
+
+/** Under Docker Compose, this network namespace is the cluster's gateway. Returns the routes that it then has. */
+function gatewayRoutes(network: Network): string[] {
+  const isGateway = networkInterfaces()["lo"]?.some(({ address }) => address === gatewayOf(network, "IPv4"));
+  return isGateway ? allRangesOf(network) : [];
 }
 
 const read = (file: string): string | undefined => unlessErrorCode(["ENOENT", "EACCES", "EPERM"], () => readFileSync(file, "utf8").trim());

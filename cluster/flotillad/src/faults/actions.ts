@@ -1,9 +1,10 @@
 import type { Clock } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
+import { actOnComponents } from "@flotilla/control/nodes.ts";
 import { LifecycleAction, type RunActionReply } from "@flotilla/rpc/control";
-import { NodeAgentService, PowerRequest_Action } from "@flotilla/rpc/node";
+import { PowerRequest_Action } from "@flotilla/rpc/node";
 import { type Cluster, findTarget } from "../cluster/index.ts";
-import { type ComponentStatus, type NodeHandle, powerFailureLimit } from "../nodes/index.ts";
+import { type NodeHandle, powerFailureLimit } from "../nodes/index.ts";
 
 /** Kills, pauses, resumes or restarts a component or a node. @param text the target, as `flotilla kill` takes it @throws UsageError */
 export async function act(cluster: Cluster, clock: Clock, action: LifecycleAction, text: string): Promise<RunActionReply> {
@@ -14,17 +15,8 @@ export async function act(cluster: Cluster, clock: Clock, action: LifecycleActio
     const message = await actOnNode(cluster, cluster.requireNode(target.name), action);
     return { components: [], message, atMs };
   }
-  await Promise.all(target.components.map((component) => actOnComponent(cluster, component, action)));
-  const listed = target.components.map((c) => `${c.name} (pid ${c.pid})`).join(", ");
-  return { components: target.components.map((c) => ({ ...c, leader: false })), message: `${PAST_TENSE[action]} ${listed}`, atMs };
+  return { ...(await actOnComponents(cluster.all(), target.components, action)), atMs };
 }
-
-const PAST_TENSE: Record<LifecycleAction, string> = {
-  [LifecycleAction.KILL]: "killed",
-  [LifecycleAction.PAUSE]: "paused",
-  [LifecycleAction.RESUME]: "resumed",
-  [LifecycleAction.RESTART]: "restarted",
-};
 
 /** Resolves to a message for the user. */
 async function actOnNode(cluster: Cluster, node: NodeHandle, action: LifecycleAction): Promise<string> {
@@ -53,23 +45,4 @@ async function start(cluster: Cluster, node: NodeHandle): Promise<string> {
   cluster.setDown(node.name, false);
   await node.start();
   return `started ${node.name}`;
-}
-
-async function actOnComponent(cluster: Cluster, { name, node, component }: ComponentStatus, action: LifecycleAction): Promise<void> {
-  const target = { $case: "component", value: component } as const;
-  const { processes } = await cluster.requireNode(node).call(NodeAgentService.signal, { action, target });
-  if (processes.length === 0) throw new UsageError(`${name} is not running; retry, or see: flotilla logs ${name}`);
-}
-
-/**
- * Acts on the containers of a regular pod. The kubelet restarts them according to the pod's restartPolicy.
- * @returns a message for the user
- * @throws UsageError
- */
-export async function actOnPod(node: NodeHandle, uid: string, name: string, action: LifecycleAction): Promise<string> {
-  const { processes } = await node.call(NodeAgentService.signal, { action, target: { $case: "podUid", value: uid } });
-  if (processes.length === 0) throw new UsageError(`no container of ${name} is running`);
-  if (action === LifecycleAction.RESTART) return `stopped the containers of ${name}, which will now restart`;
-  if (action !== LifecycleAction.KILL) return `${PAST_TENSE[action]} ${name}`;
-  return `killed ${processes.map((each) => `${each.name} (pid ${each.pid})`).join(", ")} of ${name}`;
 }

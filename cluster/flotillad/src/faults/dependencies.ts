@@ -1,6 +1,6 @@
 import type { Clock, Random } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import type { FaultHost } from "@flotilla/node-agent";
+import type { FaultHost } from "@flotilla/control/nodes.ts";
 import type { Channel } from "@flotilla/rpc";
 
 /** The dependencies of fault injection. */

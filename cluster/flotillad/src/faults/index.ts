@@ -1,4 +1,4 @@
 /** Fault injection and healing. Start with `prepare.ts`, which lists all kinds of faults. */
 
-export { act, actOnPod } from "./actions.ts";
+export { act } from "./actions.ts";
 export { type ClusterFaults, clusterFaults } from "./cluster-faults.ts";

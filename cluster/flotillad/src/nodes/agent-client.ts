@@ -1,17 +1,13 @@
 import { type Clock, type Logger, sleep, type Timer } from "@flotilla/base";
-import { UsageError } from "@flotilla/control/errors.ts";
+import type { Presence } from "@flotilla/control/nodes.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
-import { Channel, Code, RpcError, type UnaryMethod } from "@flotilla/rpc";
+import { Channel } from "@flotilla/rpc";
 import { NodeAgentService, type NodeStatus } from "@flotilla/rpc/node";
-
-/** "silent": it is connected, but has missed its heartbeats. */
-export type Presence = "absent" | "responsive" | "silent";
 
 /** Without a heartbeat for this many ticks, an agent is silent. Counting ticks means that a stall of this process doesn't count. */
 const SILENT_TICKS = 4;
 const TICK_MS = 1000;
 const RECONNECT_MS = { idle: 250, awaited: 20 };
-const CALL_TIMEOUT_MS = 30_000;
 
 export interface AgentEvents {
   onStatus(status: NodeStatus): void;
@@ -26,7 +22,7 @@ export class AgentClient {
   private readonly socket: string;
   private readonly events: AgentEvents;
   private readonly deps: { clock: Clock; log: Logger };
-  private readonly channel: Channel;
+  readonly channel: Channel;
   private readonly closed = new AbortController();
   private readonly ticker: Timer;
   private readonly settle: () => void;
@@ -45,16 +41,6 @@ export class AgentClient {
     this.settle = resolve;
     this.ticker = deps.clock.setInterval(() => this.tick(), TICK_MS);
     void this.run();
-  }
-
-  /** @throws UsageError with the agent's message if it refuses, and RpcError if it can't be reached or doesn't respond in time */
-  async call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms = CALL_TIMEOUT_MS): Promise<R> {
-    try {
-      return await this.channel.call(method, request, { timeout_ms });
-    } catch (error) {
-      const isRefusal = error instanceof RpcError && error.code === Code.FAILED_PRECONDITION;
-      throw isRefusal ? new UsageError(error.message, { cause: error }) : error;
-    }
   }
 
   /** Reports a status that a call has returned, unless the watch has already delivered a later one. */

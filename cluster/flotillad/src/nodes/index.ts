@@ -1,5 +1,4 @@
 /** Node provisioning. Start with `provisioner.ts`. */
-export type { Presence } from "./agent-client.ts";
 export { clusterLabels, nodeContainerLabels } from "./components.ts";
 export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
 export { containerdPaths, findBinary, mirrorOf, PAUSE, removeContainerdLeftovers } from "./containerd.ts";

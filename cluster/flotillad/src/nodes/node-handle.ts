@@ -2,7 +2,8 @@ import { join } from "node:path";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { componentEnv, nodeCommand, resourcesOf } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { Code, RpcError, type UnaryMethod } from "@flotilla/rpc";
+import { type AgentNode, callAgent, type Presence } from "@flotilla/control/nodes.ts";
+import type { UnaryMethod } from "@flotilla/rpc";
 import {
   NodeAgentService as Agent,
   type NodeComponent,
@@ -14,7 +15,7 @@ import {
   PowerRequest_Action,
 } from "@flotilla/rpc/node";
 import { containerLogs, type Docker, loggedComponents, Supervised } from "@flotilla/supervisor";
-import { AgentClient, type Presence } from "./agent-client.ts";
+import { AgentClient } from "./agent-client.ts";
 import { kubeletConfig, type NodeContext, nodeServices } from "./components.ts";
 import { nodeConfig } from "./node-config.ts";
 
@@ -61,7 +62,7 @@ const POWER_TIMEOUT_MS = 3_600_000;
  * If flotillad runs the agent, the node keeps running while the agent restarts, and calls wait for it. In a container, the node is dead
  * when its agent is gone, and paused when it is silent.
  */
-export class NodeHandle {
+export class NodeHandle implements AgentNode {
   readonly name: string;
   readonly context: NodeContext;
   readonly agent: AgentClient;
@@ -112,8 +113,8 @@ export class NodeHandle {
     return this.status?.diskFailed ?? false;
   }
 
-  /** The address of the node's network interface, or "" if it has none. */
-  get macAddress(): string {
+  /** The MAC address of the node's network interface, or "" if it has none. */
+  get peerAddress(): string {
     return this.status?.macAddress ?? "";
   }
 
@@ -130,13 +131,8 @@ export class NodeHandle {
     if (container === "absent") throw new UsageError(`the container of ${name} is not running; start it with: docker compose up -d`);
     if (container === "silent") throw new UsageError(`the container of ${name} is paused; resume it with: docker compose unpause`);
     if (this.process?.isRestarting) await this.agent.waitUntilPresent(AGENT_START_MS);
-    try {
-      return await this.agent.call(method, request, timeout_ms);
-    } catch (error) {
-      if (!(error instanceof RpcError && (error.code === Code.UNAVAILABLE || error.code === Code.DEADLINE_EXCEEDED))) throw error;
-      const hint = this.process ? `; see ${this.process.spec.logFile}` : "";
-      throw new UsageError(`the agent of ${name} is not responding${hint}`, { cause: error });
-    }
+    const unreachable = `the agent of ${name} is not responding${this.process ? `; see ${this.process.spec.logFile}` : ""}`;
+    return callAgent(this.agent.channel, method, request, { timeout_ms, unreachable });
   }
 
   /** Starts the agent if flotillad runs it, and sends it the node's current configuration. The node's sandbox must exist. */
@@ -206,7 +202,7 @@ export class NodeHandle {
   /** Has the agent list the components again. If it doesn't respond, they are those of its last report. */
   async components(): Promise<ComponentStatus[]> {
     if (this.agent.presence === "responsive") {
-      const [result] = await Promise.allSettled([this.agent.call(Agent.status, {}, STATUS_TIMEOUT_MS)]);
+      const [result] = await Promise.allSettled([this.call(Agent.status, {}, STATUS_TIMEOUT_MS)]);
       if (result.status === "fulfilled") this.agent.accept(result.value);
     }
     return this.knownComponents().map(({ component, pid, state, restarts }) => ({

@@ -2,8 +2,8 @@
 import { UsageError } from "@flotilla/control/errors.ts";
 import { isAlive, type ProcessId } from "@flotilla/process/proc.ts";
 import type { ClockFault, DnsFault, PodRef, StressFault } from "@flotilla/rpc/control";
-import type { EtcdWatchTask, HttpTask } from "@flotilla/rpc/control/agent";
-import type { ImpairmentFault } from "@flotilla/rpc/node";
+import type { EtcdWatchTask, HttpTask, NetworkInterface } from "@flotilla/rpc/control/agent";
+import type { ImpairmentFault, PeerFlow } from "@flotilla/rpc/node";
 import { listensOn } from "../node/listening.ts";
 import type { Node } from "../node/node.ts";
 import { type PodContainer, podContainers } from "../node/pod-containers.ts";
@@ -12,7 +12,7 @@ import { findComponents } from "../node/signals.ts";
 import type { AgentPlan, Task } from "./agent-fault.ts";
 import { limitsOf } from "./container-limits.ts";
 import { mergeInterfaces, peerMatches, podInterface } from "./network-interfaces.ts";
-import { findVethPair, NODE_NETWORK } from "./veth-pairs.ts";
+import { deviceTo, findVethPair, NODE_NETWORK } from "./veth-pairs.ts";
 
 const DNS_PORT = 53;
 
@@ -34,18 +34,24 @@ export async function planImpairment(node: Node, { fault, receivers }: Impairmen
   const byPod = Map.groupBy(fault?.podFlows ?? [], ({ pod }) => pod?.uid);
   const pods = await Promise.all([...byPod.values()].map(async (flows) => ({ flows, holder: await holderOf(node, flows[0]?.pod) })));
   const holders = pods.map(({ holder }) => holder);
-  const link = receivers.length > 0 ? node.sandbox.link() : undefined;
+  const ofNode = (await Promise.all(receivers.map((flow) => egressTo(node, flow)))).flat();
   const task = async (): Promise<Task> => {
     const ofPods = pods.map(async ({ flows, holder }) => {
       const pair = await findVethPair(holder);
       return flows.map((flow) => podInterface(flow, pair));
     });
-    const ofNode = link ? [{ network: NODE_NETWORK, device: link.device, matches: receivers.flatMap(peerMatches) }] : [];
     const interfaces = mergeInterfaces([...ofNode, ...(await Promise.all(ofPods)).flat()]);
     requireAlive(holders);
     return { $case: "link", value: { interfaces, fault } };
   };
-  return { identity: `${identify(holders)} ${JSON.stringify(link)}`, task };
+  return { identity: `${identify(holders)} ${JSON.stringify(ofNode)}`, task };
+}
+
+/** Returns the interface on which the node's packets to a peer leave, unless the node is disconnected. */
+async function egressTo({ sandbox, agentPort, wireAddress }: Node, flow: PeerFlow): Promise<NetworkInterface[]> {
+  const device = agentPort ? await deviceTo(flow.address) : sandbox.link()?.device;
+  const matches = peerMatches({ ...flow, address: wireAddress(flow.address) }, "daddr", agentPort);
+  return device ? [{ network: NODE_NETWORK, device, matches }] : [];
 }
 
 export async function planHttp(node: Node, { fault, tls }: HttpTask): Promise<AgentPlan> {

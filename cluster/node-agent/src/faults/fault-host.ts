@@ -1,17 +1,7 @@
 import { type Clock, KeyedMutex, type Logger, type Timer } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
+import { type FaultHost, NODE_FAULT_LEASE_MS } from "@flotilla/control/nodes.ts";
 import type { ApplyFaultReply, NodeFault, PrepareFaultReply } from "@flotilla/rpc/node";
-
-/** Where shares of faults run: in a node's agent, or on the gateway. The methods are the RPCs of flotilla.node.v1.NodeAgent. */
-export interface FaultHost {
-  prepare(fault: NodeFault): Promise<PrepareFaultReply>;
-  apply(fault: NodeFault): Promise<ApplyFaultReply>;
-  effect(fault: NodeFault): Promise<Effect>;
-  heal(fault: NodeFault): Promise<void>;
-}
-
-/** A fault is healed if its owner doesn't apply it for this long. */
-const LEASE_MS = 60_000;
 
 interface Entry {
   /** The fault in JSON, to notice when it changes. */
@@ -44,7 +34,7 @@ export class LocalFaults implements FaultHost {
     return this.mutex.runExclusive(fault.id, async () => {
       const entry = await this.entryOf(fault);
       entry.lease?.cancel();
-      entry.lease = this.deps.clock.setTimeout(() => this.expire(fault), LEASE_MS);
+      entry.lease = this.deps.clock.setTimeout(() => this.expire(fault), NODE_FAULT_LEASE_MS);
       await entry.injected.apply();
       return { sinceMs: Math.round(entry.injected.since_ms ?? 0) };
     });
@@ -66,6 +56,11 @@ export class LocalFaults implements FaultHost {
       entry?.lease?.cancel();
       this.entries.delete(fault.id);
     });
+  }
+
+  /** Heals all faults, before this process exits. */
+  async healAll(): Promise<void> {
+    await Promise.allSettled([...this.entries.values()].map(({ injected }) => injected.heal()));
   }
 
   /** A fault changes if a peer gets another MAC address. The old one is then healed. */

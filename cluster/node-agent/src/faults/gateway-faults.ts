@@ -15,7 +15,9 @@ export function createGatewayFault(network: HostNetwork, deps: AgentFaultDeps, {
   const { fault, receivers } = kind.value;
   const plan = async (): Promise<AgentPlan> => {
     const link = await network.link();
-    const interfaces = link ? [{ network: NODE_NETWORK, device: link.device, matches: receivers.flatMap(peerMatches) }] : [];
+    const interfaces = link
+      ? [{ network: NODE_NETWORK, device: link.device, matches: receivers.flatMap((flow) => peerMatches(flow, "daddr")) }]
+      : [];
     return { identity: JSON.stringify(link), task: async () => ({ $case: "link", value: { interfaces, fault } }) };
   };
   return new AgentFault(id, plan, deps);

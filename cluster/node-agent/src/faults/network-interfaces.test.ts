@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isIpOrCidr, mergeInterfaces, peerMatches, podInterface } from "./network-interfaces.ts";
+import { mergeInterfaces, peerMatches, podInterface } from "./network-interfaces.ts";
 
 const PAIR = { inside: { network: "ns of a", device: "eth0" }, outside: { network: "ns of worker1", device: "veth-a" } };
 
@@ -25,14 +25,12 @@ test("a pod's egress is intercepted on its eth0, and its ingress on the veth pee
   ]);
 });
 
-test("only IP addresses and CIDRs are allowed in rules", () => {
-  for (const text of ["10.0.0.1", "10.0.0.0/8", "fd00::/64"]) assert.equal(isIpOrCidr(text), true, text);
-  for (const text of ["example.com", "10.0.0.0/8 } drop", "10.0.0.1; flush ruleset", "10.0.0.0/8/8"]) {
-    assert.equal(isIpOrCidr(text), false, text);
-  }
-});
-
-test("traffic to another node is selected by its MAC address", () => {
-  assert.deepEqual(peerMatches({ macAddress: "02:aa", toPorts: [2380], fromPorts: [] }), ["ether daddr 02:aa tcp dport { 2380 }"]);
-  assert.deepEqual(peerMatches({ macAddress: "", toPorts: [], fromPorts: [] }), [""]);
+test("traffic with another node is selected by its MAC or IP address, and may spare the agent's port", () => {
+  const all = { toPorts: [], fromPorts: [] };
+  assert.deepEqual(peerMatches({ ...all, address: "02:aa", toPorts: [2380] }, "daddr"), ["ether daddr 02:aa tcp dport { 2380 }"]);
+  assert.deepEqual(peerMatches({ ...all, address: "" }, "daddr"), [""]);
+  assert.deepEqual(peerMatches({ ...all, address: "10.0.0.2" }, "saddr", 9), [
+    "ip saddr 10.0.0.2 meta l4proto != tcp",
+    "ip saddr 10.0.0.2 tcp dport { 0-8, 10-65535 } tcp sport { 0-8, 10-65535 }",
+  ]);
 });

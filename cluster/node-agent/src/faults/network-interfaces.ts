@@ -1,4 +1,4 @@
-import { isIP } from "node:net";
+import { isIPv4, isIPv6 } from "node:net";
 import { portMatches } from "@flotilla/control";
 import type { PodFlow } from "@flotilla/rpc/control";
 import type { NetworkInterface } from "@flotilla/rpc/control/agent";
@@ -21,23 +21,24 @@ export const podInterface = (flow: PodFlow, { inside, outside }: VethPair): Netw
   matches: podMatches(flow),
 });
 
-/** Returns the nft matches that select a node's packets to a peer. */
-export function peerMatches(flow: PeerFlow): string[] {
-  const receiver = flow.macAddress && `ether daddr ${flow.macAddress}`;
+/**
+ * Returns the nft matches that select the packets from or to a peer.
+ * @param sparedPort a TCP port whose packets aren't selected unless the flow names it; 0 for none
+ */
+export function peerMatches(flow: PeerFlow, side: "saddr" | "daddr", sparedPort = 0): string[] {
+  const protocol = isIPv4(flow.address) ? "ip" : isIPv6(flow.address) ? "ip6" : "ether";
+  const peer = flow.address && `${protocol} ${side} ${flow.address}`;
+  // nft 1.0.6 merges `sport != N dport != N` into one comparison, which is true unless both ports are N.
+  const unspared = `{ 0-${sparedPort - 1}, ${sparedPort + 1}-65535 }`;
+  const others = sparedPort ? ["meta l4proto != tcp", `tcp dport ${unspared} tcp sport ${unspared}`] : [""];
   const ports = portMatches(flow);
-  return ports.length > 0 ? ports.map((port) => `${receiver} ${port}`.trim()) : [receiver];
+  return (ports.length > 0 ? ports : others).map((match) => `${peer} ${match}`.trim());
 }
 
 /** Combines the matches of each interface, so that a packet is diverted only once. */
 export function mergeInterfaces(interfaces: readonly NetworkInterface[]): NetworkInterface[] {
   const byInterface = Map.groupBy(interfaces, ({ network, device }) => `${network} ${device}`);
   return [...byInterface.values()].map((same) => ({ ...same[0]!, matches: [...new Set(same.flatMap(({ matches }) => matches))] }));
-}
-
-/** Whether a string is an IP address or a CIDR. Anything else must not be interpolated into nft rules. */
-export function isIpOrCidr(text: string): boolean {
-  const [address = "", prefix = "0", ...rest] = text.split("/");
-  return isIP(address) !== 0 && /^\d{1,3}$/.test(prefix) && rest.length === 0;
 }
 
 function podMatches({ incoming, addresses, ports }: PodFlow): string[] {

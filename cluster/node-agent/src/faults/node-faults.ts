@@ -28,7 +28,7 @@ export async function createNodeFault(node: Node, deps: AgentFaultDeps, { id, ki
     case "restart":
       return new RestartFault(node.config.name, node.paths.kubelet, clock);
     case "loss":
-      return new PacketLoss(id, kind.value, { enter: [], link: async () => node.sandbox.link() }, clock);
+      return new PacketLoss(id, kind.value, { enter: [], link: async () => node.sandbox.link(), agentPort: node.agentPort }, clock);
     case "impairment":
       return inFaultAgent(() => planImpairment(node, kind.value));
     case "http":

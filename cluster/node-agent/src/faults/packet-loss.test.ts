@@ -5,12 +5,12 @@ import type { PeerFlow } from "@flotilla/rpc/node";
 import { lossRules } from "./packet-loss.ts";
 
 const rules = (flow: Partial<PeerFlow>, lossPermille = 1000) =>
-  lossRules("x", { senders: [{ macAddress: "", toPorts: [], fromPorts: [], ...flow }], lossPermille }, { device: "eth0", macAddress: "me" })
+  lossRules("x", { senders: [{ address: "", toPorts: [], fromPorts: [], ...flow }], lossPermille }, { device: "eth0", macAddress: "me" })
     .split("\n")
     .flatMap((line) => (line.includes("counter") ? [line.trim()] : []));
 
 test("a receiver drops the frames of one sender, or of all", () => {
-  assert.deepEqual(rules({ macAddress: "cp1" }), ['iifname "eth0" ether daddr me ether saddr cp1 counter drop']);
+  assert.deepEqual(rules({ address: "cp1" }), ['iifname "eth0" ether daddr me ether saddr cp1 counter drop']);
   assert.deepEqual(rules({}), ['iifname "eth0" ether daddr me counter drop']);
 });
 

@@ -1,8 +1,9 @@
 import type { Clock } from "@flotilla/base";
-import { droppedPackets, type Effect, type InjectedFault, portMatches, tableOf } from "@flotilla/control";
+import { droppedPackets, type Effect, type InjectedFault, lossEffect, tableOf } from "@flotilla/control";
 import { run } from "@flotilla/process/command.ts";
 import type { LossFault } from "@flotilla/rpc/node";
 import type { Link } from "../sandbox/sandbox.ts";
+import { peerMatches } from "./network-interfaces.ts";
 
 /** The network namespace of a node or of the gateway. */
 export interface HostNetwork {
@@ -10,22 +11,20 @@ export interface HostNetwork {
   enter: readonly string[];
   /** Returns undefined while it isn't attached to the node network. */
   link(): Promise<Link | undefined>;
+  /** Set on a host, which has no single link to the others: the TCP port at which its agent is reached. */
+  agentPort?: number | undefined;
 }
 
 /** Removes a fault's table whether it exists or not. */
 const deleteTable = (id: string): string => `table inet ${tableOf(id)}\ndelete table inet ${tableOf(id)}\n`;
 
 /** Translates a fault into an `nft` batch. The chain runs before connection tracking, and every rule counts the packets that it drops. */
-export function lossRules(id: string, { senders, lossPermille }: LossFault, { device, macAddress }: Link): string {
+export function lossRules(id: string, { senders, lossPermille }: LossFault, link: Link | undefined, agentPort?: number): string {
   const sampling = lossPermille < 1000 ? ` numgen random mod 1000 < ${lossPermille}` : "";
-  const rules = senders.flatMap((flow) => {
-    // With br_netfilter, the gateway's hooks also see the frames that its bridge forwards between nodes.
-    const frames = `iifname "${device}" ether daddr ${macAddress}${flow.macAddress && ` ether saddr ${flow.macAddress}`}`;
-    const ports = portMatches(flow);
-    return (ports.length > 0 ? ports.map((port) => `${frames} ${port}`) : [frames]).map(
-      (match) => `    ${match}${sampling} counter drop\n`,
-    );
-  });
+  // With br_netfilter, the gateway's hooks also see the frames that its bridge forwards between nodes.
+  const received = link ? `iifname "${link.device}" ether daddr ${link.macAddress}` : "";
+  const matches = senders.flatMap((flow) => peerMatches(flow, "saddr", agentPort));
+  const rules = matches.map((match) => `    ${`${received} ${match}`.trim()}${sampling} counter drop\n`);
   const chain = `  chain incoming {\n    type filter hook prerouting priority -400; policy accept;\n${rules.join("")}  }\n`;
   return `${deleteTable(id)}table inet ${tableOf(id)} {\n${chain}}\n`;
 }
@@ -51,7 +50,8 @@ export class PacketLoss implements InjectedFault {
 
   async apply(): Promise<void> {
     const link = await this.network.link();
-    const rules = link && lossRules(this.id, this.fault, link);
+    const { agentPort } = this.network;
+    const rules = (link || agentPort) && lossRules(this.id, this.fault, link, agentPort);
     if (!rules || rules === this.rules) return;
     await this.nft(["-f", "-"], rules);
     this.rules = rules;
@@ -72,6 +72,3 @@ export class PacketLoss implements InjectedFault {
     return run([...this.network.enter, "nft", ...args], { stdin });
   }
 }
-
-/** An idle link drops nothing, even though it is partitioned. */
-export const lossEffect = (hits: number): Effect => ({ hits, text: hits > 0 ? `${hits} packets lost` : "no packet yet" });

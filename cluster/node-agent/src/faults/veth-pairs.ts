@@ -25,3 +25,9 @@ export async function findVethPair(holder: ProcessId): Promise<VethPair> {
   if (!other) throw new Error("no veth peer found for the pod's eth0");
   return { inside: { network: inside, device: POD_DEVICE }, outside: { network: NODE_NETWORK, device: other.ifname } };
 }
+
+/** Returns the interface through which this node routes packets to an IP address. */
+export async function deviceTo(address: string): Promise<string | undefined> {
+  const [route]: { dev?: string }[] = JSON.parse(await run(["ip", "-j", "route", "get", address]));
+  return route?.dev;
+}

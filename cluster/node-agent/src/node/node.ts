@@ -2,12 +2,18 @@ import type { BaseDeps } from "@flotilla/process";
 import { Channel } from "@flotilla/rpc";
 import type { NodeConfig, NodePaths } from "@flotilla/rpc/node";
 import { Container } from "../sandbox/container.ts";
+import { Host } from "../sandbox/host.ts";
 import { Namespaces } from "../sandbox/namespaces.ts";
 import type { Sandbox } from "../sandbox/sandbox.ts";
 import { Components } from "./components.ts";
 import { nodeRuntime } from "./node-runtime.ts";
 import { Power } from "./power.ts";
 import { Services } from "./services.ts";
+
+export interface AgentDeps extends BaseDeps {
+  /** Returns the address that packets to a peer have when they leave the node, if the node translates it. */
+  wireAddress?: (address: string) => string;
+}
 
 /** The node that this agent runs on. Its name, paths, sandbox and set of services never change. */
 export class Node {
@@ -20,13 +26,18 @@ export class Node {
   readonly power: Power;
   /** The container runtime's CRI API. */
   readonly runtime: Pick<Channel, "call">;
+  /** On a host: the TCP port at which this agent is reached. */
+  readonly agentPort: number | undefined;
+  readonly wireAddress: (address: string) => string;
   private readonly channel: Channel;
 
   /** @throws Error if the configuration is incomplete */
-  constructor(config: NodeConfig, deps: BaseDeps) {
+  constructor(config: NodeConfig, deps: AgentDeps) {
     if (!config.paths) throw new Error("the configuration has no paths");
     this.config = config;
     this.paths = config.paths;
+    this.agentPort = config.sandbox?.$case === "host" ? config.sandbox.value.agentPort : undefined;
+    this.wireAddress = deps.wireAddress ?? ((address) => address);
     this.sandbox = createSandbox(config, deps);
     this.channel = new Channel(`unix://${this.paths.criSocket}`, { clock: deps.clock });
     this.runtime = nodeRuntime(config.name, this.channel);
@@ -53,6 +64,8 @@ function createSandbox({ name, sandbox, services }: NodeConfig, deps: BaseDeps):
         services.map(({ logFile }) => logFile),
         deps,
       );
+    case "host":
+      return new Host();
     default:
       throw new Error("the configuration has no sandbox");
   }

@@ -1,5 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { type Clock, type Logger, Mutex, unlessErrorCode } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
 import { namespaceOf, type ProcessId, readStat, signal } from "@flotilla/process/proc.ts";
 import { PowerRequest_Action as Action, NodeStatus_Power as State } from "@flotilla/rpc/node";
 import {
@@ -58,6 +59,8 @@ export class Power {
 
   /** node.proto describes the actions. */
   async perform(action: Action): Promise<void> {
+    const { sandbox, config } = this.node;
+    if (!sandbox.isDedicated && action !== Action.ON) throw new UsageError(`${config.name} is a separate host: power it off or on there`);
     const actions: Record<Action, () => Promise<void>> = {
       [Action.ON]: () => this.start(),
       [Action.QUIESCE]: () => this.quiesce(),
@@ -126,7 +129,10 @@ export class Power {
     await this.mountDisk();
     for (const dir of paths.directories) mkdirSync(dir, { recursive: true });
     this.applyResources();
-    await Promise.all([sandbox.setUp().then(() => shareMounts(paths.kubelet, this.deps.log)), sandbox.setLink("up")]);
+    await Promise.all([
+      sandbox.setUp().then(() => (sandbox.isDedicated ? shareMounts(paths.kubelet, this.deps.log) : undefined)),
+      sandbox.setLink("up"),
+    ]);
     if (!this.up) return; // it was powered off in the meantime
     for (const process of this.supervised) process.start();
   }

@@ -7,6 +7,7 @@ import type { Link, Sandbox } from "./sandbox.ts";
 
 /** A node of Docker Compose. The agent is the container's main process. */
 export class Container implements Sandbox {
+  readonly isDedicated = true;
   private readonly config: ContainerSandbox;
   private readonly logFiles: readonly string[];
   private readonly log: Logger;

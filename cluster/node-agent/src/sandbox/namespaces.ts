@@ -9,6 +9,7 @@ import type { Link, Sandbox } from "./sandbox.ts";
  * namespace, because Docker and containerd report the host's pids.
  */
 export class Namespaces implements Sandbox {
+  readonly isDedicated = true;
   private readonly node: string;
   private readonly config: NamespacesSandbox;
   private readonly pidNamespaces: ProcessNamespaces;

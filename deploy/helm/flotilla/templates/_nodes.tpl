@@ -147,6 +147,7 @@ spec:
             {{- with $.Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - { name: kubelet, containerPort: 10250 }
+            - { name: agent, containerPort: 10270 }
             {{- if $isControlPlane }}
             - { name: api, containerPort: 6443 }
             - { name: dashboard, containerPort: 7069 }

@@ -102,7 +102,7 @@ export function podNetwork({ spec, image, installDirs }: PodNetworkConfig, flags
       volumes: [...access.pod.volumes, { name: cni.name, hostPath: { path: cni.path, type: "DirectoryOrCreate" } }],
     },
     {
-      name: "overlay",
+      name: "pod-network",
       image: image("overlay"),
       args: [
         `--kubeconfig=${access.kubeconfig}`,

@@ -40,10 +40,10 @@ export interface NodeConfig {
   shutdownPeriodMs: number;
   shell: Command | undefined;
   faultAgent: Command | undefined;
-  sandbox:
-    | { $case: "namespaces"; value: NamespacesSandbox }
-    | { $case: "container"; value: ContainerSandbox }
-    | undefined;
+  sandbox: { $case: "namespaces"; value: NamespacesSandbox } | { $case: "container"; value: ContainerSandbox } | {
+    $case: "host";
+    value: HostSandbox;
+  } | undefined;
 }
 
 export interface NodePaths {
@@ -108,6 +108,10 @@ export interface NamespacesSandbox {
 export interface ContainerSandbox {
   addresses: string[];
   setupScript: string;
+}
+
+export interface HostSandbox {
+  agentPort: number;
 }
 
 export interface StatusRequest {
@@ -294,7 +298,7 @@ export interface ImpairmentFault {
 }
 
 export interface PeerFlow {
-  macAddress: string;
+  address: string;
   toPorts: number[];
   fromPorts: number[];
 }
@@ -410,6 +414,9 @@ export const NodeConfig: MessageFns<NodeConfig> = {
       case "container":
         ContainerSandbox.encode(message.sandbox.value, writer.uint32(90).fork()).join();
         break;
+      case "host":
+        HostSandbox.encode(message.sandbox.value, writer.uint32(98).fork()).join();
+        break;
     }
     return writer;
   },
@@ -515,6 +522,14 @@ export const NodeConfig: MessageFns<NodeConfig> = {
             message.sandbox = { $case: "container", value: ContainerSandbox.decode(reader, reader.uint32()) };
             continue;
           }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.sandbox = { $case: "host", value: HostSandbox.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -563,6 +578,12 @@ export const NodeConfig: MessageFns<NodeConfig> = {
       case "container": {
         if (object.sandbox?.value !== undefined && object.sandbox?.value !== null) {
           message.sandbox = { $case: "container", value: ContainerSandbox.fromPartial(object.sandbox.value) };
+        }
+        break;
+      }
+      case "host": {
+        if (object.sandbox?.value !== undefined && object.sandbox?.value !== null) {
+          message.sandbox = { $case: "host", value: HostSandbox.fromPartial(object.sandbox.value) };
         }
         break;
       }
@@ -1438,6 +1459,61 @@ export const ContainerSandbox: MessageFns<ContainerSandbox> = {
     const message = createBaseContainerSandbox();
     message.addresses = object.addresses?.map((e) => e) || [];
     message.setupScript = object.setupScript ?? "";
+    return message;
+  },
+};
+
+function createBaseHostSandbox(): HostSandbox {
+  return { agentPort: 0 };
+}
+
+export const HostSandbox: MessageFns<HostSandbox> = {
+  encode(message: HostSandbox, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.agentPort !== 0) {
+      writer.uint32(8).int32(message.agentPort);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HostSandbox {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHostSandbox();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.agentPort = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<HostSandbox>): HostSandbox {
+    return HostSandbox.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<HostSandbox>): HostSandbox {
+    const message = createBaseHostSandbox();
+    message.agentPort = object.agentPort ?? 0;
     return message;
   },
 };
@@ -3094,13 +3170,13 @@ export const ImpairmentFault: MessageFns<ImpairmentFault> = {
 };
 
 function createBasePeerFlow(): PeerFlow {
-  return { macAddress: "", toPorts: [], fromPorts: [] };
+  return { address: "", toPorts: [], fromPorts: [] };
 }
 
 export const PeerFlow: MessageFns<PeerFlow> = {
   encode(message: PeerFlow, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.macAddress !== "") {
-      writer.uint32(10).string(message.macAddress);
+    if (message.address !== "") {
+      writer.uint32(10).string(message.address);
     }
     if (message.toPorts.length !== 0) {
       writer.uint32(18).fork();
@@ -3137,7 +3213,7 @@ export const PeerFlow: MessageFns<PeerFlow> = {
               break;
             }
 
-            message.macAddress = reader.string();
+            message.address = reader.string();
             continue;
           }
           case 2: {
@@ -3193,7 +3269,7 @@ export const PeerFlow: MessageFns<PeerFlow> = {
   },
   fromPartial(object: DeepPartial<PeerFlow>): PeerFlow {
     const message = createBasePeerFlow();
-    message.macAddress = object.macAddress ?? "";
+    message.address = object.address ?? "";
     message.toPorts = object.toPorts?.map((e) => e) || [];
     message.fromPorts = object.fromPorts?.map((e) => e) || [];
     return message;

@@ -1,8 +1,7 @@
 import type { Clock } from "@flotilla/base";
-import type { Effect, InjectedFault } from "@flotilla/control";
-import type { FaultHost } from "@flotilla/node-agent";
 import { NodeAgentService as Agent, type NodeFault } from "@flotilla/rpc/node";
-import type { NodeHandle } from "../nodes/index.ts";
+import type { Effect, InjectedFault } from "../faults/injected.ts";
+import { type AgentNode, type FaultHost, NODE_FAULT_LEASE_MS } from "./agent-node.ts";
 
 /** The part of a fault that runs on one host. */
 export interface Share {
@@ -22,7 +21,7 @@ export interface SharedFaultOptions {
 }
 
 /** Runs faults in a node's agent. They end with the node's container. */
-export const agentHost = (node: NodeHandle): FaultHost => ({
+export const agentHost = (node: AgentNode): FaultHost => ({
   prepare: (fault) => node.call(Agent.prepareFault, fault),
   apply: (fault) => node.call(Agent.applyFault, fault),
   effect: (fault) => node.call(Agent.faultEffect, fault),
@@ -86,7 +85,10 @@ export class SharedFault implements InjectedFault {
   async heal(): Promise<void> {
     // If this one was never applied, a previous flotillad may have done it.
     const shares = this.applied.size > 0 ? [...this.applied.values()] : await this.options.shares();
-    await allOrFirstError(shares.map(({ host, fault }) => host.heal(fault)));
+    await allOrFirstError(shares.map(({ host, fault }) => host.heal(fault))).catch((error) => {
+      // By now an agent that can't be reached has healed its share itself, unless its host is gone.
+      if (this.applied.size === 0 || this.clock.monotonic() - this.applied_ms < 2 * NODE_FAULT_LEASE_MS) throw error;
+    });
   }
 }
 

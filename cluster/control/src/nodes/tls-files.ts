@@ -1,8 +1,8 @@
 import { isNotFound, Secrets } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
-import { UsageError } from "@flotilla/control/errors.ts";
 import type { TlsSecret } from "@flotilla/rpc/control";
 import type { TlsFiles } from "@flotilla/rpc/control/agent";
+import { UsageError } from "../errors.ts";
 
 /** Reads a certificate with its key from a Secret. @throws UsageError that names what is missing */
 export async function tlsFiles(api: Pick<ApiClient, "get">, secret: TlsSecret): Promise<TlsFiles> {

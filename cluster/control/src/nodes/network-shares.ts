@@ -1,16 +1,16 @@
-import { isLossOnly } from "@flotilla/control";
 import type { Flow, NetworkFault } from "@flotilla/rpc/control";
 import type { NodeFault, PeerFlow } from "@flotilla/rpc/node";
+import { isLossOnly } from "../faults/network-rules.ts";
 
-/** Hosts on the node network by name, with their MAC addresses. */
-export type MacAddresses = ReadonlyMap<string, string>;
+/** Hosts on the node network by name, with their `peerAddress`. */
+export type PeerAddresses = ReadonlyMap<string, string>;
 
 /**
  * Divides a network fault among the hosts. A loss is up to the receivers, and everything else to the senders, because only outgoing
- * packets can be diverted. If a flow leaves that side open, all other hosts take part. Flows of hosts that aren't in `hosts` are omitted.
- * @returns each host's share. It is empty if the flow's other side is missing, so that an earlier share is replaced
+ * packets can be diverted. If a flow leaves that side open, all other hosts take part.
+ * @returns each host's share. It is empty if the flow's other side has no address, so that an earlier share is replaced
  */
-export function divideNetworkFault(fault: NetworkFault, hosts: MacAddresses): Map<string, NodeFault["kind"]> {
+export function divideNetworkFault(fault: NetworkFault, hosts: PeerAddresses): Map<string, NodeFault["kind"]> {
   const isLoss = isLossOnly(fault);
   const sides = ({ from, to }: Flow) => (isLoss ? { own: to, peer: from } : { own: from, peer: to });
   const shares = new Map<string, NodeFault["kind"]>();
@@ -20,8 +20,8 @@ export function divideNetworkFault(fault: NetworkFault, hosts: MacAddresses): Ma
     if (flows.length + podFlows.length === 0) continue;
     const peers = flows.flatMap((flow): PeerFlow[] => {
       const { peer } = sides(flow);
-      const macAddress = peer && hosts.get(peer);
-      return macAddress === undefined ? [] : [{ macAddress, toPorts: flow.toPorts, fromPorts: flow.fromPorts }];
+      const address = hosts.get(peer) ?? "";
+      return peer !== "" && address === "" ? [] : [{ address, toPorts: flow.toPorts, fromPorts: flow.fromPorts }];
     });
     shares.set(
       name,

@@ -9,7 +9,7 @@ const HOSTS = new Map(["cp1", "cp2", "gateway"].map((name) => [name, `mac of ${n
 function peersOf(flows: { from: string; to: string }[], what: Partial<NetworkFault>): Record<string, string[]> {
   const shares = [...divideNetworkFault(NetworkFault.create({ flows, ...what }), HOSTS)].map(([name, kind]) => {
     const peers = kind?.$case === "loss" ? kind.value.senders : kind?.$case === "impairment" ? kind.value.receivers : [];
-    return [name, peers.map(({ macAddress }) => macAddress)];
+    return [name, peers.map(({ address }) => address)];
   });
   return Object.fromEntries(shares);
 }

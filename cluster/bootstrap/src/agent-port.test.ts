@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { test } from "node:test";
+import { createCa, issue, type KeyPair } from "@flotilla/pki";
+import { systemClock, systemRandom } from "@flotilla/process";
+import { listenUnix } from "@flotilla/process/unix-socket.ts";
+import { agentPortServer, agentTunnel } from "./agent-port.ts";
+
+test("an agent's port only admits the API server's client certificate of its own cluster", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-agent-port-"));
+  const env = { now_ms: systemClock.now(), random: systemRandom };
+  const ca = createCa("kubernetes", env);
+  writeFileSync(join(dir, "ca.crt"), ca.cert);
+  const agent = createServer((socket) => socket.end("hello"));
+  await listenUnix(agent, join(dir, "agent.sock"));
+  const port = agentPortServer({ clock: systemClock, random: systemRandom }, join(dir, "agent.sock"), dir).listen(0, "127.0.0.1");
+  await once(port, "listening");
+  const tunnel = agentTunnel(`127.0.0.1:${(port.address() as AddressInfo).port}`, dir);
+  await listenUnix(tunnel, join(dir, "tunnel.sock"));
+  t.after(() => {
+    for (const server of [agent, port, tunnel]) server.close();
+    rmSync(dir, { recursive: true });
+  });
+  const receive = (signer: KeyPair, commonName: string) => {
+    const { cert, key } = issue(signer, { subject: { commonName }, usages: ["client"] }, env);
+    writeFileSync(join(dir, "apiserver-kubelet-client.crt"), cert);
+    writeFileSync(join(dir, "apiserver-kubelet-client.key"), key);
+    return text(connect(join(dir, "tunnel.sock")));
+  };
+
+  assert.equal(await receive(ca, "kube-apiserver-kubelet-client"), "hello");
+  assert.equal(await receive(ca, "system:node:madrid"), "");
+  assert.equal(await receive(createCa("kubernetes", env), "kube-apiserver-kubelet-client"), "");
+});
