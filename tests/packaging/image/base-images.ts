@@ -1,4 +1,4 @@
-import { copyFileSync, cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, existsSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ok, run } from "../../support/run.ts";
 
@@ -38,7 +38,9 @@ export async function nodeImage(name: string, base: string, dir: string): Promis
   const programs = join(context, "usr/local/bin");
   mkdirSync(programs, { recursive: true });
   copyFileSync(process.execPath, join(programs, "node"));
-  cpSync(join((await ok("npm", ["root", "--global"])).trim(), "npm"), join(modules, "npm"), { recursive: true });
+  // The Node.js that `npm test` installs has no npm, so `npm root --global` would be wrong.
+  const npmCli = realpathSync((await ok("sh", ["-c", "command -v npm"])).trim());
+  cpSync(join(npmCli, "../.."), join(modules, "npm"), { recursive: true });
   symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(programs, "npm"));
   // A corporate proxy may use a CA that only this host trusts.
   mkdirSync(join(context, "etc"));
