@@ -33,7 +33,7 @@ takeLibraries() {
 }
 
 set --
-for program in sh cat ls cp mv rm mkdir rmdir ln mount umount unshare nsenter setpriv crun catatonit chroot hostname sleep env ps kill tar id true readlink stat du mkfifo mknod setsid timeout tee realpath find xargs seq expr test printf echo nice renice prlimit losetup ldd bash false sync install dd df pgrep pkill free uptime top dirname basename cut sort uniq wc tr grep sed awk date touch uname whoami tail head sha256sum chmod chown flock setcap stty script curl base64 ip ss bridge iptables nft tc; do
+for program in sh cat ls cp mv rm mkdir rmdir ln mount umount unshare nsenter setpriv crun catatonit chroot hostname sleep env ps kill tar id true readlink stat du mkfifo mknod setsid timeout tee realpath find xargs seq expr test printf echo nice renice prlimit losetup mkfs.ext4 e2fsck debugfs resize2fs ldd bash false sync install dd df pgrep pkill free uptime top dirname basename cut sort uniq wc tr grep sed awk date touch uname whoami tail head sha256sum chmod chown flock setcap stty script curl base64 ip ss bridge iptables nft tc; do
   # `command -v` doesn't return a path for shell builtins.
   for bin_dir in /usr/sbin /usr/bin /sbin /bin; do
     [ -x "$bin_dir/$program" ] || continue

@@ -1,6 +1,6 @@
 // `npm test -- --labs [LAB...]` creates a cluster, runs the solutions of all labs or of the given ones, and deletes the cluster.
 // --in-browser uses the playground's cluster, in Node.js or, with --chromium or --firefox, in a real browser.
-// --in-docker uses a cluster in a container.
+// --in-docker uses a cluster in Docker Compose.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,15 +1,11 @@
-import { closeSync, existsSync, fstatSync, openSync, readFileSync, readlinkSync, rmdirSync, rmSync, statSync, utimesSync } from "node:fs";
-import { basename } from "node:path";
+import { closeSync, existsSync, openSync, rmdirSync, rmSync, statSync, utimesSync } from "node:fs";
 import { hasErrorCode, type Logger, unlessErrorCode } from "@flotilla/base";
 import { createImage, type Exec, mkfs, mountImage } from "@flotilla/linux/disk-image.ts";
+import { discardUnsyncedWrites, loopDeviceAt } from "@flotilla/linux/loop-device.ts";
 import { ioctl } from "@flotilla/linux/syscalls.ts";
 import { capture, run } from "@flotilla/process/command.ts";
 import { ownMountTable } from "@flotilla/process/mount-table.ts";
 import { unmountForRemoval } from "./unmount.ts";
-
-/** From linux/fs.h. With this flag, the file system stops without writing either data or its journal. */
-const FS_IOC_SHUTDOWN = 0x8004587d;
-const SHUTDOWN_NOLOGFLUSH = 2;
 
 /** From linux/loop.h. */
 const LOOP_SET_STATUS64 = 0x4c04;
@@ -85,11 +81,7 @@ export class NodeDisk {
 
   /** Discards all writes that haven't reached the disk. All I/O fails until `remount`. */
   cutPower(): void {
-    if (!this.device()) return;
-    withOpen(this.directory, (fd) => {
-      // On any other file system, this call would take down the host.
-      if (this.deviceOf(fstatSync(fd, { bigint: true }).dev)) ioctl(fd, FS_IOC_SHUTDOWN, Uint32Array.of(SHUTDOWN_NOLOGFLUSH));
-    });
+    if (this.device()) discardUnsyncedWrites(this.directory, this.image);
   }
 
   /** Replaces a failed file system with what is on the disk. The node's processes must have exited. */
@@ -124,17 +116,8 @@ export class NodeDisk {
 
   /** The loop device, if the disk is mounted. */
   private device(): string | undefined {
-    const stat = statSync(this.directory, { bigint: true, throwIfNoEntry: false });
-    return stat && this.deviceOf(stat.dev);
-  }
-
-  /** Returns the path of the device with this number, if it is a loop device on the image. */
-  private deviceOf(number: bigint): string | undefined {
-    const major = (number >> 8n) & 0xfffn;
-    const minor = (number & 0xffn) | ((number >> 12n) & 0xfff00n);
-    const block = `/sys/dev/block/${major}:${minor}`;
-    const file = unlessErrorCode(["ENOENT"], () => readFileSync(`${block}/loop/backing_file`, "utf8"));
-    return file === `${this.image}\n` ? `/dev/${basename(readlinkSync(block))}` : undefined;
+    const device = loopDeviceAt(this.directory);
+    return device?.image === this.image ? device.path : undefined;
   }
 }
 
@@ -147,13 +130,4 @@ function disconnect(fd: number): void {
   ioctl(fd, LOOP_GET_STATUS64, info);
   info.writeBigUInt64LE(BEYOND_ANY_FILE, LOOP_INFO64.lo_offset);
   ioctl(fd, LOOP_SET_STATUS64, info);
-}
-
-function withOpen(path: string, use: (fd: number) => void): void {
-  const fd = openSync(path, "r");
-  try {
-    use(fd);
-  } finally {
-    closeSync(fd);
-  }
 }

@@ -30,8 +30,11 @@ export interface ClusterSpec {
   flags: ComponentFlags;
   /** The resources of nodes that don't specify their own. */
   nodeResources?: NodeResources;
-  /** Whether each node has a disk of its own, or only a directory on the host's. It is decided when the cluster is created. */
-  nodeStorage?: { kind: "disk" } | { kind: "directory"; reason: string };
+  /**
+   * Whether each node has a disk of its own, or only a directory on the host's. With "volumes", it has a directory, but each claim is a
+   * disk image, as with "disk". This is decided when the cluster is created.
+   */
+  nodeStorage?: { kind: "disk" } | { kind: "volumes" | "directory"; reason: string };
   /** Why Docker's containers run outside the cgroups of their nodes, if they do. */
   dockerCgroupProblem?: string;
   /** Undefined if the cluster uses Flotilla's etcd. */

@@ -62,10 +62,10 @@ export function ioctl(fd: number, request: number, argument: number | NodeJS.Typ
 /**
  * Creates a FIFO or a device file; see mknod(2).
  * @param mode the file's type, such as `S_IFIFO`, and its permissions, to which the umask applies
- * @param major less than 256, like `minor`
+ * @param major less than 4096
  */
 export function mknod(path: string, mode: number, major = 0, minor = 0): void {
-  libc.mknod(path, mode, (major << 8) | minor);
+  libc.mknod(path, mode, (minor >> 8) * 2 ** 20 + (major << 8) + (minor & 0xff)); // makedev(3)
 }
 
 const O_CLOEXEC = 0x80000;

@@ -1,14 +1,32 @@
 // The node contract for docker-compose.yml, and what Docker's own commands do to a node.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
+import { busyboxRootfs } from "../../support/images.ts";
 import { ok, run } from "../../support/run.ts";
-import { areReady, compose, kubectl, PROJECT, removeCluster, STARTUP_TIMEOUT_MS, startCluster } from "../compose/cluster.ts";
+import { areReady, compose, dir, kubectl, PROJECT, removeCluster, STARTUP_TIMEOUT_MS, startCluster } from "../compose/cluster.ts";
 import { type ContractCluster, commandsOf, connect, nodeContract, terminalCommand } from "./contract.ts";
 
 const FLOTILLA = `${PROJECT}_flotilla_1`;
 const WORKER = `${PROJECT}_worker_1`;
 const NETWORK = `${PROJECT}_default`;
+
+const DATABASE = `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: database}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 16Mi}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: database}
+spec:
+  terminationGracePeriodSeconds: 0
+  containers: [{name: app, image: "busybox:1", command: [sleep, "8888"], volumeMounts: [{name: data, mountPath: /data}]}]
+  volumes: [{name: data, persistentVolumeClaim: {claimName: database}}]
+`;
 
 const docker = (...args: string[]) => ok("docker", args);
 const contract: ContractCluster = {
@@ -18,7 +36,7 @@ const contract: ContractCluster = {
   inTerminal: (args, stdin) => run("docker", ["exec", "-i", FLOTILLA, "script", ...terminalCommand(["flotilla", ...args])], { stdin }),
   kubectl: (...args) => kubectl("--request-timeout=0", ...args),
 };
-const { node, component } = commandsOf(contract);
+const { flotilla, node, component } = commandsOf(contract);
 const becomes = (name: string, state: string | undefined) =>
   eventually(`${name} is ${state ?? "gone"}`, async () => (await node(name))?.state === state, STARTUP_TIMEOUT_MS);
 const isReachable = async () => (await connect(contract, "cp1", "worker1", 10)) === 0;
@@ -48,6 +66,24 @@ describe("nodes as containers", { concurrency: 1 }, () => {
   });
 
   nodeContract(contract);
+
+  test("a claim has its size, and loses exactly its unsynced writes in a power failure", async () => {
+    const inPod = (script: string) =>
+      eventually("the pod runs", async () => `${await kubectl("exec", "database", "--", "sh", "-c", script)}.`);
+    await docker("cp", busyboxRootfs(dir), `${FLOTILLA}:/tmp/rootfs`);
+    await flotilla("image", "add", "busybox:1", "--path", "/tmp/rootfs", "--env", "PATH=/bin");
+    writeFileSync(join(dir, "database.yaml"), DATABASE);
+    await kubectl("apply", "-f", join(dir, "database.yaml"));
+    assert.match(await inPod("dd if=/dev/zero of=/data/big bs=1M count=20 2>&1; rm /data/big"), /No space left on device/);
+
+    await inPod("echo kept > /data/before-shutdown");
+    for (const command of ["stop", "start"]) await flotilla(command, "worker1");
+    await inPod("echo kept | dd of=/data/synced conv=fsync; echo lost > /data/unsynced");
+    assert.match(await flotilla("kill", "worker1"), /only lost in the claims/);
+    await flotilla("start", "worker1", "--timeout", "600");
+    assert.equal(await inPod("cat /data/*"), "kept\nkept\n.");
+    await kubectl("delete", "-f", join(dir, "database.yaml"));
+  });
 
   test("network disconnect partitions a node, which keeps its address and its routes to pods and Services", async () => {
     const routes = async () => (await docker("exec", WORKER, "ip", "route", "show", "root", "10.0.0.0/8")).replace(/ dev eth\d+/g, "");

@@ -267,7 +267,7 @@ export class Daemon {
     validateSpec(spec);
     const errors = findings.filter(({ status }) => status === "error").map((finding) => ` ✗ ${formatFinding(finding)}`);
     if (errors.length > 0) throw new Error(`this host can't run the cluster:\n${errors.join("\n")}`);
-    spec.nodeStorage = await chooseNodeStorage(this.layout, spec, this.deps.log);
+    spec.nodeStorage = await chooseNodeStorage(this.layout, spec, this.deps.driver.kind, this.deps.log);
     checkResources(spec, thisHost(this.layout));
     await checkFlags(spec, this.deps.install, this.layout);
     claimSharedImages(this.layout);

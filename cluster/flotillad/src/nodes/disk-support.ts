@@ -2,9 +2,13 @@ import { mkdirSync, readFileSync, statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "@flotilla/base";
 import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
+import { createLoopDeviceFiles } from "@flotilla/linux/loop-device.ts";
 import { CommandError } from "@flotilla/process/command.ts";
 import { namespaceOf } from "@flotilla/process/proc.ts";
 import { allPids, inspect, NodeDisk, seesDirectory } from "@flotilla/supervisor";
+import type { Driver } from "./driver.ts";
+
+type NodeStorage = NonNullable<ClusterSpec["nodeStorage"]>;
 
 const GIB = 2 ** 30;
 /** Images are sparse. If the host's disk fills up, they fail with I/O errors, where a directory would only be full. */
@@ -22,15 +26,21 @@ export const defaultDisk_bytes = (layout: Layout): number =>
   Math.min(DEFAULT_DISK_BYTES_MAX, Math.max(FREE_BYTES_MIN, freeSpace_bytes(layout.state)));
 
 /** Decides whether the nodes of a new cluster get disks of their own, by mounting a small one. */
-export async function chooseNodeStorage(layout: Layout, spec: ClusterSpec, log: Logger): Promise<NonNullable<ClusterSpec["nodeStorage"]>> {
-  const reason = knownProblem(layout, spec) ?? (await mountProblem(layout, log));
-  return reason ? { kind: "directory", reason } : { kind: "disk" };
+export async function chooseNodeStorage(layout: Layout, spec: ClusterSpec, driver: Driver["kind"], log: Logger): Promise<NodeStorage> {
+  const reason = deviceProblem(driver) ?? hostProblem(layout, spec) ?? (await mountProblem(layout, log));
+  if (reason) return { kind: "directory", reason };
+  // flotillad writes a node's certificates and manifests, but can't see what is mounted in another container.
+  return driver === "containers" ? { kind: "volumes", reason: "the nodes are containers" } : { kind: "disk" };
 }
 
-function knownProblem(layout: Layout, spec: ClusterSpec): string | undefined {
+function deviceProblem(driver: Driver["kind"]): string | undefined {
   if (process.getuid?.() !== 0) return "loop devices need root";
   // A container's /dev is a copy, in which new loop devices don't appear.
-  if (!/^\S+ \/dev devtmpfs /m.test(readFileSync("/proc/self/mounts", "utf8"))) return "this container has no loop devices";
+  if (/^\S+ \/dev devtmpfs /m.test(readFileSync("/proc/self/mounts", "utf8"))) return undefined;
+  return driver === "containers" && createLoopDeviceFiles() ? undefined : "this container has no loop devices";
+}
+
+function hostProblem(layout: Layout, spec: ClusterSpec): string | undefined {
   if (freeSpace_bytes(layout.state) < FREE_BYTES_MIN) return `${dirname(layout.state)} had less than ${FREE_BYTES_MIN / GIB} GiB free`;
   if (spec.runtime === "docker" && !dockerSeesMounts(spec.dockerEndpoint)) return "the Docker daemon doesn't see this host's mounts";
   return undefined;
@@ -64,5 +74,6 @@ async function mountProblem(layout: Layout, log: Logger): Promise<string | undef
 /** Describes what a power failure can't do to this cluster's nodes, or returns undefined if it does everything. */
 export function powerFailureLimit({ nodeStorage, cloud }: ClusterSpec): string | undefined {
   if (nodeStorage?.kind === "disk") return cloud && "unsynced writes to cloud volumes were not lost";
+  if (nodeStorage?.kind === "volumes") return "unsynced writes were only lost in the claims of the default StorageClass";
   return `unsynced writes were not lost, because the node has no disk of its own${nodeStorage ? ` (${nodeStorage.reason})` : ""}`;
 }

@@ -17,6 +17,7 @@ import {
   setCgroupWeight,
   terminateProcess,
   unmountAll,
+  VolumeDisks,
 } from "@flotilla/supervisor";
 import { forgetConnections } from "./connections.ts";
 import type { Node } from "./node.ts";
@@ -36,6 +37,7 @@ export class Power {
   private readonly deps: { clock: Clock; log: Logger };
   private readonly supervised: readonly Supervised[];
   private readonly docker: Docker | undefined;
+  private readonly volumes: VolumeDisks;
   /** Serializes everything that mounts or unmounts the disk. */
   private readonly mutex = new Mutex();
   private diskCheck = { at_ms: 0, hasFailed: false };
@@ -48,6 +50,7 @@ export class Power {
     this.node = node;
     this.deps = deps;
     this.supervised = node.services.all;
+    this.volumes = new VolumeDisks(node.paths.root, deps);
     this.docker = node.config.docker && createDocker(node.config.docker.endpoint);
   }
 
@@ -165,12 +168,12 @@ export class Power {
       const isOn = victims.length > 0;
       // The order matters: a dying process closes its connections, and unmounting a container's root syncs the disk.
       if (isOn) await this.node.sandbox.setLink("down");
-      if (isOn) this.disk?.cutPower();
+      if (isOn) this.storage.cutPower();
       await Promise.all([Promise.allSettled(this.supervised.map((process) => process.stop(0))), this.killAll(victims)]);
       if (!isOn) return;
       await Promise.all([
         forgetConnections().catch((error) => this.deps.log.warn("peers may still see connections close", { error })),
-        this.disk?.remount(),
+        this.storage.remount(),
       ]);
     });
   }
@@ -199,7 +202,7 @@ export class Power {
     await Promise.all(this.supervised.map((process) => process.stop(STOP_GRACE_MS)));
     await Promise.all([this.terminateRemaining(STOP_GRACE_MS), this.eachContainer((docker, id) => docker.kill(id))]);
     await this.terminateRemaining(0);
-    await this.mutex.runExclusive(() => this.disk?.sync());
+    await this.mutex.runExclusive(() => this.storage.sync());
   }
 
   private async pause(): Promise<void> {
@@ -218,6 +221,11 @@ export class Power {
   private get disk(): NodeDisk | undefined {
     const { config, paths } = this.node;
     return config.disk && new NodeDisk(config.disk.image, paths.root, this.deps.log);
+  }
+
+  /** What loses unsynced writes in a power failure. A node's disk contains its volumes. */
+  private get storage(): NodeDisk | VolumeDisks {
+    return this.disk ?? this.volumes;
   }
 
   /** Finds the node's processes without reading its disk. Docker's containers are left to Docker. */

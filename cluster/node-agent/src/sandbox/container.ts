@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Clock, Logger } from "@flotilla/base";
+import { createLoopDeviceFiles } from "@flotilla/linux/loop-device.ts";
 import { run } from "@flotilla/process/command.ts";
 import type { ContainerSandbox } from "@flotilla/rpc/node";
 import { ContainerLink } from "./container-link.ts";
@@ -26,6 +27,7 @@ export class Container implements Sandbox {
   async setUp(): Promise<void> {
     if (this.isSetUp) return;
     await this.containerLink.configure({ addresses: this.config.addresses });
+    createLoopDeviceFiles(); // where this isn't allowed, flotillad has made volumes plain directories
     await run(["sh", "-eu"], { stdin: this.config.setupScript });
     this.isSetUp = true;
     // It follows the files by name, and retries those that don't exist yet.

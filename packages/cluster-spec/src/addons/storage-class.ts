@@ -7,6 +7,7 @@ import type { AddonConfig } from "./objects.ts";
  * A default class that users install overrides it, because the newest default wins.
  */
 export function standardStorageClass(config: Pick<AddonConfig, "nodesDir" | "image"> & Partial<Pick<AddonConfig, "spec">>): StorageClass {
+  const storage = config.spec?.nodeStorage?.kind;
   return {
     metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
     provisioner: "flotilla.dev/local-path",
@@ -15,7 +16,7 @@ export function standardStorageClass(config: Pick<AddonConfig, "nodesDir" | "ima
     parameters: {
       nodePath: config.spec?.multiHost ? "/var/lib/flotilla/volumes" : `${config.nodesDir}/$(NODE_NAME)/var/lib/volumes`,
       helperImage: config.image("kube-proxy"),
-      ...(config.spec?.nodeStorage?.kind === "disk" && { fsType: "ext4" }),
+      ...((storage === "disk" || storage === "volumes") && { fsType: "ext4" }),
     },
     reclaimPolicy: "Delete",
     volumeBindingMode: "WaitForFirstConsumer",
