@@ -29,7 +29,7 @@ export interface ResourceOptions<T extends KubeObject> {
   defaults?(obj: T): void;
   strategy?: Strategy<T>;
   selectableFields?: Record<string, (obj: T) => string>;
-  unselectable?(label: string): string;
+  unsupportedFieldMessage?(label: string): string;
 }
 
 export const ALL_VERBS: readonly Verb[] = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
@@ -63,7 +63,7 @@ export function defineResource<T extends KubeObject>(type: ResourceType<T>, opti
     defaults: options.defaults ?? (() => {}),
     strategy: options.strategy ?? {},
     selectableFields: options.selectableFields ?? {},
-    ...(options.unselectable ? { unselectable: options.unselectable } : {}),
+    ...(options.unsupportedFieldMessage ? { unsupportedFieldMessage: options.unsupportedFieldMessage } : {}),
   };
 }
 

@@ -81,7 +81,7 @@ export interface Strategy<T = any> extends UpdateStrategy<T> {
    * Returns whether upstream stores this new object without some defaults. Reads show them immediately, but the first update persists them
    * even if it is otherwise a no-op, which causes a watch event.
    */
-  isCompletedByUpdate?(obj: T): boolean;
+  hasUnpersistedDefaults?(obj: T): boolean;
   /** Returns whether upstream persists this update even if nothing visible to clients changes, which causes a watch event. */
   isAlwaysWritten?(obj: T): boolean;
   /** Whether the fields of the spec have no field managers, since no update can change them. */
@@ -255,7 +255,7 @@ export interface ResourceDefinition<T extends KubeObject = any> {
   /** Functions that read the fields which a fieldSelector may name, besides metadata.name and metadata.namespace. */
   readonly selectableFields: Readonly<Record<string, (obj: T) => string>>;
   /** Returns the error message for an unsupported field in a fieldSelector, if the kind has a custom one. */
-  unselectable?(label: string): string;
+  unsupportedFieldMessage?(label: string): string;
 }
 
 /** All kinds that a server serves. Custom resources can be added and removed while it runs. */

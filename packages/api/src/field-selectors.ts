@@ -71,7 +71,7 @@ function readerOf(def: ResourceDefinition, label: string): Term["read"] {
   // Kinds without their own selectable fields use a default set that includes the namespace, even if they are cluster-scoped.
   if (label === "metadata.namespace" && (def.namespaced || !hasOwnList)) return (obj) => obj.metadata.namespace ?? "";
   const problem = hasOwnList
-    ? (def.unselectable?.(label) ?? `field label not supported: ${label}`)
+    ? (def.unsupportedFieldMessage?.(label) ?? `field label not supported: ${label}`)
     : `${JSON.stringify(label)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
   throw apiError("BadRequest", problem);
 }

@@ -40,12 +40,12 @@ function runBlock(block: string, at: string, run: (command: Command) => string):
   if (head < 0) return block.trim();
   const command = parse(lines[head]!, at);
   const actual = run(command).trimEnd() || "ok";
-  const rule = lines.indexOf("----");
+  const separator = lines.indexOf("----");
   const expected =
-    rule < 0
+    separator < 0
       ? ""
       : lines
-          .slice(rule + 1)
+          .slice(separator + 1)
           .join("\n")
           .trimEnd();
   if (!process.env["UPDATE_TESTDATA"] && actual !== expected) {

@@ -1,6 +1,6 @@
 // Replays the recorded sessions with the real kubectl, in all versions that kubectlVersions() returns. Each session has its own namespace
 // in a cluster with the process runtime. Sessions run concurrently, but the versions of one session run sequentially, because some of its
-// objects are cluster-scoped. KUBECTLS=own uses our kubectl (learn/kubectl), whose output must match the newest real one. UPDATE_TESTDATA=1
+// objects are cluster-scoped. KUBECTLS=builtin uses our kubectl (learn/kubectl), whose output must match the newest real one. UPDATE_TESTDATA=1
 // overwrites the recorded output; review the diff afterwards.
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -76,8 +76,8 @@ async function check(cluster: TestCluster, name: string, version: string): Promi
 async function playSession(cluster: TestCluster, version: string, steps: readonly Step[]): Promise<string[]> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
   // kubectl edit writes changes that could not be saved to a temporary file.
-  const programs = version === "own" ? builtinKubectl(dir) : dirname(kubectl(version));
-  const env = { ...cluster.environment, ...SHORT_GO_COMMAND, PATH: `${programs}:${process.env["PATH"]}`, TMPDIR: dir };
+  const binDir = version === "builtin" ? builtinKubectl(dir) : dirname(kubectl(version));
+  const env = { ...cluster.environment, ...SHORT_GO_COMMAND, PATH: `${binDir}:${process.env["PATH"]}`, TMPDIR: dir };
   try {
     await cluster.createNamespace();
     const outputs: string[] = [];

@@ -65,7 +65,7 @@ const GOOD: Record<string, string> = {
     b 2 3 get x 1 @2
     a 4 5 delete x 1 @3
     b 6 7 get x - @3`,
-  "a read beside a write sees either": `
+  "a read concurrent with a write sees either": `
     a 0 9 put x 1
     b 1 2 get x -
     c 3 4 get x 1`,
@@ -150,7 +150,7 @@ const BAD: Record<string, string> = {
   "a read at a revision before the write it follows": `
     a 0 1 put x 1 @5
     b 2 3 get x 1 @4`,
-  "a version with another revision than the write": `
+  "a read whose mod_revision is not that of the write": `
     a 0 1 put x 1 @5
     b 2 3 get x 1 ~4 @5`,
 };
@@ -185,7 +185,7 @@ test("a transaction on two keys connects their histories", () => {
 });
 
 /** Generates a linearizable history. Each operation takes effect at some point between its call and its return. */
-function generate(seed: number, count: number, clients: number, unknownShare: number): Op[] {
+function generate(seed: number, count: number, clients: number, indeterminateRate: number): Op[] {
   const random = seededRandom(seed);
   const free = Array.from({ length: clients }, () => 0);
   const planned = Array.from({ length: count }, (_, i) => {
@@ -193,7 +193,7 @@ function generate(seed: number, count: number, clients: number, unknownShare: nu
     const call = free[client]! + random.next();
     const effect = call + random.next() * 5;
     free[client] = effect + random.next() * 5;
-    return { client, call, effect, return: free[client]!, id: i, lost: random.next() < unknownShare };
+    return { client, call, effect, return: free[client]!, id: i, lost: random.next() < indeterminateRate };
   });
   let value: string | null = null;
   let mod = 0;

@@ -26,10 +26,10 @@ export interface Session extends CtlDeps {
   format: Format;
 }
 
-/** Adds a command that calls etcd. `work` gets its arguments and options. */
+/** Adds a command that calls etcd. `handler` gets its arguments and options. */
 export type Add = (
   parent: Command,
   usage: string,
   summary: string,
-  work: (session: Session, args: string[], options: OptionValues) => Promise<void>,
+  handler: (session: Session, args: string[], options: OptionValues) => Promise<void>,
 ) => Command;

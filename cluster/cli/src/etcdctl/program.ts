@@ -26,7 +26,7 @@ const GLOBAL: [flags: string, help: string, value?: string][] = [
 /** A client for any server with etcd's v3 API. Its commands, options and output match upstream's etcdctl. */
 export function createProgram(deps: CtlDeps): Command {
   const program = new Command("etcdctl").description("A simple command line client for etcd3.");
-  const add: Add = (parent, usage, summary, work) => {
+  const add: Add = (parent, usage, summary, handler) => {
     const command = parent.command(usage).summary(summary).description(summary);
     for (const [flags, help, value] of GLOBAL) {
       const option = new Option(flags, help).default(value);
@@ -43,7 +43,7 @@ export function createProgram(deps: CtlDeps): Command {
         timeout_ms: timeoutOf(options["commandTimeout"]),
       });
       try {
-        await work({ ...deps, client, format: options["writeOut"] as Format }, command.args, options);
+        await handler({ ...deps, client, format: options["writeOut"] as Format }, command.args, options);
       } finally {
         client.close();
       }

@@ -42,7 +42,7 @@ export const resourceSlices = defineResource(ResourceSlices, {
       errors.insert(found, ({ field }) => !/^(metadata|spec\.driver|spec\.pool)/.test(field));
     },
   },
-  unselectable: (label) => `field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: ${label}`,
+  unsupportedFieldMessage: (label) => `field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: ${label}`,
   selectableFields: {
     "spec.nodeName": ({ spec }) => spec?.nodeName ?? "",
     "spec.driver": ({ spec }) => spec?.driver ?? "",

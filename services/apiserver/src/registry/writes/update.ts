@@ -160,8 +160,8 @@ async function attemptUpdate(
   const isSame =
     equalIgnoringTimestamps(object, entry.object) ||
     (hasUnset && equalIgnoringTimestamps(withoutUnset(def, object), withoutUnset(def, entry.object)));
-  const isCompleted = stored.isFirst && def.strategy.isCompletedByUpdate?.(old) === true;
-  const mustBeWritten = stored.stale || isCompleted || def.strategy.isAlwaysWritten?.(object) === true;
+  const persistsDefaults = stored.isFirst && def.strategy.hasUnpersistedDefaults?.(old) === true;
+  const mustBeWritten = stored.stale || persistsDefaults || def.strategy.isAlwaysWritten?.(object) === true;
   if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
   const result = await writeObject(ctx, def, object, { stored, old, reservation, mayDropManagers: !applied, draft });
   if (!result.ok) return { newer: result.current };

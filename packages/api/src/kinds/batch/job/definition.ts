@@ -31,12 +31,12 @@ export const jobs = defineResource(Jobs, {
     deletionWarning:
       "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning",
     prepareForCreate: generateSelector,
-    isCompletedByUpdate: hasOnlyGeneratedLabels,
+    hasUnpersistedDefaults: hasOnlyGeneratedLabels,
     validate: validateJob,
     validateUpdate: validateJobUpdate,
     warnings: (job, old) => [...podNameWarnings(job, old), ...jobSpecWarnings(job, old, job.spec, "spec")],
   },
-  unselectable: (label) => `field label ${JSON.stringify(label)} not supported for Job`,
+  unsupportedFieldMessage: (label) => `field label ${JSON.stringify(label)} not supported for Job`,
   selectableFields: { "status.successful": (job) => String(job.status?.succeeded ?? 0) },
 });
 

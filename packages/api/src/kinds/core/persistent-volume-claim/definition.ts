@@ -32,7 +32,7 @@ export const persistentVolumeClaims = defineResource<PersistentVolumeClaim>(Pers
       alignSources(claim);
     },
     // The phase is a default.
-    isCompletedByUpdate: () => true,
+    hasUnpersistedDefaults: () => true,
     validateCreate: validateClaim,
     validateUpdate(claim, old, errors) {
       validateClaim(claim, errors, old);
