@@ -220,9 +220,14 @@ export class TestCluster {
     );
   }
 
+  /** Saves the logs, in case a test has failed. `destroy` does it too. */
+  keepLogs(): Promise<void> {
+    return keepLogs((program, args) => run(program, args, { env: this.environment }));
+  }
+
   /** Deletes the cluster, even if `flotilla down` fails, so that a failed test leaves nothing behind. */
   async destroy(): Promise<void> {
-    await keepLogs((program, args) => run(program, args, { env: this.environment }));
+    await this.keepLogs();
     await this.tryFlotilla(["down"]);
     if (this.hasOwnDisk) await ok("umount", ["--lazy", this.stateDir]);
     rmSync(this.home, { recursive: true, force: true });

@@ -33,8 +33,8 @@ const coins = cluster.within("coins");
 const LEASES = "{leader-elect-lease-duration: 15s, leader-elect-renew-deadline: 10s}";
 
 /**
- * Killed control plane components restart after a second, instead of backing off for up to five minutes. Pods are evicted from a dead node
- * after 10 seconds instead of 30.
+ * Killed control plane components restart after a second, instead of backing off for up to five minutes. Pods tolerate a NotReady node for
+ * upstream's five minutes, because on an overloaded host a kubelet misses the short deadline of `failover: fast`.
  */
 const CONFIG = `
 kind: Cluster
@@ -42,7 +42,7 @@ apiVersion: flotilla.dev/v1alpha1
 runtime: docker
 failover: fast
 flags:
-  apiServer: {default-not-ready-toleration-seconds: 10, default-unreachable-toleration-seconds: 10}
+  apiServer: {default-not-ready-toleration-seconds: 300, default-unreachable-toleration-seconds: 300}
   controllerManager: ${LEASES}
   scheduler: ${LEASES}
 nodes:
@@ -89,6 +89,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
 
   test("down leaves nothing behind", async () => {
     const pids = (await cluster.status()).components.map((c) => c.pid);
+    await cluster.keepLogs();
     await cluster.flotilla(["down"]);
     const containers = await ok("docker", ["ps", "-aq", "--filter", `label=flotilla.cluster=${cluster.name}`]);
     assert.equal(containers.trim(), "");

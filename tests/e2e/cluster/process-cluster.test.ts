@@ -84,6 +84,7 @@ function suite(uid: number | undefined): void {
 
   test("down leaves nothing behind, with pods still running", async () => {
     const pids = (await cluster.status()).components.map((c) => c.pid);
+    await cluster.keepLogs();
     await cluster.flotilla(["down"]);
     assert.deepEqual(pids.filter(isAlive), [], "processes are still there");
     assert.equal(existsSync(join(cluster.home, "state", cluster.name)), false, "the state directory is still there");

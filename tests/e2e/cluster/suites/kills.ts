@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import type { Pod, Stored } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
 import type { TestCluster } from "../../../support/cluster.ts";
 import { BUSYBOX } from "../../../support/images.ts";
@@ -86,6 +87,7 @@ export function killsSuite(cluster: TestCluster): void {
     const pods = await cluster.json("get", "pods", "-l", "app=worker");
     const victim: string = pods.items[0].spec.nodeName;
     const checks = await observePowerFailure(cluster, BUSYBOX, victim, victim === "worker1" ? "worker2" : "worker1");
+    await shortenTolerations(cluster, victim);
     await cluster.flotilla(["kill", victim]);
     await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready=Unknown", "--timeout=5m");
     assert.match(await cluster.kubectl("get", "nodes"), new RegExp(`${victim}\\s+NotReady`));
@@ -134,4 +136,24 @@ export function killsSuite(cluster: TestCluster): void {
     url = (await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])).trim();
     await eventually("the page counts again", async () => (await hashes(url)) > 0, 300_000);
   });
+}
+
+/** Lets the pods on a node be evicted ten seconds after it has failed. Those that tolerate that forever stay. */
+async function shortenTolerations(cluster: TestCluster, node: string): Promise<void> {
+  const { items } = await cluster.json("get", "pods", "--all-namespaces", `--field-selector=spec.nodeName=${node}`);
+  for (const { metadata, spec } of items as Stored<Pod>[]) {
+    if (metadata.deletionTimestamp || !spec.tolerations?.some((each) => each.tolerationSeconds)) continue;
+    const tolerations = spec.tolerations.map((each) => (each.tolerationSeconds ? { ...each, tolerationSeconds: 10 } : each));
+    const patch = JSON.stringify({ spec: { tolerations } });
+    const { code, stderr } = await cluster.tryQuick([
+      "patch",
+      "pod",
+      metadata.name,
+      `--namespace=${metadata.namespace}`,
+      "--type=merge",
+      "-p",
+      patch,
+    ]);
+    assert.ok(code === 0 || /NotFound/.test(stderr), stderr);
+  }
 }
