@@ -149,6 +149,11 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
 
   test("after the host's disk was full, the nodes recover with all synced writes", async () => {
     await shell(cluster, "writer", "echo synced | dd of=/data/file conv=fsync");
+    // Otherwise the space of the files that earlier tests have deleted would reach the host later, and make room again.
+    for (const node of ["cp1", "worker1", "worker2"]) {
+      await diskOf(node).sync();
+      await ok("fstrim", [join(state, "nodes", node)]);
+    }
     const ballast = join(cluster.stateDir, "ballast");
     const { bavail, bsize } = statfsSync(cluster.stateDir);
     await ok("fallocate", ["--length", String(bavail * bsize - 20 * MIB), ballast]);
