@@ -121,6 +121,7 @@ describe("nodes as containers", { concurrency: 1 }, () => {
     await compose("restart", "flotilla");
     await eventually("it is healthy", async () => (await healthOf(FLOTILLA)) === "healthy", STARTUP_TIMEOUT_MS);
     assert.deepEqual(await component("kubelet-cp1"), before);
+    assert.doesNotMatch(await compose("logs", "flotilla"), /Warning: subnets/);
   });
 
   test("scaling adds and removes nodes, but a stopped container keeps its node", async () => {

@@ -9,7 +9,7 @@ import { allRangesOf, type ClusterSpec, gatewayOf, type Layout, type Network } f
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
-import { routedRanges, tunError } from "../egress/index.ts";
+import { overlapsAny, routedRanges, tunError } from "../egress/index.ts";
 import { findBinary } from "../nodes/index.ts";
 import { KNOWN_BINARIES } from "./binaries.ts";
 import { type CgroupFacts, type HostFacts, type KernelModule, type NamespaceFacts, type PortFacts, SYSCTLS } from "./facts.ts";
@@ -43,15 +43,15 @@ export async function inspectHost({ layout, spec, path, bindAddress, isRunning, 
     selinux: enforce === undefined ? "disabled" : enforce === "1" ? "enforcing" : "permissive",
     cgroups: inspectCgroups(),
     docker,
-    routes: routes.filter((route) => !gatewayRoutes(spec.network).includes(route)),
+    routes: routes.filter((route) => !overlapsAny(route, ownRanges(spec.network))),
     ports,
     availableMemory_bytes: Math.min(freemem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
     disk: inspectDisk(layout.state),
   };
 }
 
-/** Under Docker Compose, this network namespace is the cluster's gateway. Returns the routes that it then has. */
-function gatewayRoutes(network: Network): string[] {
+/** Under Docker Compose, this network namespace is the cluster's gateway. Returns the ranges in which it then has addresses and routes. */
+function ownRanges(network: Network): string[] {
   const isGateway = networkInterfaces()["lo"]?.some(({ address }) => address === gatewayOf(network, "IPv4"));
   return isGateway ? allRangesOf(network) : [];
 }
