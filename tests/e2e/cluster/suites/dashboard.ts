@@ -7,6 +7,7 @@ import {
   type ExperimentReport,
   type ExperimentRun,
   type Explanation,
+  entriesOf,
   type Frame,
   type Outcome,
   type Table,
@@ -70,6 +71,12 @@ export function dashboardSuite(cluster: TestCluster): void {
       "both run again",
       () => seen("process-started", `process/${leader.node}/etcd`) && seen("process-started", `process/${server.node}/kube-apiserver`),
     );
+  });
+
+  test("the dashboard knows the port on which its links open Services", async () => {
+    const port = (await cluster.status()).config?.servicesPort;
+    assert.ok(port);
+    await eventually("it is in the cluster's entry", () => [...entriesOf(table, "cluster")][0]?.[1].servicesPort === port);
   });
 
   test("a request is traced from kubectl to the endpoints of its Service", async () => {
