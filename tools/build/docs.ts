@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { experimentJsonSchema } from "../../chaos/runner/src/experiment/read.ts";
 import { ROOT } from "../lib/repository.ts";
 import type { Files } from "./dashboard.ts";
 import { writeIfChanged } from "./files.ts";
@@ -31,7 +32,8 @@ export async function docsFiles(bundler: Bundler, base: string): Promise<Files> 
     await build(join(ROOT, "docs"), { base, outDir, rollupOptions: { plugins: [recordInputs] } });
     const entries = readdirSync(outDir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
     const paths = entries.map((entry) => join(entry.parentPath, entry.name)).sort();
-    return new Map(paths.map((path) => [relative(outDir, path), readFileSync(path)]));
+    const files: Files = new Map(paths.map((path) => [relative(outDir, path), readFileSync(path)]));
+    return files.set("experiment.schema.json", experimentJsonSchema());
   } finally {
     rmSync(outDir, { recursive: true, force: true });
   }

@@ -7,6 +7,7 @@ import { type BaseDeps, runMain } from "@flotilla/process";
 import { connectApi, createChaos, createChaosController } from "./app.ts";
 import { findApps } from "./create/app.ts";
 import { AnswerError, create, type FlagValues, type Prompt } from "./create/wizard.ts";
+import { experimentJsonSchema } from "./experiment/read.ts";
 import { compare, type Result } from "./report/compare.ts";
 import { comparePage } from "./report/compare-page.ts";
 import { readReports } from "./reports/files.ts";
@@ -71,6 +72,9 @@ async function createExperiment(
   print(`${note}Wrote ${path}. Run it with: ${command} ${path}\n`);
 }
 
+/** The schema is larger than a pipe's buffer, so the process must not exit before it is written. */
+const printSchema = () => new Promise<void>((resolve) => process.stdout.write(experimentJsonSchema(), () => resolve()));
+
 /** Runs a command that needs no cluster, and exits. */
 async function runAndExit(work: () => void | Promise<void>): Promise<never> {
   try {
@@ -93,6 +97,7 @@ await runMain(
     "list-reports": { type: "bool", default: false, help: "list previous reports instead of running experiments" },
     open: { type: "bool", default: false, help: "with --list-reports: open the latest HTML report in the browser" },
     json: { type: "bool", default: false, help: "with --list-reports: print them as JSON" },
+    schema: { type: "bool", default: false, help: "print the JSON Schema of experiment files instead of running one" },
     new: { type: "bool", default: false, help: "create an experiment file instead of running one" },
     experiment: { type: "string", default: "", help: "with --list-reports and --new: the name of the experiment" },
     output: { type: "string", default: "", help: "with --new: the file to write" },
@@ -116,6 +121,7 @@ await runMain(
   async (flags, deps) => {
     if (flags.compare.length > 0) return runAndExit(() => compareReports(flags.compare, flags["report-dir"], deps));
     if (flags["list-reports"]) return runAndExit(() => showReports(flags["report-dir"], flags.experiment, flags.open, flags.json));
+    if (flags.schema) return runAndExit(printSchema);
     if (flags.new) {
       const { experiment: name, target, action, for: duration, load, recovery, namespace, app, path, gap } = flags;
       const answers = { name, target, action, duration, load, recovery, namespace, app, path, gap };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
-import { readExperiment } from "./read.ts";
+import { experimentJsonSchema, readExperiment } from "./read.ts";
 
 const EXAMPLES = join(import.meta.dirname, "../../../../examples/chaos");
 
@@ -29,6 +29,23 @@ const experiment = (templates: object[], spec: object = {}) =>
 
 const podChaos = { action: "pod-kill", mode: "one", selector: {} };
 const kill = { name: "a", templateType: "PodChaos", podChaos };
+const task = (container: object) => ({ name: "a", templateType: "Task", task: { container } });
+
+test("a task's container keeps its fields, and quantities may be numbers", () => {
+  const container = { name: "c", image: "busybox", resources: { limits: { cpu: 0.5, memory: "1Gi" } } };
+  assert.deepEqual(readExperiment(experiment([task(container)]), "x.yaml").spec.faults.templates[0]?.task, { container });
+});
+
+test("the JSON Schema closes every object, and has no extensions of Kubernetes", () => {
+  const text = experimentJsonSchema();
+  assert.doesNotMatch(text, /"x-kubernetes-/);
+  const schema = JSON.parse(text, (_key, value) => {
+    if (value?.type === "object" && value.properties) assert.equal(value.additionalProperties, false, value.description);
+    return value;
+  });
+  const { task } = schema.properties.spec.properties.faults.properties.templates.items.properties;
+  assert.deepEqual(task.properties.container.properties.args, { type: "array", items: { type: "string" } });
+});
 
 test("omitted fields are defaulted", () => {
   const { spec } = readExperiment(experiment([kill]), "x.yaml");
@@ -41,7 +58,11 @@ test("omitted fields are defaulted", () => {
 });
 
 const WRONG: [string, string, RegExp][] = [
-  ["an unknown field", experiment([{ ...kill, podChaos: { ...podChaos, sort: 1 } }]), /podChaos\.sort: Forbidden: unknown field/],
+  ["an unknown field", experiment([{ ...kill, podChaos: { ...podChaos, sort: 1 } }]), /podChaos\.sort: Forbidden: unknown field; allowed fields: action, containerNames, gracePeriod, mode, .*selector, value$/],
+  ["a misspelled field", experiment([kill], { expects: {} }), /spec\.expects: Forbidden: unknown field \(did you mean "expect"\?\); allowed/],
+  ["a namespace, which would be ignored,", experiment([kill]).replace('"name":"x"', '"name":"x","namespace":"y"'), /metadata\.namespace: Forbidden: unknown field; allowed fields: name$/],
+  ["an unknown field in a task's container", experiment([task({ env: [{ name: "A", val: "b" }] })]), /container\.env\[0\]\.val: Forbidden: unknown field; allowed fields: name, value, valueFrom$/],
+  ["a wrong type in a task's container", experiment([task({ command: "ls" })]), /container\.command in body must be of type array/],
   ["a missing template", experiment([{ name: "b", templateType: "Suspend", deadline: "1s" }]), /spec\.faults\.entry: Not found: "a"/],
   [
     "a fault without end",

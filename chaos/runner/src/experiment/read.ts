@@ -1,11 +1,14 @@
 import { FieldErrors } from "@flotilla/api";
-import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
+import { ConfigFileError, editorSchema, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { validateWorkflow } from "../flow/validate.ts";
 import { EXPERIMENT_SCHEMA } from "./schema.ts";
 import type { Experiment, Load, Probe } from "./types.ts";
 
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
 const LOADS = ["api", "http", "etcd"] as const;
+
+/** The JSON Schema of experiment files, for editors. */
+export const experimentJsonSchema = (): string => `${JSON.stringify(editorSchema("Flotilla experiment", EXPERIMENT_SCHEMA))}\n`;
 
 /** Parses and validates an experiment file. @param name of the file, for messages @throws ConfigFileError with all validation errors */
 export function readExperiment(text: string, name: string): Experiment {

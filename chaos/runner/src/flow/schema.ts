@@ -1,7 +1,7 @@
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
 import { forbids, requires } from "../kinds/rules.ts";
-import { choice, described, duration, list, object, text, textMap, texts } from "../kinds/schema.ts";
+import { builtInType, choice, described, duration, list, object, text, textMap, texts } from "../kinds/schema.ts";
 
 const count = (minimum: number, value: number, maximum?: number): JsonSchema => ({
   type: "integer",
@@ -9,8 +9,6 @@ const count = (minimum: number, value: number, maximum?: number): JsonSchema => 
   default: value,
   ...(maximum === undefined ? {} : { maximum }),
 });
-/** The API server validates these fields when the pod is created. */
-const anyObject: JsonSchema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 
 export const STATUS_CHECK: JsonSchema = object(
   {
@@ -115,8 +113,8 @@ export const STEP_FIELDS: Record<string, JsonSchema> = {
     "For `Task`: a pod that runs to completion. It must exit with 0, unless a conditional branch handles the failure.",
     object(
       {
-        container: described("The pod's container, as in a pod spec.", anyObject),
-        volumes: described("The pod's volumes, as in a pod spec.", list(anyObject)),
+        container: described("The pod's container, as in a pod spec.", builtInType("core/v1.Container")),
+        volumes: described("The pod's volumes, as in a pod spec.", list(builtInType("core/v1.Volume"))),
         labels: described("The pod's labels.", textMap),
       },
       ["container"],

@@ -117,6 +117,14 @@ function experimentCommands(chaos: Command, context: Context): void {
         ...promptFlags.flatMap((name) => (options[name] === undefined ? [] : [`--${name}=${options[name]}`])),
       ]);
     });
+
+  chaos
+    .command("schema")
+    .summary("Print the JSON Schema of experiment files")
+    .description("Prints the JSON Schema of experiment files, with which editors complete and check their fields.")
+    .action(async () => {
+      process.exitCode = await runChaos(context.hostEnv.dist, ["--schema"]);
+    });
 }
 
 function reportCommands(chaos: Command, context: Context): void {

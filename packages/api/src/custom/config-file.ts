@@ -1,9 +1,13 @@
 import { parse } from "yaml";
 import { FieldErrors } from "../field-error.ts";
 import { KUBERNETES_YAML } from "../yaml.ts";
+import { expandBuiltInTypes } from "./built-in-types.ts";
 import { defaultObject, pruneObject } from "./prune.ts";
 import { type JsonSchema, structuralOf } from "./structural.ts";
+import { reportUnknownFields } from "./unknown-fields.ts";
 import { validateValue } from "./validate.ts";
+
+export { editorSchema } from "./editor-schema.ts";
 
 /** An invalid configuration file. The message lists every error with its field path. */
 export class ConfigFileError extends Error {
@@ -24,13 +28,12 @@ export function readConfigFile<T>(text: string, schema: JsonSchema, what: string
   const errors = new FieldErrors();
   const document = parseObject(text, errors);
   if (document) {
-    const structural = structuralOf(schema);
-    // Pruning allows `metadata` because every resource has it, but most configuration files have none.
-    const noMetadata = document["metadata"] !== undefined && !structural.properties.has("metadata");
-    const unknown = [...(noMetadata ? ["metadata"] : []), ...pruneObject(structural, document).unknown];
-    for (const path of unknown) errors.forbidden(path, "unknown field");
+    const complete = expandBuiltInTypes(schema);
+    const structural = structuralOf(complete);
+    reportUnknownFields(structural, document, "", errors);
+    pruneObject(structural, document); // also removes nulls
     defaultObject(structural, document);
-    validateValue(schema, document, "", errors);
+    validateValue(complete, document, "", errors);
   }
   if (!errors.empty) throw new ConfigFileError(what, errors);
   return document as T;

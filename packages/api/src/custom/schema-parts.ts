@@ -1,6 +1,8 @@
 /** Shorthands for writing the schemas of configuration files and custom resources. */
 import type { JsonSchema } from "./structural.ts";
 
+export { builtInType } from "./built-in-types.ts";
+
 export const object = (properties: Record<string, JsonSchema>, required: string[] = []): JsonSchema => ({
   type: "object",
   properties,
