@@ -33,7 +33,7 @@ export async function docsFiles(bundler: Bundler, base: string): Promise<Files> 
     const entries = readdirSync(outDir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
     const paths = entries.map((entry) => join(entry.parentPath, entry.name)).sort();
     const files: Files = new Map(paths.map((path) => [relative(outDir, path), readFileSync(path)]));
-    return files.set("experiment.schema.json", experimentJsonSchema());
+    return files.set("experiment.schema.json", Buffer.from(experimentJsonSchema()));
   } finally {
     rmSync(outDir, { recursive: true, force: true });
   }
