@@ -9,6 +9,7 @@ import { FaultAgent } from "./faults/fault-agent.ts";
 import { LocalFaults } from "./faults/fault-host.ts";
 import { createNodeFault } from "./faults/node-faults.ts";
 import { serveExec } from "./node/exec.ts";
+import { execInPod } from "./node/exec-in-pod.ts";
 import { listeningPods } from "./node/listening.ts";
 import { type AgentDeps, Node } from "./node/node.ts";
 import { signalTarget } from "./node/signals.ts";
@@ -74,6 +75,7 @@ export class Agent {
       signal: unaryHandler(async (request) => ({ processes: await signalTarget(this.require().node, clock, request) })),
       exec: (stream) => serveExec(stream, () => this.runningNode(), clock),
       listening: unaryHandler(async ({ pods }) => ({ pods: await listeningPods(this.require().node.runtime, pods) })),
+      execInPod: unaryHandler((request) => execInPod(this.runningNode().runtime, request)),
       warmUp: unaryHandler(() => done(this.require().faultAgent.prepare())),
       prepareFault: unaryHandler((fault) => this.require().faults.prepare(fault)),
       applyFault: unaryHandler((fault) => this.require().faults.apply(fault)),

@@ -1,6 +1,8 @@
 import { FieldErrors } from "@flotilla/api";
 import { ConfigFileError, editorSchema, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { validateWorkflow } from "../flow/validate.ts";
+import { roleReferences } from "../kinds/roles.ts";
+import { validateRoles } from "../roles/schema.ts";
 import { EXPERIMENT_SCHEMA } from "./schema.ts";
 import type { Experiment, Load, Probe } from "./types.ts";
 
@@ -18,6 +20,7 @@ export function readExperiment(text: string, name: string): Experiment {
   validateRequests(steadyState, PROBES, "spec.steadyState", errors);
   validateRequests(load, LOADS, "spec.load", errors);
   validateWorkflow(faults, "spec.faults", errors, { faultsNeedEnd: true });
+  validateRoleNames(experiment, errors);
   if (expect.linearizable && !load.some(({ etcd }) => etcd)) {
     errors.required("spec.load", "spec.expect.linearizable needs a load with `etcd`");
   }
@@ -35,6 +38,14 @@ export function readExperiment(text: string, name: string): Experiment {
   });
   if (!errors.empty) throw new ConfigFileError(name, errors);
   return experiment;
+}
+
+function validateRoleNames({ spec }: Experiment, errors: FieldErrors): void {
+  validateRoles(spec.roles, "spec.roles", errors);
+  const defined = spec.roles.map(({ name }) => name);
+  for (const { name, path } of roleReferences(EXPERIMENT_SCHEMA["properties"].spec, spec, "spec")) {
+    if (!defined.includes(name)) errors.invalid(path, name, `must name a role; spec.roles has ${defined.join(", ") || "none"}`);
+  }
 }
 
 function validateRequests(list: readonly (Probe | Load)[], fields: readonly string[], path: string, errors: FieldErrors): void {

@@ -1,6 +1,7 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { WORKFLOW } from "../flow/schema.ts";
 import { choice, described, duration, list, object, text, texts } from "../kinds/schema.ts";
+import { ROLE } from "../roles/schema.ts";
 
 const port: JsonSchema = { type: "integer", minimum: 1, maximum: 65535 };
 const withDefault = (schema: JsonSchema, value: unknown): JsonSchema => ({ ...schema, default: value });
@@ -175,6 +176,10 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
           load: described(
             "Requests that are sent at a fixed rate throughout the run. Each load sets exactly one of `api`, `http` and `etcd`.",
             withDefault(list(load), [{ name: "writes", api: { verb: "write" } }]),
+          ),
+          roles: described(
+            "Roles that move between pods, such as a database's primary. Faults can target them, and reports show who held them. Each sets exactly one of `command`, `lease` and `service`.",
+            withDefault({ ...list(ROLE), maxItems: 20 }, []),
           ),
           faults: described("The faults to inject, as the spec of a Chaos Mesh Workflow.", WORKFLOW),
           expect: described("Limits that every run must meet. Times count from the first fault.", withDefault(expectations, {})),

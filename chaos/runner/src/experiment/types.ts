@@ -1,4 +1,5 @@
 import type { Workflow } from "../flow/types.ts";
+import type { Role } from "../roles/schema.ts";
 
 /** An experiment file (kind Experiment of flotilla.dev/v1alpha1) after defaulting. See docs/guides/chaos.md. */
 export interface Experiment {
@@ -8,6 +9,7 @@ export interface Experiment {
     /** What must hold before the fault, and again after it. */
     steadyState: Probe[];
     load: Load[];
+    roles: Role[];
     faults: Workflow;
     expect: Expectations;
     abortWhen?: { failingFor: string; probes?: string[] };

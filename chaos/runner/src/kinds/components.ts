@@ -1,6 +1,7 @@
 import type { Pod, Stored } from "@flotilla/api";
 import type { Component, PodRef } from "@flotilla/rpc/control";
 import { type FaultContext, type Hits, NOTHING_HIT, NoTargetError, type SelectorKey } from "./fault-kind.ts";
+import { filterByRole, resolvedRole, rolesOf } from "./roles.ts";
 import type { Choice, PodSelector } from "./selector.ts";
 import { choose, namespacesOf, selectPods } from "./selector.ts";
 
@@ -30,9 +31,7 @@ export function podTargets(
   const components = new Map(context.components.map((component) => [component.name, component]));
   const componentOf = ({ metadata }: Stored<Pod>) => (metadata.namespace === "kube-system" ? components.get(metadata.name) : undefined);
   const labelled = context.pods.map((pod) => (componentOf(pod)?.leader ? withLabel(pod, LEADER_LABEL, "true") : pod));
-  const selected = context.chosen
-    ? chosenPods(targets.selector, context, key)
-    : selectPods(labelled, context.nodes, targets.selector, context.namespace);
+  const selected = context.chosen ? chosenPods(targets.selector, context, key) : matchingPods(labelled, targets.selector, context);
   // A component's pod status may be stale, since a previous fault may have hit the API server.
   const usable = phase
     ? selected.filter((pod) => componentOf(pod) || (pod.status?.phase === phase && !pod.metadata.deletionTimestamp))
@@ -40,6 +39,14 @@ export function podTargets(
   const found = context.chosen ? usable : choose(usable, targets, context.random);
   if (found.length === 0) throw new NoTargetError(`the selector matches no pod${selected.length > 0 ? " that is running" : ""}`);
   return found.map((pod) => ({ pod, component: componentOf(pod) }));
+}
+
+/** Sorted, so that a seed chooses the same pods whatever the order of the cache. */
+function matchingPods(pods: readonly Stored<Pod>[], selector: PodSelector, context: FaultContext): Stored<Pod>[] {
+  const [role] = rolesOf(selector);
+  const namespace = role === undefined ? context.namespace : resolvedRole(role, context).namespace;
+  const found = filterByRole(selectPods(pods, context.nodes, selector, namespace), selector, context);
+  return found.sort((a, b) => idOf(a).localeCompare(idOf(b), "en"));
 }
 
 /** Users can edit the records of chosen targets, so only pods in the namespaces that the author was authorized for count. */

@@ -13,6 +13,8 @@ export interface FaultContext {
   namespace: string;
   /** The targets that were chosen when the fault began. If set, no others are chosen, whatever the selectors find now. */
   chosen?: readonly { id: string; selectorKey: string }[];
+  /** The roles that the fault names, as they are held right now. Only experiments have roles. */
+  roles?: ReadonlyMap<string, ResolvedRole>;
   api: ApiClient;
   pods: readonly Stored<Pod>[];
   nodes: readonly Stored<Node>[];
@@ -26,6 +28,14 @@ export interface FaultContext {
   injectOnce(fault: Fault): Promise<Done>;
   /** Unix time in milliseconds. */
   now(): number;
+}
+
+export interface ResolvedRole {
+  namespace: string;
+  /** Never empty. */
+  holders: readonly Stored<Pod>[];
+  /** The other candidates. */
+  peers: readonly Stored<Pod>[];
 }
 
 /** Chaos Mesh's keys for a fault's own selector and for the one in its `target` field. */

@@ -26,6 +26,20 @@ export const forbids = (field: string, when: string, why: string): Rule => ({
   reason: "FieldValueForbidden",
 });
 
+/** No two of these fields may be set. */
+export const atMostOne = (fields: readonly string[]): Rule => ({
+  rule: `${fields.map((field) => `(has(self.${inCel(field)}) ? 1 : 0)`).join(" + ")} <= 1`,
+  message: `only one of ${fields.join(", ")} may be set`,
+  reason: "FieldValueForbidden",
+});
+
+/** One of these fields must be set. */
+export const atLeastOne = (fields: readonly string[]): Rule => ({
+  rule: fields.map((field) => `has(self.${inCel(field)})`).join(" || "),
+  message: `one of ${fields.join(", ")}`,
+  reason: "FieldValueRequired",
+});
+
 /** Checks the rules of a schema and of the objects in it, as the API server does for its own objects. */
 export function checkRules(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors): void {
   if (Array.isArray(value)) for (const [i, item] of value.entries()) checkRules(schema["items"] ?? {}, item, `${path}[${i}]`, errors);

@@ -2,6 +2,7 @@ import type { LabelSelector, Node, Pod, Stored } from "@flotilla/api";
 import { matchesLabelSelector, matchesLabels } from "@flotilla/api";
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { type Random, randomInt } from "@flotilla/base";
+import { POD_ROLE_FIELDS, type PodsByRole } from "./roles.ts";
 import { requires } from "./rules.ts";
 import { choice, described, list, object, text, textMap, texts } from "./schema.ts";
 
@@ -12,7 +13,7 @@ export interface Choice {
 }
 
 /** Selects pods as all kinds of Chaos Mesh do. A pod must match every field that is set. */
-export interface PodSelector {
+export interface PodSelector extends PodsByRole {
   namespaces?: string[];
   labelSelectors?: Record<string, string>;
   annotationSelectors?: Record<string, string>;
@@ -21,7 +22,7 @@ export interface PodSelector {
   nodes?: string[];
   nodeSelectors?: Record<string, string>;
   podPhaseSelectors?: string[];
-  /** Names of pods by namespace. If it is set, the other fields don't count. */
+  /** Names of pods by namespace. If it is set, only the fields for roles count besides it. */
   pods?: Record<string, string[]>;
 }
 
@@ -73,7 +74,8 @@ const FIELDS: Record<string, (pod: Pod) => string | undefined> = {
 const EXPRESSIONS_MAX = 100;
 
 const SELECTOR = object({
-  namespaces: described("The namespaces to search. Defaults to the namespace of the fault.", texts),
+  namespaces: described("The namespaces to search. Defaults to the namespace of the role, if one is named, or of the fault.", texts),
+  ...POD_ROLE_FIELDS,
   labelSelectors: described(
     'Labels that a pod must have. `flotilla.dev/leader: "true"` selects the leader of etcd, the scheduler or the controller manager.',
     textMap,
@@ -104,7 +106,7 @@ const SELECTOR = object({
     "The phases that a pod may be in. A leading `!` excludes a phase.",
     list(choice(...["Pending", "Running", "Succeeded", "Failed", "Unknown"].flatMap((phase) => [phase, `!${phase}`]))),
   ),
-  pods: described("Pod names by namespace. If set, all other fields are ignored.", { type: "object", additionalProperties: texts }),
+  pods: described("Pod names by namespace. If set, all other fields except those for roles are ignored.", { type: "object", additionalProperties: texts }),
 });
 
 /** The fields `mode`, `value` and `selector` in the schema of a kind. */

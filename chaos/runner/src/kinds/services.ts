@@ -17,7 +17,7 @@ export interface Endpoint {
   hostname?: string;
 }
 
-const SERVICE_LABEL = "kubernetes.io/service-name";
+export const SERVICE_LABEL = "kubernetes.io/service-name";
 /** What may follow "service.namespace" in a name that a pod looks up. */
 const CLUSTER_SUFFIX = /\.svc(\.cluster\.local\.?)?$/;
 

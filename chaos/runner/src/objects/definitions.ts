@@ -1,7 +1,9 @@
 import type { CustomResourceDefinition, ResourceType } from "@flotilla/api";
+import { mapMembers } from "@flotilla/api/custom/schema-parts.ts";
 import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { SCHEDULE, STATUS_CHECK, STEP_FIELDS, WORKFLOW } from "../flow/schema.ts";
 import { FAULT_KINDS } from "../kinds/index.ts";
+import { namesRole } from "../kinds/roles.ts";
 import { duration, object, text } from "../kinds/schema.ts";
 import { chaosType, Schedules, StatusChecks, WorkflowNodes, Workflows } from "./types.ts";
 
@@ -14,6 +16,19 @@ interface DefinitionOptions {
   columns?: string[];
   /** Whether the status is a subresource. Chaos Mesh has none for faults and schedules. */
   hasStatus?: boolean;
+}
+
+/** Rejects the fields that name roles. If they were pruned instead, a selector would match more pods than its author meant. */
+function withoutRoles(source: JsonSchema): JsonSchema {
+  const schema = mapMembers(source, withoutRoles);
+  const fields = Object.entries<JsonSchema>(schema["properties"] ?? {}).filter(([, field]) => namesRole(field));
+  if (fields.length === 0) return schema;
+  const rule: Rule = {
+    rule: fields.map(([name]) => `!has(self.${name})`).join(" && "),
+    message: "roles can only be used in experiment files, which define them",
+    reason: "FieldValueForbidden",
+  };
+  return { ...schema, "x-kubernetes-validations": [...(schema["x-kubernetes-validations"] ?? []), rule] };
 }
 
 function definitionOf(
@@ -35,7 +50,7 @@ function definitionOf(
           name: version,
           served: true,
           storage: true,
-          schema: { openAPIV3Schema: object({ spec, status: STATUS }, ["spec"]) },
+          schema: { openAPIV3Schema: object({ spec: withoutRoles(spec), status: STATUS }, ["spec"]) },
           ...(columns.length > 0
             ? { additionalPrinterColumns: columns.map((name) => ({ name, type: "string", jsonPath: `.spec.${name}` })) }
             : {}),

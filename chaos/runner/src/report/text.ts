@@ -4,6 +4,7 @@ import { figures } from "./figures.ts";
 import { historyLine } from "./history.ts";
 import { latencyText } from "./latency.ts";
 import { outputsText } from "./outputs.ts";
+import { roleLines } from "./roles.ts";
 import { shortcutsText } from "./shortcuts.ts";
 
 /** The end of what `flotilla chaos run` prints: the verdict, why, and the figures. */
@@ -15,7 +16,7 @@ export function summary(outcome: Outcome): string {
   const histories = new Set(runs.flatMap((run) => run.histories.map(historyLine)));
   return [
     `${verdict.toUpperCase()}\n`,
-    ...[...reasons, ...histories].map((line) => `  ${line}\n`),
+    ...[...reasons, ...histories, ...roleLines(runs)].map((line) => `  ${line}\n`),
     `  Failover shortcuts: ${shortcutsText(outcome.failoverShortcuts)}\n`,
     outputsText(runs),
     rows.length > 0 ? table([["", "LIMIT", "MEDIAN", "RUNS"], ...rows], "  ") : "",

@@ -1,6 +1,7 @@
 import type { Sample, Series } from "../measure/samples.ts";
 import type { Run } from "../run/run-once.ts";
 import { escapeXml as e } from "./machine-readable.ts";
+import { roleLane } from "./roles.ts";
 
 const BUCKET_MS = 100;
 /** Long runs get wider buckets, so that the page stays small. */
@@ -32,7 +33,7 @@ function extendSamples(samples: readonly Sample[], to_ms: number, width_ms: numb
 }
 
 /** Draws what succeeded and failed over time, one lane for each load and probe, with numbered lines for what happened. */
-export function timeline({ observations, events }: Run): string {
+export function timeline({ observations, events, roles }: Run): string {
   const { series, injected_ms, end_ms } = observations;
   const from_ms = Math.min(...series.flatMap(({ samples }) => samples[0]?.start_ms ?? []), injected_ms);
   const width_ms = BUCKET_MS * Math.max(1, Math.ceil((end_ms - from_ms) / BUCKET_MS / BUCKETS_MAX));
@@ -48,6 +49,7 @@ export function timeline({ observations, events }: Run): string {
     (at_ms) => `<em style="left:${position(at_ms)}">${at_ms === injected_ms ? "fault" : seconds(at_ms)}</em>`,
   );
   return `<div class="lanes"><div class="marks">${lines.join("")}</div>
+${roles.map((role) => roleLane(role, from_ms, end_ms)).join("\n")}
 ${series.map((each) => lane(each, from_ms, end_ms, width_ms)).join("\n")}
 <div class="lane"><span></span><div class="track">${axis.join("")}</div></div></div>
 <p class="soft">Requests that succeeded (green) or failed (red) in each ${width_ms} ms. A gap means that no responses were received. Probes show their latest result.</p>

@@ -4,6 +4,8 @@ import {
   type ActiveFault,
   ControlService,
   type EtcdAccessReply,
+  type ExecInPodReply,
+  type ExecInPodRequest,
   type Fault,
   LifecycleAction,
   type RunActionReply,
@@ -33,6 +35,8 @@ export interface Control {
   /** Returns a Unix socket that forwards to an address in the cluster network, such as "172.30.0.11:2379". */
   openTunnel(address: string): Promise<string>;
   etcdAccess(): Promise<EtcdAccessReply>;
+  /** @throws Error if the command can't be started, or doesn't exit in time */
+  execInPod(request: ExecInPodRequest): Promise<ExecInPodReply>;
   close(): void;
 }
 
@@ -74,6 +78,7 @@ export function connectControl(socket: string, clock: Clock): Control {
       (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls,
     openTunnel: async (address) => (await channel.call(ControlService.openTunnel, { address }, options)).socket,
     etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
+    execInPod: (request) => channel.call(ControlService.execInPod, request, { timeout_ms: request.timeoutMs + TIMEOUT_MS }),
     close: () => channel.close(),
   };
 }

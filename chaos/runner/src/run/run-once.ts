@@ -8,6 +8,8 @@ import { afterFaults, brokenContinuous, countsIn, failingNow, recoveredLate, uno
 import { measure, type Observations } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
 import { type Finding, INTERRUPTED, type RunResult } from "../measure/verdict.ts";
+import type { Role } from "../roles/schema.ts";
+import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
 import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-observer.ts";
@@ -15,6 +17,7 @@ import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
 import { LeasedFault } from "./leased-fault.ts";
 import { ProbeRunner } from "./probe-runner.ts";
+import type { StepDeps } from "./steps/deps.ts";
 import { runWorkflow } from "./workflow.ts";
 
 export interface RunDeps {
@@ -37,6 +40,7 @@ export interface Run extends RunResult {
   observations: Observations;
   /** Events with `mark` are drawn in the timeline. The others only note that a load or probe started failing or recovered. */
   events: { at_ms: number; text: string; mark: boolean }[];
+  roles: RoleHistory[];
 }
 
 const STEADY_STATE_TIMEOUT_MS = 60_000;
@@ -72,7 +76,12 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const etcdLeader = () => control.leader("etcd");
   const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: runFinished.signal });
   const load = new HostLoad(clock, deps.cpuStats);
-  const context = () => readContext(deps, "default", watchedObjects(view));
+  const roleTracker = trackRoles(spec.roles, view, deps, progress);
+  let trackingRoles: Promise<void> | undefined;
+  const context: StepDeps["context"] = async (names, signal) => {
+    const roles = await roleTracker.resolve(names, signal);
+    return { ...(await readContext(deps, "default", watchedObjects(view))), roles };
+  };
   const { series } = probeRunner;
   const backoffOverrides: LeasedFault[] = [];
   const findings: Finding[] = [];
@@ -87,6 +96,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     await Promise.all([probeRunner.start(experiment), view.start(runFinished.signal)]);
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
+    trackingRoles = roleTracker.run(runFinished.signal);
     // That starts a process on every node, which killing and pausing don't need.
     if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
@@ -136,11 +146,23 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     return [];
   });
   await Promise.all(backoffOverrides.map((override) => override.release()));
+  await trackingRoles;
+  const roles = roleTracker.histories();
   events.sort((a, b) => a.at_ms - b.at_ms);
   const metrics = injected_ms === undefined ? {} : measure(observations);
   const { waited_ms } = observations;
-  return { seed, metrics, waited_ms, proofs, lostWrites, findings, stuck, histories, aborted, load: load.summary(), observations, events };
+  return { seed, metrics, waited_ms, proofs, lostWrites, findings, stuck, histories, aborted, load: load.summary(), observations, events, roles };
 }
+
+const trackRoles = (roles: readonly Role[], view: ClusterView, { clock, api, control }: RunDeps, progress: RunDeps["progress"]) =>
+  new RoleTracker(roles, {
+    clock,
+    api,
+    progress,
+    execInPod: (request) => control.execInPod(request),
+    pods: () => view.pods.lister.list(),
+    slices: () => view.slices.lister.list(),
+  });
 
 /** Starts observing the cluster's recovery from an injection. */
 async function observeInjection(injection: Injection, observer: RecoveryObserver, load: HostLoad): Promise<InjectionCallbacks> {

@@ -9,6 +9,9 @@ import { controlBackend } from "./backend.ts";
 import { imageHandlers } from "./image-handlers.ts";
 import { cloudInstances } from "./status.ts";
 
+/** Lets the agent report a command's timeout itself. */
+const EXEC_MARGIN_MS = 250;
+
 /** Implements flotilla.control.v1: the handlers that all kinds of clusters share, and the RPCs that only flotillad has. */
 export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handlers<typeof ControlService> => ({
   ...controlHandlers(controlBackend(daemon, dashboard)),
@@ -24,6 +27,10 @@ export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handler
     // The ports are only a hint for `flotilla why`, so nodes that don't respond are omitted.
     const replies = await Promise.allSettled(byNode.map(([name, pods]) => cluster.node(name)?.call(NodeAgentService.listening, { pods })));
     return { pods: replies.flatMap((reply) => (reply.status === "fulfilled" && reply.value?.pods) || []) };
+  }),
+  execInPod: unaryHandler((request) => {
+    const node = daemon.cluster().requireNode(request.pod?.node ?? "");
+    return node.call(NodeAgentService.execInPod, request, request.timeoutMs + EXEC_MARGIN_MS);
   }),
 });
 

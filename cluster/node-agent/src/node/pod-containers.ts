@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { unlessErrorCode } from "@flotilla/base";
 import { isAlive, namespaceOf, type ProcessId, readStat } from "@flotilla/process/proc.ts";
 import type { Channel } from "@flotilla/rpc";
-import { ContainerState, RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
+import { type Container, ContainerState, RuntimeServiceService as Cri } from "@flotilla/rpc/cri";
 
 const TIMEOUT_MS = 5000;
 
@@ -12,7 +12,7 @@ export interface PodContainer {
 }
 
 /** Lists a pod's running containers over CRI. @param names the containers to select, or [] for all */
-export async function podContainers(runtime: Pick<Channel, "call">, podUid: string, names: readonly string[]): Promise<PodContainer[]> {
+export async function runningContainers(runtime: Pick<Channel, "call">, podUid: string, names: readonly string[]): Promise<Container[]> {
   const filter = {
     id: "",
     state: { state: ContainerState.CONTAINER_RUNNING },
@@ -20,7 +20,12 @@ export async function podContainers(runtime: Pick<Channel, "call">, podUid: stri
     labelSelector: { "io.kubernetes.pod.uid": podUid },
   };
   const { containers } = await runtime.call(Cri.listContainers, { filter }, { timeout_ms: TIMEOUT_MS });
-  const selected = containers.filter(({ metadata }) => names.length === 0 || names.includes(metadata?.name ?? ""));
+  return containers.filter(({ metadata }) => names.length === 0 || names.includes(metadata?.name ?? ""));
+}
+
+/** Like `runningContainers`, with their main processes. */
+export async function podContainers(runtime: Pick<Channel, "call">, podUid: string, names: readonly string[]): Promise<PodContainer[]> {
+  const selected = await runningContainers(runtime, podUid, names);
   const found = await Promise.all(
     selected.map(async ({ id, metadata }): Promise<PodContainer | undefined> => {
       const { info, status } = await runtime.call(Cri.containerStatus, { containerId: id, verbose: true }, { timeout_ms: TIMEOUT_MS });

@@ -1,7 +1,7 @@
 /** Shorthands for writing the schemas of configuration files and custom resources. */
 import type { JsonSchema } from "./structural.ts";
 
-export { builtInType } from "./built-in-types.ts";
+export { builtInType, mapMembers } from "./built-in-types.ts";
 
 export const object = (properties: Record<string, JsonSchema>, required: string[] = []): JsonSchema => ({
   type: "object",

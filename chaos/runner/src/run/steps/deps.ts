@@ -11,8 +11,8 @@ export interface StepDeps {
   clock: Clock;
   control: Control;
   requests: RequestDeps;
-  /** Takes a snapshot of the cluster, from which faults select their targets. */
-  context: () => Promise<FaultContext>;
+  /** Takes a snapshot of the cluster, from which faults select their targets. It first waits until these roles are resolved. */
+  context: (roles: readonly string[], signal: AbortSignal) => Promise<FaultContext>;
   /** Called before a target is hit. */
   onInjection: (injection: Injection) => Promise<InjectionCallbacks>;
   /** Reports progress to the user. */

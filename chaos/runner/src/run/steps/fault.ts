@@ -3,6 +3,7 @@ import type { Template } from "../../flow/types.ts";
 import { durationToMs } from "../../kinds/duration.ts";
 import { type FaultKind, type Injection, NoTargetError } from "../../kinds/fault-kind.ts";
 import { faultKind } from "../../kinds/index.ts";
+import { roleReferences } from "../../kinds/roles.ts";
 import type { RunResult } from "../../measure/verdict.ts";
 import { LeasedFault } from "../leased-fault.ts";
 import type { StepDeps } from "./deps.ts";
@@ -27,11 +28,12 @@ export async function runFault(template: Template, deps: StepDeps): Promise<RunR
   return proofs;
 }
 
-/** Retries briefly if there is no target, since a leader election may be in progress. @throws NoTargetError */
+/** Retries briefly if there is no target, since a leader election may be in progress. @throws NoTargetError, UnresolvedRoleError */
 async function findTargets(kind: FaultKind<unknown>, spec: unknown, { clock, context, signal }: StepDeps): Promise<Injection[]> {
+  const roles = roleReferences(kind.schema, spec).map(({ name }) => name);
   for (const end_ms = clock.monotonic() + SEARCH_MS; ; await sleep(clock, SEARCH_INTERVAL_MS, signal)) {
     try {
-      return kind.injections(spec, await context());
+      return kind.injections(spec, await context(roles, signal));
     } catch (error) {
       if (!(error instanceof NoTargetError) || signal.aborted || clock.monotonic() > end_ms) throw error;
     }

@@ -1,0 +1,108 @@
+/** Finds out which pods hold a role right now. */
+import { type EndpointSlice, ignoreNotFound, type Lease, Leases, type Pod, parseLabelSelector, type Stored } from "@flotilla/api";
+import { type Clock, errorMessage } from "@flotilla/base";
+import type { ApiClient } from "@flotilla/client";
+import type { ExecInPodReply, ExecInPodRequest } from "@flotilla/rpc/control";
+import { locatePod } from "../kinds/components.ts";
+import { durationToMs } from "../kinds/duration.ts";
+import { SERVICE_LABEL } from "../kinds/services.ts";
+import { withLastLine } from "../watch/output.ts";
+import { tryOnce } from "../watch/repeat.ts";
+import type { Role } from "./schema.ts";
+
+export interface HolderDeps {
+  clock: Clock;
+  api: Pick<ApiClient, "get">;
+  /** Runs a command through the node's agent, which works while the node is partitioned from the API server. */
+  execInPod: (request: ExecInPodRequest) => Promise<ExecInPodReply>;
+  /** These two read from caches. */
+  pods: () => readonly Stored<Pod>[];
+  slices: () => readonly EndpointSlice[];
+}
+
+export interface Observation {
+  /** Sorted by name, as are the holders. */
+  candidates: Stored<Pod>[];
+  /** Undefined if they couldn't be determined. */
+  holders: Stored<Pod>[] | undefined;
+  /** Explains the result if nobody holds the role, or if the holders are unknown. */
+  why: string;
+}
+
+type Finding = Pick<Observation, "holders" | "why">;
+
+const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
+/** How many candidates a message quotes. */
+const FAILURES_MAX = 5;
+
+/** The pods that may hold a role, sorted by name. */
+export function candidatesOf({ namespace, labelSelector }: Role, pods: readonly Stored<Pod>[]): Stored<Pod>[] {
+  const matches = parseLabelSelector(labelSelector);
+  return pods
+    .filter(({ metadata, status }) => metadata.namespace === namespace && matches(metadata.labels) && !hasTerminated(status?.phase))
+    .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, "en"));
+}
+
+const hasTerminated = (phase: string | undefined): boolean => phase === "Succeeded" || phase === "Failed";
+
+export async function observe(role: Role, deps: HolderDeps): Promise<Observation> {
+  const candidates = candidatesOf(role, deps.pods());
+  if (candidates.length === 0) return { candidates, holders: [], why: `no pod in ${role.namespace} matches ${role.labelSelector}` };
+  if (role.command) return { candidates, ...(await byCommand(role, role.command, candidates, deps)) };
+  if (role.lease) return { candidates, ...(await byLease(role, role.lease, candidates, deps)) };
+  return { candidates, ...byService(role, candidates, deps.slices()) };
+}
+
+async function byCommand(role: Role, command: string[], candidates: Stored<Pod>[], { execInPod }: HolderDeps): Promise<Finding> {
+  const timeoutMs = Math.ceil(durationToMs(role.timeout));
+  const failureOf = async (pod: Stored<Pod>): Promise<string | undefined> => {
+    if (!pod.spec?.nodeName) return "not scheduled";
+    const container = role.container ?? pod.metadata.annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0]?.name ?? "";
+    return execInPod({ pod: locatePod(pod), container, command, timeoutMs }).then(
+      ({ exitCode, output }) => (exitCode === 0 ? undefined : withLastLine(`exit code ${exitCode}`, output)),
+      errorMessage,
+    );
+  };
+  const results = await Promise.all(candidates.map(async (pod) => ({ pod, failure: await failureOf(pod) })));
+  const failures = results.flatMap(({ pod, failure }) => (failure === undefined ? [] : [`${pod.metadata.name}: ${failure}`]));
+  return {
+    holders: results.filter(({ failure }) => failure === undefined).map(({ pod }) => pod),
+    why: [...failures.slice(0, FAILURES_MAX), ...(failures.length > FAILURES_MAX ? ["and more"] : [])].join("; "),
+  };
+}
+
+async function byLease({ namespace, timeout }: Role, name: string, candidates: Stored<Pod>[], deps: HolderDeps): Promise<Finding> {
+  let lease: Lease | undefined;
+  const read = async (signal: AbortSignal) => {
+    lease = await deps.api.get(Leases, name, { namespace, signal }).catch(ignoreNotFound);
+  };
+  const { error } = await tryOnce(deps.clock, read, durationToMs(timeout));
+  if (error !== undefined) return { holders: undefined, why: `failed to get the Lease ${name}: ${error}` };
+  if (!lease) return { holders: [], why: `there is no Lease ${name} in ${namespace}` };
+  const { holderIdentity, renewTime, leaseDurationSeconds } = lease.spec ?? {};
+  if (!holderIdentity) return { holders: [], why: `the Lease ${name} has no holder` };
+  if (renewTime && leaseDurationSeconds && Date.parse(renewTime) + leaseDurationSeconds * 1000 < deps.clock.now()) {
+    return { holders: [], why: `the Lease ${name} of ${holderIdentity} has expired` };
+  }
+  return {
+    holders: candidates.filter((pod) => hasIdentity(pod, holderIdentity)),
+    why: `the Lease ${name} is held by "${holderIdentity}", which is none of the candidates`,
+  };
+}
+
+/** controller-runtime and Kubernetes' own components use the hostname, "_" and a UUID. Others use the pod's name, UID or IP address. */
+function hasIdentity({ metadata, spec, status }: Pod, identity: string): boolean {
+  const hostname = spec?.hostNetwork ? spec.nodeName : spec?.hostname;
+  return [metadata.name, metadata.uid, status?.podIP, hostname].some((name) => name && `${identity}_`.startsWith(`${name}_`));
+}
+
+/** A Service without a selector has endpoints that name no pod, as Patroni's do. */
+function byService({ namespace, service }: Role, candidates: Stored<Pod>[], slices: readonly EndpointSlice[]): Finding {
+  const own = slices.filter(({ metadata }) => metadata.namespace === namespace && metadata.labels?.[SERVICE_LABEL] === service);
+  const ready = own.flatMap(({ endpoints }) => endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+  const isEndpoint = ({ metadata, status }: Pod) =>
+    ready.some(({ targetRef, addresses }) =>
+      targetRef?.uid ? targetRef.uid === metadata.uid : status?.podIPs?.some(({ ip }) => addresses.includes(ip ?? "")),
+    );
+  return { holders: candidates.filter(isEndpoint), why: `no candidate is a ready endpoint of a Service ${service} in ${namespace}` };
+}

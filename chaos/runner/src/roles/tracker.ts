@@ -1,0 +1,120 @@
+import { assert, sleep } from "@flotilla/base";
+import { durationToMs } from "../kinds/duration.ts";
+import type { ResolvedRole } from "../kinds/fault-kind.ts";
+import { type HolderDeps, type Observation, observe } from "./holders.ts";
+import type { Role } from "./schema.ts";
+
+/** Who held a role during a run. */
+export interface RoleHistory {
+  name: string;
+  /** Whether several holders at a time are normal. */
+  isShared: boolean;
+  /** In order. Each lasts until the next one. */
+  changes: RoleChange[];
+}
+
+export interface RoleChange {
+  /** When the check began that saw it, on the monotonic clock. It happened since the check before. */
+  at_ms: number;
+  /** The names of the pods; undefined if they couldn't be determined. */
+  holders: string[] | undefined;
+}
+
+export interface RoleTrackerDeps extends HolderDeps {
+  progress: (text: string, at_ms: number) => void;
+}
+
+/** A fault can't start, because nobody holds a role or too many do. */
+export class UnresolvedRoleError extends Error {
+  override name = "UnresolvedRoleError";
+}
+
+const RETRY_MS = 250;
+
+export const holdersText = (holders: RoleChange["holders"]): string => (holders ? holders.join(" and ") || "nobody" : "unknown");
+
+interface Tracked {
+  role: Role;
+  changes: RoleChange[];
+  /** When the latest recorded check began. Checks overlap, and one that began earlier may end later. */
+  checked_ms: number;
+}
+
+/** Records who holds the roles of an experiment, and resolves them for faults. */
+export class RoleTracker {
+  private readonly tracked: readonly Tracked[];
+  private readonly deps: RoleTrackerDeps;
+
+  constructor(roles: readonly Role[], deps: RoleTrackerDeps) {
+    this.tracked = roles.map((role) => ({ role, changes: [], checked_ms: Number.NEGATIVE_INFINITY }));
+    this.deps = deps;
+  }
+
+  /** Checks each role at its interval. Resolves when `signal` has aborted and the last checks have ended. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock } = this.deps;
+    const poll = async (tracked: Tracked) => {
+      while (!signal.aborted) {
+        const next_ms = clock.monotonic() + durationToMs(tracked.role.interval);
+        await this.check(tracked);
+        await sleep(clock, Math.max(0, next_ms - clock.monotonic()), signal);
+      }
+    };
+    await Promise.all(this.tracked.map(poll));
+  }
+
+  histories(): RoleHistory[] {
+    return this.tracked.map(({ role, changes }) => ({ name: role.name, isShared: role.holders === "many", changes: [...changes] }));
+  }
+
+  /**
+   * Checks these roles again, until all have the right number of holders in the same round.
+   * @throws UnresolvedRoleError if one still hasn't after its `waitTimeout`, or when `signal` aborts
+   */
+  async resolve(names: readonly string[], signal: AbortSignal): Promise<Map<string, ResolvedRole>> {
+    const { clock, progress } = this.deps;
+    const needed = this.tracked.filter(({ role }) => names.includes(role.name));
+    assert(needed.length === new Set(names).size, "a validated experiment defines the roles that it names");
+    const start_ms = clock.monotonic();
+    for (let round = 0; ; round++) {
+      const found = await Promise.all(needed.map(async (tracked) => ({ role: tracked.role, ...(await this.check(tracked)) })));
+      const problems = found.flatMap(({ role, ...observation }) => problemOf(role, observation));
+      if (problems.length === 0) return new Map(found.map(({ role, ...observation }) => [role.name, resolved(role, observation)]));
+      for (const { role, text } of problems) {
+        if (signal.aborted) throw new UnresolvedRoleError(text);
+        const hasTimedOut = clock.monotonic() - start_ms >= durationToMs(role.waitTimeout);
+        if (hasTimedOut) throw new UnresolvedRoleError(`after ${role.waitTimeout}, ${text}`);
+        if (round === 0) progress(`waiting, because ${text}`, clock.monotonic());
+      }
+      await sleep(clock, RETRY_MS, signal);
+    }
+  }
+
+  private async check(tracked: Tracked): Promise<Observation> {
+    const { role, changes } = tracked;
+    const at_ms = this.deps.clock.monotonic();
+    const observation = await observe(role, this.deps);
+    if (at_ms < tracked.checked_ms) return observation;
+    tracked.checked_ms = at_ms;
+    const holders = observation.holders?.map(({ metadata }) => metadata.name);
+    const last = changes.at(-1);
+    if (last && last.holders?.join() === holders?.join()) return observation;
+    changes.push({ at_ms, holders });
+    this.deps.progress(`role ${role.name}: ${holdersText(holders)}`, at_ms);
+    return observation;
+  }
+}
+
+function problemOf(role: Role, { holders, why }: Observation): { role: Role; text: string }[] {
+  if (!holders) return [{ role, text: `it is unknown who holds the role ${role.name}: ${why}` }];
+  if (holders.length === 0) return [{ role, text: `nobody holds the role ${role.name}: ${why}` }];
+  if (holders.length === 1 || role.holders === "many") return [];
+  const names = holders.map(({ metadata }) => metadata.name).join(", ");
+  return [{ role, text: `${holders.length} pods hold the role ${role.name}: ${names} (if that is normal, set holders: many)` }];
+}
+
+const resolved = ({ namespace }: Role, { candidates, holders = [] }: Observation): ResolvedRole => ({
+  namespace,
+  holders,
+  peers: candidates.filter((pod) => !holders.includes(pod)),
+});
