@@ -132,6 +132,7 @@ export class Agent {
       // Those that the agent hasn't seen yet are read from the node's disk, which may have failed.
       components: unlessErrorCode(["EIO"], () => node?.components.describe()) ?? [],
       diskFailed: node?.power.hasFailedDisk ?? false,
+      frozenMs: node?.power.frozen_ms ?? 0,
       macAddress: node?.sandbox.link()?.macAddress ?? "",
     };
   }

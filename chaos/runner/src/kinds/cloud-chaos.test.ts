@@ -28,11 +28,8 @@ test("a zone outage powers off the running nodes of the zone", () => {
   } as unknown as FaultContext;
   const injections = cloudChaos.injections({ action: "zone-outage", zone: "b" }, context);
   assert.deepEqual(
-    injections.map(({ id, hits }) => [id, hits.leaders]),
-    [
-      ["w1", ["etcd"]],
-      ["w2", []],
-    ],
+    injections.map(({ what, hits }) => [what, hits.nodes, hits.leaders]),
+    [["w1, w2 in b", ["w1", "w2"], ["etcd"]]],
   );
   assert.throws(
     () => cloudChaos.injections({ action: "zone-outage", zone: "x" }, context),

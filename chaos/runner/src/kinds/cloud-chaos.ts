@@ -1,19 +1,20 @@
-import { CloudFault_Kind, type Fault, ProcessFault_State } from "@flotilla/rpc/control";
+import { CloudFault_Kind, type Fault } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
-import { hitsOf, stop } from "./physical-machine-chaos.ts";
-import { forbids, requires } from "./rules.ts";
+import { powerOff } from "./physical-machine-chaos.ts";
+import { roleName, runningNodesIn, zoneOfNode, zonesOf } from "./roles.ts";
+import { atMostOne, forbids, requires } from "./rules.ts";
 import { choice, described, object, text } from "./schema.ts";
 
 interface CloudChaos {
   action: "zone-outage" | "throttle" | "stuck-detach";
   zone?: string;
+  zoneOf?: string;
   requestsPerMinute?: number;
   volume?: string;
 }
 
-const ZONE = "topology.kubernetes.io/zone";
 /** The action to which each field belongs. */
-const FIELDS = { zone: "zone-outage", requestsPerMinute: "throttle", volume: "stuck-detach" } as const;
+const FIELDS = { zone: "zone-outage", zoneOf: "zone-outage", requestsPerMinute: "throttle", volume: "stuck-detach" } as const;
 
 /**
  * Faults of the simulated cloud (`flotilla up --cloud`). This kind is specific to Flotilla: Chaos Mesh only has provider-specific kinds,
@@ -31,12 +32,14 @@ export const cloudChaos: FaultKind<CloudChaos> = {
           choice("zone-outage", "throttle", "stuck-detach"),
         ),
         zone: described("The zone, for `zone-outage`.", text),
+        zoneOf: roleName("Instead of `zone`: the zone of this role's holder."),
         requestsPerMinute: described("The rate limit, for `throttle`.", { type: "integer", minimum: 0 }),
         volume: described("The volume, for `stuck-detach`. Defaults to all volumes.", text),
       },
       ["action"],
       [
-        requires("zone", "self.action == 'zone-outage'", "for the action zone-outage"),
+        requires("zone", "self.action == 'zone-outage' && !has(self.zoneOf)", "for the action zone-outage"),
+        atMostOne(["zone", "zoneOf"]),
         requires("requestsPerMinute", "self.action == 'throttle'", "for the action throttle"),
         ...Object.entries(FIELDS).map(([field, action]) => forbids(field, `self.action != '${action}'`, "does not apply to this action")),
       ],
@@ -44,7 +47,7 @@ export const cloudChaos: FaultKind<CloudChaos> = {
   ),
   isInstant: () => false,
   injections(spec, context) {
-    if (spec.action === "zone-outage") return zoneOutage(spec.zone!, context);
+    if (spec.action === "zone-outage") return [zoneOutage(spec, context)];
     const isThrottled = spec.action === "throttle";
     const value = {
       kind: isThrottled ? CloudFault_Kind.THROTTLED : CloudFault_Kind.STUCK_DETACH,
@@ -57,22 +60,14 @@ export const cloudChaos: FaultKind<CloudChaos> = {
 };
 
 /** Powers off all nodes of a zone at once. */
-function zoneOutage(zone: string, context: FaultContext): Injection[] {
-  const zoneOf = new Map(context.nodes.map(({ metadata }) => [metadata.name, metadata.labels?.[ZONE]]));
-  const found = context.nodeStatuses.filter(({ name, state }) => zoneOf.get(name) === zone && state === "running");
+function zoneOutage({ zone = "", zoneOf }: CloudChaos, context: FaultContext): Injection {
+  const zones = zoneOf ? zonesOf(zoneOf, context) : [zone];
+  const found = runningNodesIn(zones, context);
   if (found.length === 0) {
-    const zones = [...new Set(zoneOf.values())].filter((each) => each !== undefined).sort();
-    throw new NoTargetError(
-      `no node is running in zone "${zone}"; ${zones.length > 0 ? `available zones: ${zones.join(", ")}` : "no node has a zone"}`,
-    );
+    const all = [...new Set(context.nodes.flatMap(({ metadata }) => zoneOfNode(metadata.name, context) ?? []))].sort();
+    const available = all.length > 0 ? `available zones: ${all.join(", ")}` : "no node has a zone";
+    throw new NoTargetError(`no node is running in zone "${zones.join(", ")}"; ${available}`);
   }
-  return found.map(
-    (node): Injection => ({
-      id: node.name,
-      what: `${node.name} in ${zone}`,
-      hits: hitsOf(node, context),
-      kind: "sustained",
-      fault: stop(node.name, ProcessFault_State.DOWN),
-    }),
-  );
+  const injection = powerOff(found, context);
+  return { ...injection, what: `${injection.what} in ${zones.join(", ")}` };
 }

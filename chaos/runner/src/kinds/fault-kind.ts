@@ -65,7 +65,7 @@ export type Injection = {
   /** A human-readable description of the target. */
   what: string;
   hits: Hits;
-  /** Identifies the pods at the other end, which the selector in `target` has chosen. */
+  /** Identifies the other targets of this injection: the pods that `target` selects, or those that are hit together with this one. */
   peers?: readonly string[];
 } & (
   | {

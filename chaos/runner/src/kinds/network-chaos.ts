@@ -1,13 +1,16 @@
 import { zip } from "@flotilla/base";
-import { describe, hitsOf, runningTargets } from "./components.ts";
+import { describe, hitsOf, idOf, type PodTarget, runningTargets } from "./components.ts";
 import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
 import { type Direction, type Flows, flowsBetween, podFlows, reverse } from "./network/flows.ts";
 import { PACKET_FIELDS, PACKET_RULES, type PacketSpec, packetsOf } from "./network/packets.ts";
 import { externalPeer, type Peer, peerOf, serviceAddresses } from "./network/peers.ts";
+import { holderFirst, inChosenOrder, partition, SHAPE_FIELDS, SHAPE_RULES, type Shape, type ShapeSpec } from "./network/shapes.ts";
+import { resolvedRole } from "./roles.ts";
+import { forbids } from "./rules.ts";
 import { choice, described, object, texts } from "./schema.ts";
 import { CHOICE_RULES, POD_TARGETS, type PodTargets } from "./selector.ts";
 
-interface NetworkChaos extends PodTargets, PacketSpec {
+interface NetworkChaos extends PodTargets, PacketSpec, ShapeSpec {
   direction: Direction;
   target?: PodTargets;
   externalTargets?: string[];
@@ -17,6 +20,7 @@ interface NetworkChaos extends PodTargets, PacketSpec {
 
 /** The only network interface of pods and nodes. */
 const INTERFACE = "eth0";
+const NO_LINK = "there is no network link between the selected pods, because they are the same pod or run on the same node";
 
 /** Drops, delays, duplicates, corrupts or rate limits packets between pods, control plane components and external addresses. */
 export const networkChaos: FaultKind<NetworkChaos> = {
@@ -28,6 +32,7 @@ export const networkChaos: FaultKind<NetworkChaos> = {
       {
         ...POD_TARGETS,
         ...PACKET_FIELDS,
+        ...SHAPE_FIELDS,
         direction: described("Whether the fault affects packets to the other end, from it, or both.", {
           ...choice("to", "from", "both"),
           default: "to",
@@ -44,11 +49,18 @@ export const networkChaos: FaultKind<NetworkChaos> = {
         targetDevice: described("The network interface of the pods in `target`.", choice(INTERFACE)),
       },
       ["action", "mode", "selector"],
-      [...CHOICE_RULES, ...PACKET_RULES],
+      [
+        ...CHOICE_RULES,
+        ...PACKET_RULES,
+        ...SHAPE_RULES,
+        forbids("shape", "self.action != 'partition' || self.mode == 'one'", "needs the action partition, and a mode such as all"),
+        ...["target", "externalTargets"].map((field) => forbids(field, "has(self.shape)", "a shape partitions the selected pods")),
+      ],
     ),
   ),
   isInstant: () => false,
   injections(spec, context) {
+    if (spec.shape) return [shaped(spec.shape, spec, context)];
     const sources = runningTargets(spec, context);
     const candidates = sources.map((source) => peerOf(source, context));
     const others = othersOf(spec, context);
@@ -67,9 +79,33 @@ export const networkChaos: FaultKind<NetworkChaos> = {
       return [{ id: peerId(source), what, hits: component ? hitsOf(component) : NOTHING_HIT, peers, kind: "sustained", fault }];
     });
     if (injections.length > 0) return injections;
-    throw new NoTargetError("there is no network link between the selected pods, because they are the same pod or run on the same node");
+    throw new NoTargetError(NO_LINK);
   },
 };
+
+/** It is a single injection, so that all links are cut and healed together. */
+function shaped(shape: Shape, spec: NetworkChaos, context: FaultContext): Injection {
+  const peers = shapeMembers(spec, context).map((target) => peerOf(target, context));
+  const { members, minority, text } = partition(shape, peers, ({ name }) => name);
+  const parts = members
+    .filter(({ unreachable }) => unreachable.length > 0)
+    .map(({ member, unreachable }) => flowsOf(member, [member], unreachable, { ...spec, direction: "both" }, context));
+  if (parts.some(({ flows, podFlows }) => flows.length + podFlows.length === 0)) throw new NoTargetError(NO_LINK);
+  const value = { ...packetsOf(spec), flows: parts.flatMap(({ flows }) => flows), podFlows: parts.flatMap(({ podFlows }) => podFlows) };
+  const leaders = minority.flatMap((peer) => (peer.kind === "component" ? hitsOf(peer.component).leaders : []));
+  const [id = "", ...others] = peers.map(peerId);
+  const fault = { kind: { $case: "network" as const, value } };
+  return { id, peers: others, what: `network ${text}`, hits: { ...NOTHING_HIT, leaders }, kind: "sustained", fault };
+}
+
+/** The pods of a shape, in the order of their positions. */
+function shapeMembers(spec: NetworkChaos, context: FaultContext): PodTarget[] {
+  const targets = runningTargets(spec, context);
+  if (context.chosen) return inChosenOrder([...targets, ...runningTargets(spec, context, ".Target")], ({ pod }) => idOf(pod), context);
+  if (!spec.around) return targets;
+  const holders = resolvedRole(spec.around, context).holders.map(idOf);
+  return holderFirst(targets, spec.around, ({ pod }) => holders.includes(idOf(pod)));
+}
 
 const peerId = (peer: Peer): string => (peer.kind === "outside" ? peer.name : peer.id);
 

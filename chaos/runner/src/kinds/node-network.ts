@@ -1,11 +1,14 @@
-import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
+import type { JsonSchema, Rule } from "@flotilla/api/custom/structural.ts";
 import { assert } from "@flotilla/base";
 import type { Fault, Flow } from "@flotilla/rpc/control";
 import { LATENCY_RULE, PACKET_FIELDS, type PacketSpec, packetsOf, percentRule } from "./network/packets.ts";
+import { type Partition, SHAPE_FIELDS, SHAPE_RULES, type ShapeSpec } from "./network/shapes.ts";
+import { NODE_ROLE_FIELDS, type NodesByRole } from "./roles.ts";
+import { atLeastOne, atMostOne } from "./rules.ts";
 import { choice, described, object, texts } from "./schema.ts";
 
 /** The parameters of a node network fault. */
-interface Effect {
+interface Effect extends NodesByRole, ShapeSpec {
   /** The peer nodes. If unset, all other nodes. */
   address?: string[];
   direction: "to" | "from" | "both";
@@ -36,37 +39,44 @@ function packetField(group: string, name: string): JsonSchema {
   return schema;
 }
 
+/** The fields that select nodes. */
+export const NODE_SELECTORS = ["address", ...Object.keys(NODE_ROLE_FIELDS)];
+
+const withPeers = (properties: Record<string, JsonSchema>, required: string[], rules: Rule[] = []): JsonSchema =>
+  object({ ...peerFields, ...properties }, required, [atMostOne(NODE_SELECTORS), ...rules]);
+
 const peerFields = {
   address: described("The nodes at the other end. Defaults to all other nodes, except for a partition.", { ...texts, minItems: 1 }),
+  ...NODE_ROLE_FIELDS,
   direction: described("Whether the fault affects packets to those nodes, from them, or both.", {
     ...choice("to", "from", "both"),
     default: "both",
   }),
 };
-const percentFields = { ...peerFields, percent: packetField("loss", "loss"), correlation: packetField("loss", "correlation") };
+const percentFields = { percent: packetField("loss", "loss"), correlation: packetField("loss", "correlation") };
 const packetFields = (group: string, names: string[]) => Object.fromEntries(names.map((name) => [name, packetField(group, name)]));
 
 export const NETWORK_FIELDS: Record<string, JsonSchema> = {
-  "network-partition": described("Drops all packets between nodes.", object(peerFields, ["address"])),
+  "network-partition": described("Drops all packets between nodes.", object({ ...peerFields, ...SHAPE_FIELDS }, [], [atLeastOne([...NODE_SELECTORS, "shape"]), atMostOne([...NODE_SELECTORS, "shape"]), ...SHAPE_RULES])),
   "network-delay": described(
     "Delays packets between nodes.",
-    object({ ...peerFields, ...packetFields("delay", ["latency", "jitter", "correlation"]) }, ["latency"], [LATENCY_RULE]),
+    withPeers(packetFields("delay", ["latency", "jitter", "correlation"]), ["latency"], [LATENCY_RULE]),
   ),
   "network-loss": described(
     "Drops a percentage of the packets between nodes.",
-    object(percentFields, ["percent"], [percentRule("percent")]),
+    withPeers(percentFields, ["percent"], [percentRule("percent")]),
   ),
   "network-duplicate": described(
     "Duplicates a percentage of the packets between nodes.",
-    object(percentFields, ["percent"], [percentRule("percent")]),
+    withPeers(percentFields, ["percent"], [percentRule("percent")]),
   ),
   "network-corrupt": described(
     "Corrupts a percentage of the packets between nodes.",
-    object(percentFields, ["percent"], [percentRule("percent")]),
+    withPeers(percentFields, ["percent"], [percentRule("percent")]),
   ),
   "network-bandwidth": described(
     "Limits the bandwidth between nodes.",
-    object({ ...peerFields, ...packetFields("bandwidth", ["rate", "limit", "buffer"]) }, ["rate"]),
+    withPeers(packetFields("bandwidth", ["rate", "limit", "buffer"]), ["rate"]),
   ),
 };
 
@@ -89,12 +99,19 @@ function packetSpec(action: (typeof NETWORK_ACTIONS)[number], effect: Effect): P
   }
 }
 
+const flow = (from: string, to: string): Flow => ({ from, to, fromPorts: [], toPorts: [] });
+
+/** Builds the network fault for all nodes of a shape. */
+export function partitionFault({ members }: Partition<string>): Fault {
+  const flows = members.flatMap(({ member, unreachable }) => unreachable.map((other) => flow(member, other)));
+  return { kind: { $case: "network", value: { ...packetsOf({ action: "partition" }), flows, podFlows: [] } } };
+}
+
 /** Builds the network fault for one node. @param chosen all nodes that get this fault */
 export function networkFault(spec: NodeNetwork, action: (typeof NETWORK_ACTIONS)[number], name: string, chosen: readonly string[]): Fault {
   const effect = spec[action];
   assert(effect, "a validated spec has the field of its action");
   const others = effect.address?.filter((other) => other !== name) ?? [""];
-  const flow = (from: string, to: string): Flow => ({ from, to, fromPorts: [], toPorts: [] });
   const out = effect.direction === "from" ? [] : others.map((other) => flow(name, other));
   // The fault of another chosen node already hits what that node sends to this one.
   const isCovered = (other: string) => effect.direction === "both" && chosen.includes(other) && effect.address?.includes(name);

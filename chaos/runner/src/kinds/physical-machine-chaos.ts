@@ -1,17 +1,19 @@
-import { type Fault, type NodeStatus, ProcessFault_State } from "@flotilla/rpc/control";
+import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, type Hits, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
-import { NETWORK_ACTIONS, NETWORK_FIELDS, type NodeNetwork, networkFault } from "./node-network.ts";
-import { forbids, requires } from "./rules.ts";
+import { holderFirst, inChosenOrder, partition, type Shape } from "./network/shapes.ts";
+import { NETWORK_ACTIONS, NETWORK_FIELDS, NODE_SELECTORS, type NodeNetwork, networkFault, partitionFault } from "./node-network.ts";
+import { NODE_ROLE_FIELDS, type NodesByRole, nodesByRole } from "./roles.ts";
+import { atLeastOne, atMostOne, forbids, requires } from "./rules.ts";
 import { choice, described, object, text, texts } from "./schema.ts";
 import { CHOICE_FIELDS, CHOICE_RULES, type Choice, choose } from "./selector.ts";
 
 const SIGKILL = 9;
 const SIGSTOP = 19;
 
-interface PhysicalMachineChaos extends Choice, NodeNetwork {
+interface PhysicalMachineChaos extends Choice, NodeNetwork, NodesByRole {
   action: "power-off" | "pause" | "process" | "certificate-expired" | "stale-reads" | "network-down" | (typeof NETWORK_ACTIONS)[number];
   /** Node names. */
-  address: string[];
+  address?: string[];
   /** A component that doesn't run in a pod, such as "kubelet", and the signal to send it. */
   process?: { process: string; signal: number };
   "certificate-expired"?: { process: "kube-apiserver" | "etcd" };
@@ -33,10 +35,11 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
       {
         ...CHOICE_FIELDS,
         action: described(
-          "`power-off` simulates a power failure, `pause` freezes the node, `network-down` disconnects it, and `stale-reads` stops its API server from receiving changes from etcd. The other actions have a field of the same name.",
+          "`power-off` cuts the power of all targets at the same instant, `pause` freezes the node, `network-down` disconnects it, and `stale-reads` stops its API server from receiving changes from etcd. The other actions have a field of the same name.",
           choice("power-off", "pause", "process", "certificate-expired", "stale-reads", "network-down", ...NETWORK_ACTIONS),
         ),
         address: described("The names of the nodes to target.", { ...texts, minItems: 1 }),
+        ...NODE_ROLE_FIELDS,
         process: described(
           "Kills or freezes a component on the node.",
           object(
@@ -57,9 +60,16 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
         ),
         ...NETWORK_FIELDS,
       },
-      ["action", "mode", "address"],
+      ["action", "mode"],
       [
         ...CHOICE_RULES,
+        atLeastOne(NODE_SELECTORS),
+        atMostOne(NODE_SELECTORS),
+        {
+          rule: "self.mode != 'one' || !has(self.network__dash__partition) || !has(self.network__dash__partition.shape)",
+          message: "a shape needs several nodes; use a mode such as all",
+          fieldPath: ".mode",
+        },
         ...["process", "certificate-expired", ...NETWORK_ACTIONS].flatMap((action) => [
           requires(action, `self.action == '${action}'`, `for the action ${action}`),
           forbids(action, `self.action != '${action}'`, "does not apply to this action"),
@@ -68,43 +78,78 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
     ),
   ),
   isInstant: ({ process }) => process?.signal === SIGKILL,
-  injections(spec, context) {
-    for (const action of NETWORK_ACTIONS) find(spec[action]?.address ?? [], context); // throws if one of them isn't running
-    const { chosen } = context;
-    const runs = (name: string) => context.nodeStatuses.some((node) => node.name === name && node.state === "running");
-    const names = chosen ? spec.address.filter((name) => runs(name) && chosen.some(({ id }) => id === name)) : spec.address;
-    const found = find([...new Set(names)], context);
-    const nodes = chosen ? found : choose(found, spec, context.random);
-    const all = nodes.map(({ name }) => name);
-    return nodes.map((node): Injection => {
-      if (spec.process) return hitProcess(spec.process, node, context);
+  injections(given, context) {
+    const spec = withPeerAddresses(given, context);
+    const nodes = chooseNodes(spec, context);
+    const { shape, around } = spec["network-partition"] ?? {};
+    if (shape) return [shaped(shape, around, nodes, context)];
+    const { action } = spec;
+    if (action === "power-off") return [powerOff(nodes, context)];
+    return nodes.map((name): Injection => {
+      if (spec.process) return hitProcess(spec.process, name, context);
       return {
-        id: node.name,
-        what: describe(spec, node.name),
-        hits: LOST.has(spec.action) ? hitsOf(node, context) : NOTHING_HIT,
+        id: name,
+        what: describe(spec, name),
+        hits: LOST.has(spec.action) ? hitsOf([name], context) : NOTHING_HIT,
         kind: "sustained",
-        fault: faultOf(spec, node.name, all),
+        fault: faultOf(action, spec, name, nodes),
       };
     });
   },
 };
 
-function find(names: readonly string[], { nodeStatuses }: FaultContext): NodeStatus[] {
-  return names.map((name) => {
-    const node = nodeStatuses.find((each) => each.name === name);
-    if (node?.state === "running") return node;
-    throw new NoTargetError(
-      node ? `${name} is not running` : `there is no node "${name}"; there are ${nodeStatuses.map((each) => each.name).join(", ")}`,
-    );
-  });
+/** Replaces a role at the other end of a network fault with the names of its nodes. @throws NoTargetError if one isn't running */
+function withPeerAddresses(spec: PhysicalMachineChaos, context: FaultContext): PhysicalMachineChaos {
+  const action = NETWORK_ACTIONS.find((each) => each === spec.action);
+  const effect = action && spec[action];
+  const address = effect && (nodesByRole(effect, context) ?? effect.address);
+  if (!action || !address) return spec;
+  requireRunning(address, context);
+  return { ...spec, [action]: { ...effect, address } };
 }
 
-/** What is hit when a node fails. */
-export const hitsOf = ({ name }: NodeStatus, { components }: FaultContext): Hits => ({
-  leaders: components.filter(({ node, leader }) => leader && node === name).map(({ component }) => component),
-  nodes: [name],
+/** Returns the names of the targets, in random order. @throws NoTargetError */
+function chooseNodes(spec: PhysicalMachineChaos, context: FaultContext): string[] {
+  const { chosen, nodeStatuses } = context;
+  const names = [...new Set(nodesByRole(spec, context) ?? spec.address)];
+  if (!chosen) requireRunning(names, context);
+  const runs = (name: string) => nodeStatuses.some((node) => node.name === name && node.state === "running");
+  const remaining = names.filter((name) => runs(name) && chosen?.some(({ id }) => id === name));
+  const found = chosen ? inChosenOrder(remaining, (name) => name, context) : choose(names, spec, context.random);
+  if (found.length === 0) throw new NoTargetError("no running node was selected");
+  return found;
+}
+
+function requireRunning(names: readonly string[], { nodeStatuses }: FaultContext): void {
+  for (const name of names) {
+    const node = nodeStatuses.find((each) => each.name === name);
+    if (!node) throw new NoTargetError(`there is no node "${name}"; there are ${nodeStatuses.map((each) => each.name).join(", ")}`);
+    if (node.state !== "running") throw new NoTargetError(`${name} is not running`);
+  }
+}
+
+/** What is hit when these nodes fail. */
+const hitsOf = (nodes: readonly string[], { components }: FaultContext): Hits => ({
+  leaders: components.filter(({ node, leader }) => leader && nodes.includes(node)).map(({ component }) => component),
+  nodes: [...nodes],
   pods: [],
 });
+
+/** Cuts the power of nodes. It is a single injection, so that none of them sees another one fail. */
+export function powerOff(nodes: readonly string[], context: FaultContext): Injection {
+  const [id = "", ...peers] = nodes;
+  const sorted = nodes.toSorted();
+  const fault: Fault = peers.length === 0 ? stop(id, ProcessFault_State.DOWN) : { kind: { $case: "power", value: { nodes: sorted } } };
+  return { id, peers, what: sorted.join(", "), hits: hitsOf(sorted, context), kind: "sustained", fault };
+}
+
+function shaped(shape: Shape, around: string | undefined, nodes: readonly string[], context: FaultContext): Injection {
+  const holders = around ? nodesByRole({ nodeOf: around }, context) : [];
+  const ordered = around ? holderFirst(nodes, around, (name) => holders?.includes(name) ?? false) : nodes;
+  const parts = partition(shape, ordered, (name) => name);
+  const [id = "", ...peers] = ordered;
+  return { id, peers, what: `network ${parts.text}`, hits: hitsOf(parts.minority, context), kind: "sustained", fault: partitionFault(parts) };
+}
 
 function describe(spec: PhysicalMachineChaos, name: string): string {
   if (spec["certificate-expired"]) return `certificate of ${spec["certificate-expired"].process}@${name}`;
@@ -114,7 +159,7 @@ function describe(spec: PhysicalMachineChaos, name: string): string {
 
 function hitProcess(
   { process, signal }: NonNullable<PhysicalMachineChaos["process"]>,
-  { name }: NodeStatus,
+  name: string,
   context: FaultContext,
 ): Injection {
   const target = `${process}@${name}`;
@@ -123,13 +168,11 @@ function hitProcess(
   return { ...injection, kind: "sustained", fault: stop(target, ProcessFault_State.PAUSED) };
 }
 
-export const stop = (target: string, state: ProcessFault_State): Fault => ({ kind: { $case: "process", value: { target, state } } });
+const stop = (target: string, state: ProcessFault_State): Fault => ({ kind: { $case: "process", value: { target, state } } });
 
 /** @param all the nodes that the fault has chosen */
-function faultOf(spec: PhysicalMachineChaos, name: string, all: readonly string[]): Fault {
-  switch (spec.action) {
-    case "power-off":
-      return stop(name, ProcessFault_State.DOWN);
+function faultOf(action: Exclude<PhysicalMachineChaos["action"], "power-off">, spec: PhysicalMachineChaos, name: string, all: readonly string[]): Fault {
+  switch (action) {
     case "pause":
     case "process":
       return stop(name, ProcessFault_State.PAUSED);
@@ -140,6 +183,6 @@ function faultOf(spec: PhysicalMachineChaos, name: string, all: readonly string[
     case "network-down":
       return networkFault({ "network-partition": { direction: "both" } }, "network-partition", name, all);
     default:
-      return networkFault(spec, spec.action, name, all);
+      return networkFault(spec, action, name, all);
   }
 }

@@ -32,6 +32,7 @@ const outcome = {
       histories: [{ name: "etcd", operations: 2, events: 1, violations: ["x: no order\nmore"], watches: [], shortest }],
       aborted: undefined,
       events: [{ at_ms: 150, text: "killed etcd-cp1 (pid 5)", mark: true }],
+      roles: [],
       observations: { injected_ms: 150, end_ms: 400, series: [{ name: "writes", kind: "write", samples }], elections: [] },
     },
   ],

@@ -37,9 +37,9 @@ const FAILURES_MAX = 5;
 
 /** The pods that may hold a role, sorted by name. */
 export function candidatesOf({ namespace, labelSelector }: Role, pods: readonly Stored<Pod>[]): Stored<Pod>[] {
-  const matches = parseLabelSelector(labelSelector);
+  const selector = parseLabelSelector(labelSelector);
   return pods
-    .filter(({ metadata, status }) => metadata.namespace === namespace && matches(metadata.labels) && !hasTerminated(status?.phase))
+    .filter(({ metadata, status }) => metadata.namespace === namespace && selector.matches(metadata.labels) && !hasTerminated(status?.phase))
     .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, "en"));
 }
 

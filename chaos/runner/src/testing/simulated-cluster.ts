@@ -2,6 +2,7 @@
 import { ConfigMaps, type KubeObject, Nodes, type Pod, Pods, type ResourceType } from "@flotilla/api";
 import { seededRandom, silentLogger, sleep } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import type { ExecInPodReply, ExecInPodRequest } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { readExperiment } from "../experiment/read.ts";
 import type { Control } from "../run/control.ts";
@@ -24,6 +25,8 @@ export class SimulatedCluster {
   serve: (path: string) => { status: number; body?: string; delay_ms?: number } = () => ({ status: 200 });
   /** The result of a Task's pod; undefined if it never terminates. */
   task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
+  /** The result of a command in a pod. */
+  exec: (pod: string) => ExecInPodReply = () => ({ exitCode: 0, output: "" });
   etcdLeader = "cp1";
   /** How often a sustained fault has had an effect. */
   faultEffects = 1;
@@ -111,6 +114,8 @@ export class SimulatedCluster {
       status: async () => ({ nodes, components, failoverShortcuts: [] }),
       leader: async () => this.etcdLeader,
       prepareFaults: async () => {},
+      execInPod: async ({ pod }: ExecInPodRequest) =>
+        this.exec(this.api.all(Pods).find(({ metadata }) => metadata.uid === pod?.uid)?.metadata.name ?? ""),
       inject: async () => {
         this.transition("faulty");
         sinceMs = this.clock.now();

@@ -10,3 +10,4 @@ export {
   requireNode,
 } from "./agent-node.ts";
 export { onNode, prepareNodeFault } from "./node-faults.ts";
+export { allOrFirstError } from "./shared-fault.ts";

@@ -93,7 +93,7 @@ export class SharedFault implements InjectedFault {
 }
 
 /** Like `Promise.all`, but it only rejects when all have settled, so that healing never overtakes a call that applies the fault. */
-async function allOrFirstError<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+export async function allOrFirstError<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   await Promise.allSettled(promises);
   return Promise.all(promises);
 }

@@ -7,12 +7,14 @@ import type { EtcdFault, Fault } from "@flotilla/rpc/control";
 import type { EtcdWatchTask } from "@flotilla/rpc/control/agent";
 import { type Cluster, findTarget } from "../cluster/index.ts";
 import { HOST_NAME } from "../egress/index.ts";
+import { powerFailureLimit } from "../nodes/index.ts";
 import { cloudFault } from "./cloud-fault.ts";
 import type { FaultDeps } from "./dependencies.ts";
 import { EtcdMemberFault } from "./etcd-fault.ts";
 import { ExpiredCertificate } from "./expired-certificate.ts";
 import { NodePowerFault } from "./power-fault.ts";
 import { revisionsOf } from "./revisions.ts";
+import { SimultaneousPowerFault } from "./simultaneous-power-fault.ts";
 import { StaleReads } from "./stale-reads.ts";
 
 const ETCD_PORT = 2379;
@@ -24,6 +26,12 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
   const wholeNode = kind?.$case === "process" && cluster.node(kind.value.target);
   if (wholeNode) return exclusively(new NodePowerFault(cluster, wholeNode, kind.value.state), [`the node ${wholeNode.name}`]);
   switch (kind?.$case) {
+    case "power": {
+      const nodes = [...new Set(kind.value.nodes)].map((name) => cluster.requireNode(name));
+      if (nodes.length === 0) throw new UsageError("a power failure needs at least one node");
+      const exclusive = nodes.map(({ name }) => `the node ${name}`);
+      return exclusively(new SimultaneousPowerFault(cluster, nodes, powerFailureLimit(cluster.spec)), exclusive);
+    }
     case "staleReads": {
       const node = controlPlanesOf(cluster.spec).find(({ name }) => name === kind.value.node);
       if (!node) throw new UsageError(`no API server runs on "${kind.value.node}"; use a control plane node`);
@@ -42,7 +50,7 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
   const onNodes = await prepareNodeFault(preparation, fault);
   if (onNodes) return onNodes;
   throw new UsageError(
-    "the fault has no kind: give process, network, etcd, container, http, dns, stress, clock, certificate, restart, staleReads or cloud",
+    "the fault has no kind"
   );
 }
 

@@ -113,6 +113,11 @@ export class NodeHandle implements AgentNode {
     return this.status?.diskFailed ?? false;
   }
 
+  /** Unix time at which the action FREEZE last stopped the node's processes. */
+  get frozen_ms(): number {
+    return this.status?.frozenMs ?? 0;
+  }
+
   /** The MAC address of the node's network interface, or "" if it has none. */
   get peerAddress(): string {
     return this.status?.macAddress ?? "";

@@ -43,6 +43,10 @@ export class Power {
   private up = false;
   /** False until this agent starts or stops the node. Until then, a previous agent's processes may be running on it. */
   private touched = false;
+  /** The processes that PREPARE_FREEZE has found. */
+  private toFreeze: readonly ProcessId[] = [];
+  /** Unix time at which FREEZE last stopped them. */
+  frozen_ms = 0;
 
   constructor(node: Omit<Node, "power">, deps: { clock: Clock; log: Logger }) {
     this.node = node;
@@ -69,6 +73,10 @@ export class Power {
       [Action.PAUSE]: () => this.pause(),
       [Action.RESUME]: () => this.resume(),
       [Action.MOUNT_DISK]: () => this.prepareDisk(),
+      [Action.PREPARE_FREEZE]: async () => {
+        this.toFreeze = this.allProcesses();
+      },
+      [Action.FREEZE]: () => this.freeze(),
     };
     const before = this.state;
     await actions[action]();
@@ -205,6 +213,14 @@ export class Power {
   private async pause(): Promise<void> {
     this.paused = true;
     for (const id of this.allProcesses()) signal(id, "SIGSTOP");
+    await this.eachContainer((docker, id) => docker.pause(id));
+  }
+
+  private async freeze(): Promise<void> {
+    this.paused = true;
+    for (const id of this.toFreeze) signal(id, "SIGSTOP");
+    this.frozen_ms = this.deps.clock.now();
+    this.toFreeze = [];
     await this.eachContainer((docker, id) => docker.pause(id));
   }
 

@@ -43,6 +43,8 @@ function describe(kind: NonNullable<Fault["kind"]>, live: LiveTable): Pick<Fault
   switch (kind.$case) {
     case "process":
       return { action: stateOf(kind.value.state), targets: targetsOf(kind.value.target, live) };
+    case "power":
+      return { action: "down", targets: kind.value.nodes.map((name): Key => `node/${name}`) };
     case "container": {
       const { node, state } = kind.value;
       return { action: stateOf(state), targets: [`node/${node}`] };

@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { EndpointSlices, Leases, Pods } from "@flotilla/api";
+import { toHtml } from "../report/html.ts";
+import { toJson } from "../report/machine-readable.ts";
+import { summary } from "../report/text.ts";
+import { SimulatedCluster } from "../testing/simulated-cluster.ts";
+
+/** A cluster with the pods web-1, web-2 and web-3. */
+function threePods(): SimulatedCluster {
+  const cluster = new SimulatedCluster();
+  cluster.addPod("web-2");
+  cluster.addPod("web-3");
+  return cluster;
+}
+
+const pause = (name: string) => ({
+  name,
+  templateType: "PodChaos",
+  deadline: "5s",
+  podChaos: { action: "pod-pause", mode: "all", selector: { role: "primary" } },
+});
+
+/** Pauses the primary twice. */
+const run = (cluster: SimulatedCluster, role: object) =>
+  cluster.run({
+    load: [],
+    roles: [{ name: "primary", labelSelector: "app=web", ...role }],
+    faults: { entry: "all", templates: [{ name: "all", templateType: "Serial", children: ["a", "b"] }, pause("a"), pause("b")] },
+  });
+
+const BY_COMMAND = { command: ["is-primary"] };
+const hit = ({ runs }: Awaited<ReturnType<typeof run>>) => runs[0]?.proofs.map(({ what }) => what.replace("pod default/", ""));
+
+test("each fault hits the pod that holds the role when it starts, and the reports show the holders", async () => {
+  const cluster = threePods();
+  let primaries = ["web-2"];
+  cluster.exec = (pod) => ({ exitCode: primaries.includes(pod) ? 0 : 1, output: "" });
+  cluster.onFault = () => {
+    cluster.onFault = () => {};
+    cluster.later(1500, () => (primaries = ["web-2", "web-3"]));
+    cluster.later(7900, () => (primaries = ["web-3"]));
+  };
+  const outcome = await run(cluster, BY_COMMAND);
+  assert.deepEqual([outcome.verdict, hit(outcome)], ["passed", ["web-2", "web-3"]]);
+  assert.match(summary(outcome), /\n {2}Role primary: web-2, web-2 and web-3 at 2\.0 s, web-3 at 8\.0 s\n/);
+  assert.match(toHtml(outcome, "", ""), /background:var\(--bad\)" title="web-2 and web-3"/);
+  assert.deepEqual(JSON.parse(toJson(outcome, "")).runs[0].roles[0].changes.at(-1), { ms: 8000, holders: ["web-3"] });
+});
+
+test("if nobody holds the role, the experiment is aborted with the output of the commands", async () => {
+  const cluster = threePods();
+  cluster.exec = (pod) => (pod === "web-3" ? assert.fail("container web is not running") : { exitCode: 1, output: "replica\n" });
+  const { verdict, reasons } = await run(cluster, BY_COMMAND);
+  const why = "web-1: exit code 1: replica; web-2: exit code 1: replica; web-3: container web is not running";
+  assert.deepEqual([verdict, reasons, cluster.state], ["aborted", [`after 30s, nobody holds the role primary: ${why}`], "untouched"]);
+});
+
+test("several holders abort the experiment, unless the role allows them", async () => {
+  const withTwo = (role: object) => {
+    const cluster = threePods();
+    cluster.exec = (pod) => ({ exitCode: pod === "web-1" ? 1 : 0, output: "" });
+    return run(cluster, { ...BY_COMMAND, ...role });
+  };
+  assert.match((await withTwo({ waitTimeout: "2s" })).reasons.join(), /^after 2s, 2 pods hold the role primary: web-2, web-3 /);
+  assert.deepEqual(hit(await withTwo({ holders: "many" }))?.sort(), ["web-2", "web-2", "web-3", "web-3"]);
+});
+
+function withLease(holderIdentity: string, leaseDurationSeconds: number) {
+  const cluster = threePods();
+  const spec = { holderIdentity, leaseDurationSeconds, renewTime: new Date(cluster.clock.now()).toISOString() };
+  cluster.seed(Leases, { metadata: { name: "lock", namespace: "default" }, spec });
+  return run(cluster, { lease: "lock" });
+}
+
+test("the holder of a Lease has the role until the Lease expires", async () => {
+  assert.deepEqual(hit(await withLease("web-2_0b5c", 60)), ["web-2", "web-2"]);
+  const expiring = await withLease("web-3", 4);
+  assert.deepEqual(hit(expiring), ["web-3"]);
+  assert.match(expiring.reasons.join(), /the Lease lock of web-3 has expired/);
+  assert.match((await withLease("web-10", 60)).reasons.join(), /held by "web-10", which is none of the candidates/);
+});
+
+test("the ready endpoint of a Service has the role", async () => {
+  const cluster = threePods();
+  const endpoints = cluster.api.all(Pods).map(({ metadata: { name, uid } }) => ({
+    addresses: [],
+    targetRef: { uid },
+    conditions: { ready: name === "web-3" },
+  }));
+  const metadata = { name: "rw-1", namespace: "default", labels: { "kubernetes.io/service-name": "rw" } };
+  cluster.seed(EndpointSlices, { metadata, addressType: "IPv4", endpoints });
+  assert.deepEqual(hit(await run(cluster, { service: "rw" })), ["web-3", "web-3"]);
+});

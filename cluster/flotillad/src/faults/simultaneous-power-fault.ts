@@ -1,0 +1,63 @@
+import type { Effect, InjectedFault } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { allOrFirstError } from "@flotilla/control/nodes.ts";
+import { PowerRequest_Action as Action } from "@flotilla/rpc/node";
+import type { Cluster } from "../cluster/index.ts";
+import type { NodeHandle } from "../nodes/index.ts";
+
+export type PoweredNode = Pick<NodeHandle, "name" | "state" | "container" | "frozen_ms" | "power" | "start">;
+
+/**
+ * Cuts the power of several nodes at the same instant. Each agent needs a different time for that, in which the others could notice a
+ * silent peer and react, for example by saving their state. So all nodes are frozen first, which only takes one signal for each process.
+ */
+export class SimultaneousPowerFault implements InjectedFault {
+  since_ms: number | undefined;
+  private readonly cluster: Pick<Cluster, "setDown">;
+  private readonly nodes: readonly PoweredNode[];
+  private readonly limit: string | undefined;
+  /** The time between the first and the last node's freeze. */
+  private spread_ms = 0;
+
+  /** @param limit how the failure differs from a real one in this cluster */
+  constructor(cluster: Pick<Cluster, "setDown">, nodes: readonly PoweredNode[], limit: string | undefined) {
+    this.cluster = cluster;
+    this.nodes = nodes;
+    this.limit = limit;
+  }
+
+  async apply(): Promise<void> {
+    if (this.since_ms === undefined) await this.freeze();
+    const powered = this.nodes.filter(({ state }) => state !== "dead");
+    for (const { name } of powered) this.cluster.setDown(name, true);
+    await allOrFirstError(powered.map((node) => node.power(Action.CUT)));
+  }
+
+  async effect(): Promise<Effect> {
+    if (this.since_ms === undefined) return { hits: 0, text: "nothing yet" };
+    const names = this.nodes.map(({ name }) => name).join(", ");
+    const text = `powered off ${names} within ${Math.floor(this.spread_ms) + 1} ms of each other${this.limit ? `, but ${this.limit}` : ""}`;
+    return { hits: this.nodes.length, text };
+  }
+
+  async heal(): Promise<void> {
+    const restore = async (node: PoweredNode) => {
+      if (node.container === "absent") return; // it starts with its container
+      this.cluster.setDown(node.name, false);
+      await node.start();
+      if (node.state === "paused") await node.power(Action.RESUME); // the fault failed after the freeze
+    };
+    await allOrFirstError(this.nodes.map(restore));
+  }
+
+  private async freeze(): Promise<void> {
+    const { nodes } = this;
+    const stopped = nodes.find(({ state }) => state !== "running");
+    if (stopped) throw new UsageError(`${stopped.name} is not running`);
+    await allOrFirstError(nodes.map((node) => node.power(Action.PREPARE_FREEZE)));
+    await allOrFirstError(nodes.map((node) => node.power(Action.FREEZE)));
+    const times_ms = nodes.map(({ frozen_ms }) => frozen_ms);
+    this.since_ms = Math.round(Math.min(...times_ms));
+    this.spread_ms = Math.max(...times_ms) - Math.min(...times_ms);
+  }
+}
