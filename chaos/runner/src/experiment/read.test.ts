@@ -58,13 +58,39 @@ test("omitted fields are defaulted", () => {
 });
 
 const WRONG: [string, string, RegExp][] = [
-  ["an unknown field", experiment([{ ...kill, podChaos: { ...podChaos, sort: 1 } }]), /podChaos\.sort: Forbidden: unknown field; allowed fields: action, containerNames, gracePeriod, mode, .*selector, value$/],
-  ["a misspelled field", experiment([kill], { expects: {} }), /spec\.expects: Forbidden: unknown field \(did you mean "expect"\?\); allowed/],
-  ["a namespace, which would be ignored,", experiment([kill]).replace('"name":"x"', '"name":"x","namespace":"y"'), /metadata\.namespace: Forbidden: unknown field; allowed fields: name$/],
-  ["an unknown field in a task's container", experiment([task({ env: [{ name: "A", val: "b" }] })]), /container\.env\[0\]\.val: Forbidden: unknown field; allowed fields: name, value, valueFrom$/],
+  [
+    "an unknown field",
+    experiment([{ ...kill, podChaos: { ...podChaos, sort: 1 } }]),
+    /podChaos\.sort: Forbidden: unknown field; allowed fields: action, containerNames, gracePeriod, mode, .*selector, value$/,
+  ],
+  [
+    "a misspelled field",
+    experiment([kill], { expects: {} }),
+    /spec\.expects: Forbidden: unknown field \(did you mean "expect"\?\); allowed/,
+  ],
+  [
+    "a namespace, which would be ignored,",
+    experiment([kill]).replace('"name":"x"', '"name":"x","namespace":"y"'),
+    /metadata\.namespace: Forbidden: unknown field; allowed fields: name$/,
+  ],
+  [
+    "an unknown field in a task's container",
+    experiment([task({ env: [{ name: "A", val: "b" }] })]),
+    /container\.env\[0\]\.val: Forbidden: unknown field; allowed fields: name, value, valueFrom$/,
+  ],
   ["a wrong type in a task's container", experiment([task({ command: "ls" })]), /container\.command in body must be of type array/],
-  ["a role that isn't defined", experiment([{ ...kill, podChaos: { ...podChaos, selector: { peersOf: "boss" } } }], { roles: [{ name: "primary", labelSelector: "a", lease: "l" }] }), /podChaos\.selector\.peersOf: Invalid value: "boss": must name a role; spec\.roles has primary/],
-  ["a role that nothing identifies", experiment([kill], { roles: [{ name: "p", labelSelector: "a" }] }), /roles\[0\]: Required value: one of command, lease, service/],
+  [
+    "a role that isn't defined",
+    experiment([{ ...kill, podChaos: { ...podChaos, selector: { peersOf: "boss" } } }], {
+      roles: [{ name: "primary", labelSelector: "a", lease: "l" }],
+    }),
+    /podChaos\.selector\.peersOf: Invalid value: "boss": must name a role; spec\.roles has primary/,
+  ],
+  [
+    "a role that nothing identifies",
+    experiment([kill], { roles: [{ name: "p", labelSelector: "a" }] }),
+    /roles\[0\]: Required value: one of command, lease, service/,
+  ],
   ["a missing template", experiment([{ name: "b", templateType: "Suspend", deadline: "1s" }]), /spec\.faults\.entry: Not found: "a"/],
   [
     "a fault without end",

@@ -1,7 +1,7 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { WORKFLOW } from "../flow/schema.ts";
 import { choice, described, duration, list, object, text, texts } from "../kinds/schema.ts";
-import { ROLE } from "../roles/schema.ts";
+import { ROLE } from "./roles.ts";
 
 const port: JsonSchema = { type: "integer", minimum: 1, maximum: 65535 };
 const withDefault = (schema: JsonSchema, value: unknown): JsonSchema => ({ ...schema, default: value });

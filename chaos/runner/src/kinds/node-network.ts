@@ -57,7 +57,14 @@ const percentFields = { percent: packetField("loss", "loss"), correlation: packe
 const packetFields = (group: string, names: string[]) => Object.fromEntries(names.map((name) => [name, packetField(group, name)]));
 
 export const NETWORK_FIELDS: Record<string, JsonSchema> = {
-  "network-partition": described("Drops all packets between nodes.", object({ ...peerFields, ...SHAPE_FIELDS }, [], [atLeastOne([...NODE_SELECTORS, "shape"]), atMostOne([...NODE_SELECTORS, "shape"]), ...SHAPE_RULES])),
+  "network-partition": described(
+    "Drops all packets between nodes.",
+    object(
+      { ...peerFields, ...SHAPE_FIELDS },
+      [],
+      [atLeastOne([...NODE_SELECTORS, "shape"]), atMostOne([...NODE_SELECTORS, "shape"]), ...SHAPE_RULES],
+    ),
+  ),
   "network-delay": described(
     "Delays packets between nodes.",
     withPeers(packetFields("delay", ["latency", "jitter", "correlation"]), ["latency"], [LATENCY_RULE]),

@@ -148,7 +148,14 @@ function shaped(shape: Shape, around: string | undefined, nodes: readonly string
   const ordered = around ? holderFirst(nodes, around, (name) => holders?.includes(name) ?? false) : nodes;
   const parts = partition(shape, ordered, (name) => name);
   const [id = "", ...peers] = ordered;
-  return { id, peers, what: `network ${parts.text}`, hits: hitsOf(parts.minority, context), kind: "sustained", fault: partitionFault(parts) };
+  return {
+    id,
+    peers,
+    what: `network ${parts.text}`,
+    hits: hitsOf(parts.minority, context),
+    kind: "sustained",
+    fault: partitionFault(parts),
+  };
 }
 
 function describe(spec: PhysicalMachineChaos, name: string): string {
@@ -157,11 +164,7 @@ function describe(spec: PhysicalMachineChaos, name: string): string {
   return spec.action.startsWith("network-") ? `network of ${name}` : name;
 }
 
-function hitProcess(
-  { process, signal }: NonNullable<PhysicalMachineChaos["process"]>,
-  name: string,
-  context: FaultContext,
-): Injection {
+function hitProcess({ process, signal }: NonNullable<PhysicalMachineChaos["process"]>, name: string, context: FaultContext): Injection {
   const target = `${process}@${name}`;
   const injection = { id: name, what: target, hits: NOTHING_HIT };
   if (signal === SIGKILL) return { ...injection, kind: "once", run: () => context.kill(target) };
@@ -171,7 +174,12 @@ function hitProcess(
 const stop = (target: string, state: ProcessFault_State): Fault => ({ kind: { $case: "process", value: { target, state } } });
 
 /** @param all the nodes that the fault has chosen */
-function faultOf(action: Exclude<PhysicalMachineChaos["action"], "power-off">, spec: PhysicalMachineChaos, name: string, all: readonly string[]): Fault {
+function faultOf(
+  action: Exclude<PhysicalMachineChaos["action"], "power-off">,
+  spec: PhysicalMachineChaos,
+  name: string,
+  all: readonly string[],
+): Fault {
   switch (action) {
     case "pause":
     case "process":

@@ -22,7 +22,9 @@ function contextOf(holder: string, seed = 1): FaultContext {
   return {
     random: seededRandom(seed),
     namespace: "default",
-    roles: new Map([["primary", { namespace: "shop", holders: candidates.filter(isHolder), peers: candidates.filter((each) => !isHolder(each)) }]]),
+    roles: new Map([
+      ["primary", { namespace: "shop", holders: candidates.filter(isHolder), peers: candidates.filter((each) => !isHolder(each)) }],
+    ]),
     pods: PODS,
     nodes: Object.entries(ZONES).map(([name, zone]) => ({ metadata: { name, labels: { "topology.kubernetes.io/zone": zone } } })),
     nodeStatuses: Object.keys(ZONES).map((name) => ({ name, state: "running" })),
@@ -39,7 +41,9 @@ const targets = (...args: Parameters<typeof inject>): string =>
     .sort()
     .join("; ");
 const networkOf = ([injection]: Injection[]) =>
-  injection?.kind === "sustained" && injection.fault.kind?.$case === "network" ? injection.fault.kind.value : assert.fail("no network fault");
+  injection?.kind === "sustained" && injection.fault.kind?.$case === "network"
+    ? injection.fault.kind.value
+    : assert.fail("no network fault");
 
 test("pods are selected by a role, in its namespace", () => {
   const paused = (selector: object) => targets("PodChaos", { action: "pod-pause", selector }).replaceAll("pod shop/", "");
@@ -59,7 +63,12 @@ test("nodes are selected by a role", () => {
 });
 
 test("a holder is partitioned from its peers, and so is its node", () => {
-  const spec = { action: "partition", direction: "to", selector: { role: "primary" }, target: { mode: "all", selector: { peersOf: "primary" } } };
+  const spec = {
+    action: "partition",
+    direction: "to",
+    selector: { role: "primary" },
+    target: { mode: "all", selector: { peersOf: "primary" } },
+  };
   assert.deepEqual(
     networkOf(inject("NetworkChaos", spec)).podFlows.map(({ pod, addresses }) => [pod?.uid, addresses.toSorted()]),
     [["db-0", ["10.244.0.11", "10.244.0.12", "10.244.0.13"]]],
@@ -90,11 +99,17 @@ test("a shape is arranged around a role", () => {
   assert.equal(targets("NetworkChaos", { ...shapeOfPods, around: "primary" }, context()), "network between {db-2} and {db-0, db-1, db-3}");
   const bridge = networkOf(inject("PhysicalMachineChaos", shapeOfNodes({ shape: "bridge", around: "primary" }), context()));
   assert.deepEqual(bridge.flows.map(({ from, to }) => `${from}>${to}`).sort(), ["w1>w2", "w2>w1"]);
-  assert.throws(() => inject("PhysicalMachineChaos", shapeOfNodes({ shape: "bridge", around: "primary" }), contextOf("db-3")), /not among the targets/);
+  assert.throws(
+    () => inject("PhysicalMachineChaos", shapeOfNodes({ shape: "bridge", around: "primary" }), contextOf("db-3")),
+    /not among the targets/,
+  );
 });
 
 test("a shape that is resumed keeps its positions", () => {
-  for (const [kind, spec] of [["NetworkChaos", { ...shapeOfPods, shape: "ring" }], ["PhysicalMachineChaos", shapeOfNodes({ shape: "bridge" })]] as const) {
+  for (const [kind, spec] of [
+    ["NetworkChaos", { ...shapeOfPods, shape: "ring" }],
+    ["PhysicalMachineChaos", shapeOfNodes({ shape: "bridge" })],
+  ] as const) {
     const [{ id, peers = [], what } = assert.fail("no injection")] = inject(kind, spec, contextOf("db-0", 7));
     const chosen = [{ id, selectorKey: "." }, ...peers.map((peer) => ({ id: peer, selectorKey: ".Target" }))];
     for (const seed of [1, 2, 3]) assert.equal(targets(kind, spec, { ...contextOf("db-0", seed), chosen }), what);

@@ -106,7 +106,10 @@ const SELECTOR = object({
     "The phases that a pod may be in. A leading `!` excludes a phase.",
     list(choice(...["Pending", "Running", "Succeeded", "Failed", "Unknown"].flatMap((phase) => [phase, `!${phase}`]))),
   ),
-  pods: described("Pod names by namespace. If set, all other fields except those for roles are ignored.", { type: "object", additionalProperties: texts }),
+  pods: described("Pod names by namespace. If set, all other fields except those for roles are ignored.", {
+    type: "object",
+    additionalProperties: texts,
+  }),
 });
 
 /** The fields `mode`, `value` and `selector` in the schema of a kind. */

@@ -6,23 +6,25 @@ import { shortcutsText } from "./shortcuts.ts";
 
 /** The machine-readable report. Times are in milliseconds; `null` means that something never happened. */
 export function toJson({ experiment, verdict, reasons, runs, failoverShortcuts }: Outcome, date: string): string {
-  const results = runs.map(({ seed, metrics, proofs, lostWrites, findings, stuck, histories, aborted, load, events, roles, observations }) => ({
-    seed,
-    metrics,
-    proofs,
-    lostWrites,
-    findings,
-    stuck,
-    histories,
-    aborted,
-    load,
-    latencies: latencies([observations]),
-    roles: roles.map(({ name, changes }) => ({
-      name,
-      changes: changes.map(({ at_ms, holders = null }) => ({ ms: Math.round(at_ms - observations.injected_ms), holders })),
-    })),
-    events: events.map(({ at_ms, text }) => ({ ms: Math.round(at_ms - observations.injected_ms), text })),
-  }));
+  const results = runs.map(
+    ({ seed, metrics, proofs, lostWrites, findings, stuck, histories, aborted, load, events, roles, observations }) => ({
+      seed,
+      metrics,
+      proofs,
+      lostWrites,
+      findings,
+      stuck,
+      histories,
+      aborted,
+      load,
+      latencies: latencies([observations]),
+      roles: roles.map(({ name, changes }) => ({
+        name,
+        changes: changes.map(({ at_ms, holders = null }) => ({ ms: Math.round(at_ms - observations.injected_ms), holders })),
+      })),
+      events: events.map(({ at_ms, text }) => ({ ms: Math.round(at_ms - observations.injected_ms), text })),
+    }),
+  );
   return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, reasons, failoverShortcuts, runs: results, spec: experiment.spec }, null, 2)}\n`;
 }
 

@@ -3,12 +3,12 @@ import { type EndpointSlice, ignoreNotFound, type Lease, Leases, type Pod, parse
 import { type Clock, errorMessage } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ExecInPodReply, ExecInPodRequest } from "@flotilla/rpc/control";
+import type { Role } from "../experiment/roles.ts";
 import { locatePod } from "../kinds/components.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { SERVICE_LABEL } from "../kinds/services.ts";
 import { withLastLine } from "../watch/output.ts";
 import { tryOnce } from "../watch/repeat.ts";
-import type { Role } from "./schema.ts";
 
 export interface HolderDeps {
   clock: Clock;
@@ -39,7 +39,9 @@ const FAILURES_MAX = 5;
 export function candidatesOf({ namespace, labelSelector }: Role, pods: readonly Stored<Pod>[]): Stored<Pod>[] {
   const selector = parseLabelSelector(labelSelector);
   return pods
-    .filter(({ metadata, status }) => metadata.namespace === namespace && selector.matches(metadata.labels) && !hasTerminated(status?.phase))
+    .filter(
+      ({ metadata, status }) => metadata.namespace === namespace && selector.matches(metadata.labels) && !hasTerminated(status?.phase),
+    )
     .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, "en"));
 }
 

@@ -1,8 +1,8 @@
 import { assert, sleep } from "@flotilla/base";
+import type { Role } from "../experiment/roles.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { ResolvedRole } from "../kinds/fault-kind.ts";
 import { type HolderDeps, type Observation, observe } from "./holders.ts";
-import type { Role } from "./schema.ts";
 
 /** Who held a role during a run. */
 export interface RoleHistory {

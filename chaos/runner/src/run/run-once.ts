@@ -1,6 +1,7 @@
 import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type CpuStats, HostLoad } from "@flotilla/process";
+import type { Role } from "../experiment/roles.ts";
 import type { Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
@@ -8,7 +9,6 @@ import { afterFaults, brokenContinuous, countsIn, failingNow, recoveredLate, uno
 import { measure, type Observations } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
 import { type Finding, INTERRUPTED, type RunResult } from "../measure/verdict.ts";
-import type { Role } from "../roles/schema.ts";
 import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
@@ -87,7 +87,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const findings: Finding[] = [];
   const report = (finding: Finding) => void findings.push(finding);
   let proofs: RunResult["proofs"] = [];
-  let stuck: string[] = [];
+  let recovery: Recovery | undefined;
   let aborted: string | undefined;
   const owner = `experiment ${metadata.name}`;
   try {
@@ -109,20 +109,9 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
-    const ended_ms = clock.monotonic();
-    probeRunner.faultsEnded();
-    const limit_ms = durationToMs(spec.expect.recovery);
-    // Recovery and the steady state share one timeout.
-    await Promise.race([observer.results(), sleep(clock, limit_ms, signal, runFinished.signal)]);
-    const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
-    const unrecovered = await poll(decide, clock, signal);
-    stuck = observer.stuck();
-    const problems = unrecovered.map(({ reason }) => reason);
-    if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
-    if (problems.length > 0) progress(`not recovered after ${spec.expect.recovery}: ${problems.join("; ")}`);
-    const first_ms = observer.injected_ms ?? ended_ms;
-    findings.push(...unrecovered, ...recoveredLate(series, first_ms, limit_ms));
-    if (proofs.some(({ heal_ms }) => heal_ms !== undefined)) findings.push(...unobservedDuring(series, first_ms, ended_ms));
+    const wasSustained = proofs.some(({ heal_ms }) => heal_ms !== undefined);
+    recovery = await awaitRecovery(spec.expect.recovery, wasSustained, probeRunner, observer, { ...deps, progress }, runFinished.signal);
+    findings.push(...recovery.findings);
   } catch (error) {
     aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }
@@ -151,7 +140,39 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   events.sort((a, b) => a.at_ms - b.at_ms);
   const metrics = injected_ms === undefined ? {} : measure(observations);
   const { waited_ms } = observations;
-  return { seed, metrics, waited_ms, proofs, lostWrites, findings, stuck, histories, aborted, load: load.summary(), observations, events, roles };
+  const results = { metrics, waited_ms, proofs, lostWrites, findings, stuck: recovery?.stuck ?? [], histories };
+  return { seed, ...results, aborted, load: load.summary(), observations, events, roles };
+}
+
+interface Recovery {
+  findings: Finding[];
+  stuck: string[];
+}
+
+/** Waits for the steady state after the last fault. @param wasSustained whether a fault had a duration @throws Error if interrupted */
+async function awaitRecovery(
+  limit: string,
+  wasSustained: boolean,
+  probeRunner: ProbeRunner,
+  observer: RecoveryObserver,
+  { clock, signal, progress }: { clock: Clock; signal: AbortSignal; progress: (text: string) => void },
+  runFinished: AbortSignal,
+): Promise<Recovery> {
+  const { series } = probeRunner;
+  const ended_ms = clock.monotonic();
+  probeRunner.faultsEnded();
+  const limit_ms = durationToMs(limit);
+  // Recovery and the steady state share one timeout.
+  await Promise.race([observer.results(), sleep(clock, limit_ms, signal, runFinished)]);
+  const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
+  const unrecovered = await poll(decide, clock, signal);
+  const stuck = observer.stuck();
+  const problems = unrecovered.map(({ reason }) => reason);
+  if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
+  if (problems.length > 0) progress(`not recovered after ${limit}: ${problems.join("; ")}`);
+  const first_ms = observer.injected_ms ?? ended_ms;
+  const unobserved = wasSustained ? unobservedDuring(series, first_ms, ended_ms) : [];
+  return { findings: [...unrecovered, ...recoveredLate(series, first_ms, limit_ms), ...unobserved], stuck };
 }
 
 const trackRoles = (roles: readonly Role[], view: ClusterView, { clock, api, control }: RunDeps, progress: RunDeps["progress"]) =>

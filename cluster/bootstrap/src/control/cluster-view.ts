@@ -80,7 +80,8 @@ export class ClusterView {
     await hosts.nodes();
     const cluster = { nodes: () => hosts.all(), findTarget, api: () => this.api };
     const prepared = await prepareNodeFault({ cluster, clock, id }, fault);
-    if (!prepared) throw new UsageError("multi-host clusters don't support faults of power, etcd's disks, watches, certificates or the cloud");
+    if (!prepared)
+      throw new UsageError("multi-host clusters don't support faults of power, etcd's disks, watches, certificates or the cloud");
     return prepared;
   }
 }

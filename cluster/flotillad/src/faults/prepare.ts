@@ -49,9 +49,7 @@ export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string
   }
   const onNodes = await prepareNodeFault(preparation, fault);
   if (onNodes) return onNodes;
-  throw new UsageError(
-    "the fault has no kind"
-  );
+  throw new UsageError("the fault has no kind");
 }
 
 const agentsOf = (cluster: Cluster, { clock, gateway }: FaultDeps): AgentCluster => ({

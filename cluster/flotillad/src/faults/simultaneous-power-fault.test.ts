@@ -3,7 +3,11 @@ import { test } from "node:test";
 import { PowerRequest_Action as Action } from "@flotilla/rpc/node";
 import { type PoweredNode, SimultaneousPowerFault } from "./simultaneous-power-fault.ts";
 
-const STATES: Partial<Record<Action, PoweredNode["state"]>> = { [Action.FREEZE]: "paused", [Action.CUT]: "dead", [Action.RESUME]: "running" };
+const STATES: Partial<Record<Action, PoweredNode["state"]>> = {
+  [Action.FREEZE]: "paused",
+  [Action.CUT]: "dead",
+  [Action.RESUME]: "running",
+};
 
 /** Two nodes, of which the second responds later. @param failing the action that fails on the second one */
 function twoNodes(failing?: Action) {

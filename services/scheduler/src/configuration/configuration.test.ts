@@ -43,7 +43,10 @@ test("a filter stays disabled if its plugin has arguments", () => {
 
 test("fields that would have no effect are rejected, and the error names their path", () => {
   const refused = (text: string, message: RegExp) => assert.throws(() => read(text), message);
-  refused("healthzBindAddress: 0.0.0.0:1", /^ConfigFileError: .*\n {2}healthzBindAddress: Forbidden: unknown field; allowed fields: .*profiles$/);
+  refused(
+    "healthzBindAddress: 0.0.0.0:1",
+    /^ConfigFileError: .*\n {2}healthzBindAddress: Forbidden: unknown field; allowed fields: .*profiles$/,
+  );
   refused("profiles: [{schedulerName: a}, {schedulerName: a}]", /profiles\[1\]\.schedulerName: Duplicate value: "a"/);
   refused(
     "profiles: [{plugins: {score: {enabled: [{name: Nope}]}}}]",

@@ -60,7 +60,8 @@ const SHAPES: Record<Shape, Definition> = {
     membersMin: 3,
     minority: () => 0,
     isCut: (a, b, count) => a > 0 && a <= largestMinority(count) && b > largestMinority(count),
-    describe: ([bridge, ...others]) => `${twoSides(2, () => largestMinority(others.length + 1)).describe(others)}, with ${bridge} as a bridge`,
+    describe: ([bridge, ...others]) =>
+      `${twoSides(2, () => largestMinority(others.length + 1)).describe(others)}, with ${bridge} as a bridge`,
   },
 };
 

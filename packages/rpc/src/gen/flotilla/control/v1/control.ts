@@ -188,7 +188,12 @@ export interface Fault {
     | { $case: "staleReads"; value: StaleReadsFault }
     | { $case: "clock"; value: ClockFault }
     | { $case: "cloud"; value: CloudFault }
+    | { $case: "power"; value: PowerFault }
     | undefined;
+}
+
+export interface PowerFault {
+  nodes: string[];
 }
 
 export interface CloudFault {
@@ -510,6 +515,18 @@ export interface ListeningPod {
 export interface ListeningPort {
   port: number;
   loopbackOnly: boolean;
+}
+
+export interface ExecInPodRequest {
+  pod: PodRef | undefined;
+  container: string;
+  command: string[];
+  timeoutMs: number;
+}
+
+export interface ExecInPodReply {
+  exitCode: number;
+  output: string;
 }
 
 export interface ServiceUrlRequest {
@@ -2543,6 +2560,9 @@ export const Fault: MessageFns<Fault> = {
       case "cloud":
         CloudFault.encode(message.kind.value, writer.uint32(98).fork()).join();
         break;
+      case "power":
+        PowerFault.encode(message.kind.value, writer.uint32(106).fork()).join();
+        break;
     }
     return writer;
   },
@@ -2656,6 +2676,14 @@ export const Fault: MessageFns<Fault> = {
             message.kind = { $case: "cloud", value: CloudFault.decode(reader, reader.uint32()) };
             continue;
           }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.kind = { $case: "power", value: PowerFault.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2746,7 +2774,68 @@ export const Fault: MessageFns<Fault> = {
         }
         break;
       }
+      case "power": {
+        if (object.kind?.value !== undefined && object.kind?.value !== null) {
+          message.kind = { $case: "power", value: PowerFault.fromPartial(object.kind.value) };
+        }
+        break;
+      }
     }
+    return message;
+  },
+};
+
+function createBasePowerFault(): PowerFault {
+  return { nodes: [] };
+}
+
+export const PowerFault: MessageFns<PowerFault> = {
+  encode(message: PowerFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.nodes) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PowerFault {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePowerFault();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.nodes.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<PowerFault>): PowerFault {
+    return PowerFault.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<PowerFault>): PowerFault {
+    const message = createBasePowerFault();
+    message.nodes = object.nodes?.map((e) => e) || [];
     return message;
   },
 };
@@ -6861,6 +6950,164 @@ export const ListeningPort: MessageFns<ListeningPort> = {
   },
 };
 
+function createBaseExecInPodRequest(): ExecInPodRequest {
+  return { pod: undefined, container: "", command: [], timeoutMs: 0 };
+}
+
+export const ExecInPodRequest: MessageFns<ExecInPodRequest> = {
+  encode(message: ExecInPodRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.pod !== undefined) {
+      PodRef.encode(message.pod, writer.uint32(10).fork()).join();
+    }
+    if (message.container !== "") {
+      writer.uint32(18).string(message.container);
+    }
+    for (const v of message.command) {
+      writer.uint32(26).string(v!);
+    }
+    if (message.timeoutMs !== 0) {
+      writer.uint32(32).int64(message.timeoutMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ExecInPodRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseExecInPodRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.pod = PodRef.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.container = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.command.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.timeoutMs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ExecInPodRequest>): ExecInPodRequest {
+    return ExecInPodRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ExecInPodRequest>): ExecInPodRequest {
+    const message = createBaseExecInPodRequest();
+    message.pod = (object.pod !== undefined && object.pod !== null) ? PodRef.fromPartial(object.pod) : undefined;
+    message.container = object.container ?? "";
+    message.command = object.command?.map((e) => e) || [];
+    message.timeoutMs = object.timeoutMs ?? 0;
+    return message;
+  },
+};
+
+function createBaseExecInPodReply(): ExecInPodReply {
+  return { exitCode: 0, output: "" };
+}
+
+export const ExecInPodReply: MessageFns<ExecInPodReply> = {
+  encode(message: ExecInPodReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.exitCode !== 0) {
+      writer.uint32(8).int32(message.exitCode);
+    }
+    if (message.output !== "") {
+      writer.uint32(18).string(message.output);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ExecInPodReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseExecInPodReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.exitCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.output = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ExecInPodReply>): ExecInPodReply {
+    return ExecInPodReply.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ExecInPodReply>): ExecInPodReply {
+    const message = createBaseExecInPodReply();
+    message.exitCode = object.exitCode ?? 0;
+    message.output = object.output ?? "";
+    return message;
+  },
+};
+
 function createBaseServiceUrlRequest(): ServiceUrlRequest {
   return { namespace: "", name: "", colocated: false };
 }
@@ -7898,6 +8145,15 @@ export const ControlService = {
     responseSerialize: (value: ListeningReply): Buffer => Buffer.from(ListeningReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListeningReply => ListeningReply.decode(value),
   },
+  execInPod: {
+    path: "/flotilla.control.v1.Control/ExecInPod" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ExecInPodRequest): Buffer => Buffer.from(ExecInPodRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ExecInPodRequest => ExecInPodRequest.decode(value),
+    responseSerialize: (value: ExecInPodReply): Buffer => Buffer.from(ExecInPodReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ExecInPodReply => ExecInPodReply.decode(value),
+  },
   addImage: {
     path: "/flotilla.control.v1.Control/AddImage" as const,
     requestStream: false as const,
@@ -8012,6 +8268,7 @@ export interface ControlServer extends UntypedServiceImplementation {
   nodeShell: handleUnaryCall<NodeShellRequest, NodeShellReply>;
   serviceUrl: handleUnaryCall<ServiceUrlRequest, ServiceUrlReply>;
   listening: handleUnaryCall<ListeningRequest, ListeningReply>;
+  execInPod: handleUnaryCall<ExecInPodRequest, ExecInPodReply>;
   addImage: handleUnaryCall<AddImageRequest, Image>;
   listImages: handleUnaryCall<ListImagesRequest, ListImagesReply>;
   removeImage: handleUnaryCall<RemoveImageRequest, RemoveImageReply>;

@@ -14,6 +14,8 @@ import {
   ClockFault,
   ContainerFault,
   DnsFault,
+  ExecInPodReply,
+  ExecInPodRequest,
   LifecycleAction,
   ListeningReply,
   ListeningRequest,
@@ -128,6 +130,7 @@ export interface NodeStatus {
   components: NodeComponent[];
   macAddress: string;
   diskFailed: boolean;
+  frozenMs: number;
 }
 
 export const NodeStatus_Power = { OFF: 0, ON: 1, PAUSED: 2 } as const;
@@ -171,6 +174,8 @@ export const PowerRequest_Action = {
   PAUSE: 4,
   RESUME: 5,
   MOUNT_DISK: 6,
+  PREPARE_FREEZE: 7,
+  FREEZE: 8,
 } as const;
 
 export type PowerRequest_Action = typeof PowerRequest_Action[keyof typeof PowerRequest_Action];
@@ -183,6 +188,8 @@ export namespace PowerRequest_Action {
   export type PAUSE = typeof PowerRequest_Action.PAUSE;
   export type RESUME = typeof PowerRequest_Action.RESUME;
   export type MOUNT_DISK = typeof PowerRequest_Action.MOUNT_DISK;
+  export type PREPARE_FREEZE = typeof PowerRequest_Action.PREPARE_FREEZE;
+  export type FREEZE = typeof PowerRequest_Action.FREEZE;
 }
 
 export interface NodeServiceRequest {
@@ -1617,7 +1624,7 @@ export const WatchRequest: MessageFns<WatchRequest> = {
 };
 
 function createBaseNodeStatus(): NodeStatus {
-  return { sequence: 0, configured: false, power: 0, components: [], macAddress: "", diskFailed: false };
+  return { sequence: 0, configured: false, power: 0, components: [], macAddress: "", diskFailed: false, frozenMs: 0 };
 }
 
 export const NodeStatus: MessageFns<NodeStatus> = {
@@ -1639,6 +1646,9 @@ export const NodeStatus: MessageFns<NodeStatus> = {
     }
     if (message.diskFailed !== false) {
       writer.uint32(48).bool(message.diskFailed);
+    }
+    if (message.frozenMs !== 0) {
+      writer.uint32(57).double(message.frozenMs);
     }
     return writer;
   },
@@ -1704,6 +1714,14 @@ export const NodeStatus: MessageFns<NodeStatus> = {
             message.diskFailed = reader.bool();
             continue;
           }
+          case 7: {
+            if (tag !== 57) {
+              break;
+            }
+
+            message.frozenMs = reader.double();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1727,6 +1745,7 @@ export const NodeStatus: MessageFns<NodeStatus> = {
     message.components = object.components?.map((e) => NodeComponent.fromPartial(e)) || [];
     message.macAddress = object.macAddress ?? "";
     message.diskFailed = object.diskFailed ?? false;
+    message.frozenMs = object.frozenMs ?? 0;
     return message;
   },
 };
@@ -3582,6 +3601,15 @@ export const NodeAgentService = {
     responseSerialize: (value: ListeningReply): Buffer => Buffer.from(ListeningReply.encode(value).finish()),
     responseDeserialize: (value: Buffer): ListeningReply => ListeningReply.decode(value),
   },
+  execInPod: {
+    path: "/flotilla.node.v1.NodeAgent/ExecInPod" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ExecInPodRequest): Buffer => Buffer.from(ExecInPodRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ExecInPodRequest => ExecInPodRequest.decode(value),
+    responseSerialize: (value: ExecInPodReply): Buffer => Buffer.from(ExecInPodReply.encode(value).finish()),
+    responseDeserialize: (value: Buffer): ExecInPodReply => ExecInPodReply.decode(value),
+  },
   warmUp: {
     path: "/flotilla.node.v1.NodeAgent/WarmUp" as const,
     requestStream: false as const,
@@ -3648,6 +3676,7 @@ export interface NodeAgentServer extends UntypedServiceImplementation {
   signal: handleUnaryCall<SignalRequest, SignalReply>;
   exec: handleBidiStreamingCall<ExecRequest, ExecReply>;
   listening: handleUnaryCall<ListeningRequest, ListeningReply>;
+  execInPod: handleUnaryCall<ExecInPodRequest, ExecInPodReply>;
   warmUp: handleUnaryCall<Empty, Empty>;
   prepareFault: handleUnaryCall<NodeFault, PrepareFaultReply>;
   applyFault: handleUnaryCall<NodeFault, ApplyFaultReply>;

@@ -60,7 +60,8 @@ export function validateRoles(roles: readonly Role[], path: string, errors: Fiel
     if (second) errors.forbidden(`${at}.${second}`, `may not be set together with ${method}`);
     if (role.container && !role.command) errors.forbidden(`${at}.container`, "only applies to command");
     for (const field of ["interval", "timeout"] as const) {
-      if (durationToMs(role[field]) < INTERVAL_MIN_MS) errors.invalid(`${at}.${field}`, role[field], `must be at least ${INTERVAL_MIN_MS}ms`);
+      if (durationToMs(role[field]) < INTERVAL_MIN_MS)
+        errors.invalid(`${at}.${field}`, role[field], `must be at least ${INTERVAL_MIN_MS}ms`);
     }
     try {
       parseLabelSelector(role.labelSelector);
