@@ -68,7 +68,7 @@ test("several holders abort the experiment, unless the role allows them", async 
 
 function withLease(holderIdentity: string, leaseDurationSeconds: number) {
   const cluster = threePods();
-  const spec = { holderIdentity, leaseDurationSeconds, renewTime: new Date(cluster.clock.now()).toISOString() };
+  const spec = { holderIdentity, leaseDurationSeconds, renewTime: new Date(cluster.clock.now()).toISOString().replace("Z", "000Z") };
   cluster.seed(Leases, { metadata: { name: "lock", namespace: "default" }, spec });
   return run(cluster, { lease: "lock" });
 }
