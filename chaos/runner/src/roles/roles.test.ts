@@ -92,3 +92,21 @@ test("the ready endpoint of a Service has the role", async () => {
   cluster.seed(EndpointSlices, { metadata, addressType: "IPv4", endpoints });
   assert.deepEqual(hit(await run(cluster, { service: "rw" })), ["web-3", "web-3"]);
 });
+
+test("a role must have a holder again after the faults", async () => {
+  const withVacancy = (vacant_ms: number) => {
+    const cluster = threePods();
+    let primary = "web-1";
+    cluster.exec = (pod) => ({ exitCode: pod === primary ? 0 : 1, output: "" });
+    cluster.onFault = () => {
+      primary = "";
+      cluster.later(vacant_ms, () => (primary = "web-2"));
+    };
+    const roles = [{ name: "primary", labelSelector: "app=web", ...BY_COMMAND }];
+    return cluster.run({ load: [], roles, faults: { entry: "a", templates: [pause("a")] }, expect: { recovery: "30s" } });
+  };
+  assert.match(summary(await withVacancy(19_500)), /^PASSED\n.*web-2 at 20\.0 s/);
+  const { verdict, reasons } = await withVacancy(60_000);
+  assert.equal(verdict, "failed");
+  assert.match(reasons.join(), /^after the faults, nobody holds the role primary/);
+});

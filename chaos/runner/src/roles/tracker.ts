@@ -30,6 +30,7 @@ export class UnresolvedRoleError extends Error {
 }
 
 const RETRY_MS = 250;
+const RECOVERY_POLL_MS = 1000;
 
 export const holdersText = (holders: RoleChange["holders"]): string => (holders ? holders.join(" and ") || "nobody" : "unknown");
 
@@ -87,6 +88,16 @@ export class RoleTracker {
         if (round === 0) progress(`waiting, because ${text}`, clock.monotonic());
       }
       await sleep(clock, RETRY_MS, signal);
+    }
+  }
+
+  /** Waits until every role has the right number of holders. Resolves to what is still wrong after `limit_ms`, or when `signal` aborts. */
+  async waitUntilHeld(limit_ms: number, signal: AbortSignal): Promise<string[]> {
+    const { clock } = this.deps;
+    for (const end_ms = clock.monotonic() + limit_ms; ; await sleep(clock, RECOVERY_POLL_MS, signal)) {
+      const problems = await Promise.all(this.tracked.map(async (tracked) => problemOf(tracked.role, await this.check(tracked))));
+      const texts = problems.flat().map(({ text }) => text);
+      if (texts.length === 0 || signal.aborted || clock.monotonic() >= end_ms) return texts;
     }
   }
 

@@ -109,9 +109,12 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
+    const unheld = roleTracker.waitUntilHeld(durationToMs(spec.expect.recovery), signal);
     const wasSustained = proofs.some(({ heal_ms }) => heal_ms !== undefined);
     recovery = await awaitRecovery(spec.expect.recovery, wasSustained, probeRunner, observer, { ...deps, progress }, runFinished.signal);
     findings.push(...recovery.findings);
+    for (const problem of await unheld) report({ kind: "unavailable", reason: `after the faults, ${problem}` });
+    signal.throwIfAborted();
   } catch (error) {
     aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }
