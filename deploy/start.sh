@@ -123,7 +123,8 @@ esac
 case "${1:-up}" in
   up)
     [ $# -gt 0 ] && shift
-    whole_cluster "$@" ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"}
+    whole_cluster "$@" ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"} ${FLOTILLA_FROM:+"--from=$FLOTILLA_FROM"} \
+      ${FLOTILLA_ALLOW_HOST_ACCESS:+--allow-host-access}
     ;;
   agent)
     [ -d /etc/flotilla ] || ln -sfT "$SETTINGS" /etc/flotilla

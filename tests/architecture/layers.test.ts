@@ -35,7 +35,7 @@ const FLOTILLAD: readonly string[][] = [
   ["control"],
   ["dashboard"],
   ["daemon"],
-  ["doctor", "faults"],
+  ["doctor", "faults", "snapshots"],
   ["cluster"],
   ["egress", "service-proxy"],
   ["access"],

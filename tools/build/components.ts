@@ -35,6 +35,7 @@ const PROGRAMS = {
   kubectl: "cluster/cli/src/kubectl/main.ts",
   flotillad: "cluster/flotillad/src/main.ts",
   "node-agent": "cluster/node-agent/src/main.ts",
+  "snapshot-archive": "cluster/flotillad/src/snapshots/archive/main.ts",
   watchdog: "cluster/flotillad/src/watchdog/main.ts",
   relay: "cluster/flotillad/src/relay/main.ts",
   bootstrap: "cluster/bootstrap/src/main.ts",

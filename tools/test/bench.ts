@@ -10,6 +10,7 @@ const BENCHMARKS = [
   "herd",
   "images",
   "failover",
+  "snapshot",
   "proxy",
   "ingress",
   "dns",

@@ -18,7 +18,7 @@ const LOCAL = new Set(["up", "completion", "__complete", "help", "--help", "-h",
 /** Commands that read host files, which the container can't see. */
 const READS_FILES = /^(image (load|add)|chaos run) /;
 /** Commands that write a file to the working directory, where it would be hard to find in the container. */
-const WRITES_FILES = /^(lab results|chaos (new|compare)) |^timeline .*--save[ =]/;
+const WRITES_FILES = /^(lab results|snapshot export|chaos (new|compare)) |^timeline .*--save[ =]/;
 
 interface Container {
   name: string;

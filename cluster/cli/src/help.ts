@@ -2,7 +2,7 @@ import type { Command } from "commander";
 
 /** The headings of `flotilla --help`, in order. Each maps its commands to the arguments of an example. */
 const GROUPS: Record<string, Record<string, string>> = {
-  "Manage clusters:": { up: "--workers 2", stop: "worker1", start: "worker1", down: "--name demo" },
+  "Manage clusters:": { up: "--workers 2", stop: "worker1", start: "worker1", snapshot: "save clean", down: "--name demo" },
   "Inspect and troubleshoot:": {
     status: "-o json",
     open: "--print",

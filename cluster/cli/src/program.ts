@@ -12,6 +12,7 @@ import { imageCommands } from "./commands/image.ts";
 import { inspectCommands } from "./commands/inspect.ts";
 import { labCommands } from "./commands/lab.ts";
 import { nodeExecCommands } from "./commands/node-exec.ts";
+import { snapshotCommands } from "./commands/snapshot.ts";
 import { timelineCommand } from "./commands/timeline.ts";
 import { whyCommand } from "./commands/why.ts";
 import { type Context, withControl } from "./context.ts";
@@ -24,6 +25,7 @@ import { withApi } from "./why/with-api.ts";
 /** Adds all commands. */
 function addCommands(program: Command, context: Context): void {
   clusterCommands(program, context);
+  snapshotCommands(program, context);
   inspectCommands(program, context);
   timelineCommand(program, context);
   doctorCommand(program, context);

@@ -13,6 +13,8 @@ import { execInPod } from "./node/exec-in-pod.ts";
 import { listeningPods } from "./node/listening.ts";
 import { type AgentDeps, Node } from "./node/node.ts";
 import { signalTarget } from "./node/signals.ts";
+import { NodeFiles } from "./snapshots/files.ts";
+import { Freezer } from "./snapshots/freezer.ts";
 
 const HEARTBEAT_MS = 1000;
 /** How often a watch reads the state of known processes, and how often it asks the container runtime for new ones. */
@@ -25,6 +27,7 @@ interface Configured {
   node: Node;
   faultAgent: FaultAgent;
   faults: LocalFaults;
+  files: NodeFiles;
 }
 
 /** Implements flotilla.node.v1.NodeAgent. */
@@ -46,7 +49,10 @@ export class Agent {
   /** Serves the API on a unix socket. No other agent may be using it. */
   async serve(socket: string): Promise<void> {
     rmSync(socket, { force: true });
-    this.server = await startServer({ address: `unix:${socket}`, services: [bind(NodeAgentService, this.handlers())] });
+    const freezer = new Freezer(`${socket}.frozen`, this.deps);
+    await freezer.thaw();
+    const handlers = { ...this.handlers(), ...this.snapshotHandlers(freezer) };
+    this.server = await startServer({ address: `unix:${socket}`, services: [bind(NodeAgentService, handlers)] });
     this.deps.log.info("serving", { socket });
   }
 
@@ -94,6 +100,20 @@ export class Agent {
     };
   }
 
+  private snapshotHandlers(freezer: Freezer): Handlers<typeof NodeAgentService> {
+    return {
+      freeze: streamHandler(({ exceptComponents }, send, signal) =>
+        freezer.freezeUntil(signal, this.require().node, exceptComponents, () => send({})),
+      ),
+      saveFiles: streamHandler((request, _, signal) => this.require().files.save(request, signal)),
+      stageFiles: streamHandler((request, _, signal) => this.require().files.stage(request, signal)),
+      replaceFiles: unaryHandler(async (request) => {
+        await this.require().files.replace(request);
+        return this.status();
+      }),
+    };
+  }
+
   configure(config: NodeConfig): NodeStatus {
     this.configured ??= this.create(config);
     const { node } = this.configured;
@@ -108,7 +128,7 @@ export class Agent {
     const { argv = [], env = {} } = config.faultAgent ?? {};
     const faultAgent = new FaultAgent({ clock: deps.clock, command: () => argv, env });
     const faults = new LocalFaults((fault) => createNodeFault(node, { clock: deps.clock, agent: faultAgent }, fault), deps);
-    return { node, faultAgent, faults };
+    return { node, faultAgent, faults, files: new NodeFiles(node, deps) };
   }
 
   private require(): Configured {

@@ -26,6 +26,8 @@ export interface Docker {
   describe(): Promise<{ version: DockerVersion; info: DockerInfo | undefined }>;
   container(id: string): Promise<ContainerInspect | undefined>;
   ids(labels: readonly string[]): Promise<string[]>;
+  /** Resolves to undefined if there is no image with this name. */
+  imageId(name: string): Promise<string | undefined>;
   kill(id: string): Promise<void>;
   pause(id: string): Promise<void>;
   unpause(id: string): Promise<void>;
@@ -89,6 +91,10 @@ export function createDocker(endpoint: string): Docker {
       const { code, body } = await call("GET", `/containers/json?all=true&filters=${filters}`);
       if (code !== 200) throw new Error(`docker: list containers: ${code} ${body}`);
       return (JSON.parse(body) as { Id: string }[]).map((container) => container.Id);
+    },
+    async imageId(name) {
+      const { code, body } = await call("GET", `/images/${encodeURIComponent(name)}/json`);
+      return code === 200 ? (JSON.parse(body) as { Id: string }).Id : undefined;
     },
     async kill(id) {
       await call("POST", `/containers/${id}/kill?signal=SIGKILL`);

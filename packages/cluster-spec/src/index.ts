@@ -2,11 +2,11 @@
 export { type ChangeRequest, changeFlags, planChange, resize } from "./change.ts";
 export { chooseNetwork } from "./choose-network.ts";
 export { CLOUD_PORTS, cloudAddress, cloudOf } from "./cloud.ts";
-export { parseClusterFile } from "./cluster-file.ts";
+export { type ClusterFile, parseClusterFile } from "./cluster-file.ts";
 export { activeShortcuts, FAILOVER_MODES, type Failover, failoverArgs, failoverFlags } from "./failover.ts";
 export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
 export { bundleOf, componentCommand, componentEnv, type Install, installDirsOf, nodeCommand } from "./install.ts";
-export { clusterLayout, type Layout, type NodeLayout, nodeDirs } from "./layout.ts";
+export { clusterLayout, type Layout, type NodeLayout, nodeDirs, nodeLayout } from "./layout.ts";
 export { loadBalancerAddresses, loadBalancerRanges, localAddressCommands } from "./load-balancer-addresses.ts";
 export {
   addressesOf,
@@ -20,8 +20,9 @@ export {
   isIPv6Only,
   type Network,
   rangesOf,
+  rangesText,
 } from "./network.ts";
-export { hostPathOf, isWithin, KUBERNETES_DIRECTORIES, NODE_PATHS } from "./node-paths.ts";
+export { hostPathOf, isWithin, KUBERNETES_DIRECTORIES, NODE_PATHS, STAGING } from "./node-paths.ts";
 export { amountProblem, changeResources, RESOURCE_FLAGS, RESOURCE_NAMES, type ResourceName, resourcesOf } from "./resources.ts";
 export {
   apiServiceAddress,

@@ -36,6 +36,8 @@ export interface Layout {
   pki: string;
   images: string;
   logs: string;
+  /** Directory with a subdirectory for each snapshot. */
+  snapshots: string;
   adminKubeconfig: string;
   node(name: string): NodeLayout;
   /** The image that is mounted on a node's root directory, if nodes have disks. */
@@ -91,6 +93,7 @@ export function clusterLayout(state: string): Layout {
     pki: join(state, "pki"),
     images: join(state, "images"),
     logs: join(state, "logs"),
+    snapshots: join(state, "snapshots"),
     adminKubeconfig: join(state, "admin.conf"),
     nodeDisk: (name) => join(state, "disks", `${name}.img`),
     node: (name) => nodeLayout(join(state, "nodes", name)),

@@ -177,7 +177,7 @@ export function defaultNodes(controlPlanes: number, workers: number): NodeSpec[]
 
 export const nodesOf = (spec: ClusterSpec): NodeSpec[] => spec.nodes;
 export const controlPlanesOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "control-plane");
-export const workersOf = (spec: ClusterSpec): NodeSpec[] => spec.nodes.filter(({ role }) => role === "worker");
+export const workersOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "worker");
 
 /** Summarizes the nodes: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {

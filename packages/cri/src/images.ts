@@ -75,6 +75,8 @@ export async function addImage(dir: string, image: Partial<ProcessImage> & { nam
     env: image.env ?? [],
     workdir: image.workdir ?? "",
     user: image.user ?? "",
+    ...(image.stopSignal ? { stopSignal: image.stopSignal } : {}),
+    ...(image.volumes?.length ? { volumes: image.volumes } : {}),
     ...(image.namespaces ? { namespaces: image.namespaces } : {}),
     ...(image.nodeDirectories ? { nodeDirectories: image.nodeDirectories } : {}),
   };

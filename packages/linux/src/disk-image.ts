@@ -6,6 +6,9 @@ import { dirname } from "node:path";
 /** Runs a command and resolves to its stdout. @throws Error if it fails */
 export type Exec = (command: string, args: string[]) => Promise<string>;
 
+/** The name of the image in the directory of a volume that has a size. */
+export const VOLUME_IMAGE = "disk.img";
+
 /** A smaller file system has no room for a journal. */
 const IMAGE_BYTES_MIN = 4 * 2 ** 20;
 const BLOCK_BYTES = 4096;

@@ -9,6 +9,8 @@ export interface CommandOptions {
   env?: Record<string, string> | undefined;
   /** After this time the process gets `killSignal`, and further output is ignored. By default there is no timeout. */
   timeout_ms?: number | undefined;
+  /** Has the same effect as the timeout when it aborts. */
+  signal?: AbortSignal | undefined;
   /** Defaults to SIGKILL. */
   killSignal?: NodeJS.Signals;
   /** The limit for each of stdout and stderr, by default 16 MiB. The rest is discarded. */
@@ -57,7 +59,7 @@ export async function run(argv: readonly string[], options: CommandOptions = {})
 
 /** Runs a command and returns its exit status and output, also if it fails. @throws Node's system error if it can't be started */
 export function capture([command = "", ...args]: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
-  const { stdin, cwd, env, timeout_ms, killSignal = "SIGKILL", output_bytes_max = OUTPUT_BYTES_MAX } = options;
+  const { stdin, cwd, env, timeout_ms, signal: canceled, killSignal = "SIGKILL", output_bytes_max = OUTPUT_BYTES_MAX } = options;
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { cwd, env, stdio: [stdin === undefined ? "ignore" : "pipe", "pipe", "pipe"] });
     const stdout = collect(child.stdout, output_bytes_max);
@@ -70,12 +72,18 @@ export function capture([command = "", ...args]: readonly string[], options: Com
     };
     // The `timeout` option of spawn leaves its timer behind if the command can't be started.
     const timer = timeout_ms ? setTimeout(kill, timeout_ms) : undefined;
-    child.on("error", (error) => {
+    if (canceled?.aborted) kill();
+    canceled?.addEventListener("abort", kill);
+    const disarm = () => {
       clearTimeout(timer);
+      canceled?.removeEventListener("abort", kill);
+    };
+    child.on("error", (error) => {
+      disarm();
       reject(error);
     });
     child.on("close", (code, signal) => {
-      clearTimeout(timer);
+      disarm();
       const truncated = stdout.total_bytes > output_bytes_max;
       resolve({ code, signal, stdout: Buffer.concat(stdout.chunks), stderr: Buffer.concat(stderr.chunks), truncated });
     });

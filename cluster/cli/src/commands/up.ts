@@ -27,6 +27,10 @@ export function upCommand(program: Command, context: Context): void {
     .description("Creates or updates a cluster, waits until every node is Ready and cluster DNS responds, and adds it to your kubeconfig.")
     .option("--workers <n>", "number of worker nodes (default: 3)", count(0, 179))
     .option("--control-planes <n>", "number of control plane nodes, preferably odd (default: 3)", count(1, 7))
+    .option("--from <file>", "create the cluster as a clone of an exported snapshot (see `snapshot export`)", (file: string) =>
+      resolve(file),
+    )
+    .option("--allow-host-access", "with --from: trust the file with host mounts, privileged pods, flags and edited node files")
     .addOption(runtimeOption())
     .addOption(
       new Option("--driver <driver>", "how nodes are isolated: a network namespace; for containers see docker-compose.yml")
@@ -109,19 +113,25 @@ async function up(context: Context, options: any, clusterFile: ConfigFile | unde
   if (options.federation && process.getuid?.() !== 0) {
     throw new UsageError("--federation needs root: without it, clusters on the same host can't reach each other");
   }
+  if (options.allowHostAccess && !options.from) throw new UsageError("--allow-host-access needs --from");
   const config = configOf(context, settingsOf(options, context.hostEnv).name, options, clusterFile);
   await withControl(
     context,
     options,
     async ({ control, settings }) => {
       const start_ms = context.clock.monotonic();
-      const failure = await control
-        .callWithProgress(ControlService.up, { config, timeoutMs: options.timeout * 1000 }, display(context))
-        .catch((error) => error);
+      const request = { config, timeoutMs: options.timeout * 1000 };
+      const source = { path: options.from, allowHostAccess: options.allowHostAccess === true };
+      const call = options.from
+        ? control.callWithProgress(ControlService.clone, { ...request, ...source }, display(context))
+        : control.callWithProgress(ControlService.up, request, display(context));
+      const failure = await call.catch((error) => error);
       if (failure && !clusterExists(settings)) throw failure;
       // The kubeconfig is also written if some nodes did not become ready in time, because the user needs kubectl to find out
       // why.
-      const kubeconfig = await control.call(ControlService.kubeconfig, {});
+      const kubeconfig = await control.call(ControlService.kubeconfig, {}).catch((error) => {
+        throw failure ?? error;
+      });
       const file = await addContext(settings, kubeconfig.yaml, context.clock);
       if (failure) throw failure;
       const elapsed_s = (context.clock.monotonic() - start_ms) / 1000;

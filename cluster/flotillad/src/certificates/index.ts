@@ -1,4 +1,4 @@
 /** The cluster's CAs, and the certificates and kubeconfigs of its components and users. */
 export { adminKubeconfig, contextName } from "./admin-kubeconfig.ts";
 export { type EtcdCredentials, etcdCredentials, loadCas } from "./ca.ts";
-export { namesOf, writeNodeCredentials } from "./node-files.ts";
+export { credentialFiles, namesOf, writeNodeCredentials } from "./node-files.ts";

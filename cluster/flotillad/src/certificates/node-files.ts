@@ -30,6 +30,20 @@ export interface NodeCredentialsInput {
   env: IssueEnv;
 }
 
+/** Returns the paths of all files that `writeNodeCredentials` may write. */
+export function credentialFiles({ pki, kubelet, kubernetes }: NodeLayout): string[] {
+  const apiServer = ["apiserver", "apiserver-kubelet-client", "apiserver-etcd-client", "front-proxy-ca", "front-proxy-client"];
+  const pairs = ["ca", ...apiServer, "etcd/ca", "etcd/server", "etcd/peer", "etcd/healthcheck-client"];
+  const users = ["kubelet", "kube-proxy", "dns", "scheduler", "controller-manager", "cloud-controller-manager", "federation", "admin"];
+  return [
+    ...pairs.flatMap((name) => [join(pki, `${name}.crt`), join(pki, `${name}.key`)]),
+    join(pki, "sa.pub"),
+    join(pki, "sa.key"),
+    join(kubelet, "pki"),
+    ...users.map((name) => join(kubernetes, `${name}.conf`)),
+  ];
+}
+
 /** Writes a node's certificates and kubeconfigs, with the same names as kubeadm. Existing files are kept. */
 export function writeNodeCredentials(input: NodeCredentialsInput): void {
   const { node, layout, cas, env } = input;

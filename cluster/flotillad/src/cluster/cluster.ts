@@ -137,7 +137,7 @@ export class Cluster {
   /** A node's agent has crashed and takes over its processes again, or a user has started the node's container. */
   private adopt(node: NodeHandle): Promise<void> {
     if (this.deps.driver.kind === "containers") this.setDown(node.name, false);
-    return this.state.down.includes(node.name) ? node.configure() : node.start();
+    return this.state.down.includes(node.name) || this.state.restoring ? node.configure() : node.start();
   }
 
   /** Records that the user stopped or killed a node (`down`), or started it. A node stays down until it is explicitly started. */
@@ -203,6 +203,15 @@ export class Cluster {
     await this.connectEtcd();
     await this.hostServices.open(this.spec, this.apiClient(), hostAddressOf(this.spec.network));
     await this.forwards.restore(this.state.forwards);
+  }
+
+  /** Makes all agents ready for calls, without starting a node. @throws UsageError if a node's container isn't running */
+  async provision(): Promise<void> {
+    const { driver } = this.deps;
+    mkdirSync(this.layout.logs, { recursive: true });
+    await driver.ensure(nodesOf(this.spec), this.spec.network);
+    if (driver.kind !== "containers") return this.startAgents();
+    await Promise.all(this.all().map((node) => node.agent.waitUntilPresent(CONTAINER_WAIT_MS).then(() => node.configure())));
   }
 
   /** Starts the agents that flotillad runs, and has them mount the nodes' disks. */

@@ -23,6 +23,12 @@ export interface ClusterState {
   forwards: Forward[];
   /** Whether the Chaos Mesh controller is installed. */
   chaos?: boolean;
+  /** The snapshot that is being restored. No node may start until it is. */
+  restoring?: string | undefined;
+  /** etcd's revisions are higher than this since the last restore. */
+  restoredRevision?: number | undefined;
+  /** The file of `flotilla up --from`. */
+  clonedFrom?: string;
 }
 
 /** Returns undefined if there is no such file. @throws DamagedFileError */

@@ -7,6 +7,7 @@ import type { Daemon } from "../daemon/index.ts";
 import type { Dashboard } from "../dashboard/index.ts";
 import { controlBackend } from "./backend.ts";
 import { imageHandlers } from "./image-handlers.ts";
+import { snapshotHandlers } from "./snapshot-handlers.ts";
 import { cloudInstances } from "./status.ts";
 
 /** Lets the agent report a command's timeout itself. */
@@ -16,6 +17,7 @@ const EXEC_MARGIN_MS = 250;
 export const flotilladHandlers = (daemon: Daemon, dashboard: Dashboard): Handlers<typeof ControlService> => ({
   ...controlHandlers(controlBackend(daemon, dashboard)),
   ...imageHandlers(daemon),
+  ...snapshotHandlers(daemon),
   ...cloudHandlers(daemon),
   installChaos: unaryHandler(() => {
     daemon.installChaos();

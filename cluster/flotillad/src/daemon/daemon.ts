@@ -1,11 +1,27 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Backoff, Mutex, sleep } from "@flotilla/base";
+import { Backoff, errorMessage, Mutex, sleep } from "@flotilla/base";
 import type { Layout } from "@flotilla/cluster-spec";
-import { type ChangeRequest, controlPlanesOf, planChange, validateSpec, withNode } from "@flotilla/cluster-spec";
+import {
+  type ChangeRequest,
+  type ClusterSpec,
+  controlPlanesOf,
+  planChange,
+  SpecError,
+  validateSpec,
+  withNode,
+} from "@flotilla/cluster-spec";
 import { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { type ClusterConfig, type KubeconfigReply, type NodeShellReply, Progress_State } from "@flotilla/rpc/control";
+import {
+  type ClusterConfig,
+  type ExportSnapshotRequest,
+  type KubeconfigReply,
+  type NodeShellReply,
+  Progress_State,
+  type RestoreSnapshotRequest,
+  type SaveSnapshotRequest,
+} from "@flotilla/rpc/control";
 import { PowerRequest_Action } from "@flotilla/rpc/node";
 import type { Supervised } from "@flotilla/supervisor";
 import { contextName } from "../certificates/index.ts";
@@ -15,9 +31,21 @@ import { DISK_FULL_BYTES, type Finding, formatFinding, isProblem } from "../doct
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
 import { checkResources, chooseNodeStorage, ENGINE_POOLS, freeSpace_bytes, manifestWriter, nodeShell, thisHost } from "../nodes/index.ts";
+import {
+  type CloneSource,
+  discardStaged,
+  exportSnapshot,
+  importSnapshot,
+  Restore,
+  readyPods,
+  type SnapshotDeps,
+  SnapshotStore,
+  saveSnapshot,
+} from "../snapshots/index.ts";
 import { forContainers } from "./up/container-request.ts";
 import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
 import { rollOut } from "./up/rollout.ts";
+import { waitForPods } from "./up/wait-pods.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
 
 export interface DaemonDeps extends Omit<ClusterDeps, "docker">, PreflightDeps {
@@ -44,6 +72,7 @@ export class Daemon {
   /** Aborted and replaced when the cluster is stopped, which cancels all pending starts. */
   private starting = new AbortController();
   readonly faults: ClusterFaults;
+  readonly snapshots: SnapshotDeps;
 
   constructor(layout: Layout, deps: DaemonDeps) {
     this.layout = layout;
@@ -53,6 +82,7 @@ export class Daemon {
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
     else if (existsSync(join(layout.state, "nodes"))) throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
     this.faults = clusterFaults(layout, () => this.cluster(), deps);
+    this.snapshots = { ...deps, layout, store: new SnapshotStore(layout.snapshots), etcdClient: this.faults.etcdClient };
   }
 
   /**
@@ -65,8 +95,10 @@ export class Daemon {
     const launched = () =>
       this.mutex.runExclusive(async () => {
         const cluster = this.current;
+        await this.snapshots.store.removeGarbage().catch((error) => log.warn("could not delete an incomplete snapshot", { error }));
         if (cluster?.state.desired !== "running") return true;
         await this.launch(cluster, silentSteps(this.deps), []);
+        await discardStaged(clock, cluster.all());
         await this.faults.healOrphans();
         await cluster.openPorts().catch((error) => log.warn("could not open the host ports", { error }));
         return true;
@@ -102,12 +134,18 @@ export class Daemon {
     return this.current?.state.desired === "running" && this.current.isPrepared ? this.current : undefined;
   }
 
-  async up(config: ClusterConfig, timeout_ms: number, steps: Steps): Promise<void> {
+  /** @param source what a new cluster is cloned from */
+  async up(config: ClusterConfig, timeout_ms: number, steps: Steps, source?: CloneSource): Promise<void> {
     const { signal } = this.starting;
     return this.mutex.runExclusive(async () => {
       const waitTimeout_ms = timeout_ms || TIMEOUT_MS;
       try {
         const parsed = parseUpRequest(config);
+        if (source && !this.current) return await this.clone(config, parsed, source, waitTimeout_ms, steps, signal);
+        if (source && source.path !== this.current?.state.clonedFrom) {
+          throw new SpecError(`cluster "${config.name}" exists; give the clone another --name`);
+        }
+        if (source) steps.info("The cluster exists, so it keeps its data");
         const requested = this.deps.driver.kind === "containers" ? forContainers(parsed, this.current) : parsed;
         const toRemove = this.current
           ? await this.change(this.current, requested, waitTimeout_ms, steps)
@@ -131,6 +169,7 @@ export class Daemon {
         const all = cluster.all().map(({ name }) => name);
         return this.bringUp(all, [], waitTimeout_ms, steps, signal);
       }
+      await this.finishRestore(cluster, steps);
       this.node(node);
       cluster.setDown(node, false);
       cluster.state.desired = "running";
@@ -179,6 +218,49 @@ export class Daemon {
       const { role } = this.node(name).context.node;
       if (role === "control-plane") throw new UsageError(`${name} is a control plane and can't be removed`);
       await this.cluster().remove(name);
+    });
+  }
+
+  saveSnapshot(request: SaveSnapshotRequest, steps: Steps, canceled: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([canceled, this.starting.signal, this.released.signal]);
+    return this.mutex.runExclusive(async () => {
+      const cluster = this.cluster();
+      if (!this.running() || cluster.state.restoring) throw new UsageError("the cluster is not running; start it with: flotilla start");
+      // Some faults change a node's files, and nothing would heal them after a restore.
+      if ((await this.faults.leases.list()).length > 0) throw new UsageError("faults are active; heal them with: flotilla chaos heal");
+      await saveSnapshot(this.snapshots, cluster, request, steps, signal);
+    });
+  }
+
+  restoreSnapshot({ name, timeoutMs }: RestoreSnapshotRequest, steps: Steps, canceled: AbortSignal): Promise<void> {
+    const { signal } = this.starting;
+    return this.mutex.runExclusive(async () => {
+      const cluster = this.cluster();
+      const restore = new Restore(this.snapshots, cluster, name);
+      try {
+        await restore.stage(steps, AbortSignal.any([canceled, signal, this.released.signal]));
+        await this.faults.controller.stop(STOP_GRACE_MS);
+        await this.faults.leases.healAll();
+        restore.commit();
+      } catch (error) {
+        // Staging has started the agents of a stopped cluster.
+        if (cluster.state.desired === "stopped") await this.stopAll(silentSteps(this.deps));
+        else if (cluster.state.chaos) this.faults.controller.start();
+        throw new UsageError(`${errorMessage(error)}. The cluster is unchanged`, { cause: error });
+      }
+      await this.bringUpRestored(restore, timeoutMs || TIMEOUT_MS, steps, signal);
+    });
+  }
+
+  exportSnapshot({ name, path }: ExportSnapshotRequest, steps: Steps, canceled: AbortSignal): Promise<void> {
+    return this.mutex.runExclusive(() => exportSnapshot(this.snapshots, name, path, steps, canceled));
+  }
+
+  removeSnapshot(name: string): Promise<void> {
+    return this.mutex.runExclusive(async () => {
+      if (this.cluster().state.restoring === name)
+        throw new UsageError(`snapshot "${name}" is being restored; finish with: flotilla start`);
+      await this.snapshots.store.remove(name);
     });
   }
 
@@ -238,8 +320,30 @@ export class Daemon {
     this.deps.exit();
   }
 
-  private launch(cluster: Cluster, steps: Steps, restore: readonly string[]): Promise<void> {
+  /** Completes a restore that was interrupted. */
+  private async finishRestore(cluster: Cluster, steps: Steps): Promise<void> {
+    const { restoring } = cluster.state;
+    if (restoring) await new Restore(this.snapshots, cluster, restoring).finish(steps);
+  }
+
+  /** Completes a restore that is committed, and waits for the cluster and its pods. */
+  private async bringUpRestored(restore: Restore, timeout_ms: number, steps: Steps, signal: AbortSignal): Promise<void> {
+    const { clock, watchdog } = this.deps;
+    const { name, down } = restore.snapshot;
+    watchdog?.start();
+    await restore.finish(steps).catch((error) => {
+      void this.resume();
+      throw new Error(`${errorMessage(error)}. Snapshot "${name}" is intact, and flotillad keeps trying to restore it`, { cause: error });
+    });
+    const deadline_ms = clock.monotonic() + timeout_ms;
+    await this.bringUp([], [], timeout_ms, steps, signal);
+    await waitForPods(this.cluster().apiClient(), { clock, signal }, readyPods(restore.keys, down), steps, deadline_ms);
+    steps.info(`Restored snapshot "${name}"`);
+  }
+
+  private async launch(cluster: Cluster, steps: Steps, restore: readonly string[]): Promise<void> {
     this.deps.watchdog?.start();
+    await this.finishRestore(cluster, steps);
     if (cluster.state.chaos) this.faults.controller.start();
     return cluster.launch(steps, restore);
   }
@@ -261,6 +365,29 @@ export class Daemon {
   }
 
   private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {
+    this.current = this.newCluster({ spec: await this.plan(config, requested, steps), desired: "running", down: [], forwards: [] });
+    this.current.save();
+    return [];
+  }
+
+  private async clone(
+    config: ClusterConfig,
+    requested: ChangeRequest,
+    source: CloneSource,
+    timeout_ms: number,
+    steps: Steps,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const plan = (request: ChangeRequest) =>
+      this.plan(config, this.deps.driver.kind === "containers" ? forContainers(request, undefined) : request, steps);
+    const { name, spec, chaos } = await importSnapshot(this.snapshots, source, requested, plan, steps);
+    this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [], chaos, restoring: name, clonedFrom: source.path });
+    this.current.save();
+    await this.bringUpRestored(new Restore(this.snapshots, this.current, name), timeout_ms, steps, signal);
+  }
+
+  /** Chooses the spec of a new cluster, and checks that this host can run it. */
+  private async plan(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<ClusterSpec> {
     const reserved = this.deps.driver.kind === "containers" ? ENGINE_POOLS : [];
     const { spec: first, runtimeNote, findings } = await planCluster(this.layout, config, requested, this.deps, reserved);
     const spec = requested.etcdBinary ? { ...first, etcd: await upstreamEtcd(requested.etcdBinary) } : first;
@@ -277,9 +404,7 @@ export class Daemon {
       steps.info(`Node disks: none (${spec.nodeStorage.reason}), so claims have no size limit, and power failures lose no writes`);
     }
     reportProblems(findings, steps);
-    this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [] });
-    this.current.save();
-    return [];
+    return spec;
   }
 
   /** A cluster stays with the Docker engine that it was created with, even if the user switches contexts. */

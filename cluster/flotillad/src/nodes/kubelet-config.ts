@@ -48,3 +48,4 @@ export function splitKubeletSettings(settings: readonly string[], paths: NodeLay
 }
 
 export const KUBELET_DEFAULTS = "/etc/default/kubelet";
+export const KUBELET_DEFAULTS_TEXT = "KUBELET_EXTRA_ARGS=\n";

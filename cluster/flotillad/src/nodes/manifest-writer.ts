@@ -18,7 +18,7 @@ const hashOf = (text: string): string => createHash("sha256").update(text).diges
  */
 export class ManifestWriter {
   private readonly dir: string;
-  private readonly record: string;
+  readonly record: string;
 
   constructor(dir: string, record: string) {
     this.dir = dir;
@@ -52,6 +52,12 @@ export class ManifestWriter {
   isEdited(name: string): boolean {
     const file = join(this.dir, name);
     return existsSync(file) && this.hashes()[name] !== hashOf(readFileSync(file, "utf8"));
+  }
+
+  /** Returns the paths of those of these manifests that are as they were written. */
+  unedited(names: readonly string[]): string[] {
+    const hashes = this.hashes();
+    return names.filter((name) => Object.hasOwn(hashes, name) && !this.isEdited(name)).map((name) => join(this.dir, name));
   }
 
   private hashes(): Record<string, string> {

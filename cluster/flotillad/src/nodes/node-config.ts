@@ -1,6 +1,7 @@
+import { join } from "node:path";
 import { quantityValue } from "@flotilla/api";
 import { parseDuration } from "@flotilla/base";
-import { componentEnv, nodeCommand, nodeDirs, resourcesOf } from "@flotilla/cluster-spec";
+import { componentEnv, nodeCommand, nodeDirs, resourcesOf, STAGING } from "@flotilla/cluster-spec";
 import type { NodeConfig } from "@flotilla/rpc/node";
 import { type NodeContext, nodeContainerLabels, nodeServices, viewOf } from "./components.ts";
 import { defaultDisk_bytes } from "./disk-support.ts";
@@ -16,7 +17,7 @@ export function nodeConfig(context: NodeContext): NodeConfig {
   const disk = () => ({ image: layout.nodeDisk(node.name), sizeBytes: diskSize ? quantityValue(diskSize) : defaultDisk_bytes(layout) });
   return {
     name: node.name,
-    paths: { root, kubelet, runtime: cri, criSocket, podLogs, directories: nodeDirs(paths) },
+    paths: { root, kubelet, runtime: cri, criSocket, podLogs, staging: join(root, STAGING), directories: nodeDirs(paths) },
     services: nodeServices(context),
     cgroup: cgroupConfig(layout, spec, node),
     disk: spec.nodeStorage?.kind === "disk" ? disk() : undefined,

@@ -3,7 +3,7 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import { componentEnv, nodeCommand, resourcesOf } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type AgentNode, callAgent, type Presence } from "@flotilla/control/nodes.ts";
-import type { UnaryMethod } from "@flotilla/rpc";
+import { Code, RpcError, type ServerStreamMethod, type UnaryMethod } from "@flotilla/rpc";
 import {
   NodeAgentService as Agent,
   type NodeComponent,
@@ -132,12 +132,29 @@ export class NodeHandle implements AgentNode {
 
   /** Calls the agent. @throws UsageError if it refuses or can't be reached */
   async call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms?: number): Promise<R> {
+    const unreachable = await this.reachAgent();
+    return callAgent(this.agent.channel, method, request, { timeout_ms, unreachable });
+  }
+
+  /** Like `call`, for a call that lasts until the agent ends it or the signal aborts. It then rejects with the signal's reason. */
+  async stream<Q, R>(method: ServerStreamMethod<Q, R>, request: Q, signal: AbortSignal, onReply?: (reply: R) => void): Promise<void> {
+    const unreachable = await this.reachAgent();
+    try {
+      for await (const reply of this.agent.channel.replies(method, request, { signal })) onReply?.(reply);
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!(error instanceof RpcError)) throw error;
+      throw new UsageError(error.code === Code.UNAVAILABLE ? unreachable : `${this.name}: ${error.message}`, { cause: error });
+    }
+  }
+
+  /** Waits for an agent that is restarting. Resolves to the message for a call that doesn't reach it. */
+  private async reachAgent(): Promise<string> {
     const { name, container } = this;
     if (container === "absent") throw new UsageError(`the container of ${name} is not running; start it with: docker compose up -d`);
     if (container === "silent") throw new UsageError(`the container of ${name} is paused; resume it with: docker compose unpause`);
     if (this.process?.isRestarting) await this.agent.waitUntilPresent(AGENT_START_MS);
-    const unreachable = `the agent of ${name} is not responding${this.process ? `; see ${this.process.spec.logFile}` : ""}`;
-    return callAgent(this.agent.channel, method, request, { timeout_ms, unreachable });
+    return `the agent of ${name} is not responding${this.process ? `; see ${this.process.spec.logFile}` : ""}`;
   }
 
   /** Starts the agent if flotillad runs it, and sends it the node's current configuration. The node's sandbox must exist. */

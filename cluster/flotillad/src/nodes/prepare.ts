@@ -47,6 +47,9 @@ export interface PrepareOptions {
 export const manifestWriter = (layout: NodeLayout): ManifestWriter =>
   new ManifestWriter(layout.manifests, join(layout.kubernetes, "manifests.json"));
 
+export const kubeletConfigWriter = (layout: NodeLayout): ManifestWriter =>
+  new ManifestWriter(layout.kubelet, join(layout.kubelet, "written.json"));
+
 export interface PrepareResult {
   /** Messages for the user about manifests that were edited or removed by hand and have been left as they are. */
   kept: string[];
@@ -60,8 +63,7 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   const { spec, node, layout, cas, env, restore, installDirs } = options;
   for (const dir of nodeDirs(layout)) mkdirSync(dir, { recursive: true });
   writeNodeCredentials({ spec, node, layout, cas, env });
-  const configWriter = new ManifestWriter(layout.kubelet, join(layout.kubelet, "written.json"));
-  if (configWriter.put(KUBELET_CONFIG, options.kubeletConfig, true) === "edited") {
+  if (kubeletConfigWriter(layout).put(KUBELET_CONFIG, options.kubeletConfig, true) === "edited") {
     prepared.kept.push(`${node.name}: the kubelet's ${KUBELET_CONFIG} was edited and is left unchanged (${kubeletConfigFile(layout)})`);
   }
   if (node.role !== "control-plane") return prepared;

@@ -9,6 +9,8 @@ import { type NodeContext, viewOf } from "./components.ts";
 import { findBinary } from "./containerd.ts";
 import { shellCommand, writeIfChanged, writeNodeView } from "./node-view.ts";
 
+export const SHELL_TOOLS = ["systemctl", "journalctl", "etcdctl", "etcdutl", "crictl"] as const;
+
 const toolsDirectory = ({ layout, node }: NodeContext): string => join(layout.node(node.name).root, "usr/local/bin");
 
 /** Returns the command prefix and the environment with which a node's agent runs users' commands. */
@@ -49,7 +51,7 @@ function adminKubeconfig({ spec, node, layout }: NodeContext): string {
 }
 
 /** Returns the scripts by name. Where the host has upstream's program and it works with this cluster, they run that. */
-function toolScripts(context: NodeContext): Record<string, string> {
+function toolScripts(context: NodeContext): Record<(typeof SHELL_TOOLS)[number], string> {
   const { spec, node, layout, install } = context;
   const nodeTool = (name: string) => bundleScript(install, "node-tools", layout.agentSocket(node.name), node.name, name);
   const etcdctl = findBinary("etcdctl", install.path);

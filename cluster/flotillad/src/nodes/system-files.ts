@@ -3,7 +3,7 @@ import { basename, join, relative } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
 import { type NodeContext, viewOf } from "./components.ts";
 import { containerdPaths } from "./containerd.ts";
-import { KUBELET_DEFAULTS } from "./kubelet-config.ts";
+import { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
 import { linkIfMissing, writeIfChanged, writeNodeView } from "./node-view.ts";
 
 /** Where kubeadm's nodes usually have the CRI socket. Here it is a symlink to the socket of the runtime that runs the node's pods. */
@@ -20,7 +20,7 @@ export function writeSystemFiles(context: NodeContext): void {
   const socket = spec.runtime === "containerd" ? containerdPaths(paths).socket : paths.criSocket;
   linkIfMissing(relative(join(root, "run/containerd"), socket), root + CRI_SOCKET);
   create("/etc/crictl.yaml", `runtime-endpoint: unix:///run/${basename(socket)}\n`);
-  create(KUBELET_DEFAULTS, "KUBELET_EXTRA_ARGS=\n");
+  create(KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT);
   create("/etc/hostname", `${node.name}\n`);
   create("/etc/resolv.conf", readFileSync(layout.resolvConf, "utf8"));
   const hosts = unlessErrorCode(["ENOENT"], () => readFileSync("/etc/hosts", "utf8")) ?? "127.0.0.1\tlocalhost\n";

@@ -246,7 +246,8 @@ export class Power {
     return distinct([...inNetworks, ...inCgroup]).filter((id) => !sandbox.owns(id));
   }
 
-  private allProcesses(): ProcessId[] {
+  /** Returns the node's services and all its other processes, except for those in Docker's containers. */
+  allProcesses(): ProcessId[] {
     return distinct([...this.supervised.flatMap((process) => process.process ?? []), ...this.residents()]);
   }
 

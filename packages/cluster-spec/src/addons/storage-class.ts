@@ -8,6 +8,8 @@ import type { AddonConfig } from "./objects.ts";
  */
 export function standardStorageClass(config: Pick<AddonConfig, "nodesDir" | "image"> & Partial<Pick<AddonConfig, "spec">>): StorageClass {
   return {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
     metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
     provisioner: "flotilla.dev/local-path",
     // Volumes are in the node's root directory, so they survive `flotilla stop` and are deleted with the cluster. On hosts, `flotilla

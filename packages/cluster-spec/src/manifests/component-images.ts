@@ -59,5 +59,6 @@ export const bundlesNeeded = (): string[] => [
   "etcdctl",
   "etcdutl",
   "node-tools",
+  "snapshot-archive",
   "crictl",
 ];

@@ -6,10 +6,11 @@ import { bootstrapMembers, parseInitialCluster, sameUrls } from "../members.ts";
 import { type Disk, pathOf } from "../storage/disk.ts";
 import { databaseIn } from "./file.ts";
 import { importDatabase } from "./import.ts";
+import { importKeyLines } from "./key-lines.ts";
 
 /**
- * The flags of `etcdctl snapshot restore` with its defaults. The last two come from etcdutl 3.6. They help clients that have
- * cached revisions which are newer than the snapshot.
+ * The flags of `etcdctl snapshot restore` with its defaults. --bump-revision and --mark-compacted come from etcdutl 3.6. They help clients
+ * that have cached revisions which are newer than the snapshot.
  */
 const FLAGS = {
   "data-dir": { type: "string", default: "", help: "Path to the output data directory." },
@@ -37,6 +38,12 @@ const FLAGS = {
   "wal-dir": { type: "string", default: "", help: "Path to the WAL directory (use --data-dir if none given)." },
   "bump-revision": { type: "int", default: 0, help: "How much to increase the latest revision after restore." },
   "mark-compacted": { type: "bool", default: false, help: "Mark the latest revision after restore as the point of scheduled compaction." },
+  "experimental-format": {
+    type: "string",
+    default: "db",
+    oneOf: ["db", "jsonl"],
+    help: "The file's format: etcd's database, or a JSON line for each key, as in a snapshot of a whole Flotilla cluster.",
+  },
 } as const satisfies FlagSpecs;
 
 export interface RestoreDeps {
@@ -106,7 +113,11 @@ async function restore(path: string, f: ReturnType<typeof parseFlags<typeof FLAG
   if (disk.list(dataDir).length > 0) throw new Error(`data-dir "${dataDir}" exists`);
   if (f["wal-dir"] && disk.list(f["wal-dir"]).length > 0) throw new Error(`wal-dir "${f["wal-dir"]}" exists`);
   log.info("restoring snapshot", { path, dataDir });
-  const stateMachine = importDatabase(databaseIn(readSnapshot(path), f["skip-hash-check"]), TTL_S_MIN);
+  const data = readSnapshot(path);
+  const stateMachine =
+    f["experimental-format"] === "jsonl"
+      ? importKeyLines(data, TTL_S_MIN)
+      : importDatabase(databaseIn(data, f["skip-hash-check"]), TTL_S_MIN);
   const { store } = stateMachine;
   store.finishImport(store.revision + f["bump-revision"], store.compacted);
   if (f["mark-compacted"] && store.revision > store.compacted) store.compact(store.revision);

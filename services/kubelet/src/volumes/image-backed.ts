@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Mutex } from "@flotilla/base";
-import { createImage, growImage, loopDeviceOf, mkfs, mountImage } from "@flotilla/linux/disk-image.ts";
+import { createImage, growImage, loopDeviceOf, mkfs, mountImage, VOLUME_IMAGE } from "@flotilla/linux/disk-image.ts";
 import { countMountsAt } from "@flotilla/process/mount-table.ts";
 import { Code, RpcError } from "@flotilla/rpc";
 import type { Exec } from "../exec.ts";
@@ -20,7 +20,7 @@ export interface ImageBackedVolume {
   mountOptions: readonly string[];
 }
 
-const imageOf = ({ directory }: ImageBackedVolume): string => join(directory, "disk.img");
+const imageOf = ({ directory }: ImageBackedVolume): string => join(directory, VOLUME_IMAGE);
 
 /** Mounts the volume for a pod, and creates it first if it is new. Idempotent. @throws Error */
 export function mountImageBacked(exec: Exec, volume: ImageBackedVolume, target: string): Promise<void> {

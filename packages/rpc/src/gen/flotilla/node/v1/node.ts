@@ -55,6 +55,7 @@ export interface NodePaths {
   criSocket: string;
   podLogs: string;
   directories: string[];
+  staging: string;
 }
 
 export interface Command {
@@ -321,6 +322,36 @@ export interface ApplyFaultReply {
 export interface FaultEffectReply {
   hits: number;
   text: string;
+}
+
+export interface FreezeRequest {
+  exceptComponents: string[];
+}
+
+export interface FileSelection {
+  exclude: string[];
+  include: string[];
+}
+
+export interface VolumeImage {
+  directory: string;
+  sizeBytes: number;
+}
+
+export interface SaveFilesRequest {
+  destination: string;
+  files: FileSelection | undefined;
+  volumes: VolumeImage[];
+}
+
+export interface StageFilesRequest {
+  source: string;
+  volumes: VolumeImage[];
+}
+
+export interface ReplaceFilesRequest {
+  files: FileSelection | undefined;
+  onlyDelete: boolean;
 }
 
 export interface SendContainerFileRequest {
@@ -600,7 +631,7 @@ export const NodeConfig: MessageFns<NodeConfig> = {
 };
 
 function createBaseNodePaths(): NodePaths {
-  return { root: "", kubelet: "", runtime: "", criSocket: "", podLogs: "", directories: [] };
+  return { root: "", kubelet: "", runtime: "", criSocket: "", podLogs: "", directories: [], staging: "" };
 }
 
 export const NodePaths: MessageFns<NodePaths> = {
@@ -622,6 +653,9 @@ export const NodePaths: MessageFns<NodePaths> = {
     }
     for (const v of message.directories) {
       writer.uint32(50).string(v!);
+    }
+    if (message.staging !== "") {
+      writer.uint32(58).string(message.staging);
     }
     return writer;
   },
@@ -687,6 +721,14 @@ export const NodePaths: MessageFns<NodePaths> = {
             message.directories.push(reader.string());
             continue;
           }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.staging = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -710,6 +752,7 @@ export const NodePaths: MessageFns<NodePaths> = {
     message.criSocket = object.criSocket ?? "";
     message.podLogs = object.podLogs ?? "";
     message.directories = object.directories?.map((e) => e) || [];
+    message.staging = object.staging ?? "";
     return message;
   },
 };
@@ -3472,6 +3515,412 @@ export const FaultEffectReply: MessageFns<FaultEffectReply> = {
   },
 };
 
+function createBaseFreezeRequest(): FreezeRequest {
+  return { exceptComponents: [] };
+}
+
+export const FreezeRequest: MessageFns<FreezeRequest> = {
+  encode(message: FreezeRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.exceptComponents) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FreezeRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFreezeRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.exceptComponents.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<FreezeRequest>): FreezeRequest {
+    return FreezeRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FreezeRequest>): FreezeRequest {
+    const message = createBaseFreezeRequest();
+    message.exceptComponents = object.exceptComponents?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseFileSelection(): FileSelection {
+  return { exclude: [], include: [] };
+}
+
+export const FileSelection: MessageFns<FileSelection> = {
+  encode(message: FileSelection, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.exclude) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.include) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FileSelection {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFileSelection();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.exclude.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.include.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<FileSelection>): FileSelection {
+    return FileSelection.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FileSelection>): FileSelection {
+    const message = createBaseFileSelection();
+    message.exclude = object.exclude?.map((e) => e) || [];
+    message.include = object.include?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseVolumeImage(): VolumeImage {
+  return { directory: "", sizeBytes: 0 };
+}
+
+export const VolumeImage: MessageFns<VolumeImage> = {
+  encode(message: VolumeImage, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.directory !== "") {
+      writer.uint32(10).string(message.directory);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(16).int64(message.sizeBytes);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VolumeImage {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVolumeImage();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.directory = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<VolumeImage>): VolumeImage {
+    return VolumeImage.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<VolumeImage>): VolumeImage {
+    const message = createBaseVolumeImage();
+    message.directory = object.directory ?? "";
+    message.sizeBytes = object.sizeBytes ?? 0;
+    return message;
+  },
+};
+
+function createBaseSaveFilesRequest(): SaveFilesRequest {
+  return { destination: "", files: undefined, volumes: [] };
+}
+
+export const SaveFilesRequest: MessageFns<SaveFilesRequest> = {
+  encode(message: SaveFilesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.destination !== "") {
+      writer.uint32(10).string(message.destination);
+    }
+    if (message.files !== undefined) {
+      FileSelection.encode(message.files, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.volumes) {
+      VolumeImage.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SaveFilesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSaveFilesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.destination = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.files = FileSelection.decode(reader, reader.uint32());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.volumes.push(VolumeImage.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<SaveFilesRequest>): SaveFilesRequest {
+    return SaveFilesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<SaveFilesRequest>): SaveFilesRequest {
+    const message = createBaseSaveFilesRequest();
+    message.destination = object.destination ?? "";
+    message.files = (object.files !== undefined && object.files !== null)
+      ? FileSelection.fromPartial(object.files)
+      : undefined;
+    message.volumes = object.volumes?.map((e) => VolumeImage.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseStageFilesRequest(): StageFilesRequest {
+  return { source: "", volumes: [] };
+}
+
+export const StageFilesRequest: MessageFns<StageFilesRequest> = {
+  encode(message: StageFilesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.source !== "") {
+      writer.uint32(10).string(message.source);
+    }
+    for (const v of message.volumes) {
+      VolumeImage.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StageFilesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStageFilesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.source = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.volumes.push(VolumeImage.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<StageFilesRequest>): StageFilesRequest {
+    return StageFilesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<StageFilesRequest>): StageFilesRequest {
+    const message = createBaseStageFilesRequest();
+    message.source = object.source ?? "";
+    message.volumes = object.volumes?.map((e) => VolumeImage.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseReplaceFilesRequest(): ReplaceFilesRequest {
+  return { files: undefined, onlyDelete: false };
+}
+
+export const ReplaceFilesRequest: MessageFns<ReplaceFilesRequest> = {
+  encode(message: ReplaceFilesRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.files !== undefined) {
+      FileSelection.encode(message.files, writer.uint32(10).fork()).join();
+    }
+    if (message.onlyDelete !== false) {
+      writer.uint32(16).bool(message.onlyDelete);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReplaceFilesRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReplaceFilesRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.files = FileSelection.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.onlyDelete = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<ReplaceFilesRequest>): ReplaceFilesRequest {
+    return ReplaceFilesRequest.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<ReplaceFilesRequest>): ReplaceFilesRequest {
+    const message = createBaseReplaceFilesRequest();
+    message.files = (object.files !== undefined && object.files !== null)
+      ? FileSelection.fromPartial(object.files)
+      : undefined;
+    message.onlyDelete = object.onlyDelete ?? false;
+    return message;
+  },
+};
+
 function createBaseSendContainerFileRequest(): SendContainerFileRequest {
   return { socket: "" };
 }
@@ -3655,6 +4104,42 @@ export const NodeAgentService = {
     responseSerialize: (value: Empty): Buffer => Buffer.from(Empty.encode(value).finish()),
     responseDeserialize: (value: Buffer): Empty => Empty.decode(value),
   },
+  freeze: {
+    path: "/flotilla.node.v1.NodeAgent/Freeze" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: FreezeRequest): Buffer => Buffer.from(FreezeRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): FreezeRequest => FreezeRequest.decode(value),
+    responseSerialize: (value: Empty): Buffer => Buffer.from(Empty.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Empty => Empty.decode(value),
+  },
+  saveFiles: {
+    path: "/flotilla.node.v1.NodeAgent/SaveFiles" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: SaveFilesRequest): Buffer => Buffer.from(SaveFilesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): SaveFilesRequest => SaveFilesRequest.decode(value),
+    responseSerialize: (value: Empty): Buffer => Buffer.from(Empty.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Empty => Empty.decode(value),
+  },
+  stageFiles: {
+    path: "/flotilla.node.v1.NodeAgent/StageFiles" as const,
+    requestStream: false as const,
+    responseStream: true as const,
+    requestSerialize: (value: StageFilesRequest): Buffer => Buffer.from(StageFilesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): StageFilesRequest => StageFilesRequest.decode(value),
+    responseSerialize: (value: Empty): Buffer => Buffer.from(Empty.encode(value).finish()),
+    responseDeserialize: (value: Buffer): Empty => Empty.decode(value),
+  },
+  replaceFiles: {
+    path: "/flotilla.node.v1.NodeAgent/ReplaceFiles" as const,
+    requestStream: false as const,
+    responseStream: false as const,
+    requestSerialize: (value: ReplaceFilesRequest): Buffer => Buffer.from(ReplaceFilesRequest.encode(value).finish()),
+    requestDeserialize: (value: Buffer): ReplaceFilesRequest => ReplaceFilesRequest.decode(value),
+    responseSerialize: (value: NodeStatus): Buffer => Buffer.from(NodeStatus.encode(value).finish()),
+    responseDeserialize: (value: Buffer): NodeStatus => NodeStatus.decode(value),
+  },
   sendContainerFile: {
     path: "/flotilla.node.v1.NodeAgent/SendContainerFile" as const,
     requestStream: false as const,
@@ -3682,6 +4167,10 @@ export interface NodeAgentServer extends UntypedServiceImplementation {
   applyFault: handleUnaryCall<NodeFault, ApplyFaultReply>;
   faultEffect: handleUnaryCall<NodeFault, FaultEffectReply>;
   healFault: handleUnaryCall<NodeFault, Empty>;
+  freeze: handleServerStreamingCall<FreezeRequest, Empty>;
+  saveFiles: handleServerStreamingCall<SaveFilesRequest, Empty>;
+  stageFiles: handleServerStreamingCall<StageFilesRequest, Empty>;
+  replaceFiles: handleUnaryCall<ReplaceFilesRequest, NodeStatus>;
   sendContainerFile: handleUnaryCall<SendContainerFileRequest, Empty>;
 }
 

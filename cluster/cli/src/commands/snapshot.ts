@@ -1,0 +1,81 @@
+import { resolve } from "node:path";
+import { humanDuration } from "@flotilla/api";
+import { rfc3339, siBytes, table } from "@flotilla/base";
+import { ControlService } from "@flotilla/rpc/control";
+import type { Command } from "commander";
+import { display } from "../command-context.ts";
+import { containerCommands } from "../container-hints.ts";
+import { type Context, withControl } from "../context.ts";
+import { addContext } from "../context-files.ts";
+import { common, count } from "./common.ts";
+
+/** Adds the commands snapshot save, restore, ls, rm and export. */
+export function snapshotCommands(program: Command, context: Context): void {
+  const group = program.command("snapshot").summary("Save, restore and export a whole cluster");
+
+  common(group.command("save <snapshot>"))
+    .summary("Save etcd, volumes, images and the nodes' files")
+    .description("Saves etcd, the volumes, the images and the nodes' files as they are at one instant. Pods are paused during the copy.")
+    .option("--skip-external-volumes", "save the cluster without the PersistentVolumes whose data is outside of its nodes")
+    .action((name: string, options) =>
+      withControl(context, options, ({ control }) => {
+        const request = { name, skipExternalVolumes: options.skipExternalVolumes === true };
+        return control.callWithProgress(ControlService.saveSnapshot, request, display(context));
+      }),
+    );
+
+  common(group.command("restore <snapshot>"))
+    .summary("Return the cluster to a snapshot")
+    .description(
+      "Discards everything that has happened since the snapshot, restarts all nodes from it, and waits for the pods that were Ready. The snapshot is kept.",
+    )
+    .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
+    .action((name: string, options) =>
+      withControl(context, options, async ({ control, settings }) => {
+        await control.callWithProgress(ControlService.restoreSnapshot, { name, timeoutMs: options.timeout * 1000 }, display(context));
+        // A cluster that was stopped may have another port now.
+        await addContext(settings, (await control.call(ControlService.kubeconfig, {})).yaml, context.clock);
+      }),
+    );
+
+  common(group.command("ls"))
+    .summary("List the cluster's snapshots")
+    .action((options) =>
+      withControl(context, options, async ({ control, settings }) => {
+        const { snapshots } = await control.call(ControlService.listSnapshots, {});
+        if (settings.output === "json") {
+          const items = snapshots.map(({ name, createdMs, sizeBytes, nodes }) => ({ name, created: rfc3339(createdMs), sizeBytes, nodes }));
+          return context.print(`${JSON.stringify(items, null, 2)}\n`);
+        }
+        if (snapshots.length === 0) return context.printErr("No snapshots found. Create one with: flotilla snapshot save NAME\n");
+        const age = (created_ms: number) => humanDuration(context.clock.now() - created_ms);
+        const rows = snapshots.map(({ name, nodes, sizeBytes, createdMs }) => [name, String(nodes), siBytes(sizeBytes), age(createdMs)]);
+        context.print(table([["NAME", "NODES", "SIZE", "AGE"], ...rows]));
+      }),
+    );
+
+  common(group.command("rm <snapshot...>"))
+    .summary("Delete snapshots")
+    .action((names: string[], options) =>
+      withControl(context, options, async ({ control }) => {
+        for (const name of names) {
+          await control.call(ControlService.removeSnapshot, { name });
+          context.printErr(`Snapshot "${name}" deleted.\n`);
+        }
+      }),
+    );
+
+  common(group.command("export <snapshot> [file]"))
+    .summary("Write a snapshot to a file, for `up --from`")
+    .description(
+      "Writes a snapshot to a new file (default: SNAPSHOT.tar.zst), from which `up --from` creates a clone. The file has all Secrets and the data of all volumes, but not the cluster's keys and certificates.",
+    )
+    .action((name: string, file: string | undefined, options) =>
+      withControl(context, options, async ({ control }) => {
+        const path = resolve(file ?? `${name}.tar.zst`);
+        await control.callWithProgress(ControlService.exportSnapshot, { name, path }, display(context));
+        const outside = containerCommands(context.hostEnv, path);
+        if (outside) context.printErr(`Copy it out of the container with: ${outside.copy}\n`);
+      }),
+    );
+}

@@ -1,0 +1,31 @@
+import { Steps, streamHandler, unaryHandler } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { Handlers } from "@flotilla/rpc";
+import type { ControlService } from "@flotilla/rpc/control";
+import type { Daemon } from "../daemon/index.ts";
+
+/** Handlers of the snapshot RPCs. */
+export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService> {
+  const { clock } = daemon.deps;
+  return {
+    saveSnapshot: streamHandler((request, send, canceled) => daemon.saveSnapshot(request, new Steps(clock, send), canceled)),
+    restoreSnapshot: streamHandler((request, send, canceled) => daemon.restoreSnapshot(request, new Steps(clock, send), canceled)),
+    exportSnapshot: streamHandler((request, send, canceled) => daemon.exportSnapshot(request, new Steps(clock, send), canceled)),
+    listSnapshots: unaryHandler(() => ({
+      snapshots: daemon.snapshots.store.list().map(({ name, created_ms, size_bytes, spec }) => ({
+        name,
+        createdMs: created_ms,
+        sizeBytes: size_bytes,
+        nodes: spec.nodes.length,
+      })),
+    })),
+    removeSnapshot: unaryHandler(async ({ name }) => {
+      await daemon.removeSnapshot(name);
+      return {};
+    }),
+    clone: streamHandler((request, send, canceled) => {
+      if (!request.config) throw new UsageError("config is missing");
+      return daemon.up(request.config, request.timeoutMs, new Steps(clock, send), { ...request, canceled });
+    }),
+  };
+}

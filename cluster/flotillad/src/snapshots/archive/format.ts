@@ -1,0 +1,33 @@
+// An exported snapshot is a tar archive, compressed with Zstandard:
+//
+//   export.json          describes the cluster (../export-file.ts)
+//   etcd.jsonl           etcd's keys
+//   images/INDEX/…       the root file system of each image
+//   nodes/NAME/…         each node's volumes, and the files that users have added or edited
+//
+// A directory comes before its entries.
+
+export const DESCRIPTION = "export.json";
+export const KEYS = "etcd.jsonl";
+
+const CLAIM_VOLUMES = "var/lib/volumes/*";
+export const EMPTY_DIR_VOLUMES = "var/lib/kubelet/pods/*/volumes/kubernetes.io~empty-dir/*";
+
+/** The directories that only containers look into. */
+const CONTENT_ROOTS = ["images/*", `nodes/*/${CLAIM_VOLUMES}`, `nodes/*/${EMPTY_DIR_VOLUMES}`].map((pattern) => pattern.split("/"));
+
+/**
+ * - "content": inside a volume or an image. Its symlinks are resolved in containers, so they may point anywhere
+ * - "root": the directory of a volume or an image
+ * - "parent": a directory above those
+ * - "node-file": anything else on a node. Processes that run outside of containers read it
+ */
+export type Zone = "content" | "root" | "parent" | "node-file" | "unknown";
+
+export function zoneOf(path: string): Zone {
+  const names = path.split("/");
+  const root = CONTENT_ROOTS.find((pattern) => pattern.every((name, at) => at >= names.length || name === "*" || name === names[at]));
+  if (!root) return names[0] === "nodes" ? "node-file" : "unknown";
+  if (names.length === root.length) return "root";
+  return names.length > root.length ? "content" : "parent";
+}

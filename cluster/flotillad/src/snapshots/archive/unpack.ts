@@ -1,0 +1,174 @@
+import {
+  chmodSync,
+  closeSync,
+  createReadStream,
+  ftruncateSync,
+  lchownSync,
+  linkSync,
+  lutimesSync,
+  mkdirSync,
+  openSync,
+  symlinkSync,
+  writeSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { createZstdDecompress } from "node:zlib";
+import { siBytes, unlessErrorCode } from "@flotilla/base";
+import { extract, type Header } from "tar-stream";
+import { DESCRIPTION, KEYS, zoneOf } from "./format.ts";
+
+export interface UnpackJob {
+  input: string;
+  /** An empty directory that no other process writes to. */
+  target: string;
+  /** The limit for the decompressed archive. Each entry counts as a block of the disk, in addition to its data. */
+  bytes_max: number;
+  entries_max: number;
+  keys_bytes_max: number;
+}
+
+export interface UnpackResult {
+  /** The first few paths on nodes that are outside of volumes. */
+  nodeFiles: string[];
+}
+
+const DESCRIPTION_BYTES_MAX = 2 ** 20;
+const BLOCK_BYTES = 4096;
+const CHUNK_BYTES = 2 ** 20;
+const PATH_BYTES_MAX = 3072;
+const NODE_FILES_MAX = 20;
+const ZEROS = Buffer.alloc(CHUNK_BYTES);
+
+/**
+ * Unpacks an untrusted archive. Invariants:
+ * 1. An entry's parent is a directory that an earlier entry has created, and no entry replaces another. So no symlink is ever followed.
+ * 2. Only volumes and images have symlinks and hard links, and a hard link stays inside its volume or image.
+ * 3. There are no device files, sockets or named pipes.
+ * @throws Error that names the entry
+ */
+export async function unpackArchive(job: UnpackJob): Promise<UnpackResult> {
+  const unpacker = new Unpacker(job);
+  const archive = extract();
+  async function* counted(chunks: AsyncIterable<Buffer>) {
+    for await (const chunk of chunks) {
+      unpacker.count(chunk.length);
+      yield chunk;
+    }
+  }
+  const source = createReadStream(job.input, { highWaterMark: CHUNK_BYTES });
+  const reading = pipeline(source, createZstdDecompress({ chunkSize: CHUNK_BYTES }), counted, archive as NodeJS.WritableStream);
+  const add = async () => {
+    for await (const entry of archive) await unpacker.add(entry.header, entry as AsyncIterable<Buffer>);
+  };
+  // If an entry is rejected, reading fails too, with a message that says nothing.
+  const [added, read] = await Promise.allSettled([add(), reading]);
+  for (const result of [added, read]) if (result.status === "rejected") throw result.reason;
+  return unpacker.finish();
+}
+
+class Unpacker {
+  private readonly job: UnpackJob;
+  private readonly directories = new Map<string, Header>();
+  private readonly nodeFiles: string[] = [];
+  /** The volume or image that is being unpacked, and its regular files. */
+  private content = { root: "", files: new Set<string>() };
+  private size_bytes = 0;
+  private entries = 0;
+
+  constructor(job: UnpackJob) {
+    this.job = job;
+  }
+
+  count(bytes: number): void {
+    this.size_bytes += bytes;
+    if (this.size_bytes > this.job.bytes_max)
+      throw new Error(`it needs more than the ${siBytes(this.job.bytes_max)} that the disk has room for`);
+  }
+
+  async add(header: Header, data: AsyncIterable<Buffer>): Promise<void> {
+    const path = header.type === "directory" ? header.name.replace(/\/$/, "") : header.name;
+    if (++this.entries > this.job.entries_max) throw new Error(`it has more than ${this.job.entries_max} files`);
+    this.count(BLOCK_BYTES);
+    const problem = this.problemOf(path, header);
+    if (problem) throw new Error(`${JSON.stringify(path.slice(0, 200))} ${problem}`);
+    const zone = zoneOf(path);
+    const full = join(this.job.target, path);
+    if (zone === "root") this.content = { root: path, files: new Set() };
+    if (zone === "node-file") this.noteNodeFile(path);
+    if (header.type === "link") return linkSync(join(this.job.target, header.linkname ?? ""), full);
+    if (header.type === "directory") {
+      mkdirSync(full, 0o755);
+      this.directories.set(path, header);
+      return;
+    }
+    if (header.type === "symlink") symlinkSync(header.linkname ?? "", full);
+    else await writeSparse(full, data);
+    if (header.type === "file" && zone === "content") this.content.files.add(path);
+    if (zone !== "unknown") setAttributes(full, header);
+  }
+
+  /** Directories get their attributes last, because adding entries changes their times. */
+  finish(): UnpackResult {
+    for (const [path, header] of [...this.directories].reverse()) {
+      if (zoneOf(path) !== "parent") setAttributes(join(this.job.target, path), header);
+    }
+    return { nodeFiles: this.nodeFiles };
+  }
+
+  private problemOf(path: string, { type, size = 0, linkname }: Header): string | undefined {
+    const isNormal = path.split("/").every((name) => name !== "" && name !== "." && name !== "..");
+    if (!isNormal || path.includes("\0") || Buffer.byteLength(path) > PATH_BYTES_MAX) return "is not a valid relative path";
+    if (path.includes("/") && !this.directories.has(dirname(path))) return "is not in a directory of the archive";
+    if (type !== "file" && size > 0) return "has data, but is not a regular file";
+    switch (zoneOf(path)) {
+      case "unknown": {
+        const bytes_max = new Map([
+          [DESCRIPTION, DESCRIPTION_BYTES_MAX],
+          [KEYS, this.job.keys_bytes_max],
+        ]).get(path);
+        if (bytes_max === undefined || type !== "file") return "doesn't belong in a snapshot";
+        return size > bytes_max ? `is larger than ${siBytes(bytes_max)}` : undefined;
+      }
+      case "parent":
+      case "root":
+        return type === "directory" ? undefined : "must be a directory";
+      case "node-file":
+        return type === "directory" || type === "file" ? undefined : "must be a regular file or a directory";
+      case "content":
+        if (!path.startsWith(`${this.content.root}/`)) return "is out of order";
+        if (type === "link") return this.content.files.has(linkname ?? "") ? undefined : "is a hard link to a file outside of its volume";
+        return type === "directory" || type === "file" || type === "symlink" ? undefined : `is a ${type ?? "special file"}`;
+    }
+  }
+
+  /** Of a directory and its entries, only the entries are listed. */
+  private noteNodeFile(path: string): void {
+    if (this.nodeFiles.at(-1) === dirname(path)) this.nodeFiles.pop();
+    if (this.nodeFiles.length < NODE_FILES_MAX) this.nodeFiles.push(path);
+  }
+}
+
+/** Writes a new file. Chunks of zeros become holes, since the original may have been sparse. */
+async function writeSparse(file: string, data: AsyncIterable<Buffer>): Promise<void> {
+  const fd = openSync(file, "wx", 0o600);
+  try {
+    let offset = 0;
+    for await (const chunk of data) {
+      const isHole = chunk.equals(ZEROS.subarray(0, chunk.length));
+      for (let done = 0; !isHole && done < chunk.length; ) done += writeSync(fd, chunk, done, chunk.length - done, offset + done);
+      offset += chunk.length;
+    }
+    ftruncateSync(fd, offset);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function setAttributes(path: string, { type, uid = 0, gid = 0, mode = 0o644, mtime = new Date(0) }: Header): void {
+  // EINVAL: the user namespace doesn't have this user, so no container can run as it either.
+  unlessErrorCode(["EINVAL"], () => lchownSync(path, uid, gid));
+  // chown clears the setuid bit.
+  if (type !== "symlink") chmodSync(path, mode & 0o7777);
+  lutimesSync(path, mtime, mtime);
+}

@@ -1,0 +1,173 @@
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { errorMessage, unlessErrorCode, zip } from "@flotilla/base";
+import {
+  addressesOf,
+  type ChangeRequest,
+  type ClusterFile,
+  type ClusterSpec,
+  controlPlanesOf,
+  nodeLayout,
+  parseClusterFile,
+  SpecError,
+  workersOf,
+} from "@flotilla/cluster-spec";
+import type { Steps } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { formatKeyLines, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
+import { removeTree } from "@flotilla/process";
+import { loadCas } from "../certificates/index.ts";
+import { DESCRIPTION } from "./archive/format.ts";
+import { clonedKeys } from "./cloned-keys.ts";
+import type { SnapshotDeps } from "./deps.ts";
+import { ETCD_BYTES_MAX } from "./etcd.ts";
+import { type ExportFile, parseExportFile } from "./export-file.ts";
+import { clusterHostAccess, objectHostAccess } from "./host-access.ts";
+import { requireReadable } from "./objects.ts";
+import { runUnpack } from "./run-archive.ts";
+import { usableSpace_bytes } from "./space.ts";
+import { type Snapshot, snapshotPaths } from "./store.ts";
+
+const ENTRIES_MAX = 1_000_000;
+const REASONS_MAX = 20;
+const NODE_ADDRESS = /\b(\d{1,3}(\.\d{1,3}){3}|fd00(:\d{0,3}){3,7})\b/g;
+const CONFIG_FILE_BYTES_MAX = 2 ** 20;
+
+export interface CloneSource {
+  /** The exported file. */
+  path: string;
+  allowHostAccess: boolean;
+  canceled: AbortSignal;
+}
+
+/**
+ * Turns an exported file into the first snapshot of a cluster that doesn't exist yet. The file is untrusted. If it fails, nothing remains.
+ * @param requested the other options of `flotilla up`
+ * @param plan chooses the spec of the new cluster
+ * @throws UsageError, or SpecError
+ */
+export async function importSnapshot(
+  deps: SnapshotDeps,
+  { path, allowHostAccess, canceled }: CloneSource,
+  requested: ChangeRequest,
+  plan: (request: ChangeRequest) => Promise<ClusterSpec>,
+  steps: Steps,
+): Promise<Snapshot> {
+  const { layout, store, clock, random } = deps;
+  if (!path.startsWith("/") || !statSync(path, { throwIfNoEntry: false })?.isFile())
+    throw new SpecError(`--from ${path}: there is no such file`);
+  // No snapshot can have this name, so it counts as garbage if flotillad is killed.
+  const unpacked = snapshotPaths(join(layout.snapshots, ".import"));
+  const invalid = (error: unknown): never => {
+    throw new UsageError(printable(`${path} can't be used: ${errorMessage(error)}`), { cause: error });
+  };
+  await removeTree(layout.snapshots);
+  try {
+    const { exported, file, keys, nodeFiles } = await steps.step("import", `Reading ${path}`, () =>
+      unpack(deps, path, unpacked.directory, canceled).catch(invalid),
+    );
+    const { ca } = loadCas(layout, { now_ms: clock.now(), random });
+    const relocate = (hasDisks: boolean) => clonedKeys(keys, { from: exported.origin.state, to: layout.state, ca: ca.cert, hasDisks });
+    const reasons = allowHostAccess ? [] : [...clusterHostAccess(file), ...nodeFiles, ...objectHostAccess(relocate(true), layout.state)];
+    if (reasons.length > 0) throw new UsageError(hostAccessMessage(path, reasons));
+    const spec = await plan(cloneRequest(requested, parseClusterFile(exported.cluster, "/"), deps.driver.kind === "containers"));
+    return await store.add(exported.name, async (paths) => {
+      renameSync(unpacked.directory, paths.directory);
+      writeFileSync(paths.keys, formatKeyLines(relocate(spec.nodeStorage?.kind === "disk")));
+      for (const { name } of spec.nodes) {
+        mkdirSync(paths.node(name), { recursive: true });
+        relocateConfigFiles(paths.node(name), relocator(exported, spec, layout.state));
+      }
+      const registered = exported.images.map((image, index) => ({ image: { ...image, rootfs: paths.image(index) }, isCopied: true }));
+      return { created_ms: exported.created_ms, spec, down: [], chaos: exported.chaos, images: { registered, pulled: [], docker: {} } };
+    });
+  } finally {
+    await removeTree(unpacked.directory);
+  }
+}
+
+async function unpack({ install }: SnapshotDeps, input: string, target: string, canceled: AbortSignal) {
+  const paths = snapshotPaths(target);
+  mkdirSync(target, { recursive: true, mode: 0o700 });
+  // The nodes get a second copy, and base64 makes etcd's keys a third larger.
+  const limits = { bytes_max: Math.max(0, usableSpace_bytes(target) / 2), entries_max: ENTRIES_MAX, keys_bytes_max: 1.5 * ETCD_BYTES_MAX };
+  const { nodeFiles } = await runUnpack(install, { input, target, ...limits }, canceled);
+  const exported = parseExportFile(readFileSync(join(target, DESCRIPTION), "utf8"));
+  const keys = parseKeyLines(readFileSync(paths.keys));
+  requireReadable(keys);
+  const missing = exported.images.find((_, index) => !existsSync(paths.image(index)));
+  if (missing) throw new Error(`it lacks the image ${missing.name}`);
+  // Whether the mounts exist is none of its business until it is trusted.
+  const file = parseClusterFile(exported.cluster, "/", () => true);
+  if (
+    !file.nodes ||
+    file.cloud ||
+    file.etcdBinary ||
+    file.runtime ||
+    file.apiPort ||
+    file.servicesPort ||
+    file.nodes.some(({ ports }) => ports)
+  ) {
+    throw new Error("its cluster has settings that no export has");
+  }
+  return { exported, file, keys, nodeFiles: nodeFiles.map((each) => `${each}: a file outside of the volumes`) };
+}
+
+/** Keeps a file's text from controlling the terminal. */
+const printable = (text: string): string => text.replaceAll(/[^\P{Cc}\n]/gu, "?");
+
+function hostAccessMessage(path: string, reasons: readonly string[]): string {
+  const more = reasons.length > REASONS_MAX ? [`and ${reasons.length - REASONS_MAX} more`] : [];
+  const lines = [...reasons.slice(0, REASONS_MAX), ...more].map((reason) => `  ${printable(reason).replaceAll("\n", "?").slice(0, 300)}\n`);
+  return `${path} asks for access to this host:\n${lines.join("")}If you trust it, add --allow-host-access`;
+}
+
+/** Combines the options of `flotilla up` with the exported cluster file. Pure. @throws SpecError if they contradict */
+export function cloneRequest(requested: ChangeRequest, file: ClusterFile, hasContainers: boolean): ChangeRequest {
+  const { nodes = [] } = file;
+  const counts = { controlPlanes: controlPlanesOf({ nodes }).length, workers: workersOf({ nodes }).length };
+  const conflicts = {
+    "--config": requested.file,
+    "--cloud": requested.cloud,
+    "--federation": requested.federation,
+    "--etcd-binary": requested.etcdBinary,
+    [`--runtime ${requested.runtime}`]: (requested.runtime ?? "process") !== "process",
+    [`--control-planes ${requested.controlPlanes}`]: (requested.controlPlanes ?? counts.controlPlanes) !== counts.controlPlanes,
+    [`--workers ${requested.workers}`]: (requested.workers ?? counts.workers) !== counts.workers,
+  };
+  const [option] = Object.entries(conflicts).find(([, isSet]) => isSet) ?? [];
+  if (option) {
+    const has = `${counts.controlPlanes} control plane node(s), ${counts.workers} worker(s) and the process runtime`;
+    throw new SpecError(`${option} can't be combined with --from: the snapshot has ${has}`);
+  }
+  return {
+    ...requested,
+    runtime: "process",
+    controlPlanes: undefined,
+    workers: undefined,
+    grpcTransport: requested.grpcTransport ?? file.grpcTransport,
+    // Compose sizes its containers itself.
+    file: hasContainers ? { ...file, nodes: nodes.map(({ resources: _, ...node }) => node) } : file,
+  };
+}
+
+/** Returns a function that replaces the original's state directory and node addresses in a text with those of the clone. */
+function relocator({ origin }: ExportFile, { nodes, network }: ClusterSpec, state: string): (text: string) => string {
+  const addresses = new Map(
+    origin.nodes.flatMap(({ name, address }) => {
+      const node = nodes.find((each) => each.name === name);
+      return node ? zip(addressesOf(network, address), addressesOf(network, node.address)) : [];
+    }),
+  );
+  return (text) => text.replaceAll(`${origin.state}/`, () => `${state}/`).replaceAll(NODE_ADDRESS, (old) => addresses.get(old) ?? old);
+}
+
+/** Edited static pod manifests and kubelet configurations have the original's addresses. */
+function relocateConfigFiles(root: string, relocate: (text: string) => string): void {
+  const { manifests, kubelet } = nodeLayout(root);
+  const names = unlessErrorCode(["ENOENT"], () => readdirSync(manifests)) ?? [];
+  for (const file of [...names.map((name) => join(manifests, name)), join(kubelet, "config.yaml")]) {
+    const stats = lstatSync(file, { throwIfNoEntry: false });
+    if (stats?.isFile() && stats.size <= CONFIG_FILE_BYTES_MAX) writeFileSync(file, relocate(readFileSync(file, "utf8")));
+  }
+}

@@ -1,0 +1,89 @@
+// Adapts the objects of an exported snapshot to a clone, which has another directory, other node addresses and new CAs.
+
+import { join } from "node:path";
+import {
+  type ConfigMap,
+  type KubeObject,
+  LOCAL_PATH_FS_TYPE,
+  type Node,
+  type PersistentVolume,
+  type Pod,
+  type Secret,
+  type Service,
+  type StorageClass,
+} from "@flotilla/api";
+import { isWithin } from "@flotilla/cluster-spec";
+import { ADDON_RECORD } from "@flotilla/cluster-spec/addons/index.ts";
+import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
+import { editObjects, itemsOf, objectOf, pathOf, podSpecsIn } from "./objects.ts";
+
+export interface Relocation {
+  /** The state directories of the original and the clone. */
+  from: string;
+  to: string;
+  /** The clone's CA certificate. */
+  ca: string;
+  /** Whether the clone's nodes can mount volumes that have a size. */
+  hasDisks: boolean;
+}
+
+/** The addons that have paths of the host, by their names in `ADDON_RECORD`. The clone installs its own. */
+const HOST_ADDONS = {
+  "DaemonSet.kube-proxy": "daemonsets/kube-system/kube-proxy",
+  "Deployment.kube-dns": "deployments/kube-system/kube-dns",
+  "Deployment.ingress": "deployments/kube-system/ingress",
+  "StorageClass.standard": "storageclasses/standard",
+};
+/** The API server would add its CAs to those of the original. */
+const AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authentication";
+
+/** Pure. */
+export function clonedKeys(exported: readonly KeyLine[], relocation: Relocation): KeyLine[] {
+  const { from, to, ca, hasDisks } = relocation;
+  const move = (path: string) => (isWithin(path, join(from, "nodes")) ? to + path.slice(from.length) : path);
+  let keys = withoutHostAddons(exported).filter((line) => pathOf(line) !== AUTHENTICATION);
+  const edit = <T>(prefix: string, change: (object: T) => unknown) => {
+    keys = editObjects(keys, prefix, change);
+  };
+  edit<Pod>("pods/", ({ metadata }) => (metadata.annotations?.["kubernetes.io/config.mirror"] === undefined ? "keep" : "delete"));
+  edit<KubeObject>("", (object) => {
+    for (const { hostPath } of podSpecsIn(object).flatMap(({ volumes }) => itemsOf(volumes))) {
+      if (typeof hostPath?.path === "string") hostPath.path = move(hostPath.path);
+    }
+  });
+  edit<PersistentVolume>("persistentvolumes/", ({ metadata, spec }) => {
+    for (const source of [spec?.hostPath, spec?.local]) if (source) source.path = move(source.path);
+    if (!hasDisks) delete metadata.annotations?.[LOCAL_PATH_FS_TYPE];
+  });
+  edit<StorageClass>("storageclasses/", ({ parameters }) => {
+    if (parameters?.["nodePath"] === undefined) return;
+    parameters["nodePath"] = move(parameters["nodePath"]);
+    if (!hasDisks) delete parameters["fsType"];
+  });
+  edit<Node>("nodes/", ({ status }) => delete status?.addresses);
+  edit<Service>("services/", ({ status }) => delete status?.loadBalancer?.ingress);
+  edit<ConfigMap>("configmaps/", (map) => {
+    if (map.metadata.name === "kube-root-ca.crt") map.data = { "ca.crt": ca };
+  });
+  // The token controller fills these again.
+  edit<Secret>("secrets/", (secret) => secret.type === "kubernetes.io/service-account-token" && delete secret.data);
+  return keys;
+}
+
+/** Removes these addons with their ReplicaSets and pods. One that a user has deleted stays in the record, so it isn't installed. */
+function withoutHostAddons(exported: readonly KeyLine[]): KeyLine[] {
+  const present = Object.entries(HOST_ADDONS).filter(([, path]) => exported.some((line) => pathOf(line) === path));
+  const isAddon = (line: KeyLine) => present.some(([, path]) => path === pathOf(line));
+  const removed = new Set(exported.filter(isAddon).map((line) => objectOf(line)?.metadata.uid));
+  let keys = exported.filter((line) => !isAddon(line));
+  for (const resource of ["replicasets", "controllerrevisions", "pods"]) {
+    keys = editObjects(keys, `${resource}/kube-system/`, ({ metadata }) => {
+      if (!itemsOf(metadata.ownerReferences).some(({ uid }) => removed.has(uid))) return "keep";
+      removed.add(metadata.uid);
+      return "delete";
+    });
+  }
+  return editObjects<ConfigMap>(keys, `configmaps/kube-system/${ADDON_RECORD}`, ({ data }) => {
+    for (const [name] of present) delete data?.[name];
+  });
+}

@@ -1,0 +1,111 @@
+// export.json, which describes an exported snapshot.
+
+import { readConfigFile } from "@flotilla/api/custom/config-file.ts";
+import { choice, list, object } from "@flotilla/api/custom/schema-parts.ts";
+import {
+  type ClusterSpec,
+  COMPONENTS,
+  type ComponentName,
+  familiesOf,
+  type NodeSpec,
+  rangesText,
+  resourcesOf,
+} from "@flotilla/cluster-spec";
+import type { ProcessImage } from "@flotilla/cri/images.ts";
+import { DESCRIPTION } from "./archive/format.ts";
+import { SNAPSHOT_NAME } from "./store.ts";
+
+export type ImageSettings = Pick<ProcessImage, "name" | "entrypoint" | "cmd" | "env" | "workdir" | "user" | "stopSignal" | "volumes">;
+
+export interface ExportFile {
+  apiVersion: "flotilla.dev/v1alpha1";
+  kind: "Snapshot";
+  name: string;
+  created_ms: number;
+  /** The text of a cluster file. */
+  cluster: string;
+  chaos: boolean;
+  /** The original's state directory and its nodes' addresses, which are also in its objects and files. */
+  origin: { state: string; nodes: { name: string; address: string }[] };
+  /** In the order of their directories. */
+  images: ImageSettings[];
+}
+
+const text = { type: "string" };
+const required = (properties: Parameters<typeof object>[0]) => object(properties, Object.keys(properties));
+
+const SCHEMA = required({
+  apiVersion: choice("flotilla.dev/v1alpha1"),
+  kind: choice("Snapshot"),
+  name: { type: "string", pattern: SNAPSHOT_NAME.source },
+  created_ms: { type: "integer", minimum: 0, maximum: 1e13 },
+  cluster: text,
+  chaos: { type: "boolean" },
+  origin: required({
+    state: { type: "string", pattern: "^(/[^/]+)+$" },
+    nodes: list(required({ name: text, address: { type: "string", pattern: "^([0-9]{1,3}[.]){3}[0-9]{1,3}$" } })),
+  }),
+  images: list(
+    required({
+      name: { type: "string", pattern: "^[a-zA-Z0-9][-._a-zA-Z0-9/:@]{0,200}$" },
+      entrypoint: list(text),
+      cmd: list(text),
+      env: list(text),
+      workdir: text,
+      user: text,
+      stopSignal: text,
+      volumes: list(text),
+    }),
+  ),
+});
+
+/** @throws ConfigFileError that lists every invalid field */
+export const parseExportFile = (json: string): ExportFile => readConfigFile<ExportFile>(json, SCHEMA, DESCRIPTION);
+
+export function imageSettings({ name, entrypoint, cmd, env, workdir, user, stopSignal = "", volumes = [] }: ImageSettings): ImageSettings {
+  return { name, entrypoint, cmd, env, workdir, user, stopSignal, volumes };
+}
+
+/** Returns a cluster file for a cluster like this one. It has no ports and no node subnet, which a clone takes from its own host. */
+export function clusterFileOf(spec: ClusterSpec): string {
+  const { failover, grpcTransport, network } = spec;
+  const families = familiesOf(network);
+  const flags = Object.entries(spec.flags).map(([name, values]) => [COMPONENTS[name as ComponentName].field, values]);
+  return JSON.stringify({
+    apiVersion: "flotilla.dev/v1alpha1",
+    kind: "Cluster",
+    failover,
+    grpcTransport,
+    networking: {
+      ipFamily: families.length > 1 ? "dual" : families.join().toLowerCase(),
+      podSubnet: rangesText(network, "podSubnet"),
+      serviceSubnet: rangesText(network, "serviceSubnet"),
+    },
+    flags: Object.fromEntries(flags),
+    nodes: spec.nodes.map((node) => nodeOf(spec, node)),
+  });
+}
+
+function nodeOf(spec: ClusterSpec, node: NodeSpec): object {
+  const { name, role, labels, kubeletFlags, mounts, readOnlyMounts = [] } = node;
+  const resources = resourcesOf(spec, node);
+  return {
+    name,
+    role,
+    labels,
+    kubeletFlags,
+    taints: node.taints?.map((taint) => {
+      const [pair = "", effect] = taint.split(":");
+      const [key, value] = pair.split("=");
+      return { key, value, effect };
+    }),
+    extraMounts:
+      mounts &&
+      Object.entries(mounts).map(([containerPath, hostPath]) => ({
+        containerPath,
+        hostPath,
+        readOnly: readOnlyMounts.includes(containerPath),
+      })),
+    resources: Object.keys(resources).length > 0 ? resources : undefined,
+  };
+}

@@ -1,0 +1,62 @@
+import { existsSync, renameSync, rmSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { siBytes } from "@flotilla/base";
+import type { Steps } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { ImageStore } from "@flotilla/oci";
+import type { Tree } from "./archive/pack.ts";
+import type { SnapshotDeps } from "./deps.ts";
+import { clusterFileOf, type ExportFile, imageSettings } from "./export-file.ts";
+import { generatedFiles } from "./generated-files.ts";
+import { runPack } from "./run-archive.ts";
+import { whileSpaceLasts } from "./space.ts";
+
+/** Writes a snapshot to a new file. It appears when it is complete. @throws UsageError */
+export async function exportSnapshot(deps: SnapshotDeps, name: string, file: string, steps: Steps, canceled: AbortSignal): Promise<void> {
+  const { clock, layout, install, store } = deps;
+  const { created_ms, spec, chaos, images } = store.get(name);
+  const paths = store.paths(name);
+  if (spec.runtime === "docker") {
+    throw new UsageError("Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process");
+  }
+  if (!file.startsWith("/") || !existsSync(dirname(file))) throw new UsageError(`${dirname(file)}: there is no such directory`);
+  if (existsSync(file)) throw new UsageError(`${file} exists; choose another file`);
+  const imageStore = new ImageStore(layout.imageStore, clock);
+  const sources = [
+    ...images.registered.map(({ image, isCopied }, index) => ({ image, layers: [isCopied ? paths.image(index) : image.rootfs] })),
+    ...images.pulled.map((image) => ({ image: { ...image.config, name: image.name }, layers: imageStore.layersOf(image) })),
+  ];
+  for (const { image, layers } of sources) {
+    if (layers.includes("/")) throw new UsageError(`the image ${image.name} is the whole host, which can't be exported`);
+    const missing = layers.find((layer) => !existsSync(layer));
+    if (missing) throw new UsageError(`the image ${image.name} can't be exported, because ${missing} was deleted`);
+  }
+  const description: ExportFile = {
+    apiVersion: "flotilla.dev/v1alpha1",
+    kind: "Snapshot",
+    name,
+    created_ms,
+    cluster: clusterFileOf(spec),
+    chaos,
+    origin: { state: layout.state, nodes: spec.nodes.map(({ name, address }) => ({ name, address })) },
+    images: sources.map(({ image }) => imageSettings(image)),
+  };
+  const trees: Tree[] = [
+    // The user's directory may be a symlink.
+    ...sources.map(({ layers }, index) => ({ path: `images/${index}`, layers: layers.map((layer) => `${layer}/`), exclude: [] })),
+    ...spec.nodes.map(({ name }) => ({ path: `nodes/${name}`, layers: [paths.node(name)], exclude: generatedFiles(paths.node(name)) })),
+  ];
+  const output = join(dirname(file), `.${basename(file)}.flotilla.new`);
+  const job = { output, description: JSON.stringify(description, null, 2), keys: paths.keys, trees };
+  try {
+    rmSync(output, { force: true });
+    const { devices } = await steps.step("export", `Writing ${file}`, () =>
+      whileSpaceLasts(clock, dirname(file), canceled, (signal) => runPack(install, job, signal)),
+    );
+    if (devices.length > 0) steps.info(`Warning: ${devices.length} device file(s) were left out, such as ${devices[0]}`);
+    renameSync(output, file);
+  } finally {
+    rmSync(output, { force: true });
+  }
+  steps.info(`Exported snapshot "${name}" (${siBytes(statSync(file).size)}). It has the cluster's Secrets and the data of its volumes`);
+}

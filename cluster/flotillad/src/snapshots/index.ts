@@ -1,0 +1,8 @@
+/** Saves, restores, exports and clones whole clusters. Start with `save.ts` and `restore.ts`; docs/design/snapshots.md has the design. */
+export { type CloneSource, importSnapshot } from "./clone.ts";
+export type { SnapshotDeps } from "./deps.ts";
+export { exportSnapshot } from "./export.ts";
+export { discardStaged, Restore } from "./restore.ts";
+export { readyPods } from "./restored-keys.ts";
+export { saveSnapshot } from "./save.ts";
+export { SnapshotStore } from "./store.ts";

@@ -1,0 +1,58 @@
+// Which of a node's files belong to a snapshot. All paths are relative to the node's directory.
+
+import { readFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import type { Pod } from "@flotilla/api";
+import { unlessErrorCode } from "@flotilla/base";
+import { isWithin, NODE_PATHS, STAGING } from "@flotilla/cluster-spec";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { FileSelection } from "@flotilla/rpc/node";
+import { parseDocument } from "yaml";
+import { type NodeContext, sharedEntries, viewOf } from "../nodes/index.ts";
+import { EMPTY_DIR_VOLUMES } from "./archive/format.ts";
+
+/** Neither saved nor replaced. */
+const untouched = (context: NodeContext): string[] => [
+  "run",
+  "var/log",
+  "lost+found",
+  STAGING,
+  ...sharedEntries(viewOf(context)).map((path) => path.slice(1)),
+];
+
+/** The state of running containers, which the runtime and the kubelet create again. */
+const CONTAINER_STATE = [
+  "var/lib/cri",
+  ...["pods", "cni", "plugins", "plugins_registry", "device-plugins", "pod-resources"].map((name) => `var/lib/kubelet/${name}`),
+];
+
+export const savedFiles = (context: NodeContext): FileSelection => ({
+  exclude: [...untouched(context), ...CONTAINER_STATE, "var/lib/etcd", etcdDataDirectory(context.layout.node(context.node.name).root)],
+  include: [EMPTY_DIR_VOLUMES],
+});
+
+/** Restart counts go back, so new containers would append to the logs of old ones. Under Compose, the last two directories are mounted. */
+export const replacedFiles = (context: NodeContext): FileSelection => ({
+  exclude: untouched(context),
+  include: ["var/log/pods", "var/log/containers", "etc/kubernetes/*", "var/lib/*"],
+});
+
+/**
+ * Returns etcd's data directory according to the manifest in a node's files. Users change it when they restore a backup of etcd.
+ * @throws UsageError if a restore couldn't replace it
+ */
+export function etcdDataDirectory(root: string): string {
+  const file = join(root, NODE_PATHS.manifests, "etcd.yaml");
+  const document = parseDocument(unlessErrorCode(["ENOENT"], () => readFileSync(file, "utf8")) ?? "");
+  const pod: Pod | null = document.errors.length === 0 ? document.toJS() : null;
+  const [container] = pod?.spec?.containers ?? [];
+  const words = [...(container?.command ?? []), ...(container?.args ?? [])].flatMap((word) => String(word).split("="));
+  if (words.includes("--wal-dir")) throw new UsageError("snapshots don't support etcd's --wal-dir");
+  const inContainer = resolve("/", (words.includes("--data-dir") && words[words.lastIndexOf("--data-dir") + 1]) || NODE_PATHS.etcdData);
+  const mounts = (container?.volumeMounts ?? []).filter(({ mountPath }) => isWithin(inContainer, resolve("/", mountPath)));
+  const [mount] = mounts.sort((a, b) => b.mountPath.length - a.mountPath.length);
+  const hostPath = pod?.spec?.volumes?.find(({ name }) => name === mount?.name)?.hostPath?.path;
+  const onNode = mount && hostPath ? resolve("/", hostPath, relative(mount.mountPath, inContainer)) : inContainer;
+  if (!onNode.startsWith("/var/lib/")) throw new UsageError(`snapshots need etcd's data directory to be in /var/lib, but it is ${onNode}`);
+  return onNode.slice(1);
+}

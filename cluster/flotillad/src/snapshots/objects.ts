@@ -1,0 +1,68 @@
+// Reads and edits API objects in etcd's keys. The API server stores them as JSON, at /registry/RESOURCE/[NAMESPACE/]NAME.
+
+import { jsonText, type KubeObject, type PodSpec } from "@flotilla/api";
+import { readJson } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
+import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
+
+const PREFIX = "/registry/";
+const ENCRYPTED = "k8s:enc:";
+
+/** Returns a key without the API server's prefix, such as "pods/default/web", or "" if it belongs to another client. */
+export function pathOf({ key }: KeyLine): string {
+  const text = key.toString();
+  return text.startsWith(PREFIX) ? text.slice(PREFIX.length) : "";
+}
+
+/** Returns undefined unless the key has an API object that isn't encrypted. */
+export function objectOf<T = KubeObject>(line: KeyLine): T | undefined {
+  if (!pathOf(line)) return undefined;
+  try {
+    const value: unknown = readJson(line.value.toString());
+    return isRecord(value) && isRecord(value["metadata"]) ? (value as T) : undefined;
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    return undefined;
+  }
+}
+
+export const objectsOf = <T>(keys: readonly KeyLine[], resource: string): T[] =>
+  keys.flatMap((line) => (pathOf(line).startsWith(`${resource}/`) && objectOf<T>(line)) || []);
+
+/** Calls `edit` with each object whose path begins with `prefix`. It may change the object, or return "delete". */
+export function editObjects<T = KubeObject>(keys: readonly KeyLine[], prefix: string, edit: (object: T) => unknown): KeyLine[] {
+  return keys.flatMap((line) => {
+    const object = pathOf(line).startsWith(prefix) ? objectOf<T>(line) : undefined;
+    if (!object) return [line];
+    return edit(object) === "delete" ? [] : [{ ...line, value: Buffer.from(jsonText(object)) }];
+  });
+}
+
+/** @throws UsageError if the objects that tell what a snapshot consists of can't be read */
+export function requireReadable(keys: readonly KeyLine[]): void {
+  const isEncrypted = (line: KeyLine) => line.value.toString("latin1", 0, ENCRYPTED.length) === ENCRYPTED;
+  const found = keys.find((line) => /^(pods|persistentvolumes)\//.test(pathOf(line)) && isEncrypted(line));
+  if (found) throw new UsageError(`snapshots need to read ${pathOf(found).split("/")[0]}, which this cluster encrypts at rest`);
+}
+
+/** Pod specs of custom resources are rarely deeper than 6 levels. */
+const DEPTH_MAX = 16;
+
+/** Returns the pod specs in an object of any kind. Their fields haven't been validated. */
+export function podSpecsIn(value: unknown, depth = 0): PodSpec[] {
+  if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return [];
+  if ("containers" in value && Array.isArray(value.containers)) return [value as PodSpec];
+  return Object.values(value).flatMap((child) => podSpecsIn(child, depth + 1));
+}
+
+/** Returns the objects in a list that hasn't been validated. */
+export const itemsOf = <T>(list: readonly T[] | undefined): T[] =>
+  Array.isArray(list) ? list.filter((item) => typeof item === "object" && item !== null) : [];
+
+export const containersOf = ({ containers, initContainers, ephemeralContainers }: PodSpec) => [
+  ...itemsOf(containers),
+  ...itemsOf(initContainers),
+  ...itemsOf(ephemeralContainers),
+];
+
+const isRecord = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;

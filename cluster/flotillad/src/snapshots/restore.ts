@@ -1,0 +1,170 @@
+// A restore has two phases. `stage` copies the snapshot next to the nodes' files while the cluster runs, and may fail or be canceled without
+// any effect. Then the decision is written to cluster.json, and `finish` replaces the files. If flotillad is killed after that, the next one
+// calls `finish` again, which then copies the snapshot itself.
+
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Clock, withTimeout } from "@flotilla/base";
+import { type ClusterSpec, controlPlanesOf, type NodeSpec, resourcesOf, STAGING } from "@flotilla/cluster-spec";
+import type { Steps } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
+import { NodeAgentService as Agent, PowerRequest_Action } from "@flotilla/rpc/node";
+import type { Cluster } from "../cluster/index.ts";
+import type { NodeHandle } from "../nodes/index.ts";
+import { imageDeps, type SnapshotDeps } from "./deps.ts";
+import { highestRevision, writeMember } from "./etcd.ts";
+import { restoreImages } from "./images.ts";
+import { replacedFiles } from "./node-files.ts";
+import { restoredKeys } from "./restored-keys.ts";
+import { onAllNodes } from "./save.ts";
+import { requireSpace } from "./space.ts";
+import type { Snapshot } from "./store.ts";
+import { volumeImages } from "./volumes.ts";
+
+/** More than a cluster writes between two restores, and more than the billion by which etcd's documentation bumps a revision. */
+const REVISION_BUMP = 1e10;
+/** Deleting a volume with millions of files takes this long. */
+const REPLACE_TIMEOUT_MS = 3_600_000;
+const DISCARD_TIMEOUT_MS = 10_000;
+const NEVER = new AbortController().signal;
+
+/** Whether a node can be restored as it is. Otherwise it is removed, and created again if the snapshot has it. */
+function isSameNode(current: ClusterSpec, saved: ClusterSpec, node: NodeSpec): boolean {
+  const other = saved.nodes.find(({ name }) => name === node.name);
+  return other?.address === node.address && resourcesOf(saved, other).disk === resourcesOf(current, node).disk;
+}
+
+/**
+ * Returns the spec after a restore. What the cluster has taken from its host stays. Pure.
+ * @param keepsNodes whether nodes are containers. Those that the snapshot doesn't have then stay, without data
+ */
+export function restoredSpec(current: ClusterSpec, saved: ClusterSpec, keepsNodes: boolean): ClusterSpec {
+  const added = keepsNodes ? current.nodes.filter((node) => !saved.nodes.some(({ name }) => name === node.name)) : [];
+  return { ...saved, nodes: [...saved.nodes, ...added], apiPort: current.apiPort, servicesPort: current.servicesPort };
+}
+
+/** Restores one snapshot. */
+export class Restore {
+  readonly snapshot: Snapshot;
+  readonly keys: readonly KeyLine[];
+  private readonly deps: SnapshotDeps;
+  private readonly cluster: Cluster;
+  private readonly staged = new Set<string>();
+  /** Undefined until `stage` has chosen it. */
+  private revision: number | undefined;
+
+  /** @throws UsageError if there is no such snapshot, or DamagedFileError */
+  constructor(deps: SnapshotDeps, cluster: Cluster, name: string) {
+    this.deps = deps;
+    this.cluster = cluster;
+    this.snapshot = deps.store.get(name);
+    this.keys = deps.store.keys(name);
+  }
+
+  /** Changes nothing but the nodes' staging directories, which it removes if it fails. @throws UsageError */
+  async stage(steps: Steps, canceled: AbortSignal): Promise<void> {
+    const { cluster, deps, snapshot } = this;
+    const nodes = cluster.all().filter(({ context }) => isSameNode(cluster.spec, snapshot.spec, context.node));
+    const missing = snapshot.spec.nodes.filter(({ name }) => !nodes.some((node) => node.name === name)).map(({ name }) => name);
+    if (this.hasContainers && missing.length > 0) {
+      throw new UsageError(`the snapshot also has ${missing.join(", ")}; add the containers first: docker compose up -d --scale worker=N`);
+    }
+    requireSpace(deps.layout.state, snapshot.size_bytes);
+    await steps.step("stage", `Copying snapshot "${snapshot.name}" to the nodes`, async () => {
+      await cluster.provision();
+      const live = await highestRevision(controlPlanesOf(cluster.spec).map(({ name }) => deps.etcdClient(name)));
+      const saved = this.keys.reduce((highest, { modRevision }) => Math.max(highest, modRevision), 0);
+      this.revision = Math.max(live, saved, cluster.state.restoredRevision ?? 0) + REVISION_BUMP;
+      try {
+        await this.stageNodes(nodes, this.revision, canceled);
+      } catch (error) {
+        await discardStaged(deps.clock, nodes);
+        throw error;
+      }
+    });
+  }
+
+  /** Decides the restore. From now on, the cluster doesn't start before `finish` has succeeded. */
+  commit(): void {
+    const { cluster, snapshot } = this;
+    const { state } = cluster;
+    const before = { ...state };
+    Object.assign(state, { desired: "running", restoring: snapshot.name, restoredRevision: this.revision, chaos: snapshot.chaos });
+    try {
+      cluster.save();
+    } catch (error) {
+      Object.assign(state, { restoring: undefined }, before);
+      throw error;
+    }
+  }
+
+  /** Powers the nodes off, and gives the cluster the snapshot's nodes, files and images. Idempotent. */
+  async finish(steps: Steps): Promise<void> {
+    const { cluster, deps, snapshot } = this;
+    const messages = await steps.step("restore", "Replacing the data of the nodes", async () => {
+      await cluster.provision();
+      // A node that still ran could send its old state to a restored one.
+      await Promise.all(cluster.all().map((node) => node.power(PowerRequest_Action.CUT)));
+      await this.restoreNodes();
+      const unstaged = cluster.all().filter(({ name }) => !this.staged.has(name));
+      // The old files go first, in case the disk is what made an earlier attempt fail.
+      await replaceFiles(unstaged, true);
+      const saved = unstaged.filter((node) => snapshot.spec.nodes.some(({ name }) => name === node.name));
+      await this.stageNodes(saved, cluster.state.restoredRevision ?? 0, NEVER); // a clone has no earlier revisions
+      const staged = cluster.all().filter(({ name }) => this.staged.has(name));
+      this.staged.clear();
+      await replaceFiles(staged, false);
+      return restoreImages(imageDeps(deps, cluster), snapshot.images, deps.store.paths(snapshot.name));
+    });
+    for (const message of messages) steps.info(message);
+    cluster.state.down = [...snapshot.down];
+    cluster.state.restoring = undefined;
+    cluster.save();
+  }
+
+  private get hasContainers(): boolean {
+    return this.deps.driver.kind === "containers";
+  }
+
+  private async restoreNodes(): Promise<void> {
+    const { cluster, snapshot } = this;
+    const spec = restoredSpec(cluster.spec, structuredClone(snapshot.spec), this.hasContainers);
+    for (const node of cluster.spec.nodes) if (!isSameNode(cluster.spec, spec, node)) await cluster.remove(node.name);
+    const hasNewNodes = spec.nodes.length > cluster.spec.nodes.length;
+    cluster.change(spec);
+    if (hasNewNodes) await cluster.provision();
+  }
+
+  private async stageNodes(nodes: readonly NodeHandle[], after_revision: number, canceled: AbortSignal): Promise<void> {
+    if (nodes.length === 0) return;
+    const { clock, install, layout, store } = this.deps;
+    const { snapshot } = this;
+    const keysFile = join(layout.run, "restored-keys.jsonl");
+    try {
+      writeFileSync(keysFile, formatKeyLines(restoredKeys(this.keys, after_revision, clock.now())), { mode: 0o600 });
+      await onAllNodes(nodes, canceled, async (handle, signal) => {
+        const node = snapshot.spec.nodes.find(({ name }) => name === handle.name) ?? handle.context.node;
+        const source = store.paths(snapshot.name).node(node.name);
+        await handle.stream(Agent.stageFiles, { source, volumes: volumeImages(this.keys, layout, node) }, signal);
+        if (node.role === "control-plane")
+          await writeMember(install, snapshot.spec, node, keysFile, join(layout.node(node.name).root, STAGING));
+      });
+      for (const { name } of nodes) this.staged.add(name);
+    } finally {
+      rmSync(keysFile, { force: true });
+    }
+  }
+}
+
+/** Deletes the nodes' staging directories. If an agent fails, its next staging does that. */
+export async function discardStaged(clock: Clock, nodes: readonly NodeHandle[]): Promise<void> {
+  await withTimeout(clock, DISCARD_TIMEOUT_MS, (signal) =>
+    Promise.allSettled(nodes.map((node) => node.stream(Agent.stageFiles, { source: "", volumes: [] }, signal))),
+  );
+}
+
+const replaceFiles = (nodes: readonly NodeHandle[], onlyDelete: boolean): Promise<void> =>
+  onAllNodes(nodes, NEVER, async (node) => {
+    node.agent.accept(await node.call(Agent.replaceFiles, { files: replacedFiles(node.context), onlyDelete }, REPLACE_TIMEOUT_MS));
+  });

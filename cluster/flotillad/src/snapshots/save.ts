@@ -1,0 +1,130 @@
+import { writeFileSync } from "node:fs";
+import { type Clock, raceAbort, raceTimeout, siBytes } from "@flotilla/base";
+import type { ClusterSpec } from "@flotilla/cluster-spec";
+import type { Steps } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
+import type { SaveSnapshotRequest } from "@flotilla/rpc/control";
+import { NodeAgentService as Agent } from "@flotilla/rpc/node";
+import type { Cluster } from "../cluster/index.ts";
+import type { NodeHandle } from "../nodes/index.ts";
+import { imageDeps, type SnapshotDeps } from "./deps.ts";
+import { readKeys } from "./etcd.ts";
+import { imageNames, saveImages } from "./images.ts";
+import { savedFiles } from "./node-files.ts";
+import { requireReadable } from "./objects.ts";
+import { whileSpaceLasts } from "./space.ts";
+import type { SnapshotPaths } from "./store.ts";
+import { externalVolumes, volumeImages } from "./volumes.ts";
+
+/** An agent gives up after 30 seconds itself. The other nodes are frozen meanwhile. */
+const FREEZE_TIMEOUT_MS = 45_000;
+
+/** Returns why a cluster can't have snapshots, or undefined if it can. */
+function snapshotProblem({ cloud, federation, etcd, runtime }: ClusterSpec, isRoot: boolean): string | undefined {
+  if (cloud) return "the cloud's instances, disks and load balancers are outside of the nodes";
+  if (federation) return "a federation's workloads are in its member clusters";
+  if (etcd) return "only Flotilla's etcd can be restored from one, and this cluster has --etcd-binary";
+  if (runtime === "containerd") return "containerd's images can't be saved. Create a cluster with --runtime process or docker";
+  if (runtime === "docker" && !isRoot) return "only root can read what Docker's containers write. Create a cluster with --runtime process";
+  return undefined;
+}
+
+/** Saves a running cluster. If it fails or is canceled, the cluster runs on, and nothing remains of the snapshot. @throws UsageError */
+export async function saveSnapshot(
+  deps: SnapshotDeps,
+  cluster: Cluster,
+  request: SaveSnapshotRequest,
+  steps: Steps,
+  canceled: AbortSignal,
+): Promise<void> {
+  const { clock, layout, store } = deps;
+  const problem = snapshotProblem(cluster.spec, deps.isRoot);
+  if (problem) throw new UsageError(`this cluster can't have snapshots: ${problem}`);
+  const { size_bytes } = await store.add(request.name, async (paths) => {
+    const { spec, down, chaos = false } = structuredClone(cluster.state);
+    const created_ms = clock.now();
+    const keys = await steps.step("save", "Pausing the nodes to copy etcd and the volumes", () =>
+      whileSpaceLasts(clock, layout.state, canceled, (signal) =>
+        whileFrozen(clock, cluster.all(), signal, (frozen) => copyState(deps, cluster, request, paths, frozen)),
+      ),
+    );
+    writeFileSync(paths.keys, formatKeyLines(keys));
+    const images = await saveImages(imageDeps(deps, cluster), imageNames(keys), paths);
+    canceled.throwIfAborted();
+    return { created_ms, spec, down, chaos, images };
+  });
+  steps.info(`Saved snapshot "${request.name}" (${siBytes(size_bytes)})`);
+}
+
+async function copyState(
+  { etcdClient, layout }: SnapshotDeps,
+  cluster: Cluster,
+  { skipExternalVolumes }: SaveSnapshotRequest,
+  paths: SnapshotPaths,
+  signal: AbortSignal,
+): Promise<KeyLine[]> {
+  const [leader] = (await cluster.leader("etcd"))?.split("_") ?? [];
+  if (!leader) throw new UsageError("etcd has no leader; see: flotilla status");
+  const keys = await readKeys(await etcdClient(leader), signal);
+  requireReadable(keys);
+  const external = skipExternalVolumes ? [] : externalVolumes(keys, layout, cluster.spec.nodes);
+  if (external.length > 0) {
+    throw new UsageError(
+      `the data of these PersistentVolumes is outside of the nodes, and can't be saved: ${external.join(", ")}. ` +
+        "To save the rest, add --skip-external-volumes",
+    );
+  }
+  await onAllNodes(cluster.all(), signal, (node, signal) => {
+    const volumes = volumeImages(keys, layout, node.context.node);
+    return node.stream(Agent.saveFiles, { destination: paths.node(node.name), files: savedFiles(node.context), volumes }, signal);
+  });
+  return keys;
+}
+
+/** Runs `work` for all nodes at once. The first failure cancels the others, and is thrown when they have stopped. */
+export async function onAllNodes(
+  nodes: readonly NodeHandle[],
+  canceled: AbortSignal,
+  work: (node: NodeHandle, signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const failed = new AbortController();
+  const signal = AbortSignal.any([canceled, failed.signal]);
+  await Promise.all(nodes.map(async (node) => work(node, signal)).map((each) => each.catch((error) => failed.abort(error))));
+  signal.throwIfAborted();
+}
+
+/**
+ * Runs `work` while nothing but etcd runs on the nodes. Volumes then stay as they are, so they are consistent with any state of etcd from
+ * that time. Its signal aborts if a node thaws early, because its agent has exited.
+ */
+export async function whileFrozen<T>(
+  clock: Clock,
+  nodes: readonly Pick<NodeHandle, "name" | "stream">[],
+  canceled: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const thawed = new AbortController();
+  const signal = AbortSignal.any([canceled, thawed.signal]);
+  const freeze = (node: (typeof nodes)[number]) => {
+    const frozen = Promise.withResolvers<void>();
+    const ended = node.stream(Agent.freeze, { exceptComponents: ["etcd"] }, signal, () => frozen.resolve());
+    ended.then(
+      () => thawed.abort(new Error(`${node.name} has resumed too early`)),
+      (error) => thawed.abort(error),
+    );
+    return raceTimeout(clock, FREEZE_TIMEOUT_MS, raceAbort(signal, frozen.promise), () => {
+      throw new UsageError(`the agent of ${node.name} is not responding`);
+    });
+  };
+  try {
+    await Promise.all(nodes.map(freeze));
+    const result = await work(signal);
+    signal.throwIfAborted();
+    return result;
+  } catch (error) {
+    throw signal.reason ?? error;
+  } finally {
+    thawed.abort();
+  }
+}

@@ -1,0 +1,136 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { untilAborted } from "@flotilla/base";
+import { type ClusterSpec, clusterLayout, parseClusterFile } from "@flotilla/cluster-spec";
+import { createClusterCas } from "@flotilla/pki";
+import { systemClock, systemRandom } from "@flotilla/process";
+import { stringify } from "yaml";
+import { initialSpec } from "../config/index.ts";
+import type { NodeHandle } from "../nodes/index.ts";
+import { prepareNode } from "../nodes/prepare.ts";
+import { cloneRequest } from "./clone.ts";
+import { clusterFileOf } from "./export-file.ts";
+import { generatedFiles } from "./generated-files.ts";
+import { etcdDataDirectory } from "./node-files.ts";
+import { restoredSpec } from "./restore.ts";
+import { whileFrozen } from "./save.ts";
+import { SnapshotStore } from "./store.ts";
+
+function scratch(t: TestContext): string {
+  const dir = mkdtempSync(join(tmpdir(), "flotilla-snapshots-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  return dir;
+}
+
+const specOf = (file: string, more = {}): ClusterSpec =>
+  initialSpec({ name: "a", dockerEndpoint: "" }, { flags: [], file: parseClusterFile(file, "/"), ...more }, "process");
+const HEADER = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
+
+test("a snapshot that failed or was interrupted doesn't exist, and names can't leave the store", async (t) => {
+  const dir = scratch(t);
+  const store = new SnapshotStore(dir);
+  await assert.rejects(
+    store.add("failed", () => Promise.reject(new Error("full"))),
+    /full/,
+  );
+  mkdirSync(join(dir, "interrupted"));
+  mkdirSync(join(dir, "complete"));
+  writeFileSync(join(dir, "complete/snapshot.json"), '{"name": "complete"}');
+  assert.throws(() => store.get("interrupted"), /there is no snapshot "interrupted"; the cluster has complete$/);
+  await assert.rejects(store.remove("../complete"), /use up to 63 letters/);
+  await store.removeGarbage();
+  assert.deepEqual(readdirSync(dir), ["complete"]);
+});
+
+/** A node whose agent freezes it until the stream closes, or until `exit` is called. */
+function fakeNode(name: string) {
+  const exited = Promise.withResolvers<void>();
+  const node = {
+    name,
+    isFrozen: false,
+    exit: () => exited.reject(new Error(`${name} has exited`)),
+    stream: async (_method: unknown, _request: unknown, signal: AbortSignal, onReply?: (reply: unknown) => void) => {
+      node.isFrozen = true;
+      signal.addEventListener("abort", () => (node.isFrozen = false));
+      onReply?.({});
+      await Promise.race([untilAborted(signal), exited.promise]);
+    },
+  };
+  return node as typeof node & Pick<NodeHandle, "stream">;
+}
+
+test("nodes are frozen only during the copy, which fails if one of them resumes", async () => {
+  const nodes = [fakeNode("a"), fakeNode("b")];
+  const frozen = () => nodes.map(({ isFrozen }) => isFrozen);
+  const { signal } = new AbortController();
+  assert.deepEqual(await whileFrozen(systemClock, nodes, signal, async () => frozen()), [true, true]);
+  assert.deepEqual(frozen(), [false, false]);
+  const copy = (signal: AbortSignal) => {
+    nodes[1]?.exit();
+    return untilAborted(signal);
+  };
+  await assert.rejects(whileFrozen(systemClock, nodes, signal, copy), /b has exited/);
+  assert.deepEqual(frozen(), [false, false]);
+});
+
+test("etcd's data directory follows the volume in an edited manifest", (t) => {
+  const root = scratch(t);
+  const withManifest = (args: string[], path: string) => {
+    const containers = [{ args, volumeMounts: [{ name: "data", mountPath: "/var/lib/etcd" }] }];
+    mkdirSync(join(root, "etc/kubernetes/manifests"), { recursive: true });
+    writeFileSync(
+      join(root, "etc/kubernetes/manifests/etcd.yaml"),
+      stringify({ spec: { containers, volumes: [{ name: "data", hostPath: { path } }] } }),
+    );
+    return etcdDataDirectory(root);
+  };
+  assert.equal(etcdDataDirectory(root), "var/lib/etcd");
+  assert.equal(withManifest(["--data-dir=/var/lib/etcd"], "/var/lib/from-backup"), "var/lib/from-backup");
+  assert.equal(withManifest(["--data-dir", "/var/lib/other"], "/var/lib/etcd"), "var/lib/other");
+  assert.throws(() => withManifest([], "/var/lib/../../home"), /but it is \/home$/);
+});
+
+test("an export leaves out all that Flotilla writes to a node, unless it was edited", (t) => {
+  const spec = specOf(`${HEADER}nodes: [{role: control-plane}]`);
+  const layout = clusterLayout(scratch(t)).node("cp1");
+  const env = { now_ms: 0, random: systemRandom };
+  const options = { spec, layout, installDirs: [], cas: createClusterCas(env), env, cloudToken: "", kubeletConfig: "{}", restore: false };
+  for (const node of spec.nodes) prepareNode({ ...options, node });
+  writeFileSync(join(layout.manifests, "etcd.yaml"), "edited");
+  const generated = generatedFiles(layout.root).map((path) => join(layout.root, path));
+  const files = readdirSync(layout.root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const exported = files.filter(({ parentPath, name }) => !generated.includes(parentPath) && !generated.includes(join(parentPath, name)));
+  assert.deepEqual(
+    exported.map(({ name }) => name),
+    ["etcd.yaml"],
+  );
+});
+
+test("the exported cluster file describes the same cluster", () => {
+  const spec = specOf(`${HEADER}
+failover: fast
+networking: {ipFamily: dual, podSubnet: 10.50.0.0/16}
+flags: {apiServer: {v: 2}}
+nodes:
+- {role: control-plane, taints: [], extraMounts: [{hostPath: /, containerPath: /host, readOnly: true}]}
+- {role: worker, name: big, labels: {a: b}, taints: [{key: k, value: v, effect: NoSchedule}], resources: {cpu: 2}}`);
+  assert.deepEqual(specOf(clusterFileOf(spec)), spec);
+});
+
+test("options that contradict the snapshot are refused", () => {
+  const file = parseClusterFile(`${HEADER}nodes: [{role: control-plane, resources: {cpu: 1}}]`, "/");
+  assert.throws(() => cloneRequest({ flags: [], workers: 2 }, file, false), /--workers 2 can't be combined with --from/);
+  assert.throws(() => cloneRequest({ flags: [], runtime: "docker" }, file, false), /--runtime docker can't/);
+  assert.equal(cloneRequest({ flags: [], controlPlanes: 1 }, file, true).file?.nodes?.[0]?.resources, undefined);
+});
+
+test("a restore keeps the host's ports, and under Compose the containers that were added", () => {
+  const saved = specOf(HEADER, { controlPlanes: 1, workers: 1, apiPort: 1 });
+  const current = specOf(HEADER, { controlPlanes: 1, workers: 2, apiPort: 2, failover: "fast" });
+  const summary = ({ nodes, apiPort, failover }: ClusterSpec) => [nodes.length, apiPort, failover];
+  assert.deepEqual(summary(restoredSpec(current, saved, false)), [2, 2, "default"]);
+  assert.deepEqual(summary(restoredSpec(current, saved, true)), [3, 2, "default"]);
+});

@@ -1,0 +1,42 @@
+import { statfsSync } from "node:fs";
+import { type Clock, siBytes } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
+
+/** A node's disk fails if the host's is full, so snapshots leave this much free, or a twentieth of a small disk. */
+const RESERVED_BYTES_MAX = 512 * 2 ** 20;
+const POLL_INTERVAL_MS = 25;
+
+/** Returns how much may be written to the file system that has this path. It is negative if the reserve is in use. */
+export function usableSpace_bytes(path: string): number {
+  const { bavail, blocks, bsize } = statfsSync(path);
+  return bavail * bsize - Math.min(RESERVED_BYTES_MAX, (blocks * bsize) / 20);
+}
+
+/** @throws UsageError */
+export function requireSpace(path: string, size_bytes: number): void {
+  const missing_bytes = size_bytes - usableSpace_bytes(path);
+  if (missing_bytes > 0) throw new UsageError(`the disk with ${path} is too full: free up ${siBytes(Math.ceil(missing_bytes))}`);
+}
+
+/** Runs `work` with a signal that also aborts when the disk with `path` is about to be full. */
+export async function whileSpaceLasts<T>(
+  clock: Clock,
+  path: string,
+  canceled: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const full = new AbortController();
+  const check = () => {
+    if (usableSpace_bytes(path) < 0) full.abort(new UsageError(`the disk with ${path} is too full`));
+  };
+  check();
+  const timer = clock.setInterval(check, POLL_INTERVAL_MS);
+  try {
+    full.signal.throwIfAborted();
+    return await work(AbortSignal.any([canceled, full.signal]));
+  } catch (error) {
+    throw full.signal.reason ?? error;
+  } finally {
+    timer.cancel();
+  }
+}

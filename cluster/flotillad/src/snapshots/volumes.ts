@@ -1,0 +1,30 @@
+import { relative, resolve } from "node:path";
+import { LOCAL_PATH_FS_TYPE, type PersistentVolume, quantityValue, storageCapacity } from "@flotilla/api";
+import { hostPathOf, isWithin, type Layout, type NodeSpec } from "@flotilla/cluster-spec";
+import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
+import type { VolumeImage } from "@flotilla/rpc/node";
+import { objectsOf } from "./objects.ts";
+
+/** Returns a volume's directory relative to that of a node, or undefined if it is outside. */
+function directoryOn(layout: Layout, node: NodeSpec, { spec }: PersistentVolume): string | undefined {
+  const given = spec?.hostPath?.path ?? spec?.local?.path;
+  if (given === undefined) return undefined;
+  const path = resolve("/", given);
+  if (Object.keys(node.mounts ?? {}).some((mount) => isWithin(path, mount))) return undefined;
+  const paths = layout.node(node.name);
+  const onHost = hostPathOf(paths, path);
+  return onHost.startsWith(`${paths.root}/`) && !isWithin(onHost, paths.logs) ? relative(paths.root, onHost) : undefined;
+}
+
+/** Returns a node's volumes that are file system images. The object decides, because a pod could create a file with an image's name. */
+export const volumeImages = (keys: readonly KeyLine[], layout: Layout, node: NodeSpec): VolumeImage[] =>
+  objectsOf<PersistentVolume>(keys, "persistentvolumes").flatMap((volume) => {
+    const directory = volume.metadata.annotations?.[LOCAL_PATH_FS_TYPE] && directoryOn(layout, node, volume);
+    return directory ? [{ directory, sizeBytes: quantityValue(storageCapacity(volume)) }] : [];
+  });
+
+/** Returns the names of the bound PersistentVolumes whose data isn't on a node, such as NFS shares and directories of the host. */
+export const externalVolumes = (keys: readonly KeyLine[], layout: Layout, nodes: readonly NodeSpec[]): string[] =>
+  objectsOf<PersistentVolume>(keys, "persistentvolumes")
+    .filter((volume) => volume.spec?.claimRef && !nodes.some((node) => directoryOn(layout, node, volume)))
+    .map(({ metadata }) => metadata.name ?? "");

@@ -1,0 +1,135 @@
+import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmdirSync } from "node:fs";
+import { join } from "node:path";
+import { type Clock, type Logger, Mutex } from "@flotilla/base";
+import { UsageError } from "@flotilla/control/errors.ts";
+import { createImage, mkfs, VOLUME_IMAGE } from "@flotilla/linux/disk-image.ts";
+import { removeTree } from "@flotilla/process";
+import { CommandError, run } from "@flotilla/process/command.ts";
+import {
+  FileSelection,
+  PowerRequest_Action,
+  type ReplaceFilesRequest,
+  type SaveFilesRequest,
+  type StageFilesRequest,
+} from "@flotilla/rpc/node";
+import { createDocker, removeCgroups, removeContainers, unmountForRemoval } from "@flotilla/supervisor";
+import type { Node } from "../node/node.ts";
+import { selectPaths } from "./selection.ts";
+
+/** Runs a script in its own mount and PID namespaces, so that its mounts and processes disappear when it or the agent is killed. */
+const ISOLATED = [
+  "setpriv",
+  "--pdeathsig=KILL",
+  "unshare",
+  "--mount",
+  "--propagation=slave",
+  "--pid",
+  "--fork",
+  "--kill-child",
+  "sh",
+  "-ec",
+];
+const COPY = "cp --archive --reflink=auto";
+/** A bind mount that isn't recursive hides what is mounted in the directory: Secrets, claims, NFS shares and subPaths. */
+const COPY_PATHS = `mount -n --bind "$1" "$1"; cd "$1"; target=$2; shift 2; ${COPY} --parents --target-directory="$target" -- "$@"`;
+const MOUNT = "mount -n -t ext4 -o loop,noatime,noinit_itable";
+/** If a pod has the image mounted, this is the same file system, with the writes that are still cached. It may be read-only. */
+const COPY_FROM_IMAGE = `${MOUNT} "$1" "$2" 2>/dev/null || ${MOUNT},ro "$1" "$2"; ${COPY} --no-target-directory "$2" "$3"`;
+const COPY_TO_IMAGE = `${MOUNT} "$1" "$2"; rmdir "$2/lost+found"; ${COPY} --no-target-directory "$3" "$2"; sync --file-system "$2"`;
+
+/** Only the CNI plugins remove the rules for a pod's host ports, and the node's pod CIDR may change. Most of these don't exist. */
+const RESET_POD_NETWORK = `ip link delete cni0
+for tool in iptables ip6tables; do $tool -w -t nat -F CNI-HOSTPORT-DNAT; done
+exit 0`;
+
+/** Copies a node's files to a snapshot and back. node.proto describes the methods. */
+export class NodeFiles {
+  private readonly node: Node;
+  private readonly deps: { clock: Clock; log: Logger };
+  /** A new flotillad may call while a call of a killed one is still running. */
+  private readonly mutex = new Mutex();
+
+  constructor(node: Node, deps: { clock: Clock; log: Logger }) {
+    this.node = node;
+    this.deps = deps;
+  }
+
+  save({ destination, files = FileSelection.create(), volumes }: SaveFilesRequest, signal: AbortSignal): Promise<void> {
+    return this.exclusively(async (root) => {
+      const exclude = [...files.exclude, ...volumes.map(({ directory }) => directory)];
+      await copyPaths(root, { ...files, exclude }, destination, signal);
+      for (const { directory } of volumes) {
+        const image = join(root, directory, VOLUME_IMAGE);
+        if (!existsSync(image)) continue; // no pod has used the volume yet
+        mkdirSync(join(destination, directory), { recursive: true });
+        await runScript(COPY_FROM_IMAGE, [image, join(root, directory), join(destination, directory)], signal);
+      }
+    });
+  }
+
+  stage({ source, volumes }: StageFilesRequest, signal: AbortSignal): Promise<void> {
+    return this.exclusively(async () => {
+      const { staging } = this.node.paths;
+      await removeTree(staging);
+      if (!source) return;
+      await copyPaths(source, { exclude: volumes.map(({ directory }) => directory), include: [] }, staging, signal);
+      for (const { directory, sizeBytes } of volumes.filter((volume) => existsSync(join(source, volume.directory)))) {
+        await createImage(join(staging, directory, VOLUME_IMAGE), sizeBytes, async (file) => {
+          await mkfs((command, args) => run([command, ...args]), file);
+          await runScript(COPY_TO_IMAGE, [file, join(staging, directory), join(source, directory)], signal);
+        });
+      }
+      // A full disk must be noticed before the node's own files are deleted.
+      await run(["sync", "--file-system", staging]);
+    });
+  }
+
+  replace({ files = FileSelection.create(), onlyDelete }: ReplaceFilesRequest): Promise<void> {
+    return this.exclusively(async (root) => {
+      const { deps } = this;
+      const { config, paths, power } = this.node;
+      if (onlyDelete) await removeTree(paths.staging);
+      else if (!existsSync(paths.staging)) throw new UsageError(`the files that were staged on ${config.name} are gone`);
+      await power.perform(PowerRequest_Action.CUT);
+      if (config.docker) await removeContainers({ ...deps, docker: createDocker(config.docker.endpoint) }, config.docker.labels);
+      await Promise.all([unmountForRemoval(root, deps.log), run(["sh", "-c", RESET_POD_NETWORK])]);
+      if (config.cgroup) await removeCgroups(deps.clock, config.cgroup.name);
+      mkdirSync(paths.staging, { recursive: true });
+      const exclude = [...files.exclude, paths.staging.slice(root.length + 1)];
+      for (const path of selectPaths(root, { ...files, exclude })) await removeTree(join(root, path));
+      moveEntries(paths.staging, root);
+      await run(["sync", "--file-system", root]);
+    });
+  }
+
+  private exclusively(work: (root: string) => Promise<void>): Promise<void> {
+    const { sandbox, config, paths } = this.node;
+    if (!sandbox.isDedicated) throw new UsageError(`${config.name} is a separate host, whose files a snapshot can't have`);
+    return this.mutex.runExclusive(() => work(paths.root));
+  }
+}
+
+async function copyPaths(root: string, selection: FileSelection, target: string, signal: AbortSignal): Promise<void> {
+  mkdirSync(target, { recursive: true });
+  const paths = selectPaths(root, selection);
+  if (paths.length > 0) await runScript(COPY_PATHS, [root, target, ...paths], signal);
+}
+
+/** @throws Error with the first line that the script has printed */
+async function runScript(script: string, args: readonly string[], signal: AbortSignal): Promise<void> {
+  await run([...ISOLATED, script, "sh", ...args], { signal }).catch((error) => {
+    if (!(error instanceof CommandError) || !error.printed) throw error;
+    throw new Error(error.printed.split("\n")[0], { cause: error });
+  });
+}
+
+/** Moves all entries of a directory, and removes it. Directories that exist in the target stay, because they may be mounted elsewhere. */
+function moveEntries(source: string, target: string): void {
+  for (const entry of readdirSync(source, { withFileTypes: true })) {
+    const from = join(source, entry.name);
+    const to = join(target, entry.name);
+    if (entry.isDirectory() && lstatSync(to, { throwIfNoEntry: false })?.isDirectory()) moveEntries(from, to);
+    else renameSync(from, to);
+  }
+  rmdirSync(source);
+}

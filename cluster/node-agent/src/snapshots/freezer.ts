@@ -1,0 +1,134 @@
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { type Clock, type Logger, Mutex, sleep, untilAborted } from "@flotilla/base";
+import { replaceVolatileFile } from "@flotilla/process";
+import { readOptionalJson } from "@flotilla/process/optional-json.ts";
+import { commandLine, isAlive, type ProcessId, parseStat, readStat, signal } from "@flotilla/process/proc.ts";
+import { type DockerConfig, NodeStatus_Power } from "@flotilla/rpc/node";
+import { createDocker, eachContainer, inspect, isPaused } from "@flotilla/supervisor";
+import type { Node } from "../node/node.ts";
+import { findComponents } from "../node/signals.ts";
+
+const POLL_INTERVAL_MS = 2;
+/** A process that is blocked in the kernel for this long, such as on NFS, counts as stopped. It stops before it runs its own code again. */
+const BLOCKED_MS = 1000;
+const TIMEOUT_MS = 30_000;
+/** The kubelet runs these on a volume's image, which must not be mounted before they have finished. */
+const IMAGE_TOOL = /^(e2fsck|resize2fs|mount)\0/;
+
+/** What has to be resumed. */
+interface Frozen {
+  /** Parents come before their children. */
+  processes: ProcessId[];
+  docker?: DockerConfig | undefined;
+}
+
+/**
+ * Stops all processes of a node with SIGSTOP, which also works without cgroups. Owns the file `record`. Invariants:
+ * 1. A process is in the record before it is stopped, so the next agent resumes it if this one is killed.
+ * 2. A process that somebody else has stopped stays stopped.
+ * 3. Parents are stopped before their children, and resumed after them. Otherwise shells and nsenter(1) would notice and react.
+ */
+export class Freezer {
+  private readonly record: string;
+  private readonly deps: { clock: Clock; log: Logger };
+  private readonly mutex = new Mutex();
+
+  constructor(record: string, deps: { clock: Clock; log: Logger }) {
+    this.record = record;
+    this.deps = deps;
+  }
+
+  /** Freezes the node, calls `onFrozen`, and thaws it when the signal aborts. @throws Error if it can't be frozen */
+  freezeUntil(released: AbortSignal, node: Node, exceptComponents: readonly string[], onFrozen: () => void): Promise<void> {
+    return this.mutex.runExclusive(async () => {
+      try {
+        if (node.power.state === NodeStatus_Power.ON) await this.freezeNode(node, exceptComponents);
+        onFrozen();
+        await untilAborted(released);
+      } finally {
+        await this.thaw();
+      }
+    });
+  }
+
+  /** Resumes what is in the record. */
+  async thaw(): Promise<void> {
+    const { processes = [], docker: config } = readOptionalJson<Frozen>(this.record) ?? {};
+    if (config) {
+      const docker = createDocker(config.endpoint);
+      await eachContainer({ ...this.deps, docker }, config.labels, (id) => docker.unpause(id));
+    }
+    for (const id of processes.toReversed()) signal(id, "SIGCONT");
+    rmSync(this.record, { force: true });
+  }
+
+  private async freezeNode(node: Node, exceptComponents: readonly string[]): Promise<void> {
+    const spared = (await findComponents(node, exceptComponents)).map(({ main }) => main.pid);
+    const list = () => node.power.allProcesses().filter(({ pid }) => !spared.includes(pid));
+    const processes = await this.freeze(list, node.services.find("kubelet")?.process?.pid);
+    const config = node.config.docker;
+    if (!config) return;
+    this.save({ processes, docker: config });
+    const docker = createDocker(config.endpoint);
+    for (const id of await docker.ids(config.labels)) await docker.pause(id);
+  }
+
+  /**
+   * Stops processes until `list` has no new ones, and resolves to them.
+   * @param kubelet its pid
+   */
+  async freeze(list: () => ProcessId[], kubelet?: number): Promise<ProcessId[]> {
+    const deadline_ms = this.deps.clock.monotonic() + TIMEOUT_MS;
+    const stopped: ProcessId[] = [];
+    const first = list();
+    const seen = new Set(first.filter(isPaused).map(({ pid }) => pid));
+    const unseen = (all: readonly ProcessId[]) => all.filter(({ pid }) => !seen.has(pid));
+    for (let pending = unseen(first); pending.length > 0; pending = unseen(list())) {
+      for (const generation of generations(pending)) {
+        const tools = generation.filter(({ pid }) => readStat(pid)?.ppid === kubelet && IMAGE_TOOL.test(commandLine(pid)));
+        await this.waitFor(tools, (id) => !isAlive(id), deadline_ms);
+        stopped.push(...generation);
+        this.save({ processes: stopped });
+        for (const id of generation) signal(id, "SIGSTOP");
+        await this.waitFor(generation, hasStopped, deadline_ms);
+      }
+      for (const { pid } of pending) seen.add(pid);
+    }
+    return stopped;
+  }
+
+  private async waitFor(all: ProcessId[], isDone: (id: ProcessId, waited_ms: number) => boolean, deadline_ms: number): Promise<void> {
+    const { clock } = this.deps;
+    const start_ms = clock.monotonic();
+    for (let pending = all; ; await sleep(clock, POLL_INTERVAL_MS)) {
+      if (clock.monotonic() > deadline_ms) throw new Error(`the node's processes did not stop within ${TIMEOUT_MS / 1000} s`);
+      pending = pending.filter((id) => !isDone(id, clock.monotonic() - start_ms));
+      if (pending.length === 0) return;
+    }
+  }
+
+  private save(frozen: Frozen): void {
+    replaceVolatileFile(this.record, JSON.stringify(frozen));
+  }
+}
+
+/** Groups processes so that each comes in a later group than its parent. */
+function generations(all: readonly ProcessId[]): ProcessId[][] {
+  const parents = new Map(all.map(({ pid }) => [pid, readStat(pid)?.ppid ?? 0]));
+  const depthOf = (pid: number): number => {
+    let depth = 0;
+    for (let at = parents.get(pid); at !== undefined && depth <= all.length; at = parents.get(at)) depth++;
+    return depth;
+  };
+  return [...Map.groupBy(all, ({ pid }) => depthOf(pid))].sort(([a], [b]) => a - b).map(([, generation]) => generation);
+}
+
+/** Whether no thread of a process can still be in a system call that writes. The states are those of proc(5). */
+function hasStopped(id: ProcessId, waited_ms: number): boolean {
+  const states = waited_ms < BLOCKED_MS ? "TtZX" : "TtZXD";
+  const threads = (isAlive(id) && inspect(() => readdirSync(`/proc/${id.pid}/task`))) || [];
+  return threads.every((thread) => {
+    const stat = parseStat(inspect(() => readFileSync(`/proc/${id.pid}/task/${thread}/stat`, "utf8")) ?? "");
+    return !stat || states.includes(stat.state);
+  });
+}

@@ -1,0 +1,80 @@
+// Measures `flotilla snapshot save` and `restore` with six nodes, 20 pods, and 200 MB of random data in their claims.
+import { chmodSync } from "node:fs";
+import { HostLoad, systemClock } from "@flotilla/process";
+import { TestCluster } from "../../support/cluster.ts";
+import { busyboxRootfs } from "../../support/images.ts";
+import { shell } from "../../support/power-failure.ts";
+import { median, round, timed_s } from "./measure.ts";
+import { clusterUsage, total } from "./usage.ts";
+
+const PODS = 20;
+const POD_MEGABYTES = 10;
+const IMAGE = "busybox:1";
+/** By this time, components have written their V8 compile cache. */
+const CODE_STORED_MS = 26_000;
+
+const labels = { app: "data" };
+const STATEFUL_SET = {
+  apiVersion: "apps/v1",
+  kind: "StatefulSet",
+  metadata: { name: "data" },
+  spec: {
+    replicas: PODS,
+    podManagementPolicy: "Parallel",
+    selector: { matchLabels: labels },
+    template: {
+      metadata: { labels },
+      spec: {
+        containers: [{ name: "app", image: IMAGE, command: ["sleep", "99999"], volumeMounts: [{ name: "data", mountPath: "/data" }] }],
+      },
+    },
+    volumeClaimTemplates: [
+      { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } },
+    ],
+  },
+};
+
+export default async function snapshot([runs = "3"]: string[]): Promise<Record<string, unknown>> {
+  const cluster = new TestCluster("bench-snapshot");
+  try {
+    await fill(cluster);
+    const load = new HostLoad(systemClock);
+    const saves: number[] = [];
+    const restores: number[] = [];
+    for (let run = 0; run < Number(runs); run++) {
+      saves.push(await timed_s(() => cluster.flotilla(["snapshot", "save", `run${run}`])));
+      // It returns when all pods are Ready.
+      restores.push(await timed_s(() => cluster.flotilla(["snapshot", "restore", `run${run}`, "--timeout", "600"])));
+    }
+    load.stop();
+    const restarted = clusterUsage(cluster.home);
+    const size = Number(await shell(cluster, `data-${PODS - 1}`, "wc -c </data/file"));
+    if (size !== POD_MEGABYTES * 1e6) throw new Error(`a restored file has ${size} bytes`);
+    return {
+      save_s: round(median(saves)),
+      save_goal_s: 3,
+      restore_s: round(median(restores)),
+      restore_goal_s: 8,
+      save_s_all: saves.map((each) => round(each)),
+      restore_s_all: restores.map((each) => round(each)),
+      running_processes_cpu_s: round(total(restarted, "cpu_s"), 1),
+      runnable_per_core: load.summary().perCore,
+    };
+  } finally {
+    await cluster.destroy();
+  }
+}
+
+async function fill(cluster: TestCluster): Promise<void> {
+  await cluster.flotilla(["up", "--runtime", "process"]);
+  const compiled = new Promise((resolve) => setTimeout(resolve, CODE_STORED_MS));
+  const rootfs = busyboxRootfs(cluster.home);
+  chmodSync(rootfs, 0o755);
+  await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs, "--env", "PATH=/bin"]);
+  await cluster.apply(JSON.stringify(STATEFUL_SET));
+  await cluster.becomes("statefulset/data", ".status.readyReplicas", PODS);
+  for (let pod = 0; pod < PODS; pod++) {
+    await shell(cluster, `data-${pod}`, `dd if=/dev/urandom of=/data/file bs=1000000 count=${POD_MEGABYTES} iflag=fullblock conv=fsync`);
+  }
+  await compiled;
+}
