@@ -197,6 +197,10 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
             "With `none`, kubelets restart crashed containers without exponential backoff during the experiment.",
             withDefault(choice("default", "none"), "default"),
           ),
+          snapshot: described(
+            "The name of a [snapshot](../guides/snapshots.md) that is restored before each run. This discards the cluster's current state.",
+            { type: "string", minLength: 1 },
+          ),
           runs: described("The number of runs. Reports show the median.", { type: "integer", minimum: 1, maximum: 100, default: 1 }),
           seed: described("The seed for choosing targets. The same seed chooses the same targets.", { type: "integer", minimum: 0 }),
         },

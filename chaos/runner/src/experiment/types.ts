@@ -15,6 +15,8 @@ export interface Experiment {
     abortWhen?: { failingFor: string; probes?: string[] };
     /** With "none", kubelets restart containers without backoff during the experiment. */
     restartBackOff: "default" | "none";
+    /** The snapshot from which each run starts. */
+    snapshot?: string;
     runs: number;
     seed?: number;
   };

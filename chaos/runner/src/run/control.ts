@@ -35,12 +35,15 @@ export interface Control {
   /** Returns a Unix socket that forwards to an address in the cluster network, such as "172.30.0.11:2379". */
   openTunnel(address: string): Promise<string>;
   etcdAccess(): Promise<EtcdAccessReply>;
+  /** Resolves when the snapshot's pods are Ready again. */
+  restoreSnapshot(name: string, signal: AbortSignal): Promise<void>;
   /** @throws Error if the command can't be started, or doesn't exit in time */
   execInPod(request: ExecInPodRequest): Promise<ExecInPodReply>;
   close(): void;
 }
 
 const TIMEOUT_MS = 30_000;
+const RESTORE_TIMEOUT_MS = 600_000;
 
 export function connectControl(socket: string, clock: Clock): Control {
   const channel = new Channel(`unix://${socket}`, { clock });
@@ -79,6 +82,9 @@ export function connectControl(socket: string, clock: Clock): Control {
     openTunnel: async (address) => (await channel.call(ControlService.openTunnel, { address }, options)).socket,
     etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
     execInPod: (request) => channel.call(ControlService.execInPod, request, { timeout_ms: request.timeoutMs + TIMEOUT_MS }),
+    async restoreSnapshot(name, signal) {
+      for await (const _ of channel.replies(ControlService.restoreSnapshot, { name, timeoutMs: RESTORE_TIMEOUT_MS }, { signal }));
+    },
     close: () => channel.close(),
   };
 }

@@ -91,6 +91,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   let aborted: string | undefined;
   const owner = `experiment ${metadata.name}`;
   try {
+    if (spec.snapshot) await startFromSnapshot(spec.snapshot, deps, load);
     if (spec.restartBackOff === "none") backoffOverrides.push(...(await suspendBackOff(control, clock, owner)));
     await waitForComponents(control, clock, progress, signal);
     await Promise.all([probeRunner.start(experiment), view.start(runFinished.signal)]);
@@ -203,6 +204,12 @@ async function observeInjection(injection: Injection, observer: RecoveryObserver
 /** Whether a fault consumes CPU itself, so that its load must not count as a busy host. */
 const consumesCpu = (injection: Injection): boolean =>
   injection.kind === "sustained" && injection.fault.kind?.$case === "stress" && injection.fault.kind.value.cpuWorkers > 0;
+
+/** A restore isn't part of the run: neither its timeline nor its measurement of the host's load has it. */
+async function startFromSnapshot(name: string, { clock, control, progress, signal }: RunDeps, load: HostLoad): Promise<void> {
+  progress(`restoring snapshot ${name}`, clock.monotonic());
+  await control.restoreSnapshot(name, signal).finally(load.suspend());
+}
 
 /** Disables the restart backoff of all kubelets. */
 async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<LeasedFault[]> {

@@ -21,6 +21,8 @@ export class SimulatedCluster {
   state: "untouched" | "faulty" | "healed" = "untouched";
   /** Called when a fault is injected or a pod is deleted. */
   onFault: () => void = () => {};
+  /** Called when a snapshot is restored. */
+  onRestore: (name: string) => void = () => {};
   /** The application's HTTP server. It decides on its response first, and sends it after `delay_ms`. */
   serve: (path: string) => { status: number; body?: string; delay_ms?: number } = () => ({ status: 200 });
   /** The result of a Task's pod; undefined if it never terminates. */
@@ -114,6 +116,7 @@ export class SimulatedCluster {
       status: async () => ({ nodes, components, failoverShortcuts: [] }),
       leader: async () => this.etcdLeader,
       prepareFaults: async () => {},
+      restoreSnapshot: async (name: string) => this.onRestore(name),
       execInPod: async ({ pod }: ExecInPodRequest) =>
         this.exec(this.api.all(Pods).find(({ metadata }) => metadata.uid === pod?.uid)?.metadata.name ?? ""),
       inject: async () => {
