@@ -3,7 +3,10 @@ import { test } from "node:test";
 import { SimulatedCluster } from "../testing/simulated-cluster.ts";
 
 const physicalmachineChaos = { action: "pause", mode: "one", address: ["worker1"] };
-const faults = { entry: "pause", templates: [{ name: "pause", templateType: "PhysicalMachineChaos", deadline: "1s", physicalmachineChaos }] };
+const faults = {
+  entry: "pause",
+  templates: [{ name: "pause", templateType: "PhysicalMachineChaos", deadline: "1s", physicalmachineChaos }],
+};
 const spec = { snapshot: "seeded", runs: 2, load: [], faults, expect: { recovery: "10s" } };
 
 test("each run starts from the snapshot", async () => {
@@ -21,5 +24,8 @@ test("if the snapshot can't be restored, no fault is injected", async () => {
     throw new Error('there is no snapshot "seeded"');
   };
   const { verdict, runs } = await cluster.run(spec);
-  assert.deepEqual([verdict, runs.map(({ aborted }) => aborted), cluster.state], ["aborted", ['there is no snapshot "seeded"'], "untouched"]);
+  assert.deepEqual(
+    [verdict, runs.map(({ aborted }) => aborted), cluster.state],
+    ["aborted", ['there is no snapshot "seeded"'], "untouched"],
+  );
 });

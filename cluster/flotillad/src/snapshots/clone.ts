@@ -14,8 +14,8 @@ import {
 } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { formatKeyLines, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import { removeTree } from "@flotilla/process";
+import { formatKeyLines, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import { loadCas } from "../certificates/index.ts";
 import { DESCRIPTION } from "./archive/format.ts";
 import { clonedKeys } from "./cloned-keys.ts";

@@ -4,10 +4,10 @@ import { unlessErrorCode } from "@flotilla/base";
 import { type ClusterSpec, SpecError } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ProcessImage } from "@flotilla/cri/images.ts";
-import { type KeyLine, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import type { StoredImage } from "@flotilla/oci";
 import { removeTree, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
+import { type KeyLine, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import { DamagedFileError } from "../errors.ts";
 import { runAsOwner } from "./owner.ts";
 
