@@ -20,7 +20,7 @@ export const SUITES = {
   packages: "the npm packages, the GitHub Action and the GitLab job",
   power: "power failures, and nodes with their own CPU, memory and disk",
   recovery: "up and down after damage to a cluster's state",
-  snapshots: "save, restore, export and clone, with and without root and under Compose",
+  snapshots: "save, restore, export and clone, with and without root",
   volumes: "every kind of volume across updates and restarts, with each runtime",
 };
 

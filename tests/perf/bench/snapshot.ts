@@ -1,4 +1,5 @@
 // Measures `flotilla snapshot save` and `restore` with six nodes, 20 pods, and 200 MB of random data in their claims.
+// Usage: snapshot [RUNS [OPTIONS OF flotilla up]]
 import { chmodSync } from "node:fs";
 import { HostLoad, systemClock } from "@flotilla/process";
 import { TestCluster } from "../../support/cluster.ts";
@@ -34,10 +35,10 @@ const STATEFUL_SET = {
   },
 };
 
-export default async function snapshot([runs = "3"]: string[]): Promise<Record<string, unknown>> {
+export default async function snapshot([runs = "3", ...upOptions]: string[]): Promise<Record<string, unknown>> {
   const cluster = new TestCluster("bench-snapshot");
   try {
-    await fill(cluster);
+    await fill(cluster, upOptions);
     const load = new HostLoad(systemClock);
     const saves: number[] = [];
     const restores: number[] = [];
@@ -65,8 +66,8 @@ export default async function snapshot([runs = "3"]: string[]): Promise<Record<s
   }
 }
 
-async function fill(cluster: TestCluster): Promise<void> {
-  await cluster.flotilla(["up", "--runtime", "process"]);
+async function fill(cluster: TestCluster, upOptions: string[]): Promise<void> {
+  await cluster.flotilla(["up", "--runtime", "process", ...upOptions]);
   const compiled = new Promise((resolve) => setTimeout(resolve, CODE_STORED_MS));
   const rootfs = busyboxRootfs(cluster.home);
   chmodSync(rootfs, 0o755);

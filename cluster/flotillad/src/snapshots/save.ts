@@ -1,8 +1,9 @@
 import { writeFileSync } from "node:fs";
-import { type Clock, raceAbort, raceTimeout, siBytes } from "@flotilla/base";
+import { type Clock, raceAbort, raceTimeout, retry, siBytes } from "@flotilla/base";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
+import type { Channel } from "@flotilla/rpc";
 import type { SaveSnapshotRequest } from "@flotilla/rpc/control";
 import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
 import { NodeAgentService as Agent } from "@flotilla/rpc/node";
@@ -43,10 +44,11 @@ export async function saveSnapshot(
   if (problem) throw new UsageError(`this cluster can't have snapshots: ${problem}`);
   const { size_bytes } = await store.add(request.name, async (paths) => {
     const { spec, down, chaos = false } = structuredClone(cluster.state);
+    const etcd = await deps.etcdClient(await findLeader(clock, cluster));
     const created_ms = clock.now();
     const keys = await steps.step("save", "Pausing the nodes to copy etcd and the volumes", () =>
       whileSpaceLasts(clock, layout.state, canceled, (signal) =>
-        whileFrozen(clock, cluster.all(), signal, (frozen) => copyState(deps, cluster, request, paths, frozen)),
+        whileFrozen(clock, cluster.all(), signal, (frozen) => copyState(cluster, etcd, request, paths, frozen)),
       ),
     );
     writeFileSync(paths.keys, formatKeyLines(keys));
@@ -57,16 +59,23 @@ export async function saveSnapshot(
   steps.info(`Saved snapshot "${request.name}" (${siBytes(size_bytes)})`);
 }
 
+/** On a busy host, members may miss the short timeout of one attempt. */
+const findLeader = (clock: Clock, cluster: Cluster): Promise<string> =>
+  retry(clock, { timeout_ms: 10_000, interval_ms: 200 }, async () => {
+    const [node] = (await cluster.leader("etcd"))?.split("_") ?? [];
+    if (!node) throw new UsageError("etcd has no leader; see: flotilla status");
+    return node;
+  });
+
 async function copyState(
-  { etcdClient, layout }: SnapshotDeps,
   cluster: Cluster,
+  etcd: Channel,
   { skipExternalVolumes }: SaveSnapshotRequest,
   paths: SnapshotPaths,
   signal: AbortSignal,
 ): Promise<KeyLine[]> {
-  const [leader] = (await cluster.leader("etcd"))?.split("_") ?? [];
-  if (!leader) throw new UsageError("etcd has no leader; see: flotilla status");
-  const keys = await readKeys(await etcdClient(leader), signal);
+  const { layout } = cluster;
+  const keys = await readKeys(etcd, signal);
   requireReadable(keys);
   const external = skipExternalVolumes ? [] : externalVolumes(keys, layout, cluster.spec.nodes);
   if (external.length > 0) {
