@@ -5,3 +5,4 @@ export { OperationChooser } from "./etcd/operation-chooser.ts";
 export { EtcdWatcher } from "./etcd/watcher.ts";
 export { Recording } from "./recording.ts";
 export { type HistoryVerdict, type ShortHistory, validateHistory } from "./validate.ts";
+export * from "./workloads/index.ts";

@@ -1,0 +1,64 @@
+import { checkCounter } from "./counter.ts";
+import { type CheckResult, type History, isOk, isWrite, type ModelName, type Outcome, type Period } from "./history.ts";
+import { checkQueue } from "./queue.ts";
+import { checkRegister } from "./register.ts";
+import { checkSet } from "./set.ts";
+import { checkSinglePrimary } from "./single-primary.ts";
+
+const CHECKERS: Record<ModelName, (history: History) => CheckResult> = {
+  set: checkSet,
+  register: checkRegister,
+  counter: checkCounter,
+  queue: checkQueue,
+};
+
+/** What a system promises. */
+export interface Guarantees {
+  readonly model: ModelName;
+  /** Accepts duplicates in a set or a queue: at-least-once semantics. */
+  readonly allowDuplicates?: boolean;
+  /** Also requires that two primaries never acknowledge writes at the same time. */
+  readonly singlePrimary?: boolean;
+}
+
+/** The history is valid only if `anomalies` and `unproven` are both empty. */
+export interface WorkloadVerdict extends CheckResult {
+  /** The number of writes with each outcome. */
+  readonly writes: Record<Outcome, number>;
+  /** The longest time for which clients tried to write and no write was acknowledged (RTO). */
+  readonly downtime_ms: number;
+  /** From the acknowledgment of the first lost write to that of the last (RPO). Missing if none was lost, or it is unknown which. */
+  readonly lostWindow?: Period;
+}
+
+/**
+ * Runs all checkers that apply to a history, which is in the order of its completions. The worst anomaly comes first.
+ * @param firstFault_ms downtime before this doesn't count
+ */
+export function checkWorkload(history: History, guarantees: Guarantees, firstFault_ms = -Infinity): WorkloadVerdict {
+  const { model, allowDuplicates, singlePrimary } = guarantees;
+  const results = [CHECKERS[model](history), ...(singlePrimary ? [checkSinglePrimary(history)] : [])];
+  const anomalies = results.flatMap((result) => result.anomalies).filter(({ kind }) => !(allowDuplicates && kind === "duplicated"));
+  const writes = { ok: 0, fail: 0, info: 0 };
+  for (const { type } of history.filter(isWrite)) writes[type]++;
+  const unproven = [...(writes.ok === 0 ? ["no write was acknowledged"] : []), ...results.flatMap((result) => result.unproven)];
+  const lostWindow = anomalies.find(({ kind }) => kind === "lost")?.period;
+  return { anomalies, unproven, writes, downtime_ms: downtime(history, firstFault_ms), ...(lostWindow && { lostWindow }) };
+}
+
+/** An outage begins with the first write that is pending after an acknowledgment, and ends with the next one or with the last write. */
+function downtime(history: History, since_ms: number): number {
+  // A compare-and-swap that fails without an error has only found another value.
+  const writes = history.filter((operation) => isWrite(operation) && !(operation.type === "fail" && operation.error === undefined));
+  let longest_ms = 0;
+  let acknowledged_ms = since_ms;
+  let waitingSince_ms = Infinity;
+  for (const write of writes) {
+    waitingSince_ms = Math.min(waitingSince_ms, Math.max(acknowledged_ms, write.invoked_ms));
+    longest_ms = Math.max(longest_ms, write.completed_ms - waitingSince_ms);
+    if (!isOk(write)) continue;
+    acknowledged_ms = Math.max(since_ms, write.completed_ms);
+    waitingSince_ms = Infinity;
+  }
+  return longest_ms;
+}

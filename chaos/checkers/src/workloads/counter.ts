@@ -1,0 +1,43 @@
+import {
+  type Anomaly,
+  anomalyOf,
+  type CheckResult,
+  type ClientOperation,
+  type History,
+  isFinalRead,
+  isOk,
+  NO_FINAL_READ,
+  partitionPoint,
+} from "./history.ts";
+import { lostOf } from "./wording.ts";
+
+/**
+ * Checks a counter that starts at 0 and that each `increment` raises by 1, like Jepsen's `checker/counter`. A `read` must include every
+ * increment that was acknowledged before it began, and may include every one that began before it ended and didn't fail.
+ *
+ * Increments are indistinguishable, so one with an unknown outcome can hide a lost one. A set is the sharper test.
+ */
+export function checkCounter(history: History): CheckResult {
+  const increments = history.filter(({ f, type }) => f === "increment" && type !== "fail");
+  const acknowledged = increments.filter(isOk).sort((a, b) => a.completed_ms - b.completed_ms);
+  const possible = increments.sort((a, b) => a.invoked_ms - b.invoked_ms);
+  const lowest = (read: ClientOperation) => partitionPoint(acknowledged, ({ completed_ms }) => completed_ms < read.invoked_ms);
+  const highest = (read: ClientOperation) => partitionPoint(possible, ({ invoked_ms }) => invoked_ms <= read.completed_ms);
+  const reads = history.filter((operation) => operation.f === "read" && isOk(operation));
+  const tooLow = reads.filter((read) => countOf(read) < lowest(read));
+  const tooHigh = reads.filter((read) => countOf(read) > highest(read));
+  const final = history.findLast(isFinalRead);
+  const anomalies: Anomaly[] = [];
+  if (final && tooLow.includes(final)) {
+    const count = lostOf(lowest(final) - countOf(final), lowest(final), "increment");
+    const summary = highest(final) > lowest(final) ? `at least ${count}` : count;
+    anomalies.push({ kind: "lost", summary, operations: tooLow });
+  } else {
+    anomalies.push(...anomalyOf("stale", tooLow, `${tooLow.length} of ${reads.length} reads missed acknowledged increments`));
+  }
+  anomalies.push(...anomalyOf("unexpected", tooHigh, `${tooHigh.length} of ${reads.length} reads counted more increments than were made`));
+  return { anomalies, unproven: final ? [] : [NO_FINAL_READ] };
+}
+
+/** A counter that doesn't exist yet is 0. */
+const countOf = ({ value }: ClientOperation): number => (typeof value === "number" ? value : 0);

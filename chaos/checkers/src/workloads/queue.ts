@@ -1,0 +1,37 @@
+import { groupBy } from "@flotilla/base";
+import { anomalyOf, type CheckResult, type History, isOk } from "./history.ts";
+import { countWas, lostOf, neverWritten } from "./wording.ts";
+
+/**
+ * Checks that every message of a queue is delivered exactly once, in any order, like Jepsen's `checker/total-queue`. Clients `enqueue`
+ * unique integers and `dequeue` them. A final dequeue that returns null shows that the queue is drained.
+ *
+ * Each dequeue with an unknown outcome may have consumed one message, so that many may be missing without having been lost.
+ */
+export function checkQueue(history: History): CheckResult {
+  const enqueues = history.filter(({ f }) => f === "enqueue");
+  const dequeues = history.filter(({ f }) => f === "dequeue");
+  const received = dequeues.filter((dequeue) => isOk(dequeue) && dequeue.value !== null);
+  const deliveries = groupBy(received, ({ value }) => value);
+  const drained = dequeues.findLast((dequeue) => isOk(dequeue) && dequeue.final && dequeue.value === null);
+
+  const acknowledged = enqueues.filter((enqueue) => drained && isOk(enqueue) && enqueue.completed_ms <= drained.invoked_ms);
+  const missing = acknowledged.filter(({ value }) => !deliveries.has(value));
+  const excused = dequeues.filter(({ type }) => type === "info").length;
+  const lost = missing.length > excused ? missing : [];
+  const lostSummary = `${excused > 0 ? "at least " : ""}${lostOf(missing.length - excused, acknowledged.length, "message")}`;
+
+  const repeated = [...deliveries.values()].filter(({ length }) => length > 1);
+  const resurrected = enqueues.filter(({ type, value }) => type === "fail" && deliveries.has(value));
+  const attempted = new Set(enqueues.map(({ value }) => value));
+  const unexpected = received.filter(({ value }) => !attempted.has(value));
+  return {
+    anomalies: [
+      ...anomalyOf("lost", lost, lostSummary),
+      ...anomalyOf("resurrected", resurrected, `${countWas(resurrected.length, "message")} reported as failed, but delivered`),
+      ...anomalyOf("duplicated", repeated.flat(), `${countWas(repeated.length, "message")} delivered more than once`),
+      ...anomalyOf("unexpected", unexpected, neverWritten(unexpected.map(({ value }) => value))),
+    ],
+    unproven: drained ? [] : ["the queue was not drained in the end, so it is unknown whether messages were lost"],
+  };
+}

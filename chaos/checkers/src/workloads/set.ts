@@ -1,0 +1,36 @@
+import { groupBy } from "@flotilla/base";
+import { type Anomaly, anomalyOf, type CheckResult, type History, isFinalRead, isOk, NO_FINAL_READ } from "./history.ts";
+import { countWas, lostOf, neverWritten } from "./wording.ts";
+
+/**
+ * Checks a grow-only set, like Jepsen's `checker/set`. Clients `add` unique integers, and the last final `read` returns all elements.
+ *
+ * | The add | Missing | Present | Present twice |
+ * |---------|---------|-------------|------------|
+ * | ok      | lost    |             | duplicated |
+ * | info    |         |             | duplicated |
+ * | fail    |         | resurrected | duplicated |
+ */
+export function checkSet(history: History): CheckResult {
+  const read = history.findLast(isFinalRead);
+  if (!read || !Array.isArray(read.value)) return { anomalies: [], unproven: [NO_FINAL_READ] };
+  const elements = groupBy<unknown, number>(read.value, (element) => element);
+  const adds = history.filter(({ f }) => f === "add");
+  // A read needn't see an add that was still in progress.
+  const acknowledged = adds.filter((add) => isOk(add) && add.completed_ms <= read.invoked_ms);
+  const lost = acknowledged.filter(({ value }) => !elements.has(value));
+  const duplicated = adds.filter(({ value }) => (elements.get(value)?.length ?? 0) > 1);
+  const resurrected = adds.filter(({ type, value }) => type === "fail" && elements.has(value));
+  const attempted = new Set<unknown>(adds.map(({ value }) => value));
+  const unknown = [...elements.keys()].filter((element) => !attempted.has(element));
+  const unexpected: Anomaly[] = unknown.length > 0 ? [{ kind: "unexpected", summary: neverWritten(unknown), operations: [read] }] : [];
+  return {
+    anomalies: [
+      ...anomalyOf("lost", lost, lostOf(lost.length, acknowledged.length, "write")),
+      ...anomalyOf("resurrected", resurrected, `${countWas(resurrected.length, "write")} reported as failed, but took effect`),
+      ...anomalyOf("duplicated", duplicated, `${countWas(duplicated.length, "write")} applied more than once`),
+      ...unexpected,
+    ],
+    unproven: [],
+  };
+}
