@@ -42,6 +42,7 @@ const PROGRAMS = {
   overlay: "cluster/overlay/src/main.ts",
 
   chaos: "chaos/runner/src/main.ts",
+  workload: "chaos/clients/src/main.ts",
   "fault-agent": "chaos/fault-agent/src/main.ts",
   "lab-runner": "learn/lab-runner/src/main.ts",
 

@@ -46,7 +46,7 @@ const REQUIREMENTS: Record<string, Requirement> = {
     packages: { curl: "curl" },
   },
   baseImages: {
-    files: [/^tests\/packaging\/image\/dockerfile\.test/, /^tests\/packaging\/packages\/gitlab\.test/],
+    files: [/^tests\/packaging\/image\/dockerfile\.test/, /^tests\/packaging\/packages\/gitlab\.test/, /^tests\/e2e\/databases\//],
     packages: { mmdebstrap: "mmdebstrap" },
   },
 };

@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { type Clock, rfc3339, sleep } from "@flotilla/base";
 import { type ApiClient, loadKubeconfig } from "@flotilla/client";
 import { createRestClient } from "@flotilla/client/rest/api-client.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
+import type { Install } from "@flotilla/cluster-spec";
 import { type BaseDeps, type Component, hostCpus } from "@flotilla/process";
 import { publishProcessRecord } from "@flotilla/process/process-records.ts";
 import { filesIn } from "./experiment/files.ts";
@@ -16,6 +17,8 @@ import { type Control, connectControl } from "./run/control.ts";
 import { lastLog } from "./run/last-log.ts";
 import { runAll } from "./run/run-all.ts";
 import type { RequestDeps } from "./watch/attempt.ts";
+import type { WorkloadHost } from "./workloads/client-pods.ts";
+import { spawnOnNode } from "./workloads/node-exec.ts";
 
 /** The endpoints and credentials of a cluster. */
 export interface ClusterAccess {
@@ -38,6 +41,8 @@ export interface ChaosConfig extends ClusterAccess {
   command: string;
   /** Environment of the commands in probes. */
   env: Record<string, string>;
+  /** Where the built-in clients of workloads are. */
+  install: Install;
 }
 
 const LOG_TIMEOUT_MS = 10_000;
@@ -119,7 +124,12 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
       if (config.runs !== undefined) experiment.spec.runs = config.runs;
       if (config.seed !== undefined) experiment.spec.seed = config.seed;
       try {
-        const outcome = await runAll(experiment, { ...deps, ...cluster, cpuStats: hostCpus, print, signal: stopped.signal });
+        const workloadHost: WorkloadHost = {
+          install: config.install,
+          readFile: (path) => readFileSync(resolve(dirname(file), path)),
+          spawnOnNode: async (node, command, output) => spawnOnNode(clock, await cluster.control.agentSocket(node), command, output),
+        };
+        const outcome = await runAll(experiment, { ...deps, ...cluster, workloadHost, cpuStats: hostCpus, print, signal: stopped.signal });
         const seed = outcome.runs[0]?.seed ?? 0;
         const replay = `${config.command} ${file} --seed ${seed} --runs ${experiment.spec.runs}`;
         print(`${summary(outcome)}Report: ${writeReport(config.reports, outcome, replay, rfc3339(clock.now()))}\n`);

@@ -1,7 +1,8 @@
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { createInterface } from "node:readline/promises";
+import { fileURLToPath } from "node:url";
 import { hasLength, rfc3339 } from "@flotilla/base";
 import { type BaseDeps, runMain } from "@flotilla/process";
 import { connectApi, createChaos, createChaosController } from "./app.ts";
@@ -141,6 +142,7 @@ await runMain(
         seed: flags.seed,
         command: flags.command,
         env: environment,
+        install: { node: process.execPath, dist: dirname(fileURLToPath(import.meta.url)), path: environment["PATH"] ?? "" },
       },
     );
   },

@@ -74,7 +74,8 @@ export class SystemContainers {
     // The container may be gone or the runtime may have just been killed. The next call retries.
     const response = await this.channel.call(Cri.containerStatus, request, { timeout_ms: TIMEOUT_MS }).catch(() => undefined);
     const status = response?.status;
-    if (!status?.image?.image.startsWith("flotilla/")) return undefined;
+    // The clients of a chaos experiment have one of our images, but are no components.
+    if (!status?.image?.image.startsWith("flotilla/") || status.image.image.startsWith("flotilla/workload:")) return undefined;
     const { pid = 0 } = JSON.parse(response?.info["info"] ?? "{}") as { pid?: number };
     const stat = pid > 0 ? readStat(pid) : undefined;
     return {

@@ -14,6 +14,8 @@ export interface Install {
 export const installDirsOf = (install: Install): string[] => [...new Set([dirname(install.node), install.dist])];
 
 export const VERSION_TAG = "v0.1.0";
+/** The image in which the clients of chaos experiments run, unless they have their own. */
+export const WORKLOAD_IMAGE = `flotilla/workload:${VERSION_TAG}`;
 
 /**
  * Old-generation heap limits in MiB: small enough for many processes to fit, with headroom above observed usage.

@@ -54,7 +54,7 @@ describe("verdicts", () => {
   type Result = Awaited<ReturnType<typeof run>>;
 
   function assertReported({ printed, reports }: Result, ...texts: string[]): void {
-    assert.deepEqual([...reports.keys()].sort(), [".html", ".json", ".xml"], printed);
+    assert.deepEqual([...reports.keys()].sort(), [".html", ".json", ".md", ".xml"], printed);
     for (const report of [printed, ...reports.values()]) for (const text of texts) assert.ok(report.includes(text), `${text} in ${report}`);
   }
 

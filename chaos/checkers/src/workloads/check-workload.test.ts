@@ -137,7 +137,7 @@ function simulate(model: ModelName, random: Random, hasTimeouts: boolean, bug?: 
       if (fate === 0) apply(lists, model, invocation);
       if (fate === 1) delayed.push(invocation);
       record(invocation, "info");
-    } else if (random.next() < 0.1) {
+    } else if (random.next() < 0.25) {
       if (isWrite && active === "applies failed writes") apply(lists, model, invocation);
       record(invocation, "fail");
     } else {

@@ -71,7 +71,10 @@ function staleReadsOfKey(operations: History): { read: ClientOperation; missed: 
   }
   firstCompleted.reverse();
   // A write with an unknown outcome may take effect at any time, so its value is never stale.
-  const writtenBy_ms = new Map<Value, number>([[null, -Infinity], ...writes.map((write) => [writtenBy(write), write.completed_ms] as const)]);
+  const writtenBy_ms = new Map<Value, number>([
+    [null, -Infinity],
+    ...writes.map((write) => [writtenBy(write), write.completed_ms] as const),
+  ]);
   return operations.filter(isOkRead).flatMap((read) => {
     const written_ms = writtenBy_ms.get(read.value) ?? Infinity;
     const missed = firstCompleted[partitionPoint(writes, ({ invoked_ms }) => invoked_ms <= written_ms)];

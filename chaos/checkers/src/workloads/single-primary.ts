@@ -18,7 +18,8 @@ export function checkSinglePrimary(history: History): CheckResult {
   const acknowledged = history.filter((operation) => isWrite(operation) && isOk(operation));
   const writes = acknowledged.filter(({ node }) => node !== undefined).sort((a, b) => a.invoked_ms - b.invoked_ms);
   const unproven: string[] = [];
-  if (writes.length < acknowledged.length) unproven.push("not every acknowledged write names its node, so there may have been two primaries");
+  if (writes.length < acknowledged.length)
+    unproven.push("not every acknowledged write names its node, so there may have been two primaries");
   const terms = groupBy(writes, ({ node, term }) => JSON.stringify([node, term]));
   if (terms.size > TERMS_MAX) return { anomalies: [], unproven: [`the writes name more than ${TERMS_MAX} different nodes and terms`] };
   for (const own of terms.values()) {

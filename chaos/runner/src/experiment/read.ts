@@ -2,12 +2,15 @@ import { FieldErrors } from "@flotilla/api";
 import { ConfigFileError, editorSchema, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { validateWorkflow } from "../flow/validate.ts";
 import { roleReferences } from "../kinds/roles.ts";
+import { validateWorkloads } from "../workloads/validate.ts";
+import { requireOne } from "./require-one.ts";
 import { validateRoles } from "./roles.ts";
 import { EXPERIMENT_SCHEMA } from "./schema.ts";
 import type { Experiment, Load, Probe } from "./types.ts";
 
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
 const LOADS = ["api", "http", "etcd"] as const;
+const DEFAULT_LOAD: Load = { name: "writes", perSecond: 20, clients: 2, timeout: "2s", api: { verb: "write" } };
 
 /** The JSON Schema of experiment files, for editors. */
 export const experimentJsonSchema = (): string => `${JSON.stringify(editorSchema("Flotilla experiment", EXPERIMENT_SCHEMA))}\n`;
@@ -15,10 +18,13 @@ export const experimentJsonSchema = (): string => `${JSON.stringify(editorSchema
 /** Parses and validates an experiment file. @param name of the file, for messages @throws ConfigFileError with all validation errors */
 export function readExperiment(text: string, name: string): Experiment {
   const experiment = readConfigFile<Experiment>(text, EXPERIMENT_SCHEMA, name);
+  // The default depends on another field, which a schema can't express.
+  experiment.spec.load ??= experiment.spec.workloads.length > 0 ? [] : [structuredClone(DEFAULT_LOAD)];
   const errors = new FieldErrors();
   const { steadyState, load, faults, expect, abortWhen } = experiment.spec;
   validateRequests(steadyState, PROBES, "spec.steadyState", errors);
   validateRequests(load, LOADS, "spec.load", errors);
+  validateWorkloads(experiment.spec, errors);
   validateWorkflow(faults, "spec.faults", errors, { faultsNeedEnd: true });
   validateRoleNames(experiment, errors);
   if (expect.linearizable && !load.some(({ etcd }) => etcd)) {
@@ -57,10 +63,4 @@ function validateRequests(list: readonly (Probe | Load)[], fields: readonly stri
       requireOne(request.prometheus, ["url", "service"], `${path}[${i}].prometheus`, errors);
     }
   }
-}
-
-function requireOne(object: object, fields: readonly string[], path: string, errors: FieldErrors): void {
-  const set = fields.filter((field) => field in object);
-  if (set.length === 0) errors.required(path, `one of ${fields.join(", ")}`);
-  if (set.length > 1) errors.forbidden(`${path}.${set[1]}`, `may not be set together with ${set[0]}`);
 }

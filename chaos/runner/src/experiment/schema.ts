@@ -1,6 +1,7 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { WORKFLOW } from "../flow/schema.ts";
 import { choice, described, duration, list, object, text, texts } from "../kinds/schema.ts";
+import { CHECK, WORKLOAD } from "../workloads/schema.ts";
 import { ROLE } from "./roles.ts";
 
 const port: JsonSchema = { type: "integer", minimum: 1, maximum: 65535 };
@@ -140,6 +141,8 @@ const expectations = object({
   ),
   longestGap: described("The longest period in which a load had no successful request.", duration),
   staleness: described('The maximum age of the data that a read with `resourceVersion: "0"` returned.', duration),
+  downtime: described("The longest period in which a workload's clients tried to write and no write was acknowledged (RTO).", duration),
+  dataLoss: described("Tolerates lost writes of a workload if they were all acknowledged within less than this time (RPO).", duration),
   failedRequests: described("The number of failed requests, over all loads.", { type: "integer", minimum: 0 }),
   linearizable: described("Requires a linearizable etcd history. Needs a load with `etcd`.", { type: "boolean", enum: [true] }),
   watches: described(
@@ -174,8 +177,16 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
             withDefault(list(probe), [{ name: "nodes", ready: { kind: "Node" } }]),
           ),
           load: described(
-            "Requests that are sent at a fixed rate throughout the run. Each load sets exactly one of `api`, `http` and `etcd`.",
-            withDefault(list(load), [{ name: "writes", api: { verb: "write" } }]),
+            "Requests that are sent at a fixed rate throughout the run. Each load sets exactly one of `api`, `http` and `etcd`. Without `workloads`, it defaults to 20 writes to the API per second.",
+            list(load),
+          ),
+          workloads: described(
+            "Clients in the cluster whose history is [checked for lost writes](../guides/workloads.md) and other anomalies. Each sets exactly one of `command`, `redis`, `postgres`, `etcd`, `nats` and `http`.",
+            withDefault({ ...list(WORKLOAD), maxItems: 10 }, []),
+          ),
+          checks: described(
+            "Commands or Jobs that run once, after recovery. Each sets exactly one of `command` and `job`.",
+            withDefault(list(CHECK), []),
           ),
           roles: described(
             "Roles that move between pods, such as a database's primary. Faults can target them, and reports show who held them. Each sets exactly one of `command`, `lease` and `service`.",

@@ -1,4 +1,5 @@
 import type { Workflow } from "../flow/types.ts";
+import type { CheckSpec, WorkloadSpec } from "../workloads/types.ts";
 import type { Role } from "./roles.ts";
 
 /** An experiment file (kind Experiment of flotilla.dev/v1alpha1) after defaulting. See docs/guides/chaos.md. */
@@ -9,6 +10,8 @@ export interface Experiment {
     /** What must hold before the fault, and again after it. */
     steadyState: Probe[];
     load: Load[];
+    workloads: WorkloadSpec[];
+    checks: CheckSpec[];
     roles: Role[];
     faults: Workflow;
     expect: Expectations;
@@ -80,6 +83,8 @@ export interface Limits {
   recovery: string;
   longestGap?: string;
   staleness?: string;
+  downtime?: string;
+  dataLoss?: string;
   failedRequests?: number;
 }
 

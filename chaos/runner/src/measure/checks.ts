@@ -13,7 +13,7 @@ export const countsIn = ({ phases }: Series, phase: "before" | "after"): boolean
 
 const isContinuous = (phases: readonly Phase[] | undefined): boolean => phases?.includes("continuous") ?? false;
 const isFailure = ({ error }: Sample): boolean => error !== undefined;
-const title = ({ kind, name }: Series): string => `${kind === "probe" ? "probe" : "load"} ${name}`;
+const title = ({ kind, name }: Series): string => `${kind === "probe" || kind === "workload" ? kind : "load"} ${name}`;
 
 function failure(series: Series, what: string, { error, output }: Sample): Finding {
   return { kind: "unavailable", reason: `${title(series)} ${what}: ${error}`, ...(output ? { output } : {}) };

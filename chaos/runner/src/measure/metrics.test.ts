@@ -76,6 +76,7 @@ const run: RunResult = {
   waited_ms: {},
   stuck: [],
   histories: [],
+  workloads: [],
   aborted: undefined,
   load: { cores: 2, perCore: 0.5, peakPerCore: 6, late_ms: 12, isBusy: false },
 };

@@ -41,6 +41,10 @@ export interface Metrics {
   longestGap?: number;
   /** The maximum staleness of a response from an API server's cache. */
   staleness?: number;
+  /** The longest time in which a workload's clients tried to write and no write was acknowledged (RTO). */
+  downtime?: number;
+  /** From the acknowledgment of a workload's first lost write to that of its last (RPO). */
+  dataLoss?: number;
   /** Number of requests that failed, of all loads. */
   failedRequests?: number;
 }
@@ -57,6 +61,8 @@ export const METRICS: Record<MetricName, string> = {
   recovery: "steady state restored",
   longestGap: "longest gap",
   staleness: "staleness",
+  downtime: "downtime (RTO)",
+  dataLoss: "window of lost data (RPO)",
   failedRequests: "failed requests",
 };
 
@@ -66,10 +72,10 @@ export function measure(observations: Observations): Metrics {
   const of = (...kinds: Series["kind"][]) => series.filter(({ kind }) => kinds.includes(kind));
   const worst = (values: (number | undefined)[]) =>
     values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
-  const loads = of("write", "read", "http", "etcd");
+  const loads = of("write", "read", "http", "etcd", "workload");
   const probes = of("probe").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
   const failures = loads.flatMap(({ samples }) => samples.filter(({ error, end_ms }) => error !== undefined && end_ms >= injected_ms));
-  const all: { [K in MetricName]: number | undefined } = {
+  const all: { [K in Exclude<MetricName, "downtime" | "dataLoss">]: number | undefined } = {
     detection: observations.detected_ms && since(injected_ms, observations.detected_ms),
     endpoints: observations.unlisted_ms && since(injected_ms, observations.unlisted_ms),
     election: worst(observations.elections.map(({ hit_ms, elected_ms }) => since(hit_ms, elected_ms))),

@@ -13,7 +13,7 @@ export interface Sample {
 /** The requests or checks of one load or probe, in the order in which they ended. */
 export interface Series {
   name: string;
-  kind: "write" | "read" | "http" | "etcd" | "probe";
+  kind: "write" | "read" | "http" | "etcd" | "workload" | "probe";
   /** When a probe must work. */
   phases?: readonly Phase[];
   samples: Sample[];

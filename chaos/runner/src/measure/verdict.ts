@@ -3,6 +3,7 @@ import type { HistoryVerdict } from "@flotilla/checkers";
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
+import type { WorkloadResult } from "../workloads/evaluate.ts";
 import { METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";
 
 export type Verdict = "passed" | "failed" | "inconclusive" | "aborted";
@@ -53,6 +54,8 @@ export interface RunResult {
   /** Pods that should have replaced lost ones and weren't ready in the end. */
   stuck: string[];
   histories: HistoryResult[];
+  /** Their anomalies are also in `findings`. */
+  workloads: WorkloadResult[];
   /** Why the run was aborted; undefined if it completed. */
   aborted: string | undefined;
   /** The host's load during the run. */
@@ -71,19 +74,14 @@ export const INTERRUPTED = "interrupted";
 export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   const { aborted, load } = run;
   const found = (kind: Finding["kind"]) => run.findings.filter((finding) => finding.kind === kind).map(({ reason }) => reason);
-  // Incorrect data fails the run even on a CPU-starved host.
-  const wrong = [
-    ...run.lostWrites.map((lost) => `an acknowledged write was lost: ${lost}`),
-    ...run.histories.flatMap(({ violations }) => violations.map((violation) => `etcd is not linearizable: ${firstLine(violation)}`)),
-    ...run.histories.flatMap(({ watches }) => watches.map(firstLine)),
-    ...found("wrong"),
-  ];
+  const wrong = correctnessFailures(run);
   const slow = aborted === undefined ? [...found("unavailable"), ...exceeded(run, expect)] : [aborted, ...found("unavailable")];
-  if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED && wrong.length === 0) {
+  if (wrong.length > 0 && aborted !== INTERRUPTED) return { verdict: "failed", reasons: [...wrong, ...slow] };
+  if (load.isBusy && slow.length > 0 && aborted !== INTERRUPTED) {
     return { verdict: "inconclusive", reasons: [`the host was busy: ${loadText(load)}`, ...slow] };
   }
   if (aborted !== undefined) return { verdict: "aborted", reasons: [...slow, ...wrong] };
-  if (wrong.length + slow.length > 0) return { verdict: "failed", reasons: [...wrong, ...slow] };
+  if (slow.length > 0) return { verdict: "failed", reasons: slow };
   const inconclusiveReasons = [
     ...(run.proofs.length === 0 ? ["no fault was injected"] : []),
     ...found("unproven"),
@@ -98,14 +96,27 @@ export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   return inconclusiveReasons.length > 0 ? { verdict: "inconclusive", reasons: inconclusiveReasons } : { verdict: "passed", reasons: [] };
 }
 
+/** Incorrect data fails a run even on a CPU-starved host, and even if the run was aborted afterward. */
+export const correctnessFailures = ({ findings, lostWrites, histories }: RunResult): string[] => [
+  ...findings.filter(({ kind }) => kind === "wrong").map(({ reason }) => reason),
+  ...lostWrites.map((lost) => `an acknowledged write was lost: ${lost}`),
+  ...histories.flatMap(({ violations }) => violations.map((violation) => `etcd is not linearizable: ${firstLine(violation)}`)),
+  ...histories.flatMap(({ watches }) => watches.map(firstLine)),
+];
+
 const unmeasured = (name: MetricName): string =>
-  name === "recovery" ? 'no probe measured "recovery" after a fault' : `nothing was hit that "${name}" could measure`;
+  name === "recovery"
+    ? 'no probe measured "recovery" after a fault'
+    : `${name === "dataLoss" ? "no data was read back" : "nothing was hit"} that "${name}" could measure`;
 
 const firstLine = (text: string): string => beforeFirst(text, "\n");
 
-/** The overall verdict is the worst verdict of any run. */
-export function overall(evaluations: readonly Evaluation[]): Evaluation {
-  const order: readonly Verdict[] = ["aborted", "failed", "inconclusive", "passed"];
+/**
+ * The overall verdict is the worst verdict of any run.
+ * @param isIncorrect whether a run has found incorrect data. That outweighs an aborted run, which the damage may well have caused
+ */
+export function overall(evaluations: readonly Evaluation[], isIncorrect = false): Evaluation {
+  const order: readonly Verdict[] = [...(isIncorrect ? (["failed"] as const) : []), "aborted", "failed", "inconclusive", "passed"];
   const verdict = order.find((each) => evaluations.some((evaluation) => evaluation.verdict === each)) ?? "aborted";
   const reasons = evaluations.filter((evaluation) => evaluation.verdict === verdict).flatMap((evaluation) => evaluation.reasons);
   return { verdict, reasons: [...new Set(reasons)] };

@@ -1,8 +1,8 @@
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
 import { compareMetric, type Result, shortcutLines, valuesOf } from "./compare.ts";
+import { escapeXml as e } from "./escape.ts";
 import { median } from "./figures.ts";
-import { escapeXml as e } from "./machine-readable.ts";
 import { type Milestone, milestones } from "./milestones.ts";
 import { list, page } from "./page.ts";
 

@@ -1,7 +1,7 @@
 import { beforeFirst } from "@flotilla/base";
 import type { ShortHistory } from "@flotilla/checkers";
 import type { HistoryResult } from "../measure/verdict.ts";
-import { escapeXml as e } from "./machine-readable.ts";
+import { escapeXml as e } from "./escape.ts";
 import { list } from "./page.ts";
 
 /** Summarizes the result of a history check in one line. */

@@ -28,6 +28,7 @@ const outcome = {
       lostWrites: [],
       findings: [],
       stuck: [],
+      workloads: [],
       load: { cores: 2, perCore: 0.5, peakPerCore: 3, late_ms: 4, isBusy: false },
       histories: [{ name: "etcd", operations: 2, events: 1, violations: ["x: no order\nmore"], watches: [], shortest }],
       aborted: undefined,

@@ -1,15 +1,17 @@
 import { loadText } from "@flotilla/process";
 import type { Outcome } from "../run/run-all.ts";
 import type { Run } from "../run/run-once.ts";
+import { escapeXml as e } from "./escape.ts";
 import { type Figure, figures } from "./figures.ts";
+import { headlineOf } from "./headline.ts";
 import { historySection } from "./history.ts";
 import { latencySection } from "./latency.ts";
-import { escapeXml as e } from "./machine-readable.ts";
 import { milestones } from "./milestones.ts";
 import { outputsOf } from "./outputs.ts";
 import { list, page } from "./page.ts";
 import { shortcutsText } from "./shortcuts.ts";
 import { timeline } from "./timeline.ts";
+import { workloadsSection } from "./workloads.ts";
 
 const VERDICTS = {
   passed: "The cluster recovered within all limits.",
@@ -20,20 +22,23 @@ const VERDICTS = {
 
 /** Renders the HTML report: the verdict first, then the details. */
 export function toHtml(outcome: Outcome, replay: string, date: string): string {
-  const { experiment, verdict, reasons, runs } = outcome;
+  const { experiment, verdict, runs } = outcome;
+  const { headline, others } = headlineOf(outcome);
   const { name } = experiment.metadata;
+  const description = e(experiment.spec.description ?? "");
   const measured = figures(outcome);
   return page(
-    `${name}: ${verdict}`,
+    `${name}: ${headline ?? verdict}`,
     `<header class="${verdict}">
 <span class="badge">${verdict.toUpperCase()}</span>
-<h1>${e(name)}</h1>
-<p class="lead">${e(experiment.spec.description ?? "")} ${VERDICTS[verdict]}</p>
-${list(reasons)}
+<h1>${e(headline ?? name)}</h1>
+<p class="lead">${headline ? `<b>${e(name)}</b> ${description}` : `${description} ${VERDICTS[verdict]}`}</p>
+${list(others)}
 <div class="cards">${measured.map(card).join("")}</div>
 <p class="soft">${runs.length === 1 ? "One run" : `${runs.length} runs; values are medians`}, ${durationOf(runs)} in total, on ${e(date.replace("T", " at ").replace("Z", " UTC"))}.</p>
 <p class="soft">Failover shortcuts: ${e(shortcutsText(outcome.failoverShortcuts))}.</p>
 </header>
+${workloadsSection(runs)}
 ${outputSection(runs)}
 <section><h2>Injected faults</h2>${faultList(runs)}</section>
 ${recovery(measured)}

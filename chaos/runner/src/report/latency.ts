@@ -1,7 +1,7 @@
 import { table } from "@flotilla/base";
 import { type Latency, latencies, type Percentiles } from "../measure/latency.ts";
 import type { Run } from "../run/run-once.ts";
-import { escapeXml as e } from "./machine-readable.ts";
+import { escapeXml as e } from "./escape.ts";
 
 const PERCENTILES = ["p50", "p90", "p99"] as const;
 

@@ -1,13 +1,15 @@
 import { latencies } from "../measure/latency.ts";
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
+import { escapeXml } from "./escape.ts";
 import { outputsText } from "./outputs.ts";
 import { shortcutsText } from "./shortcuts.ts";
+import { anomaliesText, workloadJson } from "./workloads.ts";
 
 /** The machine-readable report. Times are in milliseconds; `null` means that something never happened. */
 export function toJson({ experiment, verdict, reasons, runs, failoverShortcuts }: Outcome, date: string): string {
   const results = runs.map(
-    ({ seed, metrics, proofs, lostWrites, findings, stuck, histories, aborted, load, events, roles, observations }) => ({
+    ({ seed, metrics, proofs, lostWrites, findings, stuck, histories, workloads, aborted, load, events, roles, observations }) => ({
       seed,
       metrics,
       proofs,
@@ -15,6 +17,7 @@ export function toJson({ experiment, verdict, reasons, runs, failoverShortcuts }
       findings,
       stuck,
       histories,
+      workloads: workloads.map(workloadJson),
       aborted,
       load,
       latencies: latencies([observations]),
@@ -39,7 +42,7 @@ export function toJUnit({ experiment, verdict, reasons, runs, failoverShortcuts 
     return `    <testcase classname="${name}" name="seed ${seed}" time="${seconds.toFixed(3)}"><system-out>${escapeXml(values.join("\n"))}</system-out></testcase>`;
   });
   const kind = verdict === "failed" ? "failure" : "error";
-  const details = [...reasons, outputsText(runs)].join("\n").trimEnd();
+  const details = [...reasons, anomaliesText(runs) + outputsText(runs)].join("\n").trimEnd();
   const verdictCase =
     verdict === "passed"
       ? `    <testcase classname="${name}" name="verdict"/>`
@@ -48,6 +51,3 @@ export function toJUnit({ experiment, verdict, reasons, runs, failoverShortcuts 
   const properties = `    <properties><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/></properties>`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[properties, ...cases, verdictCase].join("\n")}\n  </testsuite>\n</testsuites>\n`;
 }
-
-const ENTITIES: Record<string, string> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
-export const escapeXml = (text: string): string => text.replace(/[&<>"]/g, (char) => ENTITIES[char] ?? char);

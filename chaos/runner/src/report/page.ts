@@ -1,4 +1,4 @@
-import { escapeXml as e } from "./machine-readable.ts";
+import { escapeXml as e } from "./escape.ts";
 
 /** A self-contained, responsive page with light and dark themes. */
 export const page = (title: string, body: string): string => `<!doctype html>
@@ -32,6 +32,7 @@ h1{margin:.2rem 0;font-size:2rem;line-height:1.2;overflow-wrap:anywhere}h2{margi
 .events{display:grid;grid-template-columns:max-content max-content 1fr;gap:.1rem .8rem;margin:1rem 0;font-size:.92rem}.events>:nth-child(3n+2){text-align:right;font-variant-numeric:tabular-nums}.events>:nth-child(3n){overflow-wrap:anywhere}
 .ops .row{grid-template-columns:6rem 1fr 1fr}.ops .row>:last-child{text-align:left;font-size:.9rem;overflow-wrap:anywhere}.ops .track i{border-radius:.3rem;height:.8rem;margin:-.4rem 0}.ops .stuck{color:var(--bad);font-weight:600}.ops .stuck i{background:var(--bad)}.ops .open i{border-radius:.3rem 0 0 .3rem;background:linear-gradient(90deg,var(--a),transparent)}
 .wide{overflow-x:auto}table{border-collapse:collapse;font-variant-numeric:tabular-nums}th,td{padding:.35rem 1rem .35rem 0;text-align:right;border-bottom:1px solid var(--line)}th{font-weight:600;color:var(--soft)}th:first-child,td:first-child{text-align:left}
+.operations{font-size:.9rem;white-space:nowrap}.operations th,.operations td{text-align:left}
 pre{white-space:pre-wrap;overflow-wrap:anywhere;padding:.8rem 1rem;border-radius:.6rem;background:var(--card)}summary{cursor:pointer}
 @media(max-width:40rem){main{padding:1.25rem 1rem 3rem}.row{grid-template-columns:1fr auto}.row .track{grid-column:1/3;grid-row:2}.lane{grid-template-columns:1fr;gap:0}.marks{left:0}.ops .row{grid-template-columns:1fr}.ops .row .track{grid-column:1;grid-row:auto}}
 `;

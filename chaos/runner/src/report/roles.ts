@@ -1,6 +1,6 @@
 import { holdersText, type RoleHistory } from "../roles/tracker.ts";
 import type { Run } from "../run/run-once.ts";
-import { escapeXml as e } from "./machine-readable.ts";
+import { escapeXml as e } from "./escape.ts";
 
 /** A line shows the first changes and the last one. */
 const CHANGES_MAX = 8;

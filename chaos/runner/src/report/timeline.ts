@@ -1,6 +1,6 @@
 import type { Sample, Series } from "../measure/samples.ts";
 import type { Run } from "../run/run-once.ts";
-import { escapeXml as e } from "./machine-readable.ts";
+import { escapeXml as e } from "./escape.ts";
 import { roleLane } from "./roles.ts";
 
 const BUCKET_MS = 100;

@@ -2,15 +2,19 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { toHtml } from "../report/html.ts";
 import { toJson, toJUnit } from "../report/machine-readable.ts";
+import { toMarkdown } from "../report/markdown.ts";
+import { historyLines } from "../report/workloads.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { SavedReport } from "./overview.ts";
 
-/** Writes the report as JSON, JUnit XML and HTML, and returns the path of the HTML file. */
+/** Writes the report as JSON, JUnit XML, Markdown and HTML, and the history of its workloads. Returns the path of the HTML file. */
 export function writeReport(dir: string, outcome: Outcome, replay: string, date: string): string {
   mkdirSync(dir, { recursive: true });
   const path = join(dir, `${outcome.experiment.metadata.name}-${date.replaceAll(/[-:]/g, "")}`);
   writeFileSync(`${path}.json`, toJson(outcome, date));
   writeFileSync(`${path}.xml`, toJUnit(outcome));
+  writeFileSync(`${path}.md`, toMarkdown(outcome));
+  if (outcome.experiment.spec.workloads.length > 0) writeFileSync(`${path}.history.jsonl`, historyLines(outcome.runs));
   writeFileSync(`${path}.html`, toHtml(outcome, replay, date));
   return `${path}.html`;
 }

@@ -37,6 +37,8 @@ export interface Control {
   etcdAccess(): Promise<EtcdAccessReply>;
   /** Resolves when the snapshot's pods are Ready again. */
   restoreSnapshot(name: string, signal: AbortSignal): Promise<void>;
+  /** Returns the Unix socket of a node's agent. @throws RpcError if the node is off */
+  agentSocket(node: string): Promise<string>;
   /** @throws Error if the command can't be started, or doesn't exit in time */
   execInPod(request: ExecInPodRequest): Promise<ExecInPodReply>;
   close(): void;
@@ -80,6 +82,7 @@ export function connectControl(socket: string, clock: Clock): Control {
     serviceUrls: async (namespace, name) =>
       (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls,
     openTunnel: async (address) => (await channel.call(ControlService.openTunnel, { address }, options)).socket,
+    agentSocket: async (node) => (await channel.call(ControlService.nodeShell, { node }, options)).agentSocket,
     etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
     execInPod: (request) => channel.call(ControlService.execInPod, request, { timeout_ms: request.timeoutMs + TIMEOUT_MS }),
     async restoreSnapshot(name, signal) {

@@ -88,7 +88,27 @@ interface BugName {
   reason: RegExp;
 }
 
+const workloads = [{ name: "writes", perSecond: 5, image: "client", command: ["client"] }];
+
 const INJECTED_BUGS: Record<string, BugName> = {
+  "downtime: a database refuses writes for too long": {
+    spec: { workloads },
+    expect: { downtime: "2s" },
+    injectBug(cluster, isBroken) {
+      const isDown = outage(cluster, isBroken ? 4000 : 1000);
+      cluster.database.behavior = () => (isDown() ? "refuse" : "work");
+    },
+    reason: /downtime \(RTO\): 4\.\d s/,
+  },
+  "dataLoss: a database loses more than its last second of writes": {
+    spec: { workloads },
+    expect: { dataLoss: "2s" },
+    injectBug(cluster, isBroken) {
+      const isLosing = outage(cluster, isBroken ? 4000 : 1000);
+      cluster.database.behavior = () => (isLosing() ? "lose" : "work");
+    },
+    reason: /^20 of \d+ acknowledged writes were lost while worker1 was paused/,
+  },
   "detection: the loss of a node is noticed late": {
     expect: { detection: "2s" },
     injectBug(cluster, isBroken) {

@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
-import type { Experiment } from "../experiment/types.ts";
+import type { Experiment, Load } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
 import { EtcdHistory } from "../histories/etcd-history.ts";
 import { etcdMembers } from "../histories/etcd-members.ts";
@@ -9,7 +9,7 @@ import { durationToMs } from "../kinds/duration.ts";
 import { HOLD_MS } from "../measure/checks.ts";
 import type { Sample, Series } from "../measure/samples.ts";
 import type { HistoryResult } from "../measure/verdict.ts";
-import type { RequestDeps } from "../watch/attempt.ts";
+import type { Attempt, RequestDeps } from "../watch/attempt.ts";
 import { type LoadClient, loadClients } from "../watch/loads.ts";
 import { probeAttempt } from "../watch/probes.ts";
 import { type RepeatOptions, repeat } from "../watch/repeat.ts";
@@ -35,7 +35,7 @@ export class ProbeRunner {
   private readonly loops: Promise<void>[] = [];
   private readonly clients: LoadClient[] = [];
   /** The start time of each load client's in-flight request. */
-  private readonly waitingSince_ms = new Map<LoadClient, number>();
+  private readonly waitingSince_ms = new Map<Attempt, number>();
   private readonly histories: { check(): Promise<HistoryResult> }[] = [];
 
   constructor(deps: ProbeRunnerDeps) {
@@ -58,19 +58,31 @@ export class ProbeRunner {
     }
     const histories = await this.startHistories(experiment);
     for (const load of spec.load) {
-      const record = this.add({ name: load.name, kind: load.etcd ? "etcd" : (load.api?.verb ?? "http") });
       const clients =
         histories.get(load.name)?.clients() ?? (await loadClients(load, metadata.name, { ...requests, clock: this.deps.clock }));
       this.clients.push(...clients);
-      const options = { period_ms: (1000 * clients.length) / load.perSecond, timeout_ms: durationToMs(load.timeout) };
-      for (const client of clients) {
-        const onStart = (start_ms: number) => void this.waitingSince_ms.set(client, start_ms);
-        const onEnd = (sample: Sample) => {
-          this.waitingSince_ms.delete(client);
-          record(sample);
-        };
-        this.loop(client.attempt, onEnd, { ...options, onStart });
-      }
+      const attempts = clients.map(({ attempt }) => attempt);
+      this.runClients(load.etcd ? "etcd" : (load.api?.verb ?? "http"), load, attempts);
+    }
+  }
+
+  /** Repeats the attempts of a load's or workload's clients at its rate, until `stop`. */
+  runClients(kind: Series["kind"], { name, perSecond, timeout }: Pick<Load, "name" | "perSecond" | "timeout">, attempts: Attempt[]): void {
+    // One client of a workload may fail for a whole partition, which would flip the state with each success of another.
+    const failing = new Set<Attempt>();
+    const record = this.add({ name, kind }, kind !== "workload");
+    const options = { period_ms: (1000 * attempts.length) / perSecond, timeout_ms: durationToMs(timeout) };
+    for (const attempt of attempts) {
+      const onStart = (start_ms: number) => void this.waitingSince_ms.set(attempt, start_ms);
+      const onEnd = (sample: Sample) => {
+        this.waitingSince_ms.delete(attempt);
+        record(sample);
+        if (kind !== "workload") return;
+        if (sample.error && failing.size === 0) this.deps.onChange(`${name}: ${sample.error}`, sample.end_ms);
+        if (sample.error) failing.add(attempt);
+        else if (failing.delete(attempt) && failing.size === 0) this.deps.onChange(`${name}: works again`, sample.end_ms);
+      };
+      this.loop(attempt, onEnd, { ...options, onStart });
     }
   }
 
@@ -127,7 +139,7 @@ export class ProbeRunner {
     return histories;
   }
 
-  private add(description: Omit<Series, "samples">): (sample: Sample) => void {
+  private add(description: Omit<Series, "samples">, reportsChanges = true): (sample: Sample) => void {
     const { name } = description;
     const samples: Sample[] = [];
     this.series.push({ ...description, samples });
@@ -135,6 +147,7 @@ export class ProbeRunner {
       const before = samples.findLast(({ start_ms }) => start_ms <= sample.start_ms) ?? samples.at(-1);
       if (sample.error && samples.at(-2)?.error) delete samples.at(-1)?.output;
       samples.push(sample);
+      if (!reportsChanges) return;
       if (sample.error && !before?.error) this.deps.onChange(`${name}: ${sample.error}`, sample.end_ms);
       if (!sample.error && before?.error) this.deps.onChange(`${name}: works again`, sample.end_ms);
     };

@@ -1,6 +1,6 @@
 import { type Random, seededRandom } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
-import { type Evaluation, evaluateRun, overall } from "../measure/verdict.ts";
+import { correctnessFailures, type Evaluation, evaluateRun, overall } from "../measure/verdict.ts";
 import { ReorderBuffer } from "./reorder-buffer.ts";
 import { type Run, type RunDeps, runOnce } from "./run-once.ts";
 
@@ -36,5 +36,7 @@ export async function runAll(experiment: Experiment, deps: RunAllDeps): Promise<
     const progress = (text: string, at_ms: number) => lines.add(text, at_ms);
     runs.push(await runOnce(experiment, seed, { ...deps, random: seededRandom(seed), progress }).finally(() => lines.flush()));
   }
-  return { experiment, runs, failoverShortcuts, ...overall(runs.map((run) => evaluateRun(run, spec.expect))) };
+  const evaluations = runs.map((run) => evaluateRun(run, spec.expect));
+  const isIncorrect = runs.some((run) => correctnessFailures(run).length > 0);
+  return { experiment, runs, failoverShortcuts, ...overall(evaluations, isIncorrect) };
 }

@@ -13,6 +13,8 @@ import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
 import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-observer.ts";
+import type { WorkloadHost } from "../workloads/client-pods.ts";
+import { Workloads } from "../workloads/workloads.ts";
 import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
 import { LeasedFault } from "./leased-fault.ts";
@@ -27,6 +29,7 @@ export interface RunDeps {
   api: ApiClient;
   control: Control;
   requests: RequestDeps;
+  workloadHost: WorkloadHost;
   /** Measures the host's CPU load. */
   cpuStats: CpuStats;
   /** Reports progress to the user. `at_ms` is on the monotonic clock. */
@@ -82,6 +85,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     const roles = await roleTracker.resolve(names, signal);
     return { ...(await readContext(deps, "default", watchedObjects(view))), roles };
   };
+  const workloads = new Workloads({ ...deps, progress }, experiment, () => view.pods.lister.list());
   const { series } = probeRunner;
   const backoffOverrides: LeasedFault[] = [];
   const findings: Finding[] = [];
@@ -95,6 +99,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     if (spec.restartBackOff === "none") backoffOverrides.push(...(await suspendBackOff(control, clock, owner)));
     await waitForComponents(control, clock, progress, signal);
     await Promise.all([probeRunner.start(experiment), view.start(runFinished.signal)]);
+    await workloads.start((workload, attempts) => probeRunner.runClients("workload", workload, attempts));
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
     trackingRoles = roleTracker.run(runFinished.signal);
@@ -104,7 +109,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     const workflowFinished = new AbortController();
     const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
-    const onInjection = (injection: Injection) => observeInjection(injection, observer, load);
+    const onInjection = async (injection: Injection) => workloads.observe(injection, await observeInjection(injection, observer, load));
     const steps = { clock, control, requests: deps.requests, context, onInjection, progress, report, signal: flow, owner };
     const result = await runWorkflow(spec.faults, steps).finally(() => workflowFinished.abort());
     proofs = result.proofs;
@@ -131,6 +136,9 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     oldest_ms: probeRunner.maxStaleness(injected_ms ?? end_ms),
     ...(await observer.results()),
   };
+  const checked = await workloads.finish(observations.injected_ms, recovery);
+  if (checked.isInterrupted) aborted = INTERRUPTED;
+  findings.unshift(...checked.findings);
   const histories = await probeRunner.check();
   findings.push(...brokenContinuous(series, observations.injected_ms));
   const lostWrites = await probeRunner.lostWrites().catch((error) => {
@@ -142,13 +150,15 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   await trackingRoles;
   const roles = roleTracker.histories();
   events.sort((a, b) => a.at_ms - b.at_ms);
-  const metrics = injected_ms === undefined ? {} : measure(observations);
+  const metrics = injected_ms === undefined ? {} : { ...measure(observations), ...checked.metrics };
   const { waited_ms } = observations;
-  const results = { metrics, waited_ms, proofs, lostWrites, findings, stuck: recovery?.stuck ?? [], histories };
+  const results = { metrics, waited_ms, proofs, lostWrites, findings, stuck: recovery?.stuck ?? [], histories, workloads: checked.results };
   return { seed, ...results, aborted, load: load.summary(), observations, events, roles };
 }
 
 interface Recovery {
+  /** Whether all probes, loads and workloads work again. */
+  isSteady: boolean;
   findings: Finding[];
   stuck: string[];
 }
@@ -176,7 +186,11 @@ async function awaitRecovery(
   if (problems.length > 0) progress(`not recovered after ${limit}: ${problems.join("; ")}`);
   const first_ms = observer.injected_ms ?? ended_ms;
   const unobserved = wasSustained ? unobservedDuring(series, first_ms, ended_ms) : [];
-  return { findings: [...unrecovered, ...recoveredLate(series, first_ms, limit_ms), ...unobserved], stuck };
+  return {
+    isSteady: unrecovered.length === 0,
+    findings: [...unrecovered, ...recoveredLate(series, first_ms, limit_ms), ...unobserved],
+    stuck,
+  };
 }
 
 const trackRoles = (roles: readonly Role[], view: ClusterView, { clock, api, control }: RunDeps, progress: RunDeps["progress"]) =>

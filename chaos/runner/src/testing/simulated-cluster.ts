@@ -8,6 +8,7 @@ import { readExperiment } from "../experiment/read.ts";
 import type { Control } from "../run/control.ts";
 import { type Outcome, runAll } from "../run/run-all.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
+import { SimulatedDatabase } from "./simulated-database.ts";
 
 const NAMESPACE = "default";
 const STEP_MS = 1000;
@@ -16,6 +17,7 @@ const RUN_MS_MAX = 600_000;
 export class SimulatedCluster {
   readonly clock = new FakeClock();
   readonly api = new FakeApiClient(this.clock);
+  readonly database = new SimulatedDatabase(this.clock, this.api);
   readonly interrupt = new AbortController();
   /** Whether a fault has begun, and whether it still lasts. */
   state: "untouched" | "faulty" | "healed" = "untouched";
@@ -30,6 +32,8 @@ export class SimulatedCluster {
   /** The result of a command in a pod. */
   exec: (pod: string) => ExecInPodReply = () => ({ exitCode: 0, output: "" });
   etcdLeader = "cp1";
+  /** The number of processes that compete for the host's only core. */
+  runnable = 0;
   /** How often a sustained fault has had an effect. */
   faultEffects = 1;
   /** Whether flotillad has lost the fault, as after a restart. */
@@ -41,7 +45,9 @@ export class SimulatedCluster {
     this.api.react("delete", Pods.resource, ({ name }) => {
       if (name!.startsWith("web-")) this.transition("healed");
     });
-    this.api.react("create", Pods.resource, ({ name }) => this.later(1000, () => this.finishTask(name!)));
+    this.api.react("create", Pods.resource, ({ name = "" }) =>
+      this.later(1000, () => (name.startsWith("flotilla-") ? this.database.startPod(name) : this.finishTask(name))),
+    );
     this.seed(ConfigMaps, { metadata: { name: "kube-root-ca.crt", namespace: NAMESPACE } });
   }
 
@@ -78,7 +84,8 @@ export class SimulatedCluster {
       api,
       control: this.control(),
       requests: this.requests(),
-      cpuStats: { cores: 1, runnable: () => 0 },
+      workloadHost: this.database.host(),
+      cpuStats: { cores: 1, runnable: () => this.runnable },
       print: () => {},
       signal: this.interrupt.signal,
     });

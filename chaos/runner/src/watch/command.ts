@@ -3,6 +3,17 @@ import { hasErrorCode } from "@flotilla/base";
 import type { Attempt } from "./attempt.ts";
 import { CheckError, OUTPUT_LENGTH_MAX, withLastLine } from "./output.ts";
 
+/** A command has exited by itself, with a code other than 0. */
+export class ExitError extends CheckError {
+  override name = "ExitError";
+  readonly exitCode: number;
+
+  constructor(exitCode: number, output: string) {
+    super(withLastLine(`exit code ${exitCode}`, output), output);
+    this.exitCode = exitCode;
+  }
+}
+
 /** Runs a command, which must exit with 0. A failure includes the tail of its stdout and stderr. */
 export function commandAttempt([command, ...args]: readonly string[], env: Record<string, string>): Attempt {
   return (signal) =>
@@ -34,7 +45,7 @@ export function commandAttempt([command, ...args]: readonly string[], env: Recor
       child.once("close", (code, signalName) => {
         signal.removeEventListener("abort", kill);
         if (code === 0) resolve();
-        else reject(new CheckError(withLastLine(code === null ? `killed by ${signalName}` : `exit code ${code}`, output), output));
+        else reject(code === null ? new CheckError(withLastLine(`killed by ${signalName}`, output), output) : new ExitError(code, output));
       });
     });
 }

@@ -16,6 +16,11 @@ export class CheckError extends Error {
   }
 }
 
+/** An operation of a workload hasn't succeeded. Its message has the reason even after a timeout, because it is never canceled. */
+export class OperationError extends CheckError {
+  override name = "OperationError";
+}
+
 /** Returns the tail of a check's output, without control characters, which could garble a terminal and are invalid in XML. */
 export function boundedOutput(text: string): string {
   const tail = stripVTControlCharacters(text.slice(-OUTPUT_LENGTH_MAX))

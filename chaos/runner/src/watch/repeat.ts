@@ -1,7 +1,7 @@
 import { type Clock, errorMessage, sleep } from "@flotilla/base";
 import type { Sample } from "../measure/samples.ts";
 import type { Attempt } from "./attempt.ts";
-import { CheckError } from "./output.ts";
+import { CheckError, OperationError } from "./output.ts";
 
 export interface RepeatOptions {
   period_ms: number;
@@ -54,7 +54,7 @@ export async function tryOnce(
     await attempt(limit.signal);
     return { error: limit.signal.aborted ? timedOut : undefined };
   } catch (error) {
-    const reason = limit.signal.aborted ? timedOut : errorMessage(error) || String(error);
+    const reason = limit.signal.aborted && !(error instanceof OperationError) ? timedOut : errorMessage(error) || String(error);
     return error instanceof CheckError && error.output ? { error: reason, output: error.output } : { error: reason };
   } finally {
     timer.cancel();

@@ -15,7 +15,7 @@ export const componentImage = (component: string, { etcd }: Pick<ClusterSpec, "e
 export const ADDON_COMPONENTS = ["kube-proxy", "kube-dns", "ingress", "overlay"];
 const CONTROL_PLANE = ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager"];
 const CLOUD = ["cloud-controller-manager", "cloud-disk", "cluster-autoscaler"];
-const COMPONENTS = [...CONTROL_PLANE, ...ADDON_COMPONENTS, ...CLOUD, "federation"];
+const COMPONENTS = [...CONTROL_PLANE, ...ADDON_COMPONENTS, ...CLOUD, "federation", "workload"];
 
 /**
  * Registers a process runtime image for each component. Its root is the node's own file system, and its entrypoint is the component's

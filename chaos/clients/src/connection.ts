@@ -1,0 +1,63 @@
+import type { Invocation, ModelName, Value } from "@flotilla/checkers";
+
+export interface Result {
+  /** What a `read` or `dequeue` has returned. */
+  value?: Value;
+  /** Whether a compare-and-swap has found another value. */
+  isMismatch?: boolean;
+  node?: string | undefined;
+  term?: string | undefined;
+}
+
+/** A connection to the system under test. It is closed after the first error. */
+export interface Connection {
+  /** @throws RejectedError if the operation certainly had no effect. After any other error, its outcome is unknown */
+  execute(invocation: Invocation): Promise<Result>;
+}
+
+export interface ConnectContext {
+  model: ModelName;
+  /** The client's number, from 0. */
+  client: number;
+  /** Whether writes must report their term. */
+  singlePrimary: boolean;
+  /** The operation for which the connection is opened. */
+  first: Invocation;
+  /** Aborts when the connection must be closed, which may be before it has been established. */
+  signal: AbortSignal;
+}
+
+/** Connects, and creates the tables or streams that the operations need. */
+export type Connect<Config> = (config: Config, context: ConnectContext) => Promise<Connection>;
+
+/** The server has refused an operation, which therefore had no effect. */
+export class RejectedError extends Error {
+  override name = "RejectedError";
+}
+
+export interface TlsFields {
+  ca?: string;
+  cert?: string;
+  key?: string;
+  insecureSkipVerify?: boolean;
+}
+
+export const tlsOptions = ({ insecureSkipVerify, ...pem }: TlsFields) => ({ ...pem, rejectUnauthorized: !insecureSkipVerify });
+
+/** No client writes this, so corrupt data is reported as an unexpected value. */
+const GARBAGE = -1;
+
+/** Converts a stored value, which may be a number or its decimal digits. */
+export const toInteger = (stored: unknown): number => (/^\d{1,15}$/.test(String(stored)) ? Number(stored) : GARBAGE);
+export const toIntegerOrNull = (stored: unknown): number | null => (stored === null || stored === undefined ? null : toInteger(stored));
+
+/** The value that an operation writes and, for a compare-and-swap, the one that it expects. */
+export function operandsOf({ value }: Invocation): { written: string; expected: string } {
+  return Array.isArray(value) ? { written: String(value[1]), expected: String(value[0]) } : { written: String(value), expected: "" };
+}
+
+/** Calls `close` when the signal aborts, or at once if it has. */
+export function closeOn(signal: AbortSignal, close: () => void): void {
+  if (signal.aborted) close();
+  else signal.addEventListener("abort", close, { once: true });
+}

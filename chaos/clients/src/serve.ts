@@ -1,0 +1,41 @@
+import { type Clock, errorMessage, raceTimeout } from "@flotilla/base";
+import type { Invocation, Outcome } from "@flotilla/checkers";
+import { type Connection, RejectedError } from "./connection.ts";
+
+/** A final read returns all data. The runner waits ten seconds longer than the workload's timeout. */
+const FINAL_READ_EXTRA_MS = 7000;
+
+export interface ServeDeps {
+  clock: Clock;
+  timeout_ms: number;
+  connect: (first: Invocation, signal: AbortSignal) => Promise<Connection>;
+  print: (line: string) => void;
+}
+
+/** Performs the invocations one after another, and prints their completions. After an error, it reconnects for the next one. */
+export async function serve(lines: AsyncIterable<string>, { clock, timeout_ms, connect, print }: ServeDeps): Promise<void> {
+  let connection: Connection | undefined;
+  let lifetime = new AbortController();
+  for await (const line of lines) {
+    const { index, ...invocation }: Invocation & { index: number } = JSON.parse(line);
+    const complete = (type: Outcome, fields: object) => print(JSON.stringify({ type, index, ...fields }));
+    const limit_ms = timeout_ms + (invocation.final ? FINAL_READ_EXTRA_MS : 0);
+    const deadline_ms = clock.monotonic() + limit_ms;
+    const inTime = <T>(promise: Promise<T>, what: string) =>
+      raceTimeout(clock, deadline_ms - clock.monotonic(), promise, () => {
+        throw new Error(`no ${what} within ${limit_ms} ms`);
+      });
+    try {
+      connection ??= await inTime(connect(invocation, lifetime.signal), "connection");
+      const { isMismatch, ...result } = await inTime(connection.execute(invocation), "response");
+      complete(isMismatch ? "fail" : "ok", result);
+    } catch (error) {
+      const hadNoEffect = !connection || invocation.f === "read" || error instanceof RejectedError;
+      complete(hadNoEffect ? "fail" : "info", { error: errorMessage(error) || String(error) });
+      lifetime.abort();
+      lifetime = new AbortController();
+      connection = undefined;
+    }
+  }
+  lifetime.abort();
+}

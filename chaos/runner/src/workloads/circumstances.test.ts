@@ -1,0 +1,40 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Anomaly } from "@flotilla/checkers";
+import { NetworkFault } from "@flotilla/rpc/control";
+import { type Injection, NOTHING_HIT } from "../kinds/fault-kind.ts";
+import { circumstances, clauseOf } from "./circumstances.ts";
+
+const kill = (pod: string): Injection => ({
+  id: `db/${pod}`,
+  what: `pod db/${pod}`,
+  hits: NOTHING_HIT,
+  kind: "once",
+  run: async () => ({ message: "", atMs: 0 }),
+});
+const partition: Injection = {
+  id: "db/a",
+  what: "network between a and b, c",
+  peers: ["db/a", "db/b", "db/c"],
+  hits: NOTHING_HIT,
+  kind: "sustained",
+  fault: { kind: { $case: "network", value: NetworkFault.create({ lossPermille: 1000 }) } },
+};
+const faults = [
+  { ...clauseOf(partition), from_ms: 10_000, to_ms: 20_000 },
+  { ...clauseOf(kill("b")), from_ms: 40_000, to_ms: 40_000 },
+  { ...clauseOf(kill("c")), from_ms: 40_010, to_ms: 40_010 },
+];
+
+const at = (kind: Anomaly["kind"], from_ms: number, to_ms: number) =>
+  circumstances({ kind, summary: "", operations: [], period: { from_ms, to_ms } }, faults);
+
+test("an anomaly is attributed to the faults that are closest to it", () => {
+  assert.equal(at("lost", 10_000, 25_000), " while a was partitioned from b and c");
+  assert.equal(at("lost", 35_000, 39_990), " when b and c were killed");
+  assert.equal(at("lost", 0, 50_000), " while a was partitioned from b and c, and when b and c were killed");
+});
+
+test("a fault doesn't explain the reads before it", () => {
+  assert.equal(at("stale", 0, 5000), "");
+});

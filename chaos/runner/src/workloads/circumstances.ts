@@ -1,0 +1,64 @@
+// Says which faults an anomaly coincides with, for the headline of a report.
+import { afterLast, groupBy } from "@flotilla/base";
+import type { Anomaly, Period } from "@flotilla/checkers";
+import { ProcessFault_State } from "@flotilla/rpc/control";
+import type { Injection } from "../kinds/fault-kind.ts";
+
+/** Faults that are about as close to an anomaly as the closest are named too, since the targets of one step are hit one by one. */
+const SIMULTANEOUS_MS = 1000;
+const CLAUSES_MAX = 2;
+const ALL_PACKETS_PERMILLE = 1000;
+
+/** The parts of a clause such as "while redis-0 was partitioned from redis-1". */
+export interface FaultClause {
+  conjunction: "while" | "when";
+  subject: string;
+  /** For a subject in the singular. */
+  predicate: string;
+}
+
+export type FaultPeriod = FaultClause & Period;
+
+const enumerate = (names: readonly string[]): string => [names.slice(0, -1).join(", "), names.at(-1)].filter(Boolean).join(" and ");
+const withoutNamespace = (id: string): string => afterLast(id, "/");
+
+export function clauseOf(injection: Injection): FaultClause {
+  const { id, what, peers = [], hits } = injection;
+  const name = withoutNamespace(id);
+  // The id of a fault on a node's process is the node.
+  const target = id.includes("/") ? name : what;
+  if (injection.kind === "once") return { conjunction: "when", subject: target, predicate: "was killed" };
+  const during = (subject: string, predicate: string): FaultClause => ({ conjunction: "while", subject, predicate });
+  const { kind } = injection.fault;
+  if (kind?.$case === "network") {
+    if (kind.value.lossPermille !== ALL_PACKETS_PERMILLE) return during(name, "had a degraded network");
+    // A shape is one injection for all its members, which only `what` describes.
+    const isShape =
+      !what.startsWith("network of ") && !what.startsWith(`network between ${name} and `) && !what.startsWith(`network between ${id} and `);
+    if (isShape) return during("the network", what.replace(/^network/, "was partitioned"));
+    const others = peers
+      .filter((peer) => peer !== id)
+      .map(withoutNamespace)
+      .sort();
+    return during(name, others.length > 0 ? `was partitioned from ${enumerate(others)}` : "was partitioned");
+  }
+  if (kind?.$case === "power") return { conjunction: "when", subject: enumerate(kind.value.nodes), predicate: "lost power" };
+  if (kind?.$case !== "process" && kind?.$case !== "container") return during(`the fault on the ${what}`, "lasted");
+  if (kind.value.state === ProcessFault_State.PAUSED) return during(target, "was paused");
+  return hits.nodes.length > 0 ? { conjunction: "when", subject: name, predicate: "lost power" } : during(target, "was down");
+}
+
+/** Returns what to append to an anomaly's summary, such as " when worker1 and worker2 lost power", or "" if no fault explains it. */
+export function circumstances({ kind, period }: Anomaly, faults: readonly FaultPeriod[]): string {
+  // A fault can destroy what was written before it, but can't affect earlier reads.
+  const candidates = faults.filter(({ from_ms }) => !period || kind === "lost" || from_ms <= period.to_ms);
+  const distance = ({ from_ms, to_ms }: Period) => (period ? Math.max(0, from_ms - period.to_ms, period.from_ms - to_ms) : 0);
+  const closest_ms = candidates.reduce((closest, fault) => Math.min(closest, distance(fault)), Infinity);
+  const nearby = candidates.filter((fault) => distance(fault) <= closest_ms + SIMULTANEOUS_MS);
+  const clauses = [...groupBy(nearby, ({ predicate }) => predicate)].map(([predicate, group]) => {
+    const subjects = [...new Set(group.map(({ subject }) => subject))];
+    return `${group[0]?.conjunction} ${enumerate(subjects)} ${subjects.length > 1 ? predicate.replace(/^was /, "were ") : predicate}`;
+  });
+  if (clauses.length === 0) return "";
+  return clauses.length > CLAUSES_MAX ? ` during ${nearby.length} faults` : ` ${clauses.join(", and ")}`;
+}

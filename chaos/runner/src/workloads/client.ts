@@ -1,0 +1,159 @@
+// One client of a workload: a process in a pod, which performs one operation at a time.
+//
+// The history is kept by the runner, on the runner's clock, so nothing that happens to a client's node can lose a record. Invariants:
+// 1. An operation's start is taken before it is sent, and its end after the completion has arrived. So the recorded period contains the
+//    real one, and latency on the way can hide an anomaly, but never create one.
+// 2. Every operation that was sent is recorded. Without a valid completion it is `info`, and the process is never used again.
+import { type Clock, errorMessage, Queue, raceTimeout, sleep } from "@flotilla/base";
+import type { ClientOperation, Invocation, ModelName } from "@flotilla/checkers";
+import { OperationError, OUTPUT_LENGTH_MAX, withLastLine } from "../watch/output.ts";
+import { type Completion, completionFields, invocationLine, ProtocolError, parseCompletion } from "./protocol.ts";
+
+/** An operation may take this much longer than its timeout before the process is replaced. */
+const GRACE_MS = 10_000;
+/** The additional time for the first process to start. Its successors get twice as long as it has needed, up to this. */
+const STARTUP_MS_MAX = 45_000;
+const RESTART_DELAY_MS = 1000;
+/** Enough for a set with a million elements. */
+const LINE_LENGTH_MAX = 16 * 1024 * 1024;
+
+export interface ProcessOutput {
+  stdout(text: string): void;
+  stderr(text: string): void;
+  /** The process has exited, or the connection to it has broken. */
+  closed(reason: string): void;
+}
+
+export interface ClientProcess {
+  write(text: string): void;
+  /** Hangs up. The process may keep running. */
+  close(): void;
+}
+
+export interface ClientOptions {
+  name: string;
+  model: ModelName;
+  timeout_ms: number;
+  /** @throws Error if no process could be started */
+  spawn: (output: ProcessOutput) => Promise<ClientProcess>;
+  record: (operation: ClientOperation) => void;
+  onProtocolError: (error: ProtocolError) => void;
+}
+
+type ProcessEvent = { kind: "completion"; fields: Record<string, unknown> } | { kind: "closed"; reason: string };
+
+interface Session {
+  process: ClientProcess;
+  events: Queue<ProcessEvent>;
+}
+
+export class WorkloadClient {
+  private readonly clock: Clock;
+  private readonly options: ClientOptions;
+  private readonly closed = new AbortController();
+  private session: Session | undefined;
+  private index = 0;
+  private restartAt_ms = 0;
+  private startup_ms: number | undefined;
+  /** The tail of what the current or last process has printed besides completions. */
+  private log = "";
+
+  constructor(clock: Clock, options: ClientOptions) {
+    this.clock = clock;
+    this.options = options;
+  }
+
+  /**
+   * Performs and records an operation. Only one may be in progress.
+   * @throws OperationError unless it has succeeded, or is a compare-and-swap that has found another value
+   */
+  async perform(invocation: Invocation): Promise<ClientOperation> {
+    const { clock, options } = this;
+    const isStarting = !this.session;
+    const session = this.session ?? (await this.start());
+    const invoked_ms = clock.monotonic();
+    session.process.write(invocationLine(++this.index, invocation));
+    const limit_ms = options.timeout_ms + GRACE_MS + (isStarting ? (this.startup_ms ?? STARTUP_MS_MAX) : 0);
+    const completion = await this.completionOf(invocation, session, limit_ms);
+    if (this.session) this.startup_ms ??= Math.min(STARTUP_MS_MAX, Math.ceil(2 * (clock.monotonic() - invoked_ms)));
+    const operation = { client: options.name, ...invocation, ...completion, invoked_ms, completed_ms: clock.monotonic() };
+    options.record(operation);
+    const { type, f, error } = operation;
+    if (type === "ok" || (type === "fail" && f === "cas" && error === undefined)) return operation;
+    throw new OperationError(`${f} ${type === "fail" ? "failed" : "has an unknown outcome"}${error ? `: ${error}` : ""}`, this.log);
+  }
+
+  /** Drops the process. The next operation starts another one. */
+  hangUp(): void {
+    this.session?.process.close();
+    this.session?.events.end();
+    this.session = undefined;
+  }
+
+  /** Abandons the operation in progress, and refuses further ones. */
+  close(): void {
+    this.closed.abort();
+    this.hangUp();
+  }
+
+  private async start(): Promise<Session> {
+    const { signal } = this.closed;
+    await sleep(this.clock, Math.max(0, this.restartAt_ms - this.clock.monotonic()), signal);
+    signal.throwIfAborted();
+    const events = new Queue<ProcessEvent>();
+    this.log = "";
+    try {
+      const session = { events, process: await this.options.spawn(this.outputInto(events)) };
+      this.session = session;
+      if (signal.aborted) this.hangUp();
+      signal.throwIfAborted();
+      return session;
+    } catch (error) {
+      this.restartAt_ms = this.clock.monotonic() + RESTART_DELAY_MS;
+      throw new Error(`${this.options.name} can't be started: ${errorMessage(error)}`, { cause: error });
+    }
+  }
+
+  private outputInto(events: Queue<ProcessEvent>): ProcessOutput {
+    let partial = "";
+    const log = (text: string) => {
+      this.log = (this.log + text).slice(-OUTPUT_LENGTH_MAX);
+    };
+    const closed = (reason: string) => {
+      events.push({ kind: "closed", reason });
+      events.end();
+    };
+    const stdout = (text: string) => {
+      if (partial.length > LINE_LENGTH_MAX) return closed(`it printed a line of more than ${LINE_LENGTH_MAX} characters`);
+      const [first = "", ...others] = text.split("\n");
+      partial += first;
+      for (const next of others) {
+        const fields = completionFields(partial);
+        if (fields) events.push({ kind: "completion", fields });
+        else log(`${partial}\n`);
+        partial = next;
+      }
+    };
+    return { stdout, stderr: log, closed };
+  }
+
+  private async completionOf(invocation: Invocation, { events }: Session, limit_ms: number): Promise<Completion> {
+    const { model, onProtocolError } = this.options;
+    const abandon = (error: string): Completion => {
+      this.hangUp();
+      this.restartAt_ms = this.clock.monotonic() + RESTART_DELAY_MS;
+      return { type: "info", value: invocation.value, error };
+    };
+    const next = await raceTimeout(this.clock, limit_ms, events.next());
+    if (!next) return abandon(withLastLine(`the client printed no completion within ${limit_ms} ms`, this.log));
+    if (next.done) return abandon("the client was stopped");
+    if (next.value.kind === "closed") return abandon(withLastLine(`the client is gone (${next.value.reason})`, this.log));
+    try {
+      return parseCompletion(next.value.fields, this.index, invocation, model);
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      onProtocolError(error);
+      return abandon(error.message);
+    }
+  }
+}

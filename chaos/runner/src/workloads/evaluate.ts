@@ -1,0 +1,75 @@
+// Turns the histories of a run's workloads into findings and figures. Everything here is pure.
+import { type Anomaly, checkWorkload, type History, type ModelName, type WorkloadVerdict } from "@flotilla/checkers";
+import type { Expectations } from "../experiment/types.ts";
+import { durationToMs } from "../kinds/duration.ts";
+import type { Metrics } from "../measure/metrics.ts";
+import type { Finding } from "../measure/verdict.ts";
+import { circumstances, type FaultPeriod } from "./circumstances.ts";
+import type { Workload } from "./workload.ts";
+
+/** What a workload's clients have observed. Times are in milliseconds since the first fault. */
+export interface WorkloadResult extends WorkloadVerdict {
+  name: string;
+  model: ModelName;
+  history: History;
+  /** Whether writes were lost, but within the limit for `dataLoss`. That anomaly is not in `anomalies`. */
+  toleratedLoss?: string;
+}
+
+export interface EvaluationContext {
+  expect: Expectations;
+  injected_ms: number;
+  faults: readonly FaultPeriod[];
+  /** Translates what a client calls a server, such as an IP address, into the name of its pod. */
+  podName: (node: string) => string;
+}
+
+type Recorded = Pick<Workload, "spec" | "history" | "protocolError" | "finalReadError">;
+
+export function evaluateWorkload(
+  { spec, history: recorded, protocolError, finalReadError }: Recorded,
+  context: EvaluationContext,
+): WorkloadResult {
+  const { expect, injected_ms, podName } = context;
+  const history = recorded.map((operation) => ({
+    ...operation,
+    invoked_ms: operation.invoked_ms - injected_ms,
+    completed_ms: operation.completed_ms - injected_ms,
+    ...(operation.node !== undefined && { node: podName(operation.node) }),
+  }));
+  const verdict = checkWorkload(history, spec, 0);
+  const result = { name: spec.name, model: spec.model, history };
+  if (protocolError) {
+    const { writes, downtime_ms } = verdict;
+    return { ...result, writes, downtime_ms, anomalies: [], unproven: [`its client violated the protocol: ${protocolError}`] };
+  }
+  const faults = context.faults.map((fault) => ({ ...fault, from_ms: fault.from_ms - injected_ms, to_ms: fault.to_ms - injected_ms }));
+  const anomalies = verdict.anomalies.map((anomaly) => ({ ...anomaly, summary: `${anomaly.summary}${circumstances(anomaly, faults)}` }));
+  const isTolerated = ({ kind, period }: Anomaly) =>
+    kind === "lost" && period !== undefined && period.to_ms - period.from_ms < durationToMs(expect.dataLoss ?? "0s");
+  const toleratedLoss = anomalies.find(isTolerated)?.summary;
+  return {
+    ...result,
+    ...verdict,
+    anomalies: anomalies.filter((anomaly) => !isTolerated(anomaly)),
+    unproven: [...verdict.unproven, ...(finalReadError ? [`the last attempt: ${finalReadError}`] : [])],
+    ...(toleratedLoss && { toleratedLoss }),
+  };
+}
+
+export const workloadFindings = (results: readonly WorkloadResult[]): Finding[] =>
+  results.flatMap(({ name, anomalies, unproven }) => [
+    ...anomalies.map(({ summary }): Finding => ({ kind: "wrong", reason: results.length > 1 ? `${name}: ${summary}` : summary })),
+    ...unproven.map((reason): Finding => ({ kind: "unproven", reason: `workload ${name}: ${reason}` })),
+  ]);
+
+/** The worst downtime and window of lost data. The window is unknown if the data wasn't read back, or if the lost writes can't be named. */
+export function workloadMetrics(results: readonly WorkloadResult[]): Pick<Metrics, "downtime" | "dataLoss"> {
+  if (results.length === 0) return {};
+  const downtime = Math.max(...results.map(({ downtime_ms }) => downtime_ms));
+  const windows_ms = results.flatMap(({ lostWindow }) => (lostWindow ? [lostWindow.to_ms - lostWindow.from_ms] : []));
+  if (windows_ms.length > 0) return { downtime, dataLoss: Math.max(...windows_ms) };
+  const mayHaveLost = ({ unproven, anomalies }: WorkloadResult) =>
+    unproven.length > 0 || anomalies.some(({ kind }) => ["lost", "stale", "not-linearizable"].includes(kind));
+  return results.some(mayHaveLost) ? { downtime } : { downtime, dataLoss: 0 };
+}

@@ -1,0 +1,103 @@
+// What a workload's clients run in. Each has a pod that only sleeps. Its processes are started in there and replaced without changing the
+// pod's IP address, with which they would escape a partition.
+import { basename, dirname } from "node:path";
+import type { Pod } from "@flotilla/api";
+import { DNS_DOMAIN, type Install, installDirsOf, nodeCommand, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
+import { durationToMs } from "../kinds/duration.ts";
+import { EXPERIMENT_LABEL } from "../watch/loads.ts";
+import { BUILT_IN_CLIENTS, type WorkloadSpec } from "./types.ts";
+
+export const WORKLOAD_LABEL = "flotilla.dev/workload";
+export const CONTAINER = "client";
+const FILES_DIRECTORY = "/workload";
+const FOREVER_SECONDS = 2 ** 31 - 1;
+
+/** Without an image, a pod has its node's file system, which is only allowed in kube-system. */
+export const podNamespace = ({ image, namespace }: WorkloadSpec): string => (image ? namespace : "kube-system");
+
+export const ownerLabels = (experiment: string, { name }: WorkloadSpec): Record<string, string> => ({
+  [EXPERIMENT_LABEL]: experiment,
+  [WORKLOAD_LABEL]: name,
+});
+
+/** The keys in the workload's Secret, which has the values of its variables and the contents of its files. */
+export const envKey = (index: number): string => `env-${index}`;
+export const fileKey = (index: number): string => `file-${index}`;
+
+export interface PodContext {
+  experiment: string;
+  /** The name of the Secret, and the prefix of the pods' names. */
+  name: string;
+  install: Install;
+  clusterDns: string;
+}
+
+/** @param client counts from 0 */
+export function clientPod(workload: WorkloadSpec, client: number, context: PodContext): Pod {
+  const { image, nodes = [], files = [] } = workload;
+  const { name, install } = context;
+  const labels = ownerLabels(context.experiment, workload);
+  const nodeName = nodes[client % nodes.length];
+  const hostDirs = image ? [] : installDirsOf(install).map((path, i) => ({ name: `host-${i}`, path }));
+  const items = files.map((file, i) => ({ key: fileKey(i), path: basename(file) }));
+  const hasFiles = files.length > 0;
+  const container = {
+    name: CONTAINER,
+    image: image ?? WORKLOAD_IMAGE,
+    command: ["sleep", String(FOREVER_SECONDS)],
+    ...(hasFiles && { workingDir: FILES_DIRECTORY }),
+    env: [
+      { name: "FLOTILLA_CLIENT", value: String(client) },
+      ...(image ? [] : [{ name: "PATH", value: `${dirname(install.node)}:${install.path}` }]),
+      ...workload.env.map((variable, i) => ({ name: variable.name, valueFrom: { secretKeyRef: { name, key: envKey(i) } } })),
+    ],
+    volumeMounts: [
+      ...hostDirs.map((dir) => ({ name: dir.name, mountPath: dir.path, readOnly: true })),
+      ...(hasFiles ? [{ name: "files", mountPath: FILES_DIRECTORY }] : []),
+    ],
+  };
+  return {
+    metadata: { name: `${name}-${client}`, namespace: podNamespace(workload), labels: { ...workload.labels, ...labels } },
+    spec: {
+      containers: [container],
+      volumes: [
+        ...hostDirs.map((dir) => ({ name: dir.name, hostPath: { path: dir.path, type: "Directory" as const } })),
+        ...(hasFiles ? [{ name: "files", secret: { secretName: name, items, defaultMode: 0o555 } }] : []),
+      ],
+      ...(nodeName && { nodeName }),
+      ...(!image && onNodeFileSystem(workload.namespace, context.clusterDns)),
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      terminationGracePeriodSeconds: 1,
+      // A client stays on a node that is cut off.
+      tolerations: [{ operator: "Exists", effect: "NoExecute" }],
+      topologySpreadConstraints: [
+        { maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: labels } },
+      ],
+    },
+  };
+}
+
+/** Such a pod is in kube-system, but resolves names as if it were in the application's namespace. */
+function onNodeFileSystem(namespace: string, clusterDns: string): Partial<NonNullable<Pod["spec"]>> {
+  const searches = [`${namespace}.svc.${DNS_DOMAIN}`, `svc.${DNS_DOMAIN}`, DNS_DOMAIN];
+  const dnsConfig = { nameservers: [clusterDns], searches, options: [{ name: "ndots", value: "5" }] };
+  return { runtimeClassName: "process", dnsPolicy: "None", dnsConfig };
+}
+
+/** The command that starts a client's process, for its node's shell. @throws Error if the pod isn't running */
+export function execCommand(workload: WorkloadSpec, pod: Pod, install: Install): string[] {
+  const [status] = pod.status?.containerStatuses ?? [];
+  const id = status?.state?.running && status.containerID?.replace(/^.*:\/\//, "");
+  if (!id) throw new Error(`the pod ${pod.metadata.name} isn't running`);
+  // With containerd, the process runtime isn't crictl's default.
+  const endpoint = workload.image ? [] : ["--runtime-endpoint", "unix:///run/cri.sock"];
+  return ["crictl", ...endpoint, "exec", "-i", id, ...(workload.command ?? builtInCommand(workload, install))];
+}
+
+function builtInCommand(workload: WorkloadSpec, install: Install): string[] {
+  const client = BUILT_IN_CLIENTS.find((name) => name in workload);
+  const { model, singlePrimary = false } = workload;
+  const settings = { client, config: client && workload[client], model, singlePrimary, timeout_ms: durationToMs(workload.timeout) };
+  return [...nodeCommand(install, "workload"), JSON.stringify(settings)];
+}

@@ -1,0 +1,59 @@
+// The workload protocol: the runner writes each invocation to a client's stdin as one line of JSON, and the client prints one line with
+// the outcome. docs/guides/workloads.md specifies it.
+import type { ClientOperation, Invocation, ModelName, Value } from "@flotilla/checkers";
+import { boundedOutput } from "../watch/output.ts";
+
+const TEXT_LENGTH_MAX = 200;
+
+export type Completion = Pick<ClientOperation, "type" | "value" | "error" | "node" | "term">;
+
+/** A client has printed a completion that makes no sense. */
+export class ProtocolError extends Error {
+  override name = "ProtocolError";
+}
+
+/** The fields are always in this order and without spaces, so that a shell script can take them apart. */
+export const invocationLine = (index: number, { f, key, final, value }: Invocation): string =>
+  `${JSON.stringify({ type: "invoke", index, f, key, final, value })}\n`;
+
+/** Returns the fields of a completion, or undefined for any other line, which is the client's log. */
+export function completionFields(line: string): Record<string, unknown> | undefined {
+  if (!line.trimStart().startsWith("{")) return undefined;
+  try {
+    const fields: Record<string, unknown> = JSON.parse(line);
+    // A JSON logger may have a type "info", too.
+    return fields["type"] === "ok" || fields["type"] === "fail" || (fields["type"] === "info" && "index" in fields) ? fields : undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
+
+/** Validates the completion of an invocation. @throws ProtocolError */
+export function parseCompletion(fields: Record<string, unknown>, index: number, invocation: Invocation, model: ModelName): Completion {
+  // Without this check, one line too many would attribute every later outcome to the wrong operation.
+  if (fields["index"] !== index) throw new ProtocolError(`expected the index ${index}, but got ${brief(fields)}`);
+  const type = fields["type"] === "ok" ? "ok" : fields["type"] === "fail" ? "fail" : "info";
+  const hasResult = type === "ok" && (invocation.f === "read" || invocation.f === "dequeue");
+  const text = (name: "error" | "node" | "term") => {
+    const value = fields[name] ?? "";
+    return value === "" ? {} : { [name]: brief(value) };
+  };
+  return { type, value: hasResult ? resultOf(fields, model) : invocation.value, ...text("error"), ...text("node"), ...text("term") };
+}
+
+const isInteger = (value: unknown): value is number => Number.isSafeInteger(value);
+
+function resultOf(fields: Record<string, unknown>, model: ModelName): Value {
+  const { value } = fields;
+  if (model === "set") {
+    if (Array.isArray(value) && value.every(isInteger)) return value;
+    throw new ProtocolError(`expected a value that is an array of integers, but got ${brief(fields)}`);
+  }
+  if (value === null || isInteger(value)) return value;
+  throw new ProtocolError(`expected a value that is an integer or null, but got ${brief(fields)}`);
+}
+
+/** One short line that is safe to print. */
+const brief = (value: unknown): string =>
+  boundedOutput((typeof value === "string" ? value : JSON.stringify(value)).slice(0, TEXT_LENGTH_MAX)).replace(/\s+/g, " ");

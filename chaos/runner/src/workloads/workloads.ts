@@ -1,0 +1,100 @@
+import type { Pod } from "@flotilla/api";
+import { beforeFirst, errorMessage, type Logger } from "@flotilla/base";
+import type { Experiment } from "../experiment/types.ts";
+import type { Injection } from "../kinds/fault-kind.ts";
+import type { Metrics } from "../measure/metrics.ts";
+import type { Finding } from "../measure/verdict.ts";
+import type { Attempt } from "../watch/attempt.ts";
+import type { InjectionCallbacks } from "../watch/recovery-observer.ts";
+import { type CheckDeps, runChecks } from "./checks.ts";
+import { clauseOf, type FaultPeriod } from "./circumstances.ts";
+import { evaluateWorkload, type WorkloadResult, workloadFindings, workloadMetrics } from "./evaluate.ts";
+import type { WorkloadSpec } from "./types.ts";
+import { Workload, type WorkloadDeps } from "./workload.ts";
+
+type Deps = WorkloadDeps & CheckDeps & { log: Logger };
+
+interface Checked {
+  results: WorkloadResult[];
+  findings: Finding[];
+  metrics: Metrics;
+  /** Whether the user has interrupted the run, so that something may not have been checked. */
+  isInterrupted: boolean;
+}
+
+/** All workloads and checks of one run, and what is needed to explain their anomalies. */
+export class Workloads {
+  private readonly deps: Deps;
+  private readonly experiment: Experiment;
+  private readonly listPods: () => readonly Pod[];
+  private readonly workloads: Workload[] = [];
+  private readonly faults: FaultPeriod[] = [];
+  /** By IP address, including pods that a fault has deleted. */
+  private readonly podNames = new Map<string, string>();
+
+  constructor(deps: Deps, experiment: Experiment, listPods: () => readonly Pod[]) {
+    this.deps = deps;
+    this.experiment = experiment;
+    this.listPods = listPods;
+  }
+
+  /** @param repeat must call each of a workload's attempts at its rate */
+  async start(repeat: (spec: WorkloadSpec, attempts: Attempt[]) => void): Promise<void> {
+    for (const spec of this.experiment.spec.workloads) {
+      const workload = new Workload(this.deps, this.experiment.metadata.name, spec);
+      this.workloads.push(workload);
+      repeat(spec, await workload.start());
+    }
+  }
+
+  /** Returns callbacks that also record when the fault begins and ends. */
+  observe(injection: Injection, callbacks: InjectionCallbacks): InjectionCallbacks {
+    const fault = { ...clauseOf(injection), from_ms: 0, to_ms: Infinity };
+    this.rememberPods();
+    return {
+      injected: (unix_ms) => {
+        fault.from_ms = callbacks.injected(unix_ms);
+        if (injection.kind === "once") fault.to_ms = fault.from_ms;
+        this.faults.push(fault);
+        return fault.from_ms;
+      },
+      healed: () => {
+        fault.to_ms = this.deps.clock.monotonic();
+        callbacks.healed();
+      },
+    };
+  }
+
+  /**
+   * Reads the final state, deletes the clients, checks their histories and runs the checks. Call it when the clients have stopped.
+   * @param recovery undefined if the run was aborted. Nothing is read then, since the system may be in the middle of a failover
+   */
+  async finish(injected_ms: number, recovery: { isSteady: boolean } | undefined): Promise<Checked> {
+    const { deps, workloads } = this;
+    const { expect, checks } = this.experiment.spec;
+    await Promise.all(
+      workloads.map(async (workload) => {
+        if (recovery) await workload.readFinalState();
+        await workload.close().catch((error) => deps.log.warn("can't delete a workload's pods", { error: errorMessage(error) }));
+      }),
+    );
+    this.rememberPods();
+    const context = { expect, injected_ms, faults: this.faults, podName: (node: string) => this.podName(node) };
+    const results = workloads.map((workload) => evaluateWorkload(workload, context));
+    const findings = [...workloadFindings(results), ...(recovery?.isSteady ? await runChecks(checks, deps) : [])];
+    const isInterrupted = deps.signal.aborted && workloads.length + checks.length > 0;
+    return { results, findings, metrics: workloadMetrics(results), isInterrupted };
+  }
+
+  private podName(node: string): string {
+    return this.podNames.get(node) ?? (node.includes(".svc") ? beforeFirst(node, ".") : node);
+  }
+
+  private rememberPods(): void {
+    for (const { metadata, spec, status } of this.listPods()) {
+      // The first name is kept, so that an address that is reused never renames a server.
+      if (status?.podIP && metadata.name && !spec?.hostNetwork)
+        this.podNames.set(status.podIP, this.podNames.get(status.podIP) ?? metadata.name);
+    }
+  }
+}

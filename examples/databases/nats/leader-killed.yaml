@@ -1,0 +1,30 @@
+# Expected: PASSED.
+apiVersion: flotilla.dev/v1alpha1
+kind: Experiment
+metadata: {name: nats-leader-killed}
+spec:
+  description: The stream's leader is killed.
+  steadyState:
+    - {name: nats, ready: {kind: StatefulSet, namespace: nats, name: nats}}
+  workloads:
+    - name: messages
+      namespace: nats
+      nats: {servers: ["nats-0.nats:4222", "nats-1.nats:4222", "nats-2.nats:4222"], replicas: 3}
+  roles:
+    - name: leader
+      namespace: nats
+      labelSelector: app=nats
+      # Each run has a stream of its own, whose name sorts after those of earlier runs.
+      command:
+        - sh
+        - -c
+        - |
+          wget -qO- 'http://127.0.0.1:8222/jsz?streams=true' |
+            awk -F '"' '$2 == "name" && $4 ~ /^flotilla-/ { stream = $4 } $2 == "leader" && stream { print stream, $4 }' |
+            sort | tail -n 1 | grep -q " $POD\$"
+  faults:
+    entry: kill
+    templates:
+      - name: kill
+        templateType: PodChaos
+        podChaos: {action: container-kill, containerNames: [nats], mode: all, selector: {role: leader}}
