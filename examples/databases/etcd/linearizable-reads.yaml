@@ -4,6 +4,8 @@ kind: Experiment
 metadata: {name: etcd-linearizable-reads}
 spec:
   description: A member is cut off, then one is killed, and then all lose power.
+  restartBackOff: none
+  expect: {recovery: 5m}
   steadyState:
     - {name: etcd, ready: {kind: StatefulSet, namespace: etcd, name: etcd}}
   workloads:
