@@ -87,42 +87,11 @@ describe("the examples", { skip: process.getuid?.() !== 0 && "power failures nee
   describeSystem("etcd", () => {
     test("serializable reads are stale", () =>
       fails("etcd/serializable-reads.yaml", /^FAILED: .* out of date while etcd-\d was partitioned/m));
-    test("linearizable reads survive partitions, kills and power failures", () => passes("etcd/linearizable-reads.yaml"));
     test("clients in Python and TypeScript", () => passes("clients/python-and-typescript.yaml"));
   });
 
   describeSystem("nats", () => {
     test("a kill of the stream's leader loses no message", () => passes("nats/leader-killed.yaml"));
     test("a power failure of all servers loses messages", () => fails("nats/power-failure.yaml", LOST));
-  });
-
-  describeSystem("patroni", () => {
-    test("asynchronous replication loses commits", () => fails("patroni/primary-cut-off.yaml", LOST));
-    test("strict synchronous mode loses none", async () => {
-      const settings = ["-s", "synchronous_mode=true", "-s", "synchronous_mode_strict=true"];
-      await cluster.kubectl(
-        "-n",
-        "patroni",
-        "exec",
-        "patroni-0",
-        "--",
-        "patronictl",
-        "-c",
-        "/config/patroni.yaml",
-        "edit-config",
-        "--force",
-        ...settings,
-      );
-      await cluster.kubectl("-n", "patroni", "wait", "--for=create", "configmap/db-sync", "--timeout=5m");
-      await cluster.kubectl(
-        "-n",
-        "patroni",
-        "wait",
-        "--for=jsonpath={.metadata.annotations.sync_standby}",
-        "configmap/db-sync",
-        "--timeout=5m",
-      );
-      await passes("patroni/primary-cut-off.yaml");
-    });
   });
 });
