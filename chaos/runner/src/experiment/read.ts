@@ -2,7 +2,7 @@ import { FieldErrors } from "@flotilla/api";
 import { ConfigFileError, editorSchema, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { validateWorkflow } from "../flow/validate.ts";
 import { roleReferences } from "../kinds/roles.ts";
-import { validateWorkloads } from "../workloads/validate.ts";
+import { validateWorkloads } from "./validate-workloads.ts";
 import { requireOne } from "./require-one.ts";
 import { validateRoles } from "./roles.ts";
 import { EXPERIMENT_SCHEMA } from "./schema.ts";

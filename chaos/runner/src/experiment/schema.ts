@@ -1,7 +1,7 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { WORKFLOW } from "../flow/schema.ts";
 import { choice, described, duration, list, object, text, texts } from "../kinds/schema.ts";
-import { CHECK, WORKLOAD } from "../workloads/schema.ts";
+import { CHECK, WORKLOAD } from "./workload-schema.ts";
 import { ROLE } from "./roles.ts";
 
 const port: JsonSchema = { type: "integer", minimum: 1, maximum: 65535 };

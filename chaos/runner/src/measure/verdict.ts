@@ -1,9 +1,8 @@
 import { beforeFirst } from "@flotilla/base";
-import type { HistoryVerdict } from "@flotilla/checkers";
+import type { History, HistoryVerdict, ModelName, WorkloadVerdict } from "@flotilla/checkers";
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
-import type { WorkloadResult } from "../workloads/evaluate.ts";
 import { METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";
 
 export type Verdict = "passed" | "failed" | "inconclusive" | "aborted";
@@ -14,6 +13,15 @@ export const EXIT_CODES: Record<Verdict, number> = { passed: 0, failed: 1, incon
 /** The result of checking a load's client history. */
 export interface HistoryResult extends HistoryVerdict {
   name: string;
+}
+
+/** What a workload's clients have observed. Times are in milliseconds since the first fault. */
+export interface WorkloadResult extends WorkloadVerdict {
+  name: string;
+  model: ModelName;
+  history: History;
+  /** Whether writes were lost, but within the limit for `dataLoss`. That anomaly is not in `anomalies`. */
+  toleratedLoss?: string;
 }
 
 export interface Proof {

@@ -1,8 +1,7 @@
 // How reports show a workload's history: a line of figures, and the operations of each anomaly.
 import { table } from "@flotilla/base";
 import type { Anomaly, ClientOperation } from "@flotilla/checkers";
-import type { RunResult } from "../measure/verdict.ts";
-import type { WorkloadResult } from "../workloads/evaluate.ts";
+import type { RunResult, WorkloadResult } from "../measure/verdict.ts";
 import { escapeXml as e } from "./escape.ts";
 
 const ROWS_IN_TEXT = 6;

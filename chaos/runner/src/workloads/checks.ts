@@ -8,7 +8,7 @@ import type { RequestDeps } from "../watch/attempt.ts";
 import { commandAttempt, ExitError } from "../watch/command.ts";
 import { CheckError } from "../watch/output.ts";
 import { unreadyPod } from "../watch/unready.ts";
-import type { CheckSpec } from "./types.ts";
+import type { CheckSpec } from "../experiment/workload-types.ts";
 
 const POLL_INTERVAL_MS = 250;
 /** A shell's codes for a command that it can't run. */

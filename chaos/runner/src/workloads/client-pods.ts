@@ -5,7 +5,7 @@ import type { Install } from "@flotilla/cluster-spec";
 import { unreadyPod } from "../watch/unready.ts";
 import type { ClientProcess, ProcessOutput } from "./client.ts";
 import { clientPod, envKey, execCommand, fileKey, ownerLabels, podNamespace } from "./pod-spec.ts";
-import type { EnvVar, WorkloadSpec } from "./types.ts";
+import type { EnvVar, WorkloadSpec } from "../experiment/workload-types.ts";
 
 const POLL_INTERVAL_MS = 250;
 const API_TIMEOUT_MS = 2000;

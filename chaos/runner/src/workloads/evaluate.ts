@@ -1,20 +1,11 @@
 // Turns the histories of a run's workloads into findings and figures. Everything here is pure.
-import { type Anomaly, checkWorkload, type History, type ModelName, type WorkloadVerdict } from "@flotilla/checkers";
+import { type Anomaly, checkWorkload } from "@flotilla/checkers";
 import type { Expectations } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Metrics } from "../measure/metrics.ts";
-import type { Finding } from "../measure/verdict.ts";
+import type { Finding, WorkloadResult } from "../measure/verdict.ts";
 import { circumstances, type FaultPeriod } from "./circumstances.ts";
 import type { Workload } from "./workload.ts";
-
-/** What a workload's clients have observed. Times are in milliseconds since the first fault. */
-export interface WorkloadResult extends WorkloadVerdict {
-  name: string;
-  model: ModelName;
-  history: History;
-  /** Whether writes were lost, but within the limit for `dataLoss`. That anomaly is not in `anomalies`. */
-  toleratedLoss?: string;
-}
 
 export interface EvaluationContext {
   expect: Expectations;

@@ -3,13 +3,13 @@ import { beforeFirst, errorMessage, type Logger } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
 import type { Metrics } from "../measure/metrics.ts";
-import type { Finding } from "../measure/verdict.ts";
+import type { Finding, WorkloadResult } from "../measure/verdict.ts";
 import type { Attempt } from "../watch/attempt.ts";
 import type { InjectionCallbacks } from "../watch/recovery-observer.ts";
 import { type CheckDeps, runChecks } from "./checks.ts";
 import { clauseOf, type FaultPeriod } from "./circumstances.ts";
-import { evaluateWorkload, type WorkloadResult, workloadFindings, workloadMetrics } from "./evaluate.ts";
-import type { WorkloadSpec } from "./types.ts";
+import { evaluateWorkload, workloadFindings, workloadMetrics } from "./evaluate.ts";
+import type { WorkloadSpec } from "../experiment/workload-types.ts";
 import { Workload, type WorkloadDeps } from "./workload.ts";
 
 type Deps = WorkloadDeps & CheckDeps & { log: Logger };

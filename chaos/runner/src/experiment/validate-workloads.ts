@@ -1,9 +1,9 @@
 import { basename } from "node:path";
 import type { FieldErrors } from "@flotilla/api";
 import type { ModelName } from "@flotilla/checkers";
-import { requireOne } from "../experiment/require-one.ts";
-import type { Experiment } from "../experiment/types.ts";
-import { BUILT_IN_CLIENTS, type BuiltInClient, type WorkloadSpec } from "./types.ts";
+import { requireOne } from "./require-one.ts";
+import type { Experiment } from "./types.ts";
+import { BUILT_IN_CLIENTS, type BuiltInClient, type WorkloadSpec } from "./workload-types.ts";
 
 /** The built-in clients that lack a model. */
 const MODELS: Partial<Record<BuiltInClient, readonly ModelName[]>> = { etcd: ["set", "register"], nats: ["set"] };

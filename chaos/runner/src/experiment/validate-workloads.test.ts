@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { readExperiment } from "../experiment/read.ts";
+import { readExperiment } from "./read.ts";
 
 const faults = { entry: "wait", templates: [{ name: "wait", templateType: "Suspend", deadline: "1s" }] };
 const read = (spec: object) =>
