@@ -96,7 +96,9 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
 
   test("postgres", async (t) => {
     const port = await freePort();
-    await ok("chroot", inRoot("initdb --no-sync --pwfile password --auth scram-sha-256 postgres; cp -p cert.pem key.pem postgres"), { env });
+    await ok("chroot", inRoot("initdb --no-sync --pwfile password --auth scram-sha-256 postgres; cp -p cert.pem key.pem postgres"), {
+      env,
+    });
     const settings = "-c ssl_cert_file=cert.pem -c ssl_key_file=key.pem -c dynamic_shared_memory_type=mmap";
     start(t, `exec postgres -D postgres -h 127.0.0.1 -p ${port} -k "" -l ${settings}`);
     await verify("postgres", { host: "127.0.0.1", port, database: "postgres", username: "postgres", password }, ALL_MODELS, true);
@@ -105,8 +107,12 @@ describe("the built-in clients", { skip: process.getuid?.() !== 0 && "chroot nee
   test("etcd", async (t) => {
     const endpoint = `127.0.0.1:${await freePort()}`;
     const urls = `--listen-client-urls https://${endpoint} --advertise-client-urls https://${endpoint}`;
-    start(t, `exec etcd ${urls} --listen-peer-urls http://127.0.0.1:${await freePort()} --cert-file cert.pem --key-file key.pem --bcrypt-cost 4`);
-    const etcdctl = (...args: string[]) => ok("etcdctl", [`--endpoints=https://${endpoint}`, "--cacert=cert.pem", ...args], { cwd: directory });
+    start(
+      t,
+      `exec etcd ${urls} --listen-peer-urls http://127.0.0.1:${await freePort()} --cert-file cert.pem --key-file key.pem --bcrypt-cost 4`,
+    );
+    const etcdctl = (...args: string[]) =>
+      ok("etcdctl", [`--endpoints=https://${endpoint}`, "--cacert=cert.pem", ...args], { cwd: directory });
     await retry(systemClock, WAIT, () => etcdctl("user", "add", `root:${password}`));
     await etcdctl("auth", "enable");
     await verify("etcd", { endpoints: [endpoint], reads: "linearizable", username: "root", password }, ["set", "register"]);

@@ -2,11 +2,11 @@ import { FieldErrors } from "@flotilla/api";
 import { ConfigFileError, editorSchema, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { validateWorkflow } from "../flow/validate.ts";
 import { roleReferences } from "../kinds/roles.ts";
-import { validateWorkloads } from "./validate-workloads.ts";
 import { requireOne } from "./require-one.ts";
 import { validateRoles } from "./roles.ts";
 import { EXPERIMENT_SCHEMA } from "./schema.ts";
 import type { Experiment, Load, Probe } from "./types.ts";
+import { validateWorkloads } from "./validate-workloads.ts";
 
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
 const LOADS = ["api", "http", "etcd"] as const;

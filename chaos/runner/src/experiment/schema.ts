@@ -1,8 +1,8 @@
 import type { JsonSchema } from "@flotilla/api/custom/structural.ts";
 import { WORKFLOW } from "../flow/schema.ts";
 import { choice, described, duration, list, object, text, texts } from "../kinds/schema.ts";
-import { CHECK, WORKLOAD } from "./workload-schema.ts";
 import { ROLE } from "./roles.ts";
+import { CHECK, WORKLOAD } from "./workload-schema.ts";
 
 const port: JsonSchema = { type: "integer", minimum: 1, maximum: 65535 };
 const withDefault = (schema: JsonSchema, value: unknown): JsonSchema => ({ ...schema, default: value });

@@ -1,6 +1,6 @@
 import type { Workflow } from "../flow/types.ts";
-import type { CheckSpec, WorkloadSpec } from "./workload-types.ts";
 import type { Role } from "./roles.ts";
+import type { CheckSpec, WorkloadSpec } from "./workload-types.ts";
 
 /** An experiment file (kind Experiment of flotilla.dev/v1alpha1) after defaulting. See docs/guides/chaos.md. */
 export interface Experiment {

@@ -2,13 +2,13 @@
 // correctness. One that times out or can't be started says nothing about the data.
 import { isConditionTrue, isNotFound, Jobs, type Pod, Pods } from "@flotilla/api";
 import { type Clock, errorMessage, sleep } from "@flotilla/base";
+import type { CheckSpec } from "../experiment/workload-types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Finding } from "../measure/verdict.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { commandAttempt, ExitError } from "../watch/command.ts";
 import { CheckError } from "../watch/output.ts";
 import { unreadyPod } from "../watch/unready.ts";
-import type { CheckSpec } from "../experiment/workload-types.ts";
 
 const POLL_INTERVAL_MS = 250;
 /** A shell's codes for a command that it can't run. */

@@ -2,10 +2,10 @@ import { isNotFound, type Pod, Pods, Secrets, Services } from "@flotilla/api";
 import { type Clock, sleep, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { Install } from "@flotilla/cluster-spec";
+import type { EnvVar, WorkloadSpec } from "../experiment/workload-types.ts";
 import { unreadyPod } from "../watch/unready.ts";
 import type { ClientProcess, ProcessOutput } from "./client.ts";
 import { clientPod, envKey, execCommand, fileKey, ownerLabels, podNamespace } from "./pod-spec.ts";
-import type { EnvVar, WorkloadSpec } from "../experiment/workload-types.ts";
 
 const POLL_INTERVAL_MS = 250;
 const API_TIMEOUT_MS = 2000;

@@ -3,9 +3,9 @@
 import { basename, dirname } from "node:path";
 import type { Pod } from "@flotilla/api";
 import { DNS_DOMAIN, type Install, installDirsOf, nodeCommand, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
+import { BUILT_IN_CLIENTS, type WorkloadSpec } from "../experiment/workload-types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { EXPERIMENT_LABEL } from "../watch/loads.ts";
-import { BUILT_IN_CLIENTS, type WorkloadSpec } from "../experiment/workload-types.ts";
 
 export const WORKLOAD_LABEL = "flotilla.dev/workload";
 export const CONTAINER = "client";

@@ -1,11 +1,11 @@
 import { assert, type Clock, errorMessage, type Random, randomName, sleep } from "@flotilla/base";
 import { type ClientOperation, type Invocation, OperationGenerator } from "@flotilla/checkers";
 import type { ApiClient } from "@flotilla/client";
+import type { WorkloadSpec } from "../experiment/workload-types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Attempt } from "../watch/attempt.ts";
 import { WorkloadClient } from "./client.ts";
 import { ClientPods, type WorkloadHost } from "./client-pods.ts";
-import type { WorkloadSpec } from "../experiment/workload-types.ts";
 
 const FINAL_READ_TIMEOUT_MS = 30_000;
 /** On a busy host, starting one process can take all of that time. */

@@ -1,6 +1,7 @@
 import type { Pod } from "@flotilla/api";
 import { beforeFirst, errorMessage, type Logger } from "@flotilla/base";
 import type { Experiment } from "../experiment/types.ts";
+import type { WorkloadSpec } from "../experiment/workload-types.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
 import type { Metrics } from "../measure/metrics.ts";
 import type { Finding, WorkloadResult } from "../measure/verdict.ts";
@@ -9,7 +10,6 @@ import type { InjectionCallbacks } from "../watch/recovery-observer.ts";
 import { type CheckDeps, runChecks } from "./checks.ts";
 import { clauseOf, type FaultPeriod } from "./circumstances.ts";
 import { evaluateWorkload, workloadFindings, workloadMetrics } from "./evaluate.ts";
-import type { WorkloadSpec } from "../experiment/workload-types.ts";
 import { Workload, type WorkloadDeps } from "./workload.ts";
 
 type Deps = WorkloadDeps & CheckDeps & { log: Logger };
