@@ -9,6 +9,7 @@ export const SUITES = {
   chaos: "the effects of faults and the verdicts of experiments, in a real cluster",
   cloud: "a cluster with the simulated cloud provider",
   compose: "docker-compose.yml, with all experiments and five labs",
+  databases: "the verdicts of examples/databases, with the real Redis, PostgreSQL, etcd and NATS",
   engine: "a Docker engine that shares nothing with the client, as Docker Desktop's",
   federation: "several clusters under one API",
   "getting-started": "the commands of docs/getting-started.md",
@@ -20,6 +21,7 @@ export const SUITES = {
   packages: "the npm packages, the GitHub Action and the GitLab job",
   power: "power failures, and nodes with their own CPU, memory and disk",
   recovery: "up and down after damage to a cluster's state",
+  snapshots: "save, restore, export and clone, with and without root",
   volumes: "every kind of volume across updates and restarts, with each runtime",
 };
 

@@ -1,4 +1,6 @@
 import type { Workflow } from "../flow/types.ts";
+import type { Role } from "./roles.ts";
+import type { CheckSpec, WorkloadSpec } from "./workload-types.ts";
 
 /** An experiment file (kind Experiment of flotilla.dev/v1alpha1) after defaulting. See docs/guides/chaos.md. */
 export interface Experiment {
@@ -8,11 +10,16 @@ export interface Experiment {
     /** What must hold before the fault, and again after it. */
     steadyState: Probe[];
     load: Load[];
+    workloads: WorkloadSpec[];
+    checks: CheckSpec[];
+    roles: Role[];
     faults: Workflow;
     expect: Expectations;
     abortWhen?: { failingFor: string; probes?: string[] };
     /** With "none", kubelets restart containers without backoff during the experiment. */
     restartBackOff: "default" | "none";
+    /** The snapshot from which each run starts. */
+    snapshot?: string;
     runs: number;
     seed?: number;
   };
@@ -76,6 +83,8 @@ export interface Limits {
   recovery: string;
   longestGap?: string;
   staleness?: string;
+  downtime?: string;
+  dataLoss?: string;
   failedRequests?: number;
 }
 

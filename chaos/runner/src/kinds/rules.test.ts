@@ -42,6 +42,27 @@ const WRONG: [kind: string, spec: object, error: string][] = [
     { ...one, action: "partition", target: { mode: "fixed", selector: {} } },
     "spec.target.value: Required value: the number or percentage of targets, for this mode",
   ],
+  [
+    "NetworkChaos",
+    { ...one, action: "partition", shape: "ring" },
+    "spec.shape: Forbidden: needs the action partition, and a mode such as all",
+  ],
+  [
+    "NetworkChaos",
+    { ...one, mode: "all", action: "partition", shape: "ring", target: one },
+    "spec.target: Forbidden: a shape partitions the selected pods",
+  ],
+  ["PhysicalMachineChaos", { ...one, action: "pause" }, "spec: Required value: one of address, nodeOf, peersOf, zoneOf"],
+  [
+    "PhysicalMachineChaos",
+    { ...one, action: "pause", address: ["a"], nodeOf: "b" },
+    "spec: Forbidden: only one of address, nodeOf, peersOf, zoneOf may be set",
+  ],
+  [
+    "PhysicalMachineChaos",
+    { ...one, address: ["a"], action: "network-partition", "network-partition": { shape: "ring" } },
+    'spec.mode: Invalid value: "one": a shape needs several nodes; use a mode such as all',
+  ],
   ["StressChaos", { ...one, stressors: {} }, "spec.stressors: Required value: cpu, memory or both"],
   ["HTTPChaos", { ...one, target: "Request", port: 80 }, "spec: Required value: abort, delay, replace or patch must be set"],
   ["HTTPChaos", { ...one, target: "Request", port: 80, replace: { code: 404 } }, "spec.replace.code: Forbidden: the target is Request"],

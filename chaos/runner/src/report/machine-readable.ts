@@ -1,24 +1,33 @@
 import { latencies } from "../measure/latency.ts";
 import { METRICS, type MetricName } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
+import { escapeXml } from "./escape.ts";
 import { outputsText } from "./outputs.ts";
 import { shortcutsText } from "./shortcuts.ts";
+import { anomaliesText, workloadJson } from "./workloads.ts";
 
 /** The machine-readable report. Times are in milliseconds; `null` means that something never happened. */
 export function toJson({ experiment, verdict, reasons, runs, failoverShortcuts }: Outcome, date: string): string {
-  const results = runs.map(({ seed, metrics, proofs, lostWrites, findings, stuck, histories, aborted, load, events, observations }) => ({
-    seed,
-    metrics,
-    proofs,
-    lostWrites,
-    findings,
-    stuck,
-    histories,
-    aborted,
-    load,
-    latencies: latencies([observations]),
-    events: events.map(({ at_ms, text }) => ({ ms: Math.round(at_ms - observations.injected_ms), text })),
-  }));
+  const results = runs.map(
+    ({ seed, metrics, proofs, lostWrites, findings, stuck, histories, workloads, aborted, load, events, roles, observations }) => ({
+      seed,
+      metrics,
+      proofs,
+      lostWrites,
+      findings,
+      stuck,
+      histories,
+      workloads: workloads.map(workloadJson),
+      aborted,
+      load,
+      latencies: latencies([observations]),
+      roles: roles.map(({ name, changes }) => ({
+        name,
+        changes: changes.map(({ at_ms, holders = null }) => ({ ms: Math.round(at_ms - observations.injected_ms), holders })),
+      })),
+      events: events.map(({ at_ms, text }) => ({ ms: Math.round(at_ms - observations.injected_ms), text })),
+    }),
+  );
   return `${JSON.stringify({ experiment: experiment.metadata.name, date, verdict, reasons, failoverShortcuts, runs: results, spec: experiment.spec }, null, 2)}\n`;
 }
 
@@ -33,7 +42,7 @@ export function toJUnit({ experiment, verdict, reasons, runs, failoverShortcuts 
     return `    <testcase classname="${name}" name="seed ${seed}" time="${seconds.toFixed(3)}"><system-out>${escapeXml(values.join("\n"))}</system-out></testcase>`;
   });
   const kind = verdict === "failed" ? "failure" : "error";
-  const details = [...reasons, outputsText(runs)].join("\n").trimEnd();
+  const details = [...reasons, anomaliesText(runs) + outputsText(runs)].join("\n").trimEnd();
   const verdictCase =
     verdict === "passed"
       ? `    <testcase classname="${name}" name="verdict"/>`
@@ -42,6 +51,3 @@ export function toJUnit({ experiment, verdict, reasons, runs, failoverShortcuts 
   const properties = `    <properties><property name="failoverShortcuts" value="${escapeXml(shortcutsText(failoverShortcuts))}"/></properties>`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n  <testsuite name="${name}" ${counts}>\n${[properties, ...cases, verdictCase].join("\n")}\n  </testsuite>\n</testsuites>\n`;
 }
-
-const ENTITIES: Record<string, string> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
-export const escapeXml = (text: string): string => text.replace(/[&<>"]/g, (char) => ENTITIES[char] ?? char);

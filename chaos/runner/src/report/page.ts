@@ -1,4 +1,4 @@
-import { escapeXml as e } from "./machine-readable.ts";
+import { escapeXml as e } from "./escape.ts";
 
 /** A self-contained, responsive page with light and dark themes. */
 export const page = (title: string, body: string): string => `<!doctype html>
@@ -28,9 +28,11 @@ h1{margin:.2rem 0;font-size:2rem;line-height:1.2;overflow-wrap:anywhere}h2{margi
 .track em{position:absolute;bottom:0;transform:translateX(-50%);font-size:.8rem;font-style:normal;color:var(--soft);white-space:nowrap}.track em:first-child{transform:none}.track em:last-child{transform:translateX(-100%)}
 .lanes{position:relative;margin:.5rem 0 0;padding-top:1.4rem}.lane{display:grid;grid-template-columns:8rem 1fr;gap:1rem;align-items:center;margin:.25rem 0}.lane span{overflow:hidden;text-overflow:ellipsis;white-space:nowrap}
 .lane svg{display:block;width:100%;height:1.7rem;background:var(--card)}.marks{position:absolute;inset:0 0 1.6rem 9rem;pointer-events:none}.marks i{position:absolute;top:1.2rem;bottom:0;border-left:1px solid var(--soft);opacity:.6}.marks b{position:absolute;top:0;transform:translateX(-50%);font-size:.75rem;color:var(--soft)}
+.holders{position:relative;height:1.7rem;background:var(--card)}.holders span{position:absolute;top:0;bottom:0;text-indent:.4rem;font-size:.85rem;line-height:1.7rem;color:var(--page)}
 .events{display:grid;grid-template-columns:max-content max-content 1fr;gap:.1rem .8rem;margin:1rem 0;font-size:.92rem}.events>:nth-child(3n+2){text-align:right;font-variant-numeric:tabular-nums}.events>:nth-child(3n){overflow-wrap:anywhere}
 .ops .row{grid-template-columns:6rem 1fr 1fr}.ops .row>:last-child{text-align:left;font-size:.9rem;overflow-wrap:anywhere}.ops .track i{border-radius:.3rem;height:.8rem;margin:-.4rem 0}.ops .stuck{color:var(--bad);font-weight:600}.ops .stuck i{background:var(--bad)}.ops .open i{border-radius:.3rem 0 0 .3rem;background:linear-gradient(90deg,var(--a),transparent)}
 .wide{overflow-x:auto}table{border-collapse:collapse;font-variant-numeric:tabular-nums}th,td{padding:.35rem 1rem .35rem 0;text-align:right;border-bottom:1px solid var(--line)}th{font-weight:600;color:var(--soft)}th:first-child,td:first-child{text-align:left}
+.operations{font-size:.9rem;white-space:nowrap}.operations th,.operations td{text-align:left}
 pre{white-space:pre-wrap;overflow-wrap:anywhere;padding:.8rem 1rem;border-radius:.6rem;background:var(--card)}summary{cursor:pointer}
 @media(max-width:40rem){main{padding:1.25rem 1rem 3rem}.row{grid-template-columns:1fr auto}.row .track{grid-column:1/3;grid-row:2}.lane{grid-template-columns:1fr;gap:0}.marks{left:0}.ops .row{grid-template-columns:1fr}.ops .row .track{grid-column:1;grid-row:auto}}
 `;

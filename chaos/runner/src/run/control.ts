@@ -4,6 +4,8 @@ import {
   type ActiveFault,
   ControlService,
   type EtcdAccessReply,
+  type ExecInPodReply,
+  type ExecInPodRequest,
   type Fault,
   LifecycleAction,
   type RunActionReply,
@@ -33,10 +35,17 @@ export interface Control {
   /** Returns a Unix socket that forwards to an address in the cluster network, such as "172.30.0.11:2379". */
   openTunnel(address: string): Promise<string>;
   etcdAccess(): Promise<EtcdAccessReply>;
+  /** Resolves when the snapshot's pods are Ready again. */
+  restoreSnapshot(name: string, signal: AbortSignal): Promise<void>;
+  /** Returns the Unix socket of a node's agent. @throws RpcError if the node is off */
+  agentSocket(node: string): Promise<string>;
+  /** @throws Error if the command can't be started, or doesn't exit in time */
+  execInPod(request: ExecInPodRequest): Promise<ExecInPodReply>;
   close(): void;
 }
 
 const TIMEOUT_MS = 30_000;
+const RESTORE_TIMEOUT_MS = 600_000;
 
 export function connectControl(socket: string, clock: Clock): Control {
   const channel = new Channel(`unix://${socket}`, { clock });
@@ -73,7 +82,12 @@ export function connectControl(socket: string, clock: Clock): Control {
     serviceUrls: async (namespace, name) =>
       (await channel.call(ControlService.serviceUrl, { namespace, name, colocated: true }, options)).urls,
     openTunnel: async (address) => (await channel.call(ControlService.openTunnel, { address }, options)).socket,
+    agentSocket: async (node) => (await channel.call(ControlService.nodeShell, { node }, options)).agentSocket,
     etcdAccess: () => channel.call(ControlService.etcdAccess, {}, options),
+    execInPod: (request) => channel.call(ControlService.execInPod, request, { timeout_ms: request.timeoutMs + TIMEOUT_MS }),
+    async restoreSnapshot(name, signal) {
+      for await (const _ of channel.replies(ControlService.restoreSnapshot, { name, timeoutMs: RESTORE_TIMEOUT_MS }, { signal }));
+    },
     close: () => channel.close(),
   };
 }

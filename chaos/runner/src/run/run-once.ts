@@ -1,6 +1,7 @@
 import { type Clock, errorMessage, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type CpuStats, HostLoad } from "@flotilla/process";
+import type { Role } from "../experiment/roles.ts";
 import type { Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
@@ -8,13 +9,17 @@ import { afterFaults, brokenContinuous, countsIn, failingNow, recoveredLate, uno
 import { measure, type Observations } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
 import { type Finding, INTERRUPTED, type RunResult } from "../measure/verdict.ts";
+import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
 import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-observer.ts";
+import type { WorkloadHost } from "../workloads/client-pods.ts";
+import { Workloads } from "../workloads/workloads.ts";
 import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
 import { LeasedFault } from "./leased-fault.ts";
 import { ProbeRunner } from "./probe-runner.ts";
+import type { StepDeps } from "./steps/deps.ts";
 import { runWorkflow } from "./workflow.ts";
 
 export interface RunDeps {
@@ -24,6 +29,7 @@ export interface RunDeps {
   api: ApiClient;
   control: Control;
   requests: RequestDeps;
+  workloadHost: WorkloadHost;
   /** Measures the host's CPU load. */
   cpuStats: CpuStats;
   /** Reports progress to the user. `at_ms` is on the monotonic clock. */
@@ -37,6 +43,7 @@ export interface Run extends RunResult {
   observations: Observations;
   /** Events with `mark` are drawn in the timeline. The others only note that a load or probe started failing or recovered. */
   events: { at_ms: number; text: string; mark: boolean }[];
+  roles: RoleHistory[];
 }
 
 const STEADY_STATE_TIMEOUT_MS = 60_000;
@@ -72,47 +79,48 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const etcdLeader = () => control.leader("etcd");
   const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: runFinished.signal });
   const load = new HostLoad(clock, deps.cpuStats);
-  const context = () => readContext(deps, "default", watchedObjects(view));
+  const roleTracker = trackRoles(spec.roles, view, deps, progress);
+  let trackingRoles: Promise<void> | undefined;
+  const context: StepDeps["context"] = async (names, signal) => {
+    const roles = await roleTracker.resolve(names, signal);
+    return { ...(await readContext(deps, "default", watchedObjects(view))), roles };
+  };
+  const workloads = new Workloads({ ...deps, progress }, experiment, () => view.pods.lister.list());
   const { series } = probeRunner;
   const backoffOverrides: LeasedFault[] = [];
   const findings: Finding[] = [];
   const report = (finding: Finding) => void findings.push(finding);
   let proofs: RunResult["proofs"] = [];
-  let stuck: string[] = [];
+  let recovery: Recovery | undefined;
   let aborted: string | undefined;
   const owner = `experiment ${metadata.name}`;
   try {
+    if (spec.snapshot) await startFromSnapshot(spec.snapshot, deps, load);
     if (spec.restartBackOff === "none") backoffOverrides.push(...(await suspendBackOff(control, clock, owner)));
     await waitForComponents(control, clock, progress, signal);
     await Promise.all([probeRunner.start(experiment), view.start(runFinished.signal)]);
+    await workloads.start((workload, attempts) => probeRunner.runClients("workload", workload, attempts));
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
+    trackingRoles = roleTracker.run(runFinished.signal);
     // That starts a process on every node, which killing and pausing don't need.
     if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
     const workflowFinished = new AbortController();
     const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
-    const onInjection = (injection: Injection) => observeInjection(injection, observer, load);
+    const onInjection = async (injection: Injection) => workloads.observe(injection, await observeInjection(injection, observer, load));
     const steps = { clock, control, requests: deps.requests, context, onInjection, progress, report, signal: flow, owner };
     const result = await runWorkflow(spec.faults, steps).finally(() => workflowFinished.abort());
     proofs = result.proofs;
     if (result.failure) throw result.failure.error;
     if (failing?.aborted) throw failing.reason;
-    const ended_ms = clock.monotonic();
-    probeRunner.faultsEnded();
-    const limit_ms = durationToMs(spec.expect.recovery);
-    // Recovery and the steady state share one timeout.
-    await Promise.race([observer.results(), sleep(clock, limit_ms, signal, runFinished.signal)]);
-    const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
-    const unrecovered = await poll(decide, clock, signal);
-    stuck = observer.stuck();
-    const problems = unrecovered.map(({ reason }) => reason);
-    if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
-    if (problems.length > 0) progress(`not recovered after ${spec.expect.recovery}: ${problems.join("; ")}`);
-    const first_ms = observer.injected_ms ?? ended_ms;
-    findings.push(...unrecovered, ...recoveredLate(series, first_ms, limit_ms));
-    if (proofs.some(({ heal_ms }) => heal_ms !== undefined)) findings.push(...unobservedDuring(series, first_ms, ended_ms));
+    const unheld = roleTracker.waitUntilHeld(durationToMs(spec.expect.recovery), signal);
+    const wasSustained = proofs.some(({ heal_ms }) => heal_ms !== undefined);
+    recovery = await awaitRecovery(spec.expect.recovery, wasSustained, probeRunner, observer, { ...deps, progress }, runFinished.signal);
+    findings.push(...recovery.findings);
+    for (const problem of await unheld) report({ kind: "unavailable", reason: `after the faults, ${problem}` });
+    signal.throwIfAborted();
   } catch (error) {
     aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }
@@ -128,6 +136,9 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     oldest_ms: probeRunner.maxStaleness(injected_ms ?? end_ms),
     ...(await observer.results()),
   };
+  const checked = await workloads.finish(observations.injected_ms, recovery);
+  if (checked.isInterrupted) aborted = INTERRUPTED;
+  findings.unshift(...checked.findings);
   const histories = await probeRunner.check();
   findings.push(...brokenContinuous(series, observations.injected_ms));
   const lostWrites = await probeRunner.lostWrites().catch((error) => {
@@ -136,11 +147,61 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     return [];
   });
   await Promise.all(backoffOverrides.map((override) => override.release()));
+  await trackingRoles;
+  const roles = roleTracker.histories();
   events.sort((a, b) => a.at_ms - b.at_ms);
-  const metrics = injected_ms === undefined ? {} : measure(observations);
+  const metrics = injected_ms === undefined ? {} : { ...measure(observations), ...checked.metrics };
   const { waited_ms } = observations;
-  return { seed, metrics, waited_ms, proofs, lostWrites, findings, stuck, histories, aborted, load: load.summary(), observations, events };
+  const results = { metrics, waited_ms, proofs, lostWrites, findings, stuck: recovery?.stuck ?? [], histories, workloads: checked.results };
+  return { seed, ...results, aborted, load: load.summary(), observations, events, roles };
 }
+
+interface Recovery {
+  /** Whether all probes, loads and workloads work again. */
+  isSteady: boolean;
+  findings: Finding[];
+  stuck: string[];
+}
+
+/** Waits for the steady state after the last fault. @param wasSustained whether a fault had a duration @throws Error if interrupted */
+async function awaitRecovery(
+  limit: string,
+  wasSustained: boolean,
+  probeRunner: ProbeRunner,
+  observer: RecoveryObserver,
+  { clock, signal, progress }: { clock: Clock; signal: AbortSignal; progress: (text: string) => void },
+  runFinished: AbortSignal,
+): Promise<Recovery> {
+  const { series } = probeRunner;
+  const ended_ms = clock.monotonic();
+  probeRunner.faultsEnded();
+  const limit_ms = durationToMs(limit);
+  // Recovery and the steady state share one timeout.
+  await Promise.race([observer.results(), sleep(clock, limit_ms, signal, runFinished)]);
+  const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
+  const unrecovered = await poll(decide, clock, signal);
+  const stuck = observer.stuck();
+  const problems = unrecovered.map(({ reason }) => reason);
+  if (stuck.length > 0) problems.push(`pods without a ready replacement: ${stuck.join(", ")}`);
+  if (problems.length > 0) progress(`not recovered after ${limit}: ${problems.join("; ")}`);
+  const first_ms = observer.injected_ms ?? ended_ms;
+  const unobserved = wasSustained ? unobservedDuring(series, first_ms, ended_ms) : [];
+  return {
+    isSteady: unrecovered.length === 0,
+    findings: [...unrecovered, ...recoveredLate(series, first_ms, limit_ms), ...unobserved],
+    stuck,
+  };
+}
+
+const trackRoles = (roles: readonly Role[], view: ClusterView, { clock, api, control }: RunDeps, progress: RunDeps["progress"]) =>
+  new RoleTracker(roles, {
+    clock,
+    api,
+    progress,
+    execInPod: (request) => control.execInPod(request),
+    pods: () => view.pods.lister.list(),
+    slices: () => view.slices.lister.list(),
+  });
 
 /** Starts observing the cluster's recovery from an injection. */
 async function observeInjection(injection: Injection, observer: RecoveryObserver, load: HostLoad): Promise<InjectionCallbacks> {
@@ -157,6 +218,12 @@ async function observeInjection(injection: Injection, observer: RecoveryObserver
 /** Whether a fault consumes CPU itself, so that its load must not count as a busy host. */
 const consumesCpu = (injection: Injection): boolean =>
   injection.kind === "sustained" && injection.fault.kind?.$case === "stress" && injection.fault.kind.value.cpuWorkers > 0;
+
+/** A restore isn't part of the run: neither its timeline nor its measurement of the host's load has it. */
+async function startFromSnapshot(name: string, { clock, control, progress, signal }: RunDeps, load: HostLoad): Promise<void> {
+  progress(`restoring snapshot ${name}`, clock.monotonic());
+  await control.restoreSnapshot(name, signal).finally(load.suspend());
+}
 
 /** Disables the restart backoff of all kubelets. */
 async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<LeasedFault[]> {

@@ -2,11 +2,13 @@
 import { ConfigMaps, type KubeObject, Nodes, type Pod, Pods, type ResourceType } from "@flotilla/api";
 import { seededRandom, silentLogger, sleep } from "@flotilla/base";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import type { ExecInPodReply, ExecInPodRequest } from "@flotilla/rpc/control";
 import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { readExperiment } from "../experiment/read.ts";
 import type { Control } from "../run/control.ts";
 import { type Outcome, runAll } from "../run/run-all.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
+import { SimulatedDatabase } from "./simulated-database.ts";
 
 const NAMESPACE = "default";
 const STEP_MS = 1000;
@@ -15,16 +17,23 @@ const RUN_MS_MAX = 600_000;
 export class SimulatedCluster {
   readonly clock = new FakeClock();
   readonly api = new FakeApiClient(this.clock);
+  readonly database = new SimulatedDatabase(this.clock, this.api);
   readonly interrupt = new AbortController();
   /** Whether a fault has begun, and whether it still lasts. */
   state: "untouched" | "faulty" | "healed" = "untouched";
   /** Called when a fault is injected or a pod is deleted. */
   onFault: () => void = () => {};
+  /** Called when a snapshot is restored. */
+  onRestore: (name: string) => void = () => {};
   /** The application's HTTP server. It decides on its response first, and sends it after `delay_ms`. */
   serve: (path: string) => { status: number; body?: string; delay_ms?: number } = () => ({ status: 200 });
   /** The result of a Task's pod; undefined if it never terminates. */
   task: { exitCode: number; log: string } | undefined = { exitCode: 0, log: "" };
+  /** The result of a command in a pod. */
+  exec: (pod: string) => ExecInPodReply = () => ({ exitCode: 0, output: "" });
   etcdLeader = "cp1";
+  /** The number of processes that compete for the host's only core. */
+  runnable = 0;
   /** How often a sustained fault has had an effect. */
   faultEffects = 1;
   /** Whether flotillad has lost the fault, as after a restart. */
@@ -36,7 +45,9 @@ export class SimulatedCluster {
     this.api.react("delete", Pods.resource, ({ name }) => {
       if (name!.startsWith("web-")) this.transition("healed");
     });
-    this.api.react("create", Pods.resource, ({ name }) => this.later(1000, () => this.finishTask(name!)));
+    this.api.react("create", Pods.resource, ({ name = "" }) =>
+      this.later(1000, () => (name.startsWith("flotilla-") ? this.database.startPod(name) : this.finishTask(name))),
+    );
     this.seed(ConfigMaps, { metadata: { name: "kube-root-ca.crt", namespace: NAMESPACE } });
   }
 
@@ -73,7 +84,8 @@ export class SimulatedCluster {
       api,
       control: this.control(),
       requests: this.requests(),
-      cpuStats: { cores: 1, runnable: () => 0 },
+      workloadHost: this.database.host(),
+      cpuStats: { cores: 1, runnable: () => this.runnable },
       print: () => {},
       signal: this.interrupt.signal,
     });
@@ -111,6 +123,9 @@ export class SimulatedCluster {
       status: async () => ({ nodes, components, failoverShortcuts: [] }),
       leader: async () => this.etcdLeader,
       prepareFaults: async () => {},
+      restoreSnapshot: async (name: string) => this.onRestore(name),
+      execInPod: async ({ pod }: ExecInPodRequest) =>
+        this.exec(this.api.all(Pods).find(({ metadata }) => metadata.uid === pod?.uid)?.metadata.name ?? ""),
       inject: async () => {
         this.transition("faulty");
         sinceMs = this.clock.now();

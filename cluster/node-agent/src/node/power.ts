@@ -45,6 +45,10 @@ export class Power {
   private up = false;
   /** False until this agent starts or stops the node. Until then, a previous agent's processes may be running on it. */
   private touched = false;
+  /** The processes that PREPARE_FREEZE has found. */
+  private toFreeze: readonly ProcessId[] = [];
+  /** Unix time at which FREEZE last stopped them. */
+  frozen_ms = 0;
 
   constructor(node: Omit<Node, "power">, deps: { clock: Clock; log: Logger }) {
     this.node = node;
@@ -72,6 +76,10 @@ export class Power {
       [Action.PAUSE]: () => this.pause(),
       [Action.RESUME]: () => this.resume(),
       [Action.MOUNT_DISK]: () => this.prepareDisk(),
+      [Action.PREPARE_FREEZE]: async () => {
+        this.toFreeze = this.allProcesses();
+      },
+      [Action.FREEZE]: () => this.freeze(),
     };
     const before = this.state;
     await actions[action]();
@@ -211,6 +219,14 @@ export class Power {
     await this.eachContainer((docker, id) => docker.pause(id));
   }
 
+  private async freeze(): Promise<void> {
+    this.paused = true;
+    for (const id of this.toFreeze) signal(id, "SIGSTOP");
+    this.frozen_ms = this.deps.clock.now();
+    this.toFreeze = [];
+    await this.eachContainer((docker, id) => docker.pause(id));
+  }
+
   private async resume(): Promise<void> {
     this.paused = false;
     await this.eachContainer((docker, id) => docker.unpause(id));
@@ -238,7 +254,8 @@ export class Power {
     return distinct([...inNetworks, ...inCgroup]).filter((id) => !sandbox.owns(id));
   }
 
-  private allProcesses(): ProcessId[] {
+  /** Returns the node's services and all its other processes, except for those in Docker's containers. */
+  allProcesses(): ProcessId[] {
     return distinct([...this.supervised.flatMap((process) => process.process ?? []), ...this.residents()]);
   }
 
