@@ -19,6 +19,7 @@ export * from "./lists.ts";
 export * from "./logger.ts";
 export * from "./maps.ts";
 export * from "./mutex.ts";
+export { allOrFirstError } from "./promises.ts";
 export { Queue } from "./queue.ts";
 export * from "./random.ts";
 export * from "./retry.ts";

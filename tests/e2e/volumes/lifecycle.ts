@@ -212,6 +212,9 @@ export function volumeLifecycleSuite(runtime: Runtime): void {
       const previous = await pod.containerId();
       await pod.sync();
       await pod.cluster.flotilla(["kill", NODE]);
+      // A driver restarts with its node. Its socket was on the file system that has lost power.
+      await driver?.stop();
+      driver = await startCsiDriver(pod.kubeletRoot, CSI_DRIVER);
       await pod.cluster.flotilla(["start", NODE]);
       await pod.runsAfter(previous);
       const onDisk = WRITABLE.filter((name) => name !== "memory");

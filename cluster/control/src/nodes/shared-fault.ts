@@ -1,4 +1,4 @@
-import type { Clock } from "@flotilla/base";
+import { allOrFirstError, type Clock } from "@flotilla/base";
 import { NodeAgentService as Agent, type NodeFault } from "@flotilla/rpc/node";
 import type { Effect, InjectedFault } from "../faults/injected.ts";
 import { type AgentNode, type FaultHost, NODE_FAULT_LEASE_MS } from "./agent-node.ts";
@@ -90,10 +90,4 @@ export class SharedFault implements InjectedFault {
       if (this.applied.size === 0 || this.clock.monotonic() - this.applied_ms < 2 * NODE_FAULT_LEASE_MS) throw error;
     });
   }
-}
-
-/** Like `Promise.all`, but it only rejects when all have settled, so that healing never overtakes a call that applies the fault. */
-export async function allOrFirstError<T>(promises: readonly Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(promises);
-  return Promise.all(promises);
 }

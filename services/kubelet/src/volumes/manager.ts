@@ -1,3 +1,4 @@
+import { allOrFirstError } from "@flotilla/base";
 import type { ImageSpec } from "@flotilla/rpc/cri";
 import type { CsiSource } from "../csi/volumes.ts";
 import { messageOf, PodRejectionError, SyncError } from "../errors.ts";
@@ -80,7 +81,7 @@ export class VolumeManager {
     const found = await this.resolve(pod, volumes, sources);
     const resolved = found.map((one) => ({ ...one, readOnly: one.readOnly || isOnReadOnlyMount(one) }));
     const isMounted = ({ volume }: ResolvedVolume) => this.mounted.get(pod.metadata.uid)?.has(volume.name) ?? false;
-    const paths = await Promise.all(
+    const paths = await allOrFirstError(
       resolved.map((one) => this.mounter.setUp(pod, one, sources, isMounted(one)).catch((error) => this.failed(pod, one, error))),
     );
     // Block devices are omitted, because a device file doesn't report usage.
