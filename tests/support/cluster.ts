@@ -8,7 +8,7 @@ import { Channel } from "@flotilla/rpc";
 import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { NodeDisk } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
-import { kubectl, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import { kubectl, FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
 import { keepLogs } from "./logs.ts";
 import { quickKubectl } from "./quick-kubectl.ts";
 import { FLOTILLA, failure, ok, type Result, type RunOptions, run } from "./run.ts";
@@ -73,7 +73,7 @@ export class TestCluster {
 
   /** The environment of a kubectl that a test starts. */
   private get forKubectl(): Record<string, string> {
-    return { ...this.environment, ...SHORT_GO_COMMAND };
+    return { ...this.environment, ...FAST_STARTUP_ENV };
   }
 
   flotilla(args: string[], options: RunOptions = {}): Promise<string> {

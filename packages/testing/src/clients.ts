@@ -40,7 +40,7 @@ export function kubectlVersions(): string[] {
  * - kubectl unpacks a locale's entire message catalog at startup, even for English. The Korean one has only seven messages, in the help of
  *   `kubectl config`; the rest stay English. LANGUAGE keeps other programs in English.
  */
-export const SHORT_GO_COMMAND = {
+export const FAST_STARTUP_ENV = {
   GOGC: "off",
   GOMEMLIMIT: "256MiB",
   GOMAXPROCS: "1",

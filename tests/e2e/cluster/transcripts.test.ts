@@ -7,7 +7,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { kubectl, kubectlVersions, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import { kubectl, kubectlVersions, FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
 import { builtinKubectl } from "../../support/builtin-kubectl.ts";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";
@@ -77,7 +77,7 @@ async function playSession(cluster: TestCluster, version: string, steps: readonl
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
   // kubectl edit writes changes that could not be saved to a temporary file.
   const binDir = version === "builtin" ? builtinKubectl(dir) : dirname(kubectl(version));
-  const env = { ...cluster.environment, ...SHORT_GO_COMMAND, PATH: `${binDir}:${process.env["PATH"]}`, TMPDIR: dir };
+  const env = { ...cluster.environment, ...FAST_STARTUP_ENV, PATH: `${binDir}:${process.env["PATH"]}`, TMPDIR: dir };
   try {
     await cluster.createNamespace();
     const outputs: string[] = [];

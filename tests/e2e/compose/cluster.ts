@@ -33,7 +33,7 @@ const env = {
 export const compose = (...args: string[]) => ok("docker-compose", args, { env });
 /** Runs the host's kubectl, which reaches the cluster through its published port. */
 export const kubectl = (...args: string[]) =>
-  ok(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { ...env, ...clients.SHORT_GO_COMMAND } });
+  ok(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { ...env, ...clients.FAST_STARTUP_ENV } });
 
 /** Whether exactly `count` nodes are Ready. By default, whether all are. */
 export async function areReady(count?: number): Promise<boolean> {

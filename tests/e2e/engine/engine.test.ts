@@ -24,7 +24,7 @@ describe("a cluster in a Docker engine that is isolated from the client", { conc
   const compose = (...args: string[]) => engine.run("docker-compose", args, { cwd, env, timeout_ms: 5 * MINUTE_MS });
   const flotilla = (...args: string[]) => compose("exec", "-T", "flotilla", "flotilla", ...args);
   const kubectl = (...args: string[]) =>
-    engine.run(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { KUBECONFIG: kubeconfig, ...clients.SHORT_GO_COMMAND } });
+    engine.run(clients.kubectl(), ["--request-timeout=10s", ...args], { env: { KUBECONFIG: kubeconfig, ...clients.FAST_STARTUP_ENV } });
 
   before(async () => {
     mkdirSync(cwd);

@@ -23,7 +23,7 @@ export interface AgentNode {
   call<Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms?: number): Promise<R>;
 }
 
-/** Where shares of faults run: in a node's agent, or on the gateway. The methods are the agent's RPCs for faults. */
+/** Where parts of faults run: in a node's agent, or on the gateway. The methods are the agent's RPCs for faults. */
 export interface FaultHost {
   prepare(fault: NodeFault): Promise<PrepareFaultReply>;
   apply(fault: NodeFault): Promise<ApplyFaultReply>;

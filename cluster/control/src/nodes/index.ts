@@ -10,4 +10,3 @@ export {
   requireNode,
 } from "./agent-node.ts";
 export { onNode, prepareNodeFault } from "./node-faults.ts";
-export { allOrFirstError } from "./shared-fault.ts";

@@ -5,8 +5,8 @@ import { UsageError } from "../errors.ts";
 import type { Effect, InjectedFault } from "../faults/injected.ts";
 import { isIpOrCidr, isLossOnly, lossEffect } from "../faults/network-rules.ts";
 import { type AgentCluster, requireNode } from "./agent-node.ts";
-import { divideNetworkFault } from "./network-shares.ts";
-import { agentHost, type Share, SharedFault, totalHits } from "./shared-fault.ts";
+import { divideNetworkFault } from "./network-parts.ts";
+import { agentHost, type FaultPart, DistributedFault, totalHits } from "./distributed-fault.ts";
 
 /** No node can have this name. */
 const GATEWAY = "the gateway";
@@ -18,19 +18,19 @@ export async function networkFault(cluster: AgentCluster, clock: Clock, id: stri
   const { gateway } = cluster;
   const podFlows = requested.podFlows.map(async (flow) => ({ ...flow, addresses: await resolve(flow.addresses, gateway?.names ?? {}) }));
   const fault = { ...requested, podFlows: await Promise.all(podFlows) };
-  const shares = (): Share[] => {
+  const parts = (): FaultPart[] => {
     const nodes = cluster.nodes();
     const hosts = new Map(nodes.map(({ name, peerAddress }) => [name, peerAddress]));
     if (gateway) hosts.set(GATEWAY, ""); // no flow can name it, so nobody needs its address
     return [...divideNetworkFault(fault, hosts)].flatMap(([name, kind]) => {
       const node = nodes.find((each) => each.name === name);
-      // A container gets its share when it starts or resumes.
+      // A container gets its part when it starts or resumes.
       const host = node ? node.container === "responsive" && agentHost(node) : gateway?.faults;
       return host ? [{ name, host, fault: { id, components: [], kind } }] : [];
     });
   };
   const combine = isLossOnly(fault) ? (effects: readonly Effect[]) => lossEffect(totalHits(effects)) : listByHost;
-  return SharedFault.prepare({ shares, interval_ms: INTERVAL_MS, combine }, clock);
+  return DistributedFault.prepare({ parts, interval_ms: INTERVAL_MS, combine }, clock);
 }
 
 function listByHost(effects: readonly (Effect & { name: string })[]): Effect {

@@ -5,7 +5,7 @@ import { UsageError } from "../errors.ts";
 import type { InjectedFault } from "../faults/injected.ts";
 import { type AgentCluster, requireNode } from "./agent-node.ts";
 import { networkFault } from "./network-fault.ts";
-import { agentHost, SharedFault } from "./shared-fault.ts";
+import { agentHost, DistributedFault } from "./distributed-fault.ts";
 import { tlsFiles } from "./tls-files.ts";
 
 /** The fault that is being prepared, and its cluster. */
@@ -65,8 +65,8 @@ function onNodes({ cluster, clock, id }: Preparation, targets: Map<string, strin
     return { node, name, host: agentHost(node), fault: { id, components, kind } };
   });
   // Experiments suspend the backoff on all nodes, so that one must not fail for a container that doesn't run.
-  const shares = () => all.filter(({ node }) => kind?.$case !== "restart" || node.container === "responsive");
+  const parts = () => all.filter(({ node }) => kind?.$case !== "restart" || node.container === "responsive");
   // A process must be killed again as soon as it is back. The agent rate-limits the other faults itself.
   const interval_ms = kind?.$case === "process" || kind?.$case === "container" ? 0 : 1000;
-  return SharedFault.prepare({ shares, interval_ms }, clock);
+  return DistributedFault.prepare({ parts, interval_ms }, clock);
 }

@@ -8,7 +8,7 @@ export interface FaultDeps {
   clock: Clock;
   random: Random;
   layout: Layout;
-  /** Runs the gateway's share of network faults. */
+  /** Runs the gateway's part of network faults. */
   gateway: FaultHost;
   /** Connects to an etcd member's peer port, which also serves the fault API. */
   etcdPeer: (node: string) => Promise<Channel>;

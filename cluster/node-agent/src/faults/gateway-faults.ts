@@ -6,7 +6,7 @@ import { type HostNetwork, PacketLoss } from "./packet-loss.ts";
 import { NODE_NETWORK } from "./veth-pairs.ts";
 
 /**
- * Creates the gateway's share of a network fault. The gateway has the load balancers and no agent, so flotillad runs this itself.
+ * Creates the gateway's part of a network fault. The gateway has the load balancers and no agent, so flotillad runs this itself.
  * @param deps with a fault agent that runs in `network`
  */
 export function createGatewayFault(network: HostNetwork, deps: AgentFaultDeps, { id, kind }: NodeFault): InjectedFault {

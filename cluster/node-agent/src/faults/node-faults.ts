@@ -13,7 +13,7 @@ import { ProcessesFault } from "./process-fault.ts";
 import { RestartFault } from "./restart-fault.ts";
 import { StoppedContainers } from "./stopped-containers.ts";
 
-/** Creates a node's share of a fault. This is the list of all faults that run on a node. @throws UsageError if it has no targets */
+/** Creates a node's part of a fault. This is the list of all faults that run on a node. @throws UsageError if it has no targets */
 export async function createNodeFault(node: Node, deps: AgentFaultDeps, { id, kind, components }: NodeFault): Promise<InjectedFault> {
   const { clock } = deps;
   const inFaultAgent = (plan: () => Promise<AgentPlan>) => new AgentFault(id, plan, deps);

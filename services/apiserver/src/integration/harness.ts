@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createClusterCas, issue, issueAdmin, issueControlPlane, issueFrontProxy, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts, until } from "@flotilla/testing";
-import { kubectl, kubectlVersions, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import { kubectl, kubectlVersions, FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
 import { programOf } from "@flotilla/testing/programs.ts";
 import { Caller } from "./caller.ts";
 
@@ -159,7 +159,7 @@ export class Harness {
     const { replica = 0, user = "admin", stdin } = options;
     const cluster = ["--kubeconfig", join(this.dir, "kubeconfig"), "--context", `${user}-${replica}`];
     return new Promise((resolve) => {
-      const env = { ...SHORT_GO_COMMAND, PATH: "/usr/bin:/bin", HOME: join(this.dir, `home-${replica}`) };
+      const env = { ...FAST_STARTUP_ENV, PATH: "/usr/bin:/bin", HOME: join(this.dir, `home-${replica}`) };
       const child = execFile(
         binary,
         [...cluster, ...args],

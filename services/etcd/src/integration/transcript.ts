@@ -19,7 +19,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@flotilla/testing";
-import { SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import { FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
 import { programOf } from "@flotilla/testing/programs.ts";
 import { EtcdClient, waitForLeader } from "../testing/client.ts";
 import { EtcdCluster, type Kind } from "../testing/processes.ts";
@@ -150,7 +150,7 @@ class Shell {
       cwd: cluster.dir,
       env: {
         ...process.env,
-        ...SHORT_GO_COMMAND,
+        ...FAST_STARTUP_ENV,
         ETCDCTL_API: "3",
         REAL: which("etcdctl"),
         ALL: endpoints,

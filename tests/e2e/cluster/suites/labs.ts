@@ -3,11 +3,11 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { kubectl, SHORT_GO_COMMAND } from "@flotilla/testing/clients.ts";
+import { kubectl, FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
 import type { TestCluster } from "../../../support/cluster.ts";
 import { ROOT } from "../../../support/run.ts";
 
-const env = { ...SHORT_GO_COMMAND, PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
+const env = { ...FAST_STARTUP_ENV, PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
 
 /** Runs lab solutions with `flotilla lab test`. */
 const play = (cluster: TestCluster, ...args: string[]) => cluster.tryFlotilla(["lab", "test", ...args], { env });

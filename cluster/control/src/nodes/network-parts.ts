@@ -8,12 +8,12 @@ export type PeerAddresses = ReadonlyMap<string, string>;
 /**
  * Divides a network fault among the hosts. A loss is up to the receivers, and everything else to the senders, because only outgoing
  * packets can be diverted. If a flow leaves that side open, all other hosts take part.
- * @returns each host's share. It is empty if the flow's other side has no address, so that an earlier share is replaced
+ * @returns each host's part. It is empty if the flow's other side has no address, so that an earlier part is replaced
  */
 export function divideNetworkFault(fault: NetworkFault, hosts: PeerAddresses): Map<string, NodeFault["kind"]> {
   const isLoss = isLossOnly(fault);
   const sides = ({ from, to }: Flow) => (isLoss ? { own: to, peer: from } : { own: from, peer: to });
-  const shares = new Map<string, NodeFault["kind"]>();
+  const parts = new Map<string, NodeFault["kind"]>();
   for (const name of hosts.keys()) {
     const flows = fault.flows.filter((flow) => [name, ""].includes(sides(flow).own) && sides(flow).peer !== name);
     const podFlows = fault.podFlows.filter(({ pod }) => pod?.node === name);
@@ -23,12 +23,12 @@ export function divideNetworkFault(fault: NetworkFault, hosts: PeerAddresses): M
       const address = hosts.get(peer) ?? "";
       return peer !== "" && address === "" ? [] : [{ address, toPorts: flow.toPorts, fromPorts: flow.fromPorts }];
     });
-    shares.set(
+    parts.set(
       name,
       isLoss
         ? { $case: "loss", value: { senders: peers, lossPermille: fault.lossPermille } }
         : { $case: "impairment", value: { receivers: peers, fault: { ...fault, flows: [], podFlows } } },
     );
   }
-  return shares;
+  return parts;
 }

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NetworkFault } from "@flotilla/rpc/control";
-import { divideNetworkFault } from "./network-shares.ts";
+import { divideNetworkFault } from "./network-parts.ts";
 
 const HOSTS = new Map(["cp1", "cp2", "gateway"].map((name) => [name, `mac of ${name}`]));
 
-/** Returns the peers that each host's share selects. */
+/** Returns the peers that each host's part selects. */
 function peersOf(flows: { from: string; to: string }[], what: Partial<NetworkFault>): Record<string, string[]> {
-  const shares = [...divideNetworkFault(NetworkFault.create({ flows, ...what }), HOSTS)].map(([name, kind]) => {
+  const parts = [...divideNetworkFault(NetworkFault.create({ flows, ...what }), HOSTS)].map(([name, kind]) => {
     const peers = kind?.$case === "loss" ? kind.value.senders : kind?.$case === "impairment" ? kind.value.receivers : [];
     return [name, peers.map(({ address }) => address)];
   });
-  return Object.fromEntries(shares);
+  return Object.fromEntries(parts);
 }
 
 test("the receiver drops packets, and the sender delays them", () => {
@@ -25,9 +25,9 @@ test("all hosts take part in isolating a node, including the gateway", () => {
     { from: "cp1", to: "" },
     { from: "", to: "cp1" },
   ];
-  const shares = { cp1: [""], cp2: ["mac of cp1"], gateway: ["mac of cp1"] };
-  assert.deepEqual(peersOf(flows, { lossPermille: 1000 }), shares);
-  assert.deepEqual(peersOf(flows, { delayMs: 100 }), shares);
+  const parts = { cp1: [""], cp2: ["mac of cp1"], gateway: ["mac of cp1"] };
+  assert.deepEqual(peersOf(flows, { lossPermille: 1000 }), parts);
+  assert.deepEqual(peersOf(flows, { delayMs: 100 }), parts);
 });
 
 test("a peer without an interface selects no packets, rather than all", () => {

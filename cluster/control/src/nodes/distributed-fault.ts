@@ -4,16 +4,16 @@ import type { Effect, InjectedFault } from "../faults/injected.ts";
 import { type AgentNode, type FaultHost, NODE_FAULT_LEASE_MS } from "./agent-node.ts";
 
 /** The part of a fault that runs on one host. */
-export interface Share {
+export interface FaultPart {
   /** The name of the node, or "gateway". */
   name: string;
   host: FaultHost;
   fault: NodeFault;
 }
 
-export interface SharedFaultOptions {
-  /** Returns the current shares. It is called before each round, because nodes come and go. */
-  shares: () => Share[] | Promise<Share[]>;
+export interface DistributedFaultOptions {
+  /** Returns the current parts. It is called before each round, because nodes come and go. */
+  parts: () => FaultPart[] | Promise<FaultPart[]>;
   /** The minimum time between two rounds. */
   interval_ms: number;
   /** By default the texts are listed. */
@@ -37,25 +37,25 @@ const listEffects = (effects: readonly Effect[]): Effect => ({
   text: [...new Set(effects.map(({ text }) => text))].join("; ") || "nothing yet",
 });
 
-/** A fault whose shares run on nodes and on the gateway. */
-export class SharedFault implements InjectedFault {
+/** A fault whose parts run on nodes and on the gateway. */
+export class DistributedFault implements InjectedFault {
   exclusive: readonly string[] = [];
   since_ms: number | undefined;
-  private readonly options: SharedFaultOptions;
+  private readonly options: DistributedFaultOptions;
   private readonly clock: Clock;
-  /** Every share that may be in effect, with its last known effect. */
-  private readonly applied = new Map<string, Share & { effect?: Effect }>();
+  /** Every part that may be in effect, with its last known effect. */
+  private readonly applied = new Map<string, FaultPart & { effect?: Effect }>();
   private applied_ms = Number.NEGATIVE_INFINITY;
 
-  /** @throws UsageError if a host refuses its share */
-  static async prepare(options: SharedFaultOptions, clock: Clock): Promise<SharedFault> {
-    const shared = new SharedFault(options, clock);
-    const replies = await Promise.all((await options.shares()).map(({ host, fault }) => host.prepare(fault)));
-    shared.exclusive = replies.flatMap(({ exclusive }) => exclusive);
-    return shared;
+  /** @throws UsageError if a host refuses its part */
+  static async prepare(options: DistributedFaultOptions, clock: Clock): Promise<DistributedFault> {
+    const distributed = new DistributedFault(options, clock);
+    const replies = await Promise.all((await options.parts()).map(({ host, fault }) => host.prepare(fault)));
+    distributed.exclusive = replies.flatMap(({ exclusive }) => exclusive);
+    return distributed;
   }
 
-  private constructor(options: SharedFaultOptions, clock: Clock) {
+  private constructor(options: DistributedFaultOptions, clock: Clock) {
     this.options = options;
     this.clock = clock;
   }
@@ -63,30 +63,30 @@ export class SharedFault implements InjectedFault {
   async apply(): Promise<void> {
     if (this.clock.monotonic() - this.applied_ms < this.options.interval_ms) return;
     this.applied_ms = this.clock.monotonic();
-    const shares = await this.options.shares();
-    for (const share of shares) this.applied.set(share.name, { ...this.applied.get(share.name), ...share });
-    const replies = await allOrFirstError(shares.map(({ host, fault }) => host.apply(fault)));
+    const parts = await this.options.parts();
+    for (const part of parts) this.applied.set(part.name, { ...this.applied.get(part.name), ...part });
+    const replies = await allOrFirstError(parts.map(({ host, fault }) => host.apply(fault)));
     this.since_ms ??= Math.max(0, ...replies.map(({ sinceMs }) => sinceMs)) || undefined;
   }
 
   async effect(): Promise<Effect> {
-    const shares = [...this.applied.values()];
+    const parts = [...this.applied.values()];
     // What a host has reported still counts if it doesn't respond, or has restarted since.
     await Promise.allSettled(
-      shares.map(async (share) => {
-        const effect = await share.host.effect(share.fault);
-        if (effect.hits >= (share.effect?.hits ?? 0)) share.effect = effect;
+      parts.map(async (part) => {
+        const effect = await part.host.effect(part.fault);
+        if (effect.hits >= (part.effect?.hits ?? 0)) part.effect = effect;
       }),
     );
     const { combine = listEffects } = this.options;
-    return combine(shares.flatMap(({ name, effect }) => (effect ? [{ name, ...effect }] : [])));
+    return combine(parts.flatMap(({ name, effect }) => (effect ? [{ name, ...effect }] : [])));
   }
 
   async heal(): Promise<void> {
     // If this one was never applied, a previous flotillad may have done it.
-    const shares = this.applied.size > 0 ? [...this.applied.values()] : await this.options.shares();
-    await allOrFirstError(shares.map(({ host, fault }) => host.heal(fault))).catch((error) => {
-      // By now an agent that can't be reached has healed its share itself, unless its host is gone.
+    const parts = this.applied.size > 0 ? [...this.applied.values()] : await this.options.parts();
+    await allOrFirstError(parts.map(({ host, fault }) => host.heal(fault))).catch((error) => {
+      // By now an agent that can't be reached has healed its part itself, unless its host is gone.
       if (this.applied.size === 0 || this.clock.monotonic() - this.applied_ms < 2 * NODE_FAULT_LEASE_MS) throw error;
     });
   }
