@@ -30,8 +30,8 @@ export interface AnyCluster {
   apiClient(): ApiClient;
   readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover">;
   readonly state: { readonly desired: "running" | "stopped" };
-  /** The host port of the Service proxy. The playground has none. */
-  readonly servicesPort?: { readonly port: number | undefined };
+  /** The proxy on the host through which a browser opens Services. Only flotillad has one. */
+  readonly serviceProxy: { readonly port: number | undefined } | undefined;
 }
 
 /**

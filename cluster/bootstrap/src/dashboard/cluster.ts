@@ -4,6 +4,7 @@ import type { AnyCluster } from "@flotilla/dashboard-server/core.ts";
 
 /** A multi-host cluster, as seen from one control plane node. */
 export class MultiHostCluster implements AnyCluster {
+  readonly serviceProxy = undefined;
   readonly state = { desired: "running" } as const;
   /** `nodes` holds the result of the last poll. */
   readonly spec: Pick<ClusterSpec, "name" | "apiPort" | "failover" | "nodes"> = {

@@ -7,14 +7,14 @@ export function clusterState({ live, unknown }: Sources): Collector<AnyCluster> 
     name: "cluster",
     watched_ms: 200,
     idle_ms: 5000,
-    poll({ spec, state, servicesPort }) {
+    poll({ spec, state, serviceProxy }) {
       hasResponded ||= !unknown.has("objects");
       live.set(`cluster/${spec.name}`, {
         name: spec.name,
         state: state.desired === "stopped" ? "stopped" : hasResponded ? "running" : "starting",
         server: `https://127.0.0.1:${spec.apiPort}`,
         failover: spec.failover,
-        servicesPort: servicesPort?.port,
+        servicesPort: serviceProxy?.port,
         unknown: [...unknown].sort(),
       });
     },

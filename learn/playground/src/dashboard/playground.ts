@@ -26,6 +26,7 @@ const WRITES = new Set(["create", "update", "patch", "delete", "deletecollection
 
 /** The simulated cluster together with the observer that feeds the dashboard. */
 export class Playground implements AnyCluster {
+  readonly serviceProxy = undefined;
   readonly spec: AnyCluster["spec"];
   readonly state = { desired: "running" } as const;
   readonly cluster: BrowserCluster;

@@ -72,6 +72,12 @@ export function dashboardSuite(cluster: TestCluster): void {
     );
   });
 
+  test("the dashboard knows the port on which its links open Services", async () => {
+    const port = (await cluster.status()).config?.servicesPort;
+    assert.ok(port);
+    await eventually("it is in the cluster's entry", () => [...entriesOf(table, "cluster")][0]?.[1].servicesPort === port);
+  });
+
   test("a request is traced from kubectl to the endpoints of its Service", async () => {
     await cluster.kubectl("-n", "kube-system", "scale", "deployment", "kube-dns", "--replicas=3");
     const served = await eventually("the request is seen", () =>
