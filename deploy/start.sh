@@ -17,13 +17,17 @@ SETTINGS=$FLOTILLA_HOME/.settings
 # are the container's own, and the host's stay out of reach.
 own_system() {
   root=/sys/fs/cgroup
-  for point in /proc/sys /sys $root $root/*; do mount -o remount,bind,rw "$point" 2>/dev/null; done
+  for point in /proc/sys /sys $root $root/*/; do mount -o remount,bind,rw "$point" 2>/dev/null; done
   # Delayed and corrupted packets pass through this device. It gets its own mount, because Flotilla's runtime mounts /dev with nodev.
   [ -e /dev/net/tun ] || { mkdir -p /dev/net && mount -t tmpfs -o mode=755 tmpfs /dev/net && mknod /dev/net/tun c 10 200; }
   [ -e $root/cgroup.controllers ] || return 0
   # In cgroup v2, a cgroup that delegates controllers can't contain processes, so all of them are moved.
   mkdir -p $root/init
-  while read -r pid; do echo "$pid" >$root/init/cgroup.procs; done <$root/cgroup.procs 2>/dev/null
+  # Until controllers are enabled, `docker exec` and health checks add more.
+  for _ in 1 2 3; do
+    for pid in $(cat $root/cgroup.procs); do echo "$pid" >$root/init/cgroup.procs; done
+    echo "+cpu +memory" >$root/cgroup.subtree_control && break
+  done 2>/dev/null
 }
 
 # Docker grants containers few capabilities by default.

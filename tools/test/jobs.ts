@@ -1,7 +1,7 @@
 // Decides which test files share a process. Loading the modules that a test imports takes longer than most tests, so quick tests share one.
 import { availableParallelism } from "node:os";
 import { type Job, MAX_PROCESSES_PER_CPU } from "./scheduler.ts";
-import { SUITES } from "./suites.ts";
+import { directoryOf, SUITES } from "./suites.ts";
 
 /** Tests in these directories start processes or simulate clusters. */
 const SLOW_DIRECTORY = /\/(integration|simulation|leaks)(?=\/)/;
@@ -65,7 +65,7 @@ const chunks = (list: string[], size: number) =>
   Array.from({ length: Math.ceil(list.length / size) }, (_, i) => list.slice(i * size, (i + 1) * size));
 
 /** The timeout of each test file. Simulations may have to wait for a CPU for a long time. */
-const TIMEOUTS_S = { default: 1200, e2e: 1800, simulation: 3600 };
+const TIMEOUTS_S = { default: 1200, e2e: 1800, simulation: 3600, vm: 10_800 };
 /** These have the largest clusters. They take longest, so they start first. */
 const LARGE = [
   "tests/e2e/cluster/docker-cluster.test.ts",
@@ -79,7 +79,8 @@ const NO_CLUSTER = /^tests\/(e2e\/cluster\/etcd-|(e2e\/browsers|packaging\/(imag
 export function jobsOf(stage: string, files: string[]): Job[] {
   if (stage === "e2e" || stage in SUITES) {
     const sorted = [...LARGE.filter((file) => files.includes(file)), ...files.filter((file) => !LARGE.includes(file))];
-    return sorted.map((file) => ({ stage, files: [file], timeout_s: TIMEOUTS_S.e2e, kind: NO_CLUSTER.test(file) ? "default" : "cluster" }));
+    const timeoutOf = (file: string) => (file.startsWith(`${directoryOf("vm")}/`) ? TIMEOUTS_S.vm : TIMEOUTS_S.e2e);
+    return sorted.map((file) => ({ stage, files: [file], timeout_s: timeoutOf(file), kind: NO_CLUSTER.test(file) ? "default" : "cluster" }));
   }
   return groupFiles(files).map((group) => {
     const kind = group.every((file) => SIMULATION.test(file)) ? "simulation" : "default";

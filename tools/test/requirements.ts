@@ -49,6 +49,17 @@ const REQUIREMENTS: Record<string, Requirement> = {
     files: [/^tests\/packaging\/image\/dockerfile\.test/, /^tests\/packaging\/packages\/gitlab\.test/],
     packages: { mmdebstrap: "mmdebstrap" },
   },
+  virtualMachines: {
+    files: [/^tests\/e2e\/vm\//],
+    packages: {
+      mmdebstrap: "mmdebstrap",
+      ssh: "openssh-client",
+      "qemu-system-x86_64": "qemu-system-x86",
+      "qemu-system-aarch64": "qemu-system-arm",
+      "qemu-aarch64-static": "qemu-user-static",
+      "arch-test": "arch-test",
+    },
+  },
 };
 
 /** Returns the requirements of these test files, by name. */

@@ -4,7 +4,7 @@ import { clusterLayout, SpecError } from "@flotilla/cluster-spec";
 import type { Proxies } from "@flotilla/oci";
 import type { BaseDeps, Component } from "@flotilla/process";
 import type { ClusterConfig } from "@flotilla/rpc/control";
-import { createDocker } from "@flotilla/supervisor";
+import { createDocker, UserScope } from "@flotilla/supervisor";
 import { parseUpRequest, readState } from "./config/index.ts";
 import { followContainers } from "./containers/index.ts";
 import { serveCluster } from "./control/index.ts";
@@ -100,7 +100,8 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
 function createDriver(layout: Layout, deps: BaseDeps, config: FlotilladConfig): { driver: Driver; uplink: Uplink | undefined } {
   const { install, isRoot } = config;
   if (config.hasContainerNodes) return { driver: new ContainerDriver(layout, deps), uplink: undefined };
-  const driver = new NetnsDriver(layout.namespaces, isRoot, deps);
+  const scope = layout.scope ? new UserScope(layout.scope, deps.clock) : undefined;
+  const driver = new NetnsDriver(layout.namespaces, isRoot, { ...deps, scope });
   const uplink = isRoot
     ? new HostLink(layout.id, driver.outside().net, deps.log)
     : new UserModeNetwork(layout, () => driver.outside(), { ...deps, driver, install });

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, hasErrorCode, undefinedIfMissing } from "@flotilla/base";
 import { NO_LIMITS, openCgroups } from "@flotilla/linux/cgroups.ts";
@@ -20,18 +20,13 @@ export const CLUSTER_WEIGHT = 1;
 /** The CPU shares of a node's kubelet and container runtime together, relative to its pods. An API server has about as many. */
 const DAEMONS_SHARES = 256;
 
-/** Creates a cgroup with the CPU weight of `processes` regular processes. */
+/** Gives a cgroup the CPU weight of `processes` regular processes, if it exists. */
 export function setCgroupWeight(parent: string, processes: number, root = ROOT): void {
   try {
-    if (existsSync(join(root, "cgroup.controllers"))) {
-      mkdirSync(join(root, parent), { recursive: true });
-      writeFileSync(join(root, parent, "cpu.weight"), String(WEIGHT * processes));
-    } else if (existsSync(join(root, "cpu"))) {
-      mkdirSync(join(root, "cpu", parent), { recursive: true });
-      writeFileSync(join(root, "cpu", parent, "cpu.shares"), String(SHARES * processes));
-    }
+    if (existsSync(join(root, "cgroup.controllers"))) writeFileSync(join(root, parent, "cpu.weight"), String(WEIGHT * processes));
+    else writeFileSync(join(root, "cpu", parent, "cpu.shares"), String(SHARES * processes));
   } catch {
-    // Without root, cgroups aren't writable. Containers then have no cgroups either, so the weight doesn't matter.
+    // Cgroups aren't writable. Containers then have no cgroups either, so the weight doesn't matter.
   }
 }
 

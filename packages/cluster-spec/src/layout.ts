@@ -8,6 +8,8 @@ export interface Layout {
   id: string;
   /** Name of the cgroup that contains all containers of the cluster, in every cgroup hierarchy. */
   cgroup: string;
+  /** Without root: the cgroup of the systemd scope that contains `cgroup`. */
+  scope: string | undefined;
   clusterFile: string;
   controlSocket: string;
   forwardSocket: string;
@@ -65,13 +67,21 @@ function startSlotsDir(): string {
   return uid === 0 ? "/run/flotilla/starts" : `/tmp/flotilla-${uid}/starts`;
 }
 
+function userScope(name: string): string | undefined {
+  const uid = process.getuid?.() ?? 0;
+  return uid === 0 ? undefined : `user.slice/user-${uid}.slice/user@${uid}.service/app.slice/${name}.scope`;
+}
+
 export function clusterLayout(state: string): Layout {
   const run = join(state, "run");
   const id = createHash("sha1").update(state).digest("hex").slice(0, 8);
+  const name = `flotilla-${basename(state)}-${id}`;
+  const scope = userScope(name);
   return {
     state,
     id,
-    cgroup: `flotilla-${basename(state)}-${id}`,
+    cgroup: scope ? `${scope}/nodes` : name,
+    scope,
     clusterFile: join(state, "cluster.json"),
     controlSocket: join(run, "control.sock"),
     forwardSocket: join(run, "forward.sock"),

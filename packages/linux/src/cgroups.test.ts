@@ -14,7 +14,7 @@ test("limits become values of cgroup files, and a limit of zero isn't set", () =
     [false, { memoryLimitInBytes: 9 }, [["memory.limit_in_bytes", "9"], ["memory.memsw.limit_in_bytes", "9"]]], // biome-ignore format: a table
     [true, { cpuShares: 1024 }, [["cpu.weight", "39"]]],
     [true, { cpuQuota: -1, cpuPeriod: 7 }, [["cpu.max", "max 7"]]],
-    [true, { memoryLimitInBytes: 9 }, [["memory.max", "9"]]],
+    [true, { memoryLimitInBytes: 9 }, [["memory.max", "9"], ["memory.swap.max", "0"]]], // biome-ignore format: a table
   ] as const) {
     assert.deepEqual(settings(v2, r(part)), files);
   }

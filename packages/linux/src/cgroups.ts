@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { hasErrorCode } from "@flotilla/base";
 
 /** A subset of CRI's LinuxContainerResources. 0 means "not set". The period and the quota are in microseconds. */
 export interface CgroupResources {
@@ -93,11 +94,27 @@ function findRoot(): string {
 
 function probe(v2: boolean, root: string, bases: string[]): string | undefined {
   if (bases.length === 0) return `no cgroup hierarchy at ${root}`;
+  if (v2 && !bases.every((base) => mayMoveTo(root, base))) return "cgroups are not writable: systemd has delegated none to this node";
   try {
     prepare(v2, root, bases);
     return undefined;
   } catch (error) {
     return `cgroups are not writable: ${(error as Error).message}`;
+  }
+}
+
+/**
+ * Whether this process may move its children to a v2 cgroup. That takes write access to the closest common ancestor of both cgroups ("Delegation
+ * Containment" in the kernel's cgroup-v2.rst), so a user may be able to create cgroups that no process can enter.
+ */
+function mayMoveTo(root: string, dir: string): boolean {
+  let ancestor = join(root, /^0::(.*)$/m.exec(read("/proc/self/cgroup"))?.[1] ?? "");
+  while (relative(ancestor, dir).startsWith("..")) ancestor = dirname(ancestor);
+  try {
+    accessSync(join(ancestor, "cgroup.procs"), constants.W_OK);
+    return true;
+  } catch (error) {
+    return !hasErrorCode(error, "EACCES"); // creating the cgroup reports any other problem
   }
 }
 
@@ -142,7 +159,8 @@ export function settings(v2: boolean, r: CgroupResources): [string, string][] {
     if (r.cpuShares > 0)
       out.push(["cpu.weight", String(Math.max(1, Math.min(10_000, 1 + Math.floor(((r.cpuShares - 2) * 9999) / 262_142))))]);
     if (r.cpuQuota !== 0) out.push(["cpu.max", r.cpuQuota > 0 ? `${r.cpuQuota} ${period}` : `max ${period}`]);
-    if (r.memoryLimitInBytes > 0) out.push(["memory.max", String(r.memoryLimitInBytes)]);
+    // With swap, a container would exceed its limit instead of being OOM-killed.
+    if (r.memoryLimitInBytes > 0) out.push(["memory.max", String(r.memoryLimitInBytes)], ["memory.swap.max", "0"]);
     return out;
   }
   if (r.cpuShares > 0) out.push(["cpu.shares", String(Math.max(2, r.cpuShares))]);

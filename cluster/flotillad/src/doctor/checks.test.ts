@@ -18,6 +18,7 @@ const HEALTHY: HostFacts = {
   tunError: undefined,
   selinux: "disabled",
   cgroups: { version: 2, controllers: ["cpu", "memory", "pids"], isWritable: true },
+  delegation: undefined,
   docker: undefined,
   routes: ["192.168.1.0/24"],
   ports: [],
@@ -36,6 +37,10 @@ function docker(more: Partial<DockerEngineFacts>): Partial<HostFacts> {
   const usable = { isRootless: false, sharesKernel: true, sharesPidsAndPaths: true };
   const engine = { version: "29.1.0", apiVersion: "1.44", operatingSystem: "Debian", cgroupDriver: "systemd", ...usable, ...more };
   return { ...runtime("docker"), docker: { endpoint: "unix:///d.sock", state: "running", engine } };
+}
+
+function rootless(delegation: HostFacts["delegation"]): Partial<HostFacts> {
+  return { isRoot: false, cgroups: { ...HEALTHY.cgroups, isWritable: false }, delegation };
 }
 
 /** How a host differs from a healthy one, and its only problem, if it has one. */
@@ -72,11 +77,10 @@ const HOSTS: [name: string, facts: Partial<HostFacts>, problem?: RegExp][] = [
   ],
   ["rootless without IDs", { isRoot: false, subordinateIdsProblem: "no ids" }, /^warning subordinate-ids.*--add-subuids/s],
   ["SELinux enforces", { selinux: "enforcing" }, /^warning selinux.*setenforce 0/s],
-  [
-    "rootless without cgroups",
-    { isRoot: false, cgroups: { ...HEALTHY.cgroups, isWritable: false } },
-    /^warning cgroups: CPU and memory limits are not enforced.*as root/s,
-  ],
+  ["rootless with a delegated cgroup", rootless("available")],
+  ["rootless with cgroup v1", rootless("no-cgroup-v2"), /^warning cgroups: CPU and memory limits are not enforced.*as root/s],
+  ["rootless after su", rootless("no-user-instance"), /^warning cgroups.*enable-linger/s],
+  ["rootless on Ubuntu 22.04", rootless("no-controllers"), /^warning cgroups.*Delegate=cpu memory/s],
   ["a Raspberry Pi", { cgroups: { ...HEALTHY.cgroups, controllers: ["cpu"] } }, /^warning cgroups.*cgroup_enable=memory/s],
   ["Docker 29", docker({})],
   ["Docker 19", docker({ version: "19.03", apiVersion: undefined }), /^error docker: Docker 19.03 supports none/],

@@ -1,4 +1,5 @@
 import type { ClusterSpec } from "@flotilla/cluster-spec";
+import type { Delegation } from "@flotilla/supervisor";
 
 /** Everything that the checks know about a host and about the cluster that should run on it. */
 export interface HostFacts {
@@ -19,6 +20,8 @@ export interface HostFacts {
   tunError: string | undefined;
   selinux: "enforcing" | "permissive" | "disabled";
   cgroups: CgroupFacts;
+  /** Undefined for root, who needs none. */
+  delegation: Delegation | undefined;
   /** Undefined if Docker wasn't queried, because the cluster doesn't use it. */
   docker: DockerFacts | undefined;
   /** The IPv4 CIDRs that the host has routes to, apart from this cluster's own routes. */

@@ -10,6 +10,7 @@ import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
 import { overlapsAny, routedRanges, tunError } from "../egress/index.ts";
+import { inspectDelegation } from "@flotilla/supervisor";
 import { findBinary } from "../nodes/index.ts";
 import { KNOWN_BINARIES } from "./binaries.ts";
 import { type CgroupFacts, type HostFacts, type KernelModule, type NamespaceFacts, type PortFacts, SYSCTLS } from "./facts.ts";
@@ -42,6 +43,7 @@ export async function inspectHost({ layout, spec, path, bindAddress, isRunning, 
     tunError: tunError(),
     selinux: enforce === undefined ? "disabled" : enforce === "1" ? "enforcing" : "permissive",
     cgroups: inspectCgroups(),
+    delegation: layout.scope ? inspectDelegation(layout.scope) : undefined,
     docker,
     routes: routes.filter((route) => !overlapsAny(route, ownRanges(spec.network))),
     ports,

@@ -1,4 +1,5 @@
 /** Checks of the kernel's features, and of this user's permission to use them. */
+import { DELEGATION_PROBLEMS } from "@flotilla/supervisor";
 import { type Binary, installCommand } from "./binaries.ts";
 import type { HostFacts, Sysctl } from "./facts.ts";
 import { error, ok, skipped, type Verdict, warning } from "./report.ts";
@@ -117,7 +118,15 @@ export function selinux({ selinux }: HostFacts): Verdict {
   );
 }
 
-export function cgroups({ cgroups, isRoot, spec }: HostFacts): Verdict {
+const DELEGATION_REMEDIES: Record<keyof typeof DELEGATION_PROBLEMS, string> = {
+  "no-cgroup-v2": "Add to the kernel's command line, and reboot: systemd.unified_cgroup_hierarchy=1",
+  "no-user-instance": "Log in as this user instead of using su or sudo, or run: sudo loginctl enable-linger $USER",
+  "no-user-bus": "Install the package dbus-user-session, and log in again.",
+  "no-controllers":
+    "sudo mkdir -p /etc/systemd/system/user@.service.d && printf '[Service]\\nDelegate=cpu memory pids\\n' | sudo tee /etc/systemd/system/user@.service.d/delegate.conf && sudo systemctl daemon-reload",
+};
+
+export function cgroups({ cgroups, delegation, spec }: HostFacts): Verdict {
   const { version, controllers, isWritable } = cgroups;
   const effect = `CPU and memory limits are not enforced${spec.runtime === "docker" ? " for pods of the process runtime" : ""}`;
   const missing = ["cpu", "memory"].filter((name) => !controllers.includes(name));
@@ -129,9 +138,11 @@ export function cgroups({ cgroups, isRoot, spec }: HostFacts): Verdict {
     );
   }
   if (isWritable) return ok(`v${version}, CPU and memory limits are enforced`);
-  if (isRoot) return warning(`${effect}, because /sys/fs/cgroup is read-only`, "sudo mount -o remount,rw /sys/fs/cgroup");
+  if (delegation === "available") return ok("v2, delegated by systemd, CPU and memory limits are enforced");
+  if (!delegation) return warning(`${effect}, because /sys/fs/cgroup is read-only`, "sudo mount -o remount,rw /sys/fs/cgroup");
   return warning(
-    `${effect}, because only root can create cgroups here, and Flotilla doesn't use a delegated cgroup`,
-    "For limits, run flotilla as root, or use Docker Compose (docs/guides/docker.md).",
+    `${effect}, because ${DELEGATION_PROBLEMS[delegation]}`,
+    DELEGATION_REMEDIES[delegation],
+    "Or run flotilla as root, or use Docker Compose (docs/guides/docker.md).",
   );
 }

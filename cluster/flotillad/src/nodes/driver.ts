@@ -25,6 +25,8 @@ export interface Driver {
   gatewayLink(): Promise<Link | undefined>;
   /** Returns the command prefix with which flotillad starts a node's agent. It is missing if the container engine does that. */
   readonly enterNode?: (node: NodeSpec) => string[];
+  /** Gives an agent that flotillad has started access to the cluster's cgroups. It must not have started any processes yet. */
+  delegateCgroups?(pid: number): Promise<void>;
   /** Describes a node's sandbox to its agent. */
   sandbox(node: NodeSpec, network: Network, view: NodeView): NodeConfig["sandbox"];
   /** Removes a node's sandbox. Its directory is kept. */

@@ -8,7 +8,7 @@ import { mountPoints } from "@flotilla/process/mount-table.ts";
 import { hasOtherUsers, isAlive, type ProcessId, signal } from "@flotilla/process/proc.ts";
 import { startMapped, subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
 import type { NodeConfig } from "@flotilla/rpc/node";
-import { readRecord, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
+import { readRecord, type UserScope, withOwnerLabel, writeRecord } from "@flotilla/supervisor";
 import type { Driver } from "./driver.ts";
 import { FORWARD_IPV6, routerScript, routesThrough } from "./node-network.ts";
 
@@ -38,11 +38,15 @@ export class NetnsDriver implements Driver {
   private readonly isRoot: boolean;
   private readonly log: Logger;
   private readonly processNamespaces: ProcessNamespaces;
+  private readonly scope: UserScope | undefined;
+  /** Why systemd didn't take an agent into the scope. */
+  private scopeError: Error | undefined;
 
-  constructor(dir: string, isRoot: boolean, deps: { log: Logger }) {
+  constructor(dir: string, isRoot: boolean, deps: { log: Logger; scope?: UserScope | undefined }) {
     this.dir = dir;
     this.isRoot = isRoot;
     this.log = deps.log;
+    this.scope = deps.scope;
     this.processNamespaces = new ProcessNamespaces(join(dir, "processes"));
   }
 
@@ -67,8 +71,19 @@ export class NetnsDriver implements Driver {
 
   limits(): string[] {
     // If the host has no subordinate IDs, the doctor reports that.
-    if (this.isRoot || hasOtherUsers(this.holder().pid) || subordinateIdsProblem()) return [];
-    return ["Containers can only run as root until the cluster is started again: flotilla stop, flotilla start"];
+    const lacksUsers = !this.isRoot && !hasOtherUsers(this.holder().pid) && !subordinateIdsProblem();
+    return [
+      ...(lacksUsers ? ["Containers can only run as root until the cluster is started again: flotilla stop, flotilla start"] : []),
+      ...(this.scopeError ? [`CPU and memory limits are not enforced, because systemd delegated no cgroup: ${this.scopeError.message}`] : []),
+    ];
+  }
+
+  /** Without cgroups, a node still works. Its container runtime reports that it can't enforce limits. */
+  async delegateCgroups(pid: number): Promise<void> {
+    await this.scope?.add(pid).catch((error: Error) => {
+      this.log.warn("systemd delegated no cgroup", { error });
+      this.scopeError = error;
+    });
   }
 
   async routeThrough(node: NodeSpec, network: Network): Promise<void> {
@@ -132,6 +147,7 @@ export class NetnsDriver implements Driver {
   }
 
   async destroy(): Promise<void> {
+    this.scopeError = undefined;
     if (!existsSync(this.dir)) return;
     const holder = readRecord(this.holderFile);
     for (const name of readdirSync(this.dir)) if (name.endsWith(".net")) this.processNamespaces.remove(name.slice(0, -".net".length));

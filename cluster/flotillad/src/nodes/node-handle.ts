@@ -140,6 +140,8 @@ export class NodeHandle implements AgentNode {
     if (this.process) {
       this.process.start();
       await this.agent.waitUntilPresent(AGENT_START_MS);
+      const pid = this.process.process?.pid;
+      if (pid !== undefined) await this.context.driver.delegateCgroups?.(pid);
     }
     this.agent.accept(await this.call(Agent.configure, nodeConfig(this.context)));
   }

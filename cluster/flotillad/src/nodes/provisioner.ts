@@ -5,7 +5,7 @@ import { type ClusterSpec, type Install, installDirsOf, type NodeSpec, nodesOf }
 import { registerComponentImages } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas } from "@flotilla/pki";
 import { removeTree, replaceFile } from "@flotilla/process";
-import { CLUSTER_WEIGHT, NodeDisk, removeCgroups, removeContainers, setCgroupWeight, unmountForRemoval } from "@flotilla/supervisor";
+import { NodeDisk, removeCgroups, removeContainers, unmountForRemoval } from "@flotilla/supervisor";
 import { loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import { kubeletConfig, type NodeContext, nodeContainerLabels } from "./components.ts";
@@ -44,9 +44,8 @@ export class NodeProvisioner {
 
   /** Writes the files that all nodes share: the component images and resolv.conf. */
   async prepareAll(): Promise<void> {
-    const { run, logs, images, resolvConf, cgroup } = this.layout;
+    const { run, logs, images, resolvConf } = this.layout;
     for (const dir of [run, logs, images]) mkdirSync(dir, { recursive: true });
-    setCgroupWeight(cgroup, CLUSTER_WEIGHT);
     replaceFile(resolvConf, nodeResolvConf(this.spec().loadBalancer));
     await registerComponentImages(images, this.deps.install, this.spec());
   }

@@ -13,7 +13,7 @@ import {
   SpecError,
 } from "@flotilla/cluster-spec";
 import type { CgroupConfig } from "@flotilla/rpc/node";
-import { cgroupLimitsProblem } from "@flotilla/supervisor";
+import { CLUSTER_WEIGHT, cgroupLimitsProblem, DELEGATION_PROBLEMS, inspectDelegation } from "@flotilla/supervisor";
 
 /**
  * CPU weights, relative to one regular process. A control plane node has about the sum of its pods' requests. All workers together have
@@ -36,7 +36,10 @@ export function cgroupConfig(layout: Layout, spec: ClusterSpec, node: NodeSpec):
     name,
     cpuMillicores: cpu === undefined ? undefined : quantityMilliValue(cpu),
     memoryBytes: memory === undefined ? undefined : quantityValue(memory),
-    weights: node.role === "worker" ? { [workersCgroup(layout)]: ALL_WORKERS_WEIGHT } : { [name]: CONTROL_PLANE_WEIGHT },
+    weights: {
+      [layout.cgroup]: CLUSTER_WEIGHT,
+      ...(node.role === "worker" ? { [workersCgroup(layout)]: ALL_WORKERS_WEIGHT } : { [name]: CONTROL_PLANE_WEIGHT }),
+    },
   };
 }
 
@@ -65,7 +68,11 @@ export interface ResourceHost {
 export const thisHost = (layout: Layout): ResourceHost => ({
   cpus: availableParallelism(),
   memory_bytes: totalmem(),
-  cgroupProblem: () => cgroupLimitsProblem(layout.cgroup),
+  cgroupProblem() {
+    if (!layout.scope) return cgroupLimitsProblem(layout.cgroup);
+    const delegation = inspectDelegation(layout.scope);
+    return delegation === "available" ? undefined : DELEGATION_PROBLEMS[delegation];
+  },
 });
 
 /** @throws SpecError if a node has resources that are invalid or can't be enforced on this host */

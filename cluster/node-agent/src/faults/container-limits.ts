@@ -18,7 +18,7 @@ export function limitsOf(name: string, pid: number): StressedContainer {
     path === "/" || selfCgroups.get(hierarchy) === path ? [] : [join(ROOT, hierarchy, path)],
   );
   if (cgroups.length === 0)
-    throw new UsageError(`${name} has no cgroup of its own, because cgroups can't be written here; run Flotilla as root`);
+    throw new UsageError(`${name} has no cgroup of its own, because cgroups can't be written here; for a remedy, run: flotilla doctor`);
   const find = (...files: string[]) => {
     const texts = cgroups.flatMap((dir) => files.flatMap((file) => readOptional(join(dir, file)) ?? []));
     return Number(texts[0]); // "max" becomes NaN

@@ -98,7 +98,7 @@ export function findInNamespaces(layout: Layout, supervised: readonly ProcessId[
   return () => [
     ...found,
     ...nodeNames(layout).flatMap((name) => nodeProcesses(networkAt(join(layout.namespaces, `${name}.net`)), layout.node(name).cri)),
-    ...cgroupProcesses(layout.cgroup),
+    ...cgroupProcesses(layout.scope ?? layout.cgroup),
   ];
 }
 

@@ -6,7 +6,7 @@ import { removeTree } from "@flotilla/process";
 import { CLUSTER_DIRECTORY } from "@flotilla/process/cluster-directory.ts";
 import { claimDirectory, ownershipOf, removeOwnedDirectory } from "@flotilla/process/owned-directory.ts";
 import { acceptsConnections } from "@flotilla/process/unix-socket.ts";
-import { type Docker, removeCgroups, removeContainers, unmountForRemoval } from "@flotilla/supervisor";
+import { type Docker, removeCgroups, removeContainers, UserScope, unmountForRemoval } from "@flotilla/supervisor";
 import { removeSharedImages } from "../../cluster/index.ts";
 import { readState } from "../../config/index.ts";
 import type { Uplink } from "../../egress/index.ts";
@@ -55,7 +55,8 @@ export async function removeCluster(layout: Layout, deps: RemovalDeps): Promise<
   for (const name of nodeNames(layout)) removeContainerdLeftovers(layout.node(name));
   // This frees the loop devices of node disks and volumes, too.
   await unmountForRemoval(layout.state, log);
-  await removeCgroups(clock, layout.cgroup);
+  if (layout.scope) await new UserScope(layout.scope, clock).stop();
+  await removeCgroups(clock, layout.scope ?? layout.cgroup);
   await removeSharedImages(layout, log, docker);
   await removeOwnedDirectory(layout.state, CLUSTER_DIRECTORY);
 }

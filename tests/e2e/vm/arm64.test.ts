@@ -1,0 +1,4 @@
+import { ARCHITECTURES } from "./debian.ts";
+import { machineSuite } from "./ways.ts";
+
+machineSuite(ARCHITECTURES.arm64);

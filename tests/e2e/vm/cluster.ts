@@ -1,0 +1,63 @@
+import { rmSync, writeFileSync } from "node:fs";
+import { shellQuote } from "@flotilla/base";
+import { TestCluster } from "../../support/cluster.ts";
+import { keepLogs } from "../../support/logs.ts";
+import { type Result, type RunOptions, run } from "../../support/run.ts";
+import { type Machine, TIMEOUT_MS } from "./machine.ts";
+
+/** How a cluster's commands are run on the machine. */
+export interface Access {
+  user: string;
+  /** The shell words before a command that should run where flotillad does, with FLOTILLA_HOME set. */
+  prefix: string;
+  flotilla: string;
+}
+
+/** A cluster in a virtual machine. `flotilla` runs there, and kubectl on the host. */
+export class MachineCluster extends TestCluster {
+  readonly machine: Machine;
+  private readonly access: Access;
+
+  constructor(machine: Machine, access: Access) {
+    super("flotilla");
+    this.machine = machine;
+    this.access = access;
+  }
+
+  override command(args: string[]): [string, string[]] {
+    return this.inCluster(`${this.access.flotilla} ${args.map(shellQuote).join(" ")}`);
+  }
+
+  override flotilla(args: string[], options: RunOptions = {}): Promise<string> {
+    return super.flotilla(args, { timeout_ms: TIMEOUT_MS, ...options });
+  }
+
+  override tryFlotilla(args: string[], options: RunOptions = {}): Promise<Result> {
+    return super.tryFlotilla(args, { timeout_ms: TIMEOUT_MS, ...options });
+  }
+
+  /** Runs a script on the machine, as the cluster's user. */
+  onMachine(script: string): Promise<string> {
+    return this.machine.run(this.access.user, script);
+  }
+
+  /** Lets kubectl reach the running cluster, and pods run on both of its nodes. */
+  async connect(): Promise<void> {
+    writeFileSync(this.kubeconfig, await this.flotilla(["kubeconfig"]));
+    await this.quick("taint", "node", "cp1", "node-role.kubernetes.io/control-plane-");
+    await this.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+  }
+
+  keepLogs(): Promise<void> {
+    return keepLogs((program, args) => run(...this.inCluster([program, ...args].map(shellQuote).join(" "))));
+  }
+
+  /** Deletes its files on the host. */
+  release(): void {
+    rmSync(this.home, { recursive: true, force: true });
+  }
+
+  private inCluster(command: string): [string, string[]] {
+    return this.machine.ssh(this.access.user, `${this.access.prefix} ${command}`);
+  }
+}

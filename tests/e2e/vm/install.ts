@@ -1,0 +1,48 @@
+// Packs this build of Flotilla for a virtual machine, which has no network to install it from.
+import { chmodSync, copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { downloadOtherAddons } from "../../../tools/build/addon.ts";
+import { downloadFromPackage } from "../../../tools/lib/locked-package.ts";
+import { ok, ROOT } from "../../support/run.ts";
+import { type Architecture, imageBase } from "./debian.ts";
+
+/** Where Flotilla is, both on the machine and in the image. */
+export const INSTALL_DIR = "/opt/flotilla";
+
+const DOCKERFILE = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
+
+/** The image's configuration, as arguments of `docker import`. */
+export const IMAGE_CHANGES = [...DOCKERFILE.matchAll(/^(ENV|LABEL|VOLUME|EXPOSE|WORKDIR|STOPSIGNAL|ENTRYPOINT|CMD) .*/gm)].map(
+  ([instruction]) => `--change=${instruction}`,
+);
+
+/**
+ * Writes two tar files into a directory: Node.js and Flotilla for the machine, and the root file system of Flotilla's image. That has what
+ * deploy/Dockerfile would put there, except for kubectl.
+ */
+export async function packFlotilla(architecture: Architecture, dir: string): Promise<{ files: string; image: string }> {
+  const root = join(dir, "root");
+  const dist = join(root, INSTALL_DIR, "dist");
+  cpSync(join(ROOT, "dist"), dist, { recursive: true, filter: (path) => !/(\.map|\.compile-cache)$/.test(path) });
+  for (const [, from = "", to = ""] of DOCKERFILE.matchAll(/^COPY (\w\S*) (\/\S+)$/gm)) {
+    cpSync(join(ROOT, from), join(root, to), { recursive: true });
+  }
+  copyFileSync(join(ROOT, "docker-compose.yml"), join(root, INSTALL_DIR, "docker-compose.yml"));
+  const node = join(root, "usr/local/bin/node");
+  if (architecture.node === process.arch) {
+    copyFileSync(process.execPath, node);
+  } else {
+    writeFileSync(node, downloadFromPackage(`node-linux-${architecture.node}`, "bin/node"), { mode: 0o755 });
+    downloadOtherAddons(dist);
+  }
+  // Both users of the machine share the compiled code.
+  mkdirSync(join(dist, ".compile-cache"));
+  chmodSync(join(dist, ".compile-cache"), 0o777);
+
+  const archives = { files: join(dir, "flotilla.tar"), image: join(dir, "image.tar") };
+  const contents = ["--owner=0", "--group=0", `--directory=${root}`, "./opt", "./usr"];
+  await ok("tar", ["--create", `--file=${archives.files}`, ...contents]);
+  copyFileSync(await imageBase(architecture), archives.image);
+  await ok("tar", ["--append", `--file=${archives.image}`, ...contents]);
+  return archives;
+}
