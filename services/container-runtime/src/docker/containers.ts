@@ -1,6 +1,6 @@
-import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { deleteOldest, sleep } from "@flotilla/base";
+import { deleteOldest, sleep, unlessErrorCode } from "@flotilla/base";
 import { criErrors, matchesContainer, nanos } from "@flotilla/cri";
 import {
   type Container,
@@ -26,6 +26,7 @@ import { withPrivileges } from "./privileged.ts";
 import type { SandboxFiles } from "./sandbox-files.ts";
 import { nameSuffix, verboseInfo } from "./sandboxes.ts";
 
+const CGROUP_ROOT = "/sys/fs/cgroup";
 /** 128 plus the number of SIGKILL. */
 const KILLED_EXIT_CODE = 137;
 /** How long to wait for an OOM event that follows a container's exit. */
@@ -100,6 +101,23 @@ export class Containers {
 
   async start(id: string): Promise<void> {
     await daemon("failed to start the container", this.inDocker(id).start());
+    await this.killAsGroup(id);
+  }
+
+  /**
+   * Makes the OOM killer kill all processes of a container at once, as upstream's kubelet does with cgroup v2. Docker has no such option,
+   * and systemd resets it with each update, so it is written to the running container's cgroup if this runtime can see that.
+   */
+  private async killAsGroup(id: string): Promise<void> {
+    if (!existsSync(`${CGROUP_ROOT}/cgroup.controllers`)) return;
+    const pid = (await this.inspect(id).catch(undefinedIfNotFound))?.State.Pid;
+    if (!pid) return;
+    // The container may exit at any moment.
+    unlessErrorCode(["ENOENT", "ESRCH", "ENODEV", "EROFS", "EACCES"], () => {
+      const cgroup = /^0::(.*)$/m.exec(readFileSync(`/proc/${pid}/cgroup`, "utf8"))?.[1];
+      const isVisible = cgroup?.includes(id) && !cgroup.startsWith("/..");
+      if (isVisible) writeFileSync(`${CGROUP_ROOT}${cgroup}/memory.oom.group`, "1");
+    });
   }
 
   async stop(id: string, timeout_s: number): Promise<void> {
@@ -173,6 +191,7 @@ export class Containers {
   async update(id: string, resources: LinuxContainerResources): Promise<void> {
     const { OomScoreAdj: _, ...rest } = resourcesOf(resources);
     await daemon("failed to update the container", this.inDocker(id).update(rest));
+    await this.killAsGroup(id);
   }
 
   private inDocker(id: string): Docker.Container {
