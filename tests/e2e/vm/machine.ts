@@ -68,7 +68,7 @@ export async function boot(architecture: Architecture): Promise<{ machine: Machi
     writeFileSync(sshConfig, sshSettings(sshPort, join(debian, "key")));
     const machine = new Machine(sshConfig, apiPort);
     const qemu = start(`qemu-system-${architecture.qemu}`, await qemuArguments(architecture, debian, dir, sshPort));
-    await eventually("the machine has booted", () => qemu.exitCode !== null || machine.run("root", "echo up"), TIMEOUT_MS, 5000).catch(
+    await eventually("the machine has booted", async () => qemu.exitCode !== null || machine.run("root", "echo up"), TIMEOUT_MS, 5000).catch(
       (error) => {
         throw new Error(`the machine's console:\n${readFileSync(join(dir, "console"), "utf8")}`, { cause: error });
       },
