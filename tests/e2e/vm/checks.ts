@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { observePowerFailure, shell } from "../../support/power-failure.ts";
-import { connect } from "../nodes/contract.ts";
+import { run } from "../../support/run.ts";
 import type { MachineCluster } from "./cluster.ts";
 import { TIMEOUT_MS } from "./machine.ts";
 
@@ -61,7 +61,12 @@ export function nodeLimitTest(started: () => MachineCluster): void {
 export function faultTests(started: () => MachineCluster, { hasDisks }: { hasDisks: boolean }): void {
   test("no packet crosses a partition, until it is healed", async () => {
     const cluster = started();
-    const reach = (timeout_s: number) => connect({ flotilla: (args) => cluster.tryFlotilla(args) }, "cp1", "worker1", timeout_s);
+    const address = await cluster.quick("get", "node", "worker1", "-o", "jsonpath={.status.addresses[0].address}");
+    // curl exits with 28 if nothing answers.
+    const reach = async (timeout_s: number) => {
+      const curl = `curl --insecure --silent --max-time ${timeout_s} https://${address}:10250`;
+      return (await run(...cluster.command(["ssh", "cp1", curl]), { timeout_ms: TIMEOUT_MS })).code;
+    };
     await cluster.flotilla(["chaos", "inject", "cut", "worker1", "cp1", "--for", "30m"]);
     assert.equal(await reach(2), 28);
     assert.match(await cluster.flotilla(["chaos", "ls"]), /[1-9]\d* packets lost/);

@@ -16,8 +16,8 @@ const ON_MACHINE = {
 };
 
 /** Writes a root file system with busybox to stdout, as a tar file. */
-const BUSYBOX_TAR = `(cd "$(mktemp -d)"; chmod 755 .; mkdir bin tmp etc; cp /bin/busybox bin; for name in $(busybox --list); do
-  [ -e bin/$name ] || busybox ln -s busybox bin/$name; done; tar -c .)`;
+const BUSYBOX_TAR = `(cd "$(mktemp -d)"; chmod 755 .; mkdir bin tmp etc; cp /bin/busybox bin
+  for name in sh cat dd grep nc sleep touch wc; do ln -s busybox bin/$name; done; tar -c .)`;
 
 /** Registers all tests for a machine of this architecture. */
 export function machineSuite(architecture: Architecture): void {
