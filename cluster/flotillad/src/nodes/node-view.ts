@@ -36,7 +36,7 @@ export interface NodeView {
 
 /**
  * Returns the command prefix that runs a user's command with the node's view, in the node's directory and with `bin` first in its PATH. It
- * must already be in the node's other namespaces.
+ * must already be in the node's other namespaces. The PATH ends with the directories of nft and iptables, which Debian only gives to root.
  */
 export function shellCommand(view: NodeView, bin: string): string[] {
   const { root, cri } = view.paths;
@@ -52,7 +52,7 @@ cat /proc/self/mountinfo | while read -r _ _ _ _ point _; do
   esac
 done
 cd ${shellQuote(root)}
-PATH=${shellQuote(bin)}:$PATH exec "$@"`;
+PATH=${shellQuote(bin)}:$PATH:/usr/sbin:/sbin exec "$@"`;
   return ["/bin/sh", join(cri, ENTER_NODE), "--", "/bin/sh", "-c", script, "sh"];
 }
 
