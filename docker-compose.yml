@@ -33,6 +33,7 @@ services:
     command: [agent, worker] # worker1, worker2, …
     deploy: { replicas: "${FLOTILLA_WORKERS:-3}" }
     mem_limit: ${FLOTILLA_WORKER_MEMORY:-0} # 0: no limit
+    memswap_limit: ${FLOTILLA_WORKER_MEMORY:-0} # no swap
     cpus: ${FLOTILLA_WORKER_CPUS:-0}
 
   # The load balancer in front of the nodes, with the dashboard and the `flotilla` command.
