@@ -40,7 +40,8 @@ export async function packFlotilla(architecture: Architecture, dir: string): Pro
   chmodSync(join(dist, ".compile-cache"), 0o777);
 
   const archives = { files: join(dir, "flotilla.tar"), image: join(dir, "image.tar") };
-  const contents = ["--owner=0", "--group=0", `--directory=${root}`, "./opt", "./usr"];
+  // Docker refuses a tar file that lists a directory twice.
+  const contents = ["--owner=0", "--group=0", `--directory=${root}`, `.${INSTALL_DIR}`, "./usr/local/bin/node", "./usr/local/bin/flotilla"];
   await ok("tar", ["--create", `--file=${archives.files}`, ...contents]);
   copyFileSync(await imageBase(architecture), archives.image);
   await ok("tar", ["--append", `--file=${archives.image}`, ...contents]);
