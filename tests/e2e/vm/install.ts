@@ -10,9 +10,10 @@ import { type Architecture, imageBase } from "./debian.ts";
 export const INSTALL_DIR = "/opt/flotilla";
 
 const DOCKERFILE = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
+const LAST_STAGE = DOCKERFILE.slice(DOCKERFILE.lastIndexOf("\nFROM "));
 
 /** The image's configuration, as arguments of `docker import`. */
-export const IMAGE_CHANGES = [...DOCKERFILE.matchAll(/^(ENV|LABEL|VOLUME|EXPOSE|WORKDIR|STOPSIGNAL|ENTRYPOINT|CMD) .*/gm)].map(
+export const IMAGE_CHANGES = [...LAST_STAGE.matchAll(/^(ENV|LABEL|VOLUME|EXPOSE|WORKDIR|STOPSIGNAL|ENTRYPOINT|CMD) .*/gm)].map(
   ([instruction]) => `--change=${instruction}`,
 );
 
@@ -24,7 +25,7 @@ export async function packFlotilla(architecture: Architecture, dir: string): Pro
   const root = join(dir, "root");
   const dist = join(root, INSTALL_DIR, "dist");
   cpSync(join(ROOT, "dist"), dist, { recursive: true, filter: (path) => !/(\.map|\.compile-cache)$/.test(path) });
-  for (const [, from = "", to = ""] of DOCKERFILE.matchAll(/^COPY (\w\S*) (\/\S+)$/gm)) {
+  for (const [, from = "", to = ""] of LAST_STAGE.matchAll(/^COPY (\w\S*) (\/\S+)$/gm)) {
     cpSync(join(ROOT, from), join(root, to), { recursive: true });
   }
   copyFileSync(join(ROOT, "docker-compose.yml"), join(root, INSTALL_DIR, "docker-compose.yml"));
