@@ -80,7 +80,12 @@ export function jobsOf(stage: string, files: string[]): Job[] {
   if (stage === "e2e" || stage in SUITES) {
     const sorted = [...LARGE.filter((file) => files.includes(file)), ...files.filter((file) => !LARGE.includes(file))];
     const timeoutOf = (file: string) => (file.startsWith(`${directoryOf("vm")}/`) ? TIMEOUTS_S.vm : TIMEOUTS_S.e2e);
-    return sorted.map((file) => ({ stage, files: [file], timeout_s: timeoutOf(file), kind: NO_CLUSTER.test(file) ? "default" : "cluster" }));
+    return sorted.map((file) => ({
+      stage,
+      files: [file],
+      timeout_s: timeoutOf(file),
+      kind: NO_CLUSTER.test(file) ? "default" : "cluster",
+    }));
   }
   return groupFiles(files).map((group) => {
     const kind = group.every((file) => SIMULATION.test(file)) ? "simulation" : "default";

@@ -12,5 +12,5 @@ export { readRecord, writeRecord } from "./record.ts";
 export { SHELL_WRAPPER, wrappedProcess } from "./shell-wrapper.ts";
 export { type InheritedDescriptor, isPaused, type ProcessSpec, Supervised, terminateProcess } from "./supervised.ts";
 export { unmountAll, unmountForRemoval, unmountSecrets } from "./unmount.ts";
-export { VolumeDisks } from "./volume-disks.ts";
 export { DELEGATION_PROBLEMS, type Delegation, inspectDelegation, UserScope } from "./user-scope.ts";
+export { VolumeDisks } from "./volume-disks.ts";

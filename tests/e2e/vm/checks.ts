@@ -27,7 +27,9 @@ export function podLimitTests(started: () => MachineCluster): void {
 
   test("the kubelet reports the container's usage", async () => {
     const metrics = () => started().quick("get", "--raw", "/api/v1/nodes/worker1/proxy/metrics/cadvisor");
-    await eventually("it has read the cgroup", async () => /^container_memory_usage_bytes\{.*pod="limited".*\} [1-9]/m.test(await metrics()));
+    await eventually("it has read the cgroup", async () =>
+      /^container_memory_usage_bytes\{.*pod="limited".*\} [1-9]/m.test(await metrics()),
+    );
   });
 
   test("a container that exceeds its memory limit is OOM-killed with all its processes, although the host has swap", async () => {

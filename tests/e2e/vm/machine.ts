@@ -68,11 +68,14 @@ export async function boot(architecture: Architecture): Promise<{ machine: Machi
     writeFileSync(sshConfig, sshSettings(sshPort, join(debian, "key")));
     const machine = new Machine(sshConfig, apiPort);
     const qemu = start(`qemu-system-${architecture.qemu}`, await qemuArguments(architecture, debian, dir, sshPort));
-    await eventually("the machine has booted", async () => qemu.exitCode !== null || machine.run("root", "echo up"), TIMEOUT_MS, 5000).catch(
-      (error) => {
-        throw new Error(`the machine's console:\n${readFileSync(join(dir, "console"), "utf8")}`, { cause: error });
-      },
-    );
+    await eventually(
+      "the machine has booted",
+      async () => qemu.exitCode !== null || machine.run("root", "echo up"),
+      TIMEOUT_MS,
+      5000,
+    ).catch((error) => {
+      throw new Error(`the machine's console:\n${readFileSync(join(dir, "console"), "utf8")}`, { cause: error });
+    });
     await machine.run("root", `tar --extract --no-overwrite-dir --file=${FILES_DEVICE} --directory=/`);
     start("ssh", ["-F", sshConfig, "-N", "-L", `127.0.0.1:${apiPort}:127.0.0.1:${apiPort}`, "root@vm"]);
     return { machine, stop };

@@ -139,7 +139,10 @@ export function compose(machine: () => Machine): void {
 async function down(cluster: MachineCluster): Promise<void> {
   await cluster.keepLogs();
   await cluster.flotilla(["down"]);
-  const left = await cluster.machine.run("root", "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true");
+  const left = await cluster.machine.run(
+    "root",
+    "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true",
+  );
   assert.equal(left, "");
 }
 

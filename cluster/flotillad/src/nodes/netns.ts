@@ -74,7 +74,9 @@ export class NetnsDriver implements Driver {
     const lacksUsers = !this.isRoot && !hasOtherUsers(this.holder().pid) && !subordinateIdsProblem();
     return [
       ...(lacksUsers ? ["Containers can only run as root until the cluster is started again: flotilla stop, flotilla start"] : []),
-      ...(this.scopeError ? [`CPU and memory limits are not enforced, because systemd delegated no cgroup: ${this.scopeError.message}`] : []),
+      ...(this.scopeError
+        ? [`CPU and memory limits are not enforced, because systemd delegated no cgroup: ${this.scopeError.message}`]
+        : []),
     ];
   }
 
