@@ -53,7 +53,7 @@ export function debianMachine(architecture: Architecture): Promise<string> {
     `--customize-hook=set -e${AFTER_INSTALLING}`,
   ];
   return cached(`machine-${architecture.debian}`, options, async (dir) => {
-    await mmdebstrap(architecture, [...options, "trixie", "root"], dir);
+    await mmdebstrap(architecture, ["--variant=apt", ...options, "trixie", "root"], dir);
     await ok("mkfs.ext4", ["-q", "-d", "root", "disk", "20G"], { cwd: dir });
     await ok("rm", ["-r", "--one-file-system", "root"], { cwd: dir });
   });
@@ -66,6 +66,7 @@ export async function imageBase(architecture: Architecture): Promise<string> {
   const packages = /--no-install-recommends \\\n(.*)\\$/m.exec(dockerfile)?.[1];
   if (!suite || !packages) throw new Error("the base image and its packages weren't found in deploy/Dockerfile");
   const args = [
+    "--variant=minbase",
     `--include=${packages.trim()}`,
     `--customize-hook=mkdir "$1/opt/busybox" && chroot "$1" busybox --install -s /opt/busybox`,
     suite,
@@ -99,7 +100,6 @@ fi
 async function mmdebstrap(architecture: Architecture, args: readonly string[], cwd: string): Promise<void> {
   const emulation = architecture.node === process.arch ? [] : ["sh", "-ec", WITH_EMULATION, architecture.qemu];
   const options = [
-    "--variant=apt",
     `--architectures=${architecture.debian}`,
     '--aptopt=Acquire::Check-Valid-Until "false"', // a mirror may be some days behind
     ...["doc", "info", "locale", "man"].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
