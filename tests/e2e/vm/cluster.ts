@@ -48,7 +48,7 @@ export class MachineCluster extends TestCluster {
     await this.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
   }
 
-  keepLogs(): Promise<void> {
+  override keepLogs(): Promise<void> {
     return keepLogs((program, args) => run(...this.inCluster([program, ...args].map(shellQuote).join(" "))));
   }
 

@@ -9,8 +9,8 @@ import { allRangesOf, type ClusterSpec, gatewayOf, type Layout, type Network } f
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
-import { overlapsAny, routedRanges, tunError } from "../egress/index.ts";
 import { inspectDelegation } from "@flotilla/supervisor";
+import { overlapsAny, routedRanges, tunError } from "../egress/index.ts";
 import { findBinary } from "../nodes/index.ts";
 import { KNOWN_BINARIES } from "./binaries.ts";
 import { type CgroupFacts, type HostFacts, type KernelModule, type NamespaceFacts, type PortFacts, SYSCTLS } from "./facts.ts";
