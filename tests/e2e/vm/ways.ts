@@ -127,7 +127,7 @@ export function compose(machine: () => Machine): void {
 
     podLimitTests(() => cluster);
     nodeLimitTest(() => cluster);
-    faultTests(() => cluster, { hasDisks: false });
+    faultTests(() => cluster, { hasDisks: true });
 
     test("a command runs in a node's container, which has delegated its cgroup", async () => {
       assert.equal(await dockerCompose("exec -T worker cat /proc/self/cgroup"), "0::/init");
