@@ -9,6 +9,7 @@ import { allRangesOf, type ClusterSpec, gatewayOf, type Layout, type Network } f
 import { LINK_PREFIX } from "@flotilla/forwarding/ip-forwarding.ts";
 import { CommandError, run } from "@flotilla/process/command.ts";
 import { subordinateIdsProblem } from "@flotilla/process/subordinate-ids.ts";
+import { inspectDelegation } from "@flotilla/supervisor";
 import { overlapsAny, routedRanges, tunError } from "../egress/index.ts";
 import { findBinary } from "../nodes/index.ts";
 import { KNOWN_BINARIES } from "./binaries.ts";
@@ -42,6 +43,7 @@ export async function inspectHost({ layout, spec, path, bindAddress, isRunning, 
     tunError: tunError(),
     selinux: enforce === undefined ? "disabled" : enforce === "1" ? "enforcing" : "permissive",
     cgroups: inspectCgroups(),
+    delegation: layout.scope ? inspectDelegation(layout.scope) : undefined,
     docker,
     routes: routes.filter((route) => !overlapsAny(route, ownRanges(spec.network))),
     ports,
