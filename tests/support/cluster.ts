@@ -8,7 +8,7 @@ import { Channel } from "@flotilla/rpc";
 import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { NodeDisk } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
-import { kubectl, FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
+import { FAST_STARTUP_ENV, kubectl } from "@flotilla/testing/clients.ts";
 import { keepLogs } from "./logs.ts";
 import { quickKubectl } from "./quick-kubectl.ts";
 import { FLOTILLA, failure, ok, type Result, type RunOptions, run } from "./run.ts";

@@ -7,7 +7,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { kubectl, kubectlVersions, FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
+import { FAST_STARTUP_ENV, kubectl, kubectlVersions } from "@flotilla/testing/clients.ts";
 import { builtinKubectl } from "../../support/builtin-kubectl.ts";
 import { TestCluster } from "../../support/cluster.ts";
 import { busyboxRootfs } from "../../support/images.ts";

@@ -5,8 +5,8 @@ import { UsageError } from "../errors.ts";
 import type { Effect, InjectedFault } from "../faults/injected.ts";
 import { isIpOrCidr, isLossOnly, lossEffect } from "../faults/network-rules.ts";
 import { type AgentCluster, requireNode } from "./agent-node.ts";
+import { agentHost, DistributedFault, type FaultPart, totalHits } from "./distributed-fault.ts";
 import { divideNetworkFault } from "./network-parts.ts";
-import { agentHost, type FaultPart, DistributedFault, totalHits } from "./distributed-fault.ts";
 
 /** No node can have this name. */
 const GATEWAY = "the gateway";

@@ -4,8 +4,8 @@ import type { NodeFault } from "@flotilla/rpc/node";
 import { UsageError } from "../errors.ts";
 import type { InjectedFault } from "../faults/injected.ts";
 import { type AgentCluster, requireNode } from "./agent-node.ts";
-import { networkFault } from "./network-fault.ts";
 import { agentHost, DistributedFault } from "./distributed-fault.ts";
+import { networkFault } from "./network-fault.ts";
 import { tlsFiles } from "./tls-files.ts";
 
 /** The fault that is being prepared, and its cluster. */

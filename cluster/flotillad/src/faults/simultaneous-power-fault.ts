@@ -1,6 +1,6 @@
+import { allOrFirstError } from "@flotilla/base";
 import type { Effect, InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
-import { allOrFirstError } from "@flotilla/base";
 import { PowerRequest_Action as Action } from "@flotilla/rpc/node";
 import type { Cluster } from "../cluster/index.ts";
 import type { NodeHandle } from "../nodes/index.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createClusterCas, issue, issueAdmin, issueControlPlane, issueFrontProxy, type KeyPair } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts, until } from "@flotilla/testing";
-import { kubectl, kubectlVersions, FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
+import { FAST_STARTUP_ENV, kubectl, kubectlVersions } from "@flotilla/testing/clients.ts";
 import { programOf } from "@flotilla/testing/programs.ts";
 import { Caller } from "./caller.ts";
 

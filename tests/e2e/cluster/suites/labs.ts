@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { kubectl, FAST_STARTUP_ENV } from "@flotilla/testing/clients.ts";
+import { FAST_STARTUP_ENV, kubectl } from "@flotilla/testing/clients.ts";
 import type { TestCluster } from "../../../support/cluster.ts";
 import { ROOT } from "../../../support/run.ts";
 
