@@ -2,7 +2,7 @@
 // See https://systemd.io/CGROUP_DELEGATION and org.freedesktop.systemd1(5).
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type Clock, Mutex, sleep, undefinedIfMissing, unlessErrorCode } from "@flotilla/base";
+import { type Clock, Mutex, sleep, unlessErrorCode } from "@flotilla/base";
 import { capture, run } from "@flotilla/process/command.ts";
 
 const ROOT = "/sys/fs/cgroup";
@@ -64,7 +64,7 @@ export class UserScope {
   async stop(): Promise<void> {
     if (!existsSync(join(ROOT, this.cgroup))) return;
     // This fails if systemd has removed the scope meanwhile.
-    await capture(["systemctl", "--user", "stop", basename(this.cgroup)], commandOptions()).catch(undefinedIfMissing);
+    await capture(userCommand("systemctl", "stop", basename(this.cgroup)), { timeout_ms: TIMEOUT_MS });
   }
 
   private async start(pid: number): Promise<void> {
@@ -90,7 +90,7 @@ export class UserScope {
 const isIn = (pid: number, cgroup: string): boolean => read(`/proc/${pid}/cgroup`)?.split("\n").includes(`0::/${cgroup}`) ?? false;
 
 /** flotillad doesn't have the environment of a login session. */
-const commandOptions = () => ({ env: { PATH: process.env.PATH ?? "", XDG_RUNTIME_DIR: runtimeDir() }, timeout_ms: TIMEOUT_MS });
+const userCommand = (program: string, ...args: string[]) => ["env", `XDG_RUNTIME_DIR=${runtimeDir()}`, program, "--user", ...args];
 
 const callSystemd = (method: string, signature: string, ...args: (string | number)[]): Promise<string> =>
-  run(["busctl", "--user", "call", ...MANAGER, method, signature, ...args.map(String)], commandOptions());
+  run(userCommand("busctl", "call", ...MANAGER, method, signature, ...args.map(String)), { timeout_ms: TIMEOUT_MS });

@@ -1,4 +1,4 @@
 import { ARCHITECTURES } from "./debian.ts";
-import { machineSuite } from "./ways.ts";
+import { vmSuite } from "./ways.ts";
 
-machineSuite(ARCHITECTURES.amd64);
+vmSuite(ARCHITECTURES.amd64);

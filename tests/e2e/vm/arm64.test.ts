@@ -1,4 +1,4 @@
 import { ARCHITECTURES } from "./debian.ts";
-import { machineSuite } from "./ways.ts";
+import { vmSuite } from "./ways.ts";
 
-machineSuite(ARCHITECTURES.arm64);
+vmSuite(ARCHITECTURES.arm64);

@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { observePowerFailure, shell } from "../../support/power-failure.ts";
 import { run } from "../../support/run.ts";
-import type { MachineCluster } from "./cluster.ts";
-import { TIMEOUT_MS } from "./machine.ts";
+import type { VmCluster } from "./cluster.ts";
+import { TIMEOUT_MS } from "./vm.ts";
 
 export const IMAGE = "busybox:1";
 const MIB = 2 ** 20;
 
 /** Registers the tests of a pod's limits. @param started returns the cluster, once the tests run */
-export function podLimitTests(started: () => MachineCluster): void {
+export function podLimitTests(started: () => VmCluster): void {
   test("a container sees its limits at the root of its own cgroup namespace", async () => {
     const cluster = started();
     const resources = { limits: { memory: "32Mi", cpu: "500m" }, requests: { cpu: "10m" } };
@@ -34,7 +34,7 @@ export function podLimitTests(started: () => MachineCluster): void {
 
   test("a container that exceeds its memory limit is OOM-killed with all its processes, although the host has swap", async () => {
     const cluster = started();
-    assert.match(await cluster.onMachine("cat /proc/swaps"), /vdb/);
+    assert.match(await cluster.inVm("cat /proc/swaps"), /vdb/);
     await cluster.exec("limited", "touch", "/tmp/grow");
     await cluster.becomes("pod/limited", ".status.phase", "Failed");
     const { reason, exitCode } = (await cluster.json("get", "pod", "limited")).status.containerStatuses[0].state.terminated;
@@ -43,7 +43,7 @@ export function podLimitTests(started: () => MachineCluster): void {
 }
 
 /** Registers the test of a worker that has 1 GiB of memory. */
-export function nodeLimitTest(started: () => MachineCluster): void {
+export function nodeLimitTest(started: () => VmCluster): void {
   test("a pod without limits can't use more memory than its node has", async () => {
     const cluster = started();
     assert.equal((await cluster.json("get", "node", "worker1")).status.capacity.memory, "1Gi");
@@ -60,7 +60,7 @@ export function nodeLimitTest(started: () => MachineCluster): void {
 }
 
 /** Registers the tests of a partition and of a power failure. @param hasDisks whether unsynced writes can be lost */
-export function faultTests(started: () => MachineCluster, { hasDisks }: { hasDisks: boolean }): void {
+export function faultTests(started: () => VmCluster, { hasDisks }: { hasDisks: boolean }): void {
   test("no packet crosses a partition, until it is healed", async () => {
     const cluster = started();
     const address = await cluster.quick("get", "node", "worker1", "-o", "jsonpath={.status.addresses[0].address}");
@@ -84,6 +84,7 @@ export function faultTests(started: () => MachineCluster, { hasDisks }: { hasDis
     assert.equal(/unsynced writes were not lost/.test(report), !hasDisks, report);
     await checks.expectSilence();
     await cluster.flotilla(["start", "worker1"]);
+    await eventually("the server runs again", async () => (await cluster.exec("server", "sh", "-c", ":")).code === 0, TIMEOUT_MS, 5000);
     await checks.expectSyncedData();
     const size = Number(await shell(cluster, "server", "cat /data/unsynced | wc -c"));
     assert.equal(size < 5 * MIB, hasDisks, `the unsynced file has ${size} bytes`);

@@ -3,9 +3,9 @@ import { shellQuote } from "@flotilla/base";
 import { TestCluster } from "../../support/cluster.ts";
 import { keepLogs } from "../../support/logs.ts";
 import { type Result, type RunOptions, run } from "../../support/run.ts";
-import { type Machine, TIMEOUT_MS } from "./machine.ts";
+import { type Vm, TIMEOUT_MS } from "./vm.ts";
 
-/** How a cluster's commands are run on the machine. */
+/** How a cluster's commands are run in the VM. */
 export interface Access {
   user: string;
   /** The shell words before a command that should run where flotillad does, with FLOTILLA_HOME set. */
@@ -14,13 +14,13 @@ export interface Access {
 }
 
 /** A cluster in a virtual machine. `flotilla` runs there, and kubectl on the host. */
-export class MachineCluster extends TestCluster {
-  readonly machine: Machine;
+export class VmCluster extends TestCluster {
+  readonly vm: Vm;
   private readonly access: Access;
 
-  constructor(machine: Machine, access: Access) {
+  constructor(vm: Vm, access: Access) {
     super("flotilla");
-    this.machine = machine;
+    this.vm = vm;
     this.access = access;
   }
 
@@ -36,9 +36,9 @@ export class MachineCluster extends TestCluster {
     return super.tryFlotilla(args, { timeout_ms: TIMEOUT_MS, ...options });
   }
 
-  /** Runs a script on the machine, as the cluster's user. */
-  onMachine(script: string): Promise<string> {
-    return this.machine.run(this.access.user, script);
+  /** Runs a script in the VM, as the cluster's user. */
+  inVm(script: string): Promise<string> {
+    return this.vm.run(this.access.user, script);
   }
 
   /** Lets kubectl reach the running cluster, and pods run on both of its nodes. */
@@ -58,6 +58,6 @@ export class MachineCluster extends TestCluster {
   }
 
   private inCluster(command: string): [string, string[]] {
-    return this.machine.ssh(this.access.user, `${this.access.prefix} ${command}`);
+    return this.vm.ssh(this.access.user, `${this.access.prefix} ${command}`);
   }
 }

@@ -30,7 +30,7 @@ mkdir -p "$1/etc/initramfs-tools/conf.d" "$1/usr/share/initramfs-tools/modules.d
 echo MODULES=list > "$1/etc/initramfs-tools/conf.d/vm"
 printf 'virtio_pci\\nvirtio_blk\\next4\\n' > "$1/usr/share/initramfs-tools/modules.d/vm"`;
 
-/** The machine has swap, as a laptop does. Docker starts with the first connection to its socket. */
+/** The VM has swap, as a laptop does. Docker starts with the first connection to its socket. */
 const AFTER_INSTALLING = `
 ssh-keygen -q -t ed25519 -N '' -f key
 chroot "$1" useradd --create-home --shell /bin/bash ${USER}
@@ -46,13 +46,13 @@ cp "$1"/boot/vmlinuz-* kernel
 cp "$1"/boot/initrd.img-* initrd`;
 
 /** Resolves to a directory with Debian 13: the files "disk", "kernel" and "initrd", and "key" for ssh. */
-export function debianMachine(architecture: Architecture): Promise<string> {
+export function debianDisk(architecture: Architecture): Promise<string> {
   const options = [
     `--include=linux-image-${architecture.debian},${PACKAGES}`,
     `--setup-hook=set -e${BEFORE_INSTALLING}`,
     `--customize-hook=set -e${AFTER_INSTALLING}`,
   ];
-  return cached(`machine-${architecture.debian}`, options, async (dir) => {
+  return cached(`disk-${architecture.debian}`, options, async (dir) => {
     await mmdebstrap(architecture, ["--variant=apt", ...options, "trixie", "root"], dir);
     await ok("mkfs.ext4", ["-q", "-d", "root", "disk", "20G"], { cwd: dir });
     await ok("rm", ["-r", "--one-file-system", "root"], { cwd: dir });

@@ -6,7 +6,7 @@ import { downloadFromPackage } from "../../../tools/lib/locked-package.ts";
 import { ok, ROOT } from "../../support/run.ts";
 import { type Architecture, imageBase } from "./debian.ts";
 
-/** Where Flotilla is, both on the machine and in the image. */
+/** Where Flotilla is, both in the VM and in the image. */
 export const INSTALL_DIR = "/opt/flotilla";
 
 const DOCKERFILE = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
@@ -18,7 +18,7 @@ export const IMAGE_CHANGES = [...LAST_STAGE.matchAll(/^(ENV|LABEL|VOLUME|EXPOSE|
 );
 
 /**
- * Writes two tar files into a directory: Node.js and Flotilla for the machine, and the root file system of Flotilla's image. That has what
+ * Writes two tar files into a directory: Node.js and Flotilla for the VM, and the root file system of Flotilla's image. That has what
  * deploy/Dockerfile would put there, except for kubectl.
  */
 export async function packFlotilla(architecture: Architecture, dir: string): Promise<{ files: string; image: string }> {
@@ -36,7 +36,7 @@ export async function packFlotilla(architecture: Architecture, dir: string): Pro
     writeFileSync(node, downloadFromPackage(`node-linux-${architecture.node}`, "bin/node"), { mode: 0o755 });
     downloadOtherAddons(dist);
   }
-  // Both users of the machine share the compiled code.
+  // Both users of the VM share the compiled code.
   mkdirSync(join(dist, ".compile-cache"));
   chmodSync(join(dist, ".compile-cache"), 0o777);
 

@@ -4,13 +4,13 @@ import { after, before, describe, test } from "node:test";
 import { shellQuote } from "@flotilla/base";
 import { eventually } from "@flotilla/testing";
 import { faultTests, IMAGE, nodeLimitTest, podLimitTests } from "./checks.ts";
-import { MachineCluster } from "./cluster.ts";
+import { VmCluster } from "./cluster.ts";
 import { type Architecture, USER } from "./debian.ts";
 import { IMAGE_CHANGES, INSTALL_DIR } from "./install.ts";
-import { boot, IMAGE_DEVICE, type Machine } from "./machine.ts";
+import { boot, IMAGE_DEVICE, type Vm } from "./vm.ts";
 
 const SMALLEST = ["--control-planes=1", "--workers=1"];
-const ON_MACHINE = {
+const IN_VM = {
   prefix: `FLOTILLA_HOME=~/.flotilla NODE_COMPILE_CACHE=${INSTALL_DIR}/dist/.compile-cache`,
   flotilla: `node ${INSTALL_DIR}/dist/cli.mjs`,
 };
@@ -19,8 +19,8 @@ const ON_MACHINE = {
 const BUSYBOX_TAR = `(cd "$(mktemp -d)"; chmod 755 .; mkdir bin tmp etc; cp /bin/busybox bin
   for name in sh cat dd grep nc sleep touch wc; do ln -s busybox bin/$name; done; tar -c .)`;
 
-/** Registers all tests for a machine of this architecture. */
-export function machineSuite(architecture: Architecture): void {
+/** Registers all tests for a VM of this architecture. */
+export function vmSuite(architecture: Architecture): void {
   describe(`Debian 13 on ${architecture.debian}`, { skip: process.getuid?.() !== 0 && "making a Debian system needs root" }, () => {
     let booted: Awaited<ReturnType<typeof boot>>;
     before(async () => {
@@ -29,24 +29,24 @@ export function machineSuite(architecture: Architecture): void {
     after(() => booted?.stop());
 
     test("it has systemd and cgroup v2", async (t) => {
-      const { machine } = booted;
-      assert.equal(await machine.run("root", "stat --file-system --format=%T /sys/fs/cgroup"), "cgroup2fs");
-      t.diagnostic(await machine.run("root", "uname -rm; node --version; dpkg-query --show systemd crun docker.io docker-compose"));
+      const { vm } = booted;
+      assert.equal(await vm.run("root", "stat --file-system --format=%T /sys/fs/cgroup"), "cgroup2fs");
+      t.diagnostic(await vm.run("root", "uname -rm; node --version; dpkg-query --show systemd crun docker.io docker-compose"));
     });
-    for (const way of [rootless, rootWithDocker, compose]) way(() => booted.machine);
+    for (const way of [rootless, rootWithDocker, compose]) way(() => booted.vm);
   });
 }
 
-export function rootless(machine: () => Machine): void {
+export function rootless(vm: () => Vm): void {
   describe("without root", () => {
-    let cluster: MachineCluster;
-    const scopes = () => cluster.onMachine("systemctl --user list-units --all --no-legend 'flotilla-*'");
+    let cluster: VmCluster;
+    const scopes = () => cluster.inVm("systemctl --user list-units --all --no-legend 'flotilla-*'");
     before(async () => {
-      cluster = new MachineCluster(machine(), { user: USER, ...ON_MACHINE });
-      const printed = await cluster.flotilla(["up", ...SMALLEST, "--memory=1Gi", `--api-port=${machine().apiPort}`]);
+      cluster = new VmCluster(vm(), { user: USER, ...IN_VM });
+      const printed = await cluster.flotilla(["up", ...SMALLEST, "--memory=1Gi", `--api-port=${vm().apiPort}`]);
       assert.doesNotMatch(printed, /not enforced/);
       await cluster.connect();
-      await cluster.onMachine(`${BUSYBOX_TAR} > busybox.tar`);
+      await cluster.inVm(`${BUSYBOX_TAR} > busybox.tar`);
       await cluster.flotilla(["image", "add", IMAGE, "--path=busybox.tar", "--env=PATH=/bin"]);
     });
     after(() => remove(cluster));
@@ -58,16 +58,16 @@ export function rootless(machine: () => Machine): void {
 
     test("the cluster outlives the user's last login", async () => {
       // logind stops the user's systemd instance ten seconds after the last session has ended.
-      await machine().run("root", `sleep 15; systemctl is-active user@$(id -u ${USER}).service`);
+      await vm().run("root", `sleep 15; systemctl is-active user@$(id -u ${USER}).service`);
       await cluster.quick("get", "nodes");
     });
 
     // The tests that follow thereby check that a restarted agent still enforces limits.
     test("an agent joins the scope again after it has died together with flotillad and the watchdog", async () => {
       const agent = "$(cat ~/.flotilla/flotilla/run/agent-worker1.json | grep -oP '\"pid\": ?\\K\\d+')";
-      await cluster.onMachine(`kill -KILL ${agent} $(pgrep --uid ${USER} --full 'dist/(flotillad|watchdog)[.]mjs')`);
+      await cluster.inVm(`kill -KILL ${agent} $(pgrep --uid ${USER} --full 'dist/(flotillad|watchdog)[.]mjs')`);
       await cluster.flotilla(["start"]);
-      assert.match(await cluster.onMachine(`cat /proc/${agent}/cgroup`), /\.scope\/agents$/);
+      assert.match(await cluster.inVm(`cat /proc/${agent}/cgroup`), /\.scope\/agents$/);
     });
 
     podLimitTests(() => cluster);
@@ -81,13 +81,13 @@ export function rootless(machine: () => Machine): void {
   });
 }
 
-export function rootWithDocker(machine: () => Machine): void {
+export function rootWithDocker(vm: () => Vm): void {
   describe("as root, with pods in Docker", () => {
-    let cluster: MachineCluster;
+    let cluster: VmCluster;
     before(async () => {
-      cluster = new MachineCluster(machine(), { user: "root", ...ON_MACHINE });
-      await cluster.onMachine(`${BUSYBOX_TAR} | docker import --change='ENV PATH=/bin' - ${IMAGE}`);
-      assert.match(await cluster.flotilla(["up", ...SMALLEST, `--api-port=${machine().apiPort}`]), /Runtime: docker/);
+      cluster = new VmCluster(vm(), { user: "root", ...IN_VM });
+      await cluster.inVm(`${BUSYBOX_TAR} | docker import --change='ENV PATH=/bin' - ${IMAGE}`);
+      assert.match(await cluster.flotilla(["up", ...SMALLEST, `--api-port=${vm().apiPort}`]), /Runtime: docker/);
       await cluster.connect();
     });
     after(() => remove(cluster));
@@ -97,26 +97,26 @@ export function rootWithDocker(machine: () => Machine): void {
 
     test("down leaves no container, slice or loop device behind", async () => {
       await down(cluster);
-      assert.equal(await cluster.onMachine("docker ps --all --quiet; systemctl list-units --no-legend 'flotilla*'"), "");
-      await eventually("the loop devices are free", async () => (await cluster.onMachine("losetup --list")) === "");
+      assert.equal(await cluster.inVm("docker ps --all --quiet; systemctl list-units --no-legend 'flotilla*'"), "");
+      await eventually("the loop devices are free", async () => (await cluster.inVm("losetup --list")) === "");
     });
   });
 }
 
-export function compose(machine: () => Machine): void {
+export function compose(vm: () => Vm): void {
   describe("with Docker Compose", () => {
-    let cluster: MachineCluster;
+    let cluster: VmCluster;
     const inContainer = "docker exec -i flotilla-flotilla-1";
     const dockerCompose = (command: string) => {
-      const variables = `FLOTILLA_CONTROL_PLANES=1 FLOTILLA_WORKERS=1 FLOTILLA_WORKER_MEMORY=1g FLOTILLA_API_PORT=${machine().apiPort}`;
-      return cluster.onMachine(`cd ${INSTALL_DIR}; ${variables} docker compose ${command}`);
+      const variables = `FLOTILLA_CONTROL_PLANES=1 FLOTILLA_WORKERS=1 FLOTILLA_WORKER_MEMORY=1g FLOTILLA_API_PORT=${vm().apiPort}`;
+      return cluster.inVm(`cd ${INSTALL_DIR}; ${variables} docker compose ${command}`);
     };
     before(async () => {
-      cluster = new MachineCluster(machine(), { user: "root", prefix: inContainer, flotilla: "flotilla" });
-      await cluster.onMachine(`docker import ${IMAGE_CHANGES.map(shellQuote).join(" ")} - flotilla/node:dev < ${IMAGE_DEVICE}`);
+      cluster = new VmCluster(vm(), { user: "root", prefix: inContainer, flotilla: "flotilla" });
+      await cluster.inVm(`docker import ${IMAGE_CHANGES.map(shellQuote).join(" ")} - flotilla/node:dev < ${IMAGE_DEVICE}`);
       await dockerCompose("up --wait flotilla cp1 worker");
       await cluster.connect();
-      await cluster.onMachine(`${BUSYBOX_TAR} | ${inContainer} sh -c 'cat > /tmp/busybox.tar'`);
+      await cluster.inVm(`${BUSYBOX_TAR} | ${inContainer} sh -c 'cat > /tmp/busybox.tar'`);
       await cluster.flotilla(["image", "add", IMAGE, "--path=/tmp/busybox.tar", "--env=PATH=/bin"]);
     });
     after(async () => {
@@ -136,10 +136,10 @@ export function compose(machine: () => Machine): void {
 }
 
 /** Deletes a cluster that `flotilla up` has started, and checks that none of its cgroups and processes is left. */
-async function down(cluster: MachineCluster): Promise<void> {
+async function down(cluster: VmCluster): Promise<void> {
   await cluster.keepLogs();
   await cluster.flotilla(["down"]);
-  const left = await cluster.machine.run(
+  const left = await cluster.vm.run(
     "root",
     "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true",
   );
@@ -147,7 +147,7 @@ async function down(cluster: MachineCluster): Promise<void> {
 }
 
 /** Makes room for the next cluster, even if a test has failed. */
-async function remove(cluster: MachineCluster): Promise<void> {
+async function remove(cluster: VmCluster): Promise<void> {
   await cluster.keepLogs();
   await cluster.tryFlotilla(["down"]);
   cluster.release();

@@ -6,27 +6,27 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually, freePorts } from "@flotilla/testing";
 import { ok } from "../../support/run.ts";
-import { type Architecture, debianMachine } from "./debian.ts";
+import { type Architecture, debianDisk } from "./debian.ts";
 import { packFlotilla } from "./install.ts";
 
 /** Emulation is about 30 times slower than the host. Only a command that hangs should reach this limit. */
 export const TIMEOUT_MS = 1_800_000;
 const SWAP_BYTES = 2 ** 30;
 
-/** The tar files of `packFlotilla` are the machine's third and fourth disk. */
+/** The tar files of `packFlotilla` are the VM's third and fourth disk. */
 const FILES_DEVICE = "/dev/vdc";
 export const IMAGE_DEVICE = "/dev/vdd";
 
 const BOARDS = {
-  amd64: { options: ["-machine", "q35", "-cpu", "Nehalem", "-vga", "none"], console: "ttyS0" },
-  arm64: { options: ["-machine", "virt", "-cpu", "cortex-a72"], console: "ttyAMA0" },
+  amd64: { options: ["-M", "q35", "-cpu", "Nehalem", "-vga", "none"], console: "ttyS0" },
+  arm64: { options: ["-M", "virt", "-cpu", "cortex-a72"], console: "ttyAMA0" },
 };
 
-/** The machine's clock advances by a nanosecond per instruction, so its timeouts don't depend on the speed or the load of the host. */
+/** The VM's clock advances by a nanosecond per instruction, so its timeouts don't depend on the speed or the load of the host. */
 const VIRTUAL_TIME = ["-accel", "tcg,tb-size=1024", "-icount", "shift=0,sleep=on"];
 
-export class Machine {
-  /** The port of the API, both in the machine and on the host. */
+export class Vm {
+  /** The port of the API, both in the VM and on the host. */
   readonly apiPort: number;
   private readonly sshConfig: string;
 
@@ -46,9 +46,9 @@ export class Machine {
   }
 }
 
-/** Boots a machine. `stop` discards everything that it has written. */
-export async function boot(architecture: Architecture): Promise<{ machine: Machine; stop(): Promise<void> }> {
-  const debian = await debianMachine(architecture);
+/** Boots a VM. `stop` discards everything that it has written. */
+export async function boot(architecture: Architecture): Promise<{ vm: Vm; stop(): Promise<void> }> {
+  const debian = await debianDisk(architecture);
   const dir = mkdtempSync(join(tmpdir(), "flotilla-vm-"));
   const processes: { kill(): void; exited: Promise<unknown> }[] = [];
   const start = (command: string, args: string[]) => {
@@ -66,19 +66,19 @@ export async function boot(architecture: Architecture): Promise<{ machine: Machi
     const [sshPort = 0, apiPort = 0] = await freePorts(2);
     const sshConfig = join(dir, "ssh_config");
     writeFileSync(sshConfig, sshSettings(sshPort, join(debian, "key")));
-    const machine = new Machine(sshConfig, apiPort);
+    const vm = new Vm(sshConfig, apiPort);
     const qemu = start(`qemu-system-${architecture.qemu}`, await qemuArguments(architecture, debian, dir, sshPort));
     await eventually(
-      "the machine has booted",
-      async () => qemu.exitCode !== null || machine.run("root", "echo up"),
+      "the VM has booted",
+      async () => qemu.exitCode !== null || vm.run("root", "echo up"),
       TIMEOUT_MS,
       5000,
     ).catch((error) => {
-      throw new Error(`the machine's console:\n${readFileSync(join(dir, "console"), "utf8")}`, { cause: error });
+      throw new Error(`the VM's console:\n${readFileSync(join(dir, "console"), "utf8")}`, { cause: error });
     });
-    await machine.run("root", `tar --extract --no-overwrite-dir --file=${FILES_DEVICE} --directory=/`);
+    await vm.run("root", `tar --extract --no-overwrite-dir --file=${FILES_DEVICE} --directory=/`);
     start("ssh", ["-F", sshConfig, "-N", "-L", `127.0.0.1:${apiPort}:127.0.0.1:${apiPort}`, "root@vm"]);
-    return { machine, stop };
+    return { vm, stop };
   } catch (error) {
     await stop();
     throw error;
