@@ -37,7 +37,7 @@ function loopDeviceWith(number: bigint): LoopDevice | undefined {
 }
 
 /**
- * Makes a file system discard all writes that haven't reached its image. All its I/O fails until it is mounted anew.
+ * Makes a file system discard all writes that haven't reached its image. All its I/O fails until it is mounted again.
  * It does nothing unless the directory is on this image, because on another file system it could take down the host.
  */
 export function discardUnsyncedWrites(directory: string, image: string): void {
