@@ -29,6 +29,8 @@ export function agentPortServer({ clock, random }: Pick<BaseDeps, "clock" | "ran
     if (client.getPeerCertificate().subject?.CN === CLIENT) joinSockets(client, connect(socket));
     else client.destroy();
   });
+  // Node.js only reports a handshake timeout. The connection would keep its slot forever.
+  server.on("tlsClientError", (_error, client) => client.destroy());
   server.maxConnections = CONNECTIONS_MAX;
   return server;
 }

@@ -59,7 +59,7 @@ export class Listener {
     this.http = http && createHttpServer(http.request);
     if (http?.upgrade) this.http?.on("upgrade", http.upgrade);
     this.net = tls ? this.secure(tls) : createNetServer((socket) => this.sniff(socket));
-    this.net.on("tlsClientError", () => {});
+    this.net.on("tlsClientError", (_error: Error, socket: Socket) => socket.destroy()); // a handshake timeout doesn't close it
     this.limiter = new ConnectionLimiter(this.net);
     for (const event of ["request", "upgrade"]) {
       if (this.http?.listenerCount(event)) this.http.prependListener(event, ({ socket }) => this.limiter.markAuthenticated(socket));
