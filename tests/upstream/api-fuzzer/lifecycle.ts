@@ -93,21 +93,21 @@ const withName = (object: CreatedObject, name: unknown): CreatedObject => ({
   metadata: { ...(typeof object.metadata === "object" ? object.metadata : {}), name },
 });
 
-const PAGE = "?labelSelector=crowd%3D<name>&limit=2";
+const PAGE = "?labelSelector=group%3D<name>&limit=2";
 
 /** Returns requests that make copies of an object, list them page by page, and delete them together. */
 export function paginationRequests(object: CreatedObject, random: Random): Change[] {
   const { labels } = object.metadata as { labels?: object };
-  const body = { ...object, metadata: { ...object.metadata, labels: { ...labels, paginationRequests: "<name>" } } };
+  const body = { ...object, metadata: { ...object.metadata, labels: { ...labels, group: "<name>" } } };
   const accept = pick(random, [undefined, TABLE, PARTIAL]);
   const list = (path: string): Change => ({ method: "GET", collection: true, path, ...(accept === undefined ? {} : { accept }) });
   return [
     ...["-a", "-b", "-c", "-d", "-e"].map((copy): Change => ({ method: "POST", collection: true, path: "", copy, body })),
     list(PAGE),
     list(`${PAGE}&continue=<continue>`),
-    list(pick(random, [`${PAGE}&continue=<continue>`, "?labelSelector=crowd%3D<name>", `${PAGE}&resourceVersion=0`])),
-    { method: "DELETE", collection: true, path: `?labelSelector=crowd%3D<name>${pick(random, ["", "&dryRun=All", "&limit=1"])}` },
-    list("?labelSelector=crowd%3D<name>"),
+    list(pick(random, [`${PAGE}&continue=<continue>`, "?labelSelector=group%3D<name>", `${PAGE}&resourceVersion=0`])),
+    { method: "DELETE", collection: true, path: `?labelSelector=group%3D<name>${pick(random, ["", "&dryRun=All", "&limit=1"])}` },
+    list("?labelSelector=group%3D<name>"),
   ];
 }
 

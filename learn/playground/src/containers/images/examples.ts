@@ -10,7 +10,7 @@ const helloApp: ContainerProgram = {
     api.listen(process, port, {
       http: () => {
         process.errors.write("Serving request: /\n");
-        return { status: 200, body: `Hello, simulator!\nVersion: ${variables.get("VERSION")}\nHostname: ${system.hostname}\n` };
+        return { status: 200, body: `Hello, world!\nVersion: ${variables.get("VERSION")}\nHostname: ${system.hostname}\n` };
       },
     });
     process.errors.write(`Server listening on port ${port}\n`);
