@@ -40,6 +40,7 @@ const { flotilla, node, component } = commandsOf(contract);
 const becomes = (name: string, state: string | undefined) =>
   eventually(`${name} is ${state ?? "gone"}`, async () => (await node(name))?.state === state, STARTUP_TIMEOUT_MS);
 const isReachable = async () => (await connect(contract, "cp1", "worker1", 10)) === 0;
+const inPod = (script: string) => eventually("the pod runs", async () => `${await kubectl("exec", "database", "--", "sh", "-c", script)}.`);
 const healthOf = async (container: string) => (await docker("inspect", "--format={{.State.Health.Status}}", container)).trim();
 
 describe("nodes as containers", { concurrency: 1 }, () => {
@@ -68,8 +69,6 @@ describe("nodes as containers", { concurrency: 1 }, () => {
   nodeContract(contract);
 
   test("a claim has its size, and loses exactly its unsynced writes in a power failure", async () => {
-    const inPod = (script: string) =>
-      eventually("the pod runs", async () => `${await kubectl("exec", "database", "--", "sh", "-c", script)}.`);
     await docker("cp", busyboxRootfs(dir), `${FLOTILLA}:/tmp/rootfs`);
     await flotilla("image", "add", "busybox:1", "--path", "/tmp/rootfs", "--env", "PATH=/bin");
     writeFileSync(join(dir, "database.yaml"), DATABASE);
@@ -82,6 +81,15 @@ describe("nodes as containers", { concurrency: 1 }, () => {
     assert.match(await flotilla("kill", "worker1"), /only lost in the claims/);
     await flotilla("start", "worker1", "--timeout", "600");
     assert.equal(await inPod("cat /data/*"), "kept\nkept\n.");
+  });
+
+  test("a removed container loses its Node, but finds its claims again when it is recreated", async () => {
+    await compose("rm", "--stop", "--force", "worker");
+    await becomes("worker1", undefined);
+    await compose("up", "-d", "--no-recreate");
+    await kubectl("delete", "pod", "database", "--force", "--ignore-not-found");
+    await kubectl("apply", "-f", join(dir, "database.yaml"));
+    assert.equal(await inPod("cat /data/synced"), "kept\n.");
     await kubectl("delete", "-f", join(dir, "database.yaml"));
   });
 

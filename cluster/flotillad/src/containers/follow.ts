@@ -1,4 +1,4 @@
-import { readdirSync, rmSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, type Logger, sleep } from "@flotilla/base";
 import { withNode } from "@flotilla/cluster-spec";
@@ -84,9 +84,7 @@ class Follower {
       if (followed.removed_ms === undefined || clock.monotonic() - followed.removed_ms < REMOVAL_DELAY_MS) continue;
       log.info("removing the node of a removed container", { node: name });
       await removeNode(cluster.apiClient(), name);
-      if (node?.container !== "absent") continue; // it is back after all, and its kubelet registers the Node again
-      rmSync(cluster.layout.agentSocket(name), { force: true });
-      await this.daemon.removeNode(name);
+      if (!(await this.daemon.removeIfAbsent(name))) continue; // it is back after all, and its kubelet registers the Node again
       followed.file?.close();
       this.followed.delete(name);
     }

@@ -221,6 +221,15 @@ export class Daemon {
     });
   }
 
+  /** Removes a worker whose container is gone, unless it has come back while this waited for other operations. Resolves to whether it did. */
+  removeIfAbsent(name: string): Promise<boolean> {
+    return this.mutex.runExclusive(async () => {
+      if (this.cluster().node(name)?.container !== "absent") return false;
+      await this.cluster().remove(name);
+      return true;
+    });
+  }
+
   saveSnapshot(request: SaveSnapshotRequest, steps: Steps, canceled: AbortSignal): Promise<void> {
     const signal = AbortSignal.any([canceled, this.starting.signal, this.released.signal]);
     return this.mutex.runExclusive(async () => {

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from "node:fs";
+import { lstatSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, type Install, installDirsOf, type NodeSpec, nodesOf } from "@flotilla/cluster-spec";
@@ -17,6 +17,9 @@ import { nodeResolvConf } from "./resolv-conf.ts";
 import { nodeCgroup } from "./resources.ts";
 import { writeShellTools } from "./shell.ts";
 import { writeSystemFiles } from "./system-files.ts";
+
+/** Where the default StorageClass keeps a node's volumes, relative to the node's directory. */
+const CLAIM_VOLUMES = ["var", "lib", "volumes"];
 
 export interface ProvisionerDeps extends NodeHandleDeps {
   driver: Driver;
@@ -83,7 +86,7 @@ export class NodeProvisioner {
     return new NodeHandle(this.context(name), this.deps);
   }
 
-  /** Deletes a node's data. Its processes must have exited. */
+  /** Deletes a node's data, except for the claims of a node in a container. Its processes must have exited. */
   async erase(name: string): Promise<void> {
     const { clock, log } = this.deps;
     const paths = this.layout.node(name);
@@ -92,7 +95,8 @@ export class NodeProvisioner {
     removeContainerdLeftovers(paths);
     await removeCgroups(clock, nodeCgroup(this.layout, this.find(name)));
     await new NodeDisk(this.layout.nodeDisk(name), paths.root, log).remove();
-    await removeTree(paths.root);
+    // Containers are also removed by `docker compose rm` and `docker system prune`, which users expect to spare volumes.
+    await (this.deps.driver.kind === "containers" ? removeAllBut(paths.root, CLAIM_VOLUMES) : removeTree(paths.root));
   }
 
   /** Removes the Docker containers of a node's pods. */
@@ -128,5 +132,13 @@ export class NodeProvisioner {
         return provisioner.find(name);
       },
     };
+  }
+}
+
+/** Deletes everything in a directory, except for one path in it. It follows no symlinks. */
+async function removeAllBut(directory: string, [kept, ...below]: readonly string[]): Promise<void> {
+  if (kept === undefined || !lstatSync(directory, { throwIfNoEntry: false })?.isDirectory()) return;
+  for (const name of readdirSync(directory)) {
+    await (name === kept ? removeAllBut(join(directory, name), below) : removeTree(join(directory, name)));
   }
 }
