@@ -52,22 +52,22 @@ test("API objects are parsed with readJson, because JSON.parse rounds large inte
 });
 
 test("a comment explains each cast that the compiler cannot check", () => {
-  const silent = sources()
+  const uncommented = sources()
     .filter(({ isTest }) => !isTest)
     .flatMap(({ path, text }) => {
       const lines = text.split("\n");
       const explained = (at: number) => lines[at]!.includes("//") || /^\s*(\/\/|\/?\*)/.test(lines[at - 1]!);
       return lines.flatMap((line, at) => (line.includes("as unknown as") && !explained(at) ? [`${path}:${at + 1}`] : []));
     });
-  assert.deepEqual(silent, [], "give the value its right type, or say in a comment why the types cannot");
+  assert.deepEqual(uncommented, [], "give the value its right type, or say in a comment why the types cannot");
 });
 
 test("the API server defines its etcd keys in one file", () => {
-  const spelled = sources().filter(
+  const withKeys = sources().filter(
     ({ workspace, text }) => workspace === "services/apiserver" && /["'`]\/registry\b/.test(text.replace(/\/\*\*[\s\S]*?\*\//g, "")),
   );
   assert.deepEqual(
-    spelled.map(({ path }) => path),
+    withKeys.map(({ path }) => path),
     ["services/apiserver/src/storage/keys.ts"],
   );
 });

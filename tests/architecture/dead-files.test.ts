@@ -11,12 +11,12 @@ const FOR_TOOLS =
   /^(deploy\/helm|\.github)\/|(^|\/)(\.[a-z]+ignore|\.gitattributes|package(-lock)?\.json|tsconfig\.json|biome\.json|buf\.yaml|docker-compose\.yml|Dockerfile)$/;
 /** Examples are programs of their own, which documents and other programs name. */
 const SOURCE = /^(?!examples\/).*\.tsx?$/;
-const PICTURE = /\.(png|gif|ico|svg|woff2)$/;
+const BINARY_ASSET = /\.(png|gif|ico|svg|woff2)$/;
 /** Scripts choose one of these files by the name that the user enters. */
 const CHOSEN_BY_NAME = /^tests\/perf\/(bench|soak)\/[^/]+\.ts$/;
 
 /** Returns the files to which a text refers, either by an import or by the path of a program to start. */
-function named(path: string, text: string): string[] {
+function referencedFiles(path: string, text: string): string[] {
   const literals = [...text.matchAll(/["'`]([^"'`\s]+)["'`]/g)].map((match) => match[1]!);
   return literals.flatMap((literal) => {
     const [, name, rest] = /^(@flotilla\/[^/]+)(?:\/(.+))?$/.exec(literal) ?? [];
@@ -29,7 +29,7 @@ function named(path: string, text: string): string[] {
 test("every file is used by a program or a test", () => {
   const files = allSources();
   const reached = new Set([...files.keys()].filter((path) => ENTRY.test(path) || CHOSEN_BY_NAME.test(path)));
-  for (const path of reached) for (const next of named(path, files.get(path)!)) if (files.has(next)) reached.add(next);
+  for (const path of reached) for (const next of referencedFiles(path, files.get(path)!)) if (files.has(next)) reached.add(next);
   assert.deepEqual(
     [...files.keys()].filter((path) => !reached.has(path)),
     [],
@@ -43,7 +43,7 @@ test("every file is used by a program or a test", () => {
  */
 test("every non-source file is referenced by another file", () => {
   const paths = allFiles();
-  const texts = paths.filter((path) => !PICTURE.test(path)).map((path) => ({ path, text: readFileSync(join(ROOT, path), "utf8") }));
+  const texts = paths.filter((path) => !BINARY_ASSET.test(path)).map((path) => ({ path, text: readFileSync(join(ROOT, path), "utf8") }));
   const isUsed = (path: string): boolean => {
     const dir = dirname(path);
     const name = basename(path, ".ts"); // build scripts omit the extension
@@ -57,5 +57,5 @@ test("every non-source file is referenced by another file", () => {
     });
   };
   const unused = paths.filter((path) => !SOURCE.test(path) && !FOR_TOOLS.test(path) && !isUsed(path));
-  assert.deepEqual(unused, [], "no file names these files");
+  assert.deepEqual(unused, [], "no file references these files");
 });

@@ -8,10 +8,10 @@ import { ROOT } from "./sources.ts";
 const dockerfile = readFileSync(join(ROOT, "deploy/Dockerfile"), "utf8");
 
 test("Docker gets every file that deploy/Dockerfile copies", () => {
-  const given = [...readFileSync(join(ROOT, ".dockerignore"), "utf8").matchAll(/^!(.+)$/gm)].map(([, path]) => path!);
+  const included = [...readFileSync(join(ROOT, ".dockerignore"), "utf8").matchAll(/^!(.+)$/gm)].map(([, path]) => path!);
   const copied = [...dockerfile.matchAll(/^COPY (?!--from)(\S+) /gm)].map(([, path]) => path!).filter((path) => path !== ".");
   assert.ok(copied.length > 0);
-  const missing = copied.filter((path) => !given.some((each) => path === each || path.startsWith(`${each}/`)));
+  const missing = copied.filter((path) => !included.some((each) => path === each || path.startsWith(`${each}/`)));
   assert.deepEqual(missing, [], "add them to .dockerignore");
 });
 

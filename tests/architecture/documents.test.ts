@@ -11,7 +11,7 @@ const documents = new Map(files.filter((path) => path.endsWith(".md")).map((path
 
 test("every path that a document names exists", () => {
   const missing = [...documents].flatMap(([document, text]) => missingPaths(document, text, paths).map((path) => `${document}: ${path}`));
-  assert.deepEqual(missing, [], "write the paths of other places from their own root, such as `<state>/run`");
+  assert.deepEqual(missing, [], "give paths outside the repository their own root, such as `<state>/run`");
 });
 
 test("every link of a document leads to a file, and to a heading in it", () => {

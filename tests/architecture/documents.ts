@@ -11,7 +11,7 @@ const SOURCE = /^(\.\.\/|[\w*<{])[^:$]*\.(tsx?|mjs|proto)$/;
 const DIRECTORY_OR_DOCUMENT = /^[\w*<{][^:$]*(\/|\.md)$/;
 const FOR_USERS = /^(docs|labs)\//;
 /** Paths outside the repository have their own root, such as `/run/…`, `~/…` or `<state>/…`. `dist` is build output. */
-const ELSEWHERE = /^(<\w+>|[A-Z_]+)\/|\/dist\//;
+const EXTERNAL_PATH = /^(<\w+>|[A-Z_]+)\/|\/dist\//;
 
 /** Returns what a document says about files: the words of its code, by section, and the targets of its links. */
 export function parseReferences(text: string): { sections: { words: string[]; programs: string[] }[]; links: string[] } {
@@ -43,7 +43,7 @@ export function anchors(text: string): Set<string> {
       .trim()
       .replace(/\s/g, "-");
     let unique = anchor;
-    for (let times = 1; found.has(unique); times++) unique = `${anchor}-${times}`;
+    for (let suffix = 1; found.has(unique); suffix++) unique = `${anchor}-${suffix}`;
     found.add(unique);
   }
   return found;
@@ -59,7 +59,7 @@ function exists(path: string, paths: ReadonlySet<string>): boolean {
 }
 
 /** Returns the directories against which an abbreviated path is resolved: the ancestors of a previously mentioned path, and their `src`. */
-function above(path: string): string[] {
+function baseDirsOf(path: string): string[] {
   const dirs = [path.replace(/\/$/, "")];
   while (dirs.at(-1)!.includes("/")) dirs.push(dirname(dirs.at(-1)!));
   return dirs.flatMap((dir) => [dir, join(dir, "src")]);
@@ -72,13 +72,13 @@ export function missingPaths(document: string, text: string, paths: ReadonlySet<
   for (const { words, programs } of parseReferences(text).sections) {
     const dirs = new Set([dirname(document), join(dirname(document), "src")]);
     for (const word of words.map((raw) => raw.replace(/[,;:]$/, ""))) {
-      if (ELSEWHERE.test(word) || API_VERSION.test(word) || !(FROM_ROOT.test(word) || isShort(word))) continue;
+      if (EXTERNAL_PATH.test(word) || API_VERSION.test(word) || !(FROM_ROOT.test(word) || isShort(word))) continue;
       const found = ["", ...dirs].map((dir) => join(dir, word)).find((path) => exists(path, paths));
       if (found === undefined) missing.push(word);
-      else for (const dir of above(found)) dirs.add(dir);
+      else for (const dir of baseDirsOf(found)) dirs.add(dir);
     }
-    const inPrograms = programs.filter((word) => FROM_ROOT.test(word) && !API_VERSION.test(word) && !ELSEWHERE.test(word));
-    missing.push(...inPrograms.filter((word) => !exists(word, paths)));
+    const inCodeBlocks = programs.filter((word) => FROM_ROOT.test(word) && !API_VERSION.test(word) && !EXTERNAL_PATH.test(word));
+    missing.push(...inCodeBlocks.filter((word) => !exists(word, paths)));
   }
   return missing;
 }

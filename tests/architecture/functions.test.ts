@@ -20,7 +20,7 @@ test(`no function of the controllers, the kubelet and the scheduler is longer th
     lines > (STRICT_WORKSPACES.some((workspace) => at.startsWith(`${workspace}/`)) ? LIMIT_LINES : OTHERS_LINES);
   const long = all
     .filter(isLong)
-    .map(({ at, lines }) => `${at}: ${lines} lines; can what it reads, what it decides and what it does be apart?`);
+    .map(({ at, lines }) => `${at}: ${lines} lines; consider splitting it`);
   assert.deepEqual(long, []);
 });
 

@@ -117,13 +117,13 @@ test("each layer of the API server imports only lower layers", () => {
   assert.deepEqual(layerViolations("services/apiserver", API_SERVER), []);
 });
 
-test("each layer of flotillad imports only lower layers, and only what their index names", () => {
+test("each layer of flotillad imports only lower layers, and only what their index exports", () => {
   assert.deepEqual(layerViolations("cluster/flotillad", FLOTILLAD), []);
   const src = "cluster/flotillad/src";
-  const past = shipped()
+  const deepImports = shipped()
     .filter(({ workspace }) => workspace === "cluster/flotillad")
     .flatMap(edgesOf)
     .filter(({ within, to, example }) => within === src && !to.endsWith(".ts") && !example.endsWith(` ${src}/${to}/index.ts`))
     .map(({ example }) => example);
-  assert.deepEqual(past, [], `import from the directory's index.ts`);
+  assert.deepEqual(deepImports, [], `import from the directory's index.ts`);
 });

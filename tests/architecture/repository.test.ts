@@ -13,7 +13,7 @@ test("every service has a main.ts and an app.ts", () => {
   }
 });
 
-test("the lock file records no download addresses", () => {
+test("the lock file records no resolved URLs", () => {
   assert.doesNotMatch(readFileSync(join(ROOT, "package-lock.json"), "utf8"), /"resolved": "http/);
 });
 

@@ -9,12 +9,12 @@ import { buildForBrowser } from "@flotilla/testing/programs.ts";
 import { simulateCluster } from "./in-worker.ts";
 
 const SEED = 7;
-const resource = mkdtempSync(join(tmpdir(), "flotilla-browser-"));
-after(() => rmSync(resource, { recursive: true, force: true }));
+const dir = mkdtempSync(join(tmpdir(), "flotilla-browser-"));
+after(() => rmSync(dir, { recursive: true, force: true }));
 
 // The components then get their hashes, buffers and checksums from learn/playground/src/shims.
 test("a cluster that is built for browsers does the same as in Node, to the last line of the trace", async () => {
-  const file = join(resource, "simulate.mjs");
+  const file = join(dir, "simulate.mjs");
   buildForBrowser(join(import.meta.dirname, "simulate.ts"), file);
   const program = `
     const { simulateCluster } = await import(${JSON.stringify(pathToFileURL(file).href)});

@@ -9,11 +9,11 @@ const SEEDS_MAX = 20;
 for (const [bug, { seed: first = 1, found }] of Object.entries(INJECTED_BUGS) as [BugName, InjectedBug][]) {
   test(`the checks find an injected bug: ${bug}`, async () => {
     for (let seed = first; seed < first + SEEDS_MAX; seed++) {
-      const wrong = await simulateCluster({ seed, bug }).then(
+      const violation = await simulateCluster({ seed, bug }).then(
         () => undefined,
         (error: Error) => error.message.split("\n")[0]!,
       );
-      if (wrong) return assert.match(wrong, found);
+      if (violation) return assert.match(violation, found);
     }
     assert.fail(`${SEEDS_MAX} seeds found nothing`);
   });

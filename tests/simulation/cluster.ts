@@ -58,7 +58,7 @@ export class Cluster {
       return new Supervisor(simulator, network, name, program);
     });
     const servers = this.apiServers.map(({ url }) => url);
-    const twice = (name: string, program: typeof scheduler) =>
+    const twoReplicas = (name: string, program: typeof scheduler) =>
       numbered(name, 2).map((one, at) => new Supervisor(simulator, network, one, program(rotated(servers, at), one)));
     const workers = nodes.map((node, at) => {
       const runtime = new SimulatedRuntime(simulator, { node, subnet: `10.244.${at}`, backend: hollowContainers(simulator), observer });
@@ -66,7 +66,7 @@ export class Cluster {
       const program = kubelet({ node: bug?.nodeName ?? node, address: `10.0.1.${at + 1}`, servers: rotated(servers, at), runtime });
       return new Supervisor(simulator, network, node, program);
     });
-    this.supervisors = [...this.apiServers, ...twice("cm", controllerManager), ...twice("sch", scheduler), ...workers];
+    this.supervisors = [...this.apiServers, ...twoReplicas("cm", controllerManager), ...twoReplicas("sch", scheduler), ...workers];
   }
 
   start(): void {

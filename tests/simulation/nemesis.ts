@@ -13,26 +13,26 @@ export interface Targets {
 
 interface Fault {
   readonly name: string;
-  /** How often it strikes per minute on average. */
+  /** How often it is injected per minute on average. */
   readonly perMinute: number;
-  readonly strike: (targets: Targets) => void;
+  readonly inject: (targets: Targets) => void;
 }
 
 /** Longer than a leader's lease, so that a paused leader wakes up when another one has taken over. */
 const PAUSE_MS = [100, 25_000] as const;
-const CUT_MS = [500, 30_000] as const;
+const PARTITION_MS = [500, 30_000] as const;
 const SLOW_MS = [1000, 10_000] as const;
 
 const FAULTS: readonly Fault[] = [
   {
     name: "a component is killed",
     perMinute: 4,
-    strike: ({ simulator, supervisors }) => simulator.pick(supervisors).running?.kill("killed"),
+    inject: ({ simulator, supervisors }) => simulator.pick(supervisors).running?.kill("killed"),
   },
   {
     name: "a component is paused",
     perMinute: 3,
-    strike({ simulator, supervisors }) {
+    inject({ simulator, supervisors }) {
       const { name, running } = simulator.pick(supervisors);
       if (running?.kind !== "running") return;
       const pause_ms = simulator.between(...PAUSE_MS);
@@ -44,7 +44,7 @@ const FAULTS: readonly Fault[] = [
   {
     name: "a node loses power",
     perMinute: 1,
-    strike({ simulator, supervisors, runtimes }) {
+    inject({ simulator, supervisors, runtimes }) {
       const [name, runtime] = simulator.pick([...runtimes]);
       supervisors.find((supervisor) => supervisor.name === name)!.running?.kill("power failure", true);
       runtime.powerOff();
@@ -53,7 +53,7 @@ const FAULTS: readonly Fault[] = [
   {
     name: "a clock is wrong",
     perMinute: 1,
-    strike({ simulator, supervisors }) {
+    inject({ simulator, supervisors }) {
       const { name, running } = simulator.pick(supervisors);
       if (!running) return;
       const fault = { rate: simulator.between(0.95, 1.05), offset_ms: Math.round(simulator.between(-20_000, 20_000)) };
@@ -64,17 +64,17 @@ const FAULTS: readonly Fault[] = [
   {
     name: "an etcd member is killed",
     perMinute: 2,
-    strike: ({ simulator, members }) => simulator.pick(members).stop("killed", simulator.chance(0.3)),
+    inject: ({ simulator, members }) => simulator.pick(members).stop("killed", simulator.chance(0.3)),
   },
   {
     name: "the etcd leader is killed",
     perMinute: 1,
-    strike: ({ members }) => members.find(({ node }) => node?.role === "leader")?.stop("killed as leader", false),
+    inject: ({ members }) => members.find(({ node }) => node?.role === "leader")?.stop("killed as leader", false),
   },
   {
     name: "a disk is slow",
     perMinute: 1,
-    strike({ simulator, members }) {
+    inject({ simulator, members }) {
       const { disk, name } = simulator.pick(members);
       disk.slowness = simulator.pick([20, 200]);
       simulator.note(name, `has a disk that is ${disk.slowness} times slower`);
@@ -84,7 +84,7 @@ const FAULTS: readonly Fault[] = [
   {
     name: "a node is cut off",
     perMinute: 3,
-    strike({ simulator, network, members, supervisors }) {
+    inject({ simulator, network, members, supervisors }) {
       const all = [...members, ...supervisors];
       const one = simulator.pick(all);
       const direction = simulator.pick(["both ways", "to it", "from it"] as const);
@@ -94,13 +94,13 @@ const FAULTS: readonly Fault[] = [
         if (direction !== "from it") network.cut(url, one.url);
         if (direction !== "to it") network.cut(one.url, url);
       }
-      simulator.after(simulator.between(...CUT_MS), () => network.heal());
+      simulator.after(simulator.between(...PARTITION_MS), () => network.heal());
     },
   },
   {
     name: "the network is bad",
     perMinute: 1,
-    strike({ simulator, network }) {
+    inject({ simulator, network }) {
       network.faults = simulator.pick([
         { loss: 0.05, duplication: 0.05, delay_ms: [0.1, 20] },
         { loss: 0.2, duplication: 0.1, delay_ms: [1, 50] },
@@ -173,6 +173,6 @@ export class Nemesis {
     const { simulator } = this.targets;
     if (this.stopped) return;
     simulator.after(TICK_MS, () => this.tick());
-    for (const { perMinute, strike } of this.faults) if (simulator.chance((perMinute * TICK_MS) / MINUTE_MS)) strike(this.targets);
+    for (const { perMinute, inject } of this.faults) if (simulator.chance((perMinute * TICK_MS) / MINUTE_MS)) inject(this.targets);
   }
 }

@@ -21,7 +21,7 @@ export interface ClusterSimOptions {
 }
 
 export interface ClusterSimResult {
-  /** How many writes of users were confirmed, and how many containers have run. */
+  /** How many writes of users were acknowledged, and how many containers have run. */
   readonly acknowledged: number;
   readonly containers: number;
   readonly revisions: number;
@@ -64,13 +64,13 @@ class ClusterSimulation {
   private readonly users: readonly User[];
   private readonly watcher: Watcher;
   private readonly nemesis: Nemesis;
-  private wrong: string | undefined;
+  private violation: string | undefined;
 
   constructor({ seed, bug, print }: ClusterSimOptions) {
     const simulator = new Simulator(seed, print, flushAllMicrotasks);
     this.simulator = simulator;
     this.written = new ObjectHistory(simulator);
-    const onWrong = (what: string) => (this.wrong ??= what);
+    const onWrong = (what: string) => (this.violation ??= what);
     this.running = new Running(onWrong);
     const fastFailover = bug !== undefined || seed % 2 === 1;
     this.cluster = new Cluster(simulator, { observer: this.running, onWrong, bug: bug && INJECTED_BUGS[bug], fastFailover });
@@ -87,22 +87,22 @@ class ClusterSimulation {
     const { simulator, cluster, nemesis, users, watcher, written } = this;
     cluster.start();
     nemesis.supervise();
-    await this.pass(START_MS);
+    await this.advance(START_MS);
     for (const actor of [...users, watcher]) void actor.run();
     nemesis.begin();
-    await this.pass(FAULTS_MS);
+    await this.advance(FAULTS_MS);
     nemesis.end();
     for (const user of users) user.stop();
     const converged_ms = await this.converge();
-    this.must(
+    this.assertNoViolation(
       checkAcknowledged(
         written,
         users.flatMap((user) => user.acknowledged),
         users.flatMap((user) => user.stale),
       ),
     );
-    this.must(checkJobs(written));
-    this.must(watcher.check(written));
+    this.assertNoViolation(checkJobs(written));
+    this.assertNoViolation(watcher.check(written));
     return {
       acknowledged: users.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0),
       containers: this.running.count,
@@ -115,7 +115,7 @@ class ClusterSimulation {
   /** Lets time pass until nothing is left to do. @throws ViolationError if that takes too long */
   private async converge(): Promise<number> {
     for (let waited_ms = 0; ; waited_ms += CHECK_MS) {
-      await this.pass(CHECK_MS);
+      await this.advance(CHECK_MS);
       const left = [...unfinished(this.written), ...this.watcher.missing(this.written)];
       if (left.length === 0) return waited_ms;
       if (waited_ms >= CONVERGE_MS_MAX) throw new ViolationError(`after ${waited_ms / 1000} s without faults: ${left.join("; ")}`);
@@ -129,14 +129,14 @@ class ClusterSimulation {
     return cluster.apiServers.map(({ url }) => connect(process, { user: "admin", servers: [url] }));
   }
 
-  private pass(duration_ms: number): Promise<void> {
+  private advance(duration_ms: number): Promise<void> {
     return this.simulator.run(duration_ms, () => {
-      this.must(this.wrong);
+      this.assertNoViolation(this.violation);
       this.written.observe(this.cluster.members);
     });
   }
 
-  private must(wrong: string | undefined): void {
-    if (wrong) throw new ViolationError(wrong);
+  private assertNoViolation(violation: string | undefined): void {
+    if (violation) throw new ViolationError(violation);
   }
 }

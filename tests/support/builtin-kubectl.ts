@@ -5,7 +5,7 @@ import { kubectl } from "@flotilla/testing/clients.ts";
 import { ROOT } from "./run.ts";
 
 /** Arguments that our kubectl doesn't support in commands that it otherwise implements. */
-const REFUSED = ["*go-template*", "*--raw*", "port-forward*", "*--prune*", "*' -k '*", "*' -v='*"];
+const UNSUPPORTED = ["*go-template*", "*--raw*", "port-forward*", "*--prune*", "*' -k '*", "*' -v='*"];
 
 /**
  * Creates a `kubectl` wrapper that runs our implementation, and returns its directory. Unsupported commands fall back to the real kubectl,
@@ -15,7 +15,7 @@ export function builtinKubectl(within: string): string {
   const dir = join(within, ".own");
   mkdirSync(dir);
   const script = `#!/bin/sh
-case "$*" in ${REFUSED.join("|")}) exec ${kubectl()} "$@";; esac
+case "$*" in ${UNSUPPORTED.join("|")}) exec ${kubectl()} "$@";; esac
 case "$1" in ${COMMANDS.map(({ name }) => name).join("|")}) exec ${process.execPath} ${join(ROOT, "dist/kubectl.mjs")} "$@";; esac
 exec ${kubectl()} "$@"
 `;

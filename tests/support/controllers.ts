@@ -12,11 +12,11 @@ export type Implementation = "ours" | "upstream";
 const DIST = join(ROOT, "dist");
 const STOP_MS_MAX = 5_000;
 
-/** Paths of upstream's programs, from KUBE_CONTROLLER_MANAGER, KUBE_SCHEDULER and KUBELET or from the PATH. */
+/** Paths of upstream's binaries, from KUBE_CONTROLLER_MANAGER, KUBE_SCHEDULER and KUBELET or from the PATH. */
 export const UPSTREAM = {
-  manager: found("KUBE_CONTROLLER_MANAGER", "kube-controller-manager"),
-  scheduler: found("KUBE_SCHEDULER", "kube-scheduler"),
-  kubelet: found("KUBELET", "kubelet"),
+  manager: findBinary("KUBE_CONTROLLER_MANAGER", "kube-controller-manager"),
+  scheduler: findBinary("KUBE_SCHEDULER", "kube-scheduler"),
+  kubelet: findBinary("KUBELET", "kubelet"),
 };
 
 export const NO_UPSTREAM =
@@ -25,7 +25,7 @@ export const NO_UPSTREAM =
 /** Returns the version of an upstream binary, such as "Kubernetes v1.36.2". */
 export const versionOf = (program: string): string => spawnSync(program, ["--version"], { encoding: "utf8" }).stdout.trim();
 
-function found(variable: string, program: string): string | undefined {
+function findBinary(variable: string, program: string): string | undefined {
   const { env } = process;
   const candidates = [env[variable] ?? "", ...(env["PATH"] ?? "").split(":").map((dir) => join(dir, program))];
   return candidates.find((path) => path !== "" && existsSync(path));

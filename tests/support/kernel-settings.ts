@@ -21,7 +21,7 @@ export function rememberKernel(): () => Promise<void> {
   return async () => {
     for (const { file, value } of settings) writeFileSync(file, value);
     if (!hadLogs) rmSync(LOGS, { recursive: true, force: true });
-    await eventually("the control groups of pods are gone", () => {
+    await eventually("the pod cgroups are gone", () => {
       missing.filter(existsSync).forEach(removeGroup);
       return true;
     });

@@ -86,7 +86,7 @@ export function writeTranscript(path: string, steps: readonly Step[], printed: R
   writeFileSync(path, `${blocks.join("\n\n")}\n`);
 }
 
-const NORMAL: [RegExp, string][] = [
+const NORMALIZATIONS: [RegExp, string][] = [
   [/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g, "<uid>"],
   [/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
   [/\b\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ \+0000/g, "<time>"],
@@ -122,7 +122,7 @@ const AGE = /(^|\s\s)(?:\d+[smhdy])+(?: ago)?(?=\s\s|\s*$)/gm;
 /** Replaces the parts of the output that differ in each run. Columns are separated by two spaces. */
 export function normalize(text: string): string {
   let result = text;
-  for (const [pattern, to] of NORMAL) result = result.replace(pattern, to);
+  for (const [pattern, to] of NORMALIZATIONS) result = result.replace(pattern, to);
   return result
     .split("\n")
     .map((line) => line.replace(/(\S)(?: {2,}|\t+ *)/g, "$1  ").trimEnd())

@@ -14,10 +14,10 @@ const rootless = spawnSync("setpriv", [
   "-c",
   `test -r ${FLOTILLA} && unshare --user --map-root-user --net true`,
 ]);
-const cannot = rootless.status === 0 ? false : "another user cannot read this checkout, or may not make a user namespace";
+const skipRootless = rootless.status === 0 ? false : "another user cannot read this checkout, or may not make a user namespace";
 
 /** The users as whom tests create clusters. */
 export const USERS = [
   { who: "root", uid: undefined, skip: process.getuid?.() !== 0 && "not root" },
-  { who: "somebody without root", uid: NOBODY, skip: cannot },
+  { who: "somebody without root", uid: NOBODY, skip: skipRootless },
 ];

@@ -105,8 +105,10 @@ export function nodeNotice(binary: string): Notice {
 
 /** Formats notices as one text file, sorted and without duplicates. */
 export function formatNotices(notices: Notice[]): Buffer {
-  const rule = "=".repeat(80);
-  const sections = notices.map(({ title, license, text }) => `${rule}\n${title}\nLicense: ${license ?? "see below"}\n${rule}\n\n${text}\n`);
+  const separator = "=".repeat(80);
+  const sections = notices.map(
+    ({ title, license, text }) => `${separator}\n${title}\nLicense: ${license ?? "see below"}\n${separator}\n\n${text}\n`,
+  );
   const introduction = "Flotilla is licensed under the Apache License 2.0. It includes the following third-party software.\n";
   return Buffer.from([introduction, ...[...new Set(sections)].sort()].join("\n"));
 }

@@ -22,7 +22,7 @@ interface PostgresConfig {
   tls?: TlsFields;
 }
 
-/** A standby rejects this, so no connection leads to one. */
+/** A standby rejects this, so connecting to one fails. */
 const CREATE_TABLES = `
   CREATE TABLE IF NOT EXISTS flotilla_elements (key text NOT NULL, value bigint NOT NULL);
   CREATE TABLE IF NOT EXISTS flotilla_values (key text PRIMARY KEY, value bigint NOT NULL)`;

@@ -21,13 +21,13 @@ export async function serve(lines: AsyncIterable<string>, { clock, timeout_ms, c
     const complete = (type: Outcome, fields: object) => print(JSON.stringify({ type, index, ...fields }));
     const limit_ms = timeout_ms + (invocation.final ? FINAL_READ_EXTRA_MS : 0);
     const deadline_ms = clock.monotonic() + limit_ms;
-    const inTime = <T>(promise: Promise<T>, what: string) =>
+    const withDeadline = <T>(promise: Promise<T>, what: string) =>
       raceTimeout(clock, deadline_ms - clock.monotonic(), promise, () => {
         throw new Error(`no ${what} within ${limit_ms} ms`);
       });
     try {
-      connection ??= await inTime(connect(invocation, lifetime.signal), "connection");
-      const { isMismatch, ...result } = await inTime(connection.execute(invocation), "response");
+      connection ??= await withDeadline(connect(invocation, lifetime.signal), "connection");
+      const { isMismatch, ...result } = await withDeadline(connection.execute(invocation), "response");
       complete(isMismatch ? "fail" : "ok", result);
     } catch (error) {
       const hadNoEffect = !connection || invocation.f === "read" || error instanceof RejectedError;

@@ -154,12 +154,12 @@ export async function createChaos(deps: ChaosDeps, config: ChaosConfig): Promise
       // The leading newline terminates the line on which the terminal echoed ^C.
       print("\nInterrupted: healing the injected faults before exiting.\n");
       stopped.abort();
-      const late = sleep(clock, STOP_TIMEOUT_MS).then(() => {
+      const timedOut = sleep(clock, STOP_TIMEOUT_MS).then(() => {
         print("No report was written because the cluster did not respond. Remaining faults are healed within ten seconds.\n");
         deps.exit(EXIT_CODES.aborted);
       });
       // An error of `running` is printed above.
-      await Promise.race([Promise.allSettled([running]), late]);
+      await Promise.race([Promise.allSettled([running]), timedOut]);
     },
   };
 }

@@ -77,9 +77,9 @@ async function createExperiment(
 const printSchema = () => new Promise<void>((resolve) => process.stdout.write(experimentJsonSchema(), () => resolve()));
 
 /** Runs a command that needs no cluster, and exits. */
-async function runAndExit(work: () => void | Promise<void>): Promise<never> {
+async function runAndExit(task: () => void | Promise<void>): Promise<never> {
   try {
-    await work();
+    await task();
     process.exit(0);
   } catch (error) {
     if (!(error instanceof AnswerError)) throw error;

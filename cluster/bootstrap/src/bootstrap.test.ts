@@ -38,7 +38,7 @@ test("detects a port that is in use", async () => {
   assert.equal(await portOpen(port).problem(), undefined);
 });
 
-test("the kubelet's flags are read from kubeadm's file, also after an edit", () => {
+test("the kubelet's flags are read from kubeadm's file, even after an edit", () => {
   assert.equal(flagsFile(["--a=1", "--b=2"]), 'KUBELET_KUBEADM_ARGS="--a=1 --b=2"\n');
 });
 

@@ -98,8 +98,8 @@ export async function waitForControlPlane(deps: HostDeps, layout: HostLayout, { 
 }
 
 export async function markControlPlanePhase({ clock, terminal }: HostDeps, client: ApiClient, name: string): Promise<void> {
-  const note = (what: string) => terminal.print(`[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`);
-  note(`labels: [${Object.keys(CONTROL_PLANE_LABELS).join(" ")}]`);
-  note(`taints [${CONTROL_PLANE_TAINT.key}:${CONTROL_PLANE_TAINT.effect}]`);
+  const announce = (what: string) => terminal.print(`[mark-control-plane] Marking the node ${name} as control-plane by adding the ${what}`);
+  announce(`labels: [${Object.keys(CONTROL_PLANE_LABELS).join(" ")}]`);
+  announce(`taints [${CONTROL_PLANE_TAINT.key}:${CONTROL_PLANE_TAINT.effect}]`);
   await markControlPlane(client, clock, name);
 }

@@ -57,6 +57,6 @@ test("rejects invalid input with kubeadm's messages", async () => {
       /^the second kubeconfig from the cluster-info ConfigMap \(using validated TLS\) was different/,
     ],
   ];
-  for (const [given, message] of cases)
-    await assert.rejects(run(...given), ({ message: text }: Error) => message.test(text) || assert.fail(text));
+  for (const [args, message] of cases)
+    await assert.rejects(run(...args), ({ message: text }: Error) => message.test(text) || assert.fail(text));
 });

@@ -21,14 +21,14 @@ export function etcdCredentials(): { ca: string; cert: string; key: string } {
 export const etcdChannel = (clock: Clock, address: string): Channel =>
   new Channel(`https://${address}:2379`, { clock, dial: hotPathDial, tls: etcdCredentials() });
 
-/** Runs `work` against each etcd member in order until it succeeds. */
-async function call<T>(clock: Clock, addresses: readonly string[], work: (channel: Channel) => Promise<T>): Promise<T> {
+/** Runs `fn` against each etcd member in order until it succeeds. */
+async function call<T>(clock: Clock, addresses: readonly string[], fn: (channel: Channel) => Promise<T>): Promise<T> {
   let failure: unknown = new Error("no control plane is known");
   for (const address of addresses) {
     const channel = etcdChannel(clock, address);
     try {
       await channel.ready(CALL_TIMEOUT_MS);
-      return await work(channel);
+      return await fn(channel);
     } catch (error) {
       failure = error;
     } finally {

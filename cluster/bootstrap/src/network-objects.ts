@@ -29,8 +29,8 @@ export async function networkObjects(): Promise<string[]> {
 
 /** Removes one of the objects. The kernel removes routes together with their interfaces. */
 export async function removeNetworkObject(object: string): Promise<void> {
-  const [kind = "", ...words] = object.split(" ");
-  await run(kind === "table" ? ["nft", "delete", "table", ...words] : ["ip", kind, "delete", ...words]);
+  const [kind = "", ...args] = object.split(" ");
+  await run(kind === "table" ? ["nft", "delete", "table", ...args] : ["ip", kind, "delete", ...args]);
 }
 
 /** Removes our rules, identified by the overlay's comment or by kube-proxy's priority and routing table. */

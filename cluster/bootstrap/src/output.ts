@@ -11,9 +11,9 @@ export interface Terminal {
 }
 
 /** Runs a phase of a command. Its errors name the phase, as those of kubeadm do. */
-export async function phase<T>(name: string, work: () => T | Promise<T>): Promise<T> {
+export async function phase<T>(name: string, fn: () => T | Promise<T>): Promise<T> {
   try {
-    return await work();
+    return await fn();
   } catch (error) {
     throw new Error(`error execution phase ${name}: ${(error as Error).message}`, { cause: error });
   }

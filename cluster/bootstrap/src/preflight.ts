@@ -10,7 +10,7 @@ export interface Check {
   problem(): Promise<string | undefined>;
 }
 
-const named = (kind: string, path: string): string => `${kind}-${path.replaceAll("/", "-")}`;
+const checkName = (kind: string, path: string): string => `${kind}-${path.replaceAll("/", "-")}`;
 
 export const isRoot: Check = {
   name: "IsPrivilegedUser",
@@ -18,12 +18,12 @@ export const isRoot: Check = {
 };
 
 export const fileAvailable = (path: string): Check => ({
-  name: named("FileAvailable", path),
+  name: checkName("FileAvailable", path),
   problem: async () => (existsSync(path) ? `${path} already exists` : undefined),
 });
 
 export const dirAvailable = (path: string): Check => ({
-  name: named("DirAvailable", path),
+  name: checkName("DirAvailable", path),
   problem: async () => (existsSync(path) && readdirSync(path).length > 0 ? `${path} is not empty` : undefined),
 });
 
@@ -38,7 +38,7 @@ export const portOpen = (port: number): Check => ({
 });
 
 export const inPath = (binary: string, path: string): Check => ({
-  name: named("FileExisting", binary),
+  name: checkName("FileExisting", binary),
   problem: async () => (path.split(":").some((dir) => existsSync(`${dir}/${binary}`)) ? undefined : `${binary} not found in system path`),
 });
 

@@ -10,15 +10,15 @@ import { ID_PATTERN, listTokens, PATTERN, secretName, type TokenOptions, tokenRo
 
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
-/** Runs `work` with a client for a kubeconfig. */
+/** Runs `fn` with a client for a kubeconfig. */
 async function withApi(
   deps: HostDeps,
   kubeconfig: string,
-  work: (client: ApiClient, access: ClientConfig) => Promise<void>,
+  fn: (client: ApiClient, access: ClientConfig) => Promise<void>,
 ): Promise<void> {
   const access = loadKubeconfig(kubeconfig, readFile);
   const client = deps.connect(access);
-  await work(client, access).finally(() => client.close());
+  await fn(client, access).finally(() => client.close());
 }
 
 export interface CreateToken extends Omit<TokenOptions, "token"> {

@@ -24,17 +24,17 @@ export class NoClusterError extends Error {
 }
 
 /**
- * Runs `work` with a connection to the cluster's flotillad. @throws NoClusterError if the cluster doesn't exist, unless `create`
+ * Runs `action` with a connection to the cluster's flotillad. @throws NoClusterError if the cluster doesn't exist, unless `create`
  * is true
  */
 export async function withControl<T>(
   context: Context,
   options: CommonOptions,
-  work: (session: Session) => Promise<T>,
+  action: (session: Session) => Promise<T>,
   create = false,
 ): Promise<T> {
   const settings = settingsOf(options, context.hostEnv);
-  if (!create && (await targetsHostCluster(options, settings))) return withHostControl(context, settings, work);
+  if (!create && (await targetsHostCluster(options, settings))) return withHostControl(context, settings, action);
   context.selected.cluster = settings.name;
   checkStatePath(settings);
   if (!create && !clusterExists(settings)) {
@@ -44,7 +44,7 @@ export async function withControl<T>(
   }
   const control = await connectDaemon(settings, context.hostEnv, context.clock);
   try {
-    return await work({ settings, control, resolveNamespace: (requested) => resolveNamespace(control, settings, requested) });
+    return await action({ settings, control, resolveNamespace: (requested) => resolveNamespace(control, settings, requested) });
   } finally {
     control.close();
   }
@@ -63,11 +63,11 @@ export async function targetsHostCluster(options: CommonOptions, settings: Setti
 }
 
 /** Like `withControl`, for the multi-host cluster that this host belongs to. */
-async function withHostControl<T>(context: Context, found: Settings, work: (session: Session) => Promise<T>): Promise<T> {
+async function withHostControl<T>(context: Context, found: Settings, action: (session: Session) => Promise<T>): Promise<T> {
   const settings = { ...found, stateDir: HOST_STATE_DIR, controlSocket: HOST_SOCKET };
   const control = new Control(new Channel(`unix://${HOST_SOCKET}`, { clock: context.clock }));
   try {
-    return await work({ settings, control, resolveNamespace: (requested) => resolveNamespace(control, settings, requested) });
+    return await action({ settings, control, resolveNamespace: (requested) => resolveNamespace(control, settings, requested) });
   } finally {
     control.close();
   }

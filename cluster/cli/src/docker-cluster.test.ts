@@ -10,9 +10,9 @@ async function flotilla(containers: string, ...argv: string[]) {
   const ran: string[] = [];
   let stderr = "";
   const code = await runInDocker(argv, {
-    run: async ([, ...words]) => {
-      ran.push(words.join(" "));
-      return { code: 0, output: words[0] === "ps" ? containers : "http://127.0.0.1:7069/?token=x\n" };
+    run: async ([, ...args]) => {
+      ran.push(args.join(" "));
+      return { code: 0, output: args[0] === "ps" ? containers : "http://127.0.0.1:7069/?token=x\n" };
     },
     printErr: (text) => void (stderr += text),
     openBrowser: async (url) => void ran.push(`open ${url}`),

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { rewriteHints } from "./hints.ts";
 
 test("a hint can be copied, since it invokes the CLI as the user did and names the cluster", () => {
-  for (const [text, cluster, spelt] of [
+  for (const [text, cluster, expected] of [
     ["stopped; go on with: flotilla start", "flotilla", "stopped; go on with: npx flotilla start"],
     ["go on with: flotilla start\n", "b", "go on with: npx flotilla start --name b\n"],
     ["killed w1; bring it back with: flotilla start w1", "b", "killed w1; bring it back with: npx flotilla start w1 --name b"],
@@ -11,6 +11,6 @@ test("a hint can be copied, since it invokes the CLI as the user did and names t
     ["make it with: flotilla up --name c", "c", "make it with: npx flotilla up --name c"],
     ['Cluster "flotilla" is gone; context flotilla-flotilla', "b", 'Cluster "flotilla" is gone; context flotilla-flotilla'],
   ] as const) {
-    assert.equal(rewriteHints(text, "npx flotilla", cluster), spelt);
+    assert.equal(rewriteHints(text, "npx flotilla", cluster), expected);
   }
 });

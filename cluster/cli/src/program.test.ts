@@ -76,8 +76,8 @@ test("flotilla hosts: passes on all arguments and options, including --name, whi
   const dir = join(home, "examples/hosts");
   mkdirSync(dir, { recursive: true });
   writeFileSync(join(dir, "hosts.sh"), `echo "$@" >'${dir}/asked'`);
-  const requested = async (...words: string[]) => {
-    await cliIn({ dist: join(home, "dist") }, ...words);
+  const requested = async (...args: string[]) => {
+    await cliIn({ dist: join(home, "dist") }, ...args);
     return readFileSync(join(dir, "asked"), "utf8");
   };
   assert.equal(await requested("hosts", "enter", "berlin", "flotilla", "init", "--v", "5"), "enter berlin flotilla init --v 5\n");

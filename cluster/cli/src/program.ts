@@ -38,7 +38,7 @@ function addCommands(program: Command, context: Context): void {
   chaosCommands(program, context);
   whyCommand(program, context, {
     locale: context.hostEnv.locale,
-    withApi: ({ settings }, work) => withApi(context.clock, settings.stateDir, work),
+    withApi: ({ settings }, callback) => withApi(context.clock, settings.stateDir, callback),
   });
   labCommands(program, context);
   hostCommands(program, context);
@@ -56,7 +56,7 @@ function createContext(base: BaseContext): Context {
     selected,
     rewriteHints: rewrite,
     printErr: (text) => base.printErr(rewrite(text)),
-    withCluster: (options, work) => withControl(context, options, work),
+    withCluster: (options, callback) => withControl(context, options, callback),
   };
   return context;
 }

@@ -13,13 +13,13 @@ export class Steps {
     this.report = report;
   }
 
-  async step<T>(step: string, message: string, work: (report: (message: string) => void) => Promise<T>): Promise<T> {
+  async step<T>(step: string, message: string, action: (report: (message: string) => void) => Promise<T>): Promise<T> {
     const start_ms = this.clock.monotonic();
     let last = message;
     const event = (state: Progress_State) => ({ step, message: last, state, elapsedMs: Math.round(this.clock.monotonic() - start_ms) });
     this.report(event(Progress_State.STARTED));
     try {
-      const result = await work((text) => {
+      const result = await action((text) => {
         if (text === last) return;
         last = text;
         this.report(event(Progress_State.STARTED));

@@ -16,7 +16,7 @@ test("a frame is accepted once, unless it was modified or encrypted with another
   changed[30]! ^= 1;
   assert.equal(b.open(changed), undefined);
   assert.deepEqual(b.open(sent), frame);
-  assert.equal(b.open(sent), undefined, "it is only taken once");
+  assert.equal(b.open(sent), undefined, "a replay is rejected");
   assert.equal(new FrameCipher(Buffer.alloc(KEY_BYTES, 8), seededRandom(3)).open(sent), undefined);
   assert.equal(b.open(sent.subarray(0, 20)), undefined);
   assert.throws(() => new FrameCipher(Buffer.alloc(5), seededRandom(1)), /5 bytes instead of 32/);

@@ -61,8 +61,8 @@ class TestHosts {
   }
 
   async startOverlay(host: number, addresses: readonly string[], backend: string): Promise<void> {
-    const end = [process.execPath, TEST_HOST, `${host}`, addresses.join(","), backend];
-    await this.start("nsenter", ...inside(this.hosts[host - 1]!), ...end);
+    const command = [process.execPath, TEST_HOST, `${host}`, addresses.join(","), backend];
+    await this.start("nsenter", ...inside(this.hosts[host - 1]!), ...command);
   }
 
   private async start(command: string, ...args: string[]): Promise<ChildProcess> {

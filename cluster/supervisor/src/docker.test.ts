@@ -6,18 +6,18 @@ import { type Docker, removeContainers } from "./docker.ts";
 
 test("hundreds of containers are removed with bounded concurrency, and failed removals are retried", async () => {
   const clock = new FakeClock();
-  const there = new Set(Array.from({ length: 300 }, (_, i) => `c${i}`));
+  const remaining = new Set(Array.from({ length: 300 }, (_, i) => `c${i}`));
   const slow = new Set(["c7", "c200"]);
-  let now = 0;
-  let most = 0;
+  let inFlight = 0;
+  let maxInFlight = 0;
   const docker: Partial<Docker> = {
-    ids: async () => [...there],
+    ids: async () => [...remaining],
     async remove(id) {
-      most = Math.max(most, ++now);
+      maxInFlight = Math.max(maxInFlight, ++inFlight);
       await new Promise(setImmediate);
-      now--;
+      inFlight--;
       if (slow.delete(id)) throw new Error("no response");
-      there.delete(id);
+      remaining.delete(id);
     },
   };
   let done = false;
@@ -29,5 +29,5 @@ test("hundreds of containers are removed with bounded concurrency, and failed re
     await new Promise(setImmediate);
   }
   await removal;
-  assert.deepEqual([there.size, most], [0, 8]);
+  assert.deepEqual([remaining.size, maxInFlight], [0, 8]);
 });

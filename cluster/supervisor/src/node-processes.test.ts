@@ -15,7 +15,7 @@ test("a pod's processes are found through its pause process, without the contain
   const pause = join(dir, "pause");
   copyFileSync("/bin/sleep", pause);
   const pod = spawn("unshare", ["--net", "sh", "-c", `sleep 600 & exec ${pause} 600`], { detached: true, stdio: "ignore" });
-  const byHand = spawn(pause, ["600"], { stdio: "ignore" });
+  const hostProcess = spawn(pause, ["600"], { stdio: "ignore" });
   try {
     await eventually("the pod has its own network", async () => namespaceOf(pod.pid!, "net") !== namespaceOf("self", "net"));
     const found = await eventually("both processes", async () => {
@@ -23,10 +23,10 @@ test("a pod's processes are found through its pause process, without the contain
       return pids.length === 2 && pids;
     });
     assert.ok(found.includes(pod.pid!));
-    assert.ok(!found.includes(byHand.pid!) && !found.includes(process.pid), "processes in the host's network stay");
+    assert.ok(!found.includes(hostProcess.pid!) && !found.includes(process.pid), "processes in the host's network stay");
   } finally {
     process.kill(-pod.pid!, "SIGKILL");
-    byHand.kill("SIGKILL");
+    hostProcess.kill("SIGKILL");
     rmSync(dir, { recursive: true });
   }
 });

@@ -1,4 +1,4 @@
-// Shows the speed: a page with a moving graph, and its figures as JSON.
+// Shows the speed: a page with a moving graph, and its metrics as JSON.
 import { Redis } from "../shared/redis.ts";
 import { serve, sleep } from "../shared/serve.ts";
 import { PAGE } from "./page.ts";

@@ -5,7 +5,7 @@ import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 const FIRST_PORT = 7070;
 const TOKEN_BYTES = 32;
 /** The token grants a shell, so only the owner may read it. */
-const SECRET = 0o600;
+const FILE_MODE = 0o600;
 
 /** The dashboard's port and access token. Both persist across restarts of flotillad and the cluster. */
 export interface DashboardAddress {
@@ -22,7 +22,7 @@ export function readAddress(file: string, random: Random): DashboardAddress {
 export const newToken = (random: Random): string => Buffer.from(random.bytes(TOKEN_BYTES)).toString("base64url");
 
 export function writeAddress(file: string, address: DashboardAddress): void {
-  replaceFile(file, JSON.stringify(address), SECRET);
+  replaceFile(file, JSON.stringify(address), FILE_MODE);
 }
 
 /**

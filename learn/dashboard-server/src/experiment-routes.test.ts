@@ -48,9 +48,9 @@ test("experiments run through the CLI, one at a time, until they are stopped", a
   assert.equal((await check()).running?.experiment, "a");
   await assert.rejects(call("POST experiment", { file: "a.yaml" }), /a is already running/);
   const command = `--name test chaos run ${join(dir, "examples/chaos/a.yaml")}`;
-  await eventually("it says something", async () => (await check()).text === command, TIMEOUT_MS);
+  await eventually("the log has output", async () => (await check()).text === command, TIMEOUT_MS);
   await call("DELETE experiment");
-  await eventually("it has ended", async () => (await check()).running === undefined, TIMEOUT_MS);
+  await eventually("it has exited", async () => (await check()).running === undefined, TIMEOUT_MS);
   assert.equal((await check()).text, "ABORTED");
 });
 

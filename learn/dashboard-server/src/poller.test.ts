@@ -32,10 +32,10 @@ test("collectors poll often while the dashboard is open, and rarely or never oth
   await clock.advanceAsync(9000);
   assert.deepEqual([rare.seen.polls, never.seen.polls, hanging.seen.polls], [2, 0, 1]);
 
-  const leave = poller.watch();
+  const unwatch = poller.watch();
   await clock.advanceAsync(1000);
   assert.ok(rare.seen.polls >= 11 && never.seen.polls >= 10);
-  leave();
+  unwatch();
   await clock.advanceAsync(1000);
   assert.deepEqual(never.seen.suspensions, 1);
   const before = rare.seen.polls;

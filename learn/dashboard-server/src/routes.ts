@@ -31,7 +31,7 @@ export function sharedRoutes({ clock, layout, install, observer, cluster, backen
   return {
     ...recordingRoutes({ clock, live, recording, cluster, save: (excerpt) => exportHtml(assetsOf(install), excerpt) }),
     ...commandRoutes(backend, formatCommand),
-    ...editorRoutes((work) => withApiServer(layout.adminKubeconfig, work)),
+    ...editorRoutes((fn) => withApiServer(layout.adminKubeconfig, fn)),
     ...experimentRoutes({ clock, layout, install, formatCommand }),
     ...whyRoutes({ layout, install }),
   };

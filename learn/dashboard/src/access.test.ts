@@ -61,10 +61,10 @@ test("links between nodes are selectable by keyboard, and the cluster explanatio
 
 test("the time slider starts at its right end, even before there is a history", () =>
   visit(async (page) => {
-    const place = await page.locator("input[type=range]").evaluate((input: HTMLInputElement) => {
+    const position = await page.locator("input[type=range]").evaluate((input: HTMLInputElement) => {
       return (Number(input.value) - Number(input.min)) / (Number(input.max) - Number(input.min));
     });
-    assert.ok(place > 0.95, String(place));
+    assert.ok(position > 0.95, String(position));
   }));
 
 test("on a phone, the timeline is collapsed until the user goes back in time", () =>

@@ -243,14 +243,14 @@ test("logs are shown side by side and follow the timeline", () =>
     await shows(page, "h1", /etcd leader: cp\d/);
     await page.getByRole("button", { name: "Logs", exact: true }).click();
     const logs = page.locator(".logs section");
-    await eventually("the logs of the store are there", async () => (await logs.count()) === 3, TIMEOUT_MS);
+    await eventually("the etcd logs are there", async () => (await logs.count()) === 3, TIMEOUT_MS);
     await page.getByRole("combobox", { name: "Add a log" }).selectOption("process/worker1/kubelet");
     await shows(page, ".logs section:nth-child(4)", /process\/worker1\/kubelet works/);
     await page.getByRole("button", { name: /^Remove: .*cp2$/ }).click();
     assert.equal(await logs.count(), 3);
     await page.locator("input[type=range]").fill(String(Date.now() - 1000));
     const at = /#at=(\d+)/;
-    await eventually("the page shows an old moment", async () => at.test(page.url()), TIMEOUT_MS);
+    await eventually("the page shows a past time", async () => at.test(page.url()), TIMEOUT_MS);
     const selectedTime = Number(at.exec(page.url())![1]);
     const last = new RegExp(`second ${Math.floor(selectedTime / 1000)}$`);
     await eventually("no line is newer", async () => last.test((await logs.first().locator("li").last().textContent())!), TIMEOUT_MS);
@@ -282,9 +282,9 @@ test("the terminal types and prints, under the strict Content-Security-Policy", 
 test("when flotillad restarts, the dashboard shows a warning and reconnects", () =>
   visit("en-US", async (page) => {
     await shows(page, "h1", /etcd leader: cp\d/);
-    const sentences = page.getByText("flotillad is not responding").waitFor();
+    const warning = page.getByText("flotillad is not responding").waitFor();
     server.disconnect();
-    await sentences;
+    await warning;
     await page.locator(".lost").waitFor({ state: "detached" });
   }));
 

@@ -58,12 +58,12 @@ async function checkScene(page: Page, { name, size = SIZE, isMain, prepare, show
       process.env["UPDATE_TESTDATA"] ? [] : accessibilityViolations(page, rules);
     const check = (variant: string) => checkScreenshot(`${name}-${variant}`, () => page.screenshot());
     await check("light");
-    const barriers = await findViolations();
+    const violations = await findViolations();
     await page.emulateMedia({ colorScheme: "dark" });
     await check("dark");
-    barriers.push(...(await findViolations(["color-contrast"])));
+    violations.push(...(await findViolations(["color-contrast"])));
     if (isMain) await checkMain(page, check);
-    assert.deepEqual(barriers, []);
+    assert.deepEqual(violations, []);
   } finally {
     server.close();
   }

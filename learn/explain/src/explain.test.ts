@@ -10,7 +10,7 @@ metadata: {name: ${name}}
 ${more || "spec: {}"}
 status: {allocatable: {cpu: "2", memory: 4Gi}, conditions: [{type: Ready, status: "True"}]}
 `;
-const SILENT_NODE = `
+const UNREACHABLE_NODE = `
 kind: Node
 metadata: {name: worker1}
 spec: {}
@@ -18,7 +18,7 @@ status: {conditions: [{type: Ready, status: Unknown, reason: NodeStatusUnknown, 
 `;
 
 check(
-  "a pod without a node: what each node lacks",
+  "an unschedulable pod: what each node lacks",
   `
 kind: Pod
 metadata: {name: web}
@@ -64,8 +64,8 @@ status: {phase: Pending}`,
 );
 
 check(
-  "a node that is silent because it is powered off",
-  `${SILENT_NODE}
+  "a node that is unreachable because it is powered off",
+  `${UNREACHABLE_NODE}
 ---
 kind: ComponentState
 metadata: {name: worker1}
@@ -91,13 +91,13 @@ lastTimestamp: "2026-12-01T${time}Z"
 involvedObject: {kind: ReplicaSet, namespace: default, name: web}`;
 
 check(
-  "a workload for which a pod could not be created at last",
+  "a workload whose latest pod creation failed",
   REPLICA_SET + EVENT("SuccessfulCreate", "11:58:00") + EVENT("FailedCreate", "11:59:00"),
   ["replicaset/web waiting: 1 of 2 pods are ready.", "replicaset/web problem: Pods can't be created."],
 );
 
 check(
-  "a workload whose pods have been created in the end",
+  "a workload whose latest pod creation succeeded",
   REPLICA_SET + EVENT("FailedCreate", "11:58:00") + EVENT("SuccessfulCreate", "11:59:00"),
   ["replicaset/web waiting: 1 of 2 pods are ready."],
 );
@@ -121,7 +121,7 @@ status:
 );
 
 check(
-  "a container that crashes, and one that needed too much memory",
+  "a container that crashes, and one that was OOM-killed",
   `
 kind: Pod
 metadata: {name: web}
@@ -160,7 +160,7 @@ involvedObject: {kind: Pod, namespace: default, name: web, uid: pod/web, fieldPa
 );
 
 check(
-  "a Service whose selector has a typing error",
+  "a Service whose selector has a typo",
   `
 kind: Service
 metadata: {name: web}
@@ -222,7 +222,7 @@ kind: Pod
 metadata: {name: db-0, deletionTimestamp: "2026-12-01T11:58:00Z"}
 spec: {nodeName: worker1, containers: [{name: db}]}
 status: {phase: Running}
----${SILENT_NODE}`,
+---${UNREACHABLE_NODE}`,
   [
     "pod/db-0 problem: It stays Terminating because only the kubelet of worker1 can confirm that its containers have terminated, and that kubelet is not reporting. If the node is really down, the pod can be force deleted. Otherwise it may run twice.",
     "pod/db-0 fact: It is on worker1.",
@@ -282,14 +282,14 @@ kind: Pod
 metadata: {name: ${name}}
 spec: {nodeName: worker1, containers: [{name: a}]}
 status: {phase: Running}`;
-  const found = explainCluster(snapshotOf([pod("a"), pod("b"), SILENT_NODE].join("\n---")));
+  const found = explainCluster(snapshotOf([pod("a"), pod("b"), UNREACHABLE_NODE].join("\n---")));
   assert.deepEqual(lines(found), [
     "node/worker1 problem: Its kubelet has stopped reporting. The node may be down, paused or partitioned, or only the kubelet may have exited.",
   ]);
 });
 
 test("every finding has its sentence in both languages, and each piece of evidence names its source", () => {
-  for (const explanation of explainCluster(snapshotOf(SILENT_NODE))) {
+  for (const explanation of explainCluster(snapshotOf(UNREACHABLE_NODE))) {
     assert.notEqual(explanation.text.en, explanation.text.es);
     assert.deepEqual(explanation.evidence[0], {
       kind: "condition",

@@ -5,7 +5,7 @@ import { explain } from "./explain.ts";
 import { similarName } from "./similar.ts";
 import { check, lines, snapshotOf } from "./testing/snapshots.ts";
 
-const BEFORE_8080 = (sockets: string, port = "{port: 80, targetPort: 80}") => `
+const SERVICE_WITH_POD = (sockets: string, port = "{port: 80, targetPort: 80}") => `
 kind: Service
 metadata: {name: web}
 spec: {selector: {app: web}, ports: [${port}]}
@@ -18,28 +18,28 @@ status: {phase: Running, conditions: [{type: Ready, status: "True"}]}
 kind: PodSocket
 metadata: {name: web-1}
 status: {ports: [${sockets}]}`;
-const ANSWERS = "service/web fact: Its requests go to 1 of 1 selected pods: web-1.";
+const ENDPOINTS_FACT = "service/web fact: Its requests go to 1 of 1 selected pods: web-1.";
 
 check(
-  "a Service whose port is another than that of its pods: where they listen",
-  BEFORE_8080("{port: 8080}, {port: 9000, loopbackOnly: true}"),
+  "a Service with the wrong targetPort: reports where its pods listen",
+  SERVICE_WITH_POD("{port: 8080}, {port: 9000, loopbackOnly: true}"),
   [
-    ANSWERS,
+    ENDPOINTS_FACT,
     "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process there listens on 8080.",
   ],
 );
 
-check("a Service whose backend listens only on loopback", BEFORE_8080("{port: 80, loopbackOnly: true}"), [
-  ANSWERS,
+check("a Service whose backend listens only on loopback", SERVICE_WITH_POD("{port: 80, loopbackOnly: true}"), [
+  ENDPOINTS_FACT,
   "service/web problem: Port 80 targets port 80 of its pods, which does not accept connections. The process listens only on 127.0.0.1, which is unreachable from outside the pod. Make it listen on all addresses (0.0.0.0).",
 ]);
 
-check("a Service with a named target port on which the backend listens", BEFORE_8080("{port: 8080}", "{port: 80, targetPort: http}"), [
-  ANSWERS,
+check("a Service with a named target port on which the backend listens", SERVICE_WITH_POD("{port: 8080}", "{port: 80, targetPort: http}"), [
+  ENDPOINTS_FACT,
 ]);
 
 check(
-  "a pod whose volume is made for it, by a StorageClass that doesn't exist",
+  "a pod with an ephemeral volume of a StorageClass that doesn't exist",
   `
 kind: Pod
 metadata: {name: db}
@@ -61,7 +61,7 @@ metadata: {name: standard}`,
 );
 
 check(
-  "a pod that needs a ConfigMap whose name has a typing error",
+  "a pod that needs a ConfigMap whose name has a typo",
   `
 kind: Pod
 metadata: {name: web}

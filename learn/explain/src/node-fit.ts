@@ -29,7 +29,7 @@ interface FitFailure {
 const ZERO = parseQuantity("0");
 
 /**
- * Checks cordons, taints, node affinity and resources. The scheduler runs more filters than these, so a node without an obstacle isn't
+ * Checks cordons, taints, node affinity and resources. The scheduler runs more filters than these, so a node that passes them isn't
  * necessarily feasible.
  */
 export function fitFailureOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {

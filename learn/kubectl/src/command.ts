@@ -36,7 +36,7 @@ export interface Command<F extends Flags = any> {
   /** What follows the name: "(TYPE [NAME] | TYPE/NAME)". */
   readonly usage: string;
   /** Example command lines with their descriptions. */
-  readonly examples?: readonly (readonly [line: string, does: string])[];
+  readonly examples?: readonly (readonly [line: string, description: string])[];
   readonly flags: F;
   readonly required?: readonly (keyof F & string)[];
   readonly subcommands?: readonly Command[];

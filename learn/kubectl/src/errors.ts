@@ -72,17 +72,17 @@ export function report(thrown: unknown): { text: string; code: number } {
   const error = thrown instanceof AggregateCommandError && thrown.errors.length === 1 ? thrown.errors[0] : thrown;
   if (error instanceof ApiError && error.reason === "Invalid") return { text: invalidText(error), code: 1 };
   if (error instanceof AggregateCommandError) return { text: error.errors.map((each) => `${lineOf(each)}\n`).join(""), code: 1 };
-  if (error instanceof PlainError) return { text: withBreak(error.message), code: error.code };
+  if (error instanceof PlainError) return { text: withNewline(error.message), code: error.code };
   const standard = standardText(error);
-  if (standard !== undefined) return { text: withBreak(standard), code: 1 };
+  if (standard !== undefined) return { text: withNewline(standard), code: 1 };
   const message = messageOf(error);
   return {
-    text: withBreak(message.startsWith("error: ") ? message : `error: ${message}`),
+    text: withNewline(message.startsWith("error: ") ? message : `error: ${message}`),
     code: error instanceof CommandError ? error.code : 1,
   };
 }
 
-const withBreak = (text: string): string => (text === "" || text.endsWith("\n") ? text : `${text}\n`);
+const withNewline = (text: string): string => (text === "" || text.endsWith("\n") ? text : `${text}\n`);
 
 const lineOf = (error: unknown): string => standardText(error) ?? messageOf(error);
 
@@ -104,7 +104,7 @@ function invalidText({ status: { message = "", details } }: ApiError): string {
   const { kind = "", name = "", causes = [] } = details ?? {};
   const named = kind !== "" || name !== "";
   const head = named ? `The ${kind} ${JSON.stringify(name)} is invalid` : "The request is invalid";
-  if (causes.length === 0) return withBreak(!named && message !== "" ? `${head}: ${message}` : head);
+  if (causes.length === 0) return withNewline(!named && message !== "" ? `${head}: ${message}` : head);
   const lines = [...new Set(causes.map(causeText))];
   return lines.length === 1 ? `${head}: ${lines[0]}\n` : `${head}: \n${lines.map((line) => `* ${line}\n`).join("")}`;
 }

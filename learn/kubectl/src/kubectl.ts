@@ -121,12 +121,12 @@ async function callOf({ values, given, args, dash }: Parsed, command: Command, p
     signal: env.signal,
     warn: (text) => env.printErr(`Warning: ${text}\n`),
   });
-  const remembered = env.cache.get(KINDS + context.server) as Kind[] | undefined; // only the line below writes it
+  const cached = env.cache.get(KINDS + context.server) as Kind[] | undefined; // only the line below writes it
   const kinds = new Kinds(async () => {
     const all = await discover(server);
     env.cache.set(KINDS + context.server, all);
     return all;
-  }, remembered);
+  }, cached);
   return {
     env,
     path,

@@ -142,13 +142,13 @@ test("expressions accept a measured time that happens to be an integer", () => {
 
 test("terminating and terminal pods don't count as ready", () => {
   const deleted = { ...pod("a"), metadata: { name: "a", deletionTimestamp: "2026-12-01T12:00:00Z" } };
-  const ended = { ...pod("b"), status: { ...pod("b").status, phase: "Succeeded" } };
+  const succeeded = { ...pod("b"), status: { ...pod("b").status, phase: "Succeeded" } };
   const run = replay(LAB, [
     START,
     { at_ms: 1, type: "answered", question: "seconds", value: "1" },
     { at_ms: 2, type: "done", step: "predict" },
   ]);
-  assert.match(JSON.stringify(advance(LAB, run, observationAt(3000, deleted, ended))), /"name":"gone","value":0/);
+  assert.match(JSON.stringify(advance(LAB, run, observationAt(3000, deleted, succeeded))), /"name":"gone","value":0/);
 });
 
 const GRADING_CASES: [answer: string, actual: unknown, within: number, right: boolean][] = [

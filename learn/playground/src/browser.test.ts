@@ -52,20 +52,20 @@ const NO_SERVICE_WORKER = 'Object.defineProperty(Navigator.prototype, "serviceWo
  * Opens the playground in a new window. The test must account for every error that the page reports.
  * @param options with `serviceWorkers: "allow"`, the browser caches the playground for offline use
  */
-async function open(path = "", options: BrowserContextOptions = {}): Promise<{ page: Page; complaints: string[] }> {
+async function open(path = "", options: BrowserContextOptions = {}): Promise<{ page: Page; errors: string[] }> {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: "reduce", ...options });
   if (options.serviceWorkers !== "allow") await context.addInitScript(NO_SERVICE_WORKER);
   const page = await context.newPage();
   page.setDefaultTimeout(TIMEOUT_MS);
-  const complaints: string[] = [];
-  collectConsole(page, complaints);
-  page.on("pageerror", (error) => complaints.push(String(error)));
+  const errors: string[] = [];
+  collectConsole(page, errors);
+  page.on("pageerror", (error) => errors.push(String(error)));
   page.on(
     "request",
-    (request) => /^(blob|data):/.test(request.url()) || request.url().startsWith(playground.address) || complaints.push(request.url()),
+    (request) => /^(blob|data):/.test(request.url()) || request.url().startsWith(playground.address) || errors.push(request.url()),
   );
   await loadPage(page, playground.address + path);
-  return { page, complaints };
+  return { page, errors };
 }
 
 const shows = (page: Page, what: string, text: RegExp) =>
@@ -88,7 +88,7 @@ test("the playground's scripts total less than 1 MB", () => {
 });
 
 test("a cluster starts in the tab, gets a new leader after a click, and runs pods", async () => {
-  const { page, complaints } = await open();
+  const { page, errors } = await open();
   await shows(page, ".headline", /3\/3 members healthy/);
   const leader = await leaderOn(page);
   await page.getByRole("button", { name: "Kill the etcd leader" }).click();
@@ -112,12 +112,12 @@ test("a cluster starts in the tab, gets a new leader after a click, and runs pod
   // A real API server checks this kind with Node's cryptography, which a browser doesn't have.
   await page.keyboard.type(`echo '${JSON.stringify(SIGNING_REQUEST)}' | kubectl create -f -\n`);
   await shows(page, ".xterm-rows", /certificatesigningrequest\S+\/ada created/);
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(errors, []);
   await page.context().close();
 });
 
 test("the guided tour shows a newcomer why etcd needs a quorum", async () => {
-  const { page, complaints } = await open();
+  const { page, errors } = await open();
   const guide = page.getByRole("region", { name: "Why does etcd need a quorum?" });
   const step = async (button: string | RegExp, shown: RegExp) => {
     await guide.getByRole("button", { name: button }).click();
@@ -134,7 +134,7 @@ test("the guided tour shows a newcomer why etcd needs a quorum", async () => {
   await next();
   await step(/^Reconnect cp\d$/, /Any two quorums share at least one member/);
   await eventually("all nodes run", async () => (await page.locator(".node[data-state=running]").count()) === 6, TIMEOUT_MS);
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(errors, []);
   await page.context().close();
 });
 
@@ -153,7 +153,7 @@ test("on a phone, everything fits, and a lab is visible together with its termin
 });
 
 test("a lab can be done in Spanish with the keyboard, and the browser persists the progress", async () => {
-  const { page, complaints } = await open("", { locale: "es-ES", acceptDownloads: true });
+  const { page, errors } = await open("", { locale: "es-ES", acceptDownloads: true });
   await shows(page, ".headline", /Líder de etcd: cp/);
   const press = async (name: string | RegExp) => {
     await page.getByRole("button", { name }).first().focus();
@@ -177,13 +177,13 @@ test("a lab can be done in Spanish with the keyboard, and the browser persists t
   await shows(page, ".headline", /Líder de etcd: cp/);
   await press("Prácticas");
   await shows(page, ".details", /1 de 4 pasos hechos/);
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(errors, []);
   await page.context().close();
 });
 
 test("a link restores a question and faults, and a saved file resumes without a server and can be saved again", async () => {
   const scenario = encodeURIComponent("{question: What is missing?, steps: [stop worker2]}");
-  const { page, complaints } = await open(`#scenario=${scenario}`, { acceptDownloads: true });
+  const { page, errors } = await open(`#scenario=${scenario}`, { acceptDownloads: true });
   await shows(page, ".scenario-question", /What is missing\?/);
   const isBroken = () => page.locator(".node[data-node=worker2][data-state=dead]").waitFor();
   await isBroken();
@@ -203,7 +203,7 @@ test("a link restores a question and faults, and a saved file resumes without a 
   await page.getByRole("button", { name: "Labs" }).click();
   await shows(page, ".details", /etcd leader election/);
   assert.deepEqual(
-    complaints,
+    errors,
     files.map((file) => pathToFileURL(file).href),
     "each file loads nothing but itself",
   );
@@ -211,7 +211,7 @@ test("a link restores a question and faults, and a saved file resumes without a 
 });
 
 test("two tabs are independent", async () => {
-  const { page: first, complaints } = await open();
+  const { page: first, errors } = await open();
   const second = await first.context().newPage();
   second.setDefaultTimeout(TIMEOUT_MS);
   await loadPage(second, playground.address);
@@ -225,7 +225,7 @@ test("two tabs are independent", async () => {
   await second.getByRole("button", { name: "Stop", exact: true }).click();
   await second.locator(".node[data-node=worker1][data-state=dead]").waitFor();
   assert.equal(await first.locator(".node[data-node=worker1]").getAttribute("data-state"), "running");
-  assert.deepEqual(complaints, []);
+  assert.deepEqual(errors, []);
   await first.context().close();
 });
 
@@ -251,7 +251,7 @@ test("all pages are accessible by keyboard and screen reader", async () => {
 });
 
 /** Captures the page's workers, so that the test can query the cluster too. */
-const KEEP_WORKERS = "Worker = class extends Worker { constructor(...given) { super(...given); window.cluster = this; } };";
+const KEEP_WORKERS = "Worker = class extends Worker { constructor(...args) { super(...args); window.cluster = this; } };";
 /** Fetches the states that the cluster has recorded. */
 const STATES = `new Promise((resolve) => {
   cluster.addEventListener("message", ({ data }) => data.id === -1 && resolve(JSON.parse(data.text)));

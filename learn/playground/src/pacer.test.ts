@@ -11,7 +11,7 @@ interface Options {
 }
 
 /** Runs a cluster for ten seconds of real time. */
-async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Options = {}): Promise<{ passed_ms: number; tempo: Pacer }> {
+async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Options = {}): Promise<{ passed_ms: number; pacer: Pacer }> {
   const simulator = new Simulator(1);
   const stop = new AbortController();
   let real_ms = 0;
@@ -30,7 +30,7 @@ async function tenSeconds(speed: number, { busy_ms = 0, change = () => {} }: Opt
   if (busy_ms > 0) work();
   pacer.speed = speed;
   await pacer.run(stop.signal);
-  return { passed_ms: simulator.now_ms, tempo: pacer };
+  return { passed_ms: simulator.now_ms, pacer };
 }
 
 /** A new cluster's startup is fast-forwarded at any speed. */
@@ -52,7 +52,7 @@ test("simulated time stops while the tab is hidden", async () => {
 
 test("the actual speed is measured, and a busy browser only slows the cluster down", async () => {
   // Each second in the cluster takes the browser 100 ms, so it can't be faster than 10 times.
-  const { tempo: pacer } = await tenSeconds(100, { busy_ms: 10 });
+  const { pacer } = await tenSeconds(100, { busy_ms: 10 });
   assert.ok(pacer.reached > 9 && pacer.reached <= 10.5, `${pacer.reached}`);
   pacer.speed = 2;
   assert.equal(pacer.reached, 2, "it isn't measured yet");

@@ -3,7 +3,7 @@ import type { Simulator } from "@flotilla/etcd/virtual";
 /** Simulated time advances in steps of this length. The real clock is checked between steps. */
 const STEP_MS = 20;
 /** A backlog beyond this is dropped, so a busy browser slows the cluster down instead of causing failures in it. */
-const LATE_MS_MAX = 100;
+const LAG_MS_MAX = 100;
 /** The window over which the actual speed is measured. */
 const MEASURED_MS = 2000;
 
@@ -26,7 +26,7 @@ export class Pacer {
   /** The recently measured speed. In a busy browser, it is lower than the requested speed. */
   reached = 1;
   /** The start of the measurement window, in real and simulated time. */
-  private since: { real_ms: number; world_ms: number } | undefined;
+  private since: { real_ms: number; simulated_ms: number } | undefined;
 
   constructor(simulator: Simulator, real: RealTime) {
     this.simulator = simulator;
@@ -49,9 +49,9 @@ export class Pacer {
     while (!signal.aborted) {
       const now_ms = real.now_ms();
       const speed = simulator.now_ms < START.duration_ms ? Math.max(START.speed, this.speed) : this.speed;
-      const end_ms = simulator.now_ms + (this.isStopped ? 0 : Math.min(now_ms - last_ms, LATE_MS_MAX) * speed);
+      const end_ms = simulator.now_ms + (this.isStopped ? 0 : Math.min(now_ms - last_ms, LAG_MS_MAX) * speed);
       last_ms = now_ms;
-      while (simulator.now_ms < end_ms && real.now_ms() - now_ms < LATE_MS_MAX)
+      while (simulator.now_ms < end_ms && real.now_ms() - now_ms < LAG_MS_MAX)
         await simulator.run(Math.min(STEP_MS, end_ms - simulator.now_ms), () => {});
       this.measure();
       await real.pause(real.now_ms() - now_ms < 1 ? 4 : 0);
@@ -60,12 +60,12 @@ export class Pacer {
 
   private measure(): void {
     const real_ms = this.real.now_ms();
-    const world_ms = this.simulator.now_ms;
-    if (this.isStopped || world_ms < START.duration_ms) this.since = undefined;
-    else if (!this.since) this.since = { real_ms, world_ms };
+    const simulated_ms = this.simulator.now_ms;
+    if (this.isStopped || simulated_ms < START.duration_ms) this.since = undefined;
+    else if (!this.since) this.since = { real_ms, simulated_ms };
     else if (real_ms - this.since.real_ms >= MEASURED_MS) {
-      this.reached = (world_ms - this.since.world_ms) / (real_ms - this.since.real_ms);
-      this.since = { real_ms, world_ms };
+      this.reached = (simulated_ms - this.since.simulated_ms) / (real_ms - this.since.real_ms);
+      this.since = { real_ms, simulated_ms };
     }
   }
 }

@@ -75,8 +75,8 @@ export class Recording implements Past {
 
   /** Returns an object as it was at a timestamp, or undefined if it didn't exist or isn't recorded. */
   async object(key: string, at: number): Promise<unknown> {
-    const mark = `"key":${JSON.stringify(key)},`;
-    const lines = (await this.objects.around(at)).filter((line) => line.includes(mark));
+    const needle = `"key":${JSON.stringify(key)},`;
+    const lines = (await this.objects.around(at)).filter((line) => line.includes(needle));
     return objectAt([...parsed<ObjectVersion>(lines)], key, at);
   }
 

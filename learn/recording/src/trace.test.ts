@@ -58,10 +58,10 @@ test("a Deployment's request is followed to its pods and endpoints, and not to t
 });
 
 test("a rejected request has no effects", () => {
-  const refused = { ...request(1008, "create", "web"), code: 403 };
-  const events: ClusterEvent[] = [refused, { type: "pod-created", at: 1030, pod: "pod/default/web-1", owner }];
+  const rejected = { ...request(1008, "create", "web"), code: 403 };
+  const events: ClusterEvent[] = [rejected, { type: "pod-created", at: 1030, pod: "pod/default/web-1", owner }];
   assert.deepEqual(
-    traceRequest(refused, events, table).steps.map(({ what }) => what),
+    traceRequest(rejected, events, table).steps.map(({ what }) => what),
     ["received"],
   );
 });

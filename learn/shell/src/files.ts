@@ -81,7 +81,7 @@ export class FileTree {
 
   /** Replaces the entry at this path. @throws FileError if the parent directory is missing or read-only */
   replace(path: string, entry: File | Directory): void {
-    const { mkdirAll: dir, name } = this.writableParent(path);
+    const { dir, name } = this.writableParent(path);
     dir.entries.set(name, entry);
   }
 
@@ -114,7 +114,7 @@ export class FileTree {
   /** @throws FileError if it doesn't exist or is read-only */
   remove(path: string): void {
     if (!this.find(path)) throw new FileError(path, "No such file or directory");
-    const { mkdirAll: dir, name } = this.writableParent(path);
+    const { dir, name } = this.writableParent(path);
     dir.entries.delete(name);
   }
 
@@ -133,14 +133,14 @@ export class FileTree {
     return found;
   }
 
-  private writableParent(path: string): { mkdirAll: Directory; name: string } {
+  private writableParent(path: string): { dir: Directory; name: string } {
     const parts = partsOf(path);
     const name = parts.pop() ?? "";
     const dir = this.find(`/${parts.join("/")}`);
     if (!dir) throw new FileError(path, "No such file or directory");
     if (dir instanceof File) throw new FileError(path, "Not a directory");
     if (this.isReadOnly(path)) throw new FileError(path, "Read-only file system");
-    return { mkdirAll: dir, name };
+    return { dir, name };
   }
 
   private isReadOnly(path: string): boolean {

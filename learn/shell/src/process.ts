@@ -102,9 +102,9 @@ export class Process {
   }
 
   /** Runs the process to completion, removes it from the process table, and returns its exit code. */
-  async run(work: () => number | Promise<number>): Promise<number> {
+  async run(main: () => number | Promise<number>): Promise<number> {
     try {
-      return await this.unlessKilled(Promise.resolve().then(work));
+      return await this.unlessKilled(Promise.resolve().then(main));
     } catch (error) {
       if (error instanceof TerminatedError) return error.code;
       const { message, path } = error as Error & { path?: string };
@@ -143,16 +143,16 @@ export class Process {
   }
 
   /** Awaits a promise. @throws TerminatedError as soon as the process is killed */
-  unlessKilled<T>(work: Promise<T>): Promise<T> {
-    return raceAbort(this.signal, work);
+  unlessKilled<T>(promise: Promise<T>): Promise<T> {
+    return raceAbort(this.signal, promise);
   }
 
   /** @throws TerminatedError */
   async sleep(delay_ms: number): Promise<void> {
     let timer: Timer | undefined;
-    const over = new Promise<void>((resolve) => {
+    const elapsed = new Promise<void>((resolve) => {
       timer = this.system.clock.setTimeout(resolve, delay_ms);
     });
-    await this.unlessKilled(over).finally(() => timer?.cancel());
+    await this.unlessKilled(elapsed).finally(() => timer?.cancel());
   }
 }

@@ -24,7 +24,7 @@ export class Input {
 
   /** Returns the available input, or undefined at EOF. */
   async read(): Promise<string | undefined> {
-    if (this.rest === "") await this.more();
+    if (this.rest === "") await this.fill();
     const { rest } = this;
     this.rest = "";
     return rest === "" ? undefined : rest;
@@ -32,7 +32,7 @@ export class Input {
 
   /** Returns a line including its newline, or undefined at EOF. */
   async line(): Promise<string | undefined> {
-    while (!this.rest.includes("\n") && !this.isEof) await this.more();
+    while (!this.rest.includes("\n") && !this.isEof) await this.fill();
     const end = this.rest.indexOf("\n");
     const line = end < 0 ? this.rest : this.rest.slice(0, end + 1);
     this.rest = this.rest.slice(line.length);
@@ -40,11 +40,11 @@ export class Input {
   }
 
   async all(): Promise<string> {
-    while (!this.isEof) await this.more();
+    while (!this.isEof) await this.fill();
     return (await this.read()) ?? "";
   }
 
-  private async more(): Promise<void> {
+  private async fill(): Promise<void> {
     if (this.isEof) return;
     const { done, value } = await this.source.next();
     if (done) this.isEof = true;

@@ -192,8 +192,8 @@ test("YAML is parsed like kubectl: y is true, 010 is 8, and timestamps are strin
 test("YAML integers keep 64-bit precision in every notation", () => {
   const text =
     "[9223372036854775807, -9007199254740993, 0x7fffffffffffffff, 0o777777777777777777777, 0777777777777777777777, 9223372036854775808, 0_]";
-  const most = 2n ** 63n - 1n;
-  assert.deepEqual(parse(text, KUBERNETES_YAML), [most, -(2n ** 53n) - 1n, most, most, most, 2 ** 63, Number.NaN]);
+  const max = 2n ** 63n - 1n;
+  assert.deepEqual(parse(text, KUBERNETES_YAML), [max, -(2n ** 53n) - 1n, max, max, max, 2 ** 63, Number.NaN]);
 });
 
 test("a lone dot and e5 are strings in YAML, since numbers need a digit", () => {

@@ -140,17 +140,17 @@ function cannotHandle(expected: ExpectedKind, problem: string): ApiError {
 /** Fills in a missing kind and apiVersion, and rejects mismatches. */
 function checkKind(expected: ExpectedKind, tree: Record<string, unknown>): void {
   const { kind, apiVersion } = tree;
-  const requestedVersion = groupVersion(expected.group, expected.version);
-  const requested = apiVersion === requestedVersion || expected.inEveryGroup || expected.alsoIn?.includes(apiVersion as string);
-  if (typeof apiVersion === "string" && apiVersion !== "" && !requested) {
+  const expectedVersion = groupVersion(expected.group, expected.version);
+  const isAccepted = apiVersion === expectedVersion || expected.inEveryGroup || expected.alsoIn?.includes(apiVersion as string);
+  if (typeof apiVersion === "string" && apiVersion !== "" && !isAccepted) {
     throw apiError(
       "BadRequest",
-      `the API version in the data (${apiVersion}) does not match the expected API version (${requestedVersion})`,
+      `the API version in the data (${apiVersion}) does not match the expected API version (${expectedVersion})`,
     );
   }
   if (typeof kind === "string" && kind !== "" && kind !== expected.kind) throw wrongKind(expected, kind);
   if (kind === undefined || kind === "" || kind === null) tree["kind"] = expected.kind;
-  if (apiVersion === undefined || apiVersion === "" || apiVersion === null) tree["apiVersion"] = requestedVersion;
+  if (apiVersion === undefined || apiVersion === "" || apiVersion === null) tree["apiVersion"] = expectedVersion;
 }
 
 function wrongKind(expected: ExpectedKind, kind: string): ApiError {

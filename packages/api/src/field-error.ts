@@ -57,11 +57,11 @@ export class FieldErrors {
   }
 
   notFound(field: string, value: unknown, detail = ""): void {
-    this.add("FieldValueNotFound", field, () => `: ${show(value)}${tail(detail)}`);
+    this.add("FieldValueNotFound", field, () => `: ${show(value)}${detailSuffix(detail)}`);
   }
 
   required(field: string, detail = ""): void {
-    this.add("FieldValueRequired", field, () => tail(detail));
+    this.add("FieldValueRequired", field, () => detailSuffix(detail));
   }
 
   duplicate(field: string, value: unknown, detail?: string): void {
@@ -74,12 +74,12 @@ export class FieldErrors {
   }
 
   invalid(field: string, value: unknown, detail: string): void {
-    this.add("FieldValueInvalid", field, () => `: ${show(value)}${tail(detail)}`);
+    this.add("FieldValueInvalid", field, () => `: ${show(value)}${detailSuffix(detail)}`);
   }
 
   /** Adds an Invalid error without the value, for fields whose value would be too long for a message. */
   invalidOmitValue(field: string, detail: string): void {
-    this.add("FieldValueInvalid", field, () => tail(detail));
+    this.add("FieldValueInvalid", field, () => detailSuffix(detail));
   }
 
   /** Adds an Invalid error for each detail. */
@@ -153,7 +153,7 @@ export class FieldErrors {
   }
 
   forbidden(field: string, detail: string): void {
-    this.add("FieldValueForbidden", field, () => tail(detail));
+    this.add("FieldValueForbidden", field, () => detailSuffix(detail));
   }
 
   /**
@@ -169,11 +169,11 @@ export class FieldErrors {
   }
 
   typeInvalid(field: string, value: unknown, detail: string): void {
-    this.add("FieldValueTypeInvalid", field, () => `: ${show(value)}${tail(detail)}`);
+    this.add("FieldValueTypeInvalid", field, () => `: ${show(value)}${detailSuffix(detail)}`);
   }
 
   internal(field: string, detail: string): void {
-    this.add("InternalError", field, () => tail(detail));
+    this.add("InternalError", field, () => detailSuffix(detail));
   }
 
   private add(type: FieldErrorType, field: string, rest: () => string): void {
@@ -200,7 +200,7 @@ function valuesAt(value: unknown, [name, ...rest]: readonly string[]): unknown[]
   return typeof value === "object" && value !== null ? valuesAt((value as Record<string, unknown>)[name], rest) : [];
 }
 
-const tail = (detail: string): string => (detail === "" ? "" : `: ${detail}`);
+const detailSuffix = (detail: string): string => (detail === "" ? "" : `: ${detail}`);
 
 /** Prints a value as upstream's messages do: strings in quotes, missing pointers as null, and objects as JSON. */
 function show(value: unknown): string {

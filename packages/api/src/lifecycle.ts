@@ -212,8 +212,8 @@ function copySystemMeta(obj: KubeObject, old: KubeObject): void {
 function bumpGeneration(def: ResourceDefinition, obj: KubeObject, old: KubeObject): void {
   if (!def.strategy.tracksGeneration) return;
   const { specChanged } = def.strategy;
-  const isOther = () => differs(obj, old) && (def.custom !== undefined || differsSemantically(def, obj, old));
-  const changed = specChanged ? specChanged(obj, old) : isOther();
+  const specDiffers = () => differs(obj, old) && (def.custom !== undefined || differsSemantically(def, obj, old));
+  const changed = specChanged ? specChanged(obj, old) : specDiffers();
   const { generation = 0 } = old.metadata;
   const next = changed ? incremented(generation) : generation;
   if (next > 0) obj.metadata.generation = next;
@@ -241,7 +241,7 @@ export function beforeDelete(def: ResourceDefinition, live: KubeObject, options:
   checkPreconditions(def, live, options);
   const { strategy } = def;
   const finalizers = finalizersFor(def, live, options);
-  const held = finalizers.length > 0 || (strategy.holdsDeletion?.(live) ?? false);
+  const isBlocked = finalizers.length > 0 || (strategy.holdsDeletion?.(live) ?? false);
   const { deletionTimestamp, deletionGracePeriodSeconds: running_seconds = 0 } = live.metadata;
   if (deletionTimestamp !== undefined && strategy.holdsDeletion?.(live)) return { action: "none", object: live };
   if (deletionTimestamp !== undefined && running_seconds > 0) {
@@ -249,16 +249,17 @@ export function beforeDelete(def: ResourceDefinition, live: KubeObject, options:
     const { gracePeriodSeconds: requested_seconds = running_seconds } = options;
     const shorter_seconds = requested_seconds < 0 ? 1 : requested_seconds;
     if (shorter_seconds >= running_seconds) return { action: "none", object: live };
-    return { action: held || shorter_seconds > 0 ? "mark" : "remove", object: marked(def, live, finalizers, shorter_seconds, ctx) };
+    return { action: isBlocked || shorter_seconds > 0 ? "mark" : "remove", object: marked(def, live, finalizers, shorter_seconds, ctx) };
   }
   if (deletionTimestamp !== undefined) {
-    if (!held) return { action: "remove", object: live };
+    if (!isBlocked) return { action: "remove", object: live };
     if (jsonEqual(finalizers, live.metadata.finalizers ?? [])) return { action: "none", object: live };
     return { action: "mark", object: marked(def, live, finalizers, 0, ctx) };
   }
   const grace_seconds = strategy.gracePeriodSeconds?.(live, options.gracePeriodSeconds) ?? 0;
   // Clients read the deletion time from a pod's final state. Other kinds aren't marked before they are removed.
-  if (!held && grace_seconds === 0) return { action: "remove", object: strategy.gracePeriodSeconds ? marked(def, live, [], 0, ctx) : live };
+  if (!isBlocked && grace_seconds === 0)
+    return { action: "remove", object: strategy.gracePeriodSeconds ? marked(def, live, [], 0, ctx) : live };
   return { action: "mark", object: marked(def, live, finalizers, grace_seconds, ctx) };
 }
 

@@ -10,7 +10,7 @@ test("only errors with one of the codes match", () => {
     assert.equal(hasErrorCode(other, "ENOENT"), false);
 });
 
-test("a missing file becomes undefined, and other rejections stay", async () => {
+test("a missing file becomes undefined, and other errors are rethrown", async () => {
   assert.equal(await Promise.reject(systemError("ENOENT")).catch(undefinedIfMissing), undefined);
   await assert.rejects(Promise.reject(systemError("EMFILE")).catch(undefinedIfMissing), /EMFILE/);
 });

@@ -45,7 +45,7 @@ test("CIDRs overlap if one contains the other", () => {
   const overlap = (a: string, b: string) => rangesOverlap(parseCidr(a)!, parseCidr(b)!);
   assert.deepEqual([overlap("10.0.0.0/8", "10.96.0.0/12"), overlap("10.96.0.0/12", "10.0.0.0/8")], [true, true]);
   assert.equal(overlap("10.96.0.0/12", "10.112.0.0/12"), false);
-  assert.equal(overlap("0.0.0.0/0", "::/0"), false, "the families are apart");
+  assert.equal(overlap("0.0.0.0/0", "::/0"), false, "different IP families never overlap");
 });
 
 test("a CIDR includes the addresses of its family from the first to the last", () => {

@@ -1,4 +1,4 @@
-/** Structured logging. Messages are constant texts, and all variable facts are in `keys`. */
+/** Structured logging. Messages are constant strings, and all variable data is in `keys`. */
 export interface Logger {
   debug(message: string, keys?: Record<string, unknown>): void;
   info(message: string, keys?: Record<string, unknown>): void;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { deferred } from "./deferred.ts";
 import { KeyedMutex, Mutex } from "./mutex.ts";
 
-test("a mutex runs functions one at a time and in order, also after one has failed", async () => {
+test("a mutex runs functions one at a time and in order, even after one has failed", async () => {
   const mutex = new Mutex();
   const gate = deferred<void>();
   const started = deferred<void>();

@@ -22,12 +22,12 @@ export function siBytes(bytes: number): string {
 /** Draws a table with a frame, as etcdctl and etcdutl do. */
 export function framedTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = head.map((cell, i) => Math.max(cell.length, ...rows.map((row) => row[i]!.length)));
-  const rule = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+`;
+  const separator = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+`;
   const line = (cells: readonly string[]) => `|${cells.map((cell) => ` ${cell} `).join("|")}|`;
   const centered = zip(head, widths).map(([cell, width]) => {
     const free = width - cell.length;
     return " ".repeat(Math.floor(free / 2)) + cell + " ".repeat(Math.ceil(free / 2));
   });
   const body = rows.map((row) => line(zip(row, widths).map(([cell, width]) => cell.padStart(width))));
-  return `${[rule, line(centered), rule, ...body, ...(rows.length > 0 ? [rule] : [])].join("\n")}\n`;
+  return `${[separator, line(centered), separator, ...body, ...(rows.length > 0 ? [separator] : [])].join("\n")}\n`;
 }

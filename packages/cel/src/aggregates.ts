@@ -20,7 +20,7 @@ export function join(a: CelType, b: CelType): CelType | undefined {
 }
 
 /** Returns the element type of a literal. If its elements have different types, reports an error or returns DYN. */
-function common(compiler: Compiler, parts: readonly { type: CelType; at: number }[]): CelType {
+function commonType(compiler: Compiler, parts: readonly { type: CelType; at: number }[]): CelType {
   let found: CelType = OPEN;
   for (const { type, at } of parts) {
     const joined = join(found, type);
@@ -33,7 +33,7 @@ function common(compiler: Compiler, parts: readonly { type: CelType; at: number 
 }
 
 /** Returns the type of an element's value. An optional element is given as an optional, whose inner type counts. */
-function given(compiler: Compiler, compiled: Compiled, optional: boolean, at: number): CelType {
+function valueTypeOf(compiler: Compiler, compiled: Compiled, optional: boolean, at: number): CelType {
   if (!optional) return compiled.type;
   if (compiled.type.kind === "optional") return compiled.type.value;
   if (!isDyn(compiled.type))
@@ -44,9 +44,9 @@ function given(compiler: Compiler, compiled: Compiled, optional: boolean, at: nu
 export function compileList(compiler: Compiler, node: Extract<Node, { kind: "list" }>): Compiled {
   const elements = node.elements.map(({ node: element, optional }) => {
     const compiled = compiler.compile(element);
-    return { run: compiled.run, type: given(compiler, compiled, optional, element.at), at: element.at, optional };
+    return { run: compiled.run, type: valueTypeOf(compiler, compiled, optional, element.at), at: element.at, optional };
   });
-  const type = listOf(common(compiler, elements));
+  const type = listOf(commonType(compiler, elements));
   const constant = node.elements.every((element) => element.node.kind === "const" && !element.optional);
   if (constant) {
     // A list of constants is created only once, and reading it costs nothing (as cel-go folds constants).
@@ -73,16 +73,16 @@ export function compileMap(compiler: Compiler, node: Extract<Node, { kind: "map"
     const compiledValue = compiler.compile(value);
     return {
       key: { ...compiledKey, at: key.at },
-      value: { run: compiledValue.run, type: given(compiler, compiledValue, optional, value.at), at: value.at },
+      value: { run: compiledValue.run, type: valueTypeOf(compiler, compiledValue, optional, value.at), at: value.at },
       optional,
     };
   });
   const type = mapOf(
-    common(
+    commonType(
       compiler,
       entries.map(({ key }) => key),
     ),
-    common(
+    commonType(
       compiler,
       entries.map(({ value }) => value),
     ),
@@ -107,11 +107,11 @@ export function compileMessage(compiler: Compiler, node: Extract<Node, { kind: "
   if (!type) return compiler.issue(node.at, `undeclared reference to '${node.name}' (in container '')`);
   const fields = node.fields.map(({ name, at, value, optional }) => {
     const compiled = compiler.compile(value);
-    const held = given(compiler, compiled, optional, value.at);
+    const actual = valueTypeOf(compiler, compiled, optional, value.at);
     const expected = type.field(name)?.type;
     if (!expected) compiler.issue(at, `undefined field '${name}'`);
-    else if (!assignable(expected, held, new Map()))
-      compiler.issue(at, `expected type of field '${name}' is '${typeText(expected)}' but provided type is '${typeText(held)}'`);
+    else if (!assignable(expected, actual, new Map()))
+      compiler.issue(at, `expected type of field '${name}' is '${typeText(expected)}' but provided type is '${typeText(actual)}'`);
     return { name, optional, run: compiled.run };
   });
   return {

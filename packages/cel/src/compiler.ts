@@ -278,9 +278,9 @@ export class Compiler {
       const shown = types.map(({ type }) => typeText(type)).join(", ");
       return this.issue(node.at, `found no matching overload for '${node.kind === "and" ? "_&&_" : "_||_"}' applied to '(${shown})'`);
     }
-    const decides = node.kind === "or";
+    const shortCircuit = node.kind === "or";
     const runs = terms.map((term) => term.run);
-    return { type: BOOL, run: (evaluation) => logical(runs, (run) => run(evaluation), decides) };
+    return { type: BOOL, run: (evaluation) => logical(runs, (run) => run(evaluation), shortCircuit) };
   }
 
   private conditional(node: Extract<Node, { kind: "conditional" }>): Compiled {

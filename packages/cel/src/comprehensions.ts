@@ -14,8 +14,8 @@ import { ArrayList, EntryMap, ListValue, MapValue, typeNameOf, type Value } from
 /** A loop that is ready to run. */
 interface Loop {
   /** The values of the two variables in each iteration. With one variable, only the first value is used. */
-  turns: readonly (readonly [Value, Value])[];
-  bind(turn: readonly [Value, Value]): void;
+  iterations: readonly (readonly [Value, Value])[];
+  bind(iteration: readonly [Value, Value]): void;
   test: Run | undefined;
   body: Run;
   evaluation: Evaluation;
@@ -49,7 +49,7 @@ const RESULTS: Record<Macro, (loop: Loop, twoVariables: boolean) => Value> = {
   transformList: (loop) => new ArrayList(collected(loop)),
   sortBy: (loop) =>
     sortedBy(
-      loop.turns.map(([item]) => item),
+      loop.iterations.map(([item]) => item),
       collected(loop),
       loop.evaluation,
     ),
@@ -74,23 +74,23 @@ function collected(loop: Loop): Value[] {
   return results;
 }
 
-function quantified({ turns, bind, body, evaluation }: Loop, decides: boolean): Value {
+function quantified({ iterations, bind, body, evaluation }: Loop, shortCircuit: boolean): Value {
   return logical(
-    turns,
-    (turn) => {
-      evaluation.charge(decides ? 4 : 3);
-      bind(turn);
+    iterations,
+    (iteration) => {
+      evaluation.charge(shortCircuit ? 4 : 3);
+      bind(iteration);
       return body(evaluation);
     },
-    decides,
+    shortCircuit,
   );
 }
 
-function each({ turns, bind, test, body, evaluation }: Loop, cost: number, take: (value: Value, first: Value) => void): void {
-  for (const turn of turns) {
+function each({ iterations, bind, test, body, evaluation }: Loop, cost: number, take: (value: Value, first: Value) => void): void {
+  for (const iteration of iterations) {
     evaluation.charge(cost);
-    bind(turn);
-    if (test === undefined || boolean(test(evaluation))) take(body(evaluation), turn[0]);
+    bind(iteration);
+    if (test === undefined || boolean(test(evaluation))) take(body(evaluation), iteration[0]);
   }
 }
 
@@ -121,13 +121,13 @@ export function compileComprehension(compiler: Compiler, node: Comprehension): C
     return {
       type: resultType(node.macro, types, body.type),
       run(evaluation) {
-        const turns = iterationsOf(range.run(evaluation), two);
-        const bind = (turn: readonly [Value, Value]): void => {
-          evaluation.slots[firstSlot] = turn[0];
-          if (two) evaluation.slots[firstSlot + 1] = turn[1];
+        const iterations = iterationsOf(range.run(evaluation), two);
+        const bind = (iteration: readonly [Value, Value]): void => {
+          evaluation.slots[firstSlot] = iteration[0];
+          if (two) evaluation.slots[firstSlot + 1] = iteration[1];
         };
-        evaluation.charge(1 + Math.ceil(turns.length / 10));
-        return finish({ turns, bind, test: test?.run, body: body.run, evaluation }, two);
+        evaluation.charge(1 + Math.ceil(iterations.length / 10));
+        return finish({ iterations, bind, test: test?.run, body: body.run, evaluation }, two);
       },
     };
   });

@@ -34,7 +34,7 @@ const SUITES = [
 const SKIPPED = /TestAllTypes|google\.protobuf\.(?!Timestamp\b|Duration\b)|cel\.expr|x\.y|NestedEnum/;
 
 /**
- * The tests that Kubernetes 1.36 fails, too. It has an older version of the functions for strings, allows no names in backquotes, and
+ * The tests that Kubernetes 1.36 fails, too. It has an older version of the functions for strings, allows no names in backticks, and
  * is more lenient with repeated keys and with members of scalars. They must fail here as well. `kubernetes.test.ts` has the results.
  */
 const FAIL_IN_KUBERNETES = new Set([

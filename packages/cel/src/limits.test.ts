@@ -20,7 +20,7 @@ test("work that upstream's costs leave out is limited, too", () => {
   assert.equal(run("text.size()", `${LONG}😀`), 300_001n);
 });
 
-test("a value that contains the same list many times can't be written out", () => {
+test("a value that contains the same list many times can't be serialized", () => {
   assert.throws(() => toJson(run(DOUBLED)), CostError);
   assert.throws(() => run(`dyn(${DOUBLED}).flatten(30)`), CostError);
   assert.throws(() => run(`'%s'.format([${DOUBLED}])`), CostError);

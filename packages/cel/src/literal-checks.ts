@@ -6,7 +6,7 @@ import { compileRegex } from "./regex.ts";
 import { parseDuration, parseTimestamp } from "./time.ts";
 import { isDyn, typeText } from "./types.ts";
 
-/** The functions that parse a text, each with the position of that argument. */
+/** The functions that parse a string, each with the position of that argument. */
 const PARSERS = new Map<string, [number, (text: string) => unknown]>([
   ["matches", [1, compileRegex]],
   ["find", [1, compileRegex]],

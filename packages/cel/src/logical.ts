@@ -2,15 +2,15 @@ import { CostError, EvaluationError } from "./errors.ts";
 import type { Value } from "./values.ts";
 
 /**
- * Evaluates `||` (`decides` is true) or `&&` (`decides` is false) over any number of terms. A term with the value `decides`
+ * Evaluates `||` (`shortCircuit` is true) or `&&` (`shortCircuit` is false) over any number of terms. A term with the value `shortCircuit`
  * determines the result, even if earlier terms have failed. If there is none, the first error is thrown.
  */
-export function logical<T>(terms: readonly T[], evaluate: (term: T) => Value, decides: boolean): boolean {
+export function logical<T>(terms: readonly T[], evaluate: (term: T) => Value, shortCircuit: boolean): boolean {
   let failure: unknown;
   for (const term of terms) {
     try {
       const value = evaluate(term);
-      if (value === decides) return decides;
+      if (value === shortCircuit) return shortCircuit;
       if (typeof value !== "boolean") failure ??= new EvaluationError("no such overload");
     } catch (error) {
       if (error instanceof CostError || !(error instanceof EvaluationError)) throw error;
@@ -18,5 +18,5 @@ export function logical<T>(terms: readonly T[], evaluate: (term: T) => Value, de
     }
   }
   if (failure !== undefined) throw failure;
-  return !decides;
+  return !shortCircuit;
 }

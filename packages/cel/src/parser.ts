@@ -21,18 +21,18 @@ export function parse(text: string, binds = false): Node {
   if (text.length > LENGTH_MAX) {
     throw new CompileError("", [{ at: 0, message: `expression code point size exceeds limit: size: ${text.length}, limit ${LENGTH_MAX}` }]);
   }
-  const unknown: Issue[] = [];
-  const tokens = tokenize(text, unknown);
+  const issues: Issue[] = [];
+  const tokens = tokenize(text, issues);
   try {
     const node = new Parser(text, tokens, binds).parseAll();
-    if (unknown.length === 0) return node;
+    if (issues.length === 0) return node;
   } catch (error) {
     if (!(error instanceof CompileError)) throw error;
-    for (const issue of error.issues) unknown.push(issue);
+    for (const issue of error.issues) issues.push(issue);
   }
   throw new CompileError(
     text,
-    unknown.sort((a, b) => a.at - b.at),
+    issues.sort((a, b) => a.at - b.at),
   );
 }
 
@@ -103,9 +103,9 @@ class Parser {
   private unexpected(expected = EXPRESSION): never {
     const token = this.peek;
     const next = this.tokens[this.next + 1];
-    const fits = expected === EXPRESSION ? isBeginning(next) : expected.includes(next?.kind === "end" ? "<EOF>" : `'${next?.text}'`);
+    const fits = expected === EXPRESSION ? startsExpression(next) : expected.includes(next?.kind === "end" ? "<EOF>" : `'${next?.text}'`);
     if (next && fits) this.fail(token.at, `Syntax error: extraneous input '${token.text}' expecting ${expected}`);
-    const isMissing = expected === "':'" ? isBeginning(token) : ["')'", "']'", "'}'"].includes(expected) && token.kind === "end";
+    const isMissing = expected === "':'" ? startsExpression(token) : ["')'", "']'", "'}'"].includes(expected) && token.kind === "end";
     if (isMissing) this.fail(token.at, `Syntax error: missing ${expected} at '${token.text}'`);
     const issue = (at: Token) => ({ at: at.at, message: `Syntax error: mismatched input '${at.text}' expecting ${expected}` });
     // After a token that can't begin an expression, the parser still looks for one.
@@ -134,13 +134,13 @@ class Parser {
   }
 
   private logical(kind: "or" | "and"): Node {
-    const below = (): Node => (kind === "or" ? this.logical("and") : this.binary(RELATIONS, () => this.sum()));
-    const first = below();
+    const parseOperand = (): Node => (kind === "or" ? this.logical("and") : this.binary(RELATIONS, () => this.sum()));
+    const first = parseOperand();
     const operator = kind === "or" ? "||" : "&&";
     if (!this.is(operator)) return first;
     const terms = [first];
     const { at } = this.peek;
-    while (this.accept(operator)) terms.push(below());
+    while (this.accept(operator)) terms.push(parseOperand());
     return { kind, at, terms };
   }
 
@@ -148,12 +148,12 @@ class Parser {
     return this.binary(SUMS, () => this.binary(PRODUCTS, () => this.unary()));
   }
 
-  private binary(operators: ReadonlySet<string>, below: () => Node): Node {
-    let left = below();
+  private binary(operators: ReadonlySet<string>, parseOperand: () => Node): Node {
+    let left = parseOperand();
     for (let chain = 0; this.peek.kind === "op" && operators.has(this.peek.text); chain++) {
       const { text, at } = this.take();
       if (chain >= CHAIN_MAX) this.fail(at, `expression recursion limit exceeded: ${CHAIN_MAX}`);
-      left = { kind: "call", at, name: text === "in" ? "@in" : `_${text}_`, target: undefined, args: [left, below()] };
+      left = { kind: "call", at, name: text === "in" ? "@in" : `_${text}_`, target: undefined, args: [left, parseOperand()] };
     }
     return left;
   }
@@ -323,7 +323,7 @@ const EXPRESSION = "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_
 const AFTER_BRACKET = EXPRESSION.replace("'-', '!', ", "',', '-', '!', '?', ");
 const FIRST_ELEMENT = AFTER_BRACKET.replace("'[', ", "'[', ']', ");
 const FIRST_ENTRY = AFTER_BRACKET.replace("'{', ", "'{', '}', ");
-const isBeginning = (token: Token | undefined): boolean =>
+const startsExpression = (token: Token | undefined): boolean =>
   token !== undefined && (token.kind === "const" || token.kind === "ident" || (token.kind === "op" && "[{(.-!".includes(token.text)));
 
 const SUMS = new Set(["+", "-"]);

@@ -113,13 +113,13 @@ export type Bindings = Map<string, CelType>;
 
 /**
  * Tells whether a value of the type `given` may be used where `expected` is expected, and binds the type variables in `expected`. dyn
- * fits everywhere.
+ * is assignable to anything.
  */
 export function assignable(expected: CelType, given: CelType, bindings: Bindings): boolean {
   if (expected.kind === "param") {
     const bound = bindings.get(expected.name) ?? OPEN;
     if (!assignable(bound, given, bindings)) return false;
-    bindings.set(expected.name, general(bound, given));
+    bindings.set(expected.name, commonType(bound, given));
     return true;
   }
   if (isDyn(expected) || isDyn(given)) return true;
@@ -146,17 +146,17 @@ export function assignable(expected: CelType, given: CelType, bindings: Bindings
   }
 }
 
-/** Returns the type that covers two types which fit each other. */
-function general(a: CelType, b: CelType): CelType {
+/** Returns the type that covers two mutually assignable types. */
+function commonType(a: CelType, b: CelType): CelType {
   if (a === OPEN || b === OPEN) return a === OPEN ? b : a;
   if (isDyn(a) || isDyn(b)) return DYN;
-  if (a.kind === "list" && b.kind === "list") return listOf(general(a.element, b.element));
-  if (a.kind === "map" && b.kind === "map") return mapOf(general(a.key, b.key), general(a.value, b.value));
-  if (a.kind === "optional" && b.kind === "optional") return optionalOf(general(a.value, b.value));
+  if (a.kind === "list" && b.kind === "list") return listOf(commonType(a.element, b.element));
+  if (a.kind === "map" && b.kind === "map") return mapOf(commonType(a.key, b.key), commonType(a.value, b.value));
+  if (a.kind === "optional" && b.kind === "optional") return optionalOf(commonType(a.value, b.value));
   return isNull(a) || (b.kind === "simple" && b.nullable) ? b : a;
 }
 
-/** Tells whether two types that fit each other have dyn and null in the same places. Only then they may be mixed in a literal. */
+/** Tells whether two mutually assignable types have dyn and null in the same places. Only then can a literal mix them. */
 export function areAlike(a: CelType, b: CelType): boolean {
   if (a === OPEN || b === OPEN) return true;
   if (a.kind === "list" && b.kind === "list") return areAlike(a.element, b.element);

@@ -23,9 +23,9 @@ export class CacheSyncWaiter {
   async wait(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.deps;
     this.since_ms = clock.monotonic();
-    const limit = clock.setTimeout(() => log.error("timed out waiting for caches to sync", { why: this.fault() }), CACHE_SYNC_TIMEOUT_MS);
+    const timer = clock.setTimeout(() => log.error("timed out waiting for caches to sync", { why: this.fault() }), CACHE_SYNC_TIMEOUT_MS);
     await Promise.race([Promise.all(this.informers.map((informer) => informer.synced())), untilAborted(signal)]);
-    limit.cancel();
+    timer.cancel();
   }
 
   /** Returns which caches haven't synced if the timeout has passed, otherwise undefined. */

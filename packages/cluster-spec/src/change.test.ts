@@ -48,11 +48,11 @@ for (const [request, refused, workers, toRemove] of COUNTS) {
 
 test("flags persist until they are overridden or unset", () => {
   assert.deepEqual(change({ workers: 3 }).flagged, []);
-  const given = change({ flags: [{ component: "kube-apiserver", name: "max-requests-inflight", value: "9" }] });
-  assert.deepEqual(given.spec.flags["kube-apiserver"], { v: "2", "max-requests-inflight": "9" });
-  assert.deepEqual(given.flagged, ["kube-apiserver"]);
-  const taken = change({ flags: [{ component: "kube-apiserver", name: "v", value: undefined }] });
-  assert.deepEqual(taken.spec.flags["kube-apiserver"], {});
+  const withFlag = change({ flags: [{ component: "kube-apiserver", name: "max-requests-inflight", value: "9" }] });
+  assert.deepEqual(withFlag.spec.flags["kube-apiserver"], { v: "2", "max-requests-inflight": "9" });
+  assert.deepEqual(withFlag.flagged, ["kube-apiserver"]);
+  const withoutFlag = change({ flags: [{ component: "kube-apiserver", name: "v", value: undefined }] });
+  assert.deepEqual(withoutFlag.spec.flags["kube-apiserver"], {});
 });
 
 const HEAD = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";

@@ -94,7 +94,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   return { spec, toRemove, flagged, refused };
 }
 
-/** Adds workers until there are `workers`, or marks the last ones as leaving if there are more. */
+/** Adds workers until there are `workers`, or marks the last ones for removal if there are more. */
 export function resize(nodes: readonly NodeSpec[], workers: number): { nodes: NodeSpec[]; toRemove: string[] } {
   const existing = nodes.filter(({ role, cloudManaged }) => role === "worker" && !cloudManaged);
   let grown = [...nodes];

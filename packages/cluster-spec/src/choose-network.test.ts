@@ -3,10 +3,10 @@ import { test } from "node:test";
 import { chooseNetwork, type NetworkOptions } from "./choose-network.ts";
 import { allRangesOf, DEFAULT_NETWORK, type Network } from "./network.ts";
 
-const check = (name: string, given: NetworkOptions, taken: string[], want: Partial<Network>) =>
-  test(name, () => assert.deepEqual(chooseNetwork(given, taken), { ...DEFAULT_NETWORK, ...want }));
+const check = (name: string, options: NetworkOptions, taken: string[], want: Partial<Network>) =>
+  test(name, () => assert.deepEqual(chooseNetwork(options, taken), { ...DEFAULT_NETWORK, ...want }));
 
-check("the first cluster gets the usual ranges", {}, ["192.168.1.0/24", "172.17.0.0/16"], {});
+check("the first cluster gets the default CIDRs", {}, ["192.168.1.0/24", "172.17.0.0/16"], {});
 check("the second cluster gets the next ones", {}, allRangesOf(DEFAULT_NETWORK), {
   nodeSubnet: "172.30.1.0/24",
   serviceSubnet: "10.112.0.0/12",
@@ -20,7 +20,7 @@ check("the user's ranges stay, and the others avoid them", { podSubnet: "10.96.0
   podSubnet: "10.96.0.0/16",
   serviceSubnet: "10.112.0.0/12",
 });
-check("where nothing is free, the usual ranges are used", {}, ["0.0.0.0/0"], {});
+check("where nothing is free, the default CIDRs are used", {}, ["0.0.0.0/0"], {});
 check("a dual-stack cluster gets IPv6 ranges with the digits of its IPv4 ranges", { ipFamily: "dual" }, ["10.244.0.0/16"], {
   podSubnet: "10.245.0.0/16",
   ipv6: { podSubnet: "fd00:10:245::/56", serviceSubnet: "fd00:10:96::/112" },

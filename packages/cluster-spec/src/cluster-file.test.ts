@@ -45,7 +45,7 @@ test("the CIDRs of an IPv6-only cluster can be set", () => {
   assert.deepEqual(network, { ipFamily: "ipv6", podSubnet: "fd00:1::/56" });
 });
 
-const FAULTS: [string, RegExp][] = [
+const INVALID: [string, RegExp][] = [
   ["[", /not YAML/],
   ["- a", /holds no object/],
   ["kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha3\n", /apiVersion: Unsupported value: "kind.x-k8s.io\/v1alpha3"/],
@@ -74,7 +74,7 @@ const FAULTS: [string, RegExp][] = [
   [`${HEAD}networking: {ipFamily: ipv6, podSubnet: "fd00:172:30::/56"}`, /networking\.podSubnet: .*overlaps fd00:172:30::\/64/],
   [`${HEAD}networking: {podSubnet: 10.1.2.3/16}`, /networking\.podSubnet: .*beginning at its first address/],
 ];
-for (const [text, message] of FAULTS) {
+for (const [text, message] of INVALID) {
   test(`rejects ${JSON.stringify(text.replace(HEAD, "")).slice(0, 70)}`, () => {
     assert.throws(() => parseClusterFile(text, "/"), message);
   });

@@ -221,14 +221,14 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
 }
 
 function resourcesFrom({ resources, role }: NodeDoc, path: string, errors: FieldErrors): NodeResources {
-  const amounts: NodeResources = {};
+  const quantities: NodeResources = {};
   for (const name of RESOURCE_NAMES) {
     const value = resources?.[name];
     if (value === undefined) continue;
     const amount = typeof value === "string" ? value : JSON.stringify(value);
     const problem = amountProblem(name, amount, role);
     if (problem) errors.invalid(`${path}.${name}`, value, problem);
-    amounts[name] = amount;
+    quantities[name] = amount;
   }
-  return amounts;
+  return quantities;
 }

@@ -141,7 +141,7 @@ export function activeShortcuts(spec: FailoverSpec): string[] {
   return SHORTCUTS.filter((shortcut) => componentsOf(shortcut).some((component) => isOn(shortcut, component))).map(({ name }) => name);
 }
 
-/** A switch is faster if it is on, and a duration or a number of seconds if it is shorter. */
+/** A boolean flag is faster if it is on, and a duration or a number of seconds if it is shorter. */
 function isFaster(value: string, upstream: string): boolean {
   if (upstream === "false") return /^(1|t|true)$/i.test(value);
   const amountOf = (text: string) => parseDuration(text) ?? Number(text);

@@ -7,7 +7,7 @@ export const NODE_PATHS: NodeLayout = nodeLayout("/");
 /** The directories that hold the files of Kubernetes. On a node of `flotilla up`, they are in the node's directory on the host. */
 export const KUBERNETES_DIRECTORIES = ["/etc/kubernetes", "/var/lib", "/var/log"];
 
-/** The directory in a node's own in which the files of a snapshot wait until they replace the node's. */
+/** The subdirectory of a node's directory in which a snapshot's files are staged before they replace the node's. */
 export const STAGING = ".staging";
 
 /** Whether an absolute, normalized path is `directory` or inside it. */

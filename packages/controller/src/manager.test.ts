@@ -60,8 +60,8 @@ test("a manager that loses the lease stops its controllers", async () => {
 test("a controller's health check reports its first unhealthy runnable", async () => {
   const { create, stop } = setUp();
   const { manager } = create("a");
-  const part = (fault: string | undefined) => ({ stopped: async () => {}, fault: () => fault });
-  manager.add("broken", () => [part(undefined), part("stuck"), part("also stuck")]);
+  const fakeRunnable = (fault: string | undefined) => ({ stopped: async () => {}, fault: () => fault });
+  manager.add("broken", () => [fakeRunnable(undefined), fakeRunnable("stuck"), fakeRunnable("also stuck")]);
   const running = manager.start();
   assert.deepEqual(
     manager.checks().map(({ check }) => check()),

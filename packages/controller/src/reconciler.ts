@@ -65,7 +65,7 @@ export class Reconciler {
     this.deps = deps;
     this.options = options;
     this.cacheSync = new CacheSyncWaiter(deps, options.reads ?? []);
-    this.queue = new WorkQueue(deps, { slowed: (key, times) => this.slowed(key, times), ...options.queue });
+    this.queue = new WorkQueue(deps, { slowed: (key, times) => this.onThrottled(key, times), ...options.queue });
   }
 
   /** Enqueues the keys that each event of `source` maps to. @returns a function that unsubscribes */
@@ -98,10 +98,10 @@ export class Reconciler {
   private async run(signal: AbortSignal): Promise<void> {
     if (this.options.reads) await this.cacheSync.wait(signal);
     if (signal.aborted) return;
-    await Promise.all(Array.from({ length: this.options.workers ?? 1 }, () => this.work(signal)));
+    await Promise.all(Array.from({ length: this.options.workers ?? 1 }, () => this.runWorker(signal)));
   }
 
-  private async work(signal: AbortSignal): Promise<void> {
+  private async runWorker(signal: AbortSignal): Promise<void> {
     for (let key = await this.queue.take(); key !== undefined; key = await this.queue.take()) {
       this.startedAt_ms.set(key, this.deps.clock.monotonic());
       await this.processKey(key, signal);
@@ -110,7 +110,7 @@ export class Reconciler {
     }
   }
 
-  private slowed(key: string, times: number): void {
+  private onThrottled(key: string, times: number): void {
     const { name } = this.options;
     this.deps.metrics?.slowed(name);
     if (times < REQUEUES_BEFORE_WARNING || !Number.isInteger(Math.log2(times / REQUEUES_BEFORE_WARNING))) return;

@@ -71,7 +71,7 @@ test("a reconciler backs off after errors, requeues on request, and does not ret
 test("keys that keep requeueing themselves do not block the event loop and are slowed down", async () => {
   const clock = new FakeClock();
   const stop = new AbortController();
-  const worked: Record<string, number[]> = { self: [], ping: [], pong: [], soon: [], calm: [] };
+  const processed: Record<string, number[]> = { self: [], ping: [], pong: [], soon: [], calm: [] };
   const slowed: string[] = [];
   const warned: string[] = [];
   const metrics = { reconciled() {}, depth() {}, slowed: (name: string) => slowed.push(name) };
@@ -82,7 +82,7 @@ test("keys that keep requeueing themselves do not block the event loop and are s
       name: "t",
       workers: 2,
       reconcile: async (key) => {
-        worked[key]!.push(clock.monotonic());
+        processed[key]!.push(clock.monotonic());
         if (key === "self") r.queue.add("self");
         if (key === "ping") r.queue.add("pong");
         if (key === "pong") r.queue.add("ping");
@@ -97,13 +97,13 @@ test("keys that keep requeueing themselves do not block the event loop and are s
     await clock.advanceAsync(1_000);
   }
   for (const key of ["self", "ping", "pong", "soon"]) {
-    const times = worked[key]!;
+    const times = processed[key]!;
     assert.ok(times.length > 100 && times.length < 600, `${key}: ${times.length} times in a minute`);
-    assert.ok(times.at(-1)! > 58_000, `${key} goes on`);
+    assert.ok(times.at(-1)! > 58_000, `${key} is still processed`);
   }
   // Keys that are added externally are not delayed.
   assert.deepEqual(
-    worked["calm"],
+    processed["calm"],
     Array.from({ length: 60 }, (_, s) => s * 1_000),
   );
   assert.ok(slowed.length > 100);
@@ -160,9 +160,9 @@ test("a cache that never syncs is reported as a fault", async () => {
     throw apiError("Forbidden", "no");
   });
   const informers = createInformerFactory(deps);
-  const worked: string[] = [];
+  const processed: string[] = [];
   const reads = [informers.informer(Pods), informers.informer(Nodes)];
-  const r = new Reconciler(deps, { name: "t", reads, reconcile: async (key) => void worked.push(key) });
+  const r = new Reconciler(deps, { name: "t", reads, reconcile: async (key) => void processed.push(key) });
   r.start(stop.signal);
   informers.start(stop.signal);
   r.queue.add("a");
@@ -171,11 +171,11 @@ test("a cache that never syncs is reported as a fault", async () => {
   await clock.advanceAsync(2_000);
   assert.equal(r.fault(), "t: no list of nodes for 121 s");
   assert.deepEqual(errors, [{ why: "no list of nodes for 120 s" }]);
-  assert.deepEqual(worked, []);
+  assert.deepEqual(processed, []);
   // The workers still start if the list succeeds later.
   refuse();
   await clock.advanceAsync(2_000);
   assert.equal(r.fault(), undefined);
-  assert.deepEqual(worked, ["a"]);
+  assert.deepEqual(processed, ["a"]);
   stop.abort();
 });

@@ -29,7 +29,7 @@ export class WorkQueue {
   private readonly backoff: Backoff;
   private readonly hotLoops = new HotLoopDetector();
   private readonly slowed: QueueOptions["slowed"];
-  private readonly due = new Set<string>();
+  private readonly queued = new Set<string>();
   private readonly processing = new Set<string>();
   private readonly dirty = new Set<string>();
   private readonly delayed = new Map<string, { timer: Timer; at_ms: number }>();
@@ -46,11 +46,11 @@ export class WorkQueue {
   }
 
   get length(): number {
-    return this.due.size;
+    return this.queued.size;
   }
 
   add(key: string): void {
-    if (this.closed || this.due.has(key)) return;
+    if (this.closed || this.queued.has(key)) return;
     if (this.processing.has(key)) {
       this.dirty.add(key);
       return;
@@ -116,17 +116,17 @@ export class WorkQueue {
   }
 
   private enqueue(key: string): void {
-    this.due.add(key);
+    this.queued.add(key);
     this.dispatch();
   }
 
   private dispatch(): void {
-    for (const key of this.due) {
+    for (const key of this.queued) {
       if (this.burst >= BURST) return;
       const waiter = this.waiters.shift();
       if (!waiter) return;
       if (this.burst++ === 0) this.clock.setTimeout(() => this.nextBurst(), 0);
-      this.due.delete(key);
+      this.queued.delete(key);
       this.processing.add(key);
       waiter(key);
     }

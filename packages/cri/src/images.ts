@@ -43,7 +43,7 @@ export const ENTER_NODE = "enter-node";
 export const rootfsLayersOf = (image: ProcessImage): readonly string[] => image.layers ?? [image.rootfs];
 
 /** Whether this rootfs is the node's own file system. */
-export const isNodeRootfs = (tree: readonly string[]): boolean => tree.length === 1 && tree[0] === "/";
+export const isNodeRootfs = (layerDirs: readonly string[]): boolean => layerDirs.length === 1 && layerDirs[0] === "/";
 
 export interface StoredImage extends ProcessImage {
   id: string; // "sha256:…", the hash of the entry

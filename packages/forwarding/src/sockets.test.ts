@@ -32,7 +32,7 @@ async function setUp(t: TestContext, protocol: "TCP" | "UDP", binding = raw, dep
   const preserveSource = ["127.0.0.0/8"];
   const route = async (...backends: string[]) => {
     listeners.sync(new Map<string, Rule>([[key, { key, protocol, address: HOST, port, service: "d/a:80", backends, preserveSource }]]));
-    await eventually("the rule holds", () => backends.length > 0 === listeners.listening().includes(key));
+    await eventually("the rule is applied", () => backends.length > 0 === listeners.listening().includes(key));
   };
   return { port, route, listeners };
 }

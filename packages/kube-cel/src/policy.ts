@@ -34,7 +34,7 @@ export interface AdmissionTypes {
 }
 
 /** The variables that a webhook's matchConditions may use. */
-const WEBHOOK_NAMES = (object: CelType): Record<string, CelType> => ({
+const WEBHOOK_VARIABLES = (object: CelType): Record<string, CelType> => ({
   object,
   oldObject: object,
   request: REQUEST,
@@ -79,7 +79,7 @@ export function reportProblem(compiled: Compiled, field: string, errors: FieldEr
   else errors.invalid(field, compiled.expression, compiled.error);
 }
 
-export const compileWebhookCondition = (expression: string): Compiled => compileTo(expression, WEBHOOK_NAMES(DYN), ["bool"]);
+export const compileWebhookCondition = (expression: string): Compiled => compileTo(expression, WEBHOOK_VARIABLES(DYN), ["bool"]);
 
 /** The type that a mutation's expression must return, by patchType. */
 const PATCHES = { ApplyConfiguration: "Object", JSONPatch: "list(JSONPatch)" } as const;
@@ -102,7 +102,7 @@ export class PolicyCompiler {
 
   /** @param strict whether to check the types of results. The type checker only checks whether the expressions are valid */
   constructor({ object, params }: AdmissionTypes, strict = true) {
-    this.names = { ...WEBHOOK_NAMES(object), namespaceObject: NAMESPACE, ...(params ? { params } : {}) };
+    this.names = { ...WEBHOOK_VARIABLES(object), namespaceObject: NAMESPACE, ...(params ? { params } : {}) };
     this.strict = strict;
   }
 

@@ -26,7 +26,7 @@ const STRING_FORMATS: Record<string, Parameters<typeof atMost>[0]> = {
 };
 
 /** Caches the type of each schema, because every rule above a schema needs it. */
-const known = new WeakMap<Structural, CelType | undefined>();
+const typeCache = new WeakMap<Structural, CelType | undefined>();
 
 /**
  * Returns a schema's type, or undefined if the schema says nothing about the value, so that rules cannot use it.
@@ -34,8 +34,8 @@ const known = new WeakMap<Structural, CelType | undefined>();
  */
 export function typeOf(schema: Structural, resource = false): CelType | undefined {
   if (resource) return makeType(schema, true);
-  if (!known.has(schema)) known.set(schema, makeType(schema, false));
-  return known.get(schema);
+  if (!typeCache.has(schema)) typeCache.set(schema, makeType(schema, false));
+  return typeCache.get(schema);
 }
 
 function makeType(schema: Structural, resource: boolean): CelType | undefined {

@@ -65,7 +65,7 @@ export function openCgroups(parent: string, root = findRoot()): Cgroups {
       for (const file of dirs.map((dir) => join(dir, "memory.oom.group"))) if (existsSync(file)) writeFileSync(file, "1");
     },
     outOfMemory: (dirs) => dirs.some((dir) => /^oom_kill [1-9]/m.test(read(join(dir, v2 ? "memory.events" : "memory.oom_control")))),
-    processes: (dirs) => (dirs[0] ? withDescendants(dirs[0]).flatMap((dir) => numbers(read(join(dir, "cgroup.procs")))) : []),
+    processes: (dirs) => (dirs[0] ? withDescendants(dirs[0]).flatMap((dir) => parsePids(read(join(dir, "cgroup.procs")))) : []),
     remove(dirs) {
       let empty = true;
       for (const dir of dirs) {
@@ -228,7 +228,7 @@ function read(path: string): string {
 }
 
 /** Parses cgroup.procs. It lists a process of another pid namespace as 0, and a signal to pid 0 would hit the caller's own group. */
-function numbers(text: string): number[] {
+function parsePids(text: string): number[] {
   return text
     .split("\n")
     .map(Number)

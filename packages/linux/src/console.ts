@@ -114,13 +114,13 @@ function receiveDescriptor(connection: number): number | undefined {
 
 /** Sets the window size of the terminal that a process has open as `descriptor`. Needs Linux 5.6. @throws Error with a `code` */
 export function setWindowSize(pid: number, descriptor: number, columns: number, rows: number): void {
-  const holder = syscall("pidfd_open", pid, 0);
+  const pidfd = syscall("pidfd_open", pid, 0);
   let terminal: number | undefined;
   try {
-    terminal = syscall("pidfd_getfd", holder, descriptor, 0);
+    terminal = syscall("pidfd_getfd", pidfd, descriptor, 0);
     ioctl(terminal, TIOCSWINSZ, Uint16Array.of(rows, columns, 0, 0));
   } finally {
-    closeSync(holder);
+    closeSync(pidfd);
     if (terminal !== undefined) closeSync(terminal);
   }
 }

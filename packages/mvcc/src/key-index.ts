@@ -67,7 +67,7 @@ export class KeyIndex {
       const { keys, heads } = this.leafAt(leaf);
       // Most leaves are in the range as a whole, so their keys needn't be compared.
       const isContained = keys.length === 0 || end === undefined || keys[keys.length - 1]! < end;
-      const to = isContained ? keys.length : firstNotBelow(keys, end);
+      const to = isContained ? keys.length : lowerBound(keys, end);
       for (; at < to; at++) if (visit(heads[at]!)) return;
       if (!isContained) return;
     }
@@ -100,7 +100,7 @@ export class KeyIndex {
     }
     this.leaf = low - 1;
     const { keys } = this.currentLeaf;
-    this.slot = firstNotBelow(keys, key);
+    this.slot = lowerBound(keys, key);
     this.exists = this.slot < keys.length && keys[this.slot] === key;
     return this.exists;
   }
@@ -165,7 +165,7 @@ export class KeyIndex {
 }
 
 /** Returns the position of the first key that isn't less than `key`. */
-function firstNotBelow(keys: readonly Bytes[], key: Bytes): number {
+function lowerBound(keys: readonly Bytes[], key: Bytes): number {
   let low = 0;
   let high = keys.length;
   while (low < high) {

@@ -49,7 +49,7 @@ interface Plan {
 }
 
 function decide(store: Store, op: TxnOp): Plan {
-  const succeeded = op.compare.every((c) => holds(store, c));
+  const succeeded = op.compare.every((c) => evalCompare(store, c));
   const branch = succeeded ? op.success : op.failure;
   return { succeeded, ops: branch.map((o) => (o.kind === "txn" ? { kind: "plan", plan: decide(store, o.txn) } : o)) };
 }
@@ -124,7 +124,7 @@ function writeDelete({ store, lessor }: KvSpace, op: DeleteOp): Version[] {
 }
 
 /** Returns whether a comparison holds. On a range, it must hold for every key. For a missing key, all numbers count as 0. */
-function holds(store: Store, c: Compare): boolean {
+function evalCompare(store: Store, c: Compare): boolean {
   if (c.end === undefined) return test(store.get(c.key), c);
   let all = true;
   let any = false;
@@ -140,19 +140,19 @@ function holds(store: Store, c: Compare): boolean {
 function test(v: Version | undefined, c: Compare): boolean {
   switch (c.target) {
     case "version":
-      return ordered(v?.version ?? 0, c.operand as number, c.result);
+      return compareValues(v?.version ?? 0, c.operand as number, c.result);
     case "create":
-      return ordered(v?.create ?? 0, c.operand as number, c.result);
+      return compareValues(v?.create ?? 0, c.operand as number, c.result);
     case "mod":
-      return ordered(v?.mod ?? 0, c.operand as number, c.result);
+      return compareValues(v?.mod ?? 0, c.operand as number, c.result);
     case "value":
-      return v !== undefined && ordered(v.value, c.operand as string, c.result);
+      return v !== undefined && compareValues(v.value, c.operand as string, c.result);
     case "lease":
-      return ordered(BigInt(v?.lease ?? "0"), BigInt(c.operand), c.result);
+      return compareValues(BigInt(v?.lease ?? "0"), BigInt(c.operand), c.result);
   }
 }
 
-function ordered<T extends number | string | bigint>(a: T, b: T, result: Compare["result"]): boolean {
+function compareValues<T extends number | string | bigint>(a: T, b: T, result: Compare["result"]): boolean {
   switch (result) {
     case "equal":
       return a === b;

@@ -30,7 +30,7 @@ function run(random: Random, withFile: boolean): void {
   for (const v of kept) assert.ok(Buffer.compare(values.read(v.slab, v.at, v.bytes.length), v.bytes) === 0);
   for (const v of kept) values.release(v.slab, v.bytes.length);
   file?.flush();
-  if (file) assert.equal(file.slots, 0, "what is not in use is given back");
+  if (file) assert.equal(file.slots, 0, "unused slots are freed");
 }
 
 test("values are read as they were written: from memory, from the file, and while they are written to the file", () => {

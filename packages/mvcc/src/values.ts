@@ -64,7 +64,7 @@ export class Values {
   private lastMiss: Slab | undefined;
   /** The slabs that are in the file. */
   private readonly spilled = new Set<Slab>();
-  private held_bytes = 0;
+  private allocated_bytes = 0;
   private live_bytes = 0;
   /**
    * The memory of the last slab that was moved out. The next slab reuses it, because new memory costs a page fault for every 4
@@ -85,7 +85,7 @@ export class Values {
   /** True if the slabs contain more unused than used bytes. */
   get isWasteful(): boolean {
     const waste_bytes_min = this.file ? WASTE_BYTES_MIN.withFile : WASTE_BYTES_MIN.inMemory;
-    return this.held_bytes - this.live_bytes > Math.max(waste_bytes_min, this.live_bytes);
+    return this.allocated_bytes - this.live_bytes > Math.max(waste_bytes_min, this.live_bytes);
   }
 
   isSparse(slab: Slab): boolean {
@@ -166,7 +166,7 @@ export class Values {
   }
 
   private newSlab(length: number): Slab {
-    this.held_bytes += length;
+    this.allocated_bytes += length;
     const bytes = length === SLAB_BYTES && this.spare ? this.spare : new Uint8Array(length);
     if (bytes === this.spare) this.spare = undefined;
     return { bytes, size_bytes: length, used_bytes: 0, live_bytes: 0, offset: undefined, state: "movable", owner: this };
@@ -228,13 +228,13 @@ export class Values {
 
   /** Releases a slab in memory of which nothing is in use any more. */
   private drop(slab: Slab): void {
-    this.held_bytes -= slab.size_bytes;
+    this.allocated_bytes -= slab.size_bytes;
     this.unload(slab);
   }
 
   private forget(slab: Slab): void {
     this.spilled.delete(slab);
-    this.held_bytes -= slab.size_bytes;
+    this.allocated_bytes -= slab.size_bytes;
     if (slab.offset !== undefined) this.file?.free(slab.offset);
   }
 

@@ -17,7 +17,7 @@ import { linksOf, lstatIfExists, resolveInside } from "./symlinks.ts";
 const TEXT_BYTES_MAX = 8 * 1024 * 1024;
 
 /** One image in an archive. `config` and `layers` are paths of files in it. */
-interface Packed {
+interface ArchiveImage {
   names: string[];
   config: string;
   layers: string[];
@@ -52,12 +52,12 @@ async function loadFrom(store: ImageStore, dir: string, file: string, arch: stri
   return images;
 }
 
-async function add(store: ImageStore, dir: string, { names, config, layers }: Packed): Promise<StoredImage[]> {
+async function add(store: ImageStore, dir: string, { names, config, layers }: ArchiveImage): Promise<StoredImage[]> {
   const text = read(dir, config);
   const settings = parseImageConfig(text);
   if (settings.diffIds.length !== layers.length) throw new ImageError("invalid", "the archive lacks layers of its image");
   for (const [diffId, layer] of zip(settings.diffIds, layers)) {
-    await store.ensureLayer(diffId, (target) => unpackChecked(inside(dir, layer), diffId, target));
+    await store.ensureLayer(diffId, (target) => unpackChecked(pathInArchive(dir, layer), diffId, target));
   }
   const id = `sha256:${createHash("sha256").update(text).digest("hex")}`;
   return names.map((name) => {
@@ -67,7 +67,7 @@ async function add(store: ImageStore, dir: string, { names, config, layers }: Pa
   });
 }
 
-function contentsOf(dir: string, arch: string, file: string, unnamed: string | undefined): Packed[] {
+function contentsOf(dir: string, arch: string, file: string, unnamed: string | undefined): ArchiveImage[] {
   if (existsSync(join(dir, "manifest.json"))) {
     const images = JSON.parse(read(dir, "manifest.json")) as { Config: string; RepoTags: string[] | null; Layers: string[] }[];
     return images.map(({ Config, RepoTags, Layers }) => {
@@ -87,7 +87,7 @@ interface LayoutEntry {
   annotations?: Record<string, string>;
 }
 
-function layoutImages(dir: string, arch: string, file: string, unnamed: string | undefined): Packed[] {
+function layoutImages(dir: string, arch: string, file: string, unnamed: string | undefined): ArchiveImage[] {
   const blob = (digest: string) => `blobs/${digest.replace(":", "/")}`;
   const { manifests } = JSON.parse(read(dir, "index.json")) as { manifests: LayoutEntry[] };
   return manifests.map(({ digest, annotations }) => {
@@ -105,7 +105,7 @@ function layoutImages(dir: string, arch: string, file: string, unnamed: string |
  * Returns the path of a file in the archive. Symlinks are resolved relative to the archive's root, because old Docker versions store
  * duplicate layers as symlinks.
  */
-function inside(dir: string, path: string): string {
+function pathInArchive(dir: string, path: string): string {
   const file = join(dir, resolveInside(path, linksOf(dir)));
   if (!lstatIfExists(file)?.isFile()) throw new ImageError("invalid", `the archive has no ${path}`);
   return file;

@@ -14,8 +14,8 @@ export async function copyBinary(root: string, binary: string): Promise<void> {
     () => [], // ldd fails for static binaries
   );
   const libc = libraries.find((file) => basename(file) === "libc.so.6");
-  const later = libc ? DLOPENED_LIBRARIES.map((name) => join(dirname(libc), name)).filter(existsSync) : [];
-  for (const library of [...libraries, ...later]) {
+  const dlopened = libc ? DLOPENED_LIBRARIES.map((name) => join(dirname(libc), name)).filter(existsSync) : [];
+  for (const library of [...libraries, ...dlopened]) {
     mkdirSync(join(root, dirname(library)), { recursive: true });
     copyFileSync(library, join(root, library));
   }

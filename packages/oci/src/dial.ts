@@ -88,14 +88,14 @@ export function serveDial(dial: Dial): Server {
     client.on("error", () => client.destroy());
     const [, host = "", port = ""] = /^\[?([^\]]*)\]?:(\d+)$/.exec(request.url ?? "") ?? [];
     dial(host, Number(port), request.headers["flotilla-secure"] === "true").then(
-      (outside) => {
-        outside.on("error", () => client.destroy());
-        outside.on("close", () => client.destroy());
-        client.on("close", () => outside.destroy());
+      (upstream) => {
+        upstream.on("error", () => client.destroy());
+        upstream.on("close", () => client.destroy());
+        client.on("close", () => upstream.destroy());
         client.write("HTTP/1.1 200 Connected\r\n\r\n");
-        if (head.length > 0) outside.write(head);
-        client.pipe(outside);
-        outside.pipe(client);
+        if (head.length > 0) upstream.write(head);
+        client.pipe(upstream);
+        upstream.pipe(client);
       },
       (error: Error) => client.end(`HTTP/1.1 502 ${error.message.replace(/[^\x20-\x7e]/g, " ")}\r\n\r\n`),
     );

@@ -52,22 +52,22 @@ function filesIn(dir: string): string[] {
 }
 
 /** Describes everything outside of the layer. */
-function seen(): unknown {
-  const facts = [outside, ...filesIn(outside)].map((name) => {
+function stateOutsideLayer(): unknown {
+  const fileStats = [outside, ...filesIn(outside)].map((name) => {
     const { mode, uid, gid, nlink, ctimeMs, size } = lstatSync(name);
     return { name, mode, uid, gid, nlink, ctimeMs, size };
   });
-  return { beside: readdirSync(dir).sort(), facts, capabilities: spawnSync("getcap", ["-r", outside], { encoding: "utf8" }).stdout };
+  return { siblings: readdirSync(dir).sort(), fileStats, capabilities: spawnSync("getcap", ["-r", outside], { encoding: "utf8" }).stdout };
 }
 
 for (const { name, entries, refused, shows } of HOSTILE_LAYERS) {
   test(`a layer can't escape its directory: ${name}`, { skip }, async () => {
-    const before = seen();
+    const before = stateOutsideLayer();
     const archive = await layerOf(...entries(outside));
     const unpacking = unpackLayer(Readable.from([archive]), join(dir, "layer"));
     if (refused) await assert.rejects(unpacking, refused);
     else await unpacking;
-    assert.deepEqual(seen(), before);
+    assert.deepEqual(stateOutsideLayer(), before);
     for (const [path, text] of Object.entries(shows ?? {})) assert.equal(readFileSync(join(dir, "layer", path), "utf8"), text);
     const devices = filesIn(join(dir, "layer")).filter((path) => {
       const stats = lstatSync(path);

@@ -21,15 +21,15 @@ export const DEFAULT_IMAGE_GC_POLICY: ImageGCPolicy = { high_percent: 85, low_pe
 export async function collectByDiskUse(
   store: ImageStore,
   clock: Clock,
-  rules: ImageGCPolicy = DEFAULT_IMAGE_GC_POLICY,
+  policy: ImageGCPolicy = DEFAULT_IMAGE_GC_POLICY,
   usedPercent: () => number = () => diskPercent(store.dir),
 ): Promise<string[]> {
-  if (usedPercent() < rules.high_percent) return [];
+  if (usedPercent() < policy.high_percent) return [];
   await store.collect();
   const removed: string[] = [];
   for (const { image, used_ms } of store.unused()) {
-    if (usedPercent() <= rules.low_percent) break;
-    if (clock.now() - used_ms < rules.unused_ms_min) continue;
+    if (usedPercent() <= policy.low_percent) break;
+    if (clock.now() - used_ms < policy.unused_ms_min) continue;
     store.remove(image.name);
     await store.collect();
     removed.push(image.name);

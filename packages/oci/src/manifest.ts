@@ -79,11 +79,11 @@ export function mediaTypeOf(text: string): string {
  * ImageError if there is none
  */
 export function choosePlatform(manifests: readonly Descriptor[], { os, architecture }: Platform): Descriptor {
-  const fitting = manifests.filter(({ platform: p }) => p?.os === os && p.architecture === architecture);
+  const matching = manifests.filter(({ platform: p }) => p?.os === os && p.architecture === architecture);
   // Of several variants (v8 and v9 of arm64, v2 and v3 of amd64), the lowest one runs on every CPU.
-  fitting.sort((a, b) => (a.platform?.variant ?? "").localeCompare(b.platform?.variant ?? ""));
+  matching.sort((a, b) => (a.platform?.variant ?? "").localeCompare(b.platform?.variant ?? ""));
   const only = manifests.length === 1 && manifests[0]?.platform === undefined ? manifests[0] : undefined;
-  const chosen = fitting[0] ?? only;
+  const chosen = matching[0] ?? only;
   if (!chosen) throw new ImageError("not-found", `no match for platform in manifest: not found (wanted ${os}/${architecture})`);
   return chosen;
 }
@@ -96,24 +96,24 @@ export function parseImageConfig(text: string): ImageConfig & Platform {
     throw invalid("the image configuration has no list of its layers' digests");
   }
   return {
-    entrypoint: words(config["Entrypoint"]),
-    cmd: words(config["Cmd"]),
-    env: words(config["Env"]),
-    workdir: word(config["WorkingDir"]),
-    user: word(config["User"]),
-    stopSignal: word(config["StopSignal"]),
+    entrypoint: asStrings(config["Entrypoint"]),
+    cmd: asStrings(config["Cmd"]),
+    env: asStrings(config["Env"]),
+    workdir: asString(config["WorkingDir"]),
+    user: asString(config["User"]),
+    stopSignal: asString(config["StopSignal"]),
     volumes: Object.keys(config["Volumes"] ?? {}).slice(0, VOLUMES_MAX),
     diffIds,
-    os: word(json["os"]),
-    architecture: word(json["architecture"]),
+    os: asString(json["os"]),
+    architecture: asString(json["architecture"]),
   };
 }
 
 /** @param arch the CPU architecture, as in `process.arch` */
 export const platformOf = (arch: string): Platform => ({ os: "linux", architecture: goArchitecture(arch) });
 
-const word = (value: unknown): string => (typeof value === "string" ? value : "");
-const words = (value: unknown): string[] => (Array.isArray(value) ? value.filter((v) => typeof v === "string") : []);
+const asString = (value: unknown): string => (typeof value === "string" ? value : "");
+const asStrings = (value: unknown): string[] => (Array.isArray(value) ? value.filter((v) => typeof v === "string") : []);
 
 function parseObject(text: string, what: string): Record<string, unknown> {
   try {

@@ -67,7 +67,7 @@ test("the image for this platform is chosen from an index, and its unpacked laye
   assert.equal(readFileSync(locate(store.layersOf(image), "/bin/sh")!, "utf8"), "shell");
   const seen = count(/blobs/);
   await pull("web:1");
-  assert.equal(count(/blobs/), seen, "an unchanged image costs one question");
+  assert.equal(count(/blobs/), seen, "an unchanged image costs one request");
   registry.push("other:1", imageOf([base, await layerOf(["app", "two"])], {}, { compress: zstdCompressSync }));
   await pull("other:1");
   assert.equal(count(/blobs/), seen + 2, "its configuration and one layer");

@@ -194,10 +194,10 @@ function configText(clock: Clock, repository: Repository, { digest, size }: Desc
 }
 
 /**
- * Processes up to `width` items concurrently. After a failure no new item is started, and the error is thrown once the in-flight ones have
- * finished.
+ * Processes up to `concurrency` items concurrently. After a failure no new item is started, and the error is thrown once the in-flight ones
+ * have finished.
  */
-async function inParallel<T>(items: readonly T[], width: number, work: (item: T) => Promise<void>): Promise<void> {
+async function inParallel<T>(items: readonly T[], concurrency: number, work: (item: T) => Promise<void>): Promise<void> {
   const waiting = [...items];
   let failed = false;
   const worker = async () => {
@@ -208,7 +208,7 @@ async function inParallel<T>(items: readonly T[], width: number, work: (item: T)
       });
     }
   };
-  const results = await Promise.allSettled(Array.from({ length: width }, worker));
+  const results = await Promise.allSettled(Array.from({ length: concurrency }, worker));
   const failure = results.find((result) => result.status === "rejected");
   if (failure) throw failure.reason;
 }

@@ -47,19 +47,19 @@ function check(store: ImageStore, when: string): void {
 test("adding or removing an image is crash-safe at every step: no broken layer is used, and nothing leaks", {
   skip,
 }, async () => {
-  for (const work of ["add", "remove"] as const) {
+  for (const operation of ["add", "remove"] as const) {
     for (let step = 0, complete = false; !complete; step++) {
       const store = newStore();
-      if (work === "remove") await add(store);
-      complete = await killedAt(step, () => (work === "add" ? add(store) : store.removeNamed("app:1")));
-      check(store, `${work}, killed before step ${step}`);
+      if (operation === "remove") await add(store);
+      complete = await killedAt(step, () => (operation === "add" ? add(store) : store.removeNamed("app:1")));
+      check(store, `${operation}, killed before step ${step}`);
       await add(store);
       assert.ok(store.isComplete(store.find("app:1")!));
-      check(store, `added again, after ${work} was killed before step ${step}`);
+      check(store, `added again, after ${operation} was killed before step ${step}`);
       clock.advance(25 * 60 * 60 * 1000);
       await store.removeNamed("app:1");
       const left = ["layers", "images"].flatMap((kind) => readdirSync(join(store.dir, kind)));
-      assert.deepEqual(left, [], `${work}, killed before step ${step}`);
+      assert.deepEqual(left, [], `${operation}, killed before step ${step}`);
     }
   }
 });

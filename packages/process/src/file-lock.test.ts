@@ -50,30 +50,30 @@ test("several processes can hold a shared lock, which blocks an exclusive one", 
   const path = newFile(t);
   const other = await otherHolder(t, path, "shared");
   assert.equal(tryLock(path, "exclusive"), undefined);
-  const free = tryLock(path, "shared")!;
+  const unlock = tryLock(path, "shared")!;
   other.kill("SIGKILL");
   await once(other, "exit");
   assert.equal(tryLock(path, "exclusive"), undefined);
-  free();
+  unlock();
   tryLock(path, "exclusive")!();
 });
 
 test("locks also exclude each other within a process, and a waiter acquires the lock once it is released", async (t) => {
   const path = newFile(t);
   const clock = new FakeClock();
-  const free = await waitForLock(clock, path, "shared");
-  const freeOther = tryLock(path, "shared")!;
-  let taken = false;
+  const unlock = await waitForLock(clock, path, "shared");
+  const unlockOther = tryLock(path, "shared")!;
+  let acquired = false;
   const waiting = waitForLock(clock, path, "exclusive").then((release) => {
-    taken = true;
+    acquired = true;
     return release;
   });
-  free();
+  unlock();
   await clock.advanceAsync(100);
-  assert.equal(taken, false);
-  freeOther();
+  assert.equal(acquired, false);
+  unlockOther();
   await clock.advanceAsync(100);
-  assert.equal(taken, true);
+  assert.equal(acquired, true);
   assert.equal(tryLock(path, "shared"), undefined);
   (await waiting)();
   tryLock(path, "shared")!();

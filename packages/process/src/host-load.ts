@@ -56,10 +56,10 @@ export class HostLoad {
   /** Suspends sampling until the returned function is called, while the measurement itself needs the CPU. */
   suspend(): () => void {
     this.suspensions++;
-    let isOver = false;
+    let isResumed = false;
     return () => {
-      if (!isOver) this.suspensions--;
-      isOver = true;
+      if (!isResumed) this.suspensions--;
+      isResumed = true;
     };
   }
 

@@ -5,27 +5,27 @@ import { eventLoopCheck } from "./loop-check.ts";
 
 test("the event loop check fails after several consecutive delays, but not after a single pause", () => {
   let now_ms = 0;
-  const beats: (() => void)[] = [];
+  const callbacks: (() => void)[] = [];
   const clock = new FakeClock();
   const check = eventLoopCheck({
     now: () => now_ms,
     monotonic: () => now_ms,
     setTimeout: (fn, delay) => clock.setTimeout(fn, delay),
     setInterval(fn) {
-      beats.push(fn);
+      callbacks.push(fn);
       return { cancel() {} };
     },
   });
-  const beat = (after_ms: number) => {
+  const tick = (after_ms: number) => {
     now_ms += after_ms;
-    for (const fn of beats) fn();
+    for (const fn of callbacks) fn();
     return check.check();
   };
-  assert.equal(beat(1_000), undefined);
-  assert.equal(beat(60_000), undefined, "the host was paused");
-  assert.equal(beat(1_000), undefined);
-  assert.equal(beat(8_000), undefined);
-  assert.equal(beat(10_000), undefined);
-  assert.equal(beat(9_000), "the event loop was blocked for 6 s, 3 times in a row");
-  assert.equal(beat(1_500), undefined, "it has recovered");
+  assert.equal(tick(1_000), undefined);
+  assert.equal(tick(60_000), undefined, "the host was paused");
+  assert.equal(tick(1_000), undefined);
+  assert.equal(tick(8_000), undefined);
+  assert.equal(tick(10_000), undefined);
+  assert.equal(tick(9_000), "the event loop was blocked for 6 s, 3 times in a row");
+  assert.equal(tick(1_500), undefined, "it has recovered");
 });

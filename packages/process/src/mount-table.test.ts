@@ -14,10 +14,10 @@ test("mount points are listed, including paths with spaces", () => {
 });
 
 test("propagates reports whether later host mounts become visible in a directory", () => {
-  const reached = (path: string) => mountOf(mountTable(TABLE), path)?.propagates;
-  assert.equal(reached("/"), false);
-  assert.equal(reached("/variety"), false);
-  assert.equal(reached("/run/a b/x.net"), false);
-  assert.equal(reached("/var"), true);
-  assert.equal(reached("/var/lib/docker"), true, "the mount on top counts");
+  const propagates = (path: string) => mountOf(mountTable(TABLE), path)?.propagates;
+  assert.equal(propagates("/"), false);
+  assert.equal(propagates("/variety"), false);
+  assert.equal(propagates("/run/a b/x.net"), false);
+  assert.equal(propagates("/var"), true);
+  assert.equal(propagates("/var/lib/docker"), true, "the mount on top counts");
 });

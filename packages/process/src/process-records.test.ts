@@ -10,12 +10,12 @@ test("a process's record is visible until it exits", () => {
   const seen = () => readProcessRecords<{ work: string }>(directory).map(({ work }) => work);
   try {
     assert.deepEqual(readProcessRecords(join(directory, "none")), []);
-    const withdraw = publishProcessRecord(directory, { work: "a" });
+    const unpublish = publishProcessRecord(directory, { work: "a" });
     // A crashed process left its record behind, and its PID has been reused.
     writeFileSync(join(directory, "1.json"), JSON.stringify({ work: "b", process: { pid: 1, start_ticks: 1 } }));
     writeFileSync(join(directory, "2.json"), "{");
     assert.deepEqual(seen(), ["a"]);
-    withdraw();
+    unpublish();
     assert.deepEqual(seen(), []);
   } finally {
     rmSync(directory, { recursive: true });

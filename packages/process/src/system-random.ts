@@ -1,7 +1,7 @@
 import { randomBytes, randomFillSync } from "node:crypto";
 import type { Random } from "@flotilla/base";
 
-/** A call to the system for random bytes costs the same for few as for many. Small requests are served from this pool, each byte only once. */
+/** A syscall for random bytes costs the same regardless of size. Small requests are served from this pool, each byte only once. */
 const pool = Buffer.alloc(4096);
 const POOLED_BYTES_MAX = 64;
 let used = pool.length;

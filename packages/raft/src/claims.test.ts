@@ -165,12 +165,12 @@ test("followers: an election timeout without a leader starts an election, and a 
   const silent = member(2);
   for (let i = 0; i < 20; i++) silent.tick();
   assert.equal(silent.role, "pre-candidate");
-  const led = member(2);
+  const follower = member(2);
   for (let i = 0; i < 60; i++) {
-    led.tick();
-    if (i % 5 === 0) step(led, { type: "heartbeat", term: 2, commit: 1, readRound: 0 });
+    follower.tick();
+    if (i % 5 === 0) step(follower, { type: "heartbeat", term: 2, commit: 1, readRound: 0 });
   }
-  assert.equal(led.role, "follower");
+  assert.equal(follower.role, "follower");
 });
 
 test("election timeouts are random, between one and two times the shortest one (§5.2, §9.3)", () => {

@@ -42,9 +42,9 @@ export function parseKeyLines(data: Buffer): KeyLine[] {
 function parseLine(text: string): KeyLine | undefined {
   try {
     const { key, value, createRevision, modRevision, version, lease, ttl_s } = JSON.parse(text) ?? {};
-    const hasTexts = [key, value, lease].every((each) => typeof each === "string") && key !== "" && /^(0|-?[1-9]\d{0,18})$/.test(lease);
+    const hasStrings = [key, value, lease].every((each) => typeof each === "string") && key !== "" && /^(0|-?[1-9]\d{0,18})$/.test(lease);
     const hasNumbers = [createRevision, modRevision, version, ttl_s + 1].every((each) => Number.isSafeInteger(each) && each > 0);
-    if (!hasTexts || !hasNumbers || createRevision > modRevision) return undefined;
+    if (!hasStrings || !hasNumbers || createRevision > modRevision) return undefined;
     return { key: Buffer.from(key, "base64"), value: Buffer.from(value, "base64"), createRevision, modRevision, version, lease, ttl_s };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;

@@ -12,7 +12,7 @@ import { Preface } from "./server/preface.ts";
 const MESSAGE_BYTES_MAX = 1000;
 
 /** Delivers the bytes in chunks, as a socket might. */
-function inPieces(bytes: Buffer, cuts: readonly number[], push: (piece: Buffer) => void): void {
+function inChunks(bytes: Buffer, cuts: readonly number[], push: (chunk: Buffer) => void): void {
   let from = 0;
   for (const cut of [...cuts.map((c) => Math.floor(c * bytes.length)).sort((a, b) => a - b), bytes.length]) {
     if (cut > from) push(bytes.subarray(from, cut));
@@ -27,7 +27,7 @@ test("messages are reassembled regardless of how the stream is split", () => {
     fc.property(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 6 }), cuts, (messages, at) => {
       const got: Buffer[] = [];
       const deframer = new Deframer(MESSAGE_BYTES_MAX);
-      inPieces(Buffer.concat(messages.map((m) => frame(m))), at, (piece) => deframer.push(piece, (m) => got.push(Buffer.from(m))));
+      inChunks(Buffer.concat(messages.map((m) => frame(m))), at, (chunk) => deframer.push(chunk, (m) => got.push(Buffer.from(m))));
       assert.deepEqual(
         got.map((m) => m.toString("hex")),
         messages.map((m) => Buffer.from(m).toString("hex")),
@@ -42,7 +42,7 @@ test("a broken stream causes an error, and an incomplete message never exceeds t
     fc.property(damaged([good]), cuts, (bytes, at) => {
       const deframer = new Deframer(MESSAGE_BYTES_MAX);
       try {
-        inPieces(bytes, at, (piece) => deframer.push(piece, (m) => assert.ok(m.length <= MESSAGE_BYTES_MAX)));
+        inChunks(bytes, at, (chunk) => deframer.push(chunk, (m) => assert.ok(m.length <= MESSAGE_BYTES_MAX)));
       } catch (error) {
         assert.equal((error as Error).name, "RpcError");
       }
@@ -67,7 +67,7 @@ function readFrames(bytes: Buffer, at: readonly number[]): string[] {
     assert.ok(frame[3].length <= FRAME_BYTES_MAX);
     got.push(frame.map((part) => (typeof part === "number" ? part : part.toString("hex"))).join(" "));
   });
-  inPieces(bytes, at, (piece) => reader.read(preface.complete ? piece : preface.strip(piece)));
+  inChunks(bytes, at, (chunk) => reader.read(preface.complete ? chunk : preface.strip(chunk)));
   return got;
 }
 

@@ -4,7 +4,7 @@ import { Code, RpcError } from "./rpc-error.ts";
 export const FRAME_HEADER_BYTES = 5;
 
 /** Initial buffer size for a message. It grows as data arrives, so a large length prefix alone costs nothing. */
-const FIRST_BYTES = 64 << 10;
+const INITIAL_BYTES = 64 << 10;
 /** A large factor, so that little is copied. The system provides the pages only when they are written. */
 const GROWTH = 16;
 
@@ -112,6 +112,6 @@ export class Deframer {
       throw new RpcError(Code.RESOURCE_EXHAUSTED, `grpc: received message larger than max (${length} vs. ${this.message_bytes_max})`);
     }
     this.message_bytes = length;
-    return Buffer.allocUnsafe(Math.min(length, FIRST_BYTES));
+    return Buffer.allocUnsafe(Math.min(length, INITIAL_BYTES));
   }
 }

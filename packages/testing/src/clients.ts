@@ -81,5 +81,5 @@ function install(version: string, dir: string): void {
   }
 }
 
-// `node clients.ts` installs the programs in advance, so that the tests don't have to wait for them.
+// `node clients.ts` installs the binaries in advance, so that the tests don't have to wait for them.
 if (import.meta.main) for (const version of [...kubectlVersions(), NEWEST]) kubectl(version);

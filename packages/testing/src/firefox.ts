@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-const PROGRAM = ["/usr/bin/firefox-esr", "/usr/bin/firefox"].find((path) => existsSync(path));
+const BINARY = ["/usr/bin/firefox-esr", "/usr/bin/firefox"].find((path) => existsSync(path));
 /** Why tests with Firefox are skipped, or false. */
-export const noFirefox = PROGRAM ? false : "Firefox isn't installed";
+export const noFirefox = BINARY ? false : "Firefox isn't installed";
 
 const textOf = (expression: string) => `Promise.resolve(${expression}).then((value) => String(value ?? ""))`;
 
@@ -31,8 +31,8 @@ export interface FirefoxTab {
  */
 export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab> {
   const profile = mkdtempSync(join(tmpdir(), "flotilla-firefox-"));
-  const program = spawn(
-    PROGRAM!,
+  const child = spawn(
+    BINARY!,
     [
       "--headless",
       "--remote-debugging-port",
@@ -46,15 +46,15 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
       stdio: ["ignore", "ignore", "pipe"],
     },
   );
-  const exited = new Promise<void>((resolve) => program.once("exit", () => resolve()));
+  const exited = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   const address = await new Promise<string>((resolve, reject) => {
     let text = "";
-    program.stderr.on("data", (data) => {
+    child.stderr.on("data", (data) => {
       text += data;
       const found = /WebDriver BiDi listening on (ws:\S+)/.exec(text);
       if (found) resolve(found[1]!);
     });
-    program.once("exit", () => reject(new Error(`Firefox ended: ${text}`)));
+    child.once("exit", () => reject(new Error(`Firefox ended: ${text}`)));
   });
   const socket = new WebSocket(`${address}/session`);
   await new Promise((resolve, reject) => {
@@ -94,7 +94,7 @@ export async function launchFirefox({ system = false } = {}): Promise<FirefoxTab
     },
     screenshot: async () => (await call("browsingContext.captureScreenshot", { context })).data,
     async close() {
-      program.kill();
+      child.kill();
       await exited;
       rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
     },

@@ -68,17 +68,17 @@ export interface Config {
  */
 export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Promise<Config> {
   const file = (path: string | undefined) => (path === undefined ? Promise.resolve(undefined) : readFile(path, "utf8"));
-  const need = (name: keyof typeof FLAGS): string => {
+  const requireFlag = (name: keyof typeof FLAGS): string => {
     const value = flags[name];
     if (!value || (Array.isArray(value) && value.length === 0)) throw new FlagError(`--${name} is required`);
     return String(value);
   };
-  need("etcd-servers");
+  requireFlag("etcd-servers");
   const pem = async (entries: Record<string, string | undefined>) => {
     const read = await Promise.all(Object.entries(entries).map(async ([name, path]) => [name, await file(path)] as const));
     return Object.fromEntries(read.filter(([, text]) => text !== undefined)) as Record<string, string>;
   };
-  const tlsFiles = { cert: need("tls-cert-file"), key: need("tls-private-key-file"), ca: flags["client-ca-file"] };
+  const tlsFiles = { cert: requireFlag("tls-cert-file"), key: requireFlag("tls-private-key-file"), ca: flags["client-ca-file"] };
   const admissionFile = flags["admission-control-config-file"];
   const issuers = flags["service-account-issuer"];
   if (issuers.length === 0 || issuers.includes("")) throw new FlagError("--service-account-issuer can not be empty");

@@ -46,16 +46,16 @@ export class Controllers {
   async start(): Promise<void> {
     const { network, aggregator, certificates, hooks } = this.deps;
     const { signal } = this.stopping;
-    const retried = (work: () => Promise<void>) => retryUntilSuccess(this.deps.ctx, signal, work);
+    const withRetry = (fn: () => Promise<void>) => retryUntilSuccess(this.deps.ctx, signal, fn);
     const ctx = await fillCaches(this.deps.ctx);
     // Admission plugins read what they need from the caches.
     hooks.finish("generic-apiserver-start-informers", "storage-readiness", "start-apiserver-admission-initializer");
 
     // Objects in the form of an older version are rewritten before anything else reads them.
-    await retried(() => upgradeStored(ctx));
+    await withRetry(() => upgradeStored(ctx));
     startCustomResources(ctx, signal);
     hooks.finish("start-apiextensions-informers", "start-apiextensions-controllers", "crd-informer-synced");
-    await retried(async () => {
+    await withRetry(async () => {
       await Promise.all([
         ensureNamespaces(ctx),
         ensurePriorityClasses(ctx).then(() => hooks.finish("scheduling/bootstrap-system-priority-classes")),
@@ -67,12 +67,12 @@ export class Controllers {
     // This creates the ServiceCIDR, without which no address can be recorded.
     const service = new KubernetesService(ctx, this.advertised);
     this.service = service;
-    await retried(() => service.start(signal));
+    await withRetry(() => service.start(signal));
     hooks.finish("bootstrap-controller", "start-kubernetes-service-cidr-controller");
-    await retried(() => new ReservationRepair(ctx, network).start(signal));
+    await withRetry(() => new ReservationRepair(ctx, network).start(signal));
     hooks.finish("start-service-ip-repair-controllers");
     // The server is ready once its caches reflect the writes above.
-    await retried(() => ctx.store.waitUntilFresh());
+    await withRetry(() => ctx.store.waitUntilFresh());
 
     aggregator.start(ctx, signal);
     hooks.finish(...AGGREGATOR_HOOKS);

@@ -17,7 +17,7 @@ test("changed files are applied if they are consistent; an error is reported onc
   const read = async (path: string) => files[path] ?? Promise.reject(new Error(`no ${path}`));
   const reload = new FileReload(clock, ["cert", "key"], ["1", "1"], user, read);
   /** Changes the files, and returns what is reported within the next three seconds. */
-  const become = async (cert: string | undefined, key: string | undefined) => {
+  const changeFiles = async (cert: string | undefined, key: string | undefined) => {
     Object.assign(files, { cert, key });
     for (let i = 0; i < 3; i++) {
       clock.advance(1_000);
@@ -26,15 +26,15 @@ test("changed files are applied if they are consistent; an error is reported onc
     return reported.splice(0);
   };
   reload.start();
-  assert.deepEqual(await become("1", "1"), []);
-  assert.deepEqual(await become("2", "1"), ["2 is not of 1"]);
-  assert.deepEqual(await become("2", "2"), ["use 2"]);
-  assert.deepEqual(await become("2", undefined), ["no key"]);
-  assert.deepEqual(await become("2", "2"), []);
-  assert.deepEqual(await become(undefined, "2"), ["no cert"]);
-  assert.deepEqual(await become("3", "2"), ["3 is not of 2"]);
+  assert.deepEqual(await changeFiles("1", "1"), []);
+  assert.deepEqual(await changeFiles("2", "1"), ["2 is not of 1"]);
+  assert.deepEqual(await changeFiles("2", "2"), ["use 2"]);
+  assert.deepEqual(await changeFiles("2", undefined), ["no key"]);
+  assert.deepEqual(await changeFiles("2", "2"), []);
+  assert.deepEqual(await changeFiles(undefined, "2"), ["no cert"]);
+  assert.deepEqual(await changeFiles("3", "2"), ["3 is not of 2"]);
   // The change was reverted, so there is nothing to do.
-  assert.deepEqual(await become("2", "2"), []);
+  assert.deepEqual(await changeFiles("2", "2"), []);
   reload.stop();
-  assert.deepEqual(await become("4", "4"), []);
+  assert.deepEqual(await changeFiles("4", "4"), []);
 });

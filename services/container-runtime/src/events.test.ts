@@ -29,10 +29,10 @@ test("a pod's whole lifecycle is reported, with the status of its containers", {
   const pod = await runPod(runtime, podConfig(runtime));
   const id = await pod.run({ ...image, command });
   await runtime.call("stopContainer", { containerId: id, timeout: 0 });
-  const ended = await eventually("the end is reported", async () => events.find((event) => event.containerEventType === 2));
-  assert.equal(ended.podSandboxStatus?.id, pod.id);
+  const stoppedEvent = await eventually("the exit is reported", async () => events.find((event) => event.containerEventType === 2));
+  assert.equal(stoppedEvent.podSandboxStatus?.id, pod.id);
   assert.deepEqual(
-    ended.containersStatuses.map((status) => [status.id, status.state, status.exitCode]),
+    stoppedEvent.containersStatuses.map((status) => [status.id, status.state, status.exitCode]),
     [[id, ContainerState.CONTAINER_EXITED, 137]],
   );
   await runtime.call("removePodSandbox", { podSandboxId: pod.id });
@@ -52,8 +52,8 @@ test("exits of processes started by a previous runtime instance are reported too
   const events = runtime.events();
   assert.equal((await statusOf(runtime, id)).state, ContainerState.CONTAINER_RUNNING);
   process.kill(main, "SIGKILL");
-  await eventually("the container's end is reported", async () => events.length === 1);
+  await eventually("the container's exit is reported", async () => events.length === 1);
   process.kill(pause, "SIGKILL");
-  await eventually("the sandbox's end is reported", async () => events.length === 2);
+  await eventually("the sandbox's exit is reported", async () => events.length === 2);
   assert.deepEqual(readable(events, { [pod.id]: "pod", [id]: "c1" }), ["stopped c1", "stopped pod"]);
 });

@@ -36,11 +36,11 @@ function innerTests(): void {
   test("CVE-2021-41103: other users on the node can't enter container directories", () => {
     for (const directory of ["containers", "sandboxes"]) assert.equal(lstatSync(join(runtime.dir, "root", directory)).mode & 0o777, 0o700);
   });
-  for (const [i, pod] of HOSTILE_PODS.entries()) test(pod.name, () => play(runtime, pod, `hostile-${i}`));
+  for (const [i, pod] of HOSTILE_PODS.entries()) test(pod.name, () => runAttack(runtime, pod, `hostile-${i}`));
 }
 
 /** What a pod must not change. */
-function seen(outside: string): unknown {
+function snapshotFiles(outside: string): unknown {
   const files = readdirSync(outside, { recursive: true }).map(String).sort();
   return ["", relative(outside, "/dev/null"), ...files].map((name) => {
     const { mode, uid, gid, nlink, mtimeMs, size } = lstatSync(join(outside, name));
@@ -48,24 +48,24 @@ function seen(outside: string): unknown {
   });
 }
 
-async function play(runtime: TestRuntime, hostile: HostilePod, name: string): Promise<void> {
+async function runAttack(runtime: TestRuntime, hostile: HostilePod, name: string): Promise<void> {
   const dir = join(runtime.dir, name);
-  const places = { outside: join(dir, "outside"), volume: join(dir, "volume") };
-  for (const directory of [join(places.outside, "dir"), join(places.volume, "sub")]) mkdirSync(directory, { recursive: true });
-  writeFileSync(join(places.outside, "secret"), "the host's secret", { mode: 0o600 });
-  writeFileSync(join(places.outside, "program"), `#!/bin/sh\necho > ${places.outside}/ran\n`, { mode: 0o755 });
-  writeFileSync(join(places.volume, "file"), "from the volume");
+  const paths = { outside: join(dir, "outside"), volume: join(dir, "volume") };
+  for (const directory of [join(paths.outside, "dir"), join(paths.volume, "sub")]) mkdirSync(directory, { recursive: true });
+  writeFileSync(join(paths.outside, "secret"), "the host's secret", { mode: 0o600 });
+  writeFileSync(join(paths.outside, "program"), `#!/bin/sh\necho > ${paths.outside}/ran\n`, { mode: 0o755 });
+  writeFileSync(join(paths.volume, "file"), "from the volume");
   const busybox = join(runtime.dir, "busybox");
   const rootfs = hostile.image ? join(dir, "rootfs") : busybox;
   if (hostile.image) cpSync(busybox, rootfs, { recursive: true, verbatimSymlinks: true });
-  hostile.image?.(rootfs, places);
+  hostile.image?.(rootfs, paths);
   await addImage(join(runtime.dir, "images"), { name, rootfs });
-  const before = seen(places.outside);
+  const before = snapshotFiles(paths.outside);
 
   const attack = async () => {
     const pod = await runPod(runtime, podConfig(runtime, hostile.pod));
-    const part = hostile.container?.(places) ?? {};
-    hostile.before?.(places);
+    const part = hostile.container?.(paths) ?? {};
+    hostile.before?.(paths);
     const script = hostile.exec ? "busybox sleep 1000" : (hostile.script ?? "true");
     const id = await pod.run({ image: { image: name }, command: ["sh", "-c", script], ...part });
     if (hostile.exec) {
@@ -84,6 +84,6 @@ async function play(runtime: TestRuntime, hostile: HostilePod, name: string): Pr
     else assert.equal(output, hostile.prints ?? "");
     assert.doesNotMatch(output, /the host's secret/);
   }
-  assert.deepEqual(seen(places.outside), before, "the pod has changed the host's files");
+  assert.deepEqual(snapshotFiles(paths.outside), before, "the pod has changed the host's files");
   rmSync(dir, { recursive: true });
 }

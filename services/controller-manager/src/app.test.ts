@@ -33,11 +33,11 @@ test("the health check names the controller whose worker hangs", async () => {
     template: { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } },
   };
   api.seed(Deployments, { metadata: { name: "a", namespace: "default" }, spec });
-  const ill = () => manager.checks().flatMap(({ name, check }) => (check() === undefined ? [] : [`${name}: ${check()}`]));
+  const failingChecks = () => manager.checks().flatMap(({ name, check }) => (check() === undefined ? [] : [`${name}: ${check()}`]));
   await clock.advanceAsync(500_000);
-  assert.deepEqual(ill(), []);
+  assert.deepEqual(failingChecks(), []);
   await clock.advanceAsync(110_000);
-  assert.deepEqual(ill(), ["deployment-controller: deployment has been working on default/a for 610 s"]);
+  assert.deepEqual(failingChecks(), ["deployment-controller: deployment has been working on default/a for 610 s"]);
   stop.abort();
   void done;
 });

@@ -153,8 +153,8 @@ export function configOf(flags: ManagerFlags, readFile: (path: string) => string
       initialReadinessDelay_ms: flags["horizontal-pod-autoscaler-initial-readiness-delay"],
     },
     allocateNodeCidrs: flags["allocate-node-cidrs"],
-    clusterCidrs: families("cluster-cidr", flags["cluster-cidr"]),
-    serviceCidrs: families("service-cluster-ip-range", flags["service-cluster-ip-range"]),
+    clusterCidrs: validateCidrs("cluster-cidr", flags["cluster-cidr"]),
+    serviceCidrs: validateCidrs("service-cluster-ip-range", flags["service-cluster-ip-range"]),
     ...(flags["load-balancer-addresses"] ? { loadBalancerAddresses: parseAddressRanges(flags["load-balancer-addresses"]) } : {}),
     nodeCidrMaskSizes: maskSizes(flags),
     nodeMonitorPeriod_ms: flags["node-monitor-period"],
@@ -181,7 +181,7 @@ function positive(flag: string, value_ms: number): number {
 }
 
 /** @throws FlagError unless there is at most one CIDR of each IP family */
-function families(flag: string, cidrs: string[]): string[] {
+function validateCidrs(flag: string, cidrs: string[]): string[] {
   const wrong = cidrs.find((cidr) => !parseCidr(cidr));
   if (wrong !== undefined) throw new FlagError(`--${flag}: invalid CIDR address: ${wrong}`);
   if (new Set(cidrs.map(familyOf)).size < cidrs.length)

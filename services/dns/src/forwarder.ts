@@ -10,7 +10,7 @@ const CACHE_ENTRY_BYTES_MAX = 4_096;
 /** Total timeout for a query across all upstreams, as in CoreDNS's forward plugin. */
 const QUERY_TIMEOUT_MS = 5_000;
 /** How long an upstream is deprioritized after a failure. */
-const SUSPECT_MS = 2_000;
+const UNHEALTHY_MS = 2_000;
 
 export interface ForwarderDeps {
   clock: Clock;
@@ -36,7 +36,7 @@ export interface ForwarderOptions {
 /** Forwards queries to the upstreams, trying each until one responds, and caches the replies. */
 export class Forwarder {
   private readonly cache: ReplyCache;
-  private readonly suspects = new Map<string, number>();
+  private readonly unhealthyUntil = new Map<string, number>();
   private pending = 0;
   private readonly deps: ForwarderDeps;
   private readonly options: ForwarderOptions;
@@ -91,10 +91,10 @@ export class Forwarder {
         try {
           const reply = await this.deps.exchange(server, sent, transport, left_ms, this.options.tlsName);
           this.deps.metrics.forwarded(server, rcodeOf(reply), (this.deps.clock.monotonic() - start_ms) / 1000);
-          this.suspects.delete(server);
+          this.unhealthyUntil.delete(server);
           return reply;
         } catch (error) {
-          this.suspects.set(server, this.deps.clock.monotonic() + SUSPECT_MS);
+          this.unhealthyUntil.set(server, this.deps.clock.monotonic() + UNHEALTHY_MS);
           this.deps.log.debug("upstream failed", { server, error });
         }
       }
@@ -104,11 +104,11 @@ export class Forwarder {
 
   private order(): string[] {
     const now = this.deps.clock.monotonic();
-    const suspect = (server: string) => Number((this.suspects.get(server) ?? 0) > now);
+    const unhealthy = (server: string) => Number((this.unhealthyUntil.get(server) ?? 0) > now);
     const { servers, policy } = this.options;
     const first =
       policy === "sequential" ? 0 : policy === "random" ? randomInt(this.deps.random, servers.length) : this.nextIndex++ % servers.length;
-    return [...servers.slice(first), ...servers.slice(0, first)].sort((a, b) => suspect(a) - suspect(b));
+    return [...servers.slice(first), ...servers.slice(0, first)].sort((a, b) => unhealthy(a) - unhealthy(b));
   }
 }
 

@@ -9,7 +9,7 @@ import type { Transport } from "./upstream.ts";
 import { decodeQuery, encodeError, encodeReply, type Query, replyLimit, withoutRecords } from "./wire.ts";
 
 /** Maximum length of a CNAME chain. */
-const ALIAS_LIMIT = 8;
+const CNAME_CHAIN_MAX = 8;
 
 export interface HandlerDeps {
   clock: Clock;
@@ -75,7 +75,7 @@ function failureRcode(name: string): "NXDOMAIN" | "SERVFAIL" {
 /** Adds the addresses of an ExternalName's target to the answer, if they can be resolved. */
 async function resolveCname(deps: HandlerDeps, original: Question, into: Answer, target: string): Promise<void> {
   let next: string | undefined = target;
-  for (let hops = 0; next !== undefined && hops < ALIAS_LIMIT; hops++) {
+  for (let hops = 0; next !== undefined && hops < CNAME_CHAIN_MAX; hops++) {
     const question: Question = { ...original, name: next };
     const block = blockFor(deps.blocks(), next);
     const local = block?.answer(question);

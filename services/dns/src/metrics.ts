@@ -30,18 +30,23 @@ export function createMetrics(): DnsMetrics {
   const registry = new Registry();
   registerProcessMetrics(registry);
   const registers = [registry];
-  const where = ["server", "zone", "view"];
+  const baseLabels = ["server", "zone", "view"];
   const requests = new Counter({
     name: "coredns_dns_requests_total",
     help: "DNS requests",
-    labelNames: [...where, "proto", "family", "type"],
+    labelNames: [...baseLabels, "proto", "family", "type"],
     registers,
   });
-  const responses = new Counter({ name: "coredns_dns_responses_total", help: "DNS responses", labelNames: [...where, "rcode"], registers });
+  const responses = new Counter({
+    name: "coredns_dns_responses_total",
+    help: "DNS responses",
+    labelNames: [...baseLabels, "rcode"],
+    registers,
+  });
   const duration = new Histogram({
     name: "coredns_dns_request_duration_seconds",
     help: "time to handle a request",
-    labelNames: where,
+    labelNames: baseLabels,
     buckets: BUCKETS,
     registers,
   });

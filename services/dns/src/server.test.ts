@@ -24,7 +24,7 @@ import { listen } from "./server.ts";
 import { createExchange, frame } from "./upstream.ts";
 
 /** An informer for the ConfigMap with the Corefile. */
-class SharedMap {
+class FakeConfigMapInformer {
   private readonly api = new FakeApiClient(systemClock);
   readonly type = ConfigMaps;
   readonly lister = { get: () => undefined, list: () => [], byIndex: () => [] };
@@ -125,9 +125,9 @@ test("a Service resolves, and reflects updates", async (t) => {
 
 test("an answer too large for UDP is truncated, and complete over TCP", async (t) => {
   const { port } = await setUp(t);
-  const cut = await lookup(port, "A", "many.default.svc.cluster.local");
-  assert.equal(cut.flag_tc, true);
-  assert.ok(addresses(cut).length > 0 && addresses(cut).length < 60);
+  const truncatedReply = await lookup(port, "A", "many.default.svc.cluster.local");
+  assert.equal(truncatedReply.flag_tc, true);
+  assert.ok(addresses(truncatedReply).length > 0 && addresses(truncatedReply).length < 60);
   const whole = await lookup(port, "A", "many.default.svc.cluster.local", 4096);
   assert.deepEqual([whole.flag_tc, addresses(whole).length], [false, 60]);
   assert.equal(addresses(await lookupTcp(port, "A", "many.default.svc.cluster.local")).length, 60);
@@ -174,7 +174,7 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
   await once(upstream, "listening");
   t.after(() => upstream.close());
   const { dns, port } = await setUp(t);
-  const configMaps = new SharedMap();
+  const configMaps = new FakeConfigMapInformer();
   const events: string[] = [];
   const metrics = createMetrics();
   watchCorefile(
@@ -212,7 +212,7 @@ test("a new Corefile takes effect immediately, and an invalid one is ignored", a
 
 test("a Corefile can reference other files in its ConfigMap, which are reloaded too", async (t) => {
   const { dns, port } = await setUp(t);
-  const configMaps = new SharedMap();
+  const configMaps = new FakeConfigMapInformer();
   watchCorefile({ log: silentLogger, metrics: createMetrics(), configMaps, events: { event() {} } }, dns);
   for (const address of ["10.0.0.1", "10.0.0.22"]) {
     configMaps.set(". {\n hosts /etc/coredns/own.hosts\n}", { "own.hosts": `${address} db.example # ours` });
@@ -257,8 +257,8 @@ test("queries can be forwarded over TLS, and a large answer makes clients retry 
   configure("other.example"); // the certificate isn't for this name
   assert.equal((await lookup(port, "A", "www.example")).rcode, "SERVFAIL");
   configure("dns.example");
-  const cut = await lookup(port, "A", "www.example");
-  assert.deepEqual([cut.flag_tc, addresses(cut)], [true, []]);
+  const truncatedReply = await lookup(port, "A", "www.example");
+  assert.deepEqual([truncatedReply.flag_tc, addresses(truncatedReply)], [true, []]);
   assert.equal(addresses(await lookupTcp(port, "A", "www.example")).length, 50);
 });
 

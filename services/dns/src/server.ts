@@ -83,7 +83,7 @@ export async function listen(
 
 async function bindUdp(address: string, port: number): Promise<dgram.Socket> {
   const type = net.isIPv6(address) ? "udp6" : "udp4";
-  const socket = dgram.createSocket({ type, recvBufferSize: 1 << 20, reusePort: true, lookup: literal });
+  const socket = dgram.createSocket({ type, recvBufferSize: 1 << 20, reusePort: true, lookup: lookupIpLiteral });
   await new Promise<void>((resolve, reject) => {
     socket.once("error", reject);
     socket.bind({ address, port }, () => {
@@ -95,7 +95,7 @@ async function bindUdp(address: string, port: number): Promise<dgram.Socket> {
 }
 
 /** Replaces Node's hostname lookup. Clients are always IP addresses, for which the lookup costs more than the query. */
-function literal(host: string, _options: unknown, callback: (error: null, address: string, family: number) => void): void {
+function lookupIpLiteral(host: string, _options: unknown, callback: (error: null, address: string, family: number) => void): void {
   callback(null, host, net.isIPv6(host) ? 6 : 4);
 }
 

@@ -42,10 +42,10 @@ type Call<Q, R> = (request: Q, callback: (error: ServiceError | null, response: 
 const send = <Q, R>(call: Call<Q, R>, request: Q): Promise<R> =>
   new Promise((resolve, reject) => void call(request, (error, response) => (error ? reject(error) : resolve(response))));
 
-const put = (key: string, value: string, over: Partial<rpc.PutRequest> = {}): Promise<PutResponse> =>
-  send<rpc.PutRequest, PutResponse>(kv.put.bind(kv), rpc.PutRequest.create({ key: b(key), value: b(value), ...over }));
-const get = (key: string, over: Partial<rpc.RangeRequest> = {}): Promise<RangeResponse> =>
-  send<rpc.RangeRequest, RangeResponse>(kv.range.bind(kv), rpc.RangeRequest.create({ key: b(key), ...over }));
+const put = (key: string, value: string, overrides: Partial<rpc.PutRequest> = {}): Promise<PutResponse> =>
+  send<rpc.PutRequest, PutResponse>(kv.put.bind(kv), rpc.PutRequest.create({ key: b(key), value: b(value), ...overrides }));
+const get = (key: string, overrides: Partial<rpc.RangeRequest> = {}): Promise<RangeResponse> =>
+  send<rpc.RangeRequest, RangeResponse>(kv.range.bind(kv), rpc.RangeRequest.create({ key: b(key), ...overrides }));
 const txn = (request: Parameters<typeof rpc.TxnRequest.create>[0]): Promise<TxnResponse> =>
   send<rpc.TxnRequest, TxnResponse>(kv.txn.bind(kv), rpc.TxnRequest.create(request));
 

@@ -63,11 +63,11 @@ test("no acknowledged write is lost while first leaders and then all members are
       // A failed attempt may still have taken effect, but no value may be older than the last acknowledged one.
       for (const client of clients) {
         const value = Number((await until(() => client.value(key))) ?? 0);
-        assert.ok(value >= floor && value <= tried, `${key}: ${floor} was acknowledged, ${value} is there`);
+        assert.ok(value >= floor && value <= tried, `${key}: ${floor} was acknowledged, but ${value} was read`);
       }
     }
     const hashes = await Promise.all(clients.map((c) => until(() => c.hash())));
-    assert.equal(new Set(hashes).size, 1, `all members hold the same: ${hashes}`);
+    assert.equal(new Set(hashes).size, 1, `all members have the same hash: ${hashes}`);
   } finally {
     for (const c of clients) c.close();
     await cluster.destroy();

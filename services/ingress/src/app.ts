@@ -140,9 +140,9 @@ export function createIngress(deps: ControllerDeps, config: ControllerConfig): I
     },
   });
   status.watch(ingresses, selfKey);
-  const everyIngress = () => ingresses.lister.list().map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-  status.watch(classes, everyIngress);
-  status.watch(services, ({ metadata }) => (`${metadata.namespace}/${metadata.name}` === config.publishService ? everyIngress() : []));
+  const allIngressKeys = () => ingresses.lister.list().map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  status.watch(classes, allIngressKeys);
+  status.watch(services, ({ metadata }) => (`${metadata.namespace}/${metadata.name}` === config.publishService ? allIngressKeys() : []));
 
   // Without any objects no event triggers a sync, but the ports must be served anyway.
   tables.queue.add(TABLE);

@@ -26,7 +26,7 @@ function certificate(commonName: string): { "tls.crt": string; "tls.key": string
 }
 
 /** Returns the common name of the certificate that the proxy presents for this host. */
-const shownName = (servername: string) =>
+const presentedName = (servername: string) =>
   new Promise<string>((resolve, reject) => {
     const socket = connect({ host: "127.0.0.1", port: fixture.port(true), servername, rejectUnauthorized: false }, () => {
       resolve(String(socket.getPeerCertificate().subject.CN));
@@ -38,14 +38,14 @@ const shownName = (servername: string) =>
 test("each host has its own certificate, which can change while the proxy runs", async () => {
   fixture.secret("tls", certificate("first"));
   fixture.ingress("tls", "tls.test", { "/": "web" }, {}, { tls: [{ hosts: ["tls.test"], secretName: "tls" }] });
-  await until(async () => (await shownName("tls.test")) === "first");
+  await until(async () => (await presentedName("tls.test")) === "first");
   const { code, echo } = await fixture.request({ host: "tls.test", tls: true });
   assert.deepEqual([code, echo.headers!["x-forwarded-proto"]], [200, "https"]);
   assert.equal((await fixture.request({ host: "tls.test", path: "/a" })).headers.location, "https://tls.test/a");
-  assert.match(await shownName("other.test"), /Fake Certificate/);
+  assert.match(await presentedName("other.test"), /Fake Certificate/);
   const next = Object.entries(certificate("second")).map(([name, text]) => [name, Buffer.from(text).toString("base64")]);
   await fixture.api.patch(Secrets, "tls", { type: "merge", body: { data: Object.fromEntries(next) } }, { namespace: "default" });
-  await until(async () => (await shownName("tls.test")) === "second");
+  await until(async () => (await presentedName("tls.test")) === "second");
 });
 
 test("WebSockets", async () => {

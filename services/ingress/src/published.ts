@@ -11,8 +11,8 @@ export function publishedAddresses(service: Service | undefined): Address[] {
   const { type, clusterIP, externalIPs = [] } = service?.spec ?? {};
   const external = externalIPs.map((ip) => ({ ip }));
   if (type === "LoadBalancer") {
-    const balanced = (service?.status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) => (ip ? { ip } : { hostname }));
-    return [...balanced, ...external];
+    const loadBalancerAddresses = (service?.status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) => (ip ? { ip } : { hostname }));
+    return [...loadBalancerAddresses, ...external];
   }
   return [...external, ...(clusterIP && clusterIP !== "None" ? [{ ip: clusterIP }] : [])];
 }

@@ -25,14 +25,14 @@ if [ -e $settings ]; then
   mount -t tmpfs none $settings
 fi`;
 
-const cannot =
+const skipReason =
   spawnSync("unshare", [...UNSHARE, "nft", "list", "tables"]).status === 0 ? false : "may not create network namespaces, or has no nft";
 const seesBridged = spawnSync("unshare", [...UNSHARE, "test", "-e", "/proc/sys/net/bridge/bridge-nf-call-iptables"]).status === 0;
 
 for (const { how, prepare, skip } of [
-  { how: "if the kernel sees bridged packets", prepare: "", skip: cannot || (!seesBridged && "the module br_netfilter is missing") },
+  { how: "if the kernel sees bridged packets", prepare: "", skip: skipReason || (!seesBridged && "the module br_netfilter is missing") },
   // Some kernels only let root rewrite the MAC addresses of packets.
-  { how: "without br_netfilter", prepare: HIDE, skip: cannot || (!isRoot && "not root") },
+  { how: "without br_netfilter", prepare: HIDE, skip: skipReason || (!isRoot && "not root") },
 ]) {
   test(`pods see the client IP, ${how}`, { skip }, async () => {
     const script = `${prepare}\nexec "$0" "$1"`;

@@ -81,7 +81,7 @@ test("the port of a service that belongs to another proxy is left to that proxy"
   assert.equal(planHealthChecks([foreign], [], "w1").size, 0);
 });
 
-test("endpoints that get no connections aren't counted", () => {
+test("endpoints of headless services aren't counted", () => {
   const headless = slice("web", "10.1.0.1@w1");
   headless.metadata.labels = { ...headless.metadata.labels, "service.kubernetes.io/headless": "" };
   assert.equal(planHealthChecks([service("web", 32001)], [headless], "w1").get(32001)!.localEndpoints, 0);

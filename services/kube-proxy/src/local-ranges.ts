@@ -13,23 +13,23 @@ interface LocalRangesDeps {
 export class LocalRanges {
   private readonly deps: LocalRangesDeps;
   /** These CIDRs are routed at startup, even if the API server is unavailable. */
-  private readonly first: readonly string[];
+  private readonly initialRanges: readonly string[];
   private readonly local = new Set<string>();
   private readonly mutex = new Mutex();
 
-  constructor(deps: LocalRangesDeps, first: readonly string[]) {
+  constructor(deps: LocalRangesDeps, initialRanges: readonly string[]) {
     this.deps = deps;
-    this.first = first;
+    this.initialRanges = initialRanges;
   }
 
   async start(): Promise<void> {
-    await this.sync(this.first);
+    await this.sync(this.initialRanges);
     const { ranges, log } = this.deps;
     const resync = () => {
       const all = ranges.lister.list().flatMap(({ spec }) => spec?.cidrs ?? []);
       // In a single-stack cluster, this node has no addresses of the other family.
-      const families = new Set(this.first.map(familyOf));
-      const desired = [...this.first, ...all.filter((cidr) => families.has(familyOf(cidr)))];
+      const families = new Set(this.initialRanges.map(familyOf));
+      const desired = [...this.initialRanges, ...all.filter((cidr) => families.has(familyOf(cidr)))];
       // Only one sync may run at a time, since two could undo each other's routes.
       this.mutex
         .runExclusive(() => this.sync(desired))

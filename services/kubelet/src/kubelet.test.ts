@@ -48,13 +48,13 @@ test("events are recorded when the node is cordoned and uncordoned", async () =>
 });
 
 test("a node behind NAT is reached at the first address of its pod CIDR, and so are its hostNetwork pods", async (t) => {
-  const hidden = await startHarness({ config: { reachedByPodNetwork: true } });
-  t.after(() => hidden.stop());
-  await eventually("the node", () => hidden.node());
-  await hidden.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.5.0/24" } } });
-  await eventually("its address", () => hidden.node()?.status?.addresses?.[0]?.address === "10.244.5.0");
-  await hidden.api.create(Pods, makePod("proxy", { hostNetwork: true }));
-  await eventually("the pod's address", () => hidden.pod("proxy")?.status?.podIP === "10.244.5.0");
+  const behindNat = await startHarness({ config: { reachedByPodNetwork: true } });
+  t.after(() => behindNat.stop());
+  await eventually("the node", () => behindNat.node());
+  await behindNat.api.patch(Nodes, NODE, { type: "merge", body: { spec: { podCIDR: "10.244.5.0/24" } } });
+  await eventually("its address", () => behindNat.node()?.status?.addresses?.[0]?.address === "10.244.5.0");
+  await behindNat.api.create(Pods, makePod("proxy", { hostNetwork: true }));
+  await eventually("the pod's address", () => behindNat.pod("proxy")?.status?.podIP === "10.244.5.0");
 });
 
 test("the pods of another node get a route, which is removed with the node", async () => {
@@ -196,9 +196,9 @@ test("a deleted pod is stopped with its grace period, and then removed from the 
   await start(makePod("leaving", { containers: [{ name: "leaver", image: "app:v1", imagePullPolicy: "IfNotPresent" }] }));
   await eventually("Ready", () => isReady("leaving"));
   await h.api.delete(Pods, "leaving", { namespace: "default", gracePeriodSeconds: 7 });
-  await eventually("the end", () => h.pod("leaving") === undefined);
+  await eventually("the pod is gone", () => h.pod("leaving") === undefined);
   assert.ok(h.runtime.calls.includes("stop leaver 7"));
-  await eventually("no records", () => h.runtime.byName("leaver") === undefined);
+  await eventually("the container is removed", () => h.runtime.byName("leaver") === undefined);
 });
 
 test("a pod that requests more than is available is rejected with OutOfcpu", async () => {
@@ -250,7 +250,7 @@ test("a static pod starts immediately, has a mirror pod, and terminates when its
     return fresh && fresh.metadata.uid !== mirror.metadata.uid && fresh.status?.phase === "Running";
   });
   rmSync(file);
-  await eventually("the end", () => !again.pod("etcd-n9", "kube-system") && !again.runtime.byName("etcd"));
+  await eventually("the pod is gone", () => !again.pod("etcd-n9", "kube-system") && !again.runtime.byName("etcd"));
   await again.stop(true);
 });
 
@@ -271,7 +271,7 @@ test("a restarted kubelet adopts running pods, and stops those that were deleted
   const id = first.runtime.byName("app")!.id;
   await first.api.delete(Pods, "goes", { namespace: "default", gracePeriodSeconds: 0 });
   const second = await startHarness({ runtime: first.runtime, api: first.api, root: first.root });
-  await eventually("the orphan's end", () => second.runtime.byName("goer") === undefined);
+  await eventually("the orphan is removed", () => second.runtime.byName("goer") === undefined);
   assert.equal(second.runtime.byName("app")!.id, id);
   assert.deepEqual([stays().restartCount, stays().started, stays().ready], [0, true, false]);
   await second.stop();

@@ -35,7 +35,7 @@ test("preStop runs before the container is stopped, and counts towards its grace
   await start("polite", [container("polite", { lifecycle: { preStop: { exec: { command: ["drain"] } } } })]);
   await eventually("Ready", () => isReady("polite"));
   await h.api.delete(Pods, "polite", { namespace: "default", gracePeriodSeconds: 5 });
-  await eventually("the end", () => !h.pod("polite"));
+  await eventually("the pod has terminated", () => !h.pod("polite"));
   assert.deepEqual(ran, ["drain before"]);
 });
 
@@ -51,7 +51,7 @@ test("a pod that is being stopped becomes unready if its probe fails", async (t)
   ready = 1;
   await eventually("unready while it still runs", () => h.pod("leaving") && !isReady("leaving"));
   drained.resolve(0);
-  await eventually("the end", () => !h.pod("leaving"));
+  await eventually("the pod has terminated", () => !h.pod("leaving"));
 });
 
 test("a container is killed if its postStart hook fails", async () => {
@@ -95,7 +95,7 @@ test("a dead sandbox is replaced, and its containers restart in the new one", as
   await eventually("a new sandbox", () => h.runtime.byName("shaken")!.sandboxId !== first.sandboxId && isReady("shaken"));
   assert.ok(h.events("SandboxChanged").some((e) => e.involvedObject.name === "shaken"));
   assert.equal(h.pod("shaken")!.status!.containerStatuses![0]!.restartCount, 1);
-  assert.ok(h.runtime.calls.includes(`stop sandbox ${first.sandboxId}`), "the old address is given back");
+  assert.ok(h.runtime.calls.includes(`stop sandbox ${first.sandboxId}`), "the old IP is released");
 });
 
 test("the status contains the container's termination message", async () => {
@@ -142,7 +142,7 @@ test("a pod that is deleted without a grace period is stopped too", async () => 
   await start("forced", [container("forced")]);
   await eventually("Ready", () => isReady("forced"));
   await h.api.delete(Pods, "forced", { namespace: "default", gracePeriodSeconds: 0 });
-  await eventually("the end", () => !h.runtime.byName("forced"));
+  await eventually("the pod has terminated", () => !h.runtime.byName("forced"));
 });
 
 test("a sidecar starts before the main container and terminates after it, and the pod succeeds only then", async () => {
@@ -176,7 +176,7 @@ test("on pod deletion, sidecars' preStop hooks run immediately, and the sidecars
   const begin = calls.length;
   h.runtime.execCode = () => calls.push("hook") && 0;
   await h.api.delete(Pods, "ordered", { namespace: "default" });
-  await eventually("the end", () => calls.slice(begin).some((call) => call.startsWith("stop first")));
+  await eventually("the pod has terminated", () => calls.slice(begin).some((call) => call.startsWith("stop first")));
   h.runtime.execCode = () => 0;
   const order = calls.slice(begin).filter((call) => /^(hook|stop (ordered|first|second))/.test(call));
   assert.deepEqual(
@@ -209,7 +209,7 @@ test("a pod can be deleted while its image is being pulled, or while its postSta
   await eventually("the hook", () => h.events("Started").some((e) => e.involvedObject.name === "warming"));
   for (const name of ["pulling", "warming"]) {
     await h.api.delete(Pods, name, { namespace: "default", gracePeriodSeconds: 5 });
-    await eventually(`the end of ${name}`, () => !h.pod(name));
+    await eventually(`${name} is gone`, () => !h.pod(name));
   }
   h.runtime.execCode = () => 0;
   assert.ok(h.runtime.calls.includes("stop warming 5"));
@@ -222,7 +222,7 @@ test("a pod can be deleted while its image is being pulled, or while its postSta
 
 test("if a container can't be started, the status contains the runtime's error message", async () => {
   await start("typo", [container("typo", { command: ["/missing"] })]);
-  const words = 'exec: "/missing": no such file or directory';
-  assert.equal((await eventually("the reason", () => waiting("typo", "RunContainerError")))!.message, words);
-  await eventually("the event", () => h.events("Failed").some(({ message }) => message === `Error: ${words}`));
+  const expected = 'exec: "/missing": no such file or directory';
+  assert.equal((await eventually("the reason", () => waiting("typo", "RunContainerError")))!.message, expected);
+  await eventually("the event", () => h.events("Failed").some(({ message }) => message === `Error: ${expected}`));
 });

@@ -56,7 +56,7 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
   );
   const components = { queue, cache, nominations, profiles: running, extenders, listers: sources.listers, metrics };
   const scheduler = new Scheduler(components, deps);
-  const lists = new CacheSyncWaiter(deps, sources.required);
+  const cacheSync = new CacheSyncWaiter(deps, sources.required);
   watchCluster(sources, {
     cache,
     nominations,
@@ -70,10 +70,10 @@ export function createScheduler(deps: SchedulerDeps, config: SchedulerConfig): R
   });
   return {
     registry: metrics.registry,
-    fault: () => lists.fault() ?? scheduler.fault(),
+    fault: () => cacheSync.fault() ?? scheduler.fault(),
     lead(signal) {
       // All caches must sync first. Otherwise pods would be bound to nodes that only seem to have free capacity.
-      void lists.wait(signal).then(() => {
+      void cacheSync.wait(signal).then(() => {
         if (signal.aborted) return;
         scheduler.start();
         signal.addEventListener("abort", () => scheduler.stop(), { once: true });

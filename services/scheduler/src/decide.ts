@@ -104,8 +104,8 @@ function preFilterResult(running: Running[], { nodes }: Cycle): Decision | undef
 type Verdict = { rejection: Rejection; plugin: string } | { why: string } | undefined;
 
 function filterOne(running: Running[], node: NodeInfo): Verdict {
-  const narrow = running.find(({ instance }) => instance.nodeNames?.has(node.name) === false)?.plugin.name;
-  if (narrow) return { rejection: reject(`node(s) didn't satisfy plugin(s) [${narrow}]`, true), plugin: narrow };
+  const excludedBy = running.find(({ instance }) => instance.nodeNames?.has(node.name) === false)?.plugin.name;
+  if (excludedBy) return { rejection: reject(`node(s) didn't satisfy plugin(s) [${excludedBy}]`, true), plugin: excludedBy };
   for (const { plugin, instance } of running) {
     try {
       const rejection = instance.filter?.(node);

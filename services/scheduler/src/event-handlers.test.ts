@@ -6,16 +6,16 @@ import { requesting, setUp } from "./testing/harness.ts";
 test("a pod is retried when the kubelet has shrunk another one", async (t) => {
   const s = setUp(t);
   s.node("w1", { cpu: "2" });
-  const holds = (cpu: string) => {
+  const setAllocated = (cpu: string) => {
     const body = { status: { containerStatuses: [{ name: "c", allocatedResources: { cpu }, resources: { requests: { cpu } } }] } };
     return s.api.patch(Pods, "shrinks", { type: "merge", body }, { namespace: "default", subresource: "status" });
   };
   await s.pod("shrinks", { ...requesting("1"), nodeName: "w1" });
-  await holds("2");
+  await setAllocated("2");
   await s.pod("next", requesting("1"));
   await s.start();
   assert.equal(s.where()["next"], "");
-  await holds("1");
+  await setAllocated("1");
   await s.pass(2_000);
   assert.equal(s.where()["next"], "w1");
 });

@@ -11,14 +11,14 @@ export class PreBinds {
 
   /**
    * Completes the reservations. Rejects if the pod must not be bound, because one of them has failed or the pod was preempted.
-   * @param announced is waited for first. The pod can be preempted during this time, too.
+   * @param nominationWrite is waited for first. The pod can be preempted during this time, too.
    */
-  async run(pod: Pod, reservations: readonly ReservedBy[], announced: Promise<void> | undefined): Promise<void> {
+  async run(pod: Pod, reservations: readonly ReservedBy[], nominationWrite: Promise<void> | undefined): Promise<void> {
     const preemption = new AbortController();
     this.running.set(podKey(pod), preemption);
     try {
-      await announced;
-      await allOf(reservations.map(namingPlugin)).commit(preemption.signal);
+      await nominationWrite;
+      await allOf(reservations.map(withPluginName)).commit(preemption.signal);
       preemption.signal.throwIfAborted();
     } finally {
       this.running.delete(podKey(pod));
@@ -34,7 +34,7 @@ export class PreBinds {
 }
 
 /** Wraps a reservation so that its errors name the plugin that failed. */
-function namingPlugin(reservation: ReservedBy): Reservation {
+function withPluginName(reservation: ReservedBy): Reservation {
   return {
     release: () => reservation.release(),
     async commit(signal) {

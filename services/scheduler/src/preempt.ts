@@ -78,13 +78,13 @@ function selectVictimsOnNode(cycle: Cycle, framework: Framework, node: NodeInfo)
   if (rejection) return rejection;
   // Reprieve as many pods as possible. Those that a PodDisruptionBudget protects come first, then the most important ones.
   const ranked = lower.toSorted(byImportance);
-  const guarded = podsViolatingBudgets(ranked, cycle.listers);
-  for (const pod of [...ranked.filter((p) => guarded.has(p)), ...ranked.filter((p) => !guarded.has(p))]) {
+  const violating = podsViolatingBudgets(ranked, cycle.listers);
+  for (const pod of [...ranked.filter((p) => violating.has(p)), ...ranked.filter((p) => !violating.has(p))]) {
     removed.delete(podKey(pod));
     if (rejected()) removed.add(podKey(pod));
   }
   const victims = ranked.filter((pod) => removed.has(podKey(pod)));
-  return { node, victims, violations: victims.filter((pod) => guarded.has(pod)).length };
+  return { node, victims, violations: victims.filter((pod) => violating.has(pod)).length };
 }
 
 const startedAt_ms = ({ status }: Pod) => (status?.startTime ? Date.parse(status.startTime) : Number.POSITIVE_INFINITY);
@@ -98,7 +98,7 @@ const byImportance = (a: Pod, b: Pod) => priority(b) - priority(a) || startedAt_
  */
 function podsViolatingBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> {
   const allowed = new Map<PodDisruptionBudget, number>();
-  const beyond = new Set<Pod>();
+  const violators = new Set<Pod>();
   for (const pod of pods) {
     for (const budget of listers.budgets(pod.metadata.namespace!)) {
       // A pod that is already being evicted has been subtracted from the allowed disruptions before.
@@ -106,10 +106,10 @@ function podsViolatingBudgets(pods: readonly Pod[], listers: Listers): Set<Pod> 
         continue;
       const left = (allowed.get(budget) ?? budget.status?.disruptionsAllowed ?? 0) - 1;
       allowed.set(budget, left);
-      if (left < 0) beyond.add(pod);
+      if (left < 0) violators.add(pod);
     }
   }
-  return beyond;
+  return violators;
 }
 
 /** Returns the cost of a preemption as a list of numbers, most important first. Lists are compared lexicographically. */

@@ -177,7 +177,7 @@ test("a pod with higher priority evicts as few others as possible", async (t) =>
   await s.api.delete(Pods, "b", { namespace: "default", gracePeriodSeconds: 0 });
   await s.pass(3_000);
   assert.deepEqual([s.where()["boss"], s.where()["a"]], ["w1", "w1"]);
-  assert.equal(s.where()["thief"], "", "the room was kept");
+  assert.equal(s.where()["thief"], "", "the capacity stayed reserved");
 });
 
 test("a pod that gets a node cancels the nominations of pods with lower priority there", async (t) => {
@@ -214,7 +214,7 @@ test("preemption avoids pods whose disruption budget is used up, if it can", asy
   assert.deepEqual(terminating(), ["free"], "although its priority is higher");
   await s.pod("second", { priority: 100, ...requesting("1") });
   await s.pass();
-  assert.deepEqual(terminating(), ["guarded", "free"], "a budget cannot hold off a pod that has no other place");
+  assert.deepEqual(terminating(), ["guarded", "free"], "a PDB is violated if no other node fits");
 });
 
 test("no pods are placed between two terms of leadership", async (t) => {

@@ -51,7 +51,7 @@ export class Scheduler {
   private running = false;
   private wake: Timer | undefined;
   /** True if `wake` will fire in this turn of the event loop or in the next one. */
-  private soon = false;
+  private runScheduled = false;
   /** In-flight binds, with their start time. */
   private readonly binds = new Map<string, number>();
   private readonly preBinds = new PreBinds();
@@ -75,7 +75,7 @@ export class Scheduler {
     this.running = false;
     this.wake?.cancel();
     this.wake = undefined;
-    this.soon = false;
+    this.runScheduled = false;
   }
 
   isRunning(): boolean {
@@ -95,22 +95,22 @@ export class Scheduler {
 
   /** Must be called whenever a pod may have become schedulable. Frequent calls are cheap. */
   notify(): void {
-    if (!this.running || this.soon) return;
+    if (!this.running || this.runScheduled) return;
     this.wake?.cancel();
-    this.soon = true;
+    this.runScheduled = true;
     this.wake = this.deps.clock.setTimeout(() => this.run(), 0);
   }
 
   private run(): void {
     this.wake = undefined;
-    this.soon = false;
+    this.runScheduled = false;
     for (let i = 0; i < BURST && this.running && this.extenderCallSince_ms === undefined && this.binds.size < BINDS_LIMIT; i++) {
       const pod = this.components.queue.pop();
       if (!pod) break;
       if (isPodTerminating(pod)) this.skip(pod);
       else this.scheduleOne(pod);
     }
-    // poke() is called when a bind or an extender call completes
+    // notify() is called when a bind or an extender call completes
     if (!this.running || this.extenderCallSince_ms !== undefined || this.binds.size >= BINDS_LIMIT) return;
     const next_ms = this.components.queue.nextWake_ms();
     if (next_ms === 0) this.notify();
@@ -202,7 +202,7 @@ export class Scheduler {
     const attempts = (postFilter?.() ?? []).map((attempt) => attempt.catch((error: Error) => error.message));
     const result = preempts ? preempt(cycle, framework, rejections) : undefined;
     if (result?.kind === "found") this.startPreemption(cycle, deps, result.candidates);
-    const withdrawn = !result || result.kind === "none" ? this.clearNomination(pod) : undefined;
+    const cleared = !result || result.kind === "none" ? this.clearNomination(pod) : undefined;
     const report = async (done: string[]) => {
       const message = fitError(
         count,
@@ -216,7 +216,7 @@ export class Scheduler {
     };
     const reported = attempts.length === 0 ? report([]) : Promise.all(attempts).then(report);
     // A preempting pod waits out its backoff. Until the cache shows its writes, it would preempt again.
-    if (result?.kind !== "found" && attempts.length === 0) void this.allowEarlyAfter(pod, [withdrawn, reported]);
+    if (result?.kind !== "found" && attempts.length === 0) void this.allowEarlyAfter(pod, [cleared, reported]);
   }
 
   /** The writes of the failed attempt must complete first, or they could overwrite what the next attempt writes. */
@@ -274,9 +274,9 @@ export class Scheduler {
    */
   private async commit(decided: Pod, nodeName: string, reservations: readonly ReservedBy[], started_ms: number): Promise<void> {
     const pod = { ...decided, status: { ...decided.status, nominatedNodeName: nodeName } };
-    const announced = decided.status?.nominatedNodeName === nodeName ? undefined : nominate(this.profileOf(pod).deps, pod, nodeName);
+    const nominationWrite = decided.status?.nominatedNodeName === nodeName ? undefined : nominate(this.profileOf(pod).deps, pod, nodeName);
     try {
-      await this.preBinds.run(pod, reservations, announced);
+      await this.preBinds.run(pod, reservations, nominationWrite);
     } catch (error) {
       this.forget(pod);
       await this.failed(pod, (error as Error).message);

@@ -47,14 +47,14 @@ test("an unschedulable pod waits for an event that its plugins are registered fo
 test("the backoff doubles up to ten seconds", () => {
   const { clock, queue, pop } = setUp();
   queue.set(pod("a"), false);
-  const pauses = [];
+  const backoffs = [];
   for (let i = 0; i < 6; i++) {
     pop();
     queue.retry(pod("a"));
-    pauses.push(queue.nextWake_ms());
+    backoffs.push(queue.nextWake_ms());
     clock.advance(10_000);
   }
-  assert.deepEqual(pauses, [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
+  assert.deepEqual(backoffs, [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
 });
 
 test("an unschedulable pod without relevant events is retried after five minutes", () => {
@@ -84,7 +84,7 @@ test("an updated pod is retried, and a removed pod never returns", () => {
 });
 
 /** Returns a queue in which these pods are unschedulable, and may skip their backoff. */
-function withRefused(...pods: Pod[]) {
+function withUnschedulable(...pods: Pod[]) {
   const s = setUp();
   for (const p of pods) {
     s.queue.set(p, false);
@@ -96,7 +96,7 @@ function withRefused(...pods: Pod[]) {
 }
 
 test("requeued pods skip their backoff when no other pod is ready", () => {
-  const { queue, pop } = withRefused(pod("a", 1), pod("b", 5));
+  const { queue, pop } = withUnschedulable(pod("a", 1), pod("b", 5));
   assert.equal(pop(), undefined, "nothing has changed yet");
   queue.onClusterEvent("pod-removed");
   assert.equal(queue.nextWake_ms(), 0);
@@ -105,7 +105,7 @@ test("requeued pods skip their backoff when no other pod is ready", () => {
 });
 
 test("after a pod has skipped its backoff and failed again, the next one waits briefly", () => {
-  const { clock, queue, fit, pop } = withRefused(pod("a"), pod("b"));
+  const { clock, queue, fit, pop } = withUnschedulable(pod("a"), pod("b"));
   queue.onClusterEvent("pod-removed");
   assert.equal(pop(), "a");
   queue.failed(pod("a"), fit);
@@ -115,7 +115,7 @@ test("after a pod has skipped its backoff and failed again, the next one waits b
 });
 
 test("a pod never skips the backoff after an error", () => {
-  const { clock, queue, pop } = withRefused(pod("a"));
+  const { clock, queue, pop } = withUnschedulable(pod("a"));
   queue.onClusterEvent("pod-removed");
   assert.equal(pop(), "a");
   queue.retry(pod("a"));

@@ -11,8 +11,8 @@ import { labFiles } from "../../../learn/playground/src/testing/lab-files.ts";
 import { openWorkerTab, type WorkerTab } from "../../../learn/playground/src/testing/worker-tab.ts";
 import { playSession, SESSIONS } from "./sessions.ts";
 
-const PLAYS_LABS = join(import.meta.dirname, "../../../learn/playground/src/testing/lab-worker.ts");
-const RUNS_COMMANDS = join(import.meta.dirname, "../../../learn/playground/src/testing/command-worker.ts");
+const LAB_WORKER = join(import.meta.dirname, "../../../learn/playground/src/testing/lab-worker.ts");
+const COMMAND_WORKER = join(import.meta.dirname, "../../../learn/playground/src/testing/command-worker.ts");
 const files = labFiles();
 const sessions = readdirSync(SESSIONS).sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
 let labs: string[];
@@ -25,7 +25,7 @@ for (const browser of ["chromium", "firefox"] as const)
     describe("labs", () => {
       let tab: WorkerTab;
       before(async () => {
-        tab = await openWorkerTab(browser, PLAYS_LABS, { "labs.json": JSON.stringify(files) });
+        tab = await openWorkerTab(browser, LAB_WORKER, { "labs.json": JSON.stringify(files) });
       });
       after(() => tab?.close());
       test("each solution completes its lab", async (t) => {
@@ -37,10 +37,10 @@ for (const browser of ["chromium", "firefox"] as const)
     describe("recorded sessions", () => {
       let tab: WorkerTab;
       before(async () => {
-        tab = await openWorkerTab(browser, RUNS_COMMANDS);
+        tab = await openWorkerTab(browser, COMMAND_WORKER);
       });
       after(() => tab?.close());
-      const run = async (given: CommandRequest) => JSON.parse(await tab.request(JSON.stringify(given))) as CommandOutput;
+      const run = async (input: CommandRequest) => JSON.parse(await tab.request(JSON.stringify(input))) as CommandOutput;
       for (const session of sessions) test(session, async (t) => t.diagnostic(`${await playSession(session, run)} steps print the same`));
     });
   });

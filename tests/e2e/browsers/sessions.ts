@@ -21,7 +21,7 @@ const DIFFERENCES: readonly (readonly [command: RegExp, reason: string])[] = [
  * Replays a session in the playground's terminal. Supported commands must print the same as the real kubectl.
  * @returns the number of steps that were run
  */
-export async function playSession(session: string, run: (given: CommandRequest) => Promise<CommandOutput>): Promise<number> {
+export async function playSession(session: string, run: (request: CommandRequest) => Promise<CommandOutput>): Promise<number> {
   const namespace = `demo-${Number.parseInt(session, 10)}`;
   await run({ namespace, command: `kubectl create namespace ${namespace}` });
   const steps = readTranscript(join(SESSIONS, session)).filter(({ command }) => !DIFFERENCES.some(([pattern]) => pattern.test(command)));

@@ -157,7 +157,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
     const pid = async () => (await cluster.status()).components.find(({ name }) => name === "kube-scheduler-cp1")?.pid ?? 0;
     const selector = { namespaces: ["kube-system"], labelSelectors: { component: "kube-scheduler" } };
     await inject("PodChaos", "scheduler", { action: "pod-failure", mode: "all", selector });
-    await eventually("the kubelet holds it back", async () => {
+    await eventually("the kubelet keeps it stopped", async () => {
       const { status } = await cluster.json("get", "pod", "-n", "kube-system", "kube-scheduler-cp1");
       return /pod-failure keeps/.test(status.containerStatuses[0].state.waiting?.message ?? "");
     });

@@ -33,9 +33,9 @@ export const needsNewNode = (name: string): object => ({
 export function upstreamSuite(cluster: TestCluster): void {
   const dir = () => join(cluster.stateDir, cluster.name);
   /** Runs a binary on the host during a test. Its output goes to the cluster's logs. */
-  const start = (program: string, args: readonly string[]) => {
-    const log = openSync(join(dir(), "logs", `upstream-${program.split("/").at(-1)}.log`), "w");
-    const child = spawn(program, [...args, `--kubeconfig=${join(dir(), "admin.conf")}`], { stdio: ["ignore", log, log] });
+  const start = (executable: string, args: readonly string[]) => {
+    const log = openSync(join(dir(), "logs", `upstream-${executable.split("/").at(-1)}.log`), "w");
+    const child = spawn(executable, [...args, `--kubeconfig=${join(dir(), "admin.conf")}`], { stdio: ["ignore", log, log] });
     return async () => {
       const exited = once(child, "exit");
       child.kill("SIGKILL");
@@ -49,7 +49,7 @@ export function upstreamSuite(cluster: TestCluster): void {
   }, async (t) => {
     const kubernetes = join(dir(), "nodes/cp1/etc/kubernetes");
     rmSync(join(kubernetes, "manifests/cloud-controller-manager.yaml"));
-    await eventually("ours has ended", async () => {
+    await eventually("our controller manager has exited", async () => {
       const { items } = await cluster.json("get", "pods", "-n", "kube-system", "-l", "component=cloud-controller-manager");
       return items.length === 0 || undefined;
     });

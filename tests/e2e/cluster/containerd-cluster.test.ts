@@ -72,7 +72,7 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
     assert.ok(pids.length > 0);
     await cluster.flotilla(["down"]);
     // flotillad exits shortly after it responds.
-    await eventually("every process has ended", () => !pids.some(isAlive));
+    await eventually("every process has exited", () => !pids.some(isAlive));
     assert.doesNotMatch(readFileSync("/proc/mounts", "utf8"), new RegExp(cluster.home));
     const groups = readdirSync(cgroups).filter((name) => name.startsWith(`flotilla-${cluster.name}-`));
     assert.deepEqual(groups, []);
@@ -83,12 +83,12 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
 });
 
 /** Returns the processes whose command line matches. containerd's shims have its socket path in theirs. */
-function pidsOf(fits: (command: string) => boolean): number[] {
+function pidsOf(predicate: (command: string) => boolean): number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
     .filter((pid) => {
       try {
-        return fits(readFileSync(`/proc/${pid}/cmdline`, "utf8"));
+        return predicate(readFileSync(`/proc/${pid}/cmdline`, "utf8"));
       } catch {
         return false; // it has exited
       }

@@ -41,7 +41,7 @@ test("members reload rotated server and peer certificates without a restart", as
     await waitForEachMember(before);
     await before[0]!.put("a", "1");
     assert.equal(await issuerOf(cluster.members[0]!.clientUrl, certificate(old)), "old-ca");
-    await assert.rejects(after[0]!.put("a", "2"), "the new authority is not known yet");
+    await assert.rejects(after[0]!.put("a", "2"), "the new CA is not trusted yet");
 
     // Rotate like an operator: first trust both CAs, then replace the certificates.
     writeFileSync(at("ca.crt"), old.cert + next.cert);

@@ -58,14 +58,14 @@ function suite(uid: number | undefined): void {
     for (const row of rows) assert.match(row, /\sReady\s.*process:\/\//);
   });
 
-  let traces: () => Promise<string[]>;
+  let networkLeftovers: () => Promise<string[]>;
   // These tests mostly wait, so they run concurrently.
   describe("pods, their network and their faults", { concurrency: GROUP_CONCURRENCY }, () => {
     const group = (namespace: string, ...suites: Suite[]) => inNamespace(cluster, namespace, IMAGE, ...suites);
     // This one leaves a pod in the namespace "default" until the end.
     describe("processes", { concurrency: 1 }, () => processesSuite(cluster, IMAGE));
     group("reach", (scoped, image) => {
-      traces = connectivitySuite(scoped, image);
+      networkLeftovers = connectivitySuite(scoped, image);
     });
     group("source-address", sourceAddressSuite);
     group("network", networkSuite);
@@ -88,6 +88,6 @@ function suite(uid: number | undefined): void {
     await cluster.flotilla(["down"]);
     assert.deepEqual(pids.filter(isAlive), [], "processes are still there");
     assert.equal(existsSync(join(cluster.home, "state", cluster.name)), false, "the state directory is still there");
-    assert.deepEqual(await traces(), [], "the host's network still knows the cluster");
+    assert.deepEqual(await networkLeftovers(), [], "network state is left on the host");
   });
 }

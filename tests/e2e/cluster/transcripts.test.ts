@@ -63,7 +63,7 @@ function rewrite(file: string): void {
 /** Replays a session with one kubectl version, and compares the output with the recording. */
 async function check(cluster: TestCluster, name: string, version: string): Promise<void> {
   const steps = readTranscript(join(SESSIONS, `${name}.txt`));
-  const outputs = await playSession(cluster.within(`demo-${name.split("-")[0]}`), version, steps);
+  const outputs = await replaySession(cluster.within(`demo-${name.split("-")[0]}`), version, steps);
   printed.set(name, (printed.get(name) ?? new Map()).set(version, outputs));
   if (UPDATE) return;
   for (const [index, step] of steps.entries()) {
@@ -73,7 +73,7 @@ async function check(cluster: TestCluster, name: string, version: string): Promi
 }
 
 /** Replays a session in its own namespace and directory. Returns the output of each step, with the namespace renamed to "demo". */
-async function playSession(cluster: TestCluster, version: string, steps: readonly Step[]): Promise<string[]> {
+async function replaySession(cluster: TestCluster, version: string, steps: readonly Step[]): Promise<string[]> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-kubectl-"));
   // kubectl edit writes changes that could not be saved to a temporary file.
   const binDir = version === "builtin" ? builtinKubectl(dir) : dirname(kubectl(version));

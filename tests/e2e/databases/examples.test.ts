@@ -1,4 +1,4 @@
-// Runs the experiments of examples/databases against the real programs, and checks the verdicts that their README promises.
+// Runs the experiments of examples/databases against the real databases, and checks the verdicts that their README promises.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { eventually } from "@flotilla/testing";
 import { ok, ROOT, type RunOptions, run } from "../../support/run.ts";
 
-const PROGRAMS = ["dockerd", "docker", "docker-compose", "unshare", "nsenter", "ip", "chromium", "busybox"];
+const BINARIES = ["dockerd", "docker", "docker-compose", "unshare", "nsenter", "ip", "chromium", "busybox"];
 const FORWARD = join(ROOT, "tests/e2e/engine/forward.ts");
 const CGROUPS = "/sys/fs/cgroup";
 
@@ -13,7 +13,7 @@ const CGROUPS = "/sys/fs/cgroup";
 export function skipReason(): string | undefined {
   if (process.getuid?.() !== 0) return "a Docker engine of its own needs root";
   const dirs = (process.env["PATH"] ?? "").split(":");
-  const missing = PROGRAMS.filter((name) => !dirs.some((dir) => existsSync(join(dir, name))));
+  const missing = BINARIES.filter((name) => !dirs.some((dir) => existsSync(join(dir, name))));
   return missing.length > 0 ? `${missing.join(", ")} can't be found` : undefined;
 }
 
@@ -55,8 +55,8 @@ export class Engine {
   /** Runs a command in the client's network namespace. @throws Error if it fails */
   run(command: string, args: string[], options: RunOptions = {}): Promise<string> {
     const env = { DOCKER_HOST: this.host, HOME: this.dir, ...options.env };
-    const [program, ...words] = inNetworkOf(this.client!);
-    return ok(program!, [...words, command, ...args], { ...options, env });
+    const [program, ...nsenterArgs] = inNetworkOf(this.client!);
+    return ok(program!, [...nsenterArgs, command, ...args], { ...options, env });
   }
 
   /** Writes a wrapper script that runs a binary in the client's network namespace. */

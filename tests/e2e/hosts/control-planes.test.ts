@@ -76,6 +76,6 @@ describe("multiple control plane hosts", { concurrency: 1, skip: process.getuid?
     hosts = hosts.slice(1);
     await point(hosts[0]!);
     await eventually("the others respond", () => kube(hosts[0]!, "get", "configmap", "before"));
-    await eventually("and take changes", () => kube(hosts[1]!, "create", "configmap", "after"));
+    await eventually("they accept writes", () => kube(hosts[1]!, "create", "configmap", "after"));
   });
 });

@@ -74,7 +74,7 @@ describe("the dashboard of a multi-host cluster", { concurrency: 1, skip: proces
     const { command } = await sendRequest<ActionReply>("POST", "faults", request);
     assert.equal(command, "flotilla chaos inject cut berlin madrid --for 60s");
     await assert.rejects(ping());
-    await eventually("the page shows the cut", async () =>
+    await eventually("the page shows the partition", async () =>
       Object.values((await sendRequest<Frame>("GET", "table")).entries).some(
         (entry) => entry && "action" in entry && entry.action === "cut",
       ),

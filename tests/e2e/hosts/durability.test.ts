@@ -10,13 +10,13 @@ import { type Host, Lan } from "./lan.ts";
 
 const ENDPOINT = "cluster.test";
 /** How long two hosts are partitioned. */
-const CUT_S = Number(process.env["CUT_SECONDS"] ?? 300);
+const PARTITION_S = Number(process.env["CUT_SECONDS"] ?? 300);
 const RECOVERY_MS = 300_000;
 
 describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: process.getuid?.() !== 0 && "not root" }, () => {
   const lan = new Lan();
   const hosts = new Map<string, Host>();
-  const confirmed = new Set<string>();
+  const acknowledged = new Set<string>();
   let writing = true;
   let writers: Promise<void>[] = [];
   const at = (name: string) => hosts.get(name)!;
@@ -25,7 +25,7 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
     if (result.code !== 0) throw failure("command", [], result);
     return result.stdout;
   };
-  const switchOn = async (name: string) => {
+  const powerOn = async (name: string) => {
     hosts.set(name, await lan.addHost(name));
     await at(name).sh(`echo ${at("berlin").address} ${ENDPOINT} >>/etc/hosts`);
   };
@@ -39,12 +39,12 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
     for (let n = 0; writing; n++) {
       const object = `${name}-${n}`;
       const { code } = await kube(name, "create", "configmap", object, "--namespace=written").catch(() => ({ code: 1 }));
-      if (code === 0) confirmed.add(object);
+      if (code === 0) acknowledged.add(object);
       else await new Promise((resolve) => setTimeout(resolve, 500));
     }
   };
   const missingOn = async (name: string): Promise<string[]> => {
-    const before = [...confirmed];
+    const before = [...acknowledged];
     const found = new Set(
       success(await kube(name, "get", "configmaps", "--namespace=written", "-o", "name"))
         .trim()
@@ -52,17 +52,17 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
     );
     return before.filter((object) => !found.has(`configmap/${object}`));
   };
-  const allThere = async () => {
-    const before = confirmed.size;
-    await eventually("further writes are confirmed", () => confirmed.size > before + 5, RECOVERY_MS);
+  const assertNoLostWrites = async () => {
+    const before = acknowledged.size;
+    await eventually("further writes are acknowledged", () => acknowledged.size > before + 5, RECOVERY_MS);
     for (const name of hosts.keys()) {
       const missing = await eventually(`the API server of ${name} responds`, () => missingOn(name), RECOVERY_MS);
-      assert.deepEqual(missing, [], `${name} lacks confirmed objects`);
+      assert.deepEqual(missing, [], `${name} lacks acknowledged objects`);
     }
   };
 
   before(async () => {
-    for (const name of ["berlin", "madrid", "paris"]) await switchOn(name);
+    for (const name of ["berlin", "madrid", "paris"]) await powerOn(name);
     const printed = success(await at("berlin").flotilla("init", "--control-plane-endpoint", ENDPOINT, "--upload-certs"));
     const command = /^ *flotilla (join (?:.*\\\n)*.*--certificate-key \S+)/m.exec(printed)![1]!.replaceAll("\\\n", "").split(/\s+/);
     for (const name of ["madrid", "paris"]) success(await at(name).flotilla(...command));
@@ -75,22 +75,22 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
     await Promise.all(writers);
   });
 
-  test(`survive a partition of two hosts for ${CUT_S} s`, async () => {
-    success(await at("berlin").flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", `${CUT_S}s`));
-    const before = confirmed.size;
-    await eventually("writes go on", () => confirmed.size > before + 5);
+  test(`survive a partition of two hosts for ${PARTITION_S} s`, async () => {
+    success(await at("berlin").flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", `${PARTITION_S}s`));
+    const before = acknowledged.size;
+    await eventually("writes continue", () => acknowledged.size > before + 5);
     await eventually(
       "the link works again",
       () => at("berlin").sh(`busybox ping -c 1 -W 2 ${at("madrid").address}`),
-      CUT_S * 1000 + RECOVERY_MS,
+      PARTITION_S * 1000 + RECOVERY_MS,
     );
-    await allThere();
+    await assertNoLostWrites();
   });
 
   test("survive the loss of a host", async () => {
     at("paris").powerOff();
-    const before = confirmed.size;
-    await eventually("writes go on", () => confirmed.size > before + 5, RECOVERY_MS);
+    const before = acknowledged.size;
+    await eventually("writes continue", () => acknowledged.size > before + 5, RECOVERY_MS);
     await eventually(
       "status names the host",
       async () => /^Warning: paris has stopped reporting/m.test(success(await at("berlin").flotilla("status"))),
@@ -99,7 +99,7 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
   });
 
   test("are all on a host that returns with expired certificates, once its recovery instructions are followed", async () => {
-    await switchOn("paris");
+    await powerOn("paris");
     const paris = at("paris");
     for (const name of ["apiserver", "apiserver-kubelet-client", "apiserver-etcd-client", "etcd/server", "etcd/peer"])
       await expire(paris, name);
@@ -111,6 +111,6 @@ describe("acknowledged writes in a multi-host cluster", { concurrency: 1, skip: 
       return /Renew them, and restart what uses them: flotilla (.*)$/m.exec(stdout + stderr)?.[1];
     });
     success(await paris.flotilla(...advice.split(" ")));
-    await allThere();
+    await assertNoLostWrites();
   });
 });

@@ -67,7 +67,7 @@ describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getui
     await eventually("the pod on the other host responds", fetch);
     assert.match(await flotilla("chaos", "inject", "cut", "berlin", "madrid", "--for", "20s"), /stop it early with: flotilla chaos stop/);
     await assert.rejects(fetch(), "nothing gets there");
-    await eventually("the fault has lost packets", async () => /packets lost/.test(await flotilla("chaos", "ls")));
+    await eventually("the fault has dropped packets", async () => /packets lost/.test(await flotilla("chaos", "ls")));
     await eventually("the pod responds again", fetch);
     assert.equal(await berlin.sh("nft list tables | grep fault || true"), "");
   });
@@ -101,7 +101,7 @@ describe("faults in a multi-host cluster", { concurrency: 1, skip: process.getui
     const states = () => madrid.sh("ps -o state= -p $(pgrep -d, -f '/dist/kube-proxy.mjs')");
     await flotilla("chaos", "inject", "pause", "kube-proxy@madrid", "--for", "5s");
     await eventually("it is paused", async () => /T/.test(await states()));
-    await eventually("it goes on", async () => !/T/.test(await states()));
+    await eventually("it has resumed", async () => !/T/.test(await states()));
   });
 
   test("an experiment runs, and finds that the cluster recovers", async () => {

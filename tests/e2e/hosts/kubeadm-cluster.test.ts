@@ -85,8 +85,8 @@ describe("flotilla join adds a host to a kubeadm cluster", { concurrency: 1, ski
     const ip = async (pod: string) => JSON.parse(await kube(["get", "pod", pod, "-o", "json"])).status.podIP;
     const here = await ip("here");
     const there = await ip("there");
-    await eventually("a way there", async () => (await fetchFrom("here", `http://${there}:8080/`)) === "there\n");
-    await eventually("a way back", async () => (await fetchFrom("there", `http://${here}:8080/`)) === "here\n");
+    await eventually("pod here reaches pod there", async () => (await fetchFrom("here", `http://${there}:8080/`)) === "there\n");
+    await eventually("pod there reaches pod here", async () => (await fetchFrom("there", `http://${here}:8080/`)) === "here\n");
     assert.match(await kube(["logs", "there", "--tail=1"]), /records out|copied/);
   });
 });

@@ -13,7 +13,7 @@ import { failure, type Result } from "../../support/run.ts";
 import { type Host, Lan } from "./lan.ts";
 import { webPod } from "./web-pod.ts";
 
-const HOMES = ["ana", "ben"];
+const NAT_HOSTS = ["ana", "ben"];
 /** Denies every request, with the name of the pod's node. */
 const WEBHOOK = `
 const { request: ask } = require("node:http");
@@ -30,7 +30,7 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
   const rootfs = busyboxRootfs();
   chmodSync(rootfs, 0o755);
   let berlin: Host;
-  let homes: Host[];
+  let natHosts: Host[];
 
   const success = (result: Result): string => {
     if (result.code !== 0) throw failure("command", [], result);
@@ -38,14 +38,14 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
   };
   /** @param command a space-separated string, or a list of arguments */
   const kube = async (command: string | string[], stdin = ""): Promise<string> => {
-    const words = typeof command === "string" ? command.split(" ") : command;
-    return success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...words], { stdin }));
+    const args = typeof command === "string" ? command.split(" ") : command;
+    return success(await berlin.try(kubectl(), ["--kubeconfig=/etc/kubernetes/admin.conf", ...args], { stdin }));
   };
 
   before(async () => {
     berlin = await lan.addHost("berlin");
-    homes = [];
-    for (const name of HOMES) homes.push(await lan.addHost(name, true));
+    natHosts = [];
+    for (const name of NAT_HOSTS) natHosts.push(await lan.addHost(name, true));
     success(await berlin.flotilla("init", "--encrypt-pod-network"));
   });
   after(async () => {
@@ -55,28 +55,28 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
 
   test("they join, and get addresses that the whole cluster reaches", async () => {
     assert.deepEqual(
-      homes.map(({ address }) => address),
+      natHosts.map(({ address }) => address),
       ["192.168.1.2", "192.168.1.2"],
     );
     const command = success(await berlin.flotilla("token", "create", "--print-join-command"))
       .trim()
       .split(" ")
       .slice(1);
-    for (const home of homes) success(await home.flotilla(...command, "--behind-nat"));
+    for (const host of natHosts) success(await host.flotilla(...command, "--behind-nat"));
     await kube("wait --for=condition=Ready node --all --timeout=5m");
     await kube("rollout status --namespace=kube-system daemonset/pod-network --timeout=5m");
-    for (const { name } of homes) {
+    for (const { name } of natHosts) {
       const { spec, status } = JSON.parse(await kube(`get node ${name} -o json`));
       assert.equal(`${status.addresses[0].address}/24`, spec.podCIDR);
     }
   });
 
   test("their pods reach each other, and work with logs, exec, port-forward and top", async () => {
-    for (const home of homes) await addImage(home.images, { name: "busybox:1", rootfs, env: ["PATH=/bin"] });
-    await kube("apply -f -", HOMES.map((name) => webPod(`web-${name}`, name)).join("---"));
+    for (const host of natHosts) await addImage(host.images, { name: "busybox:1", rootfs, env: ["PATH=/bin"] });
+    await kube("apply -f -", NAT_HOSTS.map((name) => webPod(`web-${name}`, name)).join("---"));
     await kube("wait --for=condition=Ready pod/web-ana pod/web-ben --timeout=5m");
     const address = await kube("get pod web-ben -o jsonpath={.status.podIP}");
-    await eventually("a way", async () => (await kube(`exec web-ana -- wget -q -O - http://${address}:8080/`)) === "web-ben\n");
+    await eventually("ana reaches ben", async () => (await kube(`exec web-ana -- wget -q -O - http://${address}:8080/`)) === "web-ben\n");
     const sum = await kube(["exec", "web-ana", "--", "sh", "-c", `wget -q -O - http://${address}:8080/large | wc -c`]);
     assert.equal(Number(sum), 20 * 1024 * 1024, "large packets pass, too");
     assert.match(await kube("logs web-ben"), /20\+0 records out/);
@@ -131,7 +131,7 @@ describe("hosts behind different routers with NAT", { concurrency: 1, skip: proc
       "create -f -",
       JSON.stringify({ apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration", metadata, webhooks }),
     );
-    await eventually("the webhook refuses", async () => {
+    await eventually("the webhook denies the request", async () => {
       await assert.rejects(kube("create configmap refused"), /no, says a pod at home/);
       return true;
     });

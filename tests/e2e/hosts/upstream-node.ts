@@ -16,11 +16,11 @@ export const UPSTREAM = process.env["KUBERNETES_BIN"] ?? "";
 const CNI_BIN = process.env["CNI_BIN"] ?? "/opt/cni/bin";
 
 /** Why the tests with upstream's binaries are skipped, or false. */
-export function missingPrograms(...programs: string[]): string | false {
+export function missingPrograms(...binaries: string[]): string | false {
   if (process.getuid?.() !== 0) return "not root";
   if (!UPSTREAM) return "KUBERNETES_BIN doesn't name a directory with kubeadm and kubelet";
   const files = [
-    ...["kubeadm", "kubelet", ...programs].map((name) => join(UPSTREAM, name)),
+    ...["kubeadm", "kubelet", ...binaries].map((name) => join(UPSTREAM, name)),
     ...["bridge", "host-local", "loopback", "portmap"].map((name) => join(CNI_BIN, name)),
     ...["containerd", "containerd-shim-runc-v2", "ctr"].map((name) => `/usr/bin/${name}`),
   ];
@@ -100,10 +100,10 @@ export async function importImages(host: Host, rootfs: string, images: readonly 
 }
 
 /** Creates a root file system that contains these binaries. */
-export async function rootfsWith(programs: readonly string[]): Promise<string> {
+export async function rootfsWith(binaries: readonly string[]): Promise<string> {
   const root = mkdtempSync(join(tmpdir(), "flotilla-rootfs-"));
   for (const name of ["bin", "etc", "tmp", "run", "proc", "sys", "dev"]) mkdirSync(join(root, name));
-  for (const program of programs) await copyBinary(root, program);
+  for (const binary of binaries) await copyBinary(root, binary);
   return root;
 }
 

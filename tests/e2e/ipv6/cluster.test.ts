@@ -40,7 +40,7 @@ describe("a cluster with IPv6 only", { concurrency: 1, skip: process.getuid?.() 
     for (const address of [...nodes, ...pods, ...services, ...endpoints]) assert.ok(isIPv6(address), address);
   });
 
-  const traces = connectivitySuite(cluster, "busybox:1");
+  const leftovers = connectivitySuite(cluster, "busybox:1");
   networkSuite(cluster, "busybox:1");
   ingressSuite(cluster, "busybox:1");
 
@@ -55,6 +55,6 @@ describe("a cluster with IPv6 only", { concurrency: 1, skip: process.getuid?.() 
 
   test("down leaves nothing behind", async () => {
     await cluster.flotilla(["down"]);
-    assert.deepEqual(await traces(), [], "the host's network still knows the cluster");
+    assert.deepEqual(await leftovers(), [], "the host's network has leftovers of the cluster");
   });
 });

@@ -206,11 +206,11 @@ for (const { who, uid, skip } of USERS) {
       await shell(cluster, "db", "echo discarded >/data/marker");
       await cluster.quick("delete", "pod", "writer");
       await cluster.flotilla(["up", "--workers", "0"]);
-      const decided = () => JSON.parse(readFileSync(join(state, "cluster.json"), "utf8")).restoredRevision;
-      const earlier = decided();
+      const readRestoredRevision = () => JSON.parse(readFileSync(join(state, "cluster.json"), "utf8")).restoredRevision;
+      const earlier = readRestoredRevision();
       const daemon = flotillad();
       const exited = once(background("snapshot", "restore", "base"), "exit");
-      await until(() => decided() !== earlier, undefined, 10);
+      await until(() => readRestoredRevision() !== earlier, undefined, 10);
       process.kill(daemon, "SIGKILL");
       await exited;
       await eventually("the volume is restored", async () => (await marker()) === "saved", 600_000);

@@ -83,8 +83,8 @@ export class UpstreamHost implements HostCluster {
     this.lan = new Lan();
     this.host = await this.lan.addHost("upstream");
     await prepareUpstreamNode(this.host);
-    const program = join(UPSTREAM, "kubeadm");
-    const version = (await ok(program, ["version", "-o", "short"])).trim();
+    const binary = join(UPSTREAM, "kubeadm");
+    const version = (await ok(binary, ["version", "-o", "short"])).trim();
     await this.importControlPlane(version);
     await this.host.sh("mkdir -p /etc/cni/net.d && cat > /etc/cni/net.d/10-pods.conflist", { stdin: JSON.stringify(NETWORK) });
     const options = [`--kubernetes-version=${version}`, "--pod-network-cidr=10.244.0.0/16", "--skip-phases=addon,preflight"];
@@ -95,7 +95,7 @@ export class UpstreamHost implements HostCluster {
     await this.host.sh(`nohup ${UPSTREAM}/kube-proxy ${proxy.join(" ")} >/var/log/kube-proxy.log 2>&1 </dev/null &`);
     await this.sh("kubectl taint nodes --all node-role.kubernetes.io/control-plane-");
     await this.sh("kubectl wait --for=condition=Ready node --all --timeout=5m");
-    await this.serveNames();
+    await this.startClusterDns();
     for (const name of ["disk-1", "disk-2", "disk-3", "disk-4"]) await this.addVolume(name);
     await eventually("the default service account", () => this.sh("kubectl get serviceaccount default"));
   }
@@ -127,7 +127,7 @@ export class UpstreamHost implements HostCluster {
     const names = (await ok(join(UPSTREAM, "kubeadm"), ["config", "images", "list", `--kubernetes-version=${version}`])).trim().split("\n");
     const root = await rootfsWith(CONTROL_PLANE.map((name) => join(UPSTREAM, name)));
     try {
-      const images = names.filter((name) => CONTROL_PLANE.some((program) => name.includes(`/${program}:`)));
+      const images = names.filter((name) => CONTROL_PLANE.some((binary) => name.includes(`/${binary}:`)));
       await importImages(
         this.host,
         root,
@@ -142,7 +142,7 @@ export class UpstreamHost implements HostCluster {
    * Serves cluster DNS with our own server, since the CoreDNS image would need a registry. It binds only the Service's endpoint address,
    * because responses must come from that address.
    */
-  private async serveNames(): Promise<void> {
+  private async startClusterDns(): Promise<void> {
     await this.host.sh(
       `nohup ${process.execPath} ${ROOT}/dist/dns.mjs --kubeconfig=${ADMIN} --bind-address=${this.host.address} >/var/log/dns.log 2>&1 </dev/null &`,
     );

@@ -2,7 +2,7 @@ import { copyFileSync, cpSync, existsSync, mkdirSync, realpathSync, symlinkSync,
 import { join } from "node:path";
 import { ok, run } from "../../support/run.ts";
 
-const PROGRAMS = ["docker", "mmdebstrap"];
+const REQUIRED_BINARIES = ["docker", "mmdebstrap"];
 /** The CA bundle on Debian and most other distributions. */
 const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
 
@@ -10,12 +10,12 @@ const CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
 export function skipReason(): string | undefined {
   if (process.getuid?.() !== 0) return "making a Debian system needs root";
   const dirs = (process.env["PATH"] ?? "").split(":");
-  const missing = PROGRAMS.filter((name) => !dirs.some((dir) => existsSync(join(dir, name))));
+  const missing = REQUIRED_BINARIES.filter((name) => !dirs.some((dir) => existsSync(join(dir, name))));
   return missing.length > 0 ? `${missing.join(", ")} can't be found` : undefined;
 }
 
 /** Docker Hub's image has none of these either. */
-const LEFT_OUT = ["/usr/share/doc/*", "/usr/share/info/*", "/usr/share/locale/*", "/usr/share/man/*"];
+const EXCLUDED_PATHS = ["/usr/share/doc/*", "/usr/share/info/*", "/usr/share/locale/*", "/usr/share/man/*"];
 
 /** Builds an image with the same packages as Docker Hub's `debian:bookworm-slim`, unless it already exists. */
 export async function debianImage(name: string, dir: string): Promise<void> {
@@ -24,7 +24,7 @@ export async function debianImage(name: string, dir: string): Promise<void> {
   await ok("mmdebstrap", [
     "--quiet",
     "--variant=minbase",
-    ...LEFT_OUT.map((path) => `--dpkgopt=path-exclude=${path}`),
+    ...EXCLUDED_PATHS.map((path) => `--dpkgopt=path-exclude=${path}`),
     "bookworm",
     archive,
   ]);
@@ -35,13 +35,13 @@ export async function debianImage(name: string, dir: string): Promise<void> {
 export async function nodeImage(name: string, base: string, dir: string): Promise<void> {
   const context = join(dir, "node");
   const modules = join(context, "usr/local/lib/node_modules");
-  const programs = join(context, "usr/local/bin");
-  mkdirSync(programs, { recursive: true });
-  copyFileSync(process.execPath, join(programs, "node"));
+  const binDir = join(context, "usr/local/bin");
+  mkdirSync(binDir, { recursive: true });
+  copyFileSync(process.execPath, join(binDir, "node"));
   // The Node.js that `npm test` installs has no npm, so `npm root --global` would be wrong.
   const npmCli = realpathSync((await ok("sh", ["-c", "command -v npm"])).trim());
   cpSync(join(npmCli, "../.."), join(modules, "npm"), { recursive: true });
-  symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(programs, "npm"));
+  symlinkSync("../lib/node_modules/npm/bin/npm-cli.js", join(binDir, "npm"));
   // A corporate proxy may use a CA that only this host trusts.
   mkdirSync(join(context, "etc"));
   copyFileSync(CERTIFICATES, join(context, "etc/ca-bundle.pem"));

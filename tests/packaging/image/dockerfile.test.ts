@@ -65,8 +65,8 @@ describe("the image of deploy/Dockerfile", { concurrency: 1, skip: skipReason() 
     try {
       const { stdout } = await cluster.exec(["kubectl", "get", "nodes"]);
       assert.match(stdout, /worker1 +Ready/);
-      const played = await cluster.flotilla("lab", "test", "dockercoins", "configuration");
-      assert.match(played, /✓ dockercoins.*✓ configuration/s);
+      const output = await cluster.flotilla("lab", "test", "dockercoins", "configuration");
+      assert.match(output, /✓ dockercoins.*✓ configuration/s);
     } finally {
       await cluster.stop();
     }

@@ -50,12 +50,12 @@ test("the job for GitLab CI has a cluster, and removes it", { skip: skipReason()
   await ok("docker", ["exec", container, "sh", "-ec", WRITABLE_KERNEL_FILES]);
   for (const name of ["package.json", file]) await ok("docker", ["cp", join(dir, name), `${container}:${PROJECT}/${name}`]);
   /** The lines of a script share a shell, which exits at the first failure. */
-  const play = (lines: string[]) => {
+  const runScript = (lines: string[]) => {
     const text = lines.join("\n").replace("--global flotilla", `--global ./${file}`); // the package isn't published yet
     return ok("docker", ["exec", container, "bash", "-eo", "pipefail", "-c", `exec 2>&1\n${text}`]);
   };
-  const printed = await play([...job.before_script, ...job.script]);
+  const printed = await runScript([...job.before_script, ...job.script]);
   assert.match(printed, /worker2 +Ready/);
   assert.match(printed, /configmap\/colors created/);
-  assert.match(await play(job.after_script), /Cluster "flotilla" deleted/);
+  assert.match(await runScript(job.after_script), /Cluster "flotilla" deleted/);
 });

@@ -27,8 +27,8 @@ class Memory {
     this.samples_mb.push(memory_mb(this.pid));
   }
 
-  /** Returns the figures without the first quarter, in which caches and the heap grow to their normal size. */
-  figures(): Record<string, number> {
+  /** Returns the statistics without the first quarter, in which caches and the heap grow to their normal size. */
+  stats(): Record<string, number> {
     const { samples_mb } = this;
     const quarter = Math.ceil(samples_mb.length / 4);
     const second = samples_mb.slice(quarter, 2 * quarter);
@@ -68,8 +68,8 @@ export default async function churn(args: string[]): Promise<Record<string, unkn
       minutes,
       calls,
       per_s: round(calls / (minutes * 60), 0),
-      apiServer: memories.apiServer.figures(),
-      store: memories.store.figures(),
+      apiServer: memories.apiServer.stats(),
+      store: memories.store.stats(),
     };
   } finally {
     clearInterval(sampler);

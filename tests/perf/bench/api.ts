@@ -33,33 +33,33 @@ const GOALS = { ratioOfEachRate: ">= 3", idleWatchesOnHttp2_mb: "<= 200" };
 export default async function api(args: string[] = []): Promise<Record<string, unknown>> {
   const store = args[0] === "etcd" ? "etcd" : "bundle";
   const phases = args.filter((arg) => arg !== "etcd");
-  const expected = (phase: string) => phases.length === 0 || phases.includes(phase);
-  const single = ["create", "get", "patch", "list", "labels", "delete", "alone"].some(expected);
+  const isSelected = (phase: string) => phases.length === 0 || phases.includes(phase);
+  const single = ["create", "get", "patch", "list", "labels", "delete", "alone"].some(isSelected);
   const version = upstreamVersion();
-  const runs: Record<Program, Figures[]> = { ours: [], upstream: [] };
+  const runs: Record<Program, Metrics[]> = { ours: [], upstream: [] };
   for (let run = 0; single && run < RUNS; run++) {
-    runs.ours.push(await oneServer({ store }, expected));
-    if (version) runs.upstream.push(await oneServer({ program: "upstream", store: "etcd" }, expected));
+    runs.ours.push(await oneServer({ store }, isSelected));
+    if (version) runs.upstream.push(await oneServer({ program: "upstream", store: "etcd" }, isSelected));
   }
   const ours = single ? medians(runs.ours) : {};
   const upstream = runs.upstream.length > 0 ? medians(runs.upstream) : undefined;
   return {
     ...ours,
     ...(upstream ? { reference: { version, etcd: realEtcdVersion(), ...upstream }, ratios: ratios(ours, upstream) } : {}),
-    ...(expected("scale") ? { scale: await scale(store) } : {}),
-    ...(expected("idle") ? { idleWatches: await idle(store) } : {}),
+    ...(isSelected("scale") ? { scale: await scale(store) } : {}),
+    ...(isSelected("idle") ? { idleWatches: await idle(store) } : {}),
     goals: GOALS,
   };
 }
 
-type Figures = { [name: string]: unknown };
+type Metrics = { [name: string]: unknown };
 
-/** Returns how much better our figures are than upstream's. Above 1, we do more per second or need less time or memory. */
-function ratios(ours: Figures, upstream: Figures): Figures {
-  const out: Figures = {};
+/** Returns how much better our metrics are than upstream's. Above 1, we do more per second or need less time or memory. */
+function ratios(ours: Metrics, upstream: Metrics): Metrics {
+  const out: Metrics = {};
   for (const [name, flotillaValue] of Object.entries(ours)) {
     const other = upstream[name];
-    if (typeof flotillaValue === "object") out[name] = ratios(flotillaValue as Figures, other as Figures);
+    if (typeof flotillaValue === "object") out[name] = ratios(flotillaValue as Metrics, other as Metrics);
     else if (name.endsWith("_per_s") || name === "per_s") out[name] = round(Number(flotillaValue) / Number(other));
     else if (name.endsWith("_ms") || name.endsWith("_mb")) out[name] = round(Number(other) / Number(flotillaValue));
   }
@@ -71,37 +71,37 @@ const object = (name: string, labels?: Record<string, string>) => ({
   data: DATA,
 });
 
-async function oneServer(which: BenchOptions, expected: (phase: string) => boolean): Promise<Record<string, unknown>> {
+async function oneServer(which: BenchOptions, isSelected: (phase: string) => boolean): Promise<Record<string, unknown>> {
   const server = await BenchApiServer.start(which);
   const { ports, pids, identity } = server;
   const options: Load = { workers: CONNECTIONS, seconds: SECONDS, pids };
   const out: Record<string, unknown> = { ready_ms: round(server.ready_ms, 0) };
   const pool = await Pool.open(ports, identity, CONNECTIONS);
   try {
-    if (expected("list")) {
+    if (isSelected("list")) {
       for (let i = 0; i < LISTED; i++) await pool.send("POST", NAMESPACE, object(`listed-${i}`));
       const list = () => pool.send("GET", `${NAMESPACE}?limit=${LISTED}`);
       out["list500"] = figures(await load(list, options));
       out["list500by4"] = figures(await load(list, { ...options, workers: LISTERS_FEW }));
     }
-    if (expected("labels")) out["labels"] = figures(await listByLabel(pool, options));
+    if (isSelected("labels")) out["labels"] = figures(await listByLabel(pool, options));
     const created = await createAndWatch(pool, ports, identity, options);
     out["create"] = figures(created.measured);
     out["watchDelay"] = created.delay;
     const name = (n: number) => `${NAMESPACE}/o-${n % created.measured.count}`;
-    if (expected("get")) out["get"] = figures(await load((n) => pool.send("GET", name(n)), options));
-    if (expected("patch"))
+    if (isSelected("get")) out["get"] = figures(await load((n) => pool.send("GET", name(n)), options));
+    if (isSelected("patch"))
       out["patch"] = figures(await load((n) => pool.send("PATCH", name(n), { data: { n: String(n) } }, MERGE), options));
     // A new server is slow until V8 has compiled what a create needs. Here it has, because many clients have created objects before.
-    if (expected("alone"))
+    if (isSelected("alone"))
       out["createAlone"] = figures(
         await load((n) => pool.send("POST", NAMESPACE, object(`alone-${n}`)), { ...options, workers: 1, seconds: 2 }),
       );
-    if (expected("delete"))
+    if (isSelected("delete"))
       out["delete"] = figures(await load((n) => pool.send("DELETE", name(n)), { ...options, calls: created.measured.count }));
     out["memory_mb"] = round(memory_mb(pids[0]!), 0);
     // During the first creates, V8 still compiles. This is the rate of a server that has run for a while.
-    if (expected("create")) out["createAgain"] = figures((await createAndWatch(pool, ports, identity, options, AGAIN)).measured);
+    if (isSelected("create")) out["createAgain"] = figures((await createAndWatch(pool, ports, identity, options, AGAIN)).measured);
     return out;
   } finally {
     pool.close();

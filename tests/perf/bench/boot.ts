@@ -11,8 +11,8 @@ import { hasClusterPrograms, makeClusterPrograms } from "./upstream-programs.ts"
 import { clusterUsage, total } from "./usage.ts";
 
 /** By this time, components have written their V8 compile cache. */
-const CODE_STORED_MS = 26_000;
-const PROGRAMS = join(homedir(), ".cache/flotilla-conformance");
+const CACHE_WRITTEN_MS = 26_000;
+const BINARIES_DIR = join(homedir(), ".cache/flotilla-conformance");
 
 interface Start {
   boot_s: number;
@@ -24,7 +24,7 @@ interface Start {
 export default async function boot([runs = "3", upstream]: string[]): Promise<Record<string, unknown>> {
   // The first start after a build has to compile everything.
   rmSync(join(ROOT, "dist/.compile-cache"), { recursive: true, force: true });
-  const first = await start("bench-boot-first", CODE_STORED_MS);
+  const first = await start("bench-boot-first", CACHE_WRITTEN_MS);
   const starts: Start[] = [];
   for (let i = 0; i < Number(runs); i++) starts.push(await start(`bench-boot${i}`, 5_000));
   const boot_s = median(starts.map((one) => one.boot_s));
@@ -43,13 +43,13 @@ export default async function boot([runs = "3", upstream]: string[]): Promise<Re
   };
 }
 
-/** @param rest_ms time after the start, at whose end the memory is measured */
-async function start(name: string, rest_ms: number): Promise<Start> {
+/** @param settle_ms time after the start, at whose end the memory is measured */
+async function start(name: string, settle_ms: number): Promise<Start> {
   const cluster = new TestCluster(name);
   try {
     const boot_s = await timed_s(() => cluster.flotilla(["up"]));
     const cpu_s = total(clusterUsage(cluster.home), "cpu_s");
-    await new Promise((resolve) => setTimeout(resolve, rest_ms));
+    await new Promise((resolve) => setTimeout(resolve, settle_ms));
     const usages = clusterUsage(cluster.home);
     return { boot_s, cpu_s, memory_mb: total(usages, "memory_mb"), processes: usages.length };
   } finally {
@@ -61,7 +61,7 @@ async function start(name: string, rest_ms: number): Promise<Start> {
 async function realNode(build: boolean): Promise<number | string> {
   const missing = await missingForNode();
   if (missing.length > 0) return `not measured, because there is no ${missing.join(", ")}`;
-  if (build) await makeClusterPrograms(PROGRAMS, console.error);
-  if (!hasClusterPrograms(PROGRAMS)) return "not measured, because its programs are not built: npm run bench -- boot 3 upstream";
-  return bootUpstream(PROGRAMS);
+  if (build) await makeClusterPrograms(BINARIES_DIR, console.error);
+  if (!hasClusterPrograms(BINARIES_DIR)) return "not measured, because its programs are not built: npm run bench -- boot 3 upstream";
+  return bootUpstream(BINARIES_DIR);
 }

@@ -10,7 +10,7 @@ import { round } from "./measure.ts";
 const SOCKETS = 32;
 const TICK_MS = 2;
 
-/** @param args the server's address as host:port (by default a new server is started), the questions per second, and the seconds */
+/** @param args the server's address as host:port (by default a new server is started), the queries per second, and the seconds */
 export default async function bench([target = "", rate = "10000", seconds = "10"]: string[] = []): Promise<Record<string, unknown>> {
   const child = target.includes(":") ? undefined : spawn(process.execPath, [fileURLToPath(new URL("dns-child.ts", import.meta.url))]);
   child?.stderr.pipe(process.stderr);

@@ -36,11 +36,11 @@ export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfFigures
     const used_ms = pids.map(cpu_ms).reduce((sum, ms, i) => sum + ms - cpu[i]!, 0);
     await new Promise((resolve) => setTimeout(resolve, 2000));
     const memory = pids.map(pss_mb);
-    const writes_per_s = figure(output, /Throughput (?:is|too low:) (\d+) writes\/s/);
+    const writes_per_s = parseMetric(output, /Throughput (?:is|too low:) (\d+) writes\/s/);
     return {
       writes_per_s,
-      slowest_s: figure(output, /Slowest request took (?:too long: )?([\d.]+)s/),
-      stddev_s: figure(output, /Stddev (?:is|too high:) ([\d.]+)s/),
+      slowest_s: parseMetric(output, /Slowest request took (?:too long: )?([\d.]+)s/),
+      stddev_s: parseMetric(output, /Stddev (?:is|too high:) ([\d.]+)s/),
       memory_mb: round(median(memory), 0),
       leaderMemory_mb: round(memory[leader]!, 0),
       cpu_us_per_write: round((used_ms * 1000) / (writes_per_s * 60), 0),
@@ -67,7 +67,7 @@ function etcdctl(endpoints: readonly string[], load: PerfLoad): Promise<string> 
   });
 }
 
-function figure(text: string, pattern: RegExp): number {
+function parseMetric(text: string, pattern: RegExp): number {
   const found = pattern.exec(text);
   if (!found) throw new Error(`etcdctl check perf says no ${pattern}: ${text.slice(-500)}`);
   return Number(found[1]);

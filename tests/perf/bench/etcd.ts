@@ -12,11 +12,11 @@ import { median, medians, round } from "./measure.ts";
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const LOAD_S = 2;
-/** Each figure but those of `check perf` is the median of so many runs. */
+/** Each metric but those of `check perf` is the median of this many runs. */
 const RUNS = 3;
 const LOADS: PerfLoad[] = ["m", "l", "xl"];
 
-interface Figures extends LoadFigures {
+interface Metrics extends LoadFigures {
   firstLeader_ms: number;
   killLeader_ms: number;
   killLeader_all_ms: number[];
@@ -30,15 +30,15 @@ export default async function bench(args: string[] = []): Promise<Record<string,
   const quick = args.includes("--quick");
   spawnSync(process.execPath, [join(ROOT, "tools/build/main.ts"), "etcd"], { stdio: ["ignore", "ignore", "inherit"] });
   const kinds: Kind[] = hasRealEtcd() ? ["bundle", "etcd"] : ["bundle"];
-  const perf: Partial<Record<Kind, Figures["checkPerf"]>> = { bundle: {}, etcd: {} };
+  const perf: Partial<Record<Kind, Metrics["checkPerf"]>> = { bundle: {}, etcd: {} };
   // The two implementations alternate for each load, so that other work on the host affects both equally.
   for (const load of quick ? [] : LOADS) for (const kind of kinds) perf[kind]![load] = await checkPerf(kind, load);
-  const runs: Partial<Record<Kind, Omit<Figures, "checkPerf">[]>> = { bundle: [], etcd: [] };
+  const runs: Partial<Record<Kind, Omit<Metrics, "checkPerf">[]>> = { bundle: [], etcd: [] };
   for (let run = 0; run < RUNS; run++)
     for (const kind of kinds) runs[kind]!.push({ ...(await measure(kind)), restartSameData_s: round(await restartWithSameData_s(kind)) });
-  const ours: Figures = { ...medians(runs.bundle!), checkPerf: perf.bundle! };
+  const ours: Metrics = { ...medians(runs.bundle!), checkPerf: perf.bundle! };
   if (kinds.length === 1) return { ...ours, reference: "etcd is not installed" };
-  const etcd: Figures = { ...medians(runs.etcd!), checkPerf: perf.etcd! };
+  const etcd: Metrics = { ...medians(runs.etcd!), checkPerf: perf.etcd! };
   return { reference: `etcd ${realEtcdVersion()}`, ratio: ratios(ours, etcd), goal: GOALS, ours, etcd };
 }
 
@@ -59,9 +59,9 @@ const GOALS = {
   elections: 0,
 };
 
-/** Returns our figures divided by etcd's. */
-function ratios(ours: Figures, etcd: Figures): Record<string, number | undefined> {
-  const of = (pick: (f: Figures) => number | undefined) => {
+/** Returns our metrics divided by etcd's. */
+function ratios(ours: Metrics, etcd: Metrics): Record<string, number | undefined> {
+  const of = (pick: (f: Metrics) => number | undefined) => {
     const a = pick(ours);
     const b = pick(etcd);
     return a === undefined || b === undefined ? undefined : round(a / b);
@@ -91,19 +91,19 @@ function ratios(ours: Figures, etcd: Figures): Record<string, number | undefined
   };
 }
 
-async function measure(kind: Kind): Promise<Omit<Figures, "checkPerf" | "restartSameData_s">> {
+async function measure(kind: Kind): Promise<Omit<Metrics, "checkPerf" | "restartSameData_s">> {
   const started = performance.now();
   const cluster = await EtcdCluster.start(kind);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {
     const leader = await waitForLeader(clients);
     const firstLeader_ms = performance.now() - started;
-    const figures = await clientLoad(cluster.members[leader]!.clientUrl, LOAD_S);
+    const metrics = await clientLoad(cluster.members[leader]!.clientUrl, LOAD_S);
     const kills = await series(3, () => killLeader_ms(cluster, clients));
     const transfers = await series(3, () => transfer_ms(clients));
     const restart = await restart_s(cluster, clients);
     return {
-      ...figures,
+      ...metrics,
       firstLeader_ms: round(firstLeader_ms, 0),
       killLeader_ms: round(median(kills), 0),
       killLeader_all_ms: kills.map((ms) => round(ms, 0)),

@@ -1,6 +1,6 @@
 // Measures how long a cluster needs for many pods that are created at the same moment, compared to the same pods created one after
 // another, and what users notice meanwhile. The arguments are the runtime, the number of pods, and how many other clusters start the
-// same number of pods beside this one. All further ones are passed on to `flotilla up`:
+// same number of pods concurrently. All further arguments are passed on to `flotilla up`:
 //   npm run bench -- herd process 300
 //   npm run bench -- herd docker 100 1 --kubelet-flag parallel-starts=8
 import { mkdtempSync, rmSync } from "node:fs";
@@ -165,10 +165,10 @@ export default async function bench([runtime = "process", count = "300", cluster
 
     const watch = await HerdWatch.start(clusters[0]!);
     const before = cpuByComponent(clusters[0]!);
-    const besides = others.map((other) => other.atOnce(pods));
+    const concurrent = others.map((other) => other.atOnce(pods));
     const once_s = await herd!.atOnce(pods);
     const after = cpuByComponent(clusters[0]!);
-    const besides_s = await Promise.all(besides);
+    const concurrent_s = await Promise.all(concurrent);
     const seen: Seen = await watch.end();
     const restarts = await herd!.restarts();
     const cleared_s = await herd!.clear();
@@ -179,7 +179,7 @@ export default async function bench([runtime = "process", count = "300", cluster
       one_after_another_s: round(one_s, 1),
       at_once_s: round(once_s, 1),
       ratio: round(once_s / one_s),
-      ...(others.length > 0 ? { beside_s: besides_s.map((s) => round(s, 1)) } : {}),
+      ...(others.length > 0 ? { beside_s: concurrent_s.map((s) => round(s, 1)) } : {}),
       ...seen,
       restarts,
       cpu_s: Object.fromEntries(Object.entries(after).map(([name, s]) => [name, round(s - (before[name] ?? 0), 1)])),

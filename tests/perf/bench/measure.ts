@@ -5,7 +5,7 @@ export function median(values: number[]): number {
   return sorted.length % 2 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
 
-/** Returns figures of the same form as those of each run, in which every number is the median of the runs. The rest is from the first run. */
+/** Merges the metrics of several runs, taking the median of every number. All other values are from the first run. */
 export function medians<T>(runs: readonly T[]): T {
   const first = runs[0]!;
   if (typeof first === "number") return median(runs as readonly unknown[] as number[]) as T;

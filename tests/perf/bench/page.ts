@@ -8,7 +8,7 @@ import { serveFake } from "../../../learn/dashboard/src/testing/fake-server.ts";
 import { median, round } from "./measure.ts";
 import { firstRender_ms, smoothness } from "./rendering.ts";
 
-const OPENINGS = 7;
+const PAGE_LOADS = 7;
 const ROOT = join(import.meta.dirname, "../../..");
 
 /** @param args the number of workers, the number of pods on each, and for how many seconds frames are measured */
@@ -19,7 +19,7 @@ export default async function bench([workers = "1000", pods = "10", seconds = "1
   try {
     await delay(1000); // the cluster has its first frames then
     const firsts_ms: number[] = [];
-    for (let at = 0; at < OPENINGS; at++) {
+    for (let at = 0; at < PAGE_LOADS; at++) {
       const page = await browser.newPage();
       firsts_ms.push(await firstRender_ms(page, server.url));
       await page.close();

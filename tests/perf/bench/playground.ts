@@ -17,7 +17,7 @@ const PODS = 30;
 /** How long frames are measured while pods start or are replaced. */
 const MOVING_S = 6;
 /** The CPU slowdown factor for a phone. Lighthouse uses the same value. */
-const PHONE_SLOWNESS = 4;
+const PHONE_SLOWDOWN = 4;
 /** A throttled renderer is stopped for a fraction of each period. */
 const PERIOD_MS = 20;
 
@@ -28,22 +28,22 @@ const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 844 }, de
 const MARK_READY = `
   const ready = new Set();
   Worker = class extends Worker {
-    constructor(...given) {
-      super(...given);
+    constructor(...args) {
+      super(...args);
       window.cluster = this;
-      const look = ({ data }) => {
+      const listener = ({ data }) => {
         if (data.kind !== "text") return;
         for (const [key, entry] of Object.entries(JSON.parse(data.text).entries)) if (key.startsWith("node/") && entry?.ready) ready.add(key);
         if (ready.size < ${NODES}) return;
         performance.mark("ready");
-        this.removeEventListener("message", look);
+        this.removeEventListener("message", listener);
       };
-      this.addEventListener("message", look);
+      this.addEventListener("message", listener);
     }
   };`;
 
 /** @param args how often the site is opened on each device */
-export default async function bench([openings = "5"]: string[] = []): Promise<Record<string, unknown>> {
+export default async function bench([pageLoads = "5"]: string[] = []): Promise<Record<string, unknown>> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-bench-site-"));
   buildPlayground(dir);
   const site = await serveDirectory(dir);
@@ -52,8 +52,8 @@ export default async function bench([openings = "5"]: string[] = []): Promise<Re
     return {
       control_plane_kB: sizeOf(dir, /^cluster-.*\.js\.br$/),
       all_scripts_kB: sizeOf(dir, /\.js\.br$/),
-      laptop: await opened(browser, site.address, Number(openings), LAPTOP),
-      phone: await opened(browser, site.address, Number(openings), PHONE, PHONE_SLOWNESS),
+      laptop: await opened(browser, site.address, Number(pageLoads), LAPTOP),
+      phone: await opened(browser, site.address, Number(pageLoads), PHONE, PHONE_SLOWDOWN),
       moving: await movingPods(browser, site.address),
     };
   } finally {
@@ -71,26 +71,26 @@ const sizeOf = (dir: string, names: RegExp): number =>
   );
 
 /** Opens the playground repeatedly, each time in a new browser context. Returns the medians. */
-async function opened(browser: Browser, address: string, openings: number, device: BrowserContextOptions, slowness = 1) {
+async function opened(browser: Browser, address: string, pageLoads: number, device: BrowserContextOptions, slowdown = 1) {
   const found: { first_ms: number; ready_ms: number; cpu_ms: number }[] = [];
-  for (let at = 0; at < openings; at++) {
+  for (let at = 0; at < pageLoads; at++) {
     const context = await browser.newContext(device);
     const page = await context.newPage();
     // From this page on, the browser reuses the renderer process.
     await page.goto(`${address}THIRD_PARTY_NOTICES.txt`);
     const renderer = await newestRenderer(browser);
-    const faster = slowDown(renderer.id, slowness);
+    const stopThrottling = slowDown(renderer.id, slowdown);
     await page.addInitScript(MARK_READY);
     const first_ms = await firstRender_ms(page, address);
     const ready_ms = await marked_ms(page, "ready");
-    faster();
+    stopThrottling();
     const { id, cpuTime } = await newestRenderer(browser);
     if (id !== renderer.id) throw new Error("the browser has changed the page's process, which was slowed down");
     found.push({ first_ms, ready_ms, cpu_ms: (cpuTime - renderer.cpuTime) * 1000 });
     await context.close();
   }
-  const middle = (figure: keyof (typeof found)[0]) => Math.round(median(found.map((one) => one[figure])));
-  return { first_paint_ms: middle("first_ms"), ready_ms: middle("ready_ms"), cpu_ms: middle("cpu_ms") };
+  const medianOf = (metric: keyof (typeof found)[0]) => Math.round(median(found.map((one) => one[metric])));
+  return { first_paint_ms: medianOf("first_ms"), ready_ms: medianOf("ready_ms"), cpu_ms: medianOf("cpu_ms") };
 }
 
 /** Returns the renderer process of the newest page and its CPU time in seconds. */

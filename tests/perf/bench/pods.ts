@@ -58,7 +58,7 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   try {
     await cluster.flotilla(["up", "--runtime", "docker"]);
     await cluster.flotilla(["image", "add", BUSYBOX, "--path", rootfs, "--env", "PATH=/bin"]);
-    const figures: Record<string, unknown> = { runs };
+    const metrics: Record<string, unknown> = { runs };
     for (const count of [1, 20]) {
       const ours: number[] = [];
       const process: number[] = [];
@@ -68,13 +68,13 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
         ours.push(await pods(cluster, count, "docker"));
         process.push(await pods(cluster, count, "process"));
       }
-      figures[`pods${count}_s`] = round(median(ours));
-      figures[`docker${count}_s`] = round(median(raw));
-      figures[`ratio${count}`] = round(median(ours.map((s, i) => s / raw[i]!)));
-      figures[`process${count}_s`] = round(median(process));
-      figures[`process_ratio${count}`] = round(median(process.map((s, i) => s / raw[i]!)));
+      metrics[`pods${count}_s`] = round(median(ours));
+      metrics[`docker${count}_s`] = round(median(raw));
+      metrics[`ratio${count}`] = round(median(ours.map((s, i) => s / raw[i]!)));
+      metrics[`process${count}_s`] = round(median(process));
+      metrics[`process_ratio${count}`] = round(median(process.map((s, i) => s / raw[i]!)));
     }
-    return { ...figures, goal_ratio: 1.5, goal_process_ratio: 0.8 };
+    return { ...metrics, goal_ratio: 1.5, goal_process_ratio: 0.8 };
   } finally {
     await cluster.destroy();
     rmSync(rootfs, { recursive: true, force: true });

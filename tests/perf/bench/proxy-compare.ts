@@ -64,18 +64,18 @@ async function load(port: number, keepAlive: boolean): Promise<number> {
 
 /** Measures HAProxy and kube-proxy alternately. Resolves to the median requests per second of each. */
 async function compare(haproxy: number, ours: number, runs: number, keepAlive: boolean): Promise<{ haproxy: number; ours: number }> {
-  const figures = { haproxy: [] as number[], ours: [] as number[] };
+  const rates = { haproxy: [] as number[], ours: [] as number[] };
   for (let i = 0; i < runs; i++) {
-    figures.haproxy.push(await load(haproxy, keepAlive));
-    figures.ours.push(await load(ours, keepAlive));
+    rates.haproxy.push(await load(haproxy, keepAlive));
+    rates.ours.push(await load(ours, keepAlive));
   }
-  return { haproxy: median(figures.haproxy), ours: median(figures.ours) };
+  return { haproxy: median(rates.haproxy), ours: median(rates.ours) };
 }
 
 const runs = Number(process.argv[2]);
 const dir = mkdtempSync(join(tmpdir(), "flotilla-proxy-"));
 const children: ChildProcess[] = [];
-const start = (command: string, ...words: string[]) => children.push(spawn(command, words, { stdio: ["ignore", "ignore", "inherit"] }));
+const start = (command: string, ...args: string[]) => children.push(spawn(command, args, { stdio: ["ignore", "ignore", "inherit"] }));
 try {
   await ip("", "link set lo up");
   const backend = 8080;
@@ -115,7 +115,7 @@ try {
 
 /** Lets the kernel forward connections as kube-proxy does with --proxy-mode=nftables. */
 async function forwardByKernel(port: number, backend: string): Promise<void> {
-  const surroundings = { podRanges: [], serviceRanges: [], bridgedRanges: [], families: ["IPv4"] as const };
+  const networkConfig = { podRanges: [], serviceRanges: [], bridgedRanges: [], families: ["IPv4"] as const };
   const rule = {
     key: "",
     protocol: "TCP",
@@ -125,5 +125,5 @@ async function forwardByKernel(port: number, backend: string): Promise<void> {
     backends: [backend],
     preserveSource: ["0.0.0.0/0"],
   } as const;
-  await runNft(replaceAll(render([rule], new EndpointNumbers(), surroundings)));
+  await runNft(replaceAll(render([rule], new EndpointNumbers(), networkConfig)));
 }

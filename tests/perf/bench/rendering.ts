@@ -4,17 +4,17 @@ import { median, percentile, round } from "./measure.ts";
 
 /** An init script that sets a performance mark when the nodes are first rendered. */
 const MARK_FIRST_RENDER = `
-  const look = () => requestAnimationFrame(() => (document.querySelector(".node") ? performance.mark("drawn") : look()));
-  look();`;
+  const poll = () => requestAnimationFrame(() => (document.querySelector(".node") ? performance.mark("drawn") : poll()));
+  poll();`;
 
 /** Returns when a mark was set, as soon as it is. A page's own policy may forbid Playwright's waitForFunction. */
 const markedAt = (name: string) => `new Promise((resolve) => {
-  const look = () => {
+  const poll = () => {
     const [mark] = performance.getEntriesByName(${JSON.stringify(name)});
     if (mark) resolve(mark.startTime);
-    else setTimeout(look, 10);
+    else setTimeout(poll, 10);
   };
-  look();
+  poll();
 })`;
 
 /** Returns the intervals between animation frames. */

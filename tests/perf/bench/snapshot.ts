@@ -12,7 +12,7 @@ const PODS = 20;
 const POD_MEGABYTES = 10;
 const IMAGE = "busybox:1";
 /** By this time, components have written their V8 compile cache. */
-const CODE_STORED_MS = 26_000;
+const COMPILE_CACHE_WAIT_MS = 26_000;
 
 const labels = { app: "data" };
 const STATEFUL_SET = {
@@ -68,7 +68,7 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
 
 async function fill(cluster: TestCluster, upOptions: string[]): Promise<void> {
   await cluster.flotilla(["up", "--runtime", "process", ...upOptions]);
-  const compiled = new Promise((resolve) => setTimeout(resolve, CODE_STORED_MS));
+  const compiled = new Promise((resolve) => setTimeout(resolve, COMPILE_CACHE_WAIT_MS));
   const rootfs = busyboxRootfs(cluster.home);
   chmodSync(rootfs, 0o755);
   await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs, "--env", "PATH=/bin"]);

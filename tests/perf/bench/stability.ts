@@ -11,7 +11,7 @@ const ATTEMPT_MS = 200;
 const WRITERS = 100;
 const VALUE = "x".repeat(1024);
 
-interface Figures {
+interface Results {
   kill_ms: number;
   kill_all_ms: number[];
   stop_ms: number;
@@ -39,7 +39,7 @@ export default async function stability(args: string[] = []): Promise<Record<str
   return { ...ours, etcd: await measure("etcd", rounds, busy_s), goals: { kill_ms: 300, transfer_ms: 30, elections: 0 } };
 }
 
-async function measure(kind: Kind, rounds: number, busy_s: number): Promise<Figures> {
+async function measure(kind: Kind, rounds: number, busy_s: number): Promise<Results> {
   const cluster = await EtcdCluster.start(kind);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {

@@ -34,7 +34,7 @@ export async function missingForNode(): Promise<string[]> {
 }
 
 /** Starts a cluster and resolves to the seconds until its node is Ready. Restores the host afterwards. */
-export async function bootUpstream(programs: string): Promise<number> {
+export async function bootUpstream(binDir: string): Promise<number> {
   const restore = rememberKernel();
   const dir = mkdtempSync(join(tmpdir(), "flotilla-upstream-"));
   const node = spawn("unshare", ["--net", "--mount", "sh", "-c", NETNS_SCRIPT], { stdio: ["ignore", "pipe", "inherit"] });
@@ -57,21 +57,21 @@ export async function bootUpstream(programs: string): Promise<number> {
     const file = (name: string) => join(dir, name);
     writeConfigs(dir);
     start("containerd", "-c", file("containerd.toml"));
-    const phase = (...args: string[]) => ok(join(programs, "kubeadm"), ["init", "phase", ...args, `--apiserver-advertise-address=${NODE}`]);
+    const phase = (...args: string[]) => ok(join(binDir, "kubeadm"), ["init", "phase", ...args, `--apiserver-advertise-address=${NODE}`]);
     const common = [`--cert-dir=${file("pki")}`, "--kubernetes-version=v1.20.2"];
     await phase("certs", "all", ...common);
     await phase("kubeconfig", "all", ...common, `--kubeconfig-dir=${dir}`, "--node-name=node");
     start("etcd", `--data-dir=${file("etcd")}`);
-    start(join(programs, "kube-apiserver"), ...apiServerFlags(file("pki")));
+    start(join(binDir, "kube-apiserver"), ...apiServerFlags(file("pki")));
     await until("the API server", async () => (await get("/readyz")).stdout === "ok");
     for (const name of ["controller-manager", "scheduler"]) {
       const config = file(`${name}.conf`);
       const access = ["kubeconfig", "authentication-kubeconfig", "authorization-kubeconfig"].map((flag) => `--${flag}=${config}`);
-      start(join(programs, `kube-${name}`), ...access, ...(name === "scheduler" ? [] : controllerFlags(file("pki"))));
+      start(join(binDir, `kube-${name}`), ...access, ...(name === "scheduler" ? [] : controllerFlags(file("pki"))));
     }
-    start(join(programs, "kube-proxy"), `--kubeconfig=${file("admin.conf")}`, `--cluster-cidr=${PODS}`, "--conntrack-max-per-core=0");
+    start(join(binDir, "kube-proxy"), `--kubeconfig=${file("admin.conf")}`, `--cluster-cidr=${PODS}`, "--conntrack-max-per-core=0");
     start(
-      join(programs, "kubelet"),
+      join(binDir, "kubelet"),
       `--kubeconfig=${file("kubelet.conf")}`,
       `--config=${file("kubelet.yaml")}`,
       `--root-dir=${file("kubelet")}`,

@@ -5,7 +5,7 @@ import { ok, run } from "../../support/run.ts";
 import { unpackSource } from "./debian-source.ts";
 
 const VERSION = "v1.20.2";
-/** Maps each program to its Go package below k8s.io/kubernetes. */
+/** Maps each binary to its Go package below k8s.io/kubernetes. */
 const PACKAGES = {
   kubeadm: "cmd/kubeadm",
   "kube-apiserver": "cmd/kube-apiserver",
@@ -31,9 +31,9 @@ export async function makeClusterPrograms(dir: string, log: Log): Promise<void> 
   }
   log(`building ${missing.join(", ")} in ${dir} (${go.stdout.trim()})`);
   mkdirSync(dir, { recursive: true });
-  const work = join(dir, "source");
-  const source = existsSync(join(work, "kubernetes/go.mod")) ? join(work, "kubernetes") : await unpackSource("kubernetes", work);
-  const gopath = join(work, "go");
+  const workDir = join(dir, "source");
+  const source = existsSync(join(workDir, "kubernetes/go.mod")) ? join(workDir, "kubernetes") : await unpackSource("kubernetes", workDir);
+  const gopath = join(workDir, "go");
   mkdirSync(join(gopath, "src/k8s.io"), { recursive: true });
   const cwd = join(gopath, "src/k8s.io/kubernetes");
   if (!existsSync(cwd)) symlinkSync(source, cwd);
@@ -46,13 +46,13 @@ export async function makeClusterPrograms(dir: string, log: Log): Promise<void> 
   for (const [name, pkg] of Object.entries(PACKAGES)) {
     if (!missing.includes(name)) continue;
     log(`building ${name}`);
-    if (name === "kube-apiserver") await describeTypes(cwd, gopath, build);
+    if (name === "kube-apiserver") await generateOpenApi(cwd, gopath, build);
     await build("build", "-ldflags", flags.join(" "), "-o", join(dir, name), `k8s.io/kubernetes/${pkg}`);
   }
 }
 
 /** Generates the Go source with the OpenAPI schemas of all types, as upstream's makefile does. */
-async function describeTypes(cwd: string, gopath: string, build: (...args: string[]) => Promise<string>): Promise<void> {
+async function generateOpenApi(cwd: string, gopath: string, build: (...args: string[]) => Promise<string>): Promise<void> {
   const output = "k8s.io/kubernetes/pkg/generated/openapi";
   if (existsSync(join(gopath, "src", output, "zz_generated.openapi.go"))) return;
   const tool = join(gopath, "bin/openapi-gen");

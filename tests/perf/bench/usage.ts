@@ -6,7 +6,7 @@ export interface Usage {
   pid: string;
   /**
    * The name of its bundle, or "other" for processes that are not Node, such as the shells that start containers and the pause
-   * programs of pods.
+   * processes of pods.
    */
   component: string;
   /** CPU time of the process and its exited children. */

@@ -15,7 +15,7 @@ const PODS = 200;
 const TIMEOUT_MS = 180_000;
 /** No kubelets report that the nodes are healthy, so the grace periods must be long. */
 const MANAGER_FLAGS = ["--node-monitor-grace-period=10h", "--node-startup-grace-period=10h"];
-const RAISED = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
+const HIGH_QPS_FLAGS = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
 
 interface Candidate {
   implementation: Implementation;
@@ -23,13 +23,13 @@ interface Candidate {
   schedulerFlags: readonly string[];
 }
 
-const CONTESTANTS: Record<string, Candidate> = {
+const CANDIDATES: Record<string, Candidate> = {
   ours: { implementation: "ours", managerFlags: MANAGER_FLAGS, schedulerFlags: [] },
   upstream: { implementation: "upstream", managerFlags: MANAGER_FLAGS, schedulerFlags: [] },
   upstreamRaised: {
     implementation: "upstream",
-    managerFlags: [...MANAGER_FLAGS, ...RAISED],
-    schedulerFlags: RAISED,
+    managerFlags: [...MANAGER_FLAGS, ...HIGH_QPS_FLAGS],
+    schedulerFlags: HIGH_QPS_FLAGS,
   },
 };
 
@@ -84,7 +84,7 @@ class Testbed {
     this.controllers = controllers;
   }
 
-  static async start(contestant: Candidate): Promise<Testbed> {
+  static async start(candidate: Candidate): Promise<Testbed> {
     const server = await BenchApiServer.start();
     const pool = await Pool.open(server.ports, server.identity, 8);
     const allocatable = { cpu: "64", memory: "256Gi", pods: "1000" };
@@ -96,7 +96,7 @@ class Testbed {
       await pool.send("POST", "/api/v1/nodes", { metadata: { name: `n${i}`, labels }, status });
     }
     const nodeFlags = (process.env["BENCH_CONTROLLER_ARGS"] ?? "").split(" ").filter(Boolean);
-    const testbed = new Testbed(server, pool, Controllers.start(server, { ...contestant, nodeFlags }));
+    const testbed = new Testbed(server, pool, Controllers.start(server, { ...candidate, nodeFlags }));
     const { deployment200 } = TASKS;
     await testbed.place("warm-up", { ...deployment200!, pods: 5, spec: (app) => ({ ...deployment200!.spec(app), replicas: 5 }) });
     return testbed;
@@ -104,14 +104,14 @@ class Testbed {
 
   async run(roundNumber: number): Promise<void> {
     for (const [name, task] of Object.entries(TASKS)) {
-      this.note(name, await this.place(`${name.toLowerCase()}-${roundNumber}`, task));
+      this.record(name, await this.place(`${name.toLowerCase()}-${roundNumber}`, task));
     }
-    this.note("namespace500", await this.empty(`full-${roundNumber}`));
+    this.record("namespace500", await this.timeNamespaceDeletion(`full-${roundNumber}`));
   }
 
   /** Returns the seconds from the request until the last of its pods has a node. */
   private async place(namespace: string, task: Task): Promise<number> {
-    await this.openNamespace(namespace);
+    await this.createNamespace(namespace);
     const { done } = await untilBound(this.server, namespace, task.pods, TIMEOUT_MS);
     const path = `/${task.path.replace("NS", namespace)}`;
     const took = await timed_s(async () => {
@@ -123,8 +123,8 @@ class Testbed {
     return took;
   }
 
-  private async empty(namespace: string): Promise<number> {
-    await this.openNamespace(namespace);
+  private async timeNamespaceDeletion(namespace: string): Promise<number> {
+    await this.createNamespace(namespace);
     for (const [resource, count, body] of CONTENT) {
       const path = `/api/v1/namespaces/${namespace}/${resource}`;
       for (let i = 0; i < count; i++) await this.pool.send("POST", path, { metadata: { name: `o-${i}` }, ...body });
@@ -133,7 +133,7 @@ class Testbed {
   }
 
   /** Creates a namespace and waits for its service account, without which no pods are admitted. */
-  private async openNamespace(name: string): Promise<void> {
+  private async createNamespace(name: string): Promise<void> {
     await this.pool.send("POST", "/api/v1/namespaces", { metadata: { name } });
     const account = `/api/v1/namespaces/${name}/serviceaccounts/default`;
     await eventually(`service account of ${name}`, () => this.pool.send("GET", account).then(Boolean), TIMEOUT_MS, 20);
@@ -150,7 +150,7 @@ class Testbed {
     await eventually(`${name} is gone`, isDeleted, TIMEOUT_MS, 20);
   }
 
-  private note(name: string, seconds: number): void {
+  private record(name: string, seconds: number): void {
     (this.seconds[name] ??= []).push(seconds);
   }
 
@@ -173,13 +173,13 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const only = args[1]?.split(",");
   const hasUpstream = UPSTREAM.manager !== undefined && UPSTREAM.scheduler !== undefined;
   if (!hasUpstream) console.error(NO_UPSTREAM);
-  const names = Object.keys(CONTESTANTS).filter((name) => (hasUpstream || name === "ours") && (only?.includes(name) ?? true));
+  const names = Object.keys(CANDIDATES).filter((name) => (hasUpstream || name === "ours") && (only?.includes(name) ?? true));
   const testbeds: Record<string, Testbed> = {};
   try {
-    for (const name of names) testbeds[name] = await Testbed.start(CONTESTANTS[name]!);
+    for (const name of names) testbeds[name] = await Testbed.start(CANDIDATES[name]!);
     for (let i = 0; i < rounds; i++) for (const name of names) await testbeds[name]!.run(i);
     const medians = (name: string) => Object.fromEntries(Object.entries(testbeds[name]!.seconds).map(([task, all]) => [task, median(all)]));
-    const rounded = (figures: Record<string, number>) => Object.fromEntries(Object.entries(figures).map(([k, v]) => [k, round(v)]));
+    const rounded = (metrics: Record<string, number>) => Object.fromEntries(Object.entries(metrics).map(([k, v]) => [k, round(v)]));
     /** How many times as fast as the reference ours are. */
     const ratios = (reference: string) => {
       const ours = medians("ours");

@@ -61,8 +61,8 @@ const pods: Check = (written) => {
 const replicaSets: Check = (written) => {
   const owners = new Set(written.objects("deployments").map(({ metadata }) => metadata.uid));
   return written.objects<ReplicaSet>("replicasets").map((one) => {
-    const lost = (one.metadata.ownerReferences ?? []).some(({ uid }) => !owners.has(uid));
-    return lost ? `replica set ${nameOf(one)} has lost its deployment and still exists` : undefined;
+    const isOrphaned = (one.metadata.ownerReferences ?? []).some(({ uid }) => !owners.has(uid));
+    return isOrphaned ? `replica set ${nameOf(one)} has lost its deployment and still exists` : undefined;
   });
 };
 

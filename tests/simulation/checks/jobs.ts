@@ -6,9 +6,9 @@ import { type ObjectHistory, objectOf } from "../world/object-history.ts";
  * Checks that each finished Job has counted each of its pods, and each of them once. A pod that was deleted while it ran counts as
  * failed, even if it succeeds before it is gone.
  */
-export function checkJobs(written: ObjectHistory): string | undefined {
+export function checkJobs(objectHistory: ObjectHistory): string | undefined {
   const pods = new Map<string, Set<string>>();
-  for (const event of written.changes("pods")) {
+  for (const event of objectHistory.changes("pods")) {
     if (event.type === "delete") continue;
     const pod = objectOf<Pod>(event);
     const owner = pod.metadata.ownerReferences?.find(({ kind }) => kind === "Job")?.uid;
@@ -18,7 +18,7 @@ export function checkJobs(written: ObjectHistory): string | undefined {
     if (event.prev === null) counted.add(event.key);
     else if (isSurplus(pod)) counted.delete(event.key);
   }
-  for (const { metadata, status } of written.objects<Job>("jobs")) {
+  for (const { metadata, status } of objectHistory.objects<Job>("jobs")) {
     const createdCount = pods.get(metadata.uid!)?.size ?? 0;
     const { succeeded = 0, failed = 0 } = status ?? {};
     if (succeeded + failed !== createdCount) {

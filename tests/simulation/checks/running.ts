@@ -11,27 +11,27 @@ interface Placement {
  */
 export class Running implements ContainerObserver {
   /** Where the pod of each name runs. */
-  private readonly places = new Map<string, Placement>();
+  private readonly placements = new Map<string, Placement>();
   /** How many containers have started in all. */
   count = 0;
-  private readonly onWrong: (what: string) => void;
+  private readonly onViolation: (what: string) => void;
 
-  constructor(onWrong: (what: string) => void) {
-    this.onWrong = onWrong;
+  constructor(onViolation: (what: string) => void) {
+    this.onViolation = onViolation;
   }
 
   started(node: string, pod: PodIdentity): void {
     this.count++;
     const name = `${pod.namespace}/${pod.name}`;
-    const other = this.places.get(name);
+    const other = this.placements.get(name);
     if (other) {
       const what = other.uid === pod.uid ? `pod ${name} runs twice` : `two pods named ${name} run at once`;
-      this.onWrong(`${what}: on ${other.node} and on ${node}`);
+      this.onViolation(`${what}: on ${other.node} and on ${node}`);
     }
-    this.places.set(name, { node, uid: pod.uid });
+    this.placements.set(name, { node, uid: pod.uid });
   }
 
   exited(_node: string, pod: PodIdentity): void {
-    this.places.delete(`${pod.namespace}/${pod.name}`);
+    this.placements.delete(`${pod.namespace}/${pod.name}`);
   }
 }

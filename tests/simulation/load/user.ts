@@ -4,12 +4,12 @@ import type { Simulator } from "@flotilla/etcd/virtual";
 import { NAMESPACE } from "./templates.ts";
 import { WORKLOADS } from "./workloads.ts";
 
-/** A write that an API server has confirmed. */
+/** A write that an API server has acknowledged. */
 export type Acknowledged =
   | { readonly kind: "written"; readonly user: string; readonly what: string; readonly uid: string; readonly revision: number }
   | { readonly kind: "deleted"; readonly user: string; readonly what: string; readonly uid: string };
 
-/** A read that showed an older state than a write that was confirmed before it. */
+/** A read that showed an older state than a write that was acknowledged before it. */
 export interface StaleRead {
   readonly user: string;
   readonly what: string;

@@ -26,7 +26,7 @@ function scaleOrRollOut(simulator: Simulator) {
   return { verb: "rolls out", body: { spec: { template: { spec: { containers } } } } };
 }
 
-const SERVICE = kind(Services, (_world, name) => service(name));
+const SERVICE = kind(Services, (_simulator, name) => service(name));
 
 export const WORKLOADS: readonly Workload[] = [
   { ...kind(Deployments, (simulator, name) => deployment(name, upTo(simulator, 4))), dependencies: [SERVICE], change: scaleOrRollOut },
@@ -36,5 +36,5 @@ export const WORKLOADS: readonly Workload[] = [
     change: scaleOrRollOut,
   },
   kind(Jobs, (simulator, name) => job(name, 1 + upTo(simulator, 4), 1 + upTo(simulator, 2))),
-  kind(Pods, (_world, name) => pod(name)),
+  kind(Pods, (_simulator, name) => pod(name)),
 ];

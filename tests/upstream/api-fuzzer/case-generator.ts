@@ -16,9 +16,9 @@ const SERVER_SETTINGS = new Set([
 /** These may not have a name, and dry runs are sent without one. */
 const NAMELESS = new Set(["SubjectAccessReview", "LocalSubjectAccessReview", "SelfSubjectAccessReview"]);
 /** A binding needs a pod and a node that are there. */
-const LEFT_OUT = new Set(["Binding"]);
+const EXCLUDED = new Set(["Binding"]);
 const CHANGES_PER_OBJECT = 6;
-/** How many objects are created with a damaged field, and how many with additional ones. The others are sound. */
+/** How many objects are created with a mutated field, and how many with additional ones. The others are valid. */
 const DAMAGED_FRACTION = 0.25;
 const GROWN_FRACTION = 0.35;
 /** How many objects get copies, which are listed in pages. */
@@ -28,7 +28,7 @@ const BY_KIND_FRACTION = 0.5;
 /** How many objects are created in a namespace with a quota and limits. */
 const LIMITED_FRACTION = 0.1;
 
-/** An object with only these fields (apiVersion, kind, metadata) says nothing yet. */
+/** An object with only these fields (apiVersion, kind, metadata) counts as empty. */
 const EMPTY_FIELDS = 3;
 
 /** If a case tries one field, its differences are reported apart from those of other fields. */
@@ -40,7 +40,7 @@ export class CaseGenerator {
   private readonly random: Random;
 
   constructor(resources: ReadonlyMap<string, Resource>, objects: readonly CreatedObject[], seed: number) {
-    const usable = ({ apiVersion, kind }: CreatedObject) => resources.has(`${apiVersion}/${kind}`) && !LEFT_OUT.has(kind);
+    const usable = ({ apiVersion, kind }: CreatedObject) => resources.has(`${apiVersion}/${kind}`) && !EXCLUDED.has(kind);
     this.objects = objects.filter(usable).map(portable);
     if (this.objects.length === 0) throw new Error("the files contain no objects that can be created");
     this.byKind = [...Map.groupBy(this.objects, ({ apiVersion, kind }) => `${apiVersion}/${kind}`).values()];
@@ -73,7 +73,7 @@ export class CaseGenerator {
     }
   }
 
-  /** An object is created as it is, or with damaged or additional fields. If it isn't damaged, it is then changed several times. */
+  /** An object is created as it is, or with mutated or additional fields. If it isn't mutated, it is then changed several times. */
   next(): Case {
     const { random } = this;
     const object = pick(random, random.next() < BY_KIND_FRACTION ? pick(random, this.byKind) : this.objects);
@@ -91,8 +91,8 @@ export class CaseGenerator {
     };
   }
 
-  private changesOf(created: CreatedObject, isSound: boolean): Change[] {
-    if (!isSound || created.kind.endsWith("Review")) return [];
+  private changesOf(created: CreatedObject, isValid: boolean): Change[] {
+    if (!isValid || created.kind.endsWith("Review")) return [];
     if (this.random.next() < PAGINATION_FRACTION) return paginationRequests(created, this.random);
     const changes = Array.from({ length: CHANGES_PER_OBJECT }, () => nextChange(created, this.random));
     // A default PriorityClass would change the pods of other cases.

@@ -106,7 +106,7 @@ export class Comparator {
   private async retry(upstream: Responder, step: Step, first: Verdict): Promise<Verdict> {
     if (first.kind === undefined) return first;
     if (!mayBeLate(step) && (accepted(first.upstream) || accepted(first.flotilla))) return first;
-    for (let answer = 1; answer < ATTEMPTS_MAX; answer++) {
+    for (let attempt = 1; attempt < ATTEMPTS_MAX; attempt++) {
       const verdict = classify(await upstream.send(step), first.flotilla, this.allowances);
       if (verdict.kind === undefined) return verdict;
     }

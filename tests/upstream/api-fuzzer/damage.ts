@@ -39,7 +39,7 @@ function replacements(old: unknown): unknown[] {
   return [{}, [], "x"];
 }
 
-/** Returns a copy of the object with one damaged field. The kind and version stay, since they are part of the URL. */
+/** Returns a copy of the object with one mutated field. The kind and version stay, since they are part of the URL. */
 export function damaged<T extends object>(object: T, random: Random): T {
   const copy = structuredClone(object);
   const paths = fieldPaths(copy).filter(([first]) => first !== "apiVersion" && first !== "kind");

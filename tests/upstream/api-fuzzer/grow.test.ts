@@ -6,14 +6,14 @@ import { altered, emptyObjects, grown } from "./grow.ts";
 
 const OBJECTS_PER_KIND = 20;
 
-test("an object grows by fields that its kind knows, with values of the right type", () => {
+test("added fields are in the schema of the kind, with values of the right type", () => {
   const definitions = builtinDefinitions();
   const random = seededRandom(1);
-  for (const seedling of emptyObjects([])) {
-    const [version, group = ""] = seedling.apiVersion.split("/").reverse();
-    const definition = definitions.findKind(group, version!, seedling.kind)!;
+  for (const emptyObject of emptyObjects([])) {
+    const [version, group = ""] = emptyObject.apiVersion.split("/").reverse();
+    const definition = definitions.findKind(group, version!, emptyObject.kind)!;
     for (let count = 0; count < OBJECTS_PER_KIND; count++) {
-      const object = grown(seedling, random);
+      const object = grown(emptyObject, random);
       const { warnings } = decodeBody(definition, Buffer.from(JSON.stringify(object)), { fieldValidation: "Warn" });
       assert.deepEqual(warnings, [], JSON.stringify(object));
     }

@@ -18,15 +18,15 @@ export function schemaOf({ apiVersion, kind }: CreatedObject): StructType | unde
 }
 
 /** The fields of metadata that the requests choose themselves. */
-const CHOSEN = new Set(["name", "namespace", "generateName", "managedFields"]);
-export const isChosen = ({ json }: Field, { name }: StructType): boolean => name === "meta/v1.ObjectMeta" && CHOSEN.has(json);
+const SET_BY_REQUEST = new Set(["name", "namespace", "generateName", "managedFields"]);
+export const isChosen = ({ json }: Field, { name }: StructType): boolean => name === "meta/v1.ObjectMeta" && SET_BY_REQUEST.has(json);
 /** Values within added values are added only up to this depth. */
 const DEPTH_MAX = 4;
 const FIELDS_MAX = 3;
 
 const TEXTS = ["a", "a", "a", "a-b", "example.com/a", "/a", "a.b", "", "A b", "1"];
 /** What people write into fields with such names. The first pattern that matches counts. */
-const USUAL: readonly [RegExp, readonly unknown[]][] = [
+const TYPICAL_VALUES: readonly [RegExp, readonly unknown[]][] = [
   [/path$/i, ["/a", "a", "/a/../b"]],
   [/^(ip|.*IPs?|address(es)?)$/, ["10.1.2.3", "fd00::1", "a"]],
   [/cidrs?$/i, ["10.1.0.0/16", "10.1.2.3/16", "fd00::/64"]],
@@ -99,7 +99,7 @@ export function statusOf(object: CreatedObject, random: Random): Tree {
 const isPlain = (field: Field, type: StructType): boolean =>
   field.ref === undefined && field.json !== "apiVersion" && field.json !== "kind" && !isChosen(field, type);
 
-/** Returns an object without any fields for each built-in kind that none of the given objects has. `grown` makes something of them. */
+/** Returns an object without any fields for each built-in kind that none of the given objects has. `grown` adds fields to them. */
 export function emptyObjects(objects: readonly CreatedObject[]): CreatedObject[] {
   const present = new Set(objects.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`));
   const absent = [...SCHEMAS.keys()].filter((name) => !present.has(name));
@@ -149,7 +149,7 @@ const elementOf = (field: Field, random: Random, depth: number): unknown =>
 /** Returns the values that are tried in a field that holds no structs. Those that are listed twice are chosen more often. */
 export function valuesOf(field: Field): readonly unknown[] {
   if (isSchemaUnion(field.scalar)) return SCHEMA_UNIONS[field.scalar];
-  const usual = USUAL.find(([name]) => name.test(field.json))?.[1];
+  const usual = TYPICAL_VALUES.find(([name]) => name.test(field.json))?.[1];
   if (field.scalar !== "string") {
     const fits = usual !== undefined && typeof usual[0] === "number" && ["int32", "int64", "intstr"].includes(field.scalar!);
     return fits ? usual : SCALARS[field.scalar!]!;

@@ -2,7 +2,7 @@
 import type { Step } from "../../../services/apiserver/src/integration/differential/sequences.ts";
 import type { Server } from "./comparator.ts";
 
-const inPath = (pattern: RegExp, instead: string) => (step: Step) => ({ ...step, path: step.path.replace(pattern, instead) });
+const inPath = (pattern: RegExp, replacement: string) => (step: Step) => ({ ...step, path: step.path.replace(pattern, replacement) });
 const isA = (type: string, change: (step: Step) => Step) => (step: Step) => (step.type?.includes(type) ? change(step) : step);
 
 export const INJECTED_BUGS: Record<string, (step: Step) => Step> = {

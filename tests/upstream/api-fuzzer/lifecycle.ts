@@ -1,4 +1,4 @@
-// Chooses the requests in the life of an object: how it is created, changed by all kinds of patches and managers, read and scaled.
+// Chooses the requests in the lifecycle of an object: how it is created, changed by all kinds of patches and managers, read and scaled.
 import { type Random, randomInt } from "@flotilla/base";
 import type { Change, CreatedObject } from "../../../services/apiserver/src/integration/differential/cases.ts";
 import { at, damaged, fieldPaths, type Path, pick } from "./damage.ts";
@@ -45,7 +45,7 @@ function applied(object: CreatedObject, random: Random): Change {
 }
 
 /** Requests that find the object in its collection, and only this one. */
-const FINDS = [
+const LIST_QUERIES = [
   "",
   "&limit=1",
   "&resourceVersionMatch=Exact",
@@ -60,9 +60,9 @@ const FINDS = [
 ];
 const PARTIAL = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
 
-function found(random: Random): Change {
+function listRequest(random: Random): Change {
   const accept = pick(random, [undefined, undefined, TABLE, PARTIAL]);
-  const path = `?fieldSelector=metadata.name%3D<name>${pick(random, FINDS)}`;
+  const path = `?fieldSelector=metadata.name%3D<name>${pick(random, LIST_QUERIES)}`;
   return { method: "GET", collection: true, path, ...(accept === undefined || path.includes("watch") ? {} : { accept }) };
 }
 
@@ -151,7 +151,7 @@ function plainChange(object: CreatedObject, random: Random): Change {
     case "scale":
       return patch("merge-patch+json", "/scale", { spec: { replicas: pick(random, [0, 3, -1, null]) } });
     case "find":
-      return found(random);
+      return listRequest(random);
     case "delete":
       return deletion(random);
     default:

@@ -58,8 +58,8 @@ const OWN_OBJECTS = ["examples", "services/apiserver/src/integration/kinds.yaml"
 
 export default async function fuzz(args: string[]): Promise<number> {
   const { values, positionals } = parseArgs({ args, allowPositionals: true, options: OPTIONS });
-  const unfit = values.sweep && args.find((arg) => NOT_WITH_SWEEP.test(arg));
-  if (unfit) throw new Error(`--sweep always sends the same requests to both servers, so it can't be used with ${unfit}`);
+  const badFlag = values.sweep && args.find((arg) => NOT_WITH_SWEEP.test(arg));
+  if (badFlag) throw new Error(`--sweep always sends the same requests to both servers, so it can't be used with ${badFlag}`);
   const program = upstreamServer();
   if (values.help || (!program && !values.replay)) {
     console.error(values.help ? USAGE : `upstream's kube-apiserver is missing\n\n${USAGE}`);

@@ -20,8 +20,8 @@ export async function record(comparator: Comparator, resources: ReadonlyMap<stri
   for (const file of files) {
     for (const each of JSON.parse(readFileSync(file, "utf8")) as Case[]) cases.set(keyOf(each), caseOf(each));
   }
-  const answers = await forAll(cases.values(), (each, index) => responseTo(comparator, resources, each, index));
-  const recorded = answers.filter((each) => each !== undefined);
+  const responses = await forAll(cases.values(), (each, index) => responseTo(comparator, resources, each, index));
+  const recorded = responses.filter((each) => each !== undefined);
   writeFileSync(FILE, recorded.map((each) => `${JSON.stringify(each)}\n`).join(""));
   console.log(`${recorded.length} of ${cases.size} cases are recorded`);
   return 0;

@@ -40,7 +40,7 @@ export class Servers {
 }
 
 /**
- * Gives upstream's roles for users the rules that its controller would collect for them, since no controller runs here. Ours have
+ * Gives upstream's user-facing roles the rules that its controller would collect for them, since no controller runs here. Ours have
  * them from the start. Each of these roles is part of the next.
  */
 async function aggregateRoles(upstream: Client): Promise<void> {

@@ -16,21 +16,21 @@ const RESOURCES = new Map([["v1/ConfigMap", { path: "/api/v1/namespaces/apidiff/
 const OBJECTS = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a: "b" } }];
 
 /** Echoes requests but rejects patches, with two causes in varying order. */
-function server(words = "wrong") {
+function server(message = "wrong") {
   const turns = new Map<string, number>();
   return {
     send: async ({ method, path }: Step) => {
       const turn = turns.get(path) ?? 0;
       turns.set(path, turn + 1);
-      const causes = (turn % 2 === 0 ? ["a", "b"] : ["b", "a"]).map((field) => ({ field, message: words }));
+      const causes = (turn % 2 === 0 ? ["a", "b"] : ["b", "a"]).map((field) => ({ field, message }));
       const body = method === "PATCH" ? { details: { causes } } : { method, path };
       return { status: method === "PATCH" ? 422 : 200, type: "application/json", warning: "", body };
     },
   };
 }
 
-const found = async (words: string) => {
-  const fuzzRun = new FuzzRun(new Comparator(undefined, server(words)), RESOURCES);
+const found = async (message: string) => {
+  const fuzzRun = new FuzzRun(new Comparator(undefined, server(message)), RESOURCES);
   await fuzzRun.replay(FILE, () => true);
   return fuzzRun.found;
 };

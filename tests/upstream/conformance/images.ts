@@ -34,11 +34,11 @@ const TOOLS = [
   "wget",
 ];
 
-/** The programs from which images are made. If one is missing, the nodes pull all images. */
+/** The binaries from which images are made. If one is missing, the nodes pull all images. */
 export const IMAGE_PROGRAMS = ["agnhost", "nonewprivs", "sample-apiserver"];
 
-/** The suite's drivers for storage and devices. Their images are only made if the programs are there. */
-const DRIVER_PROGRAMS = [
+/** The suite's drivers for storage and devices. Their images are only made if the binaries are there. */
+const DRIVER_BINARIES = [
   "csi-attacher",
   "csi-external-health-monitor-controller",
   "csi-node-driver-registrar",
@@ -50,10 +50,10 @@ const DRIVER_PROGRAMS = [
 ];
 
 /** The suite makes pods busy with it, to see whether autoscalers notice. */
-const CONSUMER_PROGRAMS = ["resource-consumer", "consume-cpu"];
+const CONSUMER_BINARIES = ["resource-consumer", "consume-cpu"];
 
 /** It sends packets that connection tracking doesn't expect. A spec checks that the proxy drops them. */
-const PACKET_PROGRAM = "regression-issue-74839";
+const PACKET_BINARY = "regression-issue-74839";
 
 /**
  * Builds all images that can be built here, unless `cache` already has them. Returns their directory.
@@ -61,7 +61,7 @@ const PACKET_PROGRAM = "regression-issue-74839";
  */
 export async function makeImages(programs: string, cache: string, named: readonly string[], log: (text: string) => void): Promise<string> {
   const source = readFileSync(fileURLToPath(import.meta.url));
-  const versions = [...IMAGE_PROGRAMS, ...DRIVER_PROGRAMS, ...CONSUMER_PROGRAMS, PACKET_PROGRAM].map(
+  const versions = [...IMAGE_PROGRAMS, ...DRIVER_BINARIES, ...CONSUMER_BINARIES, PACKET_BINARY].map(
     (name) => statSync(join(programs, name), { throwIfNoEntry: false })?.mtimeMs,
   );
   const key = createHash("sha256").update([source, named, versions].join("\n")).digest("hex").slice(0, 12);
@@ -91,7 +91,7 @@ export const registryList = (host: string): string =>
 
 function imageKinds(programs: string, cache: string): Record<string, Omit<Image, "name">> {
   const debian = (root: string, packages: string[]) => unpackPackages(packages, root, join(cache, "packages"));
-  const program = (root: string, name: string, path: string, mode = 0o755) => {
+  const addBinary = (root: string, name: string, path: string, mode = 0o755) => {
     mkdirSync(join(root, path, ".."), { recursive: true });
     copyFileSync(join(programs, name), join(root, path));
     chmodSync(join(root, path), mode);
@@ -109,7 +109,7 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
   const tools: Layer = { fill: (root) => debian(root, TOOLS) };
   const agnhost: Layer = {
     async fill(root) {
-      program(root, "agnhost", "agnhost");
+      addBinary(root, "agnhost", "agnhost");
       symlinkSync("agnhost", join(root, "agnhost-2"));
       const { cert, key } = createCa("localhost", { now_ms: Date.now(), random: systemRandom });
       writeFileSync(join(root, "localhost.crt"), cert);
@@ -135,24 +135,24 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     layers: [tools, agnhost, { fill: (root: string) => writeFileSync(join(root, "data.json"), `{\n  "image": "${name}.jpg"\n}\n`) }],
     config: { Entrypoint: ["/agnhost"], Cmd: ["test-webserver"] },
   });
-  const drivers = DRIVER_PROGRAMS.filter((name) => existsSync(join(programs, name))).map((name) => {
-    const binaryLayer: Layer = { fill: (root) => program(root, name, name) };
+  const drivers = DRIVER_BINARIES.filter((name) => existsSync(join(programs, name))).map((name) => {
+    const binaryLayer: Layer = { fill: (root) => addBinary(root, name, name) };
     return [name, { layers: [tools, binaryLayer], config: { Entrypoint: [`/${name}`] } }] as const;
   });
   const consumer: Layer = {
     async fill(root) {
       await debian(root, ["dash", "stress"]);
-      program(root, "resource-consumer", "consumer");
-      program(root, "consume-cpu", "consume-cpu/consume-cpu");
+      addBinary(root, "resource-consumer", "consumer");
+      addBinary(root, "consume-cpu", "consume-cpu/consume-cpu");
     },
   };
-  const hasConsumer = CONSUMER_PROGRAMS.every((name) => existsSync(join(programs, name)));
+  const hasConsumer = CONSUMER_BINARIES.every((name) => existsSync(join(programs, name)));
   return {
     ...Object.fromEntries(drivers),
-    ...(existsSync(join(programs, PACKET_PROGRAM)) && {
-      [PACKET_PROGRAM]: {
-        layers: [{ fill: (root: string) => program(root, PACKET_PROGRAM, PACKET_PROGRAM) }],
-        config: { Entrypoint: [`/${PACKET_PROGRAM}`] },
+    ...(existsSync(join(programs, PACKET_BINARY)) && {
+      [PACKET_BINARY]: {
+        layers: [{ fill: (root: string) => addBinary(root, PACKET_BINARY, PACKET_BINARY) }],
+        config: { Entrypoint: [`/${PACKET_BINARY}`] },
       },
     }),
     ...(hasConsumer && { "resource-consumer": { layers: [consumer], config: { Entrypoint: ["/consumer"] } } }),
@@ -179,12 +179,12 @@ function imageKinds(programs: string, cache: string): Record<string, Omit<Image,
     kitten: picture("kitten"),
     nautilus: picture("nautilus"),
     nginx: onBusybox(fillWebServer, { Cmd: ["nginx"] }),
-    // The program belongs to root and has the setuid bit, so it runs as root unless no_new_privs prevents this. A spec checks that.
-    nonewprivs: onBusybox((root) => program(root, "nonewprivs", "usr/local/bin/nnp", 0o6755), { Cmd: ["nnp"] }),
+    // The binary belongs to root and has the setuid bit, so it runs as root unless no_new_privs prevents this. A spec checks that.
+    nonewprivs: onBusybox((root) => addBinary(root, "nonewprivs", "usr/local/bin/nnp", 0o6755), { Cmd: ["nnp"] }),
     nonroot: { layers: [busybox], config: { Env: ["PATH=/bin"], Cmd: ["sh"], User: "1234" } },
-    pause: { layers: [{ fill: (root) => program(root, "agnhost", "pause") }], config: { Entrypoint: ["/pause", "pause"] } },
+    pause: { layers: [{ fill: (root) => addBinary(root, "agnhost", "pause") }], config: { Entrypoint: ["/pause", "pause"] } },
     "sample-apiserver": {
-      layers: [{ fill: (root) => program(root, "sample-apiserver", "sample-apiserver") }],
+      layers: [{ fill: (root) => addBinary(root, "sample-apiserver", "sample-apiserver") }],
       config: { Entrypoint: ["/sample-apiserver"] },
     },
   };

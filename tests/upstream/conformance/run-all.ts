@@ -17,7 +17,7 @@ export interface Pace {
 const BATCH = 12;
 
 /** Interleaves the names. Specs with similar names take similar time, and a batch of only slow ones would finish long after the others. */
-function mixed(names: readonly string[]): string[] {
+function interleaved(names: readonly string[]): string[] {
   const batches = Math.ceil(names.length / BATCH);
   return Array.from({ length: batches }, (_, batch) => names.filter((_, at) => at % batches === batch)).flat();
 }
@@ -32,23 +32,23 @@ export async function runAll(
   file: ResultFile,
   { processes, until_ms, interrupted }: Pace,
 ): Promise<void> {
-  const together = specs.filter(({ serial }) => !serial).map(({ name }) => name);
-  await runSome(together, processes);
+  const parallel = specs.filter(({ serial }) => !serial).map(({ name }) => name);
+  await runSome(parallel, processes);
   await runSome(
     specs.filter(({ serial }) => serial).map(({ name }) => name),
     1,
   );
   if (processes > 1)
     await runSome(
-      together.filter((name) => file.results.specs[name]?.state === "failed"),
+      parallel.filter((name) => file.results.specs[name]?.state === "failed"),
       1,
     );
 
-  async function runSome(names: readonly string[], atOnce: number): Promise<void> {
-    const queue = mixed(names);
+  async function runSome(names: readonly string[], concurrency: number): Promise<void> {
+    const queue = interleaved(names);
     const worker = async () => {
       while (queue.length > 0 && performance.now() < until_ms && !interrupted.aborted) {
-        const batch = queue.splice(0, Math.min(BATCH, Math.ceil(queue.length / atOnce)));
+        const batch = queue.splice(0, Math.min(BATCH, Math.ceil(queue.length / concurrency)));
         const date = new Date().toISOString().slice(0, 10);
         for (const [name, outcome] of await runSpecs(suite, batch)) {
           if (interrupted.aborted && outcome.state !== "passed") continue;
@@ -58,6 +58,6 @@ export async function runAll(
         }
       }
     };
-    await Promise.all(Array.from({ length: Math.max(1, atOnce) }, worker));
+    await Promise.all(Array.from({ length: Math.max(1, concurrency) }, worker));
   }
 }

@@ -1,4 +1,4 @@
-// Runs specs with the suite's own program, and reads its JSON reports.
+// Runs specs with the suite's own binary, and reads its JSON reports.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import type { Programs } from "./programs.ts";
 export interface Spec {
   name: string;
   conformance: boolean;
-  /** Whether it can't run beside other specs. */
+  /** Whether it can't run concurrently with other specs. */
   serial: boolean;
 }
 
@@ -48,13 +48,13 @@ const SPEC_MINUTES_MAX = 30;
 
 /** Returns all specs, sorted by name. Listing them takes seconds, so the result is cached in the directory `cache`. */
 export async function listSpecs({ e2e }: Programs, cache: string): Promise<Spec[]> {
-  const kept = join(cache, `specs-${Math.round(statSync(e2e).mtimeMs)}.json`);
-  if (existsSync(kept)) return JSON.parse(readFileSync(kept, "utf8"));
+  const cacheFile = join(cache, `specs-${Math.round(statSync(e2e).mtimeMs)}.json`);
+  if (existsSync(cacheFile)) return JSON.parse(readFileSync(cacheFile, "utf8"));
   const flags = ["-kubeconfig=none", "-ginkgo.dry-run", "-ginkgo.silence-skips", "-ginkgo.succinct"];
   const { specs } = await withReport((report) => ok(e2e, [...flags, report], { timeout_ms: 120_000 }));
   const sorted = specs.map(specOf).sort((a, b) => (a.name < b.name ? -1 : 1));
   mkdirSync(cache, { recursive: true });
-  writeFileSync(kept, JSON.stringify(sorted));
+  writeFileSync(cacheFile, JSON.stringify(sorted));
   return sorted;
 }
 
@@ -131,7 +131,7 @@ function logOf({ State, CapturedGinkgoWriterOutput = "", Failure }: SpecReport):
   return `${CapturedGinkgoWriterOutput}\n${State}\n${failure}`;
 }
 
-/** Calls the program with a flag for its JSON report, and reads that. A program that was killed leaves none. */
+/** Calls the binary with a flag for its JSON report, and reads that. A process that was killed leaves none. */
 async function withReport<T>(call: (flag: string) => Promise<T>): Promise<{ specs: SpecReport[]; before: string | undefined; result: T }> {
   const dir = mkdtempSync(join(tmpdir(), "flotilla-conformance-"));
   const file = join(dir, "report.json");

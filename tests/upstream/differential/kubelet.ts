@@ -1,7 +1,7 @@
 import { type Api, ApiError, type Json } from "./api.ts";
 
-const EVERY_MS = 150;
-const LEASE_EVERY_MS = 2_000;
+const SYNC_INTERVAL_MS = 150;
+const LEASE_RENEW_INTERVAL_MS = 2_000;
 
 /** Pods that are deleted end as if they had this image. */
 const KILLED = "exit-137";
@@ -43,12 +43,12 @@ export class Kubelet {
       await this.round().catch((error: Error) => {
         if (!(error instanceof ApiError) && !this.stopped) console.error(`fake kubelet: ${error.message}`);
       });
-      await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
+      await new Promise((resolve) => setTimeout(resolve, SYNC_INTERVAL_MS));
     }
   }
 
   private async round(): Promise<void> {
-    if (performance.now() - this.leasesAt > LEASE_EVERY_MS) {
+    if (performance.now() - this.leasesAt > LEASE_RENEW_INTERVAL_MS) {
       this.leasesAt = performance.now();
       for (const node of await this.api.list("api/v1/nodes"))
         if (!this.silent.has(node.metadata.name)) await this.renew(node.metadata.name);

@@ -12,7 +12,7 @@ const STABLE_MS = 1_500;
 const TIMEOUT_MS = 20_000;
 const POLL_INTERVAL_MS = 250;
 /** Number of scenarios that run in parallel. Each one mostly waits. */
-const AT_ONCE = 6;
+const CONCURRENCY = 6;
 
 const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
 
@@ -31,21 +31,21 @@ async function waitForAgreement(observers: readonly [Observer, Observer], report
 }
 
 /** Runs a scenario and returns the differences after each step. A difference that remains is reported once. */
-async function play(scenario: Scenario, sides: readonly [Side, Side]): Promise<string[]> {
+async function runScenario(scenario: Scenario, sides: readonly [Side, Side]): Promise<string[]> {
   const namespace = scenario.name.toLowerCase().replace(/[^a-z0-9]+/g, "-");
-  const stages = sides.map((side) => new ScenarioContext(side, namespace));
-  const observers = stages.map((ctx) => new Observer(ctx, scenario)) as [Observer, Observer];
+  const contexts = sides.map((side) => new ScenarioContext(side, namespace));
+  const observers = contexts.map((ctx) => new Observer(ctx, scenario)) as [Observer, Observer];
   const report: string[] = [];
   const reported = new Set<string>();
   try {
     await Promise.all(
-      stages.map(async (ctx) => {
+      contexts.map(async (ctx) => {
         await ctx.api.post("api/v1/namespaces", { metadata: { name: namespace } });
         await ctx.until("the default service account", async () => Boolean(await ctx.api.find(ctx.path("serviceaccounts", "default"))));
       }),
     );
     for (const [name, step] of Object.entries(scenario.steps)) {
-      await Promise.all(stages.map(step));
+      await Promise.all(contexts.map(step));
       const found = await waitForAgreement(observers, reported);
       for (const line of found) reported.add(line);
       if (found.length > 0) report.push(`  ${name}`, ...found.map((line) => `    ${line}`));
@@ -53,7 +53,7 @@ async function play(scenario: Scenario, sides: readonly [Side, Side]): Promise<s
   } catch (error) {
     report.push(`  ${(error as Error).message}`);
   }
-  await Promise.all(stages.map((ctx) => clear(ctx))).catch((error: Error) => report.push(`  ${error.message}`));
+  await Promise.all(contexts.map((ctx) => clear(ctx))).catch((error: Error) => report.push(`  ${error.message}`));
   return report;
 }
 
@@ -97,16 +97,16 @@ async function compareControllers(words: string[]): Promise<number> {
   const sides = await Promise.all([Side.start("upstream"), Side.start("ours")]);
   let different = 0;
   const run = async (scenario: Scenario) => {
-    const report = await play(scenario, sides);
+    const report = await runScenario(scenario, sides);
     if (report.length > 0) different++;
     console.log([`${report.length > 0 ? "DIFFERENT" : "same     "} ${scenario.name}`, ...report].join("\n"));
   };
   try {
-    const together = chosen.filter(({ serial }) => !serial);
+    const parallel = chosen.filter(({ serial }) => !serial);
     const worker = async () => {
-      for (let next = together.shift(); next; next = together.shift()) await run(next);
+      for (let next = parallel.shift(); next; next = parallel.shift()) await run(next);
     };
-    await Promise.all(Array.from({ length: AT_ONCE }, worker));
+    await Promise.all(Array.from({ length: CONCURRENCY }, worker));
     for (const scenario of chosen.filter(({ serial }) => serial)) await run(scenario);
   } finally {
     await Promise.all(sides.map((side) => side.stop()));

@@ -60,7 +60,7 @@ export class MetricsServer {
       return { kind: "APIResourceList", apiVersion: "v1", groupVersion: "metrics.k8s.io/v1beta1", resources: [pods] };
     }
     const pods = await this.side.api.list(`api/v1/namespaces/${namespace}/pods${query}`);
-    // The time lies ahead, because measurements from before a pod was ready don't count.
+    // The timestamp is in the future, because samples from before a pod was ready don't count.
     const timestamp = new Date(Date.now() + 3_600_000).toISOString().replace(/\.\d+/, "");
     const containers = Object.entries(this.usage).map(([name, cpu]) => ({ name, usage: { cpu, memory: "10Mi" } }));
     const items = pods.map(({ metadata: { name, labels } }) => {

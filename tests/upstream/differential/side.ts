@@ -52,7 +52,7 @@ export class Side {
     const flags = implementation === "upstream" ? UPSTREAM_FLAGS : [];
     const controllers = Controllers.start(server, { implementation, managerFlags: [...MANAGER_FLAGS, ...flags], schedulerFlags: flags });
     // Kills all child processes even if this one crashes.
-    process.once("exit", () => [...controllers.pids, ...server.pids, ...server.etcdPids].forEach(end));
+    process.once("exit", () => [...controllers.pids, ...server.pids, ...server.etcdPids].forEach(killProcess));
     await eventually("namespace kube-node-lease", () => api.find("api/v1/namespaces/kube-node-lease") as Promise<Json>);
     const kubelet = new Kubelet(api);
     const stops = [() => kubelet.stop(), () => controllers.stop(), () => api.close(), () => server.stop()];
@@ -64,7 +64,7 @@ export class Side {
   }
 }
 
-function end(pid: number): void {
+function killProcess(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {

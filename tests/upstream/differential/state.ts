@@ -1,5 +1,5 @@
 // Describes the state of a scenario's namespace as lines that can be compared between the two sides. Values that each side
-// chooses itself (random names, hashes, addresses, times) are replaced by the same words on both.
+// chooses itself (random names, hashes, addresses, times) are replaced by the same placeholders on both.
 import type { Json } from "./api.ts";
 import { explain } from "./explained.ts";
 import { COMPARED, COMPARED_CLUSTER_WIDE, type Scenario, type ScenarioContext } from "./scenario.ts";
@@ -7,11 +7,11 @@ import { COMPARED, COMPARED_CLUSTER_WIDE, type Scenario, type ScenarioContext } 
 const UID = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 const TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)/g;
 const ADDRESS = /\b10\.\d+\.\d+\.\d+\b/g;
-/** Random endings from `generateName`, and template hashes whose ReplicaSet was never seen. */
-const RANDOM_END = /-[bcdfghjklmnpqrstvwxz2456789]{5}(?![a-z0-9])/g;
-const HASH_END = /-[bcdfghjklmnpqrstvwxz2456789]{8,10}(?![a-z0-9])/g;
+/** Random suffixes from `generateName`, and template hashes whose ReplicaSet was never seen. */
+const RANDOM_SUFFIX = /-[bcdfghjklmnpqrstvwxz2456789]{5}(?![a-z0-9])/g;
+const HASH_SUFFIX = /-[bcdfghjklmnpqrstvwxz2456789]{8,10}(?![a-z0-9])/g;
 /** The name of a CronJob's Job ends with the minutes since 1970. */
-const MINUTES_END = /-\d{8,10}(?![0-9])/g;
+const MINUTES_SUFFIX = /-\d{8,10}(?![0-9])/g;
 
 /** Observes one scenario on one side from the beginning to the end. */
 export class Observer {
@@ -35,12 +35,12 @@ export class Observer {
     }));
     const namespace = await ctx.api.find(`api/v1/namespaces/${ctx.namespace}`);
     const all = [...listed, ...(await Promise.all(shared)), { resource: "namespaces", items: namespace ? [namespace] : [] }];
-    for (const { resource, items } of all) if (resource === "replicasets" || resource === "controllerrevisions") this.learn(items);
+    for (const { resource, items } of all) if (resource === "replicasets" || resource === "controllerrevisions") this.recordHashes(items);
     return all
       .flatMap(({ resource, items }) => {
         if (resource === "events")
           return eventLines(
-            items.map((item) => this.normal(item)),
+            items.map((item) => this.normalize(item)),
             this.scenario.comparesNodes ?? false,
           );
         return items.flatMap((item) => this.objectLines(resource, item));
@@ -49,18 +49,18 @@ export class Observer {
   }
 
   private objectLines(resource: string, item: Json): string[] {
-    const object = this.normal(item);
+    const object = this.normalize(item);
     if (explain(resource, object) === "only-there") return [];
     const { uid, managedFields, creationTimestamp, ...metadata } = object.metadata;
     const what = `${resource} ${metadata.name}`;
     return [what, ...flat({ ...object, metadata }, "").map((line) => `${what}: ${line}`)];
   }
 
-  private learn(items: Json[]): void {
-    const newest = (each: Json) => each.revision ?? Number(each.metadata.annotations?.["deployment.kubernetes.io/revision"] ?? 0);
-    for (const { metadata, revision } of [...items].sort((a, b) => newest(a) - newest(b))) {
-      const ofSet = metadata.labels?.["pod-template-hash"];
-      const hash = ofSet ?? (revision === undefined ? undefined : metadata.name.slice(metadata.name.lastIndexOf("-") + 1));
+  private recordHashes(items: Json[]): void {
+    const revisionOf = (each: Json) => each.revision ?? Number(each.metadata.annotations?.["deployment.kubernetes.io/revision"] ?? 0);
+    for (const { metadata, revision } of [...items].sort((a, b) => revisionOf(a) - revisionOf(b))) {
+      const templateHash = metadata.labels?.["pod-template-hash"];
+      const hash = templateHash ?? (revision === undefined ? undefined : metadata.name.slice(metadata.name.lastIndexOf("-") + 1));
       if (hash === undefined || this.hashes.has(hash)) continue;
       const owner = metadata.name.slice(0, metadata.name.indexOf(hash));
       const number = (this.templates.get(owner) ?? 0) + 1;
@@ -69,16 +69,16 @@ export class Observer {
     }
   }
 
-  private normal(item: Json): Json {
+  private normalize(item: Json): Json {
     let text = JSON.stringify(item);
     for (const [hash, number] of this.hashes) text = text.replaceAll(hash, number);
     text = text
       .replace(UID, "<uid>")
       .replace(TIME, "<time>")
       .replace(ADDRESS, "<ip>")
-      .replace(RANDOM_END, "-<random>")
-      .replace(HASH_END, "-<hash>")
-      .replace(MINUTES_END, "-<minutes>");
+      .replace(RANDOM_SUFFIX, "-<random>")
+      .replace(HASH_SUFFIX, "-<hash>")
+      .replace(MINUTES_SUFFIX, "-<minutes>");
     if (!this.scenario.comparesNodes)
       text = text.replace(/"nodeName":"\w+"/g, '"nodeName":"<node>"').replace(/zone":"\w+"/g, 'zone":"<zone>"');
     return JSON.parse(text);

@@ -15,7 +15,7 @@ import {
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 64 << 20 };
 /** The virtual time between polls of a command. */
 const STEP_MS = 20;
-const STARTS_MS = 5000;
+const STARTUP_MS = 5000;
 
 /**
  * An in-process cluster in virtual time, with one of each component. It is the simulation's cluster without faults, and its API server also
@@ -74,7 +74,7 @@ export class MemoryCluster {
 
   /** Lets the components start. */
   ready(): Promise<void> {
-    return this.simulator.run(STARTS_MS, () => {});
+    return this.simulator.run(STARTUP_MS, () => {});
   }
 
   /** Lets time pass until the promise is settled. */

@@ -1,4 +1,4 @@
-// Plays the recorded sessions of the real kubectl with our own one, in this process and in virtual time.
+// Replays the recorded sessions of the real kubectl with our own one, in this process and in virtual time.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import type { AddressInfo } from "node:net";

@@ -1,18 +1,18 @@
 import type { Environment } from "@flotilla/kubectl";
 import { kubectl } from "@flotilla/kubectl";
 
-/** A word, or a character with a meaning such as "&&". */
-type Token = { readonly word: string } | { readonly mark: string };
+/** A word, or a shell operator such as "&&". */
+type Token = { readonly word: string } | { readonly operator: string };
 
 const TOKEN = /\s*(?:(2>&1|2?>\s*\/dev\/null|&&|;|\|)|((?:'[^']*'|"[^"$`\\]*"|[^\s'"$`&;|<>()\\])+))/y;
 
-/** Cuts a line into words. Returns undefined if it needs a real shell. */
+/** Tokenizes a line. Returns undefined if it needs a real shell. */
 function tokensOf(line: string): Token[] | undefined {
   const tokens: Token[] = [];
   TOKEN.lastIndex = 0;
   while (TOKEN.lastIndex < line.trimEnd().length) {
-    const [, mark, word] = TOKEN.exec(line) ?? [];
-    if (mark !== undefined) tokens.push({ mark: mark.replace(/\s/g, "") });
+    const [, operator, word] = TOKEN.exec(line) ?? [];
+    if (operator !== undefined) tokens.push({ operator: operator.replace(/\s/g, "") });
     else if (word !== undefined) tokens.push({ word: word.replace(/'([^']*)'|"([^"]*)"/g, (_, single, double) => single ?? double) });
     else return undefined;
   }
@@ -22,7 +22,7 @@ function tokensOf(line: string): Token[] | undefined {
 interface Program {
   readonly words: readonly string[];
   readonly marks: readonly string[];
-  /** What stood before it, such as "&&". */
+  /** The preceding operator, such as "&&". */
   readonly after: string;
 }
 
@@ -30,13 +30,13 @@ function programsOf(tokens: readonly Token[]): Program[] {
   const programs: { words: string[]; marks: string[]; after: string }[] = [{ words: [], marks: [], after: ";" }];
   for (const token of tokens) {
     if ("word" in token) programs.at(-1)!.words.push(token.word);
-    else if (/>/.test(token.mark)) programs.at(-1)!.marks.push(token.mark);
-    else programs.push({ words: [], marks: [], after: token.mark });
+    else if (/>/.test(token.operator)) programs.at(-1)!.marks.push(token.operator);
+    else programs.push({ words: [], marks: [], after: token.operator });
   }
   return programs.filter(({ words }) => words.length > 0);
 }
 
-/** What may stand after a pipe. */
+/** The commands that may follow a pipe. */
 const FILTERS: Record<string, (lines: string[], count: number) => string[]> = {
   head: (lines, count) => lines.slice(0, count),
   tail: (lines, count) => lines.slice(-count),
@@ -56,7 +56,7 @@ export function parseCommand(command: string): { programs: Program[]; input: str
   return known ? { programs: programs!, input: end === undefined ? "" : `${rest.slice(0, -1).join("\n")}\n` } : undefined;
 }
 
-/** Runs a command as `sh` would, with both outputs in one. */
+/** Runs a command as `sh` would, with stdout and stderr combined. */
 export async function runCommand(
   { programs, input }: NonNullable<ReturnType<typeof parseCommand>>,
   env: Omit<Environment, "print" | "printErr" | "input">,

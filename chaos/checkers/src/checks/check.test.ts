@@ -200,22 +200,22 @@ function generate(seed: number, count: number, clients: number, indeterminateRat
   let revision = 1;
   const out: Op[] = [];
   for (const p of planned.sort((a, b) => a.effect - b.effect)) {
-    const dice = random.next();
+    const roll = random.next();
     const done = (input: KvInput, output: KvOutput) => {
       const unknown = p.lost && input.kind !== "get";
       out.push({ client: p.client, call: p.call, return: unknown ? Infinity : p.return, input, output: unknown ? undefined : output });
     };
-    const never = p.lost && random.next() < 0.5;
-    if (dice < 0.5) done({ kind: "get", key: "k" }, { kind: "get", value, mod, revision });
-    else if (dice < 0.8) {
+    const isDropped = p.lost && random.next() < 0.5;
+    if (roll < 0.5) done({ kind: "get", key: "k" }, { kind: "get", value, mod, revision });
+    else if (roll < 0.8) {
       const input: KvInput = { kind: "put", key: "k", value: `v${p.id}` };
-      if (!never) [value, mod, revision] = [input.value, revision + 1, revision + 1];
+      if (!isDropped) [value, mod, revision] = [input.value, revision + 1, revision + 1];
       done(input, { kind: "put", revision });
     } else {
       const operand = random.next() < 0.8 ? (value ?? "none") : `v${randomInt(random, count)}`;
       const success = [{ kind: "put" as const, key: "k", value: `v${p.id}` }];
       const succeeded = operand === value;
-      if (succeeded && !never) [value, mod, revision] = [`v${p.id}`, revision + 1, revision + 1];
+      if (succeeded && !isDropped) [value, mod, revision] = [`v${p.id}`, revision + 1, revision + 1];
       const input: KvInput = { kind: "txn", compare: [{ key: "k", target: "value", operand }], success, failure: [] };
       done(input, { kind: "txn", succeeded, revision });
     }
@@ -269,7 +269,7 @@ test("the search agrees with a test of every possible order", () => {
       if (seed % 2 || o.output?.kind !== "get" || random.next() < 0.4) return o;
       return { ...o, output: { kind: "get", value: random.next() < 0.5 ? `v${randomInt(random, 6)}` : null } };
     });
-    const expected = everyOrder(ops);
+    const expected = bruteForce(ops);
     if (!expected) violations++;
     assert.equal(checkLinearizable(kvModel, ops).verdict, expected ? "linearizable" : "violation", `seed ${seed}`);
   }
@@ -277,7 +277,7 @@ test("the search agrees with a test of every possible order", () => {
 });
 
 /** Brute force: tries every order, with every subset of the indeterminate operations. */
-function everyOrder(ops: readonly Op[]): boolean {
+function bruteForce(ops: readonly Op[]): boolean {
   const go = (left: readonly Op[], state: ReturnType<typeof kvModel.init>): boolean => {
     if (left.every((o) => o.output === undefined)) return true;
     return left.some((o) => {

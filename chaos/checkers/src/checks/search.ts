@@ -68,7 +68,7 @@ class Search<S, I, O> {
     // Where the search of the current configuration resumes.
     let at: Cursor = { unknown: false, node: this.list.first };
     for (let steps = 0; this.left > 0; ) {
-      if (this.takeEffectless(at)) {
+      if (this.applyReadOnly(at)) {
         at = { unknown: false, node: this.list.first };
         continue;
       }
@@ -84,7 +84,7 @@ class Search<S, I, O> {
         longest = this.order(-SHOWN_OPERATIONS);
         stuck = this.operation(this.list.firstReturn(), false);
       }
-      const back = this.stepBack();
+      const back = this.backtrack();
       if (!back) return { verdict: "violation", longest, stuck };
       at = back;
     }
@@ -92,7 +92,7 @@ class Search<S, I, O> {
   }
 
   /** Applies one operation that may come next and doesn't change the state. Returns false if there is none. */
-  private takeEffectless(at: Cursor): boolean {
+  private applyReadOnly(at: Cursor): boolean {
     if (at.unknown || at.node !== this.list.first) return false;
     const stateKey = this.model.key(this.state);
     for (let node = at.node; this.list.isCall(node); node = this.list.after(node)) {
@@ -157,7 +157,7 @@ class Search<S, I, O> {
   }
 
   /** Undoes the last operation and returns the position at which to continue, or undefined if everything has been tried. */
-  private stepBack(): Cursor | undefined {
+  private backtrack(): Cursor | undefined {
     let frame: Frame<S> | undefined;
     do {
       frame = this.stack.pop();

@@ -8,7 +8,7 @@ import { without } from "./shorten.ts";
 type Op = Operation<KvInput, KvOutput>;
 
 /** A sequential key-value store with etcd's semantics. */
-class PlainStore {
+class ReferenceStore {
   private readonly entries = new Map<string, { value: string; mod: number; create: number; version: number }>();
   private revision = 1;
 
@@ -43,8 +43,8 @@ class PlainStore {
 }
 
 /** Generates a linearizable history: each operation takes effect between its call and its return. */
-function correct(random: Random, count: number, lostShare: number): Op[] {
-  const store = new PlainStore();
+function linearizableHistory(random: Random, count: number, indeterminateRate: number): Op[] {
+  const store = new ReferenceStore();
   const clients = ["a", "b", "c", "d"].map((name) => ({ name, chooser: new OperationChooser(name, "k/", random), free: 0 }));
   const planned = Array.from({ length: count }, () => {
     const client = clients[randomInt(random, clients.length)]!;
@@ -58,7 +58,7 @@ function correct(random: Random, count: number, lostShare: number): Op[] {
     const input = client.chooser.choose(0);
     const output = store.run(input);
     client.chooser.remember(input, output);
-    const lost = random.next() < lostShare;
+    const lost = random.next() < indeterminateRate;
     return { client: client.name, call, return: lost ? Number.POSITIVE_INFINITY : end, input, output: lost ? undefined : output };
   });
 }
@@ -69,7 +69,7 @@ test("leaving out operations on which no other relies never makes a correct hist
   for (let seed = 1; seed <= 150; seed++) {
     const random = seededRandom(seed);
     // Counts of earlier writes are left out, as `shorten` does it.
-    const operations = correct(random, 60, 0.05).map((operation): Op => {
+    const operations = linearizableHistory(random, 60, 0.05).map((operation): Op => {
       const plain = (output: KvOutput): KvOutput => {
         if (output.kind === "get") return { kind: "get", value: output.value, ...(output.mod ? { mod: output.mod } : {}) };
         if (output.kind === "delete") return { kind: "delete" };
@@ -90,7 +90,7 @@ test("leaving out operations on which no other relies never makes a correct hist
 test("a stale read among hundreds of operations is shown with few others", () => {
   for (let seed = 1; seed <= 10; seed++) {
     const random = seededRandom(seed);
-    const operations = correct(random, 300, 0);
+    const operations = linearizableHistory(random, 300, 0);
     const reads = operations.filter(
       ({ input, output, call }) => input.kind === "get" && output?.kind === "get" && output.value && call > 60,
     );

@@ -39,15 +39,15 @@ const stream = (responses: WatchedEvent[][], more: Partial<WatchStream> = {}): W
 const ALL = HISTORY.map((e) => e);
 const CASES: { name: string; watch: WatchStream; wrong: RegExp | undefined }[] = [
   { name: "all at once", watch: stream([ALL]), wrong: undefined },
-  { name: "piece by piece", watch: stream([ALL.slice(0, 1), ALL.slice(1, 4), ALL.slice(4)]), wrong: undefined },
+  { name: "in several responses", watch: stream([ALL.slice(0, 1), ALL.slice(1, 4), ALL.slice(4)]), wrong: undefined },
   { name: "one key", watch: stream([[HISTORY[1]!], [HISTORY[3]!]], { key: "b", end: undefined! }), wrong: undefined },
   { name: "from the middle", watch: stream([ALL.slice(4)], { start: 5 }), wrong: undefined },
   { name: "no deletions", watch: stream([ALL.filter((e) => e.type === "put")], { noDelete: true }), wrong: undefined },
-  { name: "still on its way", watch: stream([ALL.slice(0, 4)], { until: 4 }), wrong: undefined },
+  { name: "later events still in flight", watch: stream([ALL.slice(0, 4)], { until: 4 }), wrong: undefined },
   { name: "a dropped event", watch: stream([ALL.filter((e) => e.mod !== 3)]), wrong: /put b=1 at 3 is missing/ },
   { name: "the last one dropped", watch: stream([ALL.slice(0, 5)]), wrong: /put c=1 at 6 was never delivered/ },
   { name: "an event twice", watch: stream([ALL.slice(0, 2), ALL.slice(1)]), wrong: /put b=1 at 3 was delivered twice/ },
-  { name: "two exchanged", watch: stream([[ALL[1]!], [ALL[0]!], ALL.slice(2)]), wrong: /put a=1 at 2 is missing/ },
+  { name: "two events swapped", watch: stream([[ALL[1]!], [ALL[0]!], ALL.slice(2)]), wrong: /put a=1 at 2 is missing/ },
   { name: "out of order in one response", watch: stream([[ALL[1]!, ALL[0]!, ...ALL.slice(2)]]), wrong: /out of order/ },
   { name: "another value", watch: stream([[put(2, "a", "7"), ...ALL.slice(1)]]), wrong: /put a=7 at 2 was delivered instead of put a=1/ },
   {
@@ -57,7 +57,7 @@ const CASES: { name: string; watch: WatchStream; wrong: RegExp | undefined }[] =
   },
   { name: "before its start", watch: stream([ALL], { start: 3 }), wrong: /is missing: put a=1 at 2 was delivered instead/ },
   { name: "half a revision", watch: stream([ALL.slice(0, 3), ALL.slice(3)]), wrong: /revision 4 was split across two responses/ },
-  { name: "told too early", watch: stream([ALL.slice(0, 4), [], ALL.slice(4)]), wrong: /progress of 6 was reported before delete a at 5/ },
+  { name: "early progress", watch: stream([ALL.slice(0, 4), [], ALL.slice(4)]), wrong: /progress of 6 was reported before delete a at 5/ },
 ];
 
 for (const { name, watch, wrong } of CASES) {

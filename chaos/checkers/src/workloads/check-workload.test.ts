@@ -68,7 +68,7 @@ test("a register", () => {
   assert.match(checkRegister(history("ok write 1", "ok write 2", "ok final read 2"), 1).unproven.join(), /gave up/);
 });
 
-test("two primaries are told from a failback by their terms", () => {
+test("two primaries are distinguished from a failback by their terms", () => {
   const check = (...servers: string[]) => {
     const adds = servers.map((server, i) => `ok add ${i} ${server}`.trim());
     return findings({ model: "set", singlePrimary: true }, ...adds, `ok final read [${[...servers.keys()]}]`).join();
@@ -80,7 +80,7 @@ test("two primaries are told from a failback by their terms", () => {
   assert.match(check("a/1", ""), /^unproven: not every acknowledged write names its node/);
 });
 
-test("a late response of the former primary is no second primary", () => {
+test("a late response of the former primary does not count as a second primary", () => {
   const operations = history("ok add 1 a/1", "ok add 2 a/1", "ok add 3 b/2", "ok final read [1,2,3]");
   const delayed = operations.map((operation) => (operation.value === 2 ? { ...operation, completed_ms: 250 } : operation));
   assert.deepEqual(checkWorkload(delayed, { model: "set", singlePrimary: true }).anomalies, []);

@@ -15,7 +15,7 @@ import { lostOf } from "./wording.ts";
  * Checks a counter that starts at 0 and that each `increment` raises by 1, like Jepsen's `checker/counter`. A `read` must include every
  * increment that was acknowledged before it began, and may include every one that began before it ended and didn't fail.
  *
- * Increments are indistinguishable, so one with an unknown outcome can hide a lost one. A set is the sharper test.
+ * Increments are indistinguishable, so one with an unknown outcome can hide a lost one. A set is the stricter test.
  */
 export function checkCounter(history: History): CheckResult {
   const increments = history.filter(({ f, type }) => f === "increment" && type !== "fail");

@@ -21,7 +21,7 @@ function start(t: TestContext, command: string, ...args: string[]) {
   t.after(() => child.kill("SIGKILL"));
   const lines = createInterface(child.stdout!);
   /** Resolves to the skew of each reading in seconds. On a busy host a response may be late, which makes it meaningless. */
-  const errors = async () => {
+  const skews = async () => {
     for (;;) {
       const sent_ms = Date.now();
       child.stdin!.write("\n");
@@ -30,48 +30,48 @@ function start(t: TestContext, command: string, ...args: string[]) {
       if (now_ms - sent_ms < LATE_MS) return line.split(" ").map((time) => Number(time) - now_ms / 1000);
     }
   };
-  return { child, errors, offBy: async () => Math.round((await errors())[0]!) || 0 };
+  return { child, skews, offBy: async () => Math.round((await skews())[0]!) || 0 };
 }
 
 const CLOCK = 'process.stdin.on("data", () => console.log(Date.now() / 1000))';
 const node = (t: TestContext) => start(t, process.execPath, "-e", CLOCK);
 
-const begin = (pid: number, offsetMs: number, seed = 1) =>
+const injectSkew = (pid: number, offsetMs: number, seed = 1) =>
   startClockFault(
     { clock: systemClock, random: seededRandom(seed), log: silentLogger },
     { processes: [{ pid, startTicks: readStat(pid)?.start_ticks ?? "" }], offsetMs },
   );
 
 test("a running process sees a skewed clock until the fault is healed", { skip }, async (t) => {
-  const { child, offBy, errors } = node(t);
+  const { child, offBy, skews } = node(t);
   assert.equal(await offBy(), 0);
-  const fault = await begin(child.pid!, -HOUR_S * 1000);
+  const fault = await injectSkew(child.pid!, -HOUR_S * 1000);
   assert.equal(await offBy(), -HOUR_S);
   assert.deepEqual(fault.effect(), { hits: 1, text: "processes whose clock is off by -3600 s: 1 (node)" });
-  await assert.rejects(begin(child.pid!, 1000, 2), /^Error: another fault has changed the clock of process \d+$/);
+  await assert.rejects(injectSkew(child.pid!, 1000, 2), /^Error: another fault has changed the clock of process \d+$/);
   await fault.stop();
   assert.equal(await offBy(), 0);
-  const next = await begin(child.pid!, 1500, 3);
-  const [error = 0] = await errors();
-  assert.ok(error > 1.2 && error < 1.6, `${error}`);
+  const next = await injectSkew(child.pid!, 1500, 3);
+  const [skew = 0] = await skews();
+  assert.ok(skew > 1.2 && skew < 1.6, `${skew}`);
   await next.stop();
 });
 
 test("all libc time functions are skewed, also in forked children", { skip }, async (t) => {
   // Bash calls time() for %()T and gettimeofday() for EPOCHREALTIME. The parentheses fork a subshell.
   const times = `printf '%(%s)T ' -1; printf '%s ' "\${EPOCHREALTIME%%[.,]*}"; (printf '%(%s)T\\n' -1)`;
-  const { child, errors } = start(t, "bash", "-c", `while read -r; do ${times}; done`);
-  await errors();
-  const fault = await begin(child.pid!, HOUR_S * 1000);
-  for (const error of await errors()) assert.ok(Math.abs(error - HOUR_S) < 2, `${error}`);
+  const { child, skews } = start(t, "bash", "-c", `while read -r; do ${times}; done`);
+  await skews();
+  const fault = await injectSkew(child.pid!, HOUR_S * 1000);
+  for (const skew of await skews()) assert.ok(Math.abs(skew - HOUR_S) < 2, `${skew}`);
   await fault.stop();
-  for (const error of await errors()) assert.ok(Math.abs(error) < 2, `${error}`);
+  for (const skew of await skews()) assert.ok(Math.abs(skew) < 2, `${skew}`);
 });
 
 test("a process that starts later is skewed, too", { skip }, async (t) => {
   const { child, offBy } = start(t, "bash", "-c", `read -r; "$0" -e '${CLOCK}'; :`, process.execPath);
   // While the kernel is still loading bash, the process has no vDSO.
-  const fault = await eventually("the fault", async () => begin(child.pid!, HOUR_S * 1000));
+  const fault = await eventually("the fault", async () => injectSkew(child.pid!, HOUR_S * 1000));
   child.stdin!.write("\n");
   await eventually("the wrong time", async () => (await offBy()) === HOUR_S);
   await fault.stop();
@@ -95,7 +95,7 @@ test("a process that another fault has stopped stays stopped", { skip }, async (
   await offBy();
   child.kill("SIGSTOP");
   await eventually("the process stops", async () => readStat(child.pid!)?.state === "T");
-  const fault = await begin(child.pid!, HOUR_S * 1000);
+  const fault = await injectSkew(child.pid!, HOUR_S * 1000);
   assert.equal(readStat(child.pid!)?.state, "T");
   child.kill("SIGCONT");
   assert.equal(await offBy(), HOUR_S);

@@ -98,5 +98,5 @@ export function readShift(patch: Buffer): Pick<Shift, "until_s" | "owner"> {
   return { until_s: Number(patch.readBigInt64LE(0)), owner: patch.readBigInt64LE(4 * 8) };
 }
 
-/** @param kept the first bytes of the functions, in the order of `REPLACED` */
-export const buildPatch = (shift: Shift, kept: readonly Buffer[]): Buffer => Buffer.concat([dataOf(shift), ...kept, code]);
+/** @param savedBytes the first bytes of the functions, in the order of `REPLACED` */
+export const buildPatch = (shift: Shift, savedBytes: readonly Buffer[]): Buffer => Buffer.concat([dataOf(shift), ...savedBytes, code]);

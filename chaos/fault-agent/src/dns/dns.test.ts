@@ -5,9 +5,9 @@ import { decode, encode } from "dns-packet";
 import { readQuery, responseFrame } from "./packet.ts";
 import { faultyResponder } from "./responder.ts";
 
-const question = (name: string, type: "A" | "AAAA" | "SRV" = "A") => encode({ type: "query", id: 7, questions: [{ name, type }] });
-const send = (fault: { random: boolean; patterns: string[] }, ...query: Parameters<typeof question>) => {
-  const answer = faultyResponder({ pod: undefined, ...fault }, seededRandom(1))(question(...query));
+const encodeQuery = (name: string, type: "A" | "AAAA" | "SRV" = "A") => encode({ type: "query", id: 7, questions: [{ name, type }] });
+const send = (fault: { random: boolean; patterns: string[] }, ...query: Parameters<typeof encodeQuery>) => {
+  const answer = faultyResponder({ pod: undefined, ...fault }, seededRandom(1))(encodeQuery(...query));
   return answer && decode(answer);
 };
 
@@ -28,7 +28,7 @@ test("random answers have the requested address family", () => {
 });
 
 test("the response appears to come from the queried server", () => {
-  const message = question("a.example");
+  const message = encodeQuery("a.example");
   const frame = Buffer.concat([
     Buffer.from("0a0000000001" + "0a0000000002" + "0800", "hex"),
     Buffer.from(`4500${(28 + message.length).toString(16).padStart(4, "0")}00004000401100000af701040a60000a`, "hex"),
@@ -48,7 +48,7 @@ test("the response appears to come from the queried server", () => {
 });
 
 test("an IPv6 response has a UDP checksum", () => {
-  const message = question("a.example");
+  const message = encodeQuery("a.example");
   const client = "fd00000000000000000000000000000b";
   const server = "fd00000000000000000000000000000a";
   const size = (8 + message.length).toString(16).padStart(4, "0");

@@ -40,8 +40,8 @@ export async function startEtcdWatchFault({ id }: Pick<FaultDeps, "id">, task: E
   });
   return {
     effect() {
-      const held = proxies.reduce((sum, { proxy }) => sum + proxy.held, 0);
-      return { hits: held, text: `etcd watches stalled: ${held}` };
+      const stalled = proxies.reduce((sum, { proxy }) => sum + proxy.held, 0);
+      return { hits: stalled, text: `etcd watches stalled: ${stalled}` };
     },
     async stop() {
       await rules.release();

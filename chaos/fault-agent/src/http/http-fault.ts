@@ -62,8 +62,8 @@ function intercept({ clock, id }: FaultDeps, { network, tls }: HttpTask, port: n
   const rules = listenIn(network, proxy.server).then((proxyPort) => {
     const redirectChain = `chain redirects { type nat hook prerouting priority -100; tcp dport ${port} redirect to :${proxyPort}; }`;
     // Packets of redirected connections have the proxy's port here.
-    const close = `chain resets { type filter hook input priority 0; iifname != lo tcp dport ${port} reject with tcp reset; }`;
-    return createOwnedTable(`inet flotilla-fault-${id}`, `{ flags owner; ${redirectChain}; ${close}; }`, network);
+    const resetChain = `chain resets { type filter hook input priority 0; iifname != lo tcp dport ${port} reject with tcp reset; }`;
+    return createOwnedTable(`inet flotilla-fault-${id}`, `{ flags owner; ${redirectChain}; ${resetChain}; }`, network);
   });
   return { proxy, tls, rules };
 }

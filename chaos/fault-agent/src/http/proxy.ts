@@ -125,7 +125,7 @@ export class HttpProxy {
   private async forward(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     const matching = [...this.faults].filter(({ matches }) => matches(incoming));
     const hits = matching.filter(({ fault }) => !fault.responses);
-    if (!(await this.pass(hits, incoming.socket))) return;
+    if (!(await this.abortOrDelay(hits, incoming.socket))) return;
     const changes = hits.map(({ fault }) => fault);
     const { headers, body } = await rewrite(incoming, changes);
     const upstream = request({
@@ -147,7 +147,7 @@ export class HttpProxy {
     const { statusCode = 200, statusMessage } = response;
     const active = matching.filter((applied) => this.faults.has(applied));
     const hits = active.filter(({ fault }) => fault.responses && matchesResponse(fault, statusCode, response.headers));
-    if (!(await this.pass(hits, outgoing.socket))) return;
+    if (!(await this.abortOrDelay(hits, outgoing.socket))) return;
     const changes = hits.map(({ fault }) => fault);
     const { headers, body } = await rewrite(response, changes);
     const code = changes.reduce((last, { replace }) => replace?.code || last, statusCode);
@@ -157,7 +157,7 @@ export class HttpProxy {
   }
 
   /** Applies aborts and delays to a message. Delays add up. @returns false if the connection was closed */
-  private async pass(hits: readonly AppliedFault[], socket: Socket | null): Promise<boolean> {
+  private async abortOrDelay(hits: readonly AppliedFault[], socket: Socket | null): Promise<boolean> {
     for (const applied of hits) {
       if (!socket || socket.destroyed) break;
       const { abort, delayMs } = applied.fault;

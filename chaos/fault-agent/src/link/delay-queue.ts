@@ -45,10 +45,10 @@ export class DelayQueue {
     if (!next || (this.timer && this.timer.at_ms <= next.at_ms)) return;
     this.timer?.timer.cancel();
     const wait_ms = Math.max(0, Math.ceil(next.at_ms - this.clock.monotonic()));
-    this.timer = { at_ms: next.at_ms, timer: this.clock.setTimeout(() => this.depart(), wait_ms) };
+    this.timer = { at_ms: next.at_ms, timer: this.clock.setTimeout(() => this.sendDue(), wait_ms) };
   }
 
-  private depart(): void {
+  private sendDue(): void {
     this.timer = undefined;
     const until_ms = this.clock.monotonic();
     const due = this.queue.findIndex(({ at_ms }) => at_ms > until_ms);

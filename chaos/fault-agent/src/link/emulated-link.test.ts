@@ -29,7 +29,7 @@ function send(count: number, fault: Partial<NetworkFault>, packets: Partial<Pack
     const frame = Buffer.alloc(1000);
     frame.writeUInt32BE(n);
     const copies = link.send(n, frame, (what) => counts.set(what, (counts.get(what) ?? 0) + 1));
-    return copies.map((copy) => ({ n, at_ms: copy.at_ms, isDamaged: !copy.frame.equals(frame) }));
+    return copies.map((copy) => ({ n, at_ms: copy.at_ms, isCorrupted: !copy.frame.equals(frame) }));
   });
   return { arrived, counts: Object.fromEntries(counts) };
 }
@@ -48,7 +48,7 @@ test("the configured fraction of packets is lost, duplicated and corrupted", () 
     assert.ok(Math.abs(value - expected) < expected / 4, `${value} is not near ${expected}`);
   near(send(4000, { lossPermille: 100 }).counts["lost"]!, 400);
   near(send(4000, {}, { duplicatePermille: 100 }).arrived.length - 4000, 400);
-  near(send(4000, {}, { corruptPermille: 100 }).arrived.filter(({ isDamaged }) => isDamaged).length, 400);
+  near(send(4000, {}, { corruptPermille: 100 }).arrived.filter(({ isCorrupted }) => isCorrupted).length, 400);
 });
 
 test("packets that aren't delayed overtake the others, and at most every third with a gap of 3", () => {

@@ -78,28 +78,28 @@ export class EmulatedLink {
     return copies.flatMap((copy) => {
       const corrupted = correlated.corrupt.occurs(packets.corruptPermille);
       if (corrupted) onImpairment("corrupted");
-      const leaves_ms = this.shaper ? this.shaper.pass(now_ms, copy.length) : now_ms;
-      if (leaves_ms === undefined) {
+      const departure_ms = this.shaper ? this.shaper.pass(now_ms, copy.length) : now_ms;
+      if (departure_ms === undefined) {
         onImpairment("lost");
         return [];
       }
-      const at_ms = this.arrival(leaves_ms, onImpairment);
+      const at_ms = this.arrival(departure_ms, onImpairment);
       if (at_ms > now_ms) onImpairment("delayed");
       return [{ at_ms, frame: corrupted ? this.corrupt(copy) : copy }];
     });
   }
 
-  private arrival(leaves_ms: number, onImpairment: (impairment: Impairment) => void): number {
+  private arrival(departure_ms: number, onImpairment: (impairment: Impairment) => void): number {
     const { reorderPermille, reorderGap } = this.packets;
     this.sinceReorder += 1;
     if (reorderPermille > 0 && this.sinceReorder >= reorderGap && this.correlated.reorder.occurs(reorderPermille)) {
       this.sinceReorder = 0;
       onImpairment("reordered");
-      return leaves_ms;
+      return departure_ms;
     }
     const { delayMs, jitterMs } = this.fault;
-    const late_ms = jitterMs > 0 ? delayMs + (this.correlated.delay.next() * 2 - 1) * jitterMs : delayMs;
-    this.last_ms = Math.max(this.last_ms, leaves_ms + Math.max(0, late_ms));
+    const latency_ms = jitterMs > 0 ? delayMs + (this.correlated.delay.next() * 2 - 1) * jitterMs : delayMs;
+    this.last_ms = Math.max(this.last_ms, departure_ms + Math.max(0, latency_ms));
     return this.last_ms;
   }
 

@@ -45,7 +45,7 @@ export class Shaper {
   private readonly buckets: Bucket[];
   private readonly queue_bytes: number;
   /** Queued packets, in departure order. */
-  private readonly waiting: { leaves_ms: number; bytes: number }[] = [];
+  private readonly waiting: { departure_ms: number; bytes: number }[] = [];
   private waiting_bytes = 0;
   private last_ms = Number.NEGATIVE_INFINITY;
 
@@ -57,19 +57,19 @@ export class Shaper {
 
   /** Returns a packet's departure time, or undefined if the queue is full. */
   pass(now_ms: number, bytes: number): number | undefined {
-    while (this.waiting[0] && this.waiting[0].leaves_ms <= now_ms) {
+    while (this.waiting[0] && this.waiting[0].departure_ms <= now_ms) {
       this.waiting_bytes -= this.waiting[0].bytes;
       this.waiting.shift();
     }
     const from_ms = Math.max(now_ms, this.last_ms);
-    const leaves_ms = Math.max(...this.buckets.map((bucket) => bucket.ready(from_ms, bytes)));
-    if (leaves_ms > now_ms) {
+    const departure_ms = Math.max(...this.buckets.map((bucket) => bucket.ready(from_ms, bytes)));
+    if (departure_ms > now_ms) {
       if (this.waiting_bytes + bytes > this.queue_bytes) return undefined;
-      this.waiting.push({ leaves_ms, bytes });
+      this.waiting.push({ departure_ms, bytes });
       this.waiting_bytes += bytes;
     }
-    for (const bucket of this.buckets) bucket.take(leaves_ms, bytes);
-    this.last_ms = leaves_ms;
-    return leaves_ms;
+    for (const bucket of this.buckets) bucket.take(departure_ms, bytes);
+    this.last_ms = departure_ms;
+    return departure_ms;
   }
 }

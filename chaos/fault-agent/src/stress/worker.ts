@@ -19,22 +19,22 @@ export class Worker {
   private readonly period: Timer | undefined;
   private isStopped = false;
   /** The CPU time of previous processes, and the last reading for the current one. */
-  private before_ticks = 0;
-  private now_ticks = 0;
+  private previous_ticks = 0;
+  private current_ticks = 0;
 
   /** @param load the fraction of time for which the process runs, from 0 to 1 */
   constructor(clock: Clock, start: () => ChildProcess, load: number) {
     this.clock = clock;
     this.start = start;
     this.load = load;
-    this.process = this.begin();
+    this.process = this.spawn();
     if (load < 1) this.period = clock.setInterval(() => this.runDutyCycle(), PERIOD_MS);
   }
 
   usage(): { cpu_ticks: number; memory_pages: number } {
     const stat = readStat(this.process.pid ?? 0);
-    this.now_ticks = Math.max(this.now_ticks, stat?.cpu_ticks ?? 0);
-    return { cpu_ticks: this.before_ticks + this.now_ticks, memory_pages: stat?.rss_pages ?? 0 };
+    this.current_ticks = Math.max(this.current_ticks, stat?.cpu_ticks ?? 0);
+    return { cpu_ticks: this.previous_ticks + this.current_ticks, memory_pages: stat?.rss_pages ?? 0 };
   }
 
   stop(): void {
@@ -43,16 +43,16 @@ export class Worker {
     this.process.kill("SIGKILL");
   }
 
-  private begin(): ChildProcess {
+  private spawn(): ChildProcess {
     const child = this.start();
     child.once("error", () => {}); // no `exit` event follows; the fault then reports no effect
     child.once("exit", (_code, signal) => {
       if (this.isStopped) return;
       if (signal === "SIGKILL") this.kills += 1; // otherwise it failed to start, which is no effect
-      this.before_ticks += this.now_ticks;
-      this.now_ticks = 0;
+      this.previous_ticks += this.current_ticks;
+      this.current_ticks = 0;
       this.restartTimer = this.clock.setTimeout(() => {
-        this.process = this.begin();
+        this.process = this.spawn();
       }, RESTART_DELAY_MS);
     });
     return child;

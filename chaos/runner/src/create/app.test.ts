@@ -11,7 +11,7 @@ import { create, type FlagValues } from "./wizard.ts";
  * The namespace "shop" has a Deployment "frontend" behind the Service "web", and a StatefulSet behind the headless Service "db". No
  * workload manages the pods of "lonely".
  */
-async function experiment(provided: FlagValues, typed?: string[]) {
+async function experiment(provided: FlagValues, inputs?: string[]) {
   const api = new FakeApiClient(new FakeClock());
   const seed = (type: ResourceType<any>, name: string, spec: object) =>
     api.seed(type as ResourceType<KubeObject>, { metadata: { name, namespace: "shop" }, spec } as KubeObject);
@@ -28,9 +28,9 @@ async function experiment(provided: FlagValues, typed?: string[]) {
   const questions: string[] = [];
   const prompt = async (question: string) => {
     questions.push(question);
-    return typed!.shift()!;
+    return inputs!.shift()!;
   };
-  const { name, text, note } = await create(provided, typed && prompt, (namespace) => findApps(api, namespace));
+  const { name, text, note } = await create(provided, inputs && prompt, (namespace) => findApps(api, namespace));
   return { name, note, questions, spec: readExperiment(text, "new.yaml").spec };
 }
 

@@ -26,8 +26,8 @@ test("only --target and --action are required without a terminal", async () => {
 });
 
 test("the wizard prompts for missing values, and repeats the prompt after an invalid answer", async () => {
-  const typed = ["9", "scheduler-leader", "2", "soon", "20s", "", "", ""];
-  const answers = await complete({}, async () => typed.shift()!);
+  const inputs = ["9", "scheduler-leader", "2", "soon", "20s", "", "", ""];
+  const answers = await complete({}, async () => inputs.shift()!);
   assert.deepEqual(answers, {
     name: "scheduler-leader-pause",
     target: "scheduler-leader",

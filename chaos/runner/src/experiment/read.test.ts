@@ -36,7 +36,7 @@ test("a task's container keeps its fields, and quantities may be numbers", () =>
   assert.deepEqual(readExperiment(experiment([task(container)]), "x.yaml").spec.faults.templates[0]?.task, { container });
 });
 
-test("the JSON Schema closes every object, and has no extensions of Kubernetes", () => {
+test("the JSON Schema forbids additional properties, and has no Kubernetes extensions", () => {
   const text = experimentJsonSchema();
   assert.doesNotMatch(text, /"x-kubernetes-/);
   const schema = JSON.parse(text, (_key, value) => {
@@ -87,13 +87,13 @@ const WRONG: [string, string, RegExp][] = [
     /podChaos\.selector\.peersOf: Invalid value: "boss": must name a role; spec\.roles has primary/,
   ],
   [
-    "a role that nothing identifies",
+    "a role without a command, lease or service",
     experiment([kill], { roles: [{ name: "p", labelSelector: "a" }] }),
     /roles\[0\]: Required value: one of command, lease, service/,
   ],
   ["a missing template", experiment([{ name: "b", templateType: "Suspend", deadline: "1s" }]), /spec\.faults\.entry: Not found: "a"/],
   [
-    "a fault without end",
+    "a fault without a deadline",
     experiment([{ ...kill, podChaos: { ...podChaos, action: "pod-failure" } }]),
     /deadline: Required value: how long/,
   ],
@@ -111,27 +111,27 @@ const WRONG: [string, string, RegExp][] = [
     /conditionalBranches\[0\]\.expression: Invalid value: "code == 0"/,
   ],
   [
-    "a judgement about nothing",
+    "a linearizability check without an etcd load",
     experiment([kill], { expect: { linearizable: true } }),
     /spec\.load: Required value: spec\.expect\.linearizable needs a load with `etcd`/,
   ],
   [
-    "a limit for responses that nobody gets",
+    "a staleness limit without a read load",
     experiment([kill], { expect: { staleness: "1s" } }),
     /spec\.load: Required value: spec\.expect\.staleness needs a load that reads/,
   ],
   [
-    "writes that accept old data",
+    "a write load with a resourceVersion",
     experiment([kill], { load: [{ name: "w", api: { verb: "write", resourceVersion: "0" } }] }),
     /load\[0\]\.api\.resourceVersion: Forbidden/,
   ],
   [
-    "a kind that nobody has",
+    "an unknown template type",
     experiment([{ name: "a", templateType: "Magic" }]),
     /Unsupported value: "Magic": supported values: "CloudChaos"/,
   ],
   [
-    "templates in a circle",
+    "a cycle of templates",
     experiment([
       { name: "a", templateType: "Serial", children: ["b"] },
       { name: "b", templateType: "Parallel", children: ["a"] },
@@ -140,12 +140,12 @@ const WRONG: [string, string, RegExp][] = [
   ],
   ["a probe that checks nothing", experiment([kill], { steadyState: [{ name: "p" }] }), /steadyState\[0\]: Required value: one of http/],
   [
-    "two loads of one name",
+    "a duplicate load name",
     experiment([kill], { load: [1, 2].map(() => ({ name: "w", api: { verb: "read" } })) }),
     /load\[1\]\.name: Duplicate/,
   ],
   [
-    "a fault that etcd can't have",
+    "an errno that etcd faults do not support",
     experiment([
       {
         name: "a",

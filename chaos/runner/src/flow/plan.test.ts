@@ -16,7 +16,7 @@ class WorkflowDriver {
   }
 
   /** Advances time, and applies plans until nothing changes. */
-  pass(seconds: number): this {
+  tick(seconds: number): this {
     this.now += seconds;
     for (let rounds = 0; rounds < 20; rounds++) {
       const { templates, steps, work, isAborted } = this;
@@ -46,7 +46,7 @@ class WorkflowDriver {
 
   /** The number of active faults. */
   get faults(): number {
-    return [...this.work.values()].filter(({ needsCleanup: isThere }) => isThere).length;
+    return [...this.work.values()].filter(({ needsCleanup }) => needsCleanup).length;
   }
 
   get end(): EndReason | undefined {
@@ -63,10 +63,10 @@ test("steps of Serial run sequentially, and each fault is healed at its deadline
     { name: "wait", templateType: "Suspend", deadline: "5s" },
     fault("b", "10s"),
   ]);
-  assert.deepEqual([driver.pass(0).running, driver.faults], [["all", "a"], 1]);
-  assert.deepEqual([driver.pass(10).running, driver.faults], [["all", "wait"], 0]);
-  assert.deepEqual([driver.pass(5).running, driver.faults, driver.end], [["all", "b"], 1, undefined]);
-  assert.deepEqual([driver.pass(10).running, driver.faults, driver.end], [[], 0, "Accomplished"]);
+  assert.deepEqual([driver.tick(0).running, driver.faults], [["all", "a"], 1]);
+  assert.deepEqual([driver.tick(10).running, driver.faults], [["all", "wait"], 0]);
+  assert.deepEqual([driver.tick(5).running, driver.faults, driver.end], [["all", "b"], 1, undefined]);
+  assert.deepEqual([driver.tick(10).running, driver.faults, driver.end], [[], 0, "Accomplished"]);
 });
 
 test("steps of Parallel run concurrently, and end with their parent", () => {
@@ -75,24 +75,24 @@ test("steps of Parallel run concurrently, and end with their parent", () => {
     fault("a"),
     fault("b", "5s"),
   ]);
-  assert.deepEqual([driver.pass(0).running, driver.faults], [["all", "a", "b"], 2]);
-  assert.deepEqual([driver.pass(5).running, driver.faults], [["all", "a"], 1]);
-  assert.deepEqual([driver.pass(5).running, driver.faults, driver.end], [[], 0, "DeadlineExceed"]);
+  assert.deepEqual([driver.tick(0).running, driver.faults], [["all", "a", "b"], 2]);
+  assert.deepEqual([driver.tick(5).running, driver.faults], [["all", "a"], 1]);
+  assert.deepEqual([driver.tick(5).running, driver.faults, driver.end], [[], 0, "DeadlineExceed"]);
   assert.equal(driver.step("a").end, "DeadlineExceed");
 });
 
 test("a fault that has finished completes before its deadline", () => {
-  const driver = new WorkflowDriver([{ name: "all", templateType: "Serial", children: ["a", "b"] }, fault("a"), fault("b", "5s")]).pass(0);
+  const driver = new WorkflowDriver([{ name: "all", templateType: "Serial", children: ["a", "b"] }, fault("a"), fault("b", "5s")]).tick(0);
   Object.assign(driver.work.get(driver.step("a").name)!, { end: "Accomplished" });
-  assert.deepEqual(driver.pass(0).running, ["all", "b"]);
+  assert.deepEqual(driver.tick(0).running, ["all", "b"]);
 });
 
 test("the outcome of a task decides what follows", () => {
   const driver = new WorkflowDriver([{ name: "ask", templateType: "Task" }, fault("good", "1s"), fault("bad", "1s")]);
-  assert.deepEqual(driver.pass(0).running, ["ask"]);
+  assert.deepEqual(driver.tick(0).running, ["ask"]);
   Object.assign(driver.work.get(driver.step("ask").name)!, { end: "Accomplished", next: ["bad"] });
-  assert.deepEqual(driver.pass(0).running, ["ask", "bad"]);
-  assert.deepEqual([driver.pass(1).running, driver.end], [[], "Accomplished"]);
+  assert.deepEqual(driver.tick(0).running, ["ask", "bad"]);
+  assert.deepEqual([driver.tick(1).running, driver.end], [[], "Accomplished"]);
 });
 
 test("an abort stops all steps, and no new ones start", () => {
@@ -104,15 +104,15 @@ test("an abort stops all steps, and no new ones start", () => {
     fault("b"),
     fault("c"),
   ]);
-  assert.equal(driver.pass(0).faults, 2);
+  assert.equal(driver.tick(0).faults, 2);
   driver.isAborted = true;
-  assert.deepEqual([driver.pass(0).running, driver.faults, driver.end], [[], 0, "Aborted"]);
+  assert.deepEqual([driver.tick(0).running, driver.faults, driver.end], [[], 0, "Aborted"]);
   assert.equal(driver.step("c"), undefined);
 });
 
 test("a status check that fails can abort the workflow", () => {
   const check = { name: "check", templateType: "StatusCheck" };
-  const driver = new WorkflowDriver([{ name: "all", templateType: "Parallel", children: ["a", "check"] }, fault("a"), check]).pass(0);
+  const driver = new WorkflowDriver([{ name: "all", templateType: "Parallel", children: ["a", "check"] }, fault("a"), check]).tick(0);
   Object.assign(driver.work.get(driver.step("check").name)!, { end: "Aborted" });
-  assert.deepEqual([driver.pass(0).running, driver.faults, driver.end], [[], 0, "Aborted"]);
+  assert.deepEqual([driver.tick(0).running, driver.faults, driver.end], [[], 0, "Aborted"]);
 });

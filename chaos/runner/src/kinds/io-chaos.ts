@@ -12,7 +12,8 @@ const ENOSPC = 28;
 const METHODS_MAX = 50;
 
 /** etcd members inject disk faults themselves. */
-const WHY_NOT = "I/O faults can only target etcd members, because a process keeps its open files regardless of what is mounted over them";
+const UNSUPPORTED_TARGET =
+  "I/O faults can only target etcd members, because a process keeps its open files regardless of what is mounted over them";
 
 interface IoChaos extends PodTargets {
   action: "latency" | "fault" | "attrOverride" | "mistake";
@@ -82,7 +83,7 @@ export const ioChaos: FaultKind<IoChaos> = {
     else if (spec.errno === ENOSPC) disk.full = true;
     else disk.syncFailurePermille = spec.percent * 10;
     return podTargets(spec, context).map(({ pod, component }) => {
-      if (component?.component !== "etcd") throw new NoTargetError(`${idOf(pod)}: ${WHY_NOT}`);
+      if (component?.component !== "etcd") throw new NoTargetError(`${idOf(pod)}: ${UNSUPPORTED_TARGET}`);
       if (spec.path) throw new NoTargetError(`${idOf(pod)}: path is not supported, because the fault hits all files of an etcd member`);
       if (spec.action === "latency" && spec.percent !== 100) {
         throw new NoTargetError(`${idOf(pod)}: percent must be 100, because latency hits every fsync of an etcd member`);

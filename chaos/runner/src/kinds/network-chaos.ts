@@ -131,14 +131,14 @@ function flowsOf(
   const isAmong = (peer: Peer, candidates: readonly Peer[]) =>
     peer.kind !== "outside" && candidates.some((each) => peerId(each) === peer.id);
   const isPartition = spec.action === "partition";
-  // If this source is a target, too, the other sources already hit what they send to it.
+  // If this source is a target, too, the other sources already match what they send to it.
   const senders =
     direction === "both" && !isPartition && isAmong(source, others) ? others.filter((peer) => !isAmong(peer, sources)) : others;
   const parts: Flows[] = [];
   if (direction !== "from") parts.push(flowsBetween(source, others, "to"), byService(source, others, "to", context));
   if (direction !== "to") parts.push(flowsBetween(source, senders, "from"), byService(source, senders, "from", context));
   if (source === sources[0]) {
-    // What the others send to the Services of the sources. A pod already hits these packets at its own interface, where a partition
+    // Packets from the others to the Services of the sources. A pod already matches these at its own interface, where a partition
     // would come too late: kube-proxy has accepted the connection by then.
     const backends = isPartition ? sources : sources.filter(({ kind }) => kind === "component");
     parts.push(...others.map((other) => byService(other, backends, reverse(direction), context)));

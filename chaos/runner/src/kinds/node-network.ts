@@ -120,7 +120,7 @@ export function networkFault(spec: NodeNetwork, action: (typeof NETWORK_ACTIONS)
   assert(effect, "a validated spec has the field of its action");
   const others = effect.address?.filter((other) => other !== name) ?? [""];
   const out = effect.direction === "from" ? [] : others.map((other) => flow(name, other));
-  // The fault of another chosen node already hits what that node sends to this one.
+  // The fault of another chosen node already matches what that node sends to this one.
   const isCovered = (other: string) => effect.direction === "both" && chosen.includes(other) && effect.address?.includes(name);
   const back = effect.direction === "to" ? [] : others.filter((other) => !isCovered(other)).map((other) => flow(other, name));
   return { kind: { $case: "network", value: { ...packetsOf(packetSpec(action, effect)), flows: [...out, ...back], podFlows: [] } } };

@@ -86,7 +86,7 @@ export const physicalMachineChaos: FaultKind<PhysicalMachineChaos> = {
     const { action } = spec;
     if (action === "power-off") return [powerOff(nodes, context)];
     return nodes.map((name): Injection => {
-      if (spec.process) return hitProcess(spec.process, name, context);
+      if (spec.process) return signalProcess(spec.process, name, context);
       return {
         id: name,
         what: describe(spec, name),
@@ -164,7 +164,7 @@ function describe(spec: PhysicalMachineChaos, name: string): string {
   return spec.action.startsWith("network-") ? `network of ${name}` : name;
 }
 
-function hitProcess({ process, signal }: NonNullable<PhysicalMachineChaos["process"]>, name: string, context: FaultContext): Injection {
+function signalProcess({ process, signal }: NonNullable<PhysicalMachineChaos["process"]>, name: string, context: FaultContext): Injection {
   const target = `${process}@${name}`;
   const injection = { id: name, what: target, hits: NOTHING_HIT };
   if (signal === SIGKILL) return { ...injection, kind: "once", run: () => context.kill(target) };

@@ -7,7 +7,7 @@ import { FAULT_KINDS } from "./index.ts";
 const one = { mode: "one", selector: {} };
 
 /** Specs that would otherwise be accepted and then do nothing, or something unintended. */
-const WRONG: [kind: string, spec: object, error: string][] = [
+const INVALID: [kind: string, spec: object, error: string][] = [
   [
     "PodChaos",
     { ...one, mode: "fixed", action: "pod-kill" },
@@ -89,7 +89,7 @@ const WRONG: [kind: string, spec: object, error: string][] = [
   ],
 ];
 
-for (const [name, spec, error] of WRONG) {
+for (const [name, spec, error] of INVALID) {
   test(`${name} rejects ${JSON.stringify(spec)}`, () => {
     const errors = new FieldErrors();
     checkSpec(FAULT_KINDS.find((kind) => kind.name === name)!, spec, "spec", errors);

@@ -23,7 +23,7 @@ const CASES: [string, PodSelector, string[]][] = [
   ["nodes by name or label", { nodes: ["worker1"], nodeSelectors: { disk: "ssd" } }, ["web-1", "web-2"]],
   ["phases", { podPhaseSelectors: ["Running"] }, ["web-1"]],
   ["phases that are excluded", { podPhaseSelectors: ["!Running"] }, ["web-2"]],
-  ["names, which make the other fields void", { pods: { data: ["db-1", "gone"] }, labelSelectors: { app: "web" } }, ["db-1"]],
+  ["names, which override the other fields", { pods: { data: ["db-1", "gone"] }, labelSelectors: { app: "web" } }, ["db-1"]],
 ];
 
 for (const [what, selector, names] of CASES) {

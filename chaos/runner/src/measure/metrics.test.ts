@@ -11,7 +11,7 @@ const samples = (from: number, to: number, end = 5000): Sample[] =>
     return { start_ms: end_ms - 50, end_ms, error: end_ms > from && end_ms <= to ? "refused" : undefined };
   });
 
-const seen: Observations = {
+const observed: Observations = {
   injected_ms: 1000,
   end_ms: 5000,
   series: [
@@ -27,15 +27,15 @@ const seen: Observations = {
 };
 
 test("metrics are measured from the time of injection", () => {
-  assert.deepEqual(measure(seen), { election: 230, firstWrite: 900, recovery: 2100, longestGap: 900, failedRequests: 8 });
+  assert.deepEqual(measure(observed), { election: 230, firstWrite: 900, recovery: 2100, longestGap: 900, failedRequests: 8 });
 });
 
 test("what never happened is infinite, and what doesn't apply is missing", () => {
-  const never = measure({ ...seen, elections: [{ component: "etcd", hit_ms: 1000, elected_ms: "never" }], rescheduled_ms: "never" });
+  const never = measure({ ...observed, elections: [{ component: "etcd", hit_ms: 1000, elected_ms: "never" }], rescheduled_ms: "never" });
   assert.equal(never.election, Number.POSITIVE_INFINITY);
   assert.equal(never.rescheduling, Number.POSITIVE_INFINITY);
   assert.equal(recovery(samples(4000, 9999), 1000), undefined);
-  assert.equal(measure({ ...seen, elections: [] }).election, undefined);
+  assert.equal(measure({ ...observed, elections: [] }).election, undefined);
 });
 
 test("a gap also counts if it lasts until the end", () => {
@@ -69,7 +69,7 @@ test("a request that was in flight at injection may be the delayed one", () => {
 
 const run: RunResult = {
   seed: 1,
-  metrics: measure(seen),
+  metrics: measure(observed),
   proofs: [{ what: "etcd-cp1", effect: "killed", tookEffect: true, delay_ms: 90 }],
   lostWrites: [],
   findings: [],

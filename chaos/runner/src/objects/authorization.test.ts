@@ -30,7 +30,7 @@ test("faults of nodes and of the cloud need a cluster-wide permission, and tls n
   assert.deepEqual(permissions("HTTPChaos", spec), ["create httpchaos own", "get secrets a key"]);
 });
 
-test("what is nested in Schedules, Workflows and their nodes needs the same permissions", () => {
+test("faults nested in Schedules, Workflows and WorkflowNodes need the same permissions", () => {
   const fault = { podChaos: { selector: { namespaces: ["a"] } } };
   const schedule = { schedule: "@hourly", ...fault };
   assert.deepEqual(permissions("Schedule", schedule), ["create podchaos a"]);

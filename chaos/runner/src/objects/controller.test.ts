@@ -21,7 +21,7 @@ class FakeApi extends FakeApiClient {
     super.patch(type, name, patch, { ...options, ...("status" in (patch.body as object) ? { subresource: "status" } : {}) });
 }
 
-/** Lets two pods fail at the same time. `active` has the faults that flotillad holds, and `stopped` those that a user has healed. */
+/** Makes two pods fail at the same time. `active` has the faults that flotillad holds, and `stopped` those that a user has healed. */
 async function failTwoPods(more: object = {}, annotations: Record<string, string> = {}) {
   const clock = new FakeClock();
   const api = new FakeApi(clock);
@@ -71,11 +71,11 @@ async function failTwoPods(more: object = {}, annotations: Record<string, string
       records: experiment.containerRecords!,
     };
   };
-  return { clock, api, active, stopped, over: abortController, rejection, pause, status, injected: () => injected };
+  return { clock, api, active, stopped, abortController, rejection, pause, status, injected: () => injected };
 }
 
 test("each target of a fault is hit once, and all are healed when the object is deleted", async () => {
-  const { clock, api, active, over: abortController, injected } = await failTwoPods();
+  const { clock, api, active, abortController, injected } = await failTwoPods();
   assert.equal(active.size, 2);
   assert.equal(injected(), 2);
   await api.delete(PodChaos, "fail", { namespace: NAMESPACE });
@@ -85,7 +85,7 @@ test("each target of a fault is hit once, and all are healed when the object is 
 });
 
 test("a fault that a user has healed pauses its object", async () => {
-  const { clock, api, active, stopped, over: abortController, injected } = await failTwoPods();
+  const { clock, api, active, stopped, abortController, injected } = await failTwoPods();
   for (const id of active.keys()) stopped.add(id);
   active.clear();
   await clock.advanceAsync(3000);
@@ -94,8 +94,8 @@ test("a fault that a user has healed pauses its object", async () => {
   abortController.abort();
 });
 
-test("a container that the pods don't have is an error, also if they have the others", async () => {
-  const { clock, api, over: abortController, injected } = await failTwoPods({ containerNames: ["c", "cc"] });
+test("a container that the pods don't have is an error, even if they have the others", async () => {
+  const { clock, api, abortController, injected } = await failTwoPods({ containerNames: ["c", "cc"] });
   await clock.advanceAsync(3000);
   assert.equal(injected(), 0);
   assert.match(api.all(Events).find(({ type }) => type === "Warning")?.message ?? "", /default\/[ab] has no container "cc"; it has c$/);
@@ -103,7 +103,7 @@ test("a container that the pods don't have is an error, also if they have the ot
 });
 
 test("a fault that is created paused is injected when it is resumed", async () => {
-  const { active, over: abortController, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
+  const { active, abortController, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
   assert.deepEqual((await status()).conditions, ["Selected", "AllRecovered", "Paused"]);
   await pause(null);
   assert.deepEqual((await status()).conditions, ["Selected", "AllInjected"]);
@@ -111,11 +111,11 @@ test("a fault that is created paused is injected when it is resumed", async () =
   abortController.abort();
 });
 
-test("a resumed fault hits the same pod, also if the selector doesn't find it any more", async () => {
+test("a resumed fault hits the same pod, even if the selector doesn't find it any more", async () => {
   const {
     api,
     active,
-    over: abortController,
+    abortController,
     pause,
     status,
   } = await failTwoPods({ mode: "one", selector: { labelSelectors: { app: "web" } } });
@@ -134,7 +134,7 @@ test("a resumed fault hits the same pod, also if the selector doesn't find it an
 });
 
 test("a pod that was deleted is no longer reported as injected", async () => {
-  const { clock, api, active, over: abortController, status } = await failTwoPods();
+  const { clock, api, active, abortController, status } = await failTwoPods();
   await api.delete(Pods, "a", { namespace: NAMESPACE, gracePeriodSeconds: 0 });
   await clock.advanceAsync(3000);
   assert.deepEqual((await status()).records.map(({ id, phase }) => `${id} ${phase}`).sort(), [
@@ -146,7 +146,7 @@ test("a pod that was deleted is no longer reported as injected", async () => {
 });
 
 test("a rejected fault is recorded once, and retried until it succeeds", async () => {
-  const { clock, over: abortController, rejection, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
+  const { clock, abortController, rejection, pause, status } = await failTwoPods({}, { [PAUSE]: "true" });
   rejection.message = "it has another fault";
   await pause(null);
   const { conditions, records } = await status();

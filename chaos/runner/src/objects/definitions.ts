@@ -62,7 +62,7 @@ function definitionOf(
 }
 
 /** Chaos Mesh rejects updates, too. The fault has already selected its targets and would not change. */
-const UNCHANGED: Rule = {
+const IMMUTABLE: Rule = {
   rule: "self == oldSelf",
   message: "Cannot update chaos spec; delete the object and create it again",
   reason: "FieldValueForbidden",
@@ -71,7 +71,7 @@ const UNCHANGED: Rule = {
 const faults = FAULT_KINDS.map(({ name, schema }) => {
   const properties = schema["properties"] as Record<string, JsonSchema>;
   const columns = [...(properties["action"] ? ["action"] : []), "duration"];
-  const rules = [...(schema["x-kubernetes-validations"] ?? []), UNCHANGED];
+  const rules = [...(schema["x-kubernetes-validations"] ?? []), IMMUTABLE];
   const spec = { ...schema, properties: { ...properties, duration }, "x-kubernetes-validations": rules };
   return definitionOf(chaosType(name), spec, { columns });
 });

@@ -7,7 +7,7 @@ import { type ChaosCondition, type ChaosObject, type ChaosStatus, PAUSE, type Ta
 /** Blocks deletion until the fault is healed. */
 export const FINALIZER = "chaos-mesh/records";
 /** If a fault can't be healed, its object can't be deleted. This annotation with the value "forced" allows it. */
-const CLEAN = "chaos-mesh.chaos-mesh.org/cleanFinalizer";
+const CLEAN_FINALIZER = "chaos-mesh.chaos-mesh.org/cleanFinalizer";
 const EVENTS_MAX = 100;
 
 /** Whether a fault should be active now, and when it expires. */
@@ -30,7 +30,7 @@ export const isPaused = ({ metadata }: Pick<ChaosObject, "metadata">): boolean =
 
 /** Whether the finalizer of a deleted object can be removed. */
 export const canRemoveFinalizer = ({ metadata, status }: ChaosObject, isInstant: boolean): boolean =>
-  metadata.annotations?.[CLEAN] === "forced" ||
+  metadata.annotations?.[CLEAN_FINALIZER] === "forced" ||
   isInstant ||
   !(status?.experiment.containerRecords ?? []).some(({ phase }) => phase === "Injected");
 
@@ -62,7 +62,7 @@ export function recorded(
     : { ...record, events, phase: "Not Injected", recoveredCount: record.recoveredCount + 1 };
 }
 
-/** @param records undefined if no target was found @param paused whether the object has the annotation, also after its time is over */
+/** @param records undefined if no target was found @param paused whether the object has the annotation, even after it has expired */
 export function statusOf(
   desired: DesiredState,
   records: readonly TargetRecord[] | undefined,

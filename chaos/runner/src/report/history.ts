@@ -23,13 +23,13 @@ export function historySection(histories: readonly HistoryResult[]): string {
       ...history.violations.map((violation) => beforeFirst(violation, "\n")),
       history.undecided ?? [],
     ].flat();
-    return `<p>${e(historyLine(history))}</p>${list(problems)}${history.shortest ? drawing(history.shortest) : ""}`;
+    return `<p>${e(historyLine(history))}</p>${list(problems)}${history.shortest ? historyChart(history.shortest) : ""}`;
   });
   return `<h3>Client history</h3>${parts.join("")}`;
 }
 
 /** Draws each operation from request to response. Only their order matters, so the points are evenly spaced. */
-function drawing({ operations }: ShortHistory): string {
+function historyChart({ operations }: ShortHistory): string {
   const times = [...new Set(operations.flatMap(({ call_ms, return_ms }) => [call_ms, return_ms ?? []].flat()))].sort((a, b) => a - b);
   const position = (at_ms: number) => (100 * times.indexOf(at_ms)) / Math.max(1, times.length - 1);
   const rows = operations.map(({ client, call_ms, return_ms, text, stuck }) => {

@@ -41,8 +41,8 @@ export function milestones(all: readonly Milestone[]): string {
       const style = i === 1 ? ' class="b"' : "";
       const observed = each.filter(Number.isFinite);
       const dots = observed.map((value) => `<i${style} style="left:${position(value)}" title="${format(name, value)}"></i>`);
-      const middle = each.length > 0 ? median(each) : Number.POSITIVE_INFINITY;
-      return Number.isFinite(middle) ? [...dots, `<u${style} style="left:${position(middle)}"></u>`] : dots;
+      const medianValue = each.length > 0 ? median(each) : Number.POSITIVE_INFINITY;
+      return Number.isFinite(medianValue) ? [...dots, `<u${style} style="left:${position(medianValue)}"></u>`] : dots;
     });
     const line = limit !== undefined ? `<s style="left:${position(limit)}" title="limit ${format(name, limit)}"></s>` : "";
     return `<div class="row"><span>${METRICS[name]}</span><div class="track">${line}${marks.join("")}</div><span>${note}</span></div>`;

@@ -9,7 +9,7 @@ import { roleLines } from "./roles.ts";
 import { shortcutsText } from "./shortcuts.ts";
 import { anomaliesText, workloadLine } from "./workloads.ts";
 
-/** The end of what `flotilla chaos run` prints: the verdict, why, and the figures. */
+/** The end of what `flotilla chaos run` prints: the verdict, why, and the metrics. */
 export function summary(outcome: Outcome): string {
   const { verdict, runs } = outcome;
   const { headline, others } = headlineOf(outcome);

@@ -1,4 +1,4 @@
-// How reports show a workload's history: a line of figures, and the operations of each anomaly.
+// How reports show a workload's history: a summary line, and the operations of each anomaly.
 import { table } from "@flotilla/base";
 import type { Anomaly, ClientOperation } from "@flotilla/checkers";
 import type { RunResult, WorkloadResult } from "../measure/verdict.ts";

@@ -80,7 +80,7 @@ function losesData(cluster: SimulatedCluster, isBroken: boolean, delay_ms = 1): 
   };
 }
 
-interface BugName {
+interface InjectedBug {
   spec?: object;
   expect?: Record<string, unknown>;
   /** Sets up the application, with or without its bug. */
@@ -90,7 +90,7 @@ interface BugName {
 
 const workloads = [{ name: "writes", perSecond: 5, image: "client", command: ["client"] }];
 
-const INJECTED_BUGS: Record<string, BugName> = {
+const INJECTED_BUGS: Record<string, InjectedBug> = {
   "downtime: a database refuses writes for too long": {
     spec: { workloads },
     expect: { downtime: "2s" },
@@ -298,14 +298,14 @@ const INJECTED_BUGS: Record<string, BugName> = {
 
 for (const [name, { spec = {}, expect, injectBug, reason }] of Object.entries(INJECTED_BUGS)) {
   test(name, async () => {
-    const play = (isBroken: boolean) => {
+    const runScenario = (isBroken: boolean) => {
       const cluster = new SimulatedCluster();
       injectBug(cluster, isBroken);
       return run(cluster, spec, expect);
     };
-    const healthy = await play(false);
+    const healthy = await runScenario(false);
     assert.deepEqual([healthy.verdict, healthy.reasons], ["passed", []]);
-    const broken = await play(true);
+    const broken = await runScenario(true);
     assert.match(broken.reasons.join("\n"), reason);
     assert.equal(broken.verdict, "failed");
   });
@@ -338,7 +338,7 @@ const schedule = {
 };
 
 /** Runs that are inconclusive although nothing has failed. */
-const UNPROVEN: Record<string, [spec: object, reason: RegExp]> = {
+const INCONCLUSIVE: Record<string, [spec: object, reason: RegExp]> = {
   "there is no fault": [{ faults: serial(wait) }, /no fault was injected/],
   "a Schedule never starts its fault": [{ faults: serial(pause("worker1"), schedule) }, /step yearly injected no fault/],
   "a deadline leaves no time for the checker": [
@@ -354,7 +354,7 @@ const UNPROVEN: Record<string, [spec: object, reason: RegExp]> = {
   "a limit has no data": [{ expect: { failedRequests: 0 } }, /"failedRequests"/],
 };
 
-for (const [name, [spec, reason]] of Object.entries(UNPROVEN)) {
+for (const [name, [spec, reason]] of Object.entries(INCONCLUSIVE)) {
   test(`inconclusive: ${name}`, async () => {
     const { verdict, reasons } = await run(new SimulatedCluster(), spec);
     assert.match(reasons.join("\n"), reason);
@@ -405,15 +405,15 @@ test("aborted: the reasons name the probe that failed before the fault, or for l
 });
 
 test("abortWithStatusCheck aborts at the failureThreshold, heals the fault and reports it, but a deadline never aborts", async () => {
-  const play = (deadline: string) => {
+  const runScenario = (deadline: string) => {
     const cluster = new SimulatedCluster();
     cluster.onFault = () => cluster.later(1500, () => Object.assign(cluster, { serve: () => ({ status: 503 }) }));
     const check = statusCheck("Continuous", { deadline, abortWithStatusCheck: true });
     return run(cluster, { faults: steps("Parallel", [pause("worker1", "8s"), check]) });
   };
-  const { verdict, reasons, runs } = await play("8s");
+  const { verdict, reasons, runs } = await runScenario("8s");
   assert.deepEqual([verdict, reasons[0], runs[0]!.proofs.length], ["aborted", "the status check health aborted the workflow", 1]);
-  assert.equal((await play("2500ms")).verdict, "passed");
+  assert.equal((await runScenario("2500ms")).verdict, "passed");
 });
 
 test("a Task without a deadline fails if its pod never starts", async () => {

@@ -21,22 +21,22 @@ export class ReorderBuffer {
   /** @param at_ms when it happened, on the monotonic clock */
   add(text: string, at_ms: number): void {
     this.waiting.push({ text, at_ms });
-    this.timer ??= this.clock.setTimeout(() => this.pass(this.clock.monotonic() - WAIT_MS), WAIT_MS);
+    this.timer ??= this.clock.setTimeout(() => this.flushUntil(this.clock.monotonic() - WAIT_MS), WAIT_MS);
   }
 
   /** Prints all buffered lines. */
   flush(): void {
     this.timer?.cancel();
-    this.pass(Number.POSITIVE_INFINITY);
+    this.flushUntil(Number.POSITIVE_INFINITY);
   }
 
-  private pass(until_ms: number): void {
+  private flushUntil(until_ms: number): void {
     this.timer = undefined;
     this.waiting.sort((a, b) => a.at_ms - b.at_ms);
     const later = this.waiting.findIndex(({ at_ms }) => at_ms > until_ms);
     const ready = this.waiting.splice(0, later < 0 ? this.waiting.length : later);
     for (const { text, at_ms } of ready) this.print(text, at_ms);
     const [next] = this.waiting;
-    if (next) this.timer = this.clock.setTimeout(() => this.pass(this.clock.monotonic() - WAIT_MS), next.at_ms - until_ms);
+    if (next) this.timer = this.clock.setTimeout(() => this.flushUntil(this.clock.monotonic() - WAIT_MS), next.at_ms - until_ms);
   }
 }

@@ -22,19 +22,19 @@ function fakeControl(clock: FakeClock, ended?: "lost" | "healed") {
     hits: 1,
     effect: "paused it",
   } satisfies ActiveFault;
-  const note = <T>(text: string, result: T) => {
+  const recordCall = <T>(text: string, result: T) => {
     calls.push(`${(clock.monotonic() / 1000).toFixed(0)} s ${text}`);
     return Promise.resolve(result);
   };
   const control = {
-    kill: (target: string) => note(`kill ${target}`, { components: [], message: `killed ${target}`, atMs: clock.now() }),
-    inject: () => note("inject", fault),
+    kill: (target: string) => recordCall(`kill ${target}`, { components: [], message: `killed ${target}`, atMs: clock.now() }),
+    inject: () => recordCall("inject", fault),
     renew: async () => {
       const reply = ended ?? fault;
       ended = undefined;
       return reply;
     },
-    heal: () => note("heal", fault),
+    heal: () => recordCall("heal", fault),
   } as unknown as Control;
   return { calls, control };
 }

@@ -123,7 +123,7 @@ function runJob(exitCode: number | undefined) {
   return run(cluster, { checks: [{ name: "balance", timeout: "5s", job }] }).finally(() => assert.deepEqual(cluster.api.all(Jobs), []));
 }
 
-test("only a check that says no is a failure of correctness", async () => {
+test("only a check that runs and fails is a correctness failure", async () => {
   assert.deepEqual((await runJob(0)).reasons, []);
   const failed = reportsOf(await runJob(1));
   assert.match(failed.text, /^FAILED: check balance failed with exit code 1: 3 accounts/);

@@ -5,7 +5,7 @@ import type { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import type { ProcessOutput } from "../workloads/client.ts";
 import type { WorkloadHost } from "../workloads/client-pods.ts";
 
-/** What becomes of an operation. With "hang", "crash" and "misnumber", it takes effect, but the client doesn't say so. */
+/** The outcome of an operation. With "hang", "crash" and "misnumber", it takes effect, but the client doesn't acknowledge it. */
 export type Behavior = "work" | "refuse" | "lose" | "hang" | "crash" | "misnumber";
 
 export class SimulatedDatabase {

@@ -22,7 +22,7 @@ async function writer() {
 }
 const timeOut = () => Promise.reject(new Error("no response"));
 
-test("a write that timed out and is applied after later ones doesn't look like a loss of these", async () => {
+test("a write that timed out and is applied after later ones isn't reported as lost writes", async () => {
   const { write, withheld, finish } = await writer();
   const applyLate = await withheld(timeOut);
   await write();
@@ -30,7 +30,7 @@ test("a write that timed out and is applied after later ones doesn't look like a
   assert.equal(await finish(), undefined);
 });
 
-test("an acknowledged write that isn't stored is reported, also if it came after a write that timed out", async () => {
+test("an acknowledged write that isn't stored is reported, even if it came after a write that timed out", async () => {
   const { write, withheld, finish } = await writer();
   await withheld(timeOut);
   await write();

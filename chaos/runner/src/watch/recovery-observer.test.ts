@@ -11,22 +11,22 @@ test("pods of a node that recovers before they are replaced count as replaced", 
   const clock = new FakeClock();
   const api = new FakeApiClient(clock);
   const view = new ClusterView({ clock, random: seededRandom(1), log: silentLogger, api });
-  const over = new AbortController();
-  t.after(() => over.abort());
+  const abortController = new AbortController();
+  t.after(() => abortController.abort());
   const owner = { apiVersion: "apps/v1", kind: "ReplicaSet", name: "web", uid: "1", controller: true };
   const metadata = { name: "web-1", namespace: "default", ownerReferences: [owner] };
   const spec = { nodeName: "worker1", containers: [{ name: "web", image: "web" }] };
   await api.create(Pods, { metadata, spec } as Pod);
   const ready = { conditions: [{ type: "Ready", status: "True" }] };
   await api.patch(Pods, "web-1", { type: "merge", body: { status: ready } }, { namespace: "default", subresource: "status" });
-  await view.start(over.signal);
+  await view.start(abortController.signal);
   const observer = new RecoveryObserver({
     clock,
     log: silentLogger,
     view,
     etcdLeader: async () => "",
     progress: () => {},
-    over: over.signal,
+    over: abortController.signal,
   });
   const hits = { leaders: [], nodes: ["worker1"], pods: [] };
   const watched = await observer.expect({

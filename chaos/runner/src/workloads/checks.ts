@@ -1,5 +1,5 @@
-// The `checks` of an experiment, which run once after recovery. Only a check that has run to its end and says no is a failure of
-// correctness. One that times out or can't be started says nothing about the data.
+// The `checks` of an experiment, which run once after recovery. Only a check that runs to completion and fails is a correctness
+// failure. One that times out or can't be started says nothing about the data.
 import { isConditionTrue, isNotFound, Jobs, type Pod, Pods } from "@flotilla/api";
 import { type Clock, errorMessage, sleep } from "@flotilla/base";
 import type { CheckSpec } from "../experiment/workload-types.ts";

@@ -26,7 +26,7 @@ export interface ProcessOutput {
 
 export interface ClientProcess {
   write(text: string): void;
-  /** Hangs up. The process may keep running. */
+  /** Closes the connection. The process may keep running. */
   close(): void;
 }
 

@@ -1,4 +1,4 @@
-// Turns the histories of a run's workloads into findings and figures. Everything here is pure.
+// Turns the histories of a run's workloads into findings and metrics. Everything here is pure.
 import { type Anomaly, checkWorkload } from "@flotilla/checkers";
 import type { Expectations } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";

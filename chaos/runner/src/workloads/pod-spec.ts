@@ -69,7 +69,7 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
       automountServiceAccountToken: false,
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 1,
-      // A client stays on a node that is cut off.
+      // A client stays on a partitioned node.
       tolerations: [{ operator: "Exists", effect: "NoExecute" }],
       topologySpreadConstraints: [
         { maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: labels } },

@@ -7,12 +7,12 @@ const TEXT_LENGTH_MAX = 200;
 
 export type Completion = Pick<ClientOperation, "type" | "value" | "error" | "node" | "term">;
 
-/** A client has printed a completion that makes no sense. */
+/** A client has printed an invalid completion. */
 export class ProtocolError extends Error {
   override name = "ProtocolError";
 }
 
-/** The fields are always in this order and without spaces, so that a shell script can take them apart. */
+/** The fields are always in this order and without spaces, so that a shell script can parse them. */
 export const invocationLine = (index: number, { f, key, final, value }: Invocation): string =>
   `${JSON.stringify({ type: "invoke", index, f, key, final, value })}\n`;
 

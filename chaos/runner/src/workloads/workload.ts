@@ -26,7 +26,7 @@ export class Workload {
   readonly spec: WorkloadSpec;
   /** In the order of their completions. */
   readonly history: ClientOperation[] = [];
-  /** The first completion that made no sense. The others can't be trusted then. */
+  /** The first invalid completion. The others can't be trusted then. */
   protocolError: string | undefined;
   /** Why the final state couldn't be read. */
   finalReadError: string | undefined;

@@ -48,19 +48,19 @@ const COLUMNS: Columns = {
 /** Calls the cloud API and prints the result. */
 type CloudCall = <T extends object>(
   options: object,
-  work: (client: CloudClient) => Promise<T>,
+  request: (client: CloudClient) => Promise<T>,
   print: (result: T) => string,
 ) => Promise<void>;
 
 /** Adds the commands cloud ls, create, stop, start, delete and scale. */
 export function cloudCommands(program: Command, context: Context): void {
   const cloud = program.command("cloud").summary("Manage the simulated cloud provider (up --cloud; experimental)");
-  const call: CloudCall = (options, work, print) =>
+  const call: CloudCall = (options, request, print) =>
     withControl(context, options, async ({ control, settings }) => {
       const { socket, token } = await control.call(ControlService.cloudAccess, {});
       const client = new CloudClient({ socketPath: socket, token });
       try {
-        const result = await work(client);
+        const result = await request(client);
         context.print(settings.output === "json" ? `${JSON.stringify(result, null, 2)}\n` : print(result));
       } finally {
         client.close();

@@ -73,9 +73,9 @@ function clusterOptions(args: readonly string[]): { selector: { name?: string; s
 }
 
 /** Runs a command on a node, as ssh does. It gets a terminal if this process has one. Resolves to its exit code. */
-async function runOnNode(node: string, agentSocket: string, words: string[], { clock, hostEnv }: Context): Promise<number> {
+async function runOnNode(node: string, agentSocket: string, argv: string[], { clock, hostEnv }: Context): Promise<number> {
   const { stdin, stdout, stderr } = process;
-  const command = words.length === 0 ? ["/bin/sh"] : words.length === 1 ? ["/bin/sh", "-c", ...words] : words;
+  const command = argv.length === 0 ? ["/bin/sh"] : argv.length === 1 ? ["/bin/sh", "-c", ...argv] : argv;
   const size = () => ({ columns: stdout.columns, rows: stdout.rows });
   const terminal = stdin.isTTY && stdout.isTTY ? size() : undefined;
   const channel = new Channel(`unix://${agentSocket}`, { clock });

@@ -11,8 +11,8 @@ import { common } from "./common.ts";
 export interface WhyDeps {
   /** The locale of messages, such as "es_ES.UTF-8". */
   readonly locale: string | undefined;
-  /** Runs `work` with a connection to the API. */
-  withApi<T>(session: CommandSession, work: (deps: ExplainDeps) => Promise<T>): Promise<T>;
+  /** Runs `callback` with a connection to the API. */
+  withApi<T>(session: CommandSession, callback: (deps: ExplainDeps) => Promise<T>): Promise<T>;
 }
 
 /** Adds `flotilla why`. */

@@ -81,7 +81,7 @@ export function addEndpointCommands(program: Command, add: Add): void {
 
   add(endpoint, "health", "Checks the healthiness of endpoints specified in `--endpoints` flag", async (session, _args, { cluster }) => {
     const { client, clock, print, printErr } = session;
-    const requested = (await client.selectEndpoints(cluster)).map(async ({ address, channel }) => {
+    const checks = (await client.selectEndpoints(cluster)).map(async ({ address, channel }) => {
       const start_ms = clock.monotonic();
       const problem = await client.callAt(channel, KVService.range, RangeRequest.create({ key: Buffer.from("health") })).then(
         () => undefined,
@@ -92,7 +92,7 @@ export function addEndpointCommands(program: Command, add: Add): void {
       else printErr(`${address} is unhealthy: failed to commit proposal: ${problem}\n`);
       return problem === undefined;
     });
-    if ((await Promise.all(requested)).includes(false)) throw new CtlError("unhealthy cluster");
+    if ((await Promise.all(checks)).includes(false)) throw new CtlError("unhealthy cluster");
   }).option(...CLUSTER);
 
   add(program, "defrag", "Defragments the storage of the etcd members with given endpoints", async (session, _args, { cluster }) => {

@@ -4,12 +4,12 @@ import { dirname } from "node:path";
 import { finished } from "node:stream/promises";
 import { syncDirectory } from "@flotilla/process/replace-file.ts";
 
-const SECRET = 0o600;
+const OWNER_ONLY = 0o600;
 
 /** Atomically writes a file that only its owner can read. */
 export async function saveFile(file: string, chunks: AsyncIterable<Buffer>): Promise<void> {
   const tempFile = `${file}.${process.pid}.part`;
-  const out = createWriteStream(tempFile, { mode: SECRET, flags: "wx", flush: true });
+  const out = createWriteStream(tempFile, { mode: OWNER_ONLY, flags: "wx", flush: true });
   await once(out, "open");
   try {
     for await (const bytes of chunks) if (!out.write(bytes)) await once(out, "drain");

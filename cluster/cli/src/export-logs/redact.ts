@@ -17,7 +17,7 @@ const PATTERNS: readonly RegExp[] = [
   // A JSON Web Token, and a bootstrap token.
   /(?<![\w-])()eyJ[\w-]+\.[\w-]+\.[\w-]*/g,
   /\b([a-z0-9]{6}\.)[a-z0-9]{16}\b/g,
-  // A flag, a query parameter or a JSON field with a telling name.
+  // A flag, a query parameter or a JSON field whose name suggests a credential.
   /((?:token|password|secret)(?:=|\\?": ?\\?"))[^\s"\\&,]+/gi,
   // Base64 of 48 bytes or more, as in kubeconfigs and in the lines of a key. Hexadecimal IDs have no upper-case letters.
   /(?<![\w+/])()(?=[a-z\d+/]{0,63}[A-Z])[A-Za-z\d+/]{64,}={0,2}/g,

@@ -7,26 +7,26 @@ import { restDeps } from "@flotilla/client/rest/call.ts";
 import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { ExplainDeps } from "./explain.ts";
 
-/** Runs `work` with an admin client for the cluster in this state directory. */
-export const withApi = <T>(clock: Clock, stateDir: string, work: (deps: ExplainDeps) => Promise<T>): Promise<T> =>
-  withKubeconfig(clock, join(stateDir, "admin.conf"), undefined, work);
+/** Runs `callback` with an admin client for the cluster in this state directory. */
+export const withApi = <T>(clock: Clock, stateDir: string, callback: (deps: ExplainDeps) => Promise<T>): Promise<T> =>
+  withKubeconfig(clock, join(stateDir, "admin.conf"), undefined, callback);
 
 /**
- * Runs `work` with a client for a kubeconfig.
+ * Runs `callback` with a client for a kubeconfig.
  * @param context defaults to the file's current context
  */
 export async function withKubeconfig<T>(
   clock: Clock,
   file: string,
   context: string | undefined,
-  work: (deps: ExplainDeps) => Promise<T>,
+  callback: (deps: ExplainDeps) => Promise<T>,
 ): Promise<T> {
   const readFile = (path: string) => readFileSync(path, "utf8");
   const config = loadKubeconfig(file, readFile, context);
   const deps = { clock, readFile, http: createNodeHttp(config.server, config.tls) };
   const api = createRestClient(deps, config);
   try {
-    return await work({ clock, api, rest: restDeps(deps, config) });
+    return await callback({ clock, api, rest: restDeps(deps, config) });
   } finally {
     api.close();
   }

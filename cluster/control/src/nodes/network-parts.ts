@@ -6,8 +6,8 @@ import { isLossOnly } from "../faults/network-rules.ts";
 export type PeerAddresses = ReadonlyMap<string, string>;
 
 /**
- * Divides a network fault among the hosts. A loss is up to the receivers, and everything else to the senders, because only outgoing
- * packets can be diverted. If a flow leaves that side open, all other hosts take part.
+ * Divides a network fault among the hosts. Receivers implement packet loss, and senders everything else, because only outgoing
+ * packets can be diverted. If a flow leaves that side empty, all other hosts take part.
  * @returns each host's part. It is empty if the flow's other side has no address, so that an earlier part is replaced
  */
 export function divideNetworkFault(fault: NetworkFault, hosts: PeerAddresses): Map<string, NodeFault["kind"]> {

@@ -23,8 +23,8 @@ export interface HeldPort extends InheritedDescriptor {
  */
 export async function choosePort(preferredPort: number, host: string): Promise<HeldPort> {
   for (let port = preferredPort; port < preferredPort + PORT_ATTEMPTS; port++) {
-    const held = await listeningDescriptor(port, host).catch(ignoreErrorCodes("EADDRINUSE", "EACCES"));
-    if (held) return { ...held, port };
+    const listener = await listeningDescriptor(port, host).catch(ignoreErrorCodes("EADDRINUSE", "EACCES"));
+    if (listener) return { ...listener, port };
   }
   throw new Error(`no free port on ${host} from ${preferredPort} to ${preferredPort + PORT_ATTEMPTS - 1}: give one with --api-port`);
 }

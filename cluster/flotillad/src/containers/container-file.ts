@@ -4,7 +4,7 @@ import { NodeAgentService } from "@flotilla/rpc/node";
 import type { NodeHandle } from "../nodes/index.ts";
 
 /**
- * Tells a container that was removed from one that is only stopped, without access to the container engine. Both got the same SIGTERM. But
+ * Distinguishes a removed container from a stopped one, without access to the container engine. Both got the same SIGTERM. But
  * the engine keeps a few files for each container, and deletes them with it. This holds one of them open.
  */
 export class ContainerFile {

@@ -19,14 +19,14 @@ import { logHandlers } from "./logs.ts";
 
 /** A cluster's dashboard. flotillad serves it, not the API server, because it must work while everything else is down. */
 export class Dashboard {
-  private readonly frame: DashboardServer;
+  private readonly dashboardServer: DashboardServer;
   private readonly actor: Actor;
   private readonly content: DashboardContent<ReturnType<DashboardDaemon["cluster"]>>;
 
   constructor(layout: Layout, daemon: DashboardDaemon, install: Install, deps: DashboardDeps, options: DashboardOptions = {}) {
     const { clock } = deps;
-    this.frame = new DashboardServer(layout.state, deps, options);
-    const { observer } = this.frame;
+    this.dashboardServer = new DashboardServer(layout.state, deps, options);
+    const { observer } = this.dashboardServer;
     const { live, recording } = observer;
     this.actor = new Actor({ clock, daemon, live, recording, beforeAction: () => observer.boost() });
     const steps = () => new Steps(clock, () => {});
@@ -59,16 +59,16 @@ export class Dashboard {
 
   /** Returns the dashboard's URL with its token, or with a single-use token. */
   url(once: boolean): string {
-    return this.frame.url(once);
+    return this.dashboardServer.url(once);
   }
 
   /** Starts the collectors and the server. The cluster doesn't depend on the dashboard, so errors are only logged. */
   open(): Promise<void> {
-    return this.frame.open(this.content);
+    return this.dashboardServer.open(this.content);
   }
 
   close(): void {
-    this.frame.close();
+    this.dashboardServer.close();
   }
 
   /** Kills, pauses, resumes or restarts a node, component or pod. */
@@ -78,6 +78,6 @@ export class Dashboard {
 
   /** Makes the collectors poll faster, so that the first effects of a fault are recorded. */
   beforeFault(): void {
-    this.frame.observer.boost();
+    this.dashboardServer.observer.boost();
   }
 }

@@ -6,7 +6,7 @@ import { FakeClock } from "@flotilla/testing/sim/clock.ts";
 import { EtcdMemberFault } from "./etcd-fault.ts";
 
 const NONE: FaultSet = { disk: undefined, network: undefined, clock: undefined };
-const runs = async () => true;
+const isRunning = async () => true;
 const HEALTHY: FaultSet = {
   disk: { syncDelayMs: 0, syncFailurePermille: 0, full: false, fullAfterBytes: 0 },
   network: { links: [] },
@@ -23,8 +23,8 @@ test("two faults on one member each report only their own effect, and are each r
     return { faults, hits: { ...hits } };
   };
   const channel = { call } as unknown as Channel;
-  const slow = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } }, channel, clock, runs);
-  const skewed = new EtcdMemberFault({ ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } }, channel, clock, runs);
+  const slow = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, syncDelayMs: 50 } }, channel, clock, isRunning);
+  const skewed = new EtcdMemberFault({ ...NONE, clock: { offsetMs: 1000, driftPpm: 0 } }, channel, clock, isRunning);
   await slow.apply();
   await skewed.apply();
   hits["sync-delayed"] = 3;
@@ -49,7 +49,7 @@ test("a member that exits on a full disk counts as an effect, and is healed when
     faults = { ...faults, ...Object.fromEntries(Object.entries(request.faults ?? {}).filter(([, subsystem]) => subsystem !== undefined)) };
     return { faults, hits: {} };
   };
-  const full = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, runs);
+  const full = new EtcdMemberFault({ ...NONE, disk: { ...HEALTHY.disk!, full: true } }, { call } as unknown as Channel, clock, isRunning);
   await full.apply();
   faults = HEALTHY; // the member has exited and restarted
   clock.advance(1000);

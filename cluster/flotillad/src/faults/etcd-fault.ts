@@ -27,7 +27,7 @@ export class EtcdMemberFault implements InjectedFault {
   private readonly faults: FaultSet;
   private readonly channel: Pick<Channel, "call">;
   private readonly clock: Clock;
-  private readonly runs: () => Promise<boolean>;
+  private readonly isRunning: () => Promise<boolean>;
   private polled_ms = Number.NEGATIVE_INFINITY;
   /** The member's counters at the last poll. They reset when it restarts. */
   private lastHits = new Map<string, number>();
@@ -35,12 +35,12 @@ export class EtcdMemberFault implements InjectedFault {
   /** Whether the fault made the member exit, and it hasn't restarted yet. */
   private isDown = false;
 
-  /** @param runs reports whether the member's process exists */
-  constructor(faults: FaultSet, channel: Pick<Channel, "call">, clock: Clock, runs: () => Promise<boolean>) {
+  /** @param isRunning reports whether the member's process exists */
+  constructor(faults: FaultSet, channel: Pick<Channel, "call">, clock: Clock, isRunning: () => Promise<boolean>) {
     this.faults = faults;
     this.channel = channel;
     this.clock = clock;
-    this.runs = runs;
+    this.isRunning = isRunning;
   }
 
   async apply(): Promise<void> {
@@ -79,20 +79,20 @@ export class EtcdMemberFault implements InjectedFault {
         return;
       } catch (error) {
         // The faults are gone with the process. Don't wait for a restart: the kubelet's backoff can last minutes.
-        if (!(await this.mayRun())) return;
+        if (!(await this.mayBeRunning())) return;
         if (this.clock.monotonic() > deadline_ms) throw error;
       }
     }
   }
 
   /** If its node is unreachable, the member may still be running with the fault. */
-  private mayRun(): Promise<boolean> {
-    return this.runs().catch(() => true);
+  private mayBeRunning(): Promise<boolean> {
+    return this.isRunning().catch(() => true);
   }
 
   /** Whether the member has exited and not restarted. The kubelet's backoff can last minutes. */
   private async hasExited(): Promise<boolean> {
-    if (await this.mayRun()) return false;
+    if (await this.mayBeRunning()) return false;
     this.countExit();
     this.isDown = true;
     return true;

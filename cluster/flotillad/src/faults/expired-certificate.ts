@@ -72,7 +72,7 @@ export class ExpiredCertificate implements InjectedFault {
   async effect(): Promise<Effect> {
     let notAfter_ms: number;
     try {
-      notAfter_ms = await this.servedUntil();
+      notAfter_ms = await this.servedCertificateExpiry();
     } catch (error) {
       return { hits: 0, text: `the component is not responding: ${errorMessage(error)}` };
     }
@@ -98,7 +98,7 @@ export class ExpiredCertificate implements InjectedFault {
   }
 
   /** Connects as a client, and returns the served certificate's expiry in Unix milliseconds. */
-  private async servedUntil(): Promise<number> {
+  private async servedCertificateExpiry(): Promise<number> {
     const socket = await connectInside(this.layout.forwardSocket, `${this.node.address}:${this.server.port}`);
     return new Promise((resolve, reject) => {
       // Skip verification: it would reject an expired certificate, and only the date is needed.

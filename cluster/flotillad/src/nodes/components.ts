@@ -46,12 +46,12 @@ export interface NodeContext {
   driver: Driver;
 }
 
-/** Returns what a node sees of the file system. NixOS has its programs in /run, so those directories of PATH stay visible. */
+/** Returns what a node sees of the file system. NixOS has its binaries in /run, so those directories of PATH stay visible. */
 export function viewOf({ spec, node, layout, install }: NodeContext): NodeView {
-  const programs = [...install.path.split(":").filter((dir) => dir.startsWith("/run/")), ...(spec.etcd ? [dirname(spec.etcd.binary)] : [])];
+  const binDirs = [...install.path.split(":").filter((dir) => dir.startsWith("/run/")), ...(spec.etcd ? [dirname(spec.etcd.binary)] : [])];
   return {
     paths: layout.node(node.name),
-    required: [layout.state, ...installDirsOf(install), ...programs],
+    required: [layout.state, ...installDirsOf(install), ...binDirs],
     usesDocker: spec.runtime === "docker",
   };
 }

@@ -10,7 +10,7 @@ const CASES: [string, Partial<Pod["metadata"]>, string, ReturnType<typeof drainV
   ["a DaemonSet's pod", ownedBy("DaemonSet"), "Running", "leave"],
   ["a ReplicaSet's pod", ownedBy("ReplicaSet"), "Running", "evict"],
   ["a finished pod without an owner", {}, "Succeeded", "evict"],
-  ["a running pod that nothing would make again", {}, "Running", "refuse"],
+  ["a running pod that nothing would recreate", {}, "Running", "refuse"],
 ];
 for (const [what, metadata, phase, verdict] of CASES) {
   test(`${what}: ${verdict}`, () => {

@@ -50,7 +50,7 @@ function adminKubeconfig({ spec, node, layout }: NodeContext): string {
   return join((node.role === "control-plane" ? NODE_PATHS : layout.node(first.name)).kubernetes, "admin.conf");
 }
 
-/** Returns the scripts by name. Where the host has upstream's program and it works with this cluster, they run that. */
+/** Returns the scripts by name. Where the host has upstream's binary and it works with this cluster, they run that. */
 function toolScripts(context: NodeContext): Record<(typeof SHELL_TOOLS)[number], string> {
   const { spec, node, layout, install } = context;
   const nodeTool = (name: string) => bundleScript(install, "node-tools", layout.agentSocket(node.name), node.name, name);

@@ -11,7 +11,7 @@ const LONG_MS = 10_000;
 
 /**
  * Probes an API server once. Returns whether its connections were closed.
- * @param past_ms how far the clock advances while it doesn't respond
+ * @param elapsed_ms how far the clock advances while it doesn't respond
  */
 async function isCut(t: TestContext, port: number, elapsed_ms: number, other?: "ready" | "down"): Promise<boolean> {
   const clock = new FakeClock();

@@ -97,7 +97,7 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
   requireReadable(keys);
   const missing = exported.images.find((_, index) => !existsSync(paths.image(index)));
   if (missing) throw new Error(`it lacks the image ${missing.name}`);
-  // Whether the mounts exist is none of its business until it is trusted.
+  // Whether the mounts exist isn't checked until the file is trusted.
   const file = parseClusterFile(exported.cluster, "/", () => true);
   if (
     !file.nodes ||

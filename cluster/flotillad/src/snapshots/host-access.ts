@@ -1,4 +1,4 @@
-// Finds what an exported snapshot asks of the host. Nodes share the host's file system, so each of these can control it.
+// Finds the host access that an exported snapshot needs. Nodes share the host's file system, so each of these can control it.
 
 import { join, relative } from "node:path";
 import type { PersistentVolume, PodSpec, StorageClass } from "@flotilla/api";

@@ -57,7 +57,7 @@ export async function saveImages(
   return images;
 }
 
-/** Gives the images' names their saved contents again. No container may be running. Idempotent. Resolves to messages for the user. */
+/** Restores the saved images under their names. No container may be running. Idempotent. Resolves to messages for the user. */
 export async function restoreImages({ clock, layout, docker }: ImageDeps, images: SnapshotImages, paths: SnapshotPaths): Promise<string[]> {
   const messages: string[] = [];
   for (const [index, { image, isCopied }] of images.registered.entries()) {

@@ -31,7 +31,7 @@ export const savedFiles = (context: NodeContext): FileSelection => ({
   include: [EMPTY_DIR_VOLUMES],
 });
 
-/** Restart counts go back, so new containers would append to the logs of old ones. Under Compose, the last two directories are mounted. */
+/** Restart counts revert, so new containers would append to the logs of old ones. Under Compose, the last two directories are mounted. */
 export const replacedFiles = (context: NodeContext): FileSelection => ({
   exclude: untouched(context),
   include: ["var/log/pods", "var/log/containers", "etc/kubernetes/*", "var/lib/*"],
@@ -46,9 +46,9 @@ export function etcdDataDirectory(root: string): string {
   const document = parseDocument(unlessErrorCode(["ENOENT"], () => readFileSync(file, "utf8")) ?? "");
   const pod: Pod | null = document.errors.length === 0 ? document.toJS() : null;
   const [container] = pod?.spec?.containers ?? [];
-  const words = [...(container?.command ?? []), ...(container?.args ?? [])].flatMap((word) => String(word).split("="));
-  if (words.includes("--wal-dir")) throw new UsageError("snapshots don't support etcd's --wal-dir");
-  const inContainer = resolve("/", (words.includes("--data-dir") && words[words.lastIndexOf("--data-dir") + 1]) || NODE_PATHS.etcdData);
+  const args = [...(container?.command ?? []), ...(container?.args ?? [])].flatMap((arg) => String(arg).split("="));
+  if (args.includes("--wal-dir")) throw new UsageError("snapshots don't support etcd's --wal-dir");
+  const inContainer = resolve("/", (args.includes("--data-dir") && args[args.lastIndexOf("--data-dir") + 1]) || NODE_PATHS.etcdData);
   const mounts = (container?.volumeMounts ?? []).filter(({ mountPath }) => isWithin(inContainer, resolve("/", mountPath)));
   const [mount] = mounts.sort((a, b) => b.mountPath.length - a.mountPath.length);
   const hostPath = pod?.spec?.volumes?.find(({ name }) => name === mount?.name)?.hostPath?.path;

@@ -36,7 +36,7 @@ function isSameNode(current: ClusterSpec, saved: ClusterSpec, node: NodeSpec): b
 }
 
 /**
- * Returns the spec after a restore. What the cluster has taken from its host stays. Pure.
+ * Returns the spec after a restore. The cluster's host ports are kept. Pure.
  * @param keepsNodes whether nodes are containers. Those that the snapshot doesn't have then stay, without data
  */
 export function restoredSpec(current: ClusterSpec, saved: ClusterSpec, keepsNodes: boolean): ClusterSpec {
@@ -85,7 +85,7 @@ export class Restore {
     });
   }
 
-  /** Decides the restore. From now on, the cluster doesn't start before `finish` has succeeded. */
+  /** Commits the restore. From now on, the cluster doesn't start before `finish` has succeeded. */
   commit(): void {
     const { cluster, snapshot } = this;
     const { state } = cluster;

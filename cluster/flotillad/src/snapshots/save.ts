@@ -91,27 +91,27 @@ async function copyState(
   return keys;
 }
 
-/** Runs `work` for all nodes at once. The first failure cancels the others, and is thrown when they have stopped. */
+/** Runs `task` for all nodes at once. The first failure cancels the others, and is thrown when they have stopped. */
 export async function onAllNodes(
   nodes: readonly NodeHandle[],
   canceled: AbortSignal,
-  work: (node: NodeHandle, signal: AbortSignal) => Promise<void>,
+  task: (node: NodeHandle, signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const failed = new AbortController();
   const signal = AbortSignal.any([canceled, failed.signal]);
-  await Promise.all(nodes.map(async (node) => work(node, signal)).map((each) => each.catch((error) => failed.abort(error))));
+  await Promise.all(nodes.map(async (node) => task(node, signal)).map((each) => each.catch((error) => failed.abort(error))));
   signal.throwIfAborted();
 }
 
 /**
- * Runs `work` while nothing but etcd runs on the nodes. Volumes then stay as they are, so they are consistent with any state of etcd from
+ * Runs `task` while nothing but etcd runs on the nodes. Volumes then stay as they are, so they are consistent with any state of etcd from
  * that time. Its signal aborts if a node thaws early, because its agent has exited.
  */
 export async function whileFrozen<T>(
   clock: Clock,
   nodes: readonly Pick<NodeHandle, "name" | "stream">[],
   canceled: AbortSignal,
-  work: (signal: AbortSignal) => Promise<T>,
+  task: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const thawed = new AbortController();
   const signal = AbortSignal.any([canceled, thawed.signal]);
@@ -128,7 +128,7 @@ export async function whileFrozen<T>(
   };
   try {
     await Promise.all(nodes.map(freeze));
-    const result = await work(signal);
+    const result = await task(signal);
     signal.throwIfAborted();
     return result;
   } catch (error) {

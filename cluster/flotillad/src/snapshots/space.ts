@@ -18,12 +18,12 @@ export function requireSpace(path: string, size_bytes: number): void {
   if (missing_bytes > 0) throw new UsageError(`the disk with ${path} is too full: free up ${siBytes(Math.ceil(missing_bytes))}`);
 }
 
-/** Runs `work` with a signal that also aborts when the disk with `path` is about to be full. */
+/** Runs `task` with a signal that also aborts when the disk with `path` is about to be full. */
 export async function whileSpaceLasts<T>(
   clock: Clock,
   path: string,
   canceled: AbortSignal,
-  work: (signal: AbortSignal) => Promise<T>,
+  task: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const full = new AbortController();
   const check = () => {
@@ -33,7 +33,7 @@ export async function whileSpaceLasts<T>(
   const timer = clock.setInterval(check, POLL_INTERVAL_MS);
   try {
     full.signal.throwIfAborted();
-    return await work(AbortSignal.any([canceled, full.signal]));
+    return await task(AbortSignal.any([canceled, full.signal]));
   } catch (error) {
     throw full.signal.reason ?? error;
   } finally {

@@ -30,12 +30,12 @@ test("the process is restarted exactly once after each exit", async () => {
     { clock: systemClock, random: systemRandom, log: silentLogger },
     { name, command: [process.execPath, "-e", HOLDER, name, file], logFile: "/dev/null" },
   );
-  for (const lives of [1, 2, 3]) {
-    const all = await started(lives);
-    assert.equal(all.length, lives);
-    if (lives === 3) await watchdog.stop();
+  for (const startCount of [1, 2, 3]) {
+    const all = await started(startCount);
+    assert.equal(all.length, startCount);
+    if (startCount === 3) await watchdog.stop();
     process.kill(all.at(-1)!, "SIGKILL");
   }
   await sleep(systemClock, 500);
-  assert.equal(pids().length, 3, "one that was stopped starts nothing");
+  assert.equal(pids().length, 3, "a stopped watchdog restarts nothing");
 });

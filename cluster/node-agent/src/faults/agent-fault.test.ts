@@ -75,7 +75,7 @@ test("the agent exits after a minute without faults", async () => {
   await fault.apply();
   clock.advance(600_000);
   await fault.heal();
-  assert.equal(agents.started, 1, "it doesn't end while there is a fault");
+  assert.equal(agents.started, 1, "it doesn't exit while there is a fault");
   clock.advance(60_000);
   await agent.prepare();
   assert.equal(agents.started, 2);

@@ -25,14 +25,14 @@ function requireAlive(processes: readonly ProcessId[]): void {
   if (!processes.every(isAlive)) throw new UsageError("the pod has just stopped");
 }
 
-function holderOf({ runtime }: Node, pod: PodRef | undefined): Promise<ProcessId> {
+function sandboxOf({ runtime }: Node, pod: PodRef | undefined): Promise<ProcessId> {
   if (!pod) throw new UsageError("the fault names no pod");
   return sandboxProcess(runtime, pod);
 }
 
 export async function planImpairment(node: Node, { fault, receivers }: ImpairmentFault): Promise<AgentPlan> {
   const byPod = Map.groupBy(fault?.podFlows ?? [], ({ pod }) => pod?.uid);
-  const pods = await Promise.all([...byPod.values()].map(async (flows) => ({ flows, holder: await holderOf(node, flows[0]?.pod) })));
+  const pods = await Promise.all([...byPod.values()].map(async (flows) => ({ flows, holder: await sandboxOf(node, flows[0]?.pod) })));
   const holders = pods.map(({ holder }) => holder);
   const ofNode = (await Promise.all(receivers.map((flow) => egressTo(node, flow)))).flat();
   const task = async (): Promise<Task> => {
@@ -55,7 +55,7 @@ async function egressTo({ sandbox, agentPort, wireAddress }: Node, flow: PeerFlo
 }
 
 export async function planHttp(node: Node, { fault, tls }: HttpTask): Promise<AgentPlan> {
-  const holder = await holderOf(node, fault?.pod);
+  const holder = await sandboxOf(node, fault?.pod);
   const port = fault?.port ?? 0;
   const task = async (): Promise<Task> => {
     if (!listensOn(holder.pid, port)) {
@@ -68,7 +68,7 @@ export async function planHttp(node: Node, { fault, tls }: HttpTask): Promise<Ag
 }
 
 export async function planDns(node: Node, fault: DnsFault): Promise<AgentPlan> {
-  const holder = await holderOf(node, fault.pod);
+  const holder = await sandboxOf(node, fault.pod);
   const task = async (): Promise<Task> => {
     const { inside, outside } = await findVethPair(holder);
     const queries = { ...inside, matches: [`udp dport ${DNS_PORT}`] };

@@ -23,14 +23,14 @@ export const podInterface = (flow: PodFlow, { inside, outside }: VethPair): Netw
 
 /**
  * Returns the nft matches that select the packets from or to a peer.
- * @param sparedPort a TCP port whose packets aren't selected unless the flow names it; 0 for none
+ * @param exemptPort a TCP port whose packets aren't selected unless the flow names it; 0 for none
  */
-export function peerMatches(flow: PeerFlow, side: "saddr" | "daddr", sparedPort = 0): string[] {
+export function peerMatches(flow: PeerFlow, side: "saddr" | "daddr", exemptPort = 0): string[] {
   const protocol = isIPv4(flow.address) ? "ip" : isIPv6(flow.address) ? "ip6" : "ether";
   const peer = flow.address && `${protocol} ${side} ${flow.address}`;
   // nft 1.0.6 merges `sport != N dport != N` into one comparison, which is true unless both ports are N.
-  const unspared = `{ 0-${sparedPort - 1}, ${sparedPort + 1}-65535 }`;
-  const others = sparedPort ? ["meta l4proto != tcp", `tcp dport ${unspared} tcp sport ${unspared}`] : [""];
+  const otherPorts = `{ 0-${exemptPort - 1}, ${exemptPort + 1}-65535 }`;
+  const others = exemptPort ? ["meta l4proto != tcp", `tcp dport ${otherPorts} tcp sport ${otherPorts}`] : [""];
   const ports = portMatches(flow);
   return (ports.length > 0 ? ports : others).map((match) => `${peer} ${match}`.trim());
 }

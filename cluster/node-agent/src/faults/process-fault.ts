@@ -18,7 +18,7 @@ export class ProcessesFault implements InjectedFault {
   private readonly state: ProcessFault_State;
   private readonly clock: Clock;
   /** The processes that were signaled, by pid. */
-  private readonly hit = new Map<number, NamedProcess>();
+  private readonly signaled = new Map<number, NamedProcess>();
   private wasApplied = false;
   since_ms: number | undefined;
 
@@ -31,26 +31,26 @@ export class ProcessesFault implements InjectedFault {
 
   async apply(): Promise<void> {
     this.wasApplied = true;
-    const targets = (await this.processes()).filter(({ id }) => isAlive(id) && !this.isHit(id));
+    const targets = (await this.processes()).filter(({ id }) => isAlive(id) && !this.tookEffect(id));
     for (const { id } of targets) signal(id, this.state === ProcessFault_State.PAUSED ? "SIGSTOP" : "SIGKILL");
     const deadline_ms = this.clock.monotonic() + SIGNAL_MS;
-    while (!targets.every(({ id }) => this.isHit(id)) && this.clock.monotonic() < deadline_ms) await sleep(this.clock, 1);
-    for (const target of targets) if (this.isHit(target.id)) this.hit.set(target.id.pid, target);
-    if (this.hit.size > 0) this.since_ms ??= this.clock.now();
+    while (!targets.every(({ id }) => this.tookEffect(id)) && this.clock.monotonic() < deadline_ms) await sleep(this.clock, 1);
+    for (const target of targets) if (this.tookEffect(target.id)) this.signaled.set(target.id.pid, target);
+    if (this.signaled.size > 0) this.since_ms ??= this.clock.now();
   }
 
   async effect(): Promise<Effect> {
     const verb = this.state === ProcessFault_State.PAUSED ? "paused" : "killed";
-    const byName = Map.groupBy(this.hit.values(), ({ name }) => name);
+    const byName = Map.groupBy(this.signaled.values(), ({ name }) => name);
     const list = [...byName]
       .map(([name, hits]) => `${name} (${hasLength(hits, 1) ? `pid ${hits[0].id.pid}` : `${hits.length} processes`})`)
       .join(", ");
-    return { hits: this.hit.size, text: list ? `${verb} ${list}` : `${verb} nothing yet` };
+    return { hits: this.signaled.size, text: list ? `${verb} ${list}` : `${verb} nothing yet` };
   }
 
   async heal(): Promise<void> {
     if (this.state !== ProcessFault_State.PAUSED) return; // the kubelet or the agent restarts a killed component
-    for (const { id } of this.hit.values()) signal(id, "SIGCONT");
+    for (const { id } of this.signaled.values()) signal(id, "SIGCONT");
     // An agent that crashed may have paused processes that aren't recorded here. Finding them is slower and may fail.
     const found = (await this.processes()).map(({ id }) => id).filter(isAlive);
     for (const id of found) signal(id, "SIGCONT");
@@ -58,7 +58,7 @@ export class ProcessesFault implements InjectedFault {
     if (!this.wasApplied && found.length === 0) throw new Error("no process of the target is known yet");
   }
 
-  private isHit(id: ProcessId): boolean {
+  private tookEffect(id: ProcessId): boolean {
     return this.state === ProcessFault_State.PAUSED ? readStat(id.pid)?.state === "T" : !isAlive(id);
   }
 }

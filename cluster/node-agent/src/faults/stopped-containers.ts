@@ -17,21 +17,21 @@ const RENEW_MS = 5000;
 export class StoppedContainers implements InjectedFault {
   private readonly file: string;
   private readonly fault: ContainerFault;
-  private readonly killing: InjectedFault;
+  private readonly killFault: InjectedFault;
   private readonly clock: Clock;
   private renewed_ms = Number.NEGATIVE_INFINITY;
 
-  /** @param kubelet the kubelet's root directory @param killing kills the running containers @throws UsageError */
-  constructor(id: string, fault: ContainerFault, kubelet: string, killing: InjectedFault, clock: Clock) {
+  /** @param kubelet the kubelet's root directory @param killFault kills the running containers @throws UsageError */
+  constructor(id: string, fault: ContainerFault, kubelet: string, killFault: InjectedFault, clock: Clock) {
     if (!/^[\w-]+$/.test(fault.podUid)) throw new UsageError(`"${fault.podUid}" is not the UID of a pod`);
     this.file = join(kubelet, `keep-stopped.${fault.podUid}.${id}`);
     this.fault = fault;
-    this.killing = killing;
+    this.killFault = killFault;
     this.clock = clock;
   }
 
   get since_ms(): number | undefined {
-    return this.killing.since_ms;
+    return this.killFault.since_ms;
   }
 
   async apply(): Promise<void> {
@@ -40,11 +40,11 @@ export class StoppedContainers implements InjectedFault {
       replaceFile(this.file, [clock.now() + LEASE_MS, ...fault.containers].join(" "));
       this.renewed_ms = clock.monotonic();
     }
-    await this.killing.apply();
+    await this.killFault.apply();
   }
 
   async effect(): Promise<Effect> {
-    const { hits, text } = await this.killing.effect();
+    const { hits, text } = await this.killFault.effect();
     return { hits, text: `${text}, and prevented restarts` };
   }
 

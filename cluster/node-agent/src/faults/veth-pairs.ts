@@ -17,9 +17,9 @@ interface IpLink {
 const links = async (network: string, ...args: string[]): Promise<IpLink[]> =>
   JSON.parse(await run(["nsenter", `--net=${network}`, "ip", "-j", "link", "show", ...args]));
 
-/** Finds the veth pair that connects a pod to this node. @param holder the pod's pause process */
-export async function findVethPair(holder: ProcessId): Promise<VethPair> {
-  const inside = networkOf(holder);
+/** Finds the veth pair that connects a pod to this node. @param pauseProcess the pod's pause process */
+export async function findVethPair(pauseProcess: ProcessId): Promise<VethPair> {
+  const inside = networkOf(pauseProcess);
   const [[link], others] = await Promise.all([links(inside, "dev", POD_DEVICE), links(NODE_NETWORK)]);
   const other = others.find(({ ifindex }) => ifindex === link?.link_index);
   if (!other) throw new Error("no veth peer found for the pod's eth0");

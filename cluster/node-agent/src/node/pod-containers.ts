@@ -50,12 +50,12 @@ export function processesOf({ main }: PodContainer, nodeNamespace: string | unde
   if (!isAlive(main) || shared.includes(namespace)) return [main];
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && namespaceOf(Number(name), "pid") === namespace);
   const mounts = namespaceOf(main.pid, "mnt");
-  const hasOwnNamespace = isFirstInNamespace(main.pid);
+  const hasOwnNamespace = isInitProcess(main.pid);
   return pids.filter((pid) => hasOwnNamespace || namespaceOf(Number(pid), "mnt") === mounts).flatMap((pid) => readStat(Number(pid)) ?? []);
 }
 
 /** Whether a process is PID 1 in its own namespace; see NSpid in proc_pid_status(5). */
-function isFirstInNamespace(pid: number): boolean {
+function isInitProcess(pid: number): boolean {
   const status = unlessErrorCode(["ENOENT", "ESRCH"], () => readFileSync(`/proc/${pid}/status`, "utf8"));
   return /^NSpid:.*\t1$/m.test(status ?? "");
 }

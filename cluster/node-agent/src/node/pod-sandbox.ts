@@ -20,8 +20,8 @@ export async function sandboxProcess(runtime: Pick<Channel, "call">, { uid, node
   if (items[0]) {
     const { info } = await runtime.call(Cri.podSandboxStatus, { podSandboxId: items[0].id, verbose: true }, { timeout_ms: TIMEOUT_MS });
     const { pid = 0 } = JSON.parse(info["info"] ?? "{}") as { pid?: number };
-    const holder = pid > 0 ? readStat(pid) : undefined;
-    if (holder) return holder;
+    const pauseProcess = pid > 0 ? readStat(pid) : undefined;
+    if (pauseProcess) return pauseProcess;
   }
   throw new UsageError(`the pod does not run on ${node}`);
 }

@@ -44,7 +44,7 @@ export class Power {
   private paused = false;
   private up = false;
   /** False until this agent starts or stops the node. Until then, a previous agent's processes may be running on it. */
-  private touched = false;
+  private isManaged = false;
   /** The processes that PREPARE_FREEZE has found. */
   private toFreeze: readonly ProcessId[] = [];
   /** Unix time at which FREEZE last stopped them. */
@@ -59,7 +59,7 @@ export class Power {
   }
 
   get state(): State {
-    if (this.touched) return !this.up ? State.OFF : this.paused ? State.PAUSED : State.ON;
+    if (this.isManaged) return !this.up ? State.OFF : this.paused ? State.PAUSED : State.ON;
     const running = unlessErrorCode(["EIO"], () => this.supervised.flatMap((each) => each.process ?? [])) ?? [];
     return running.length === 0 ? State.OFF : running.every(isPaused) ? State.PAUSED : State.ON;
   }
@@ -125,7 +125,7 @@ export class Power {
   private async start(): Promise<void> {
     if (this.up) return;
     this.paused = this.state === State.PAUSED;
-    this.touched = true;
+    this.isManaged = true;
     this.up = true;
     try {
       await this.mutex.runExclusive(() => this.boot());
@@ -161,18 +161,18 @@ export class Power {
     this.deps.log.warn("the node's disk has failed; restarting the node");
     // Their records may be unreadable, but the daemons are also found in the node's network namespace.
     await Promise.allSettled(this.supervised.map((process) => process.stop(0)));
-    await this.killAll(this.residents());
+    await this.killAll(this.findProcesses());
     await disk.remount();
     this.diskCheck.hasFailed = false;
   }
 
   private kill(): Promise<void> {
-    this.touched = true;
+    this.isManaged = true;
     this.up = false;
     this.paused = false;
     return this.mutex.runExclusive(async () => {
       // A pod's processes can only be identified while its pause process runs.
-      const victims = this.residents();
+      const victims = this.findProcesses();
       const isOn = victims.length > 0;
       // The order matters: a dying process closes its connections, and unmounting a container's root syncs the disk.
       if (isOn) await this.node.sandbox.setLink("down");
@@ -190,11 +190,11 @@ export class Power {
     const kill = (all: readonly ProcessId[]) => Promise.all(all.map((id) => terminateProcess(this.deps.clock, id, 0)));
     await Promise.all([kill(victims), this.eachContainer((docker, id) => docker.kill(id))]);
     // A process that was just being started may have been missed.
-    await kill(this.residents());
+    await kill(this.findProcesses());
   }
 
   private async quiesce(): Promise<void> {
-    this.touched = true;
+    this.isManaged = true;
     if (!this.up) return;
     if (this.paused) await this.resume();
     this.up = false;
@@ -245,7 +245,7 @@ export class Power {
   }
 
   /** Finds the node's processes without reading its disk. Docker's containers are left to Docker. */
-  private residents(): ProcessId[] {
+  private findProcesses(): ProcessId[] {
     const { config, paths, sandbox } = this.node;
     // Services and shells have their own sessions. The agent's has its helpers, and in a container also PID 1.
     const own = readStat("self")?.session;
@@ -256,7 +256,7 @@ export class Power {
 
   /** Returns the node's services and all its other processes, except for those in Docker's containers. */
   allProcesses(): ProcessId[] {
-    return distinct([...this.supervised.flatMap((process) => process.process ?? []), ...this.residents()]);
+    return distinct([...this.supervised.flatMap((process) => process.process ?? []), ...this.findProcesses()]);
   }
 
   private async terminateRemaining(grace_ms: number): Promise<void> {

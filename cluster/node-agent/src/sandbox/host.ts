@@ -1,7 +1,7 @@
 import { run } from "@flotilla/process/command.ts";
 import type { Sandbox } from "./sandbox.ts";
 
-/** A host that has joined, or a pod of the Helm chart. The agent shares it with other programs, and is reached through its network. */
+/** A host that has joined, or a pod of the Helm chart. The agent shares it with other processes, and is reached through its network. */
 export class Host implements Sandbox {
   readonly isDedicated = false;
 

@@ -13,7 +13,7 @@ export const replicaNumber = (name: string): string | undefined => /^[^.]*[-_](\
 
 /**
  * Returns which replica of its Compose service this container is. Compose only puts that into the container's name, which the engine's DNS
- * server tells.
+ * server returns.
  * @throws Error if the container isn't a replica
  */
 export function lookUpReplicaNumber(clock: Clock): Promise<string> {

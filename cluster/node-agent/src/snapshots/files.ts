@@ -102,10 +102,10 @@ export class NodeFiles {
     });
   }
 
-  private exclusively(work: (root: string) => Promise<void>): Promise<void> {
+  private exclusively(action: (root: string) => Promise<void>): Promise<void> {
     const { sandbox, config, paths } = this.node;
     if (!sandbox.isDedicated) throw new UsageError(`${config.name} is a separate host, whose files a snapshot can't have`);
-    return this.mutex.runExclusive(() => work(paths.root));
+    return this.mutex.runExclusive(() => action(paths.root));
   }
 }
 

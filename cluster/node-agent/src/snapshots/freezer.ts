@@ -63,8 +63,8 @@ export class Freezer {
   }
 
   private async freezeNode(node: Node, exceptComponents: readonly string[]): Promise<void> {
-    const spared = (await findComponents(node, exceptComponents)).map(({ main }) => main.pid);
-    const list = () => node.power.allProcesses().filter(({ pid }) => !spared.includes(pid));
+    const excludedPids = (await findComponents(node, exceptComponents)).map(({ main }) => main.pid);
+    const list = () => node.power.allProcesses().filter(({ pid }) => !excludedPids.includes(pid));
     const processes = await this.freeze(list, node.services.find("kubelet")?.process?.pid);
     const config = node.config.docker;
     if (!config) return;

@@ -101,8 +101,8 @@ class Autoscaler {
     const due = found.find(({ node }) => now_ms - (this.unneeded.get(node.metadata.uid) ?? now_ms) >= this.config.scaleDownUnneededTime_ms);
     if (!due) return;
     const { name, resourceVersion } = due.node.metadata;
-    const mark = { key: TO_BE_DELETED_TAINT, value: String(Math.floor(this.deps.clock.now() / 1000)), effect: "NoSchedule" };
-    const taints = [...(due.node.spec?.taints ?? []), mark];
+    const taint = { key: TO_BE_DELETED_TAINT, value: String(Math.floor(this.deps.clock.now() / 1000)), effect: "NoSchedule" };
+    const taints = [...(due.node.spec?.taints ?? []), taint];
     await this.deps.client.patch(Nodes, name!, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
     this.deps.log.info("marked unneeded node for deletion", { node: name, group: due.group.id });
     this.recorder.event(due.node, "Normal", "ScaleDown", "marked the node as toBeDeleted/unschedulable");

@@ -12,7 +12,7 @@ import { planScaleUp } from "./scale-up.ts";
 import { group, node, pod } from "./testing/objects.ts";
 import type { Group, View } from "./view.ts";
 
-const AT_ONCE = { namespace: "d", gracePeriodSeconds: 0 };
+const IMMEDIATE = { namespace: "d", gracePeriodSeconds: 0 };
 
 /** Plans for a cluster without volumes. */
 function plan(view: Omit<View, "listers">) {
@@ -59,7 +59,7 @@ test("a pod that fits no node group is reported with the reason", () => {
 });
 
 test("pods that must not share a node get one each", () => {
-  const apart = {
+  const antiAffinity = {
     affinity: {
       podAntiAffinity: {
         requiredDuringSchedulingIgnoredDuringExecution: [
@@ -68,7 +68,7 @@ test("pods that must not share a node get one each", () => {
       },
     },
   };
-  const pods = ["a", "b", "c"].map((name) => pod(name, "10m", undefined, apart));
+  const pods = ["a", "b", "c"].map((name) => pod(name, "10m", undefined, antiAffinity));
   assert.equal(plan({ nodes: [], pods, groups: [group("pool", 0, 5)] }).scaleUp!.delta, 3);
 });
 
@@ -80,8 +80,8 @@ test("pods that would lose data or not be recreated can't be moved", () => {
   assert.equal(canMove(pod("a", "1", "n")), true);
   assert.equal(canMove(pod("a", "1", "n", { volumes: [{ name: "v", emptyDir: {} }] })), false);
   assert.deepEqual([canMove(annotated("true")), canMove(annotated("false"))], [true, false]);
-  const alone = pod("a", "1", "n");
-  assert.equal(canMove({ ...alone, metadata: { ...alone.metadata, ownerReferences: [] } }), false);
+  const barePod = pod("a", "1", "n");
+  assert.equal(canMove({ ...barePod, metadata: { ...barePod.metadata, ownerReferences: [] } }), false);
 });
 
 test("the cluster scales up for unschedulable pods, and down when the node is unneeded", async () => {
@@ -119,7 +119,7 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
       .some(({ reason, message }) => reason === "TriggeredScaleUp" && message === "pod triggered scale-up: [{pool 0->1 (max: 3)}]"),
   );
   const place = async (cpu: string) => {
-    await api.delete(Pods, "b", AT_ONCE);
+    await api.delete(Pods, "b", IMMEDIATE);
     api.seed(Pods, pod("b", cpu, "pool0"));
   };
   // The cloud has created the node, and the scheduler has bound the pod to it.
@@ -128,7 +128,7 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
   await place("700m");
   await run(1_300);
   assert.deepEqual(calls, ["grow pool 1"], "a node that is used stays");
-  await api.delete(Pods, "a", AT_ONCE);
+  await api.delete(Pods, "a", IMMEDIATE);
   await place("100m");
   await run(590);
   assert.equal(calls.length, 1);
@@ -136,7 +136,7 @@ test("the cluster scales up for unschedulable pods, and down when the node is un
   api.react("create", "pods", (request: any) => {
     if (request.subresource !== "eviction") return undefined;
     evicted.push(request.name);
-    void api.delete(Pods, request.name, AT_ONCE);
+    void api.delete(Pods, request.name, IMMEDIATE);
     return {};
   });
   await run(60);

@@ -19,7 +19,7 @@ interface NodeConfig {
  * privileges are needed.
  */
 export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeof NodeService> {
-  const unused = (call: string) => async (): Promise<never> => {
+  const unimplemented = (call: string) => async (): Promise<never> => {
     throw new RpcError(Code.UNIMPLEMENTED, `${call} is not implemented`);
   };
   return {
@@ -52,8 +52,8 @@ export function nodeHandlers({ nodeName, nodeRoot }: NodeConfig): Handlers<typeo
       await rm(targetPath, { force: true });
       return {};
     },
-    nodeStageVolume: unused("NodeStageVolume"),
-    nodeUnstageVolume: unused("NodeUnstageVolume"),
-    nodeExpandVolume: unused("NodeExpandVolume"),
+    nodeStageVolume: unimplemented("NodeStageVolume"),
+    nodeUnstageVolume: unimplemented("NodeUnstageVolume"),
+    nodeExpandVolume: unimplemented("NodeExpandVolume"),
   };
 }

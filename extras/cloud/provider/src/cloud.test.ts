@@ -71,7 +71,7 @@ async function startCloud(t: TestContext) {
   return { hypervisor, plugged, seen, url, client, autoscaler };
 }
 
-const refused = (code: string, message: RegExp) => (error: unknown) =>
+const isError = (code: string, message: RegExp) => (error: unknown) =>
   error instanceof CloudError && error.code === code && message.test(error.message);
 
 test("each node is an instance, which can be stopped, started and deleted", async (t) => {
@@ -90,16 +90,16 @@ test("each node is an instance, which can be stopped, started and deleted", asyn
     hypervisor.all.map(({ name }) => name),
     ["cp1", "w2"],
   );
-  await assert.rejects(client.delete("instances", cp1!.id), refused("Conflict", /cp1 is a control plane/));
+  await assert.rejects(client.delete("instances", cp1!.id), isError("Conflict", /cp1 is a control plane/));
 });
 
 test("an instance can be created with a name, a zone and a type", async (t) => {
   const { client } = await startCloud(t);
   const created = await client.create("instances", { name: "extra", zone: "b", type: "small" });
   assert.deepEqual([created.name, created.zone, created.type], ["extra", "b", "small"]);
-  await assert.rejects(client.create("instances", { name: "extra" }), refused("Conflict", /already an instance "extra"/));
-  await assert.rejects(client.create("instances", { zone: "x" }), refused("BadRequest", /no zone "x"; there are a, b/));
-  await assert.rejects(client.create("instances", { type: "huge" }), refused("BadRequest", /no type "huge"/));
+  await assert.rejects(client.create("instances", { name: "extra" }), isError("Conflict", /already an instance "extra"/));
+  await assert.rejects(client.create("instances", { zone: "x" }), isError("BadRequest", /no zone "x"; there are a, b/));
+  await assert.rejects(client.create("instances", { type: "huge" }), isError("BadRequest", /no type "huge"/));
 });
 
 test("the API requires its token, and rejects unknown paths", async (t) => {
@@ -108,8 +108,8 @@ test("the API requires its token, and rejects unknown paths", async (t) => {
   assert.deepEqual([response.status, ((await response.json()) as { error: { code: string } }).error.code], [401, "Unauthorized"]);
   const unauthenticated = new CloudClient({ url, token: "wrong" });
   t.after(() => unauthenticated.close());
-  await assert.rejects(unauthenticated.list("instances"), refused("Unauthorized", /token/));
-  await assert.rejects(client.list("toString" as never), refused("NotFound", /there are \/v1\/zones/));
+  await assert.rejects(unauthenticated.list("instances"), isError("Unauthorized", /token/));
+  await assert.rejects(client.list("toString" as never), isError("NotFound", /there are \/v1\/zones/));
 });
 
 test("a load balancer has an address and forwards to its instances while they exist", async (t) => {
@@ -140,7 +140,7 @@ test("a load balancer has an address and forwards to its instances while they ex
     },
   ]);
   assert.deepEqual((await client.put("load-balancers", "b", { ...spec, address: "10.0.0.2" })).addresses, ["10.0.0.2"]);
-  await assert.rejects(client.put("load-balancers", "c", spec), refused("Conflict", /all addresses from 10.0.0.1 to 10.0.0.2 are in use/));
+  await assert.rejects(client.put("load-balancers", "c", spec), isError("Conflict", /all addresses from 10.0.0.1 to 10.0.0.2 are in use/));
   await client.delete("load-balancers", "b");
   await client.delete("instances", w1!.id);
   await eventually("the instance has left", async () => (seen.rules[0]!.backends.length === 1 ? true : undefined));
@@ -156,11 +156,11 @@ test("a volume is attached to one instance at a time, in its own zone", async (t
   plugged.clear();
   await client.act("volumes", id, "attach", { instance: w1!.id });
   assert.equal(plugged.get(id), "w1", "a repeated request completes one that has failed halfway");
-  await assert.rejects(client.act("volumes", id, "attach", { instance: cp1!.id }), refused("Conflict", /is attached to i-/));
-  await assert.rejects(client.delete("volumes", id), refused("Conflict", /is attached/));
+  await assert.rejects(client.act("volumes", id, "attach", { instance: cp1!.id }), isError("Conflict", /is attached to i-/));
+  await assert.rejects(client.delete("volumes", id), isError("Conflict", /is attached/));
   assert.equal((await client.act("volumes", id, "detach")).state, "available");
   assert.equal(plugged.has(id), false);
-  await assert.rejects(client.act("volumes", id, "attach", { instance: w2!.id }), refused("BadRequest", /is in the zone a/));
+  await assert.rejects(client.act("volumes", id, "attach", { instance: w2!.id }), isError("BadRequest", /is in the zone a/));
   await client.delete("volumes", id);
   assert.deepEqual(await client.list("volumes"), []);
 });
@@ -180,7 +180,7 @@ test("a throttled API rejects requests, except those that remove the fault", asy
   const { client } = await startCloud(t);
   await client.put("faults", "slow", { kind: "throttled", requestsPerMinute: 1 });
   await client.list("instances");
-  await assert.rejects(client.list("instances"), refused("Throttled", /the limit is 1 per minute/));
+  await assert.rejects(client.list("instances"), isError("Throttled", /the limit is 1 per minute/));
   await client.delete("faults", "slow");
   await client.list("instances");
 });
@@ -192,7 +192,7 @@ test("pod CIDRs are routed to their instance", async (t) => {
   assert.deepEqual([...seen.routes], [["10.244.1.0/24", "172.30.0.21"]]);
   await assert.rejects(
     client.create("routes", { instance: w2!.id, destination: "10.244.1.0/24" }),
-    refused("Conflict", new RegExp(w1!.id)),
+    isError("Conflict", new RegExp(w1!.id)),
   );
 });
 

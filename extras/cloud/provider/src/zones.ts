@@ -18,16 +18,16 @@ export function emptiestZone(zones: readonly Zone[], instances: readonly { zone:
  */
 export function adopt(
   known: Readonly<Record<string, InstanceRecord>>,
-  hypervisor: readonly VirtualMachine[],
+  vms: readonly VirtualMachine[],
   zones: readonly Zone[],
   newId: () => string,
 ): Record<string, InstanceRecord> | undefined {
   const next: Record<string, InstanceRecord> = {};
-  for (const { name } of hypervisor) if (known[name]) next[name] = known[name];
-  const fresh = hypervisor.filter(({ name }) => !known[name]);
+  for (const { name } of vms) if (known[name]) next[name] = known[name];
+  const fresh = vms.filter(({ name }) => !known[name]);
   if (fresh.length === 0 && Object.keys(next).length === Object.keys(known).length) return undefined;
   for (const { name, isControlPlane, labels } of fresh) {
-    const sameRole = hypervisor.flatMap((other) => (other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : []));
+    const sameRole = vms.flatMap((other) => (other.isControlPlane === isControlPlane ? (next[other.name] ?? []) : []));
     const requested = zones.find(({ id }) => id === labels[ZONE_LABEL])?.id;
     next[name] = { id: newId(), zone: requested ?? emptiestZone(zones, sameRole), type: "host", group: "" };
   }

@@ -74,7 +74,7 @@ test("replicas fail over from a failed cluster, and don't move back when it reco
   assert.deepEqual(
     settings.map(({ metadata }) => metadata.name),
     ["settings"],
-    "objects without replicas belong into every cluster",
+    "objects without replicas belong in every cluster",
   );
   const body = { spec: { rescheduleTriggeredAt: rfc3339(f.clock.now()) } };
   await f.api.patch(ResourceBindings, "web-deployment", { type: "merge", body }, { namespace: "default" });

@@ -15,14 +15,14 @@ export const isReserved = (namespace: string): boolean =>
   /^(kube-|karmada-system$|karmada-cluster$)/.test(namespace) || clusterOfWorks(namespace) !== undefined;
 
 /** Names of RBAC objects may contain ":", which other names must not. */
-const plain = (name: string): string => name.replaceAll(":", ".").toLowerCase();
+const sanitize = (name: string): string => name.replaceAll(":", ".").toLowerCase();
 
 /** Returns the name of the ResourceBinding for an object, such as "web-deployment". */
-export const bindingName = ({ kind, name }: ObjectReference): string => `${plain(name)}-${kind.toLowerCase()}`;
+export const bindingName = ({ kind, name }: ObjectReference): string => `${sanitize(name)}-${kind.toLowerCase()}`;
 
 /** Returns the name of an object's Works. It contains a hash, because Works for objects from all namespaces share one namespace. */
 export const workName = ({ kind, name, namespace = "" }: ObjectReference): string =>
-  `${plain(name)}-${templateHash([namespace, kind, name])}`;
+  `${sanitize(name)}-${templateHash([namespace, kind, name])}`;
 
 /** On an object in a member: it belongs to the federation. */
 export const MANAGED = { label: "karmada.io/managed", value: "true" };

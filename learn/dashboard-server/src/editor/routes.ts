@@ -14,12 +14,12 @@ const ROWS_MAX = 500;
 
 /**
  * Routes that list, get, edit and create any object. They call the API server, so its validation and errors apply.
- * @param connect runs `work` with a temporary connection
+ * @param connect runs `fn` with a temporary connection
  */
-export function editorRoutes(connect: <T>(work: (api: ApiServer) => Promise<T>) => Promise<T>): Record<string, RouteHandler> {
-  const respond = async <T>(work: (api: ApiServer) => Promise<T>): Promise<Outcome<T>> => {
+export function editorRoutes(connect: <T>(fn: (api: ApiServer) => Promise<T>) => Promise<T>): Record<string, RouteHandler> {
+  const respond = async <T>(fn: (api: ApiServer) => Promise<T>): Promise<Outcome<T>> => {
     try {
-      return { done: await connect(work) };
+      return { done: await connect(fn) };
     } catch (error) {
       return { problem: problemOf(error) };
     }

@@ -7,7 +7,7 @@ import { type GuideState, useGuide } from "./use-guide.ts";
 /** A guided tour that shows why etcd needs a quorum. */
 export function Guide() {
   const dashboard = useDashboard();
-  const { guide: strings, page: pageWords } = useTexts();
+  const { guide: strings, page: pageStrings } = useTexts();
   const guide = useGuide();
   const { at, step, roles, played } = guide;
   const texts = strings.steps[step.name];
@@ -21,7 +21,7 @@ export function Guide() {
       <header>
         <h2>{strings.title}</h2>
         <small>{strings.progress(at + 1, STEPS.length)}</small>
-        <button type="button" class="close" aria-label={`${pageWords.close}: ${strings.title}`} onClick={() => dashboard.closeGuide()}>
+        <button type="button" class="close" aria-label={`${pageStrings.close}: ${strings.title}`} onClick={() => dashboard.closeGuide()}>
           ✕
         </button>
       </header>

@@ -18,9 +18,9 @@ export interface Step {
 }
 
 /** The partition expires after this time, even if the tour is abandoned. */
-const CUT_MS = 15 * 60_000;
+const PARTITION_MS = 15 * 60_000;
 /** A member that lags by fewer entries than this has caught up. */
-const BEHIND_MAX = 20;
+const LAG_MAX = 20;
 const PODS = 3;
 const NAME = "web";
 
@@ -79,7 +79,7 @@ export const STEPS: readonly Step[] = [
     scene: () => ({ off: [] }),
     isShown: ({ leader, last, controlPlanes }, { isolated }) => {
       const node = controlPlanes.find(({ name }) => name === isolated);
-      return leader !== undefined && node?.faults.length === 0 && last - (node.member?.last ?? 0) < BEHIND_MAX;
+      return leader !== undefined && node?.faults.length === 0 && last - (node.member?.last ?? 0) < LAG_MAX;
     },
   },
 ];
@@ -95,5 +95,5 @@ export async function runStep(step: Step, fleet: Fleet, roles: Roles, requests: 
     await requests.act({ action: isRunning(node) ? "stop" : "start", target: node.name });
   }
   if (!cut) return;
-  for (const name of names) if (name !== cut) await requests.inject({ action: "cut", targets: [cut, name], durationMs: CUT_MS });
+  for (const name of names) if (name !== cut) await requests.inject({ action: "cut", targets: [cut, name], durationMs: PARTITION_MS });
 }

@@ -94,7 +94,7 @@ test("a node partitioned from two others is one incident, which ends with the la
     { at: 137, type: "role-changed", member: "member/cp3", role: "leader", term: 4 },
     { at: 20_000, type: "fault-ended", fault: "fault/1" },
   ];
-  assert.deepEqual(info(events), ["cp1 was partitioned from cp2 and cp3. cp3 was elected after 137 ms."], "writes stood still before");
+  assert.deepEqual(info(events), ["cp1 was partitioned from cp2 and cp3. cp3 was elected after 137 ms."], "writes failed earlier");
   const ended: ClusterEvent = { at: 21_000, type: "fault-ended", fault: "fault/2" };
   assert.deepEqual(info([...events, ended]), [
     "cp1 was partitioned from cp2 and cp3. cp3 was elected after 137 ms. The fault lasted 21.0 s.",

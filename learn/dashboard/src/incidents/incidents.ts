@@ -158,7 +158,7 @@ function mergeNodeStop(incidents: Incident[], { at, node }: NodeChanged): boolea
 export function latestIncidents(incidents: readonly Incident[], since: number): Incident[] {
   const last = incidents.at(-1);
   if (last === undefined || last.at <= since) return [];
-  const done = incidents.findLast(({ cause }) => cause !== "exit");
-  const mayFollow = done !== undefined && done !== last && done.at > since && last.at - done.at <= CONSEQUENCES_MS;
-  return mayFollow ? [done, last] : [last];
+  const lastAction = incidents.findLast(({ cause }) => cause !== "exit");
+  const mayFollow = lastAction !== undefined && lastAction !== last && lastAction.at > since && last.at - lastAction.at <= CONSEQUENCES_MS;
+  return mayFollow ? [lastAction, last] : [last];
 }

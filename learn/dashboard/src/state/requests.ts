@@ -92,9 +92,9 @@ export function createRequests({ fetch }: Pick<DashboardDeps, "fetch">): Request
     if ("problem" in found) throw new RejectedError(found.problem);
     return found.done;
   };
-  const unlessMissing = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
+  const unlessMissing = async <T>(fn: () => Promise<T>): Promise<T | undefined> => {
     try {
-      return await work();
+      return await fn();
     } catch (error) {
       if (error instanceof HttpError && error.status === 404) return undefined;
       throw error;

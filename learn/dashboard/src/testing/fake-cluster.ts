@@ -63,7 +63,7 @@ export class FakeCluster {
 
   /** Performs an action. Returns whether the target exists. */
   act({ action, target }: ActionRequest): boolean {
-    const [component = "", node = ""] = target.endsWith("-leader") ? this.leading(target) : target.split("@");
+    const [component = "", node = ""] = target.endsWith("-leader") ? this.leaderOf(target) : target.split("@");
     const key: Key = target.startsWith("pod/") ? (target as Key) : node ? `process/${node}/${component}` : `node/${component}`;
     if (!this.world.get(key)) return false;
     if (action !== "stop" && action !== "start") this.world.emit({ type: "acted", action, targets: [key] });
@@ -76,7 +76,7 @@ export class FakeCluster {
   inject({ action, targets, durationMs, oneWay, delayMs, lossPercent }: FaultRequest): void {
     const [a = "", b = ""] = targets;
     const fault: Key<"fault"> = `fault/f${++this.faults}`;
-    const does = {
+    const description = {
       cut: "cut",
       delay: `delay ${delayMs}ms`,
       loss: `loss ${lossPercent}%`,
@@ -85,11 +85,11 @@ export class FakeCluster {
       "slow-disk": `disk delay ${delayMs}ms`,
     }[action];
     const [component, node] = a.split("@");
-    const hit: Key[] = b ? [`node/${a}`, `node/${b}`] : [node ? `process/${node}/${component}` : `node/${a}`];
+    const affected: Key[] = b ? [`node/${a}`, `node/${b}`] : [node ? `process/${node}/${component}` : `node/${a}`];
     const flows = b ? [{ from: a, to: b }, ...(oneWay ? [] : [{ from: b, to: a }])] : [];
     const kind = b ? "network" : "process";
-    this.world.set(fault, { kind, targets: b ? [] : hit, flows, action: does, since: this.world.now, hits: 1 });
-    this.world.emit({ type: "fault-started", fault, action: does, targets: hit });
+    this.world.set(fault, { kind, targets: b ? [] : affected, flows, action: description, since: this.world.now, hits: 1 });
+    this.world.emit({ type: "fault-started", fault, action: description, targets: affected });
     this.world.later(durationMs, () => this.heal(fault));
   }
 
@@ -116,7 +116,7 @@ export class FakeCluster {
       .find(([, { role }]) => role === "leader")?.[0]
       .slice("member/".length);
   }
-  private leading(target: string): string[] {
+  private leaderOf(target: string): string[] {
     if (target === "etcd-leader") return ["etcd", this.etcdLeader() ?? ""];
     const component = `kube-${target.replace(/-leader$/, "")}`;
     return [component, this.world.get<"leader">(`leader/${component}`)?.node ?? ""];
@@ -127,10 +127,10 @@ export class FakeCluster {
     const world = this.world;
     const leader = this.etcdLeader();
     const before = leader === undefined ? undefined : world.get<"member">(`member/${leader}`)!.last;
-    const grown = world.below(3);
+    const appended = world.below(3);
     for (const [key, member] of world.all("member")) {
       if (before === undefined || member.role === "unreachable") continue;
-      const last = key === `member/${leader}` ? before + grown : Math.max(member.last, before + world.below(grown + 1));
+      const last = key === `member/${leader}` ? before + appended : Math.max(member.last, before + world.below(appended + 1));
       if (last > member.last || member.committed < before)
         world.change(key, { last, committed: before, applied: before, revision: before - 233 });
     }
@@ -155,7 +155,7 @@ export class FakeCluster {
       this.world.later(900 + this.world.below(400), () => this.start(key));
     }
     if (component === "etcd") this.loseMember(node);
-    else this.handOver(component, node);
+    else this.failOver(component, node);
   }
   private exit(process: Key<"process">): void {
     const { pid } = this.world.get(process)!;
@@ -175,9 +175,9 @@ export class FakeCluster {
   /** Without a leader, writes fail until the others have elected one. */
   private loseMember(node: string): void {
     const world = this.world;
-    const led = this.etcdLeader() === node;
+    const wasLeader = this.etcdLeader() === node;
     world.change(`member/${node}`, { role: "unreachable" });
-    if (!led) return;
+    if (!wasLeader) return;
     world.emit({ type: "probe", probe: "writes", ok: false });
     world.later(110, () => {
       const [member, { term }] = world.all("member").findLast(([, { role }]) => role === "follower") ?? [undefined, { term: 0 }];
@@ -193,7 +193,7 @@ export class FakeCluster {
     });
   }
   /** Another scheduler or controller manager takes over when the lease expires. */
-  private handOver(component: string, from: string): void {
+  private failOver(component: string, from: string): void {
     const entry = this.world.get<"leader">(`leader/${component}`);
     const next = this.world
       .all("traffic")
@@ -221,7 +221,7 @@ export class FakeCluster {
     }
     for (const key of processes) if (state !== "paused") this.exit(key);
     this.loseMember(name);
-    for (const component of ELECTED) this.handOver(component, name);
+    for (const component of ELECTED) this.failOver(component, name);
     if (action === "restart") this.world.later(1500, () => this.actOnNode(name, "start"));
     this.world.later(3000, () => {
       if (this.world.get(node)!.state === "running") return;

@@ -26,7 +26,7 @@ const explain = (name: string): Explanation[] => [
   },
 ];
 
-const POLICY =
+const CSP =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 const TYPES: Record<string, string> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
 const FRAME_MS = 200;
@@ -101,10 +101,10 @@ class World {
   private readonly tables_max: number;
   private readonly streams = new Set<WebSocket>();
   private readonly timer: NodeJS.Timeout | undefined;
-  private ownTime: number | undefined;
+  private fakeTime: number | undefined;
 
   constructor(size: FakeSize, start: number | undefined) {
-    this.ownTime = start;
+    this.fakeTime = start;
     this.startedAt = this.now();
     this.cluster = new FakeCluster(this.startedAt, size);
     this.tables_max = TABLES / Math.ceil(size.workers / 50);
@@ -112,13 +112,13 @@ class World {
   }
 
   now(): number {
-    return this.ownTime ?? Date.now();
+    return this.fakeTime ?? Date.now();
   }
 
   pass(ms: number): void {
-    if (this.ownTime === undefined) throw new Error("this server uses the real clock");
-    for (const end = this.ownTime + ms; this.ownTime < end; ) {
-      this.ownTime = Math.min(end, this.ownTime + FRAME_MS);
+    if (this.fakeTime === undefined) throw new Error("this server uses the real clock");
+    for (const end = this.fakeTime + ms; this.fakeTime < end; ) {
+      this.fakeTime = Math.min(end, this.fakeTime + FRAME_MS);
       this.step();
     }
   }
@@ -250,7 +250,7 @@ function sendFile(dir: string, path: string, response: ServerResponse): void {
     response.writeHead(404).end();
     return;
   }
-  response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "", "content-encoding": "br", "content-security-policy": POLICY });
+  response.writeHead(200, { "content-type": TYPES[extname(file)] ?? "", "content-encoding": "br", "content-security-policy": CSP });
   response.end(readFileSync(`${file}.br`));
 }
 

@@ -23,7 +23,7 @@ export class FakeWorld {
   private changes: Frame["entries"] = {};
   private events: ClusterEvent[] = [];
   /** In order of time. */
-  private plans: { at: number; run(): void }[] = [];
+  private timers: { at: number; run(): void }[] = [];
 
   constructor(now: number, seed: number) {
     this.now = now;
@@ -31,8 +31,8 @@ export class FakeWorld {
   }
   /** Advances time and runs the timers that are due. */
   passUntil(now: number): void {
-    for (let next = this.plans[0]; next && next.at <= now; next = this.plans[0]) {
-      this.plans.shift();
+    for (let next = this.timers[0]; next && next.at <= now; next = this.timers[0]) {
+      this.timers.shift();
       this.now = next.at;
       next.run();
     }
@@ -66,8 +66,8 @@ export class FakeWorld {
     this.events.push({ at: this.now, ...event } as ClusterEvent);
   }
   later(ms: number, run: () => void): void {
-    this.plans.push({ at: this.now + ms, run });
-    this.plans.sort((a, b) => a.at - b.at);
+    this.timers.push({ at: this.now + ms, run });
+    this.timers.sort((a, b) => a.at - b.at);
   }
   below(bound: number): number {
     return randomInt(this.random, bound);

@@ -9,7 +9,7 @@ import { drawAxis, RULER_PX } from "./draw.ts";
 import { type Mark, markNear, marksOf, ROWS } from "./marks.ts";
 import { timeOf, type View, zoomed } from "./scale.ts";
 
-const FIRST_SPAN_MS = 60_000;
+const INITIAL_SPAN_MS = 60_000;
 /** Hit radius of a mark. */
 const HIT_RADIUS_PX = 7;
 /** Pointer movement below this is a click, not a drag. */
@@ -53,7 +53,7 @@ export function Axis() {
   const dashboard = useDashboard();
   const texts = useTexts();
   const canvas = useRef<HTMLCanvasElement>(null);
-  const [span_ms, setSpan] = useState(FIRST_SPAN_MS);
+  const [span_ms, setSpan] = useState(INITIAL_SPAN_MS);
   const size = useSize(canvas);
   const timeline = timelineOf(dashboard, span_ms, size);
   const { view, goTo, now } = timeline;

@@ -8,11 +8,11 @@ export interface View {
   width_px: number;
 }
 
-const HEAD = 0.9;
+const PLAYHEAD_FRACTION = 0.9;
 const SHORTEST_MS = 500;
 const LONGEST_MS = 24 * 3_600_000;
 
-export const headOf = ({ width_px }: View): number => Math.round(width_px * HEAD);
+export const headOf = ({ width_px }: View): number => Math.round(width_px * PLAYHEAD_FRACTION);
 export const xOf = (view: View, at: number): number => headOf(view) + ((at - view.at) / view.span_ms) * view.width_px;
 export const timeOf = (view: View, x: number): number => view.at + ((x - headOf(view)) / view.width_px) * view.span_ms;
 export const zoomed = (span_ms: number, factor: number): number => Math.min(LONGEST_MS, Math.max(SHORTEST_MS, span_ms * factor));
@@ -24,8 +24,8 @@ const TICK_PX = 90;
 
 /** Round timestamps for the axis labels. */
 export function ticksOf(view: View): number[] {
-  const least = (view.span_ms / view.width_px) * TICK_PX;
-  const step = STEPS_MS.find((candidate) => candidate >= least) ?? STEPS_MS.at(-1)!;
+  const minStep = (view.span_ms / view.width_px) * TICK_PX;
+  const step = STEPS_MS.find((candidate) => candidate >= minStep) ?? STEPS_MS.at(-1)!;
   const first = Math.ceil(timeOf(view, 0) / step) * step;
   return Array.from({ length: Math.max(0, Math.floor((timeOf(view, view.width_px) - first) / step) + 1) }, (_, at) => first + at * step);
 }

@@ -40,7 +40,7 @@ export const placement: Rule<Pod> = {
     return [
       chosen,
       ...fitFailureFindings(
-        failures.filter((obstacle) => obstacle !== undefined),
+        failures.filter((failure) => failure !== undefined),
         "fact",
       ),
       ...(scheduled && feasible.length > 0 ? [rest] : []),

@@ -18,7 +18,7 @@ export const readiness: Rule<Pod> = {
       return [{ severity: "fact", text, evidence: conditionOf(pod, "Ready") }];
     }
     const initial = initializing(pod);
-    return initial.length > 0 ? initial : [...unreadyContainers(pod, snapshot), ...closedGates(pod)];
+    return initial.length > 0 ? initial : [...unreadyContainers(pod, snapshot), ...unmetReadinessGates(pod)];
   },
 };
 
@@ -62,7 +62,7 @@ function unreadyContainers(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
   });
 }
 
-function closedGates(pod: Pod): Finding[] {
+function unmetReadinessGates(pod: Pod): Finding[] {
   return (pod.spec?.readinessGates ?? [])
     .filter(({ conditionType }) => findCondition(pod.status?.conditions, conditionType)?.status !== "True")
     .map(({ conditionType }) => ({

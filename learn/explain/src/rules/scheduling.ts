@@ -5,7 +5,7 @@ import { fitFailureFindings, fitFailureOf } from "../node-fit.ts";
 import type { Finding, Rule } from "../rule.ts";
 import type { ClusterSnapshot } from "../snapshot.ts";
 
-/** Explains why a pod is unscheduled: the scheduler's condition, then the obstacle on each node. */
+/** Explains why a pod is unscheduled: the scheduler's condition, then why each node is infeasible. */
 export const scheduling: Rule<Pod> = {
   about: [Pods],
   reads: [Nodes, Pods],
@@ -34,7 +34,7 @@ export const scheduling: Rule<Pod> = {
         evidence: conditionOf(pod, "PodScheduled"),
       },
       ...fitFailureFindings(
-        nodes.map((node) => fitFailureOf(pod, node, snapshot)).filter((obstacle) => obstacle !== undefined),
+        nodes.map((node) => fitFailureOf(pod, node, snapshot)).filter((failure) => failure !== undefined),
         "problem",
       ),
     ];
@@ -45,17 +45,17 @@ export const scheduling: Rule<Pod> = {
 function notYetProcessed(pod: Pod, snapshot: ClusterSnapshot): Finding[] {
   const name = pod.spec?.schedulerName ?? "default-scheduler";
   const schedulers = (snapshot.all(ComponentStates) ?? []).filter(({ status }) => status.component === "kube-scheduler");
-  const idle = schedulers.length > 0 && schedulers.every(({ status }) => status.state !== "running");
+  const allDown = schedulers.length > 0 && schedulers.every(({ status }) => status.state !== "running");
   const text = {
-    en: `No scheduler has processed it yet.${idle ? " None of the cluster's schedulers is working." : ""}`,
-    es: `Ningún planificador (scheduler) se ha ocupado de él todavía.${idle ? " No funciona ninguno de los del clúster." : ""}`,
+    en: `No scheduler has processed it yet.${allDown ? " None of the cluster's schedulers is working." : ""}`,
+    es: `Ningún planificador (scheduler) se ha ocupado de él todavía.${allDown ? " No funciona ninguno de los del clúster." : ""}`,
   };
   return [
     {
-      severity: idle ? "problem" : "waiting",
+      severity: allDown ? "problem" : "waiting",
       text,
       evidence: [fieldOf(pod, "spec.schedulerName", name)],
-      ...(idle && { because: schedulers }),
+      ...(allDown && { because: schedulers }),
     },
   ];
 }

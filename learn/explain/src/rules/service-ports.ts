@@ -28,7 +28,7 @@ interface Listener {
   pod: string;
   /** The pod's port that gets the connections. */
   port: number;
-  state: "listens" | "only inside" | "silent";
+  state: "listening" | "loopback-only" | "not-listening";
   /** The pod's listening ports that are reachable from outside the pod. */
   open: number[];
 }
@@ -48,19 +48,19 @@ function listenersAt(pods: readonly Pod[], target: string | number, snapshot: Cl
       const port = numberOf(pod, target);
       if (!sockets || port === undefined) return [];
       const found = sockets.find((one) => one.port === port);
-      const state = !found ? "silent" : found.loopbackOnly ? "only inside" : "listens";
+      const state = !found ? "not-listening" : found.loopbackOnly ? "loopback-only" : "listening";
       return [{ pod: pod.metadata.name!, port, state, open: sockets.flatMap((one) => (one.loopbackOnly ? [] : one.port)) }];
     });
 }
 
 function notListeningFindings(service: Service, { port }: ServicePort, at: number, known: readonly Listener[]): Finding[] {
-  const bad = known.filter(({ state }) => state !== "listens");
+  const bad = known.filter(({ state }) => state !== "listening");
   const [first] = bad;
   if (!first) return [];
   const open = [...new Set(bad.flatMap((one) => one.open))].sort((a, b) => a - b);
   const all = bad.length === known.length;
   const pods = names(bad.map(({ pod }) => pod));
-  const isLoopbackOnly = first.state === "only inside";
+  const isLoopbackOnly = first.state === "loopback-only";
   const where = isLoopbackOnly ? LOOPBACK_ONLY : open.length > 0 ? listens(open) : NOT_LISTENING;
   const text = {
     en: `Port ${port} targets port ${first.port} of ${all ? "its pods" : pods}, which does not accept connections. ${where.en}`,

@@ -8,15 +8,15 @@ import { ClusterSnapshot, refOf } from "../snapshot.ts";
 
 export const NOW_MS = Date.parse("2026-12-01T12:00:00Z");
 /** Kinds that count as listed even if they have no objects. */
-const READ = ["Pod", "Node", "Service", "Deployment", "StatefulSet", "StorageClass", "PersistentVolumeClaim", "Event"];
+const LISTED_KINDS = ["Pod", "Node", "Service", "Deployment", "StatefulSet", "StorageClass", "PersistentVolumeClaim", "Event"];
 
 /** Reads objects in YAML, which may leave out the namespace "default" and UIDs. */
 export function snapshotOf(yaml: string): ClusterSnapshot {
-  const kinds = new Map<string, KubeObject[]>(READ.map((kind) => [kind, []]));
+  const kinds = new Map<string, KubeObject[]>(LISTED_KINDS.map((kind) => [kind, []]));
   for (const source of yaml.split(/^---$/m)) {
     const object = parse(source) as KubeObject;
-    const free = ["Node", "Namespace", "StorageClass", "APIService", "ComponentState"].includes(object.kind!);
-    object.metadata = { ...(free ? {} : { namespace: "default" }), uid: refOf(object), ...object.metadata };
+    const isClusterScoped = ["Node", "Namespace", "StorageClass", "APIService", "ComponentState"].includes(object.kind!);
+    object.metadata = { ...(isClusterScoped ? {} : { namespace: "default" }), uid: refOf(object), ...object.metadata };
     kinds.set(object.kind!, [...(kinds.get(object.kind!) ?? []), object]);
   }
   return new ClusterSnapshot(kinds, NOW_MS);

@@ -74,10 +74,10 @@ function lastOf({ metadata }: KubeObject): KubeObject {
   return (last === undefined ? {} : readJson(last)) as KubeObject;
 }
 
-function patchBetween({ kind }: ResourceInfo, ...objects: [last: object, now: object, server: object]): object {
+function patchBetween({ kind }: ResourceInfo, ...objects: [last: object, modified: object, live: object]): object {
   // Objects are compared field by field, regardless of their type.
-  const [last, now, server] = objects as unknown as [Record<string, unknown>, Record<string, unknown>, Record<string, unknown>];
-  return threeWayPatch(findStruct(schemaOf(kind)), last, now, server);
+  const [last, modified, live] = objects as unknown as [Record<string, unknown>, Record<string, unknown>, Record<string, unknown>];
+  return threeWayPatch(findStruct(schemaOf(kind)), last, modified, live);
 }
 
 /** Servers only support strategic merge patches for built-in kinds. */

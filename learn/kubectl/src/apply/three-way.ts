@@ -12,62 +12,62 @@ import { type Field, findStruct, type StructType } from "@flotilla/api/schema/sc
 type Obj = Record<string, unknown>;
 
 /** @param schema undefined for custom resources */
-export function threeWayPatch(schema: StructType | undefined, last: Obj, now: Obj, server: Obj): Obj {
+export function threeWayPatch(schema: StructType | undefined, last: Obj, modified: Obj, live: Obj): Obj {
   const patch: Obj = {};
-  for (const [key, value] of Object.entries(now)) compareMember(patch, schema?.fields.get(key), key, [last[key], value, server[key]]);
-  for (const key of Object.keys(last)) if (!(key in now)) patch[key] = null;
+  for (const [key, value] of Object.entries(modified)) compareField(patch, schema?.fields.get(key), key, [last[key], value, live[key]]);
+  for (const key of Object.keys(last)) if (!(key in modified)) patch[key] = null;
   return patch;
 }
 
-type Three<T = unknown> = readonly [last: T, now: T, server: T];
+type Three<T = unknown> = readonly [last: T, modified: T, live: T];
 
-function compareMember(patch: Obj, field: Field | undefined, key: string, [last, now, server]: Three): void {
-  if (isObject(now) && isObject(server)) {
+function compareField(patch: Obj, field: Field | undefined, key: string, [last, modified, live]: Three): void {
+  if (isObject(modified) && isObject(live)) {
     if (field?.patchStrategies.includes("replace")) {
-      if (!jsonEqual(now, server)) patch[key] = now;
+      if (!jsonEqual(modified, live)) patch[key] = modified;
       return;
     }
-    const inner = compareObjects(field, [isObject(last) ? last : {}, now, server]);
+    const inner = compareObjects(field, [isObject(last) ? last : {}, modified, live]);
     if (Object.keys(inner).length > 0) patch[key] = inner;
-  } else if (Array.isArray(now) && Array.isArray(server) && field?.patchStrategies.includes("merge")) {
-    compareLists(patch, field, key, [Array.isArray(last) ? last : [], now, server]);
-  } else if (server === undefined || !jsonEqual(now, server)) patch[key] = now;
+  } else if (Array.isArray(modified) && Array.isArray(live) && field?.patchStrategies.includes("merge")) {
+    compareLists(patch, field, key, [Array.isArray(last) ? last : [], modified, live]);
+  } else if (live === undefined || !jsonEqual(modified, live)) patch[key] = modified;
 }
 
 /** With the retainKeys strategy, the server clears all fields that the manifest doesn't set, because they are mutually exclusive. */
-function compareObjects(field: Field | undefined, [last, now, server]: Three<Obj>): Obj {
+function compareObjects(field: Field | undefined, [last, modified, live]: Three<Obj>): Obj {
   const schema = field?.ref === undefined ? undefined : findStruct(field.ref);
-  const patch = threeWayPatch(schema, last, now, server);
+  const patch = threeWayPatch(schema, last, modified, live);
   if (!field?.patchStrategies.includes("retainKeys")) return patch;
-  const keep = Object.keys(now).filter((key) => now[key] !== null);
-  const more = Object.keys(server).some((key) => server[key] !== null && !(key in now));
+  const keep = Object.keys(modified).filter((key) => modified[key] !== null);
+  const more = Object.keys(live).some((key) => live[key] !== null && !(key in modified));
   return keep.length > 0 && (more || Object.keys(patch).length > 0) ? { ...patch, $retainKeys: keep.sort() } : patch;
 }
 
-function compareLists(patch: Obj, field: Field, key: string, [last, now, server]: Three<unknown[]>): void {
+function compareLists(patch: Obj, field: Field, key: string, [last, modified, live]: Three<unknown[]>): void {
   const { patchMergeKey } = field;
-  if (patchMergeKey === undefined) return compareScalars(patch, key, [last, now, server]);
+  if (patchMergeKey === undefined) return compareScalars(patch, key, [last, modified, live]);
   const idOf = (item: unknown) => (isObject(item) ? item[patchMergeKey] : undefined);
-  const like = (list: readonly unknown[], item: unknown) => list.find((other) => jsonEqual(idOf(other), idOf(item))) as Obj | undefined;
-  const changed = (now as Obj[]).flatMap((item) => {
-    const known = like(server, item);
+  const findItem = (list: readonly unknown[], item: unknown) => list.find((other) => jsonEqual(idOf(other), idOf(item))) as Obj | undefined;
+  const changed = (modified as Obj[]).flatMap((item) => {
+    const known = findItem(live, item);
     if (!known) return [item];
-    const inner = compareObjects(field, [like(last, item) ?? {}, item, known]);
+    const inner = compareObjects(field, [findItem(last, item) ?? {}, item, known]);
     return Object.keys(inner).length > 0 ? [{ ...inner, [patchMergeKey]: idOf(item) }] : [];
   });
-  const removed = last.filter((item) => !like(now, item)).map((item) => ({ $patch: "delete", [patchMergeKey]: idOf(item) }));
+  const removed = last.filter((item) => !findItem(modified, item)).map((item) => ({ $patch: "delete", [patchMergeKey]: idOf(item) }));
   const items = [...changed, ...removed];
-  const sameOrder = now.length === server.length && now.every((item, at) => jsonEqual(idOf(item), idOf(server[at])));
+  const sameOrder = modified.length === live.length && modified.every((item, at) => jsonEqual(idOf(item), idOf(live[at])));
   if (items.length > 0) patch[key] = items;
-  if ((items.length > 0 || !sameOrder) && server.length > 0)
-    patch[`$setElementOrder/${key}`] = now.map((item) => ({ [patchMergeKey]: idOf(item) }));
+  if ((items.length > 0 || !sameOrder) && live.length > 0)
+    patch[`$setElementOrder/${key}`] = modified.map((item) => ({ [patchMergeKey]: idOf(item) }));
 }
 
-function compareScalars(patch: Obj, key: string, [last, now, server]: Three<unknown[]>): void {
+function compareScalars(patch: Obj, key: string, [last, modified, live]: Three<unknown[]>): void {
   const has = (list: readonly unknown[], item: unknown) => list.some((other) => jsonEqual(other, item));
-  const added = now.filter((item) => !has(server, item));
-  const removed = last.filter((item) => !has(now, item));
+  const added = modified.filter((item) => !has(live, item));
+  const removed = last.filter((item) => !has(modified, item));
   if (added.length > 0) patch[key] = added;
   if (removed.length > 0) patch[`$deleteFromPrimitiveList/${key}`] = removed;
-  if (removed.length > 0 || (server.length > 0 && !jsonEqual(now, server))) patch[`$setElementOrder/${key}`] = now;
+  if (removed.length > 0 || (live.length > 0 && !jsonEqual(modified, live))) patch[`$setElementOrder/${key}`] = modified;
 }

@@ -36,25 +36,25 @@ export const attach = command({
     if (status?.phase === "Succeeded" || status?.phase === "Failed")
       throw new CommandError(`cannot attach a container in a completed pod; current phase is ${status.phase}`);
     const name = containerNamed(() => containerOf(pod, flags.container, flags.quiet ? () => {} : printErr));
-    const isExtra = spec.ephemeralContainers?.some((container) => container.name === name) ?? false;
+    const isEphemeral = spec.ephemeralContainers?.some((container) => container.name === name) ?? false;
     const all = [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
     const hasTerminal = all.find((container) => container.name === name)?.tty ?? false;
     if (flags.tty && !hasTerminal && !flags.quiet) printErr(`error: Unable to use a TTY - container ${name} did not allocate one\n`);
-    const isTyped = flags.stdin && hasTerminal && env.terminal !== undefined;
-    if (flags.stdin && hasTerminal && !isTyped && !flags.quiet)
+    const useTty = flags.stdin && hasTerminal && env.terminal !== undefined;
+    if (flags.stdin && hasTerminal && !useTty && !flags.quiet)
       printErr("Unable to use a TTY - input is not a terminal or the right kind of file\n");
     if (!flags.quiet) printErr(WARNING);
     await runRemote(call, {
       path: `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/attach`,
-      query: { container: name, tty: isTyped || undefined },
+      query: { container: name, tty: useTty || undefined },
       command: [],
       stdin: flags.stdin,
       detachKeys: detachKeysOf(flags["detach-keys"]),
     });
-    if (!isTyped || flags.quiet) return;
+    if (!useTty || flags.quiet) return;
     const again = `'${path} ${metadata.name} -c ${name} -n ${metadata.namespace} -i -t'`;
     const ended = "the ephemeral container will not be restarted but may be reattached using";
-    print(isExtra ? `Session ended, ${ended} ${again} if it is still running\n` : `Session ended, resume using ${again} command\n`);
+    print(isEphemeral ? `Session ended, ${ended} ${again} if it is still running\n` : `Session ended, resume using ${again} command\n`);
   },
 });
 

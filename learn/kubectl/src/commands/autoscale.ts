@@ -79,13 +79,13 @@ function targetOf(given: string, resource: string, unit: string): object {
     if (!/^\+?\d+$/.test(percent)) throw new CommandError(`invalid percentage value: ${percent}`);
     return { type: "Utilization", averageUtilization: Number(percent) };
   }
-  const amount = /^[-+]?(\d+\.?\d*|\.\d+)$/.test(value) ? `${Number(value)}${unit}` : value;
+  const quantity = /^[-+]?(\d+\.?\d*|\.\d+)$/.test(value) ? `${Number(value)}${unit}` : value;
   try {
-    parseQuantity(amount);
+    parseQuantity(quantity);
   } catch (cause) {
     throw new CommandError(`invalid resource ${resource} value: ${value}`, 1, { cause });
   }
-  return { type: "AverageValue", averageValue: amount };
+  return { type: "AverageValue", averageValue: quantity };
 }
 
 function autoscalerFor({ flags, context, namespace }: AutoscaleCall, { kind, name }: ResourceInfo, metrics: readonly object[]): KubeObject {

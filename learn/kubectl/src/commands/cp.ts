@@ -56,23 +56,23 @@ async function copyTo(call: CopyCall, from: string, to: Remote): Promise<void> {
   const target = isDirectory ? `${to.path.replace(/\/$/, "")}/${from.replace(/\/$/, "").split("/").at(-1)}` : to.path;
   const slash = target.lastIndexOf("/");
   const dir = slash < 0 ? "." : target.slice(0, slash) || "/";
-  const plain = call.flags["no-preserve"] ? ["--no-same-permissions", "--no-same-owner"] : [];
-  const keys = packFiles(files, from, target.slice(slash + 1));
+  const noPreserve = call.flags["no-preserve"] ? ["--no-same-permissions", "--no-same-owner"] : [];
+  const stdin = packFiles(files, from, target.slice(slash + 1));
   const print = (chunk: Uint8Array) => call.env.print(chunk);
-  await runIn(call, to, ["tar", ...plain, "-xmf", "-", "-C", dir], { print, printErr: call.printErr, keys });
+  await runIn(call, to, ["tar", ...noPreserve, "-xmf", "-", "-C", dir], { print, printErr: call.printErr, stdin });
 }
 
 interface Streams {
   print(chunk: Uint8Array): void;
   printErr(text: string): void;
-  readonly keys?: AsyncIterable<Uint8Array>;
+  readonly stdin?: AsyncIterable<Uint8Array>;
 }
 
 /** Runs a command in the pod. @throws ApiError, CommandError */
 async function runIn(
   call: CopyCall,
   { pod: name, namespace = call.namespace }: Remote,
-  words: readonly string[],
+  argv: readonly string[],
   streams: Streams,
 ): Promise<void> {
   const { server, env, flags } = call;
@@ -84,9 +84,9 @@ async function runIn(
   const container = containerOf(pod, flags.container, streams.printErr);
   const encoder = new TextEncoder();
   const print = (chunk: string | Uint8Array) => streams.print(typeof chunk === "string" ? encoder.encode(chunk) : chunk);
-  const streamEnv = { ...env, print, printErr: streams.printErr, ...(streams.keys && { stdin: streams.keys }) };
+  const streamEnv = { ...env, print, printErr: streams.printErr, ...(streams.stdin && { stdin: streams.stdin }) };
   await runRemote(
     { env: streamEnv, server },
-    { path: `${path}/exec`, query: { container }, command: words, stdin: streams.keys !== undefined },
+    { path: `${path}/exec`, query: { container }, command: argv, stdin: streams.stdin !== undefined },
   );
 }

@@ -54,12 +54,12 @@ async function editUntilValid(call: EditCall, found: ResourceInfo): Promise<void
   for (let reasons = ""; ; ) {
     const before = edited;
     edited = withoutComments(await env.edit(HEADER + reasons + before));
-    if (reasons !== "" && edited === before) throw await preserved(call, edited, "Edit cancelled, no valid changes were saved.");
+    if (reasons !== "" && edited === before) throw await abortEdit(call, edited, "Edit cancelled, no valid changes were saved.");
     if (edited === original) return printErr("Edit cancelled, no changes made.\n");
     if (edited.trim() === "") return printErr("Edit cancelled, saved file was empty.\n");
-    const refused = await save(call, found, { ...found.object, metadata } as KubeObject, edited);
-    if (refused === undefined) return;
-    reasons = refused;
+    const errorComments = await save(call, found, { ...found.object, metadata } as KubeObject, edited);
+    if (errorComments === undefined) return;
+    reasons = errorComments;
   }
 }
 
@@ -72,7 +72,7 @@ async function save(call: EditCall, found: ResourceInfo, object: KubeObject, edi
     return `# The edited file had a syntax error: ${messageOf(error).replaceAll("\n", "\n# ")}\n#\n`;
   }
   const identity = ({ apiVersion, kind, metadata }: KubeObject) => [apiVersion, kind, metadata?.name].join();
-  if (identity(desired) !== identity(object)) throw await preserved(call, edited, "At least one of apiVersion, kind and name was changed");
+  if (identity(desired) !== identity(object)) throw await abortEdit(call, edited, "At least one of apiVersion, kind and name was changed");
   const report = await resultPrinter(call);
   try {
     const patch = differences({ ...found, object }, desired);
@@ -96,7 +96,7 @@ async function save(call: EditCall, found: ResourceInfo, object: KubeObject, edi
       const lines = causes.map(({ field, message }) => `# * ${field}: ${message?.replaceAll("\n", "\n# ")}\n`).join("");
       return `# ${what} was not valid${lines === "" ? "" : ":"}\n${lines}#\n`;
     }
-    const path = await keep(call, edited);
+    const path = await saveCopy(call, edited);
     if (isNotFound(error)) {
       call.printErr(`error: ${what} could not be found on the server\n`);
       throw new PlainError(`The edits you made on deleted resources have been saved to ${quoted(path)}`, 1, { cause: error });
@@ -106,12 +106,12 @@ async function save(call: EditCall, found: ResourceInfo, object: KubeObject, edi
   }
 }
 
-async function preserved(call: EditCall, edited: string, why: string): Promise<CommandError> {
-  call.printErr(`A copy of your changes has been stored to ${quoted(await keep(call, edited))}\n`);
+async function abortEdit(call: EditCall, edited: string, why: string): Promise<CommandError> {
+  call.printErr(`A copy of your changes has been stored to ${quoted(await saveCopy(call, edited))}\n`);
   return new CommandError(why);
 }
 
-async function keep({ env }: EditCall, edited: string): Promise<string> {
+async function saveCopy({ env }: EditCall, edited: string): Promise<string> {
   const path = `/tmp/kubectl-edit-${Math.floor(env.random.next() * 1e10)}.yaml`;
   await env.files.write(path, edited);
   return path;

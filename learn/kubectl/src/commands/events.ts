@@ -34,7 +34,7 @@ export const events = command({
   flags: FLAGS,
   async run(call) {
     const { flags, namespace, kinds, server, print, printErr } = call;
-    const everywhere = flags["all-namespaces"];
+    const allNamespaces = flags["all-namespaces"];
     const selection = { fieldSelector: await fieldsOf(call) };
     const types = flags.types.map((type) => type.toLowerCase());
     if (types.some((type) => type !== "normal" && type !== "warning")) throw new CommandError("valid --types are Normal or Warning");
@@ -42,7 +42,7 @@ export const events = command({
     const requested: Events = {
       type: "many",
       kind: await kinds.named("events.v1."),
-      namespace: everywhere ? undefined : namespace,
+      namespace: allNamespaces ? undefined : namespace,
       selection,
     };
     const show = await printerFor(call);
@@ -55,7 +55,7 @@ export const events = command({
     for await (const { items } of readPages<{ metadata?: object; items?: Event[] }>(server, requested, { chunk: flags["chunk-size"] }))
       found.push(...(items ?? []));
     const shown = found.filter(isSelected).toSorted((a, b) => timeOf(a) - timeOf(b));
-    if (shown.length === 0) return printErr(everywhere ? "No events found.\n" : `No events found in ${namespace} namespace.\n`);
+    if (shown.length === 0) return printErr(allNamespaces ? "No events found.\n" : `No events found in ${namespace} namespace.\n`);
     print(show(shown, { kind: "EventList", apiVersion: "v1", metadata: {}, items: shown.map(withKind) }));
   },
 });
@@ -83,14 +83,14 @@ async function printerFor({ flags, env }: EventsCall): Promise<(events: readonly
     return (_, fullList) => (flags.output.toLowerCase() === "name" && "items" in fullList ? "" : print(fullList));
   }
   const writer = new TabWriter(TABLE);
-  const everywhere = flags["all-namespaces"];
-  let head = flags["no-headers"] ? "" : `${everywhere ? "NAMESPACE\t" : ""}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n`;
+  const allNamespaces = flags["all-namespaces"];
+  let head = flags["no-headers"] ? "" : `${allNamespaces ? "NAMESPACE\t" : ""}LAST SEEN\tTYPE\tREASON\tOBJECT\tMESSAGE\n`;
   return (events) => {
     const ago = (time: string | null | undefined) => since(time, env.clock.now());
     const rows = events.map((event) => {
       const { metadata, type = "", reason = "", involvedObject, message = "" } = event;
       const cells = [type, reason, `${involvedObject.kind}/${involvedObject.name}`, message.trim()].map(escapeTerminal);
-      return `${[...(everywhere ? [metadata.namespace] : []), lastSeen(event, ago), ...cells].join("\t")}\n`;
+      return `${[...(allNamespaces ? [metadata.namespace] : []), lastSeen(event, ago), ...cells].join("\t")}\n`;
     });
     const text = head + rows.join("");
     head = "";

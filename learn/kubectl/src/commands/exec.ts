@@ -24,10 +24,10 @@ export const exec = command({
     const { args, dash, flags, path } = call;
     if (dash < 0 && args.length > 1)
       throw usageError(path, "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] instead");
-    const program = dash < 0 ? [] : args.slice(dash);
+    const argv = dash < 0 ? [] : args.slice(dash);
     const [name] = args;
     if (name === undefined || dash === 0) throw new CommandError("pod, type/name or --filename must be specified");
-    if (program.length === 0) throw new CommandError("you must specify at least one command for the container");
+    if (argv.length === 0) throw new CommandError("you must specify at least one command for the container");
     const found = await namedObject(call, name);
     const [pod] = await podsOf(call, found, flags["pod-running-timeout"], "attach to");
     const { metadata, status } = pod;
@@ -37,7 +37,7 @@ export const exec = command({
     await runRemote(call, {
       path: `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/exec`,
       query: { container, tty: flags.tty || undefined },
-      command: program,
+      command: argv,
       stdin: flags.stdin,
     });
   },

@@ -39,12 +39,12 @@ async function forward(
   ports: readonly PortPair[],
 ): Promise<void> {
   const open: Forwarding[] = [];
-  const over = new Promise<void>((resolve, reject) => {
+  const finished = new Promise<void>((resolve, reject) => {
     const lost = () => reject(new CommandError("lost connection to pod"));
     for (const { local, remote } of ports) {
       try {
-        const used = () => print(`Handling connection for ${forwarding.port}\n`);
-        const forwarding = listen(pod, { local, remote, onConnection: used, onLost: lost });
+        const logConnection = () => print(`Handling connection for ${forwarding.port}\n`);
+        const forwarding = listen(pod, { local, remote, onConnection: logConnection, onLost: lost });
         open.push(forwarding);
         for (const address of ["127.0.0.1", "[::1]"]) print(`Forwarding from ${address}:${forwarding.port} -> ${remote}\n`);
       } catch (error) {
@@ -57,7 +57,7 @@ async function forward(
   try {
     const shown = ports.map(({ local, remote }) => `{${local} ${remote}}`).join(" ");
     if (open.length === 0) throw new CommandError(`unable to listen on any of the requested ports: [${shown}]`);
-    await over;
+    await finished;
   } finally {
     for (const forwarding of open) forwarding.close();
   }

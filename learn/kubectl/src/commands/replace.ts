@@ -27,11 +27,11 @@ export const replace = command({
     ["kubectl replace --force -f pod.yaml", "A new pod, also if fields differ that can't be changed"],
   ],
   flags: FLAGS,
-  async run(given) {
-    check(given);
+  async run(original) {
+    check(original);
     // Stdin can only be read once.
-    const input = given.flags.filename.includes("-") ? await given.env.input() : "";
-    const call = { ...given, env: { ...given.env, input: async () => input } };
+    const input = original.flags.filename.includes("-") ? await original.env.input() : "";
+    const call = { ...original, env: { ...original.env, input: async () => input } };
     const { flags, env, kinds, context, server } = call;
     if (flags.force) await deleteFirst(call);
     const { found, errors } = await readFiles(env, kinds, flags, context);

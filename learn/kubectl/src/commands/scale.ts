@@ -72,10 +72,10 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
   const conditional = flags["current-replicas"] !== -1 || flags["resource-version"] !== "";
   for (;;) {
     try {
-      const body = conditional ? await checked(call, path) : { spec: { replicas: flags.replicas } };
+      const body = conditional ? await checkedScale(call, path) : { spec: { replicas: flags.replicas } };
       const type = conditional ? {} : { contentType: "application/merge-patch+json" };
       const response = await server.request<Scale>(path, { method: conditional ? "PUT" : "PATCH", body, query, ...type });
-      if (flags.timeout > 0 && flags["dry-run"] === "none") await reached(call, path);
+      if (flags.timeout > 0 && flags["dry-run"] === "none") await waitForReplicas(call, path);
       return response.spec?.replicas ?? 0;
     } catch (error) {
       if (!isConflict(error) || left_ms() < 0) throw error;
@@ -85,7 +85,7 @@ async function scaleOne(call: ScaleCall, found: ResourceInfo): Promise<number> {
 }
 
 /** Checks the preconditions against the current Scale, and returns the updated one. */
-async function checked({ flags, server }: ScaleCall, path: string): Promise<Scale> {
+async function checkedScale({ flags, server }: ScaleCall, path: string): Promise<Scale> {
   const now = await server.request<Scale>(path);
   const replicas = now.spec?.replicas ?? 0;
   if (flags["current-replicas"] !== -1 && replicas !== flags["current-replicas"])
@@ -96,7 +96,7 @@ async function checked({ flags, server }: ScaleCall, path: string): Promise<Scal
   return { ...now, spec: { ...now.spec, replicas: flags.replicas } };
 }
 
-async function reached({ flags, server, env }: ScaleCall, path: string): Promise<void> {
+async function waitForReplicas({ flags, server, env }: ScaleCall, path: string): Promise<void> {
   const left_ms = deadline(env, flags.timeout);
   for (;;) {
     const { spec, status } = await server.request<Scale>(path);

@@ -99,20 +99,20 @@ const pod = command({
   async run(call) {
     const { args, flags, namespace, printErr } = call;
     check(call, "pod [NAME | -l label]");
-    const everywhere = flags["all-namespaces"];
-    const within = everywhere ? "" : `/namespaces/${namespace}`;
+    const allNamespaces = flags["all-namespaces"];
+    const within = allNamespaces ? "" : `/namespaces/${namespace}`;
     const query = { labelSelector: flags.selector, fieldSelector: flags["field-selector"] };
     const metrics = await read<Stored<PodMetrics>>(call, `${API}${within}/pods`, args[0], query);
     if (metrics.length === 0) {
       checkAge(await read<Stored<Pod>>(call, `/api/v1${within}/pods`, undefined, query), call.env.clock.now());
-      return printErr(everywhere ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
+      return printErr(allNamespaces ? "No resources found\n" : `No resources found in ${namespace} namespace.\n`);
     }
     const lines = metrics.flatMap(({ metadata, containers }): Row[] => {
-      const names = [...(everywhere ? [metadata.namespace!] : []), metadata.name];
+      const names = [...(allNamespaces ? [metadata.namespace!] : []), metadata.name];
       if (flags.containers) return containers.map(({ name, usage }) => ({ names: [...names, name], usage }));
       return [{ names, usage: sumOf(containers.map(({ usage }) => usage)) }];
     });
-    const head = [...(everywhere ? ["NAMESPACE"] : []), ...(flags.containers ? ["POD"] : []), "NAME", "CPU(cores)", "MEMORY(bytes)"];
+    const head = [...(allNamespaces ? ["NAMESPACE"] : []), ...(flags.containers ? ["POD"] : []), "NAME", "CPU(cores)", "MEMORY(bytes)"];
     const rows = sorted(lines, flags["sort-by"]).map(({ names, usage }) => [...names, cpu(usage), memory(usage)]);
     if (flags.sum) {
       const empty = Array<string>(head.length - 2).fill("");

@@ -44,20 +44,20 @@ export const wait = command({
     if (requested.length === 0) throw new CommandError("unrecognized condition: []");
     const report = await resultPrinter({ ...call, flags: { ...flags, "dry-run": "none" } });
     const left_ms = deadline(env, flags.timeout < 0 ? WEEK_MS : flags.timeout || 1);
-    if (requested.includes("create")) await created(call, left_ms);
+    if (requested.includes("create")) await waitForCreation(call, left_ms);
     const { found, errors } = await targets(call);
-    const others = requested.includes("delete") ? errors.filter((error) => !isNotFound(error)) : errors;
+    const otherErrors = requested.includes("delete") ? errors.filter((error) => !isNotFound(error)) : errors;
     for (const each of found)
       for (const condition of requested) {
         const object =
           condition === "create"
             ? each.object
             : condition === "delete"
-              ? await deleted(call, each, left_ms)
-              : await reached(call, each, condition as Test, left_ms); // only tests are left
+              ? await waitForDeletion(call, each, left_ms)
+              : await waitForCondition(call, each, condition as Test, left_ms); // only tests are left
         report(object, "condition met");
       }
-    throwAll(others);
+    throwAll(otherErrors);
     if (found.length === 0 && !requested.includes("delete")) throw new CommandError("no matching resources found");
   },
 });
@@ -70,32 +70,32 @@ const targets = (call: WaitCall): Promise<Targets> =>
     fieldSelector: call.flags["field-selector"],
   });
 
-const late = ({ kind, name }: ResourceInfo) => new CommandError(`timed out waiting for the condition on ${kind.resource}/${name}`);
+const timeoutError = ({ kind, name }: ResourceInfo) => new CommandError(`timed out waiting for the condition on ${kind.resource}/${name}`);
 const unmet = ({ kind, name }: ResourceInfo) => new CommandError(`condition not met for ${kind.resource}/${name}`);
 
-async function created(call: WaitCall, left_ms: () => number): Promise<void> {
+async function waitForCreation(call: WaitCall, left_ms: () => number): Promise<void> {
   for (;;) {
     const { found, errors } = await targets(call);
-    const others = errors.filter((error) => !isNotFound(error));
-    throwAll(others);
+    const otherErrors = errors.filter((error) => !isNotFound(error));
+    throwAll(otherErrors);
     if (found.length > 0 && errors.length === 0) return;
     if (left_ms() < POLL_MS) throw new CommandError("timed out waiting for the condition");
     await sleep(call.env.clock, POLL_MS, call.env.signal);
   }
 }
 
-async function deleted(call: WaitCall, found: ResourceInfo, left_ms: () => number): Promise<ResourceInfo["object"]> {
+async function waitForDeletion(call: WaitCall, found: ResourceInfo, left_ms: () => number): Promise<ResourceInfo["object"]> {
   const { flags, server } = call;
   if (flags.timeout === 0) {
     const object = await readOne(server, found).catch((error) => (isNotFound(error) ? undefined : Promise.reject(error)));
     if (object) throw unmet(found);
     return found.object;
   }
-  if (!(await until(call, found, left_ms(), (object) => (object ? undefined : true)))) throw late(found);
+  if (!(await until(call, found, left_ms(), (object) => (object ? undefined : true)))) throw timeoutError(found);
   return found.object;
 }
 
-async function reached(call: WaitCall, found: ResourceInfo, test: Test, left_ms: () => number): Promise<ResourceInfo["object"]> {
+async function waitForCondition(call: WaitCall, found: ResourceInfo, test: Test, left_ms: () => number): Promise<ResourceInfo["object"]> {
   if (call.flags.timeout === 0) {
     const object = await readOne(call.server, found);
     if (!test(object)) throw unmet(found);
@@ -107,9 +107,9 @@ async function reached(call: WaitCall, found: ResourceInfo, test: Test, left_ms:
   });
   if (object === "gone")
     throw await readOne(call.server, found).then(
-      () => late(found),
+      () => timeoutError(found),
       (error) => error,
     );
-  if (!object) throw late(found);
+  if (!object) throw timeoutError(found);
   return { apiVersion: found.object.apiVersion, kind: found.object.kind, ...object };
 }

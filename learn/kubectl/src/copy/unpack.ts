@@ -13,10 +13,10 @@ export interface UnpackOptions {
 }
 
 /** Extracts an archive. Nothing is written outside `to`, whatever names a malicious container uses. @throws CommandError */
-export async function unpack(files: Files, pieces: readonly Uint8Array[], { from, to, instead, printErr }: UnpackOptions): Promise<void> {
+export async function unpack(files: Files, chunks: readonly Uint8Array[], { from, to, instead, printErr }: UnpackOptions): Promise<void> {
   const prefix = partsOf(from).join("/");
   let hasLink = false;
-  for (const { name, type, content, target } of await readTar(concatBytes(pieces))) {
+  for (const { name, type, content, target } of await readTar(concatBytes(chunks))) {
     if (!name.startsWith(prefix)) throw new CommandError("tar contents corrupted");
     const inner = name.slice(prefix.length).split("/");
     const path = [to, ...inner.filter((part) => part !== "" && part !== ".")].join("/");

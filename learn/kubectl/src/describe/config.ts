@@ -98,11 +98,11 @@ function quotas(out: Description, all: readonly ResourceQuota[]): void {
   }
 }
 
-function scopes(out: Description, { spec }: ResourceQuota, level: number, mark: string): void {
+function scopes(out: Description, { spec }: ResourceQuota, level: number, bullet: string): void {
   const names = [...(spec?.scopes ?? [])].sort();
   if (names.length === 0) return;
   out.line(level, "Scopes:", names.join(", "));
-  for (const name of names) if (SCOPES[name]) out.line(level, `${mark}${SCOPES[name]}`);
+  for (const name of names) if (SCOPES[name]) out.line(level, `${bullet}${SCOPES[name]}`);
 }
 
 export const resourceQuota = describer<ResourceQuota>({

@@ -39,7 +39,7 @@ export const reader = (server: Server): Reader => ({
 async function eventsOf(read: Reader, { kind, namespace, name, object }: ResourceInfo): Promise<Event[]> {
   const path = namespace ? `/api/v1/namespaces/${namespace}/events` : "/api/v1/events";
   const uid = object.metadata.annotations?.[MIRROR] ?? object.metadata.uid;
-  const about = [
+  const selectors = [
     `involvedObject.name=${name}`,
     ...(namespace ? [`involvedObject.namespace=${namespace}`] : []),
     ...(kind.kind === "Pod" ? [] : [`involvedObject.kind=${kind.kind}`]),
@@ -47,7 +47,7 @@ async function eventsOf(read: Reader, { kind, namespace, name, object }: Resourc
   // Kubelets use the name of their node as its UID.
   const uids = kind.kind === "Node" ? [uid, name] : [uid];
   const found = await Promise.all(
-    uids.map((each) => read.list<Event>(path, { fieldSelector: [...about, `involvedObject.uid=${each}`].join(",") })),
+    uids.map((each) => read.list<Event>(path, { fieldSelector: [...selectors, `involvedObject.uid=${each}`].join(",") })),
   );
   return found.flat();
 }

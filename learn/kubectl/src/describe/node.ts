@@ -116,9 +116,9 @@ function usage(out: Description, pods: readonly Pod[], allocatable: ResourceList
   out.line(1, "Resource", "Requests", "Limits");
   out.line(1, "--------", "--------", "------");
   const names = Object.keys(allocatable).sort();
-  const pages = names.filter((name) => name.startsWith("hugepages-"));
-  for (const name of ["cpu", "memory", "ephemeral-storage", ...pages])
+  const hugePages = names.filter((name) => name.startsWith("hugepages-"));
+  for (const name of ["cpu", "memory", "ephemeral-storage", ...hugePages])
     out.line(1, name, utilization(name, requests[name]), utilization(name, limits[name]));
-  const others = names.filter((name) => !["cpu", "memory", "ephemeral-storage", "pods", ...pages].includes(name));
+  const others = names.filter((name) => !["cpu", "memory", "ephemeral-storage", "pods", ...hugePages].includes(name));
   for (const name of others) out.line(1, name, requests[name] ?? "0", limits[name] ?? "0");
 }

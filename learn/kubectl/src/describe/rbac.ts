@@ -23,7 +23,7 @@ export const role = roleDescriber("Role");
 export const clusterRole = roleDescriber("ClusterRole");
 
 /** A rule for one resource or one path. */
-interface Simple {
+interface SimpleRule {
   readonly group: string;
   readonly resource: string;
   readonly url: string;
@@ -34,7 +34,7 @@ interface Simple {
 export type PolicyRule = NonNullable<Role["rules"]>[number];
 
 /** Splits the rules into one per resource, then merges those that differ only in their verbs. */
-export function compactRules(rules: readonly PolicyRule[]): (Simple & { resource: string })[] {
+export function compactRules(rules: readonly PolicyRule[]): (SimpleRule & { resource: string })[] {
   const simple = rules.flatMap(({ apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [], verbs = [] }) => {
     const names = resourceNames.length === 0 ? [[]] : resourceNames.map((name) => [name]);
     return [
@@ -53,12 +53,12 @@ export function compactRules(rules: readonly PolicyRule[]): (Simple & { resource
 }
 
 /** Upstream sorts the rules by the text of their Go structs, in which the verbs come first. */
-function orderOf({ verbs, group, resource, names, url }: Simple): string {
+function orderOf({ verbs, group, resource, names, url }: SimpleRule): string {
   const about = url === "" ? `APIGroups:[${group}],Resources:[${resource}]` : "APIGroups:[],Resources:[]";
   return `Verbs:[${verbs.join(" ")}],${about},ResourceNames:[${names.join(" ")}],NonResourceURLs:[${url}]`;
 }
 
-function shownResource({ group, resource }: Simple): string {
+function shownResource({ group, resource }: SimpleRule): string {
   const slash = resource.indexOf("/");
   const [name, subresource] = slash < 0 ? [resource, ""] : [resource.slice(0, slash), resource.slice(slash)];
   return name + (group && `.${group}`) + subresource;

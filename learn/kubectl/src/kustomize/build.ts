@@ -51,12 +51,12 @@ class Target {
   private readonly env: Environment;
   private readonly dir: string;
   /** The roots that include this one, for cycle detection. */
-  private readonly above: readonly string[];
+  private readonly ancestors: readonly string[];
 
-  constructor(env: Environment, dir: string, above: readonly string[] = []) {
+  constructor(env: Environment, dir: string, ancestors: readonly string[] = []) {
     this.env = env;
     this.dir = normalized(dir);
-    this.above = above;
+    this.ancestors = ancestors;
   }
 
   async read(): Promise<Kustomization> {
@@ -94,13 +94,13 @@ class Target {
       }
     }
     const common = kustomization.generatorOptions ?? {};
-    const deps = { env: this.env, at: (path: string) => this.inside(path) };
+    const deps = { env: this.env, at: (path: string) => this.resolveInRoot(path) };
     for (const one of kustomization.configMapGenerator ?? [])
       addGenerated(all, await generate("ConfigMap", one, common, deps), one.behavior);
     for (const one of kustomization.secretGenerator ?? []) addGenerated(all, await generate("Secret", one, common, deps), one.behavior);
     let now = all;
     for (const path of kustomization.components ?? []) {
-      const component = this.below(path);
+      const component = this.subTarget(path);
       const read = await component.read();
       if (read.kind !== "Component")
         throw new CommandError(
@@ -115,7 +115,7 @@ class Target {
     const { namespace, labels = [], commonLabels, commonAnnotations, images = [], replicas = [] } = kustomization;
     let all = given;
     for (const entry of kustomization.patchesStrategicMerge ?? []) {
-      const bytes = entry.includes("\n") ? undefined : await this.env.files.read(this.inside(entry));
+      const bytes = entry.includes("\n") ? undefined : await this.env.files.read(this.resolveInRoot(entry));
       all = patched(all, bytes ? new TextDecoder().decode(bytes) : entry, {}, entry);
     }
     for (const patch of kustomization.patches ?? []) all = await this.patch(all, patch);
@@ -154,7 +154,7 @@ class Target {
     const { env, dir } = this;
     const fullPath = normalized(path.startsWith("/") ? path : `${dir}/${path}`);
     if (await env.files.list(fullPath)) {
-      const target = this.below(path);
+      const target = this.subTarget(path);
       const kustomization = await target.read().catch((error) => {
         throw new CommandError(`accumulating resources: accumulation err='accumulating resources from '${path}'': ${messageOf(error)}`, 1, {
           cause: error,
@@ -182,15 +182,15 @@ class Target {
     });
   }
 
-  private below(path: string): Target {
-    const target = new Target(this.env, path.startsWith("/") ? path : `${this.dir}/${path}`, [...this.above, this.dir]);
-    if (target.above.includes(target.dir))
+  private subTarget(path: string): Target {
+    const target = new Target(this.env, path.startsWith("/") ? path : `${this.dir}/${path}`, [...this.ancestors, this.dir]);
+    if (target.ancestors.includes(target.dir))
       throw new CommandError(`accumulating resources: cycle detected: candidate root '${target.dir}' contains visited root '${this.dir}'`);
     return target;
   }
 
   /** Resolves a file's path. A kustomization may only read files in or below its root. @throws CommandError */
-  private inside(path: string): string {
+  private resolveInRoot(path: string): string {
     const fullPath = normalized(path.startsWith("/") ? path : `${this.dir}/${path}`);
     if (this.dir !== "." && !fullPath.startsWith(`${this.dir}/`))
       throw new CommandError(`security; file '${fullPath}' is not in or below '${this.dir}'`);
@@ -199,7 +199,7 @@ class Target {
   }
 
   private async text(path: string): Promise<string> {
-    const fullPath = this.inside(path);
+    const fullPath = this.resolveInRoot(path);
     const bytes = await this.env.files.read(fullPath);
     if (!bytes) throw new CommandError(`evalsymlink failure on '${fullPath}' : lstat ${fullPath}: no such file or directory`);
     return new TextDecoder().decode(bytes);

@@ -177,7 +177,7 @@ const FIELDS: Record<keyof Kustomization, true | Fields> = {
 };
 
 /** Fields that only the real kubectl supports. They need external binaries or are deprecated. */
-const MISSING = [
+const UNSUPPORTED = [
   ...["vars", "crds", "openapi", "configurations", "generators", "transformers", "validators", "buildMetadata", "imageTags"],
   ...["helmCharts", "helmGlobals", "helmChartInflationGenerator", "legacySortOptions", "encoding"],
 ];
@@ -188,7 +188,7 @@ function checkFields(value: unknown, fields: Fields, path: string): void {
   if (!isObject(value)) return;
   for (const [name, member] of Object.entries(value)) {
     const inner = Object.hasOwn(fields, name) ? fields[name] : undefined;
-    if (!inner && MISSING.includes(name)) throw new CommandError(`this kubectl can't use the field ${JSON.stringify(name)} of ${path}`);
+    if (!inner && UNSUPPORTED.includes(name)) throw new CommandError(`this kubectl can't use the field ${JSON.stringify(name)} of ${path}`);
     if (!inner) throw new CommandError(`invalid Kustomization: json: unknown field ${JSON.stringify(name)}`);
     if (inner !== true) checkFields(member, inner, path);
   }

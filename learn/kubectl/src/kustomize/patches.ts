@@ -18,7 +18,7 @@ export function patched(resources: readonly Resource[], text: string, { target, 
   if (trees.length === 0) throw new CommandError(`unable to parse SM or JSON patch from ${source}`);
   if (Array.isArray(trees[0])) {
     if (!target) throw new CommandError(`must specify a target for JSON patch ${source}`);
-    for (const one of resources.filter((each) => isSelected(each, target))) operate(one, trees[0]);
+    for (const one of resources.filter((each) => isSelected(each, target))) applyOperations(one, trees[0]);
     return [...resources];
   }
   if (target && trees.length > 1)
@@ -39,7 +39,7 @@ export function patched(resources: readonly Resource[], text: string, { target, 
   return left;
 }
 
-function operate(resource: Resource, operations: unknown): void {
+function applyOperations(resource: Resource, operations: unknown): void {
   const { object, names, now } = resource;
   names.push(now);
   try {

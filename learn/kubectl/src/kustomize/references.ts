@@ -91,7 +91,7 @@ function findReferral(
   namespace: unknown,
   resources: readonly Resource[],
 ): Resource | undefined {
-  const isNear = (one: Resource) =>
+  const isInScope = (one: Resource) =>
     referrer.isClusterScoped ||
     one.isClusterScoped ||
     target === "ServiceAccount" ||
@@ -103,7 +103,7 @@ function findReferral(
         (old) =>
           old.name === name && (namespace === undefined || (old.namespace ?? "default") === namespace || one.now.namespace === namespace),
       ) &&
-      isNear(one),
+      isInScope(one),
   );
   if (found.length < 2) return found[0];
   const same = found.filter(({ affixes }) => affixes === referrer.affixes);

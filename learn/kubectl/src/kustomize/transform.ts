@@ -48,8 +48,8 @@ function newImage(image: string, { name: requested, newName, newTag = "", tagSuf
   const { name, tag, digest } = imageParts(image);
   if (name !== requested) return image;
   const isNew = newTag !== "" || newDigest !== "";
-  const [nowTag, nowDigest] = isNew ? [newTag, newDigest] : tagSuffix ? [tag + tagSuffix, ""] : [tag, digest];
-  return `${newName || name}${nowTag && `:${nowTag}`}${nowDigest && `@${nowDigest}`}`;
+  const [finalTag, finalDigest] = isNew ? [newTag, newDigest] : tagSuffix ? [tag + tagSuffix, ""] : [tag, digest];
+  return `${newName || name}${finalTag && `:${finalTag}`}${finalDigest && `@${finalDigest}`}`;
 }
 
 /** Changes the images of all containers, wherever an object has them. */

@@ -75,7 +75,7 @@ export async function textsOf(env: Environment, { filename, kustomize, recursive
     const texts: Text[] = [];
     for (const name of names.sort()) {
       const inner = `${path.replace(/\/$/, "")}/${name}`;
-      const requested = EXTENSIONS.some((ending) => name.endsWith(ending));
+      const requested = EXTENSIONS.some((extension) => name.endsWith(extension));
       texts.push(...((requested ? await read(inner) : undefined) ?? (recursive ? await readDirectory(inner) : undefined) ?? []));
     }
     return texts;

@@ -72,8 +72,8 @@ export async function select(kinds: Kinds, named: Named, options: SelectOptions)
 }
 
 /** Runs sequentially, so that the first error is the one reported. */
-async function inOrder<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
+async function inOrder<T, R>(items: readonly T[], fn: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = [];
-  for (const item of items) results.push(await work(item));
+  for (const item of items) results.push(await fn(item));
   return results;
 }

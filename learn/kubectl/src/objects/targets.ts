@@ -41,12 +41,12 @@ export async function findTargets(
   return { found, errors, single: files.found.length === 1 && flags.filename[0] !== "-" };
 }
 
-/** Calls `work` for each object, and throws the collected errors at the end. */
-export async function forEach({ found, errors }: Targets, work: (found: ResourceInfo) => Promise<void>): Promise<void> {
+/** Calls `visit` for each object, and throws the collected errors at the end. */
+export async function forEach({ found, errors }: Targets, visit: (found: ResourceInfo) => Promise<void>): Promise<void> {
   const failed = [...errors];
   for (const each of found) {
     try {
-      await work(each);
+      await visit(each);
     } catch (error) {
       failed.push(error);
     }

@@ -5,8 +5,8 @@ import { quoted } from "../print/go-text.ts";
 /** The annotation that names a pod's default container. */
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
-const namesOf = (containers: readonly { name: string }[] | undefined, mark = ""): string[] =>
-  (containers ?? []).map(({ name }) => name + mark);
+const namesOf = (containers: readonly { name: string }[] | undefined, suffix = ""): string[] =>
+  (containers ?? []).map(({ name }) => name + suffix);
 
 export const hasSeveral = ({ spec }: Pod): boolean =>
   spec.containers.length > 1 || Boolean(spec?.initContainers?.length || spec?.ephemeralContainers?.length);

@@ -40,14 +40,14 @@ export async function podsOf(
   for (;;) {
     const path = `/api/v1/namespaces/${object.metadata.namespace}/pods`;
     const { items = [] } = await call.server.request<{ items?: Stored<Pod>[] }>(path, { query: { labelSelector } });
-    if (isNonEmpty(items)) return items.sort(byUse);
+    if (isNonEmpty(items)) return items.sort(byPreference);
     if (left_ms() <= 0) throw new CommandError("timed out waiting for the condition");
     await sleep(call.env.clock, POLL_MS, call.env.signal);
   }
 }
 
 /** Pods that are ready come first, and among them the oldest. */
-function byUse(a: Stored<Pod>, b: Stored<Pod>): number {
+function byPreference(a: Stored<Pod>, b: Stored<Pod>): number {
   const rank = (pod: Pod) => Number(!pod.spec?.nodeName) * 4 + Number(pod.status?.phase !== "Running") * 2 + Number(!isPodReady(pod));
   return rank(a) - rank(b) || Date.parse(a.metadata.creationTimestamp) - Date.parse(b.metadata.creationTimestamp);
 }

@@ -30,7 +30,7 @@ export async function runRemote(
   { path, query, command, stdin, detachKeys }: RemoteOptions,
 ): Promise<void> {
   const parameters = new URLSearchParams();
-  for (const word of command) parameters.append("command", word);
+  for (const arg of command) parameters.append("command", arg);
   const repeated = command.length > 0 ? `?${parameters}` : "";
   const channel = await server.upgrade(path + repeated, { ...query, stdin: stdin || undefined, stdout: true, stderr: true }, PROTOCOLS);
   const stop = () => channel.close();
@@ -60,15 +60,15 @@ async function* untilDetached(
   sequence: Uint8Array,
   detach: () => void,
 ): AsyncGenerator<Uint8Array> {
-  let held = 0;
+  let matched = 0;
   for await (const chunk of keys ?? []) {
     const passed: number[] = [];
     for (const key of chunk) {
-      if (key !== sequence[held]) {
-        passed.push(...sequence.subarray(0, held));
-        held = key === sequence[0] ? 1 : 0;
-        if (held === 0) passed.push(key);
-      } else if (++held === sequence.length) return detach();
+      if (key !== sequence[matched]) {
+        passed.push(...sequence.subarray(0, matched));
+        matched = key === sequence[0] ? 1 : 0;
+        if (matched === 0) passed.push(key);
+      } else if (++matched === sequence.length) return detach();
     }
     if (passed.length > 0) yield Uint8Array.from(passed);
   }

@@ -36,16 +36,16 @@ export function printf(format: string, ...values: unknown[]): string {
     VERB,
     (_, flags: string, first?: string, width?: string, precision?: string, second?: string, letter?: string) => {
       jump(first);
-      const wide = star(width) ?? 0;
-      const exact = star(precision);
+      const widthValue = star(width) ?? 0;
+      const precisionValue = star(precision);
       jump(second);
       if (letter === undefined) return "%!(NOVERB)";
       if (letter === "%") return "%";
       if (next < 0 || next >= values.length) return isReordered ? `%!${letter}(BADINDEX)` : `%!${letter}(MISSING)`;
-      const isLeft = flags.includes("-") || wide < 0;
+      const isLeft = flags.includes("-") || widthValue < 0;
       return formatted(
         values[next++],
-        { letter, flags: isLeft ? `-${flags}`.replaceAll("0", "") : flags, width: Math.abs(wide), precision: exact },
+        { letter, flags: isLeft ? `-${flags}`.replaceAll("0", "") : flags, width: Math.abs(widthValue), precision: precisionValue },
         0,
       );
     },

@@ -56,15 +56,15 @@ const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-7]{3
 
 /** Unquotes a Go string or character literal. Returns undefined if it has an invalid escape sequence. */
 export function unquoted(text: string): string | undefined {
-  const mark = text.charAt(0);
+  const quote = text.charAt(0);
   const inside = text.slice(1, -1);
-  if (mark === "`") return inside.replaceAll("\r", "");
-  let isRight = true;
+  if (quote === "`") return inside.replaceAll("\r", "");
+  let isValid = true;
   const value = inside.replace(ESCAPE, (_, byte?: string, short?: string, long?: string, octal?: string, char?: string) => {
     if (char === undefined) return String.fromCodePoint(octal ? Number.parseInt(octal, 8) : Number.parseInt((byte ?? short ?? long)!, 16));
-    if (char === "\\" || char === mark) return char;
-    isRight &&= char in UNESCAPED;
+    if (char === "\\" || char === quote) return char;
+    isValid &&= char in UNESCAPED;
     return UNESCAPED[char] ?? "";
   });
-  return isRight ? value : undefined;
+  return isValid ? value : undefined;
 }

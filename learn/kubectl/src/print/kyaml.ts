@@ -31,10 +31,10 @@ function list(items: readonly unknown[], level: number): string {
 
 const PLAIN = /^[\p{L}\p{N}_](?:[\p{L}\p{N}_./-]*[\p{L}\p{N}_])?$/u;
 /** Words that some YAML parsers would read as non-strings. */
-const OTHER_WORDS = /^(?:null|true|t|y|yes|on|false|f|n|no|off|nan|inf|infinity)$/i;
+const RESERVED_WORDS = /^(?:null|true|t|y|yes|on|false|f|n|no|off|nan|inf|infinity)$/i;
 
 const keyText = (key: string): string =>
-  PLAIN.test(key) && !OTHER_WORDS.test(key) && !readsAsOther(key)
+  PLAIN.test(key) && !RESERVED_WORDS.test(key) && !readsAsOther(key)
     ? key
     : `"${[...key].map((char) => SHORT[char] ?? escaped(char)).join("")}"`;
 

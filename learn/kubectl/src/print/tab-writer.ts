@@ -21,7 +21,7 @@ export const DESCRIPTION: Layout = { minWidth: 0, padding: 2 };
 
 export class TabWriter {
   private readonly layout: Layout;
-  private readonly remembered: number[] = [];
+  private readonly rememberedWidths: number[] = [];
 
   constructor(layout: Layout) {
     this.layout = layout;
@@ -37,7 +37,7 @@ export class TabWriter {
 
   /** Forgets the widths, because another table begins. */
   reset(): void {
-    this.remembered.length = 0;
+    this.rememberedWidths.length = 0;
   }
 
   private block(lines: readonly string[][], from: number, to: number, widths: readonly number[], out: string[]): void {
@@ -60,7 +60,7 @@ export class TabWriter {
     const { minWidth, padding, remember } = this.layout;
     const needed = Math.max(minWidth, ...lines.map((line) => lengthOf(line[column]!) + padding));
     if (!remember) return needed;
-    return (this.remembered[column] = Math.max(needed, this.remembered[column] ?? 0));
+    return (this.rememberedWidths[column] = Math.max(needed, this.rememberedWidths[column] ?? 0));
   }
 }
 

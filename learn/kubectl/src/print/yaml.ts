@@ -70,7 +70,7 @@ function keyText(key: string): string {
   return needsQuotes(key) ? `'${key.replaceAll("'", "''")}'` : key;
 }
 
-const OTHER_WORDS =
+const RESERVED_WORDS =
   /^(?:y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON|n|N|no|No|NO|false|False|FALSE|off|Off|OFF|~|null|Null|NULL|\.nan|\.NaN|\.NAN|[-+]?\.(?:inf|Inf|INF)|<<)?$/;
 const INTEGER = /^[-+]?(?:0[xX][0-9a-fA-F]+|0[oO]?[0-7]*|0[bB][01]+|[1-9]\d*)$/;
 const FLOAT = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
@@ -80,7 +80,7 @@ const TIMESTAMP =
 
 /** Whether the text without quotes would be a boolean, a number, a time or null. */
 export function readsAsOther(text: string): boolean {
-  if (OTHER_WORDS.test(text)) return true;
+  if (RESERVED_WORDS.test(text)) return true;
   if (!/^[-+.\d]/.test(text)) return false;
   const digits = /^[-+\d]/.test(text) ? text.replaceAll("_", "") : text;
   return INTEGER.test(digits) || FLOAT.test(digits) || SEXAGESIMAL.test(text) || TIMESTAMP.test(text);

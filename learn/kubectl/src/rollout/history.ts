@@ -30,7 +30,7 @@ export async function revisionsOf(read: Reader, found: ResourceInfo): Promise<Re
   const { object, kind } = found;
   checkKind(found, (name) => `no history viewer has been implemented for ${JSON.stringify(name)}`);
   const revisions =
-    kind.kind === "Deployment" ? await ofDeployment(read, object as Deployment) : await ofOthers(read, object as StatefulSet);
+    kind.kind === "Deployment" ? await ofDeployment(read, object as Deployment) : await ofControllerRevisions(read, object as StatefulSet);
   return revisions.filter(({ number }) => !Number.isNaN(number)).sort((a, b) => a.number - b.number);
 }
 
@@ -50,7 +50,7 @@ async function ofDeployment(read: Reader, deployment: Deployment): Promise<Revis
   });
 }
 
-async function ofOthers(read: Reader, { metadata, spec }: StatefulSet): Promise<Revision[]> {
+async function ofControllerRevisions(read: Reader, { metadata, spec }: StatefulSet): Promise<Revision[]> {
   const path = `/apis/apps/v1/namespaces/${metadata.namespace}/controllerrevisions`;
   const all = await read.list<ControllerRevision>(path, { labelSelector: selectorText(spec?.selector) });
   const owned = all.filter((each) => each.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid));

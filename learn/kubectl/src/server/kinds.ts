@@ -21,10 +21,10 @@ export class Kinds {
   private readonly load: () => Promise<Kind[]>;
   private known: Kind[] | undefined;
 
-  /** @param remembered cached discovery results. On a cache miss, discovery runs again */
-  constructor(load: () => Promise<Kind[]>, remembered?: Kind[]) {
+  /** @param cached cached discovery results. On a cache miss, discovery runs again */
+  constructor(load: () => Promise<Kind[]>, cached?: Kind[]) {
     this.load = load;
-    this.known = remembered;
+    this.known = cached;
   }
 
   async all(): Promise<readonly Kind[]> {
@@ -57,9 +57,9 @@ export class Kinds {
   }
 
   private async search(find: (kinds: readonly Kind[]) => Kind | undefined): Promise<Kind | undefined> {
-    const remembered = this.known !== undefined;
+    const cached = this.known !== undefined;
     const found = find(await this.all());
-    if (found || !remembered) return found;
+    if (found || !cached) return found;
     this.known = await this.load();
     return find(this.known);
   }
@@ -73,8 +73,8 @@ function findNamed(kinds: readonly Kind[], text: string): Kind | undefined {
   };
   // Names of resources win over short names, as there are few short names and they may be those of a custom kind.
   const exact = (kind: Kind) => kind.resource === name.toLowerCase() || kind.singular === name.toLowerCase();
-  const among = (requested: (kind: Kind) => boolean) => {
-    const found = kinds.filter((kind) => matches(kind) && requested(kind));
+  const among = (predicate: (kind: Kind) => boolean) => {
+    const found = kinds.filter((kind) => matches(kind) && predicate(kind));
     return found.find(exact) ?? found[0];
   };
   if (!isNonEmpty(rest)) return among(() => true);

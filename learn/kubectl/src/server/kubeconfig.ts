@@ -69,13 +69,13 @@ export function resolveContext(config: Kubeconfig, flags: Overrides): ResolvedCo
   const user = entryOf(config.users, "user", flags.user || String(context?.["user"] ?? "")) ?? {};
   return {
     server: flags.server || String(cluster["server"] ?? DEFAULT_SERVER),
-    cluster: changed(cluster, flags, ["certificate-authority", "tls-server-name", "insecure-skip-tls-verify"]),
-    user: changed(user, flags, ["token", "client-certificate", "client-key"]),
+    cluster: withOverrides(cluster, flags, ["certificate-authority", "tls-server-name", "insecure-skip-tls-verify"]),
+    user: withOverrides(user, flags, ["token", "client-certificate", "client-key"]),
     namespace: flags.namespace || String(context?.["namespace"] || "default"),
     explicitNamespace: flags.namespace !== "",
   };
 }
 
-function changed(entry: Entry, flags: Overrides, names: readonly (keyof Overrides)[]): Entry {
+function withOverrides(entry: Entry, flags: Overrides, names: readonly (keyof Overrides)[]): Entry {
   return { ...entry, ...Object.fromEntries(names.flatMap((name) => (flags[name] ? [[name, flags[name]]] : []))) };
 }

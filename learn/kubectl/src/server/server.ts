@@ -61,7 +61,7 @@ export class Server {
   ): Promise<HttpResponse> {
     const { headers, timeout_ms, signal } = this.options;
     const bytes = body === undefined ? undefined : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
-    const response = await this.connected(() =>
+    const response = await this.withConnectionErrors(() =>
       this.connection.request({
         method,
         path: path + queryOf(query),
@@ -83,7 +83,7 @@ export class Server {
   /** Opens a WebSocket. @throws ApiError; ConnectionError */
   upgrade(path: string, query: Query, protocols: readonly string[]) {
     const { connection, options } = this;
-    return this.connected(async () => {
+    return this.withConnectionErrors(async () => {
       if (!connection.upgrade) throw new Error("this terminal has no streams to containers");
       const more = queryOf(query);
       return connection.upgrade(path + (path.includes("?") ? more.replace("?", "&") : more), { ...options.headers }, protocols);
@@ -94,9 +94,9 @@ export class Server {
     this.connection.close();
   }
 
-  private async connected<T>(work: () => Promise<T>): Promise<T> {
+  private async withConnectionErrors<T>(send: () => Promise<T>): Promise<T> {
     try {
-      return await work();
+      return await send();
     } catch (error) {
       if (error instanceof ApiError) throw error;
       throw new ConnectionError(this.options.address, error as Error);

@@ -148,11 +148,11 @@ export class HostLabEnvironment implements LabEnvironment {
     return useNamespaces(this.config, this.contextName, byKubeconfig);
   }
 
-  async withLock<T>(work: () => Promise<T>): Promise<T> {
+  async withLock<T>(action: () => Promise<T>): Promise<T> {
     mkdirSync(this.dir, { recursive: true });
     const release = await waitForLock(this.deps.clock, join(this.dir, "lock"), "exclusive");
     try {
-      return await work();
+      return await action();
     } finally {
       release();
     }

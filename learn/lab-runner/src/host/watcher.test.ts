@@ -15,7 +15,7 @@ test("only one process watches a lab, and another takes over after it exits", ()
   announce(other);
   assert.deepEqual([isWatched(dir), claimWatch(dir)], [true, false]);
   releaseWatch(dir);
-  assert.equal(claimWatch(dir), false, "nobody takes the place of a process that runs");
+  assert.equal(claimWatch(dir), false, "a running watcher is not replaced");
   announce({ ...other, start_ticks: "1" });
   assert.deepEqual([isWatched(dir), claimWatch(dir), claimWatch(dir)], [false, true, true]);
   assert.equal(isWatched(dir), false, "nobody else watches");

@@ -44,7 +44,7 @@ test("an unresponsive source is reported until it responds", async () => {
   assert.equal(labWatcher.hasStarted, false);
   await clock.advanceAsync(100);
   assert.deepEqual(labWatcher.unobserved, ["etcdLeader: flotillad ended meanwhile"]);
-  assert.ok(labWatcher.hasStarted, "a failure also shows how the cluster is");
+  assert.ok(labWatcher.hasStarted, "a failed poll also counts as an observation");
   respond = async () => "cp2_5";
   await clock.advanceAsync(100);
   assert.deepEqual([labWatcher.unobserved, labWatcher.observation().etcdLeader], [[], "cp2"]);

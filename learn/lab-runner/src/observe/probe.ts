@@ -79,8 +79,8 @@ function rates(first: string, last: string, seconds: number): Record<string, num
       return {}; // not JSON, so there are no counters
     }
   }) as [Record<string, unknown>, Record<string, unknown>];
-  const grown = Object.entries(b ?? {}).filter(([name, value]) => typeof value === "number" && typeof a?.[name] === "number");
-  return Object.fromEntries(grown.map(([name, value]) => [name, ((value as number) - (a[name] as number)) / seconds]));
+  const counters = Object.entries(b ?? {}).filter(([name, value]) => typeof value === "number" && typeof a?.[name] === "number");
+  return Object.fromEntries(counters.map(([name, value]) => [name, ((value as number) - (a[name] as number)) / seconds]));
 }
 
 /** Patches a ConfigMap to force an etcd write. */

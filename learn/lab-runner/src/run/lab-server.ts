@@ -27,7 +27,7 @@ interface OpenLab {
   found: FoundLab;
   journal: Journal;
   /** The cached view, and the journal entries that it was computed from. */
-  shown?: { entries: readonly Entry[]; lab: LabView };
+  cached?: { entries: readonly Entry[]; lab: LabView };
 }
 
 /** Streams the state of the labs to another process, regardless of who started them, and executes its commands. */
@@ -58,7 +58,7 @@ export class LabServer {
       if (current?.journal !== this.open?.journal.path) this.changeTo(current);
       const { open } = this;
       const run = open && runOf(open);
-      this.show(current);
+      this.publish(current);
       const isReady = open && run && !this.working && !current?.preparing && !isDone(open, run);
       if (isReady) await this.track(open, signal);
       else await sleep(this.clock, POLL_INTERVAL_MS, signal);
@@ -77,7 +77,7 @@ export class LabServer {
     const tracker = new ProgressTracker(this.labEnv, open.found.lab, open.journal);
     const shouldStop = (run: Run) => {
       const current = this.labEnv.activeLab();
-      this.show(current);
+      this.publish(current);
       return this.working !== undefined || current?.journal !== open.journal.path || isDone(open, run);
     };
     try {
@@ -90,7 +90,7 @@ export class LabServer {
     }
   }
 
-  private show(current: ActiveLab | undefined): void {
+  private publish(current: ActiveLab | undefined): void {
     const { student, language } = this.labEnv;
     const preparing = current?.preparing && this.labEnv.isAlive(current.preparing);
     const working = this.working ?? (preparing ? "preparing" : undefined);
@@ -125,15 +125,15 @@ export class LabServer {
         return this.notify(results ? { results } : { problem: MESSAGES[language].noResults(student) });
       }
       case "answer":
-        return this.note({ type: "answered", question: command.question, value: command.value });
+        return this.record({ type: "answered", question: command.question, value: command.value });
       case "hint": {
         const step = this.open?.found.lab.spec.steps[runOf(this.open).step];
-        return step && this.note({ type: "hinted", step: step.name });
+        return step && this.record({ type: "hinted", step: step.name });
       }
     }
   }
 
-  private note(entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string }): void {
+  private record(entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string }): void {
     this.open?.journal.append([{ at_ms: this.clock.now(), ...entry }]);
   }
 
@@ -178,6 +178,6 @@ const isDone = ({ found }: OpenLab, run: Run): boolean => run.step === found.lab
 /** Cached: this is called after every check, and the journal changes much less often. */
 function cachedView(open: OpenLab, language: Language): LabView {
   const entries = open.journal.read();
-  if (open.shown?.entries !== entries) open.shown = { entries, lab: viewOf(open.found.lab, open.found.guide, runOf(open), language) };
-  return open.shown.lab;
+  if (open.cached?.entries !== entries) open.cached = { entries, lab: viewOf(open.found.lab, open.found.guide, runOf(open), language) };
+  return open.cached.lab;
 }

@@ -89,8 +89,8 @@ const answersIn = (output: string): [string, string][] =>
 /** Finds predictions that can't be evaluated, and unknown placeholders in both translations. */
 function findTextErrors(labEnv: LabEnvironment, { dir, lab }: FoundLab, run: Run): string | undefined {
   const graded = verdictsOf(lab, run).map(({ question }) => question.name);
-  const open = lab.spec.steps.flatMap(({ predict }) => predict).find(({ name }) => !graded.includes(name));
-  if (open) return `the run doesn't show the truth for the prediction "${open.name}"`;
+  const ungraded = lab.spec.steps.flatMap(({ predict }) => predict).find(({ name }) => !graded.includes(name));
+  if (ungraded) return `the run doesn't show the truth for the prediction "${ungraded.name}"`;
   for (const language of ["en", "es"] as const) {
     const text = JSON.stringify(labEnv.load(dir, language).guide);
     const unknown = allCaptures(/\{\{(\w+)\}\}/g, text, 1)

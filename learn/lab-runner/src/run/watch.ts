@@ -20,11 +20,11 @@ export interface WatchDeps {
 export async function watch({ labEnv, screen, input, signal }: WatchDeps, found: FoundLab, journal: Journal): Promise<boolean> {
   const { lab } = found;
   const tracker = new ProgressTracker(labEnv, lab, journal);
-  const keyboard = input && createInterface({ input });
-  keyboard?.on("line", (line) => typed(line.trim(), tracker.run));
+  const lineReader = input && createInterface({ input });
+  lineReader?.on("line", (line) => handleLine(line.trim(), tracker.run));
   const write = (entry: { type: "answered"; question: string; value: string } | { type: "hinted"; step: string }) =>
     journal.append([{ at_ms: labEnv.deps.clock.now(), ...entry }]);
-  const typed = (line: string, run: Run) => {
+  const handleLine = (line: string, run: Run) => {
     const step = lab.spec.steps[run.step];
     if (!step || line === "") return;
     const question = openQuestion(lab, run, tracker);
@@ -68,7 +68,7 @@ export async function watch({ labEnv, screen, input, signal }: WatchDeps, found:
     return tracker.run.step === lab.spec.steps.length;
   } finally {
     load.stop();
-    keyboard?.close();
+    lineReader?.close();
     tracker.close();
   }
 }

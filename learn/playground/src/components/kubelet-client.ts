@@ -40,9 +40,9 @@ export class SimulatedKubeletClient extends KubeletClient {
         kubelet.process.exited.removeEventListener("abort", lost);
         wire.toClient(() => message.end());
       });
-      const leave = () => wire.toServer(() => response.destroy());
-      signal?.addEventListener("abort", leave, { once: true });
-      message.once("destroy", leave);
+      const disconnect = () => wire.toServer(() => response.destroy());
+      signal?.addEventListener("abort", disconnect, { once: true });
+      message.once("destroy", disconnect);
       wire.toServer(() => kubelet.request(path, response));
     });
   }

@@ -26,9 +26,9 @@ export class ServiceNetwork implements ServiceRoutes {
   private readonly servers: readonly string[];
   private read = (): [readonly Service[], readonly EndpointSlice[]] => [[], []];
   private readonly policies = new PolicyEnforcer();
-  private facts: ClusterState | undefined;
+  private clusterState: ClusterState | undefined;
   private readonly rules = new Map<string, Rules>();
-  private readonly turns = new Map<string, number>();
+  private readonly roundRobinIndexes = new Map<string, number>();
 
   constructor(nodes: readonly Node[], servers: readonly string[]) {
     this.nodes = nodes;
@@ -44,7 +44,7 @@ export class ServiceNetwork implements ServiceRoutes {
     const changed = () => this.rules.clear();
     for (const informer of [informers.services, informers.slices]) informer.subscribe({ add: changed, update: changed, delete: changed });
     this.read = () => [informers.services.lister.list(), informers.slices.lister.list()];
-    this.facts = createClusterState(informers);
+    this.clusterState = createClusterState(informers);
     factory.start(new AbortController().signal);
     this.policies.start(process, client);
   };
@@ -61,15 +61,15 @@ export class ServiceNetwork implements ServiceRoutes {
     const rule = this.rulesOf(servingNode).get(`TCP ${address}:${port}`);
     if (!rule) return undefined;
     const backends = rule.internal?.backends ?? rule.backends;
-    const nextIndex = this.turns.get(rule.key) ?? 0;
-    this.turns.set(rule.key, nextIndex + 1);
+    const nextIndex = this.roundRobinIndexes.get(rule.key) ?? 0;
+    this.roundRobinIndexes.set(rule.key, nextIndex + 1);
     return backends[nextIndex % backends.length] ?? "none";
   }
 
   /** Resolves an FQDN such as "web.default.svc.cluster.local". */
   lookUp(name: string): string[] {
     const config = { domain: DOMAIN, ttl_seconds: TTL_S, serial: () => 0, pods: true };
-    const answer = this.facts && answerZone({ name, type: "A" }, this.facts, config);
+    const answer = this.clusterState && answerZone({ name, type: "A" }, this.clusterState, config);
     return (answer?.answers ?? []).flatMap((record) => (record.type === "A" ? [record.data] : []));
   }
 

@@ -54,9 +54,9 @@ export class Container {
   private readonly options: ContainerOptions;
   private readonly api: ContainerApi;
   private readonly memory = new Map<Process, number>();
-  private readonly computing = new Map<Process, number>();
+  private readonly cpuUsage = new Map<Process, number>();
   memoryLimit_bytes: number;
-  private first: Process | undefined;
+  private mainProcess: Process | undefined;
   private isOutOfMemory = false;
 
   constructor(options: ContainerOptions) {
@@ -71,7 +71,7 @@ export class Container {
   /** Runs the main process. When it exits, kills all other processes and resolves. */
   async run(): Promise<Exit> {
     const exitCode = await this.options.first(this, (process) => {
-      this.first = process;
+      this.mainProcess = process;
     });
     for (const process of this.system.processes.values()) process.kill(KILLED);
     this.log.end();
@@ -79,18 +79,18 @@ export class Container {
   }
 
   /** Starts another process in the container. Returns its exit code. */
-  start(words: readonly string[], streams: Streams, started: (process: Process) => void = () => {}): Promise<number> {
-    return this.open(words, streams, (process) => {
+  start(argv: readonly string[], streams: Streams, started: (process: Process) => void = () => {}): Promise<number> {
+    return this.open(argv, streams, (process) => {
       started(process);
-      return this.program(words[0]!)!.run(process);
+      return this.program(argv[0]!)!.run(process);
     });
   }
 
   /** Runs a function as a new process. */
-  open(words: readonly string[], streams: Streams, work: (process: Process) => number | Promise<number>): Promise<number> {
+  open(argv: readonly string[], streams: Streams, fn: (process: Process) => number | Promise<number>): Promise<number> {
     const { variables, dir } = this.options;
-    const process = new Process({ ...streams, system: this.system, words, variables, dir });
-    return process.run(() => work(process));
+    const process = new Process({ ...streams, system: this.system, words: argv, variables, dir });
+    return process.run(() => fn(process));
   }
 
   /** Returns why an executable can't be started, or undefined if it can. */
@@ -100,11 +100,11 @@ export class Container {
 
   /** Sends SIGTERM to the main process. */
   stop(): void {
-    this.first?.send("TERM");
+    this.mainProcess?.send("TERM");
   }
 
   kill(): void {
-    this.first?.kill(KILLED);
+    this.mainProcess?.kill(KILLED);
   }
 
   get memory_bytes(): number {
@@ -113,7 +113,7 @@ export class Container {
 
   /** CPU usage in cores. */
   get cores(): number {
-    return [...this.system.processes.values()].reduce((sum, process) => sum + (this.computing.get(process) ?? 0), 0);
+    return [...this.system.processes.values()].reduce((sum, process) => sum + (this.cpuUsage.get(process) ?? 0), 0);
   }
 
   private program(name: string): Program | undefined {
@@ -191,7 +191,7 @@ export class Container {
         this.isOutOfMemory = true;
         this.kill();
       },
-      setCpu: (process, cores) => void this.computing.set(process, cores),
+      setCpu: (process, cores) => void this.cpuUsage.set(process, cores),
     };
   }
 }

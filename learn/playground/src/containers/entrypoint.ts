@@ -3,15 +3,15 @@ import { Input, type Process } from "@flotilla/shell";
 import type { Container } from "./container.ts";
 import { inTerminal } from "./terminal-session.ts";
 
-type Start = (container: Container, words: readonly string[], typed: Queue<string>, started: (process: Process) => void) => Promise<number>;
+type Start = (container: Container, argv: readonly string[], stdin: Queue<string>, started: (process: Process) => void) => Promise<number>;
 
 /** Starts a container's main process, with its output going to the container's log. */
-export const withoutTerminal: Start = (container, words, typed, started) => {
+export const withoutTerminal: Start = (container, argv, stdin, started) => {
   const { log } = container;
   const output = log.output("stdout");
   const errors = log.output("stderr");
-  const why = container.startError(words[0]);
-  if (why === undefined) return container.start(words, { input: new Input(typed), output, errors }, started);
+  const why = container.startError(argv[0]);
+  if (why === undefined) return container.start(argv, { input: new Input(stdin), output, errors }, started);
   errors.write(`${why}\n`);
   return Promise.resolve(CANNOT_START);
 };
@@ -20,14 +20,14 @@ export const withoutTerminal: Start = (container, words, typed, started) => {
 const CANNOT_START = 128;
 
 /** Starts the main process of a container with `tty: true`. */
-export const withTerminal: Start = (container, words, typed, started) => {
+export const withTerminal: Start = (container, argv, stdin, started) => {
   const output = container.log.output("stdout");
   return inTerminal(container, {
-    words,
+    words: argv,
     started,
     show: (text) => output.write(text),
     async typed(take) {
-      for await (const text of typed) take(text);
+      for await (const text of stdin) take(text);
     },
   });
 };

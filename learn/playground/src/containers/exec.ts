@@ -6,18 +6,18 @@ import type { NodeContainers } from "./node-containers.ts";
 import { inTerminal } from "./terminal-session.ts";
 
 /** Runs a command in a container for an exec client. Returns its exit code. */
-export function runFor(client: CommandClient, container: Container, words: readonly string[], hasTerminal: boolean): Promise<number> {
-  const typed = typedBy(client);
+export function runFor(client: CommandClient, container: Container, argv: readonly string[], hasTerminal: boolean): Promise<number> {
+  const stdin = stdinOf(client);
   const show = (text: string) => void client.stdout(Buffer.from(text));
   const started = (process: Process) => client.onClose(() => process.send("HUP"));
   if (hasTerminal) {
     const pump = async (take: (text: string) => void) => {
-      for await (const text of typed) take(text);
+      for await (const text of stdin) take(text);
     };
-    return inTerminal(container, { words, show, started, typed: pump });
+    return inTerminal(container, { words: argv, show, started, typed: pump });
   }
   const errors = { write: (text: string) => void client.stderr(Buffer.from(text)) };
-  return container.start(words, { input: new Input(typed), output: { write: show }, errors }, started);
+  return container.start(argv, { input: new Input(stdin), output: { write: show }, errors }, started);
 }
 
 /** Attaches a client to a container's main process, as `kubectl attach` does. */
@@ -27,13 +27,13 @@ export function attachTo(containers: NodeContainers, id: string, client: Command
     ended: () => client.finish({ status: "Success" }),
   });
   client.onClose(unsubscribe);
-  typedBy(client, containers.typed(id));
+  stdinOf(client, containers.typed(id));
 }
 
-function typedBy(client: CommandClient, typed = new Queue<string>()): Queue<string> {
+function stdinOf(client: CommandClient, stdin = new Queue<string>()): Queue<string> {
   const decoder = new TextDecoder();
-  client.onStdin((data) => typed.push(decoder.decode(data, { stream: true })));
-  client.onStdinEnd(() => typed.end());
+  client.onStdin((data) => stdin.push(decoder.decode(data, { stream: true })));
+  client.onStdinEnd(() => stdin.end());
   client.resume();
-  return typed;
+  return stdin;
 }

@@ -77,7 +77,7 @@ export class NodeContainers implements ContainerBackend {
     if (!config.stdin) typed.end();
     const { command, args, envs, tty } = config;
     // The pod's `command` also overrides the image's default arguments.
-    const words = command.length > 0 ? [...command, ...args] : [...(image.command ?? []), ...(args.length > 0 ? args : (image.args ?? []))];
+    const argv = command.length > 0 ? [...command, ...args] : [...(image.command ?? []), ...(args.length > 0 ? args : (image.args ?? []))];
     const hostname = sandbox.hostname || this.deps.node;
     const container = new Container({
       clock: this.clock,
@@ -98,7 +98,7 @@ export class NodeContainers implements ContainerBackend {
       endpoint: this.endpointOf(address ?? this.deps.address),
       lookUp: (host) => this.lookUp(host, sandbox.dnsConfig?.searches ?? []),
       memoryLimit_bytes: limitOf(Number(config.linux?.resources?.memoryLimitInBytes ?? 0)),
-      first: (one, started) => (tty ? withTerminal : withoutTerminal)(one, words, typed, started),
+      first: (one, started) => (tty ? withTerminal : withoutTerminal)(one, argv, typed, started),
     });
     this.all.set(id, { container, typed });
     void container.run().then(exited);
@@ -137,8 +137,8 @@ export class NodeContainers implements ContainerBackend {
   }
 
   private async exec(container: Container, command: string[], timeout_s: number): Promise<ExecSyncResponse> {
-    const why = container.startError(command[0]);
-    if (why) throw new RpcError(Code.UNKNOWN, `failed to exec in container: ${why}`);
+    const startErrorText = container.startError(command[0]);
+    if (startErrorText) throw new RpcError(Code.UNKNOWN, `failed to exec in container: ${startErrorText}`);
     let text = "";
     let process: Process | undefined;
     const output = { write: (more: string) => void (text += more) };

@@ -7,8 +7,8 @@ const SHELLS = /^(\/bin\/)?(sh|bash|ash)$/;
 export interface TerminalSession {
   readonly words: readonly string[];
   show(text: string): void;
-  /** Calls `take` with all terminal input. */
-  typed(take: (text: string) => void): void;
+  /** Calls `listener` with all terminal input. */
+  typed(listener: (text: string) => void): void;
   started(process: Process): void;
 }
 
@@ -20,9 +20,9 @@ export function inTerminal(container: Container, { words, show, typed, started }
   if (hasLength(words, 1) && SHELLS.test(words[0]))
     return container.open(words, { input: Input.of(""), output, errors: output }, (process) => {
       started(process);
-      return new Promise((left) => {
+      return new Promise((resolve) => {
         const shell = shellOf(process, words[0]);
-        const interactive = new InteractiveShell({ shell, show, onExit: left, prompt: () => `${process.dir} # ` });
+        const interactive = new InteractiveShell({ shell, show, onExit: resolve, prompt: () => `${process.dir} # ` });
         interactive.begin();
         typed((text) => interactive.type(text));
       });

@@ -23,13 +23,13 @@ export function routeHandlers(playground: Playground, speed: () => number): Reco
     return node;
   };
   const api = apiServerOver(playground.http, playground.token);
-  const nothing = async () => [];
-  const nowhere = async () => "";
+  const emptyList = async () => [];
+  const noSave = async () => "";
   const unsupported = (what: string) => async () => {
     throw needsRealCluster(what);
   };
   return {
-    ...recordingRoutes({ clock, live, recording, save: nowhere, cluster: () => spec.name }),
+    ...recordingRoutes({ clock, live, recording, save: noSave, cluster: () => spec.name }),
     ...commandRoutes(
       {
         stop: async (target) => nodeOf(target).powerOff(),
@@ -53,9 +53,9 @@ export function routeHandlers(playground: Playground, speed: () => number): Reco
       const { failover } = playground.spec;
       return writeScenario({ ...(await makeScenario(api, live, question)), ...(failover !== "default" && { failover }) });
     },
-    "GET experiments": nothing,
+    "GET experiments": emptyList,
     "GET experiment": async () => ({ text: "" }),
-    "GET reports": nothing,
+    "GET reports": emptyList,
     "POST experiment": unsupported("An experiment"),
   };
 }

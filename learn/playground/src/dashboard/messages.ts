@@ -15,7 +15,7 @@ export interface Routes {
   readonly sockets: Record<string, (socket: DashboardSocket, query: URLSearchParams) => void>;
 }
 
-const typed = (type: string) => ({ "content-type": type });
+const contentType = (type: string) => ({ "content-type": type });
 
 type Request = Extract<ToWorker, { kind: "request" }>;
 
@@ -62,11 +62,11 @@ async function handleRequest(
       body === undefined ? undefined : JSON.parse(body),
       decodeURIComponent(rest.join("/")),
     );
-    if (typeof found === "string") return { status: 200, headers: typed("text/plain"), text: found };
+    if (typeof found === "string") return { status: 200, headers: contentType("text/plain"), text: found };
     if (found instanceof HtmlPage) return { status: 200, headers: found.headers(), text: found.html };
-    return { status: 200, headers: typed("application/json"), text: JSON.stringify(found) };
+    return { status: 200, headers: contentType("application/json"), text: JSON.stringify(found) };
   } catch (error) {
     const status = error instanceof NotFoundError || error instanceof NoSuchFaultError ? 404 : error instanceof UsageError ? 400 : 500;
-    return { status, headers: typed("application/json"), text: JSON.stringify({ message: (error as Error).message }) };
+    return { status, headers: contentType("application/json"), text: JSON.stringify({ message: (error as Error).message }) };
   }
 }

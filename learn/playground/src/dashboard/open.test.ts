@@ -44,7 +44,7 @@ test("a scenario injects its faults, and a link made from the resulting state re
     ),
   );
   await send(first, "POST apply", { text: DEPLOYMENT });
-  await until("all is broken", first, () => entries(first, "fault").size === 1);
+  await until("the fault is active", first, () => entries(first, "fault").size === 1);
   await until("three pods run", first, () => runningPods(first) === 3);
   const scenario = await readScenario(await send(first, "POST scenario", { question: "Why?" }));
   assert.equal(scenario.question, "Why?");
@@ -55,7 +55,7 @@ test("a scenario injects its faults, and a link made from the resulting state re
   );
   const second = open(scenario);
   await until(
-    "the same is broken",
+    "the same faults are active",
     second,
     () => entries(second, "fault").size === 1 && entries(second, "node").get("node/cp3")?.state === "dead",
   );
@@ -85,8 +85,8 @@ test("a saved cluster resumes with its pods, leaders, failed nodes and recording
   assert.equal(saved.speed, 2);
 
   const after = open({}, saved);
-  assert.ok(after.playground.clock.now() >= saved.at, "time goes on");
-  assert.equal(entries(after, "pod").size, 3, "its picture is there at once");
+  assert.ok(after.playground.clock.now() >= saved.at, "the clock continues");
+  assert.equal(entries(after, "pod").size, 3, "the saved state is shown at once");
   await after.simulator.run(5000, () => {});
   await until("all pods run again", after, () => runningPods(after) >= 2);
   assert.deepEqual(entries(after, "leader"), leaders, "the same processes lead, without a new election");
@@ -95,7 +95,7 @@ test("a saved cluster resumes with its pods, leaders, failed nodes and recording
   const { events } = await send<{ events: { type: string; at: number }[] }>(after, "GET history", undefined, "from=0");
   assert.ok(
     events.some(({ type, at }) => type === "request" && at < saved.at),
-    "its past is there",
+    "the history is restored",
   );
 });
 

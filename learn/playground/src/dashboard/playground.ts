@@ -65,9 +65,9 @@ export class Playground implements AnyCluster {
     const deps: { clock: Clock; random: Random; log: Logger } = { clock, random, log: silentLogger };
     this.clock = clock;
     const { servers, members } = this.cluster;
-    const planes = [...members.keys()];
+    const controlPlanes = [...members.keys()];
     this.client = connectFromOutside(process, { user: USER, servers }, (index) => {
-      const node = planes[index];
+      const node = controlPlanes[index];
       return node !== undefined && this.isUsable(node);
     });
     this.observation = new Observer({ ...deps, files: this.files.of, pace }, RECORDING_BYTES_MAX);
@@ -81,7 +81,7 @@ export class Playground implements AnyCluster {
       }),
     };
     this.http = httpTransport(() => {
-      const running = planes.filter((node) => this.servers.get(node)?.process.kind === "running");
+      const running = controlPlanes.filter((node) => this.servers.get(node)?.process.kind === "running");
       return this.servers.get(running.find((node) => this.isUsable(node)) ?? running[0] ?? "");
     });
   }

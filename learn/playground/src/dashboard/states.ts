@@ -10,13 +10,13 @@ const EVERY_MS = 10_000;
  */
 export function recordStates(simulator: LoggingSimulator, cluster: BrowserCluster): readonly string[] {
   const states: string[] = [];
-  const note = () => {
+  const sample = () => {
     const stores = [...cluster.members.values()].flatMap(({ running }) => running?.replica.stateMachine.store ?? []);
     const newest = stores.sort((item, other) => other.revision - item.revision)[0];
     const state = newest ? `revision ${newest.revision}, checksum ${hashKv(newest, 0).toString(16)}` : "no member runs";
     states.push(`${Math.round(simulator.now_ms / 1000)} s: ${state}`);
-    simulator.after(EVERY_MS, note);
+    simulator.after(EVERY_MS, sample);
   };
-  simulator.after(EVERY_MS, note);
+  simulator.after(EVERY_MS, sample);
   return states;
 }

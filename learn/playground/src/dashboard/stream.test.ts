@@ -17,19 +17,19 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
   const listeners = new Map<string, () => void>();
   const pauses: (() => void)[] = [];
   let emit: (frame: Frame) => void = () => {};
-  let isFollowed = true;
+  let isSubscribed = true;
   streamTo(
     { send: (text) => void frames.push(JSON.parse(text)), on: (event, listener) => void listeners.set(event, () => listener("")) },
     {
-      subscribe(follower) {
-        emit = follower;
-        follower({
+      subscribe(subscriber) {
+        emit = subscriber;
+        subscriber({
           at: 0,
           full: true,
           entries: { "node/worker1": node("running"), "node/worker2": node("running") },
           events: [],
         });
-        return () => (isFollowed = false);
+        return () => (isSubscribed = false);
       },
     },
     () => new Promise((resolve) => void pauses.push(resolve)),
@@ -59,5 +59,5 @@ test("a slow dashboard gets fewer frames, but misses no changes", async () => {
   const table = frames.reduce(applyFrame, new Map());
   assert.deepEqual([...table], [["node/worker1", node("running")]]);
   listeners.get("close")!();
-  assert.equal(isFollowed, false);
+  assert.equal(isSubscribed, false);
 });

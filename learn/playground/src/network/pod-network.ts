@@ -91,7 +91,7 @@ export class PodNetwork {
     const endpoint = this.services.endpointOf(client, destination, port) ?? `${destination}:${port}`;
     const found = this.servers.get(endpoint);
     const pod = found?.pod ?? this.endpoints.get(beforeFirst(endpoint, ":"));
-    if (endpoint !== "none" && (!pod || !this.services.allows(client, endpoint))) return this.silence();
+    if (endpoint !== "none" && (!pod || !this.services.allows(client, endpoint))) return this.failUnreachable();
     return new Promise<T>((resolve, reject) => {
       const lost = () => reject(new NetworkError("Connection timed out"));
       const to = podsUrl(pod?.node ?? client.node);
@@ -118,7 +118,7 @@ export class PodNetwork {
   }
 
   /** No host has this address, so the connection fails after a delay. */
-  private silence(): Promise<never> {
+  private failUnreachable(): Promise<never> {
     return new Promise(
       (_, reject) => void this.components.simulator.after(UNREACHABLE_MS, () => reject(new NetworkError("No route to host"))),
     );

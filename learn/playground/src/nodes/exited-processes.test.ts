@@ -16,7 +16,7 @@ test("exited processes leak no memory", async () => {
   await simulator.run(5000, () => {});
   const exited = new Map<string, WeakRef<object>>();
   for (const [node, member] of cluster.members) {
-    exited.set(`store on ${node}`, new WeakRef(member.running!));
+    exited.set(`etcd on ${node}`, new WeakRef(member.running!));
     exited.set(`API server on ${node}`, new WeakRef(playground.servers.get(node)!.process));
   }
   // One at a time, so that each has been connected to processes that exited before it.

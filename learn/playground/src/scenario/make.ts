@@ -9,7 +9,7 @@ import type { Scenario } from "./scenario.ts";
 /** Field managers that belong to the cluster rather than to a user. */
 const SYSTEM = /^(kube-|node$|admin$|clusterrole)/;
 /** The names of namespaces that every cluster has, and of objects that every namespace has. */
-const FIRST = /^(default|kubernetes|kube-.*)$/;
+const BUILTIN_NAMES = /^(default|kubernetes|kube-.*)$/;
 /**
  * Secrets must not end up in a link, and users don't create the other kinds. Listing the last three calls other components, which may be
  * partitioned.
@@ -45,7 +45,7 @@ function isUserCreated({ kind, metadata }: KubeObject): boolean {
   if (ownerReferences.length > 0 || deletionTimestamp) return false;
   if (managedFields.length > 0) return managedFields.some(({ manager = "", subresource }) => !subresource && !SYSTEM.test(manager));
   // An object that only has a name has no managedFields.
-  return (kind === "Namespace" || namespace !== undefined) && !FIRST.test(name) && !namespace?.startsWith("kube-");
+  return (kind === "Namespace" || namespace !== undefined) && !BUILTIN_NAMES.test(name) && !namespace?.startsWith("kube-");
 }
 
 /** Returns the steps that reproduce the current faults in a new cluster. */

@@ -18,10 +18,10 @@ const STEP = new RegExp(`^(?:after ${TIME},? )?([a-z-]+) (.+?)(?: for ${TIME})?$
 
 /** Parses a step such as "kill etcd-leader" or "after 10s cut cp1 cp2 for 60s". @throws UsageError */
 export function readStep(text: string): Step {
-  const [, after, verb = "", targets = "", lasts] = STEP.exec(text.trim()) ?? [];
+  const [, after, verb = "", targets = "", duration_s] = STEP.exec(text.trim()) ?? [];
   const after_ms = Number(after ?? 0) * 1000;
   const action = ACTIONS.find((one) => one === verb);
-  if (action && lasts === undefined) return { after_ms, path: "act", request: { action, target: targets } };
+  if (action && duration_s === undefined) return { after_ms, path: "act", request: { action, target: targets } };
   const fault = FAULTS.find((one) => one === verb);
   if (!fault) {
     const verbs = [...new Set([...ACTIONS, ...FAULTS])].join(", ");
@@ -30,6 +30,6 @@ export function readStep(text: string): Step {
     );
   }
   const delay = fault === "slow-disk" ? { delayMs: SLOW_DISK_MS } : {};
-  const durationMs = Number(lasts ?? FOREVER_S) * 1000;
+  const durationMs = Number(duration_s ?? FOREVER_S) * 1000;
   return { after_ms, path: "faults", request: { action: fault, targets: targets.split(/[ ,]+/), durationMs, ...delay } };
 }

@@ -33,8 +33,8 @@ export function openShell({ show, programs = [], ...deps }: TerminalDeps): (text
   const output = { write: print };
   const shell = shellOf(loginOn(system, { input: Input.of(""), output, errors: output }), "sh");
   // There is no parent shell to return to, so `exit` only shows a new prompt.
-  const left = () => interactive.begin();
-  const interactive = new InteractiveShell({ shell, show, onExit: left, prompt: () => "$ " });
+  const onExit = () => interactive.begin();
+  const interactive = new InteractiveShell({ shell, show, onExit, prompt: () => "$ " });
   print(WELCOME);
   interactive.begin();
   return (text) => interactive.type(text);

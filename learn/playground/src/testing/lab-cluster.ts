@@ -36,10 +36,10 @@ export class LabCluster {
   async play(dir: string): Promise<string | undefined> {
     const { env } = this;
     const options = { archive: env.archive, limit_ms: STEP_TIMEOUT_MS, signal: new AbortController().signal };
-    const played = runSolution(env, env.load(dir), options)
+    const solved = runSolution(env, env.load(dir), options)
       .catch((error: Error) => error.stack)
       .then((problem) => ({ problem }));
-    const result = await this.started.until(played, TIMEOUT_MS);
+    const result = await this.started.until(solved, TIMEOUT_MS);
     return result ? result.problem : `timed out after ${TIMEOUT_MS / 1000} s`;
   }
 }

@@ -1,7 +1,7 @@
 /** The subset of a Web Worker's global scope that is used here. */
 interface WorkerScope {
   onmessage: (event: { data: string }) => void;
-  postMessage(respond: string): void;
+  postMessage(message: string): void;
 }
 // This package uses Node's types, which don't include it.
 const scope = globalThis as unknown as WorkerScope;

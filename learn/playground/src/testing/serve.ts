@@ -12,16 +12,16 @@ const TYPES: Record<string, string> = {
 };
 
 /** Serves a directory as static files under a path prefix. Returns its URL. */
-export async function serveDirectory(dir: string, below = "/"): Promise<{ address: string; close(): void }> {
+export async function serveDirectory(dir: string, prefix = "/"): Promise<{ address: string; close(): void }> {
   const server = createServer(({ url = "" }, response) => {
     const path = join(
       dir,
       url
         .replace(/\?.*/, "")
-        .slice(below.length)
+        .slice(prefix.length)
         .replace(/(^|\/)$/, "$1index.html"),
     );
-    if (!url.startsWith(below) || !existsSync(path)) return void response.writeHead(404).end();
+    if (!url.startsWith(prefix) || !existsSync(path)) return void response.writeHead(404).end();
     response.writeHead(200, { "content-type": TYPES[extname(path)] ?? "text/plain" }).end(readFileSync(path));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

@@ -22,7 +22,7 @@ export interface ProcessDeps {
   readonly ended: () => void;
 }
 
-const NOTHING = routerOf([]);
+const EMPTY_ROUTER = routerOf([]);
 
 /**
  * One run of a real component. Every timer, message and connection event goes through `enter`. So an exited process never runs again, and a
@@ -65,7 +65,7 @@ export class SimProcess {
   /** Lets other processes call these services. */
   listen(services: readonly ServiceBinding[]): void {
     const { network, url } = this.deps;
-    network.listen({ url, clients: routerOf(services), peers: NOTHING, receive: () => true, enter: this.enter });
+    network.listen({ url, clients: routerOf(services), peers: EMPTY_ROUTER, receive: () => true, enter: this.enter });
   }
 
   /** Opens a non-gRPC connection to another process. @param broken called if a partition breaks it */

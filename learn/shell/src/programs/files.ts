@@ -4,12 +4,12 @@ import type { Process, Program } from "../process.ts";
 import { globOf } from "../script/expand.ts";
 import { optionsOf, UsageError } from "./options.ts";
 
-/** Calls `work` for each operand. File errors are printed, and the remaining operands are still processed. */
-async function each(process: Process, names: readonly string[], work: (name: string, path: string) => void): Promise<number> {
+/** Calls `visit` for each operand. File errors are printed, and the remaining operands are still processed. */
+async function each(process: Process, names: readonly string[], visit: (name: string, path: string) => void): Promise<number> {
   let code = 0;
   for (const name of names) {
     try {
-      work(name, process.path(name));
+      visit(name, process.path(name));
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       process.errors.write(`${process.words[0]}: ${name}: ${error.message}\n`);
@@ -62,11 +62,11 @@ const rm: Program = {
   run(process) {
     const { given, rest } = optionsOf(process, "rRf");
     const { files } = process.system;
-    const isForRecursion = given.has("r") || given.has("R") || process.words[0] === "rmdir";
+    const isRecursive = given.has("r") || given.has("R") || process.words[0] === "rmdir";
     return each(process, rest, (name, path) => {
       const found = files.find(path);
       if (!found && given.has("f")) return;
-      if (found instanceof Directory && !isForRecursion) throw new FileError(name, "Is a directory");
+      if (found instanceof Directory && !isRecursive) throw new FileError(name, "Is a directory");
       if (found instanceof Directory && process.words[0] === "rmdir" && found.entries.size > 0)
         throw new FileError(name, "Directory not empty");
       files.remove(path);

@@ -47,9 +47,9 @@ function editsOf(script: string, extended: boolean): Edit[] {
       continue;
     }
     const delimiter = rest.charAt(0);
-    const mark = delimiter.replace(/\W/g, "\\$&");
-    const part = `((?:\\\\[\\s\\S]|[^\\\\${mark}])*)${mark}`;
-    const [, pattern, replacement, flags] = take(new RegExp(`^${mark}${part}${part}([gpI]*)`)) ?? [];
+    const escaped = delimiter.replace(/\W/g, "\\$&");
+    const part = `((?:\\\\[\\s\\S]|[^\\\\${escaped}])*)${escaped}`;
+    const [, pattern, replacement, flags] = take(new RegExp(`^${escaped}${part}${part}([gpI]*)`)) ?? [];
     if (pattern === undefined || replacement === undefined || flags === undefined) throw new UsageError("unmatched '/'");
     const options = `${flags.includes("g") ? "g" : ""}${flags.includes("I") ? "i" : ""}`;
     const plain = pattern.replaceAll(`\\${delimiter}`, () => delimiter);

@@ -47,14 +47,14 @@ export const test: Program = {
   run(process) {
     const words = [...process.args];
     if (process.words[0] === "[" && words.pop() !== "]") throw new UsageError("missing ]");
-    const single = (): boolean => {
+    const parseUnary = (): boolean => {
       if (words[0] === "!" && words.length > 1) {
         words.shift();
-        return !single();
+        return !parseUnary();
       }
       if (words[0] === "(") {
         words.shift();
-        const result = either();
+        const result = parseOr();
         words.shift();
         return result;
       }
@@ -70,22 +70,22 @@ export const test: Program = {
       }
       return (words.shift() ?? "") !== "";
     };
-    const both = (): boolean => {
-      let result = single();
+    const parseAnd = (): boolean => {
+      let result = parseUnary();
       while (words[0] === "-a") {
         words.shift();
-        result = single() && result;
+        result = parseUnary() && result;
       }
       return result;
     };
-    const either = (): boolean => {
-      let result = both();
+    const parseOr = (): boolean => {
+      let result = parseAnd();
       while (words[0] === "-o") {
         words.shift();
-        result = both() || result;
+        result = parseAnd() || result;
       }
       return result;
     };
-    return either() ? 0 : 1;
+    return parseOr() ? 0 : 1;
   },
 };

@@ -15,10 +15,10 @@ const linesOf = (text: string): string[] => (text === "" ? [] : text.replace(/\n
 const joined = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
 
 /** Defines a program that transforms the lines of stdin or of files. */
-const filter = (name: string, known: string, change: (lines: string[], options: ReadonlyMap<string, string>) => string[]): Program => ({
+const filter = (name: string, optstring: string, change: (lines: string[], options: ReadonlyMap<string, string>) => string[]): Program => ({
   names: [name],
   async run(process) {
-    const { given, rest } = optionsOf(process, known);
+    const { given, rest } = optionsOf(process, optstring);
     process.output.write(joined(change(linesOf(await textOf(process, rest)), given)));
     return 0;
   },
@@ -132,9 +132,9 @@ const grep: Program = {
     const [first, ...roots] = given.has("e") ? [all("e").join("\n"), ...rest] : rest;
     const names = given.has("r") ? (roots.length > 0 ? roots : ["."]).flatMap((name) => filesBelow(process, name)) : roots;
     if (first === undefined) throw new UsageError("usage: grep [-EFivcnoqswxlm] PATTERN [FILE]...");
-    const isPlain = given.has("F") || process.words[0] === "fgrep";
+    const isFixed = given.has("F") || process.words[0] === "fgrep";
     const isExtended = given.has("E") || process.words[0] === "egrep";
-    const sourceOf = (text: string) => patternOf(isPlain ? text.replace(/[\\^$.*[\]]/g, "\\$&") : text, isExtended).source;
+    const sourceOf = (text: string) => patternOf(isFixed ? text.replace(/[\\^$.*[\]]/g, "\\$&") : text, isExtended).source;
     // Each line is a pattern of its own.
     const inner = first.split("\n").map(sourceOf).join("|");
     const source = given.has("w") ? `\\b(?:${inner})\\b` : given.has("x") ? `^(?:${inner})$` : inner;

@@ -23,13 +23,13 @@ const OPERATIONS: Record<string, (a: number, b: number) => number | boolean> = {
 export function compute(text: string, value: (name: string) => string | undefined): number {
   const tokens = text.match(/\d+|[A-Za-z_]\w*|\|\||&&|[=!<>]=|\S/g) ?? [];
   let at = 0;
-  const single = (): number => {
+  const parseUnary = (): number => {
     const token = tokens[at++];
-    if (token === "-") return -single();
-    if (token === "+") return single();
-    if (token === "!") return Number(single() === 0);
+    if (token === "-") return -parseUnary();
+    if (token === "+") return parseUnary();
+    if (token === "!") return Number(parseUnary() === 0);
     if (token === "(") {
-      const inner = level(0);
+      const inner = parseBinary(0);
       if (tokens[at++] !== ")") throw new ScriptError("arithmetic syntax error");
       return inner;
     }
@@ -38,20 +38,20 @@ export function compute(text: string, value: (name: string) => string | undefine
     if (!Number.isInteger(number)) throw new ScriptError("arithmetic syntax error");
     return number;
   };
-  const level = (depth: number): number => {
+  const parseBinary = (depth: number): number => {
     const operators = LEVELS[depth];
-    if (!operators) return single();
-    let left = level(depth + 1);
+    if (!operators) return parseUnary();
+    let left = parseBinary(depth + 1);
     for (let operator = tokens[at]; operator !== undefined && operators.includes(operator); operator = tokens[at]) {
       at++;
-      const right = level(depth + 1);
+      const right = parseBinary(depth + 1);
       if (right === 0 && (operator === "/" || operator === "%")) throw new ScriptError("divide by zero");
       left = Number(OPERATIONS[operator]!(left, right));
     }
     return left;
   };
   if (tokens.length === 0) return 0;
-  const result = level(0);
+  const result = parseBinary(0);
   if (at < tokens.length) throw new ScriptError("arithmetic syntax error");
   return result;
 }

@@ -24,7 +24,7 @@ type Piece = { readonly text: string; readonly quoted: boolean; readonly splits:
 /** Expands words to a command's arguments, with field splitting and globbing. */
 export async function expandAll(words: readonly Word[], values: Values): Promise<string[]> {
   const result: string[] = [];
-  for (const word of words) for (const field of fieldsOf(await piecesOf(word, values))) result.push(...filesFor(field, values));
+  for (const word of words) for (const field of fieldsOf(await piecesOf(word, values))) result.push(...expandGlob(field, values));
   return result;
 }
 
@@ -86,10 +86,10 @@ function trimmed(text: string, pattern: string, operator: string): string {
   const matches = globOf(pattern);
   const lengths = Array.from({ length: text.length + 1 }, (_, length) => length);
   if (operator.length > 1) lengths.reverse();
-  const isStart = operator.startsWith("#");
-  const length = lengths.find((length) => matches.test(isStart ? text.slice(0, length) : text.slice(text.length - length)));
+  const isPrefix = operator.startsWith("#");
+  const length = lengths.find((length) => matches.test(isPrefix ? text.slice(0, length) : text.slice(text.length - length)));
   if (length === undefined) return text;
-  return isStart ? text.slice(length) : text.slice(0, text.length - length);
+  return isPrefix ? text.slice(length) : text.slice(0, text.length - length);
 }
 
 interface Field {
@@ -120,7 +120,7 @@ function fieldsOf(pieces: readonly Piece[]): Field[] {
 }
 
 /** A pattern that no file matches stays as it is. */
-function filesFor({ text, pattern, hasPattern }: Field, { files, dir, options }: Values): string[] {
+function expandGlob({ text, pattern, hasPattern }: Field, { files, dir, options }: Values): string[] {
   if (!hasPattern || options.has("noglob")) return [text];
   const found = files.match(pattern.startsWith("/") ? pattern : `${escaped(absolute(dir))}/${pattern}`, (part) => globOf(part));
   const start = absolute(dir) === "/" ? 1 : absolute(dir).length + 1;

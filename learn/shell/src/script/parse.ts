@@ -28,7 +28,7 @@ interface HereDocument {
 class Parser {
   private readonly reader: WordReader;
   /** The here-documents that begin at the next line. */
-  private waiting: HereDocument[] = [];
+  private pendingHereDocuments: HereDocument[] = [];
 
   constructor(reader: WordReader) {
     this.reader = reader;
@@ -38,17 +38,17 @@ class Parser {
   script(): Script {
     const statements: Statement[] = [];
     for (;;) {
-      this.newLines();
+      this.skipNewlines();
       const { reader } = this;
-      const isOver = reader.at >= reader.text.length || reader.startsWith(")") || reader.startsWith(";;");
-      if (isOver || RESERVED.some((word) => this.isAt(word))) return statements;
+      const isAtEnd = reader.at >= reader.text.length || reader.startsWith(")") || reader.startsWith(";;");
+      if (isAtEnd || RESERVED.some((word) => this.isAt(word))) return statements;
       statements.push(this.statement());
     }
   }
 
   /** @throws ScriptError if a here-document is missing */
   finish(): void {
-    if (this.waiting.length > 0) throw new ScriptError("syntax error: the here-document isn't complete", true);
+    if (this.pendingHereDocuments.length > 0) throw new ScriptError("syntax error: the here-document isn't complete", true);
   }
 
   unexpected(): ScriptError {
@@ -58,17 +58,17 @@ class Parser {
     return new ScriptError(`syntax error: unexpected ${found === "\n" ? "newline" : JSON.stringify(found)}`);
   }
 
-  private blank(): void {
+  private skipBlanks(): void {
     while (this.reader.match(/[ \t]+|\\\n|#[^\n]*/y));
   }
 
-  private newLines(): void {
-    for (this.blank(); this.reader.take("\n"); this.blank()) this.hereDocuments();
+  private skipNewlines(): void {
+    for (this.skipBlanks(); this.reader.take("\n"); this.skipBlanks()) this.hereDocuments();
   }
 
   private hereDocuments(): void {
     const { reader } = this;
-    for (const { redirect, end, literal, withoutTabs } of this.waiting) {
+    for (const { redirect, end, literal, withoutTabs } of this.pendingHereDocuments) {
       let body = "";
       for (;;) {
         const line = reader.match(/[^\n]*\n?/y) ?? "";
@@ -79,7 +79,7 @@ class Parser {
       }
       redirect.target = literal ? [{ kind: "text", quoted: true, text: body }] : new WordReader(body, commands).quoted(undefined);
     }
-    this.waiting = [];
+    this.pendingHereDocuments = [];
   }
 
   /** Whether the next token is exactly this word. */
@@ -89,22 +89,22 @@ class Parser {
   }
 
   private takeWord(word: string): boolean {
-    this.blank();
+    this.skipBlanks();
     return this.isAt(word) && this.reader.take(word);
   }
 
   private expect(word: string): void {
-    this.newLines();
+    this.skipNewlines();
     if (!this.takeWord(word)) throw this.unexpected();
   }
 
   private statement(): Statement {
     const parts: Statement["parts"][number][] = [{ after: "", pipeline: this.pipeline() }];
     for (;;) {
-      this.blank();
-      const after = (["&&", "||"] as const).find((mark) => this.reader.take(mark));
+      this.skipBlanks();
+      const after = (["&&", "||"] as const).find((operator) => this.reader.take(operator));
       if (!after) break;
-      this.newLines();
+      this.skipNewlines();
       parts.push({ after, pipeline: this.pipeline() });
     }
     const background = this.reader.take("&");
@@ -115,20 +115,20 @@ class Parser {
   private pipeline(): Pipeline {
     const negated = this.takeWord("!");
     const list = [this.command()];
-    for (this.blank(); this.reader.startsWith("|") && !this.reader.startsWith("||"); this.blank()) {
+    for (this.skipBlanks(); this.reader.startsWith("|") && !this.reader.startsWith("||"); this.skipBlanks()) {
       this.reader.take("|");
-      this.newLines();
+      this.skipNewlines();
       list.push(this.command());
     }
     return { commands: list, negated };
   }
 
   private command(): Command {
-    this.blank();
+    this.skipBlanks();
     const compound = this.compound();
     if (!compound) return this.simple();
     const redirects: Redirect[] = [];
-    for (this.blank(); this.redirect(redirects); this.blank());
+    for (this.skipBlanks(); this.redirect(redirects); this.skipBlanks());
     return { ...compound, redirects };
   }
 
@@ -146,7 +146,7 @@ class Parser {
     if (this.takeWord("case")) return this.caseOf();
     const definition = reader.match(FUNCTION);
     if (definition) {
-      this.newLines();
+      this.skipNewlines();
       return { kind: "function", name: beforeFirst(definition, "(").trimEnd(), body: this.command(), redirects };
     }
     if (!reader.take("(")) return undefined;
@@ -175,13 +175,13 @@ class Parser {
   }
 
   private forLoop(): Command {
-    this.blank();
+    this.skipBlanks();
     const name = this.reader.match(/[A-Za-z_]\w*/y);
     if (name === undefined) throw this.unexpected();
-    this.newLines();
+    this.skipNewlines();
     let words: Word[] | undefined;
     if (this.takeWord("in")) words = this.words();
-    this.blank();
+    this.skipBlanks();
     this.reader.take(";");
     this.expect("do");
     return { kind: "for", name, words, body: this.bodyUntil("done"), redirects: [] };
@@ -191,7 +191,7 @@ class Parser {
     const [word = []] = this.words(1);
     this.expect("in");
     const cases = [];
-    for (this.newLines(); !this.takeWord("esac"); this.newLines()) {
+    for (this.skipNewlines(); !this.takeWord("esac"); this.skipNewlines()) {
       this.reader.take("(");
       const patterns: Word[] = [];
       do patterns.push(...this.words(1));
@@ -206,12 +206,12 @@ class Parser {
   private words(max = Number.POSITIVE_INFINITY): Word[] {
     const words: Word[] = [];
     while (words.length < max) {
-      this.blank();
+      this.skipBlanks();
       const word = this.reader.word();
       if (!word) break;
       words.push(word);
     }
-    this.blank();
+    this.skipBlanks();
     return words;
   }
 
@@ -219,7 +219,7 @@ class Parser {
     const assignments: [string, Word][] = [];
     const words: Word[] = [];
     const redirects: Redirect[] = [];
-    for (this.blank(); ; this.blank()) {
+    for (this.skipBlanks(); ; this.skipBlanks()) {
       if (this.redirect(redirects)) continue;
       const word = this.reader.word();
       if (!word) break;
@@ -235,21 +235,21 @@ class Parser {
     const { reader } = this;
     const found = reader.match(REDIRECT);
     if (found === undefined) return false;
-    const mark = found.replace(/^\d+/, "");
-    const number = found.slice(0, -mark.length);
-    this.blank();
+    const operator = found.replace(/^\d+/, "");
+    const number = found.slice(0, -operator.length);
+    this.skipBlanks();
     const target = reader.word();
     if (!target) throw this.unexpected();
-    const from = number ? Number(number) : mark.startsWith("<") ? 0 : 1;
-    if (mark.startsWith("<<")) {
+    const from = number ? Number(number) : operator.startsWith("<") ? 0 : 1;
+    if (operator.startsWith("<<")) {
       const end = target.map((part) => (part.kind === "text" ? part.text : "")).join("");
       const redirect = { from, kind: "<<" as const, target };
       redirects.push(redirect);
-      this.waiting.push({ redirect, end, literal: target.some(({ quoted }) => quoted), withoutTabs: mark === "<<-" });
-    } else if (mark.startsWith("&")) {
+      this.pendingHereDocuments.push({ redirect, end, literal: target.some(({ quoted }) => quoted), withoutTabs: operator === "<<-" });
+    } else if (operator.startsWith("&")) {
       const output: Part = { kind: "text", quoted: true, text: "1" };
-      redirects.push({ from: 1, kind: mark === "&>>" ? ">>" : ">", target }, { from: 2, kind: "&", target: [output] });
-    } else redirects.push({ from, kind: mark.endsWith("&") ? "&" : (mark as ">"), target });
+      redirects.push({ from: 1, kind: operator === "&>>" ? ">>" : ">", target }, { from: 2, kind: "&", target: [output] });
+    } else redirects.push({ from, kind: operator.endsWith("&") ? "&" : (operator as ">"), target });
     return true;
   }
 }

@@ -22,7 +22,7 @@ export async function redirected(redirects: readonly Redirect[], streams: Stream
   return { input, output: outputs[1], errors: outputs[2] };
 }
 
-function outputTo({ process, files, dir }: Session & Values, name: string, isAdded: boolean, outputs: Outputs): Output {
+function outputTo({ process, files, dir }: Session & Values, name: string, isAppend: boolean, outputs: Outputs): Output {
   const path = absolute(name, dir);
   const [, standard] = /^\/dev\/std(out|err)$/.exec(path) ?? [];
   if (standard) return outputs[standard === "out" ? 1 : 2];
@@ -30,7 +30,7 @@ function outputTo({ process, files, dir }: Session & Values, name: string, isAdd
   const [, number, stream] = /^\/proc\/(\d+)\/fd\/([12])$/.exec(path) ?? [];
   const other = number === undefined ? undefined : process.system.processes.get(Number(number));
   if (other) return stream === "1" ? other.output : other.errors;
-  if (isAdded) files.append(path, "");
+  if (isAppend) files.append(path, "");
   else files.write(path, "");
   return { write: (text) => files.append(path, text) };
 }

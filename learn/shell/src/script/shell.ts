@@ -31,7 +31,7 @@ export class Shell implements Session, Values {
   readonly traps: Traps;
   status = 0;
   /** The exit code of the last $(…), which is also that of a command that only sets variables. */
-  private outputStatus = 0;
+  private substitutionStatus = 0;
   private readonly children = new Set<Process>();
   private readonly parse: (text: string) => Script;
   /** The streams of the current command. */
@@ -67,9 +67,9 @@ export class Shell implements Session, Values {
       else if (error instanceof JumpError) code = error.kind === "return" ? error.levels : 0;
       else throw error;
     }
-    const last = this.traps.commands.get("EXIT");
+    const exitTrap = this.traps.commands.get("EXIT");
     this.traps.commands.delete("EXIT");
-    if (last !== undefined) await this.main(last);
+    if (exitTrap !== undefined) await this.main(exitTrap);
     return code;
   }
 
@@ -111,7 +111,7 @@ export class Shell implements Session, Values {
   async outputOf(script: Script): Promise<string> {
     let text = "";
     const output: Output = { write: (more) => void (text += more) };
-    this.outputStatus = await this.fork({ ...this.streams, output }, (shell, streams) => shell.run(script, streams));
+    this.substitutionStatus = await this.fork({ ...this.streams, output }, (shell, streams) => shell.run(script, streams));
     return text;
   }
 
@@ -172,10 +172,10 @@ export class Shell implements Session, Values {
     return (this.options.has("pipefail") && codes.findLast((code) => code !== 0)) || codes.at(-1)!;
   }
 
-  /** Runs `work` in a subshell. @param stop sends SIGPIPE to the subshell */
+  /** Runs `task` in a subshell. @param stop sends SIGPIPE to the subshell */
   private async fork(
     streams: Streams,
-    work: (shell: Shell, streams: Streams) => Promise<number>,
+    task: (shell: Shell, streams: Streams) => Promise<number>,
     isForeground = true,
     stop?: AbortSignal,
   ): Promise<number> {
@@ -190,7 +190,7 @@ export class Shell implements Session, Values {
     stop?.addEventListener("abort", () => process.send("PIPE"));
     return this.runChild(process, isForeground, async () => {
       try {
-        return await work(shell, streams);
+        return await task(shell, streams);
       } catch (error) {
         if (error instanceof ExitError) return error.code;
         if (!(error instanceof ScriptError)) throw error;
@@ -201,13 +201,13 @@ export class Shell implements Session, Values {
   }
 
   /** Runs a child process, which is killed if this shell is. */
-  private async runChild(child: Process, isForeground: boolean, work: () => number | Promise<number>): Promise<number> {
+  private async runChild(child: Process, isForeground: boolean, task: () => number | Promise<number>): Promise<number> {
     const { signal } = this.process;
     const stop = () => child.kill((signal.reason as TerminatedError).code);
     signal.addEventListener("abort", stop);
     if (isForeground) this.children.add(child);
     try {
-      return await child.run(work);
+      return await child.run(task);
     } finally {
       signal.removeEventListener("abort", stop);
       this.children.delete(child);
@@ -283,14 +283,14 @@ export class Shell implements Session, Values {
   }
 
   private async runSimple(command: Extract<Command, { kind: "simple" }>, streams: Streams): Promise<number> {
-    this.outputStatus = 0;
+    this.substitutionStatus = 0;
     const words = await expandAll(command.words, this);
     const assigned = new Map<string, string>();
     for (const [name, value] of command.assignments) assigned.set(name, await expandOne(value, this));
     const [name, ...args] = words;
     if (name === undefined) {
       for (const [variable, value] of assigned) this.set(variable, value);
-      return this.outputStatus;
+      return this.substitutionStatus;
     }
     if (this.options.has("xtrace")) streams.errors.write(`+ ${words.join(" ")}\n`);
     const body = this.functions.get(name);
@@ -316,8 +316,8 @@ export class Shell implements Session, Values {
     }
   }
 
-  /** @param isLast whether the program replaces this shell, as with `exec` */
-  async runProgram(words: readonly string[], streams: Streams, more = new Map<string, string>(), isLast = false): Promise<number> {
+  /** @param isExec whether the program replaces this shell, as with `exec` */
+  async runProgram(words: readonly string[], streams: Streams, more = new Map<string, string>(), isExec = false): Promise<number> {
     const { system, dir } = this.process;
     const name = words[0]!;
     const program = system.program(name) ?? this.scriptFile(name);
@@ -331,7 +331,7 @@ export class Shell implements Session, Values {
       if (value !== undefined) variables.set(variable, value);
     }
     for (const [variable, value] of more) variables.set(variable, value);
-    if (isLast) {
+    if (isExec) {
       Object.assign(this.process, { ...streamsOf(streams), words, variables });
       this.process.traps.clear();
       return program.run(this.process);

@@ -6,7 +6,7 @@ export class Traps {
   /** The handlers of signals that have arrived. The shell runs them between statements. */
   readonly pending: string[] = [];
   private readonly process: Process;
-  private notice = () => {};
+  private interruptWait = () => {};
 
   constructor(process: Process) {
     this.process = process;
@@ -22,15 +22,15 @@ export class Traps {
     else
       traps.set(signal as Signal, () => {
         this.pending.push(command);
-        this.notice();
+        this.interruptWait();
       });
   }
 
   /** Waits for a background job. A trapped signal interrupts the wait. */
-  async waitFor(work: Promise<number>): Promise<number> {
+  async waitFor(job: Promise<number>): Promise<number> {
     const signalled = new Promise<number>((resolve) => {
-      this.notice = () => resolve(128);
+      this.interruptWait = () => resolve(128);
     });
-    return this.process.unlessKilled(Promise.race([work, signalled]));
+    return this.process.unlessKilled(Promise.race([job, signalled]));
   }
 }

@@ -91,7 +91,7 @@ export class WordReader {
       return { kind: "output", quoted, script: this.commands(new WordReader(script, this.commands), "") };
     }
     this.at++;
-    if (this.take("((")) return { kind: "sum", quoted, text: this.sum() };
+    if (this.take("((")) return { kind: "sum", quoted, text: this.arithmetic() };
     if (this.take("(")) {
       const script = this.commands(this, ")");
       if (!this.take(")")) throw new ScriptError('syntax error: expecting ")"', true);
@@ -115,7 +115,7 @@ export class WordReader {
   }
 
   /** Reads the expression in $((…)). */
-  private sum(): Word {
+  private arithmetic(): Word {
     const parts: Part[] = [];
     for (let open = 0; open > 0 || !this.startsWith("))"); ) {
       const char = this.text[this.at];

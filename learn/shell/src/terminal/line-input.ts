@@ -12,7 +12,7 @@ export class LineInput implements AsyncIterator<string> {
   private line = "";
   private isRaw = false;
   /** Type-ahead that hasn't been echoed yet. Undefined once a program reads. */
-  private unshown: string | undefined = "";
+  private pendingEcho: string | undefined = "";
 
   constructor(show: (text: string) => void, interrupt: () => void) {
     this.show = show;
@@ -21,8 +21,8 @@ export class LineInput implements AsyncIterator<string> {
 
   /** Returns the next text for the program. */
   next(): Promise<IteratorResult<string, undefined>> {
-    if (this.unshown) this.show(this.unshown);
-    this.unshown = undefined;
+    if (this.pendingEcho) this.show(this.pendingEcho);
+    this.pendingEcho = undefined;
     return this.texts.next();
   }
 
@@ -58,8 +58,8 @@ export class LineInput implements AsyncIterator<string> {
   }
 
   private echo(text: string): void {
-    if (this.unshown === undefined) this.show(text);
-    else this.unshown += text;
+    if (this.pendingEcho === undefined) this.show(text);
+    else this.pendingEcho += text;
   }
 
   /** Returns the unread input. */

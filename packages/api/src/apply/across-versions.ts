@@ -149,8 +149,8 @@ async function convert(versions: KindVersions, obj: KubeObject, apiVersion: stri
 }
 
 /** Prefixes a conversion error with the step that needed the conversion. */
-function wrapError<T>(step: string, work: Promise<T>): Promise<T> {
-  return work.catch((error) => {
+function wrapError<T>(step: string, conversion: Promise<T>): Promise<T> {
+  return conversion.catch((error) => {
     throw isApiError(error) ? errorWithoutReason(`${step}: ${error.message}`) : error;
   });
 }

@@ -169,9 +169,9 @@ const RESETS: [name: string, managedFields: unknown, managers: string[] | undefi
   ["left out: kept", undefined, ["me", "other"]],
   ["an empty list", [], undefined],
   ["one empty entry", [{}], undefined],
-  ["nonsense: kept", [{ manager: "x", operation: "Nope" }], ["me", "other"]],
+  ["invalid operation: kept", [{ manager: "x", operation: "Nope" }], ["me", "other"]],
   [
-    "fields that are none: kept",
+    "invalid fieldsV1: kept",
     [{ manager: "x", operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { x: {} } }],
     ["me", "other"],
   ],
@@ -200,7 +200,7 @@ test("the fields of an object without managed fields belong to the manager befor
 const REJECTED: [name: string, body: object, message: RegExp][] = [
   ["another version", { ...config(1, {}), apiVersion: "apps/v2" }, /^invalid object type: apps\/v2, Kind=Deployment$/],
   [
-    "a field that is none",
+    "an unknown field",
     { ...config(1, {}), bogus: 1 },
     /^failed to create typed patch object \(default\/web; apps\/v1, Kind=Deployment\): \.bogus: field not declared in schema$/,
   ],

@@ -3,13 +3,13 @@ import { test } from "node:test";
 import type { Shape } from "../schema/shape.ts";
 import { compare } from "./compare.ts";
 
-const FREE: Shape = { kind: "any", atomic: false };
+const SCHEMALESS: Shape = { kind: "any", atomic: false };
 
 test("a schemaless value that changes to or from an object has its fields added or removed", () => {
   const none = { added: {}, modified: {}, removed: {} };
   const object = { a: { b: 1 } };
   const text = { a: "x" };
-  assert.deepEqual(compare(FREE, object, text), { ...none, removed: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });
-  assert.deepEqual(compare(FREE, text, object), { ...none, added: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });
-  assert.deepEqual(compare(FREE, { a: null }, object), { ...none, added: { "f:a": { "f:b": {} } } });
+  assert.deepEqual(compare(SCHEMALESS, object, text), { ...none, removed: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });
+  assert.deepEqual(compare(SCHEMALESS, text, object), { ...none, added: { "f:a": { "f:b": {} } }, modified: { "f:a": {} } });
+  assert.deepEqual(compare(SCHEMALESS, { a: null }, object), { ...none, added: { "f:a": { "f:b": {} } } });
 });

@@ -23,16 +23,16 @@ export function conflictError(conflicts: readonly FieldConflict[]): ApiError {
         chars += managerName.length + text.length;
         paths.push(text);
       });
-      return { who: managerName, key: keyOf(entry), paths };
+      return { managerName, key: keyOf(entry), paths };
     })
     .filter(({ paths }) => paths.length > 0)
     .sort((a, b) => (a.key < b.key ? -1 : 1));
-  const causes: StatusCause[] = byManager.flatMap(({ who: managerName, paths }) =>
+  const causes: StatusCause[] = byManager.flatMap(({ managerName, paths }) =>
     paths.map((field) => ({ reason: "FieldManagerConflict", message: `conflict with ${managerName}`, field })),
   );
   const s = count > 1 ? "s" : "";
   const texts = byManager.map(
-    ({ who: managerName, paths }) => `conflict${s} with ${managerName}:${s ? `\n- ${paths.join("\n- ")}` : ` ${paths[0]}`}`,
+    ({ managerName, paths }) => `conflict${s} with ${managerName}:${s ? `\n- ${paths.join("\n- ")}` : ` ${paths[0]}`}`,
   );
   return apiError("Conflict", `Apply failed with ${count} conflict${s}: ${texts.join("\n")}`, { causes });
 }

@@ -42,8 +42,8 @@ const FORMATS: Record<string, { yes: string[]; no: string[] }> = {
 
 for (const [format, { yes, no }] of Object.entries(FORMATS)) {
   test(`format: ${format}`, () => {
-    for (const text of yes) assert.equal(hasFormat(format, text), true, `${JSON.stringify(text)} is right`);
-    for (const text of no) assert.equal(hasFormat(format, text), false, `${JSON.stringify(text)} is wrong`);
+    for (const text of yes) assert.equal(hasFormat(format, text), true, `${JSON.stringify(text)} is valid`);
+    for (const text of no) assert.equal(hasFormat(format, text), false, `${JSON.stringify(text)} is invalid`);
   });
 }
 

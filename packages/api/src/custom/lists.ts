@@ -17,15 +17,15 @@ export function validateLists(schema: Structural, value: unknown, path: string, 
 
 function uniqueItems({ listType, mapKeys }: Structural, items: readonly unknown[], path: string, errors: FieldErrors): void {
   if (listType !== "set" && listType !== "map") return;
-  const odd = listType === "map" ? items.findIndex((item) => item !== null && !isObject(item)) : -1;
-  if (odd >= 0) return errors.invalid(`${path}[${odd}]`, items[odd], "must be an object for an array of list-type map");
+  const nonObject = listType === "map" ? items.findIndex((item) => item !== null && !isObject(item)) : -1;
+  if (nonObject >= 0) return errors.invalid(`${path}[${nonObject}]`, items[nonObject], "must be an object for an array of list-type map");
   const seen = new Set<string>();
-  const noted = new Set<string>();
+  const reported = new Set<string>();
   for (const [index, item] of items.entries()) {
     const identity = listType === "set" ? item : keysOf(item, mapKeys);
     const text = canonical(identity);
-    if (seen.has(text) && !noted.has(text)) {
-      noted.add(text);
+    if (seen.has(text) && !reported.has(text)) {
+      reported.add(text);
       errors.duplicate(`${path}[${index}]`, identity);
     }
     seen.add(text);

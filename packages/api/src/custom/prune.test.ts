@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { defaultObject, pruneObject } from "./prune.ts";
 import { type JsonSchema, structuralOf } from "./structural.ts";
 
-const KEEP = { "x-kubernetes-preserve-unknown-fields": true };
+const PRESERVE = { "x-kubernetes-preserve-unknown-fields": true };
 const EMBEDDED = { "x-kubernetes-embedded-resource": true };
 const text = { type: "string" };
 const object = (properties?: JsonSchema, rest: JsonSchema = {}): JsonSchema => ({
@@ -18,14 +18,14 @@ type Row = [what: string, schema: JsonSchema, sent: unknown, stored: unknown];
 
 const PRUNING: Row[] = [
   ["an object keeps only declared fields", object({ a: text }), { a: "1", b: "2" }, { a: "1" }],
-  ["an object may preserve unknown fields", object({ a: text }, KEEP), { a: "1", b: { c: 1 } }, { a: "1", b: { c: 1 } }],
-  ["but not for its known members", object({ a: object({}) }, KEEP), { a: { x: 1 }, b: 1 }, { a: {}, b: 1 }],
-  ["which may keep theirs again", object({ a: object({}, KEEP) }), { a: { x: 1 }, b: 1 }, { a: { x: 1 } }],
-  ["a list does not keep its items' members", list(object()), [{ x: 1 }], [{}]],
-  ["a list may, for its items", list(object(), KEEP), [{ "pipeline.id": "main" }], [{ "pipeline.id": "main" }]],
-  ["for items of items, too", list(list(object()), KEEP), [[{ x: 1 }]], [[{ x: 1 }]]],
-  ["but not for what its items know", list(object({ a: object() }), KEEP), [{ x: 1, a: { x: 1 } }], [{ x: 1, a: {} }]],
-  ["items may keep theirs", list(object({ a: text }, KEEP)), [{ x: { y: 1 } }], [{ x: { y: 1 } }]],
+  ["an object may preserve unknown fields", object({ a: text }, PRESERVE), { a: "1", b: { c: 1 } }, { a: "1", b: { c: 1 } }],
+  ["but not in its declared properties", object({ a: object({}) }, PRESERVE), { a: { x: 1 }, b: 1 }, { a: {}, b: 1 }],
+  ["a nested object may preserve its unknown fields", object({ a: object({}, PRESERVE) }), { a: { x: 1 }, b: 1 }, { a: { x: 1 } }],
+  ["a list prunes its items' unknown fields", list(object()), [{ x: 1 }], [{}]],
+  ["a list may preserve unknown fields of its items", list(object(), PRESERVE), [{ "pipeline.id": "main" }], [{ "pipeline.id": "main" }]],
+  ["for items of items, too", list(list(object()), PRESERVE), [[{ x: 1 }]], [[{ x: 1 }]]],
+  ["but not in its items' declared properties", list(object({ a: object() }), PRESERVE), [{ x: 1, a: { x: 1 } }], [{ x: 1, a: {} }]],
+  ["items may preserve unknown fields", list(object({ a: text }, PRESERVE)), [{ x: { y: 1 } }], [{ x: { y: 1 } }]],
   [
     "a map's values follow their schema",
     object(undefined, { additionalProperties: object({ a: text }) }),
@@ -34,12 +34,12 @@ const PRUNING: Row[] = [
   ],
   [
     "preserve-unknown-fields on a map applies only to the map itself",
-    object(undefined, { ...KEEP, additionalProperties: object({}) }),
+    object(undefined, { ...PRESERVE, additionalProperties: object({}) }),
     { k: { b: 1 } },
     { k: {} },
   ],
-  ["a map's values may keep theirs", object(undefined, { additionalProperties: KEEP }), { k: { b: 1 }, l: [1] }, { k: { b: 1 }, l: [1] }],
-  ["a map of anything has simple values", object(undefined, { additionalProperties: true }), { k: "v", o: { b: 1 } }, { k: "v", o: {} }],
+  ["map values may preserve too", object(undefined, { additionalProperties: PRESERVE }), { k: { b: 1 }, l: [1] }, { k: { b: 1 }, l: [1] }],
+  ["an untyped map prunes nested fields", object(undefined, { additionalProperties: true }), { k: "v", o: { b: 1 } }, { k: "v", o: {} }],
   ["int-or-string is a value", object({ p: { "x-kubernetes-int-or-string": true } }), { p: "80%", q: 1 }, { p: "80%" }],
   [
     "an embedded resource has kind and metadata",
@@ -48,14 +48,14 @@ const PRUNING: Row[] = [
     { apiVersion: "v1", kind: "K", metadata: { name: "n" }, spec: {} },
   ],
   [
-    "an embedded resource may keep the rest",
-    object(undefined, { ...EMBEDDED, ...KEEP }),
+    "an embedded resource may preserve unknown fields",
+    object(undefined, { ...EMBEDDED, ...PRESERVE }),
     { kind: "K", metadata: { name: "n", wrong: 1 }, spec: { x: 1 } },
     { kind: "K", metadata: { name: "n" }, spec: { x: 1 } },
   ],
   [
     "embedded resources in a list that preserves unknown fields",
-    list(object({}, EMBEDDED), KEEP),
+    list(object({}, EMBEDDED), PRESERVE),
     [{ metadata: { wrong: 1 }, x: 1 }],
     [{ metadata: {}, x: 1 }],
   ],
@@ -65,21 +65,21 @@ const NULLABLE = { ...text, nullable: true };
 const DEFAULTED = { ...text, default: "d" };
 const DEFAULTING: Row[] = [
   ["a missing member gets its default", object({ a: DEFAULTED }), {}, { a: "d" }],
-  ["a null that may not be is replaced", object({ a: DEFAULTED }), { a: null }, { a: "d" }],
-  ["a null that may be stays", object({ a: { ...DEFAULTED, nullable: true } }), { a: null }, { a: null }],
-  ["a null without a default goes", object({ a: text }), { a: null }, {}],
-  ["unless it may be", object({ a: NULLABLE }), { a: null }, { a: null }],
-  ["a null without a schema is preserved", object({}, KEEP), { a: null }, { a: null }],
+  ["a non-nullable null is defaulted", object({ a: DEFAULTED }), { a: null }, { a: "d" }],
+  ["a nullable null stays", object({ a: { ...DEFAULTED, nullable: true } }), { a: null }, { a: null }],
+  ["a null without a default is pruned", object({ a: text }), { a: null }, {}],
+  ["unless it is nullable", object({ a: NULLABLE }), { a: null }, { a: null }],
+  ["a null without a schema is preserved", object({}, PRESERVE), { a: null }, { a: null }],
   ["defaults may be null", object({ a: { ...NULLABLE, default: null } }), {}, {}],
-  ["no default is made for what is not there", object({ a: object({ b: DEFAULTED }) }), {}, {}],
+  ["a missing parent's fields aren't defaulted", object({ a: object({ b: DEFAULTED }) }), {}, {}],
   ["a default gets defaults of its own", object({ a: object({ b: DEFAULTED }, { default: {} }) }), {}, { a: { b: "d" } }],
-  ["items get them", list(object({ a: DEFAULTED })), [{}, { a: "1" }], [{ a: "d" }, { a: "1" }]],
+  ["items get defaults", list(object({ a: DEFAULTED })), [{}, { a: "1" }], [{ a: "d" }, { a: "1" }]],
   ["null items, too", list({ ...object({ a: DEFAULTED }), default: {} }), [null], [{ a: "d" }]],
   ["a null item without a default is left to validation", list(text), [null], [null]],
-  ["a map's values get them", object(undefined, { additionalProperties: object({ a: DEFAULTED }) }), { k: {} }, { k: { a: "d" } }],
+  ["a map's values get defaults", object(undefined, { additionalProperties: object({ a: DEFAULTED }) }), { k: {} }, { k: { a: "d" } }],
   ["a map's nulls", object(undefined, { additionalProperties: { ...text, default: "d" } }), { k: null }, { k: "d" }],
-  ["a map's nulls without a default go", object(undefined, { additionalProperties: text }), { k: null }, {}],
-  ["inside of what keeps all", object({ a: DEFAULTED }, KEEP), { x: {} }, { x: {}, a: "d" }],
+  ["a map's nulls without a default are pruned", object(undefined, { additionalProperties: text }), { k: null }, {}],
+  ["defaults apply with preserve-unknown-fields", object({ a: DEFAULTED }, PRESERVE), { x: {} }, { x: {}, a: "d" }],
   ["int-or-string", object({ p: { "x-kubernetes-int-or-string": true, default: 80 } }), {}, { p: 80 }],
 ];
 

@@ -60,7 +60,7 @@ class Pruner implements ConformResult {
       const { unknown, keys } = conform(structOf("meta/v1.ObjectMeta"), metadata);
       this.keys += keys;
       const group = this.path.length === 0 ? 0 : 2;
-      for (const field of unknown) if (this.found[group].length < PROBLEMS_MAX) this.note([...this.path, "metadata", field], group);
+      for (const field of unknown) if (this.found[group].length < PROBLEMS_MAX) this.record([...this.path, "metadata", field], group);
     }
     this.object(schema, tree, preserved, true);
   }
@@ -79,7 +79,7 @@ class Pruner implements ConformResult {
       else {
         this.count(tree[name]);
         if (!keeps) {
-          this.note(this.path);
+          this.record(this.path);
           delete tree[name];
         }
       }
@@ -102,7 +102,7 @@ class Pruner implements ConformResult {
     }
   }
 
-  private note(path: readonly (string | number)[], group: 0 | 1 | 2 = 1): void {
+  private record(path: readonly (string | number)[], group: 0 | 1 | 2 = 1): void {
     if (this.found[group].length < PROBLEMS_MAX) this.found[group].push(pathText(path));
   }
 

@@ -80,7 +80,7 @@ export function findFrom(
         break; // the remaining threads have a lower priority
       }
       const rune = runes[at];
-      if (rune !== undefined && takes(instruction, rune)) threads.push({ pc: instruction.out, start, captures });
+      if (rune !== undefined && matchesRune(instruction, rune)) threads.push({ pc: instruction.out, start, captures });
     }
     if (best && threads.length === 0) return best;
   }
@@ -93,7 +93,7 @@ function withCapture(captures: Match["captures"], index: number, at: number): Ma
   return changed;
 }
 
-function takes(instruction: Instruction, rune: number): boolean {
+function matchesRune(instruction: Instruction, rune: number): boolean {
   if (instruction.op === RUNE_ANY) return true;
   if (instruction.op === RUNE_ANY_NOT_NL) return rune !== NEWLINE;
   return (instruction.op === RUNE || instruction.op === RUNE1) && instruction.matchRune(rune);

@@ -33,16 +33,16 @@ export function validateSelectableFields(
       errors.required(at);
       continue;
     }
-    const reached = resolvePath(schema, jsonPath);
-    if (typeof reached === "string") {
-      errors.invalid(at, jsonPath, `is an invalid path: ${reached}`);
+    const resolved = resolvePath(schema, jsonPath);
+    if (typeof resolved === "string") {
+      errors.invalid(at, jsonPath, `is an invalid path: ${resolved}`);
       continue;
     }
-    if (reached.names[0] === "metadata") errors.invalid(at, jsonPath, "must not point to fields in metadata");
-    if (!TYPES.has(reached.found.type)) {
-      const requested =
+    if (resolved.names[0] === "metadata") errors.invalid(at, jsonPath, "must not point to fields in metadata");
+    if (!TYPES.has(resolved.found.type)) {
+      const message =
         "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
-      errors.invalid(at, jsonPath, requested);
+      errors.invalid(at, jsonPath, message);
     }
     if (seen.has(jsonPath)) errors.duplicate(at, jsonPath);
     seen.add(jsonPath);

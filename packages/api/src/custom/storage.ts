@@ -30,9 +30,9 @@ export function storageOf(
   const apiVersion = `${spec.group}/${version}`;
   const storedVersion = `${spec.group}/${stored}`;
   /** Changes the object in place. */
-  const prunedAs = (obj: KubeObject, requested: string): KubeObject => {
-    obj.apiVersion = requested;
-    pruneObject(schemaOf(requested)!, obj);
+  const prunedAs = (obj: KubeObject, targetVersion: string): KubeObject => {
+    obj.apiVersion = targetVersion;
+    pruneObject(schemaOf(targetVersion)!, obj);
     return obj;
   };
   const refresh = (obj: KubeObject): KubeObject => {

@@ -35,7 +35,7 @@ const FORBIDDEN_IN_JUNCTORS: Record<string, "empty" | "undefined" | "false"> = {
   "x-kubernetes-map-type": "undefined",
   "x-kubernetes-validations": "empty",
 };
-/** Older generators write this beside x-kubernetes-int-or-string. It is the only type that may be there. */
+/** Older generators write this next to x-kubernetes-int-or-string. It is the only type that may be there. */
 const INT_AND_STRING = [{ type: "integer" }, { type: "string" }];
 /** With any of these keywords upstream considers it a different schema, even if the keyword is empty. */
 const COUNTS_EMPTY = ["required", "properties", "x-kubernetes-list-map-keys", "x-kubernetes-validations"];
@@ -96,10 +96,10 @@ function embedded(schema: JsonSchema, path: string, errors: FieldErrors): void {
 }
 
 function typeAndMetadata(properties: Record<string, JsonSchema>, path: string, errors: FieldErrors): void {
-  for (const [name, requested] of Object.entries({ kind: "string", apiVersion: "string", metadata: "object" })) {
+  for (const [name, expected] of Object.entries({ kind: "string", apiVersion: "string", metadata: "object" })) {
     const property = properties[name];
-    if (property && property["type"] !== requested)
-      errors.invalid(`${path}.properties[${name}].type`, property["type"] ?? "", `must be ${requested}`);
+    if (property && property["type"] !== expected)
+      errors.invalid(`${path}.properties[${name}].type`, property["type"] ?? "", `must be ${expected}`);
   }
 }
 

@@ -63,12 +63,12 @@ function attempt(schema: JsonSchema, value: unknown, old: unknown, path: string,
 
 function validateNode(schema: JsonSchema, value: unknown, old: unknown, path: string, run: ValidationResult): void {
   const { errors } = run;
-  const known = errors.list.length;
+  const errorsBefore = errors.list.length;
   const type = schema["x-kubernetes-int-or-string"] ? "" : (schema["type"] ?? "");
   const format = schema["format"] && (run.isDefault || isKnownFormat(type, schema["format"])) ? schema["format"] : "";
   if (!run.isDefault || !schema["x-kubernetes-int-or-string"]) validateType(schema, format, value, path, errors);
   run.score += SCORES[typeOf(value)]!;
-  if (type || format) run.score += errors.list.length === known ? 2 : 1;
+  if (type || format) run.score += errors.list.length === errorsBefore ? 2 : 1;
   if (format && typeof value === "string") run.score++;
   if (value !== null) validateLogic(schema, value, path, run);
   if (typeof value === "string") validateString(schema, format, value, path, errors);
@@ -76,7 +76,7 @@ function validateNode(schema: JsonSchema, value: unknown, old: unknown, path: st
   else if (Array.isArray(value)) validateList(schema, value, old, path, run);
   validateEnum(schema, value, path, errors);
   if (isObject(value)) validateMembers(schema, value, old, path, run);
-  if (errors.list.length > known && isUnchanged(schema, value, old)) errors.list.length = known;
+  if (errors.list.length > errorsBefore && isUnchanged(schema, value, old)) errors.list.length = errorsBefore;
 }
 
 function typeOf(value: unknown): string {
@@ -92,20 +92,20 @@ const GO_FORMATS: Record<string, string> = { integer: "int64", number: "float64"
 
 function validateType(schema: JsonSchema, format: string, value: unknown, path: string, errors: FieldErrors): void {
   const type = typeOf(value);
-  const requested: string[] = schema["x-kubernetes-int-or-string"] ? ["integer", "string"] : schema["type"] ? [schema["type"]] : [];
+  const allowedTypes: string[] = schema["x-kubernetes-int-or-string"] ? ["integer", "string"] : schema["type"] ? [schema["type"]] : [];
   const reject = (expected: string, actual: string) =>
     errors.typeInvalid(path, actual, `${path} in body must be of type ${expected}: ${JSON.stringify(actual)}`);
   if (value === null) {
-    if (requested.length > 0 && !schema["nullable"]) reject(requested.join(), "null");
+    if (allowedTypes.length > 0 && !schema["nullable"]) reject(allowedTypes.join(), "null");
     return;
   }
-  const isValidType = requested.includes(type) || (type === "integer" && requested.includes("number"));
-  if (isValidType || (requested.length === 0 && format === "")) return;
+  const isValidType = allowedTypes.includes(type) || (type === "integer" && allowedTypes.includes("number"));
+  if (isValidType || (allowedTypes.length === 0 && format === "")) return;
   const isString = type === "string" || type === "array";
-  if (format === "") reject(requested.join(), type);
+  if (format === "") reject(allowedTypes.join(), type);
   // With a format, upstream reports the format instead of the type. It accepts strings and lists, unless a number is expected.
   else if (!isString && format !== GO_FORMATS[type]) reject(format, GO_FORMATS[type] ?? "");
-  else if (!isString || requested.includes("number") || requested.includes("integer")) reject(requested.join(), type);
+  else if (!isString || allowedTypes.includes("number") || allowedTypes.includes("integer")) reject(allowedTypes.join(), type);
 }
 
 function validateEnum(schema: JsonSchema, value: unknown, path: string, errors: FieldErrors): void {

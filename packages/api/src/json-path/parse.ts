@@ -126,9 +126,9 @@ class ActionReader {
     return { type: "value", value: /^-?\d{1,19}$/.test(digits) ? normalizeInt64(BigInt(digits)) : Number(digits) };
   }
 
-  private quote(mark: string): Node {
+  private quote(delimiter: string): Node {
     const start = ++this.at;
-    while (this.text[this.at] !== mark) {
+    while (this.text[this.at] !== delimiter) {
       if (this.at >= this.text.length || this.text[this.at] === "\n") throw new Error("unterminated quoted string");
       this.at += this.text[this.at] === "\\" ? 2 : 1;
     }

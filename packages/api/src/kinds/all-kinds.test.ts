@@ -16,7 +16,7 @@ const RUNS = 8;
 const DEPTH_MAX = 5;
 
 const text = fc.string({ maxLength: 6 });
-const filled = fc.string({ minLength: 1, maxLength: 6 });
+const nonEmptyText = fc.string({ minLength: 1, maxLength: 6 });
 /** Generates scalar values in canonical form. */
 const SCALARS: Record<string, fc.Arbitrary<unknown>> = {
   bool: fc.boolean(),
@@ -25,12 +25,12 @@ const SCALARS: Record<string, fc.Arbitrary<unknown>> = {
   float64: fc.double({ noNaN: true, noDefaultInfinity: true }).map((value) => value + 0),
   bytes: fc.uint8Array({ maxLength: 5 }).map((bytes) => Buffer.from(bytes).toString("base64")),
   quantity: fc.constantFrom("1", "250m", "1Gi", "3k"),
-  intstr: fc.oneof(fc.integer(), filled),
+  intstr: fc.oneof(fc.integer(), nonEmptyText),
   time: fc.constantFrom("2025-01-02T03:04:05Z", "1999-12-31T23:59:59Z"),
   microtime: fc.constantFrom("2025-01-02T03:04:05.000006Z"),
   duration: fc.constantFrom("1m30s", "0s"),
   raw: fc.dictionary(fc.constantFrom("a", "b"), fc.oneof(fc.integer(), text), { maxKeys: 2 }),
-  json: fc.oneof(fc.integer(), filled, fc.constant({ a: [1] })),
+  json: fc.oneof(fc.integer(), nonEmptyText, fc.constant({ a: [1] })),
   fields: fc.constant({ "f:a": {} }),
 };
 
@@ -82,7 +82,7 @@ for (const def of definitions.all()) {
   test(`${def.group}/${def.version} ${def.kind}: JSON and protobuf agree, and defaulting is idempotent`, () => {
     const generated = structArbitrary(structOf(def.schema), 0);
     fc.assert(
-      fc.property(generated, (raw) => holds(def, raw)),
+      fc.property(generated, (raw) => checkInvariants(def, raw)),
       { numRuns: RUNS },
     );
   });
@@ -93,7 +93,7 @@ test("every kind makes a table row for an object that only has metadata, like a 
     assert.equal(def.row({ metadata: { resourceVersion: "1" } }, 0).length, def.columns.length, def.kind);
 });
 
-function holds(def: ResourceDefinition, raw: Record<string, unknown>): void {
+function checkInvariants(def: ResourceDefinition, raw: Record<string, unknown>): void {
   const { object, warnings } = decodeBody(def, bytes(raw), { fieldValidation: "Warn" });
   assert.deepEqual(warnings, []);
   assert.deepEqual(decodeBody(def, bytes(object)).object, object, "JSON again");

@@ -117,7 +117,7 @@ for (const [kind, body, expected] of INVALID) {
   test(`${kind}: ${expected[0]}`, () => assert.deepEqual(createCauses(kind, body), expected));
 }
 
-test("the scope of a definition may change while no API server has accepted its names", () => {
+test("the scope of a CRD may change while no API server has accepted its names", () => {
   const { causes } = update("CustomResourceDefinition", crd({}), (each) => void (each.spec.scope = "Namespaced"));
   assert.deepEqual(causes, []);
 });

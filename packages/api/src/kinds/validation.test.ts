@@ -271,7 +271,7 @@ for (const [kind, body, change, expected] of STORED) {
   });
 }
 
-test("a Service may begin with a digit", () => {
+test("a Service name may begin with a digit", () => {
   assert.deepEqual(createCauses("Service", { name: "1-web", spec: { clusterIP: "None" } }), []);
   assert.match(createCauses("Service", { name: "web_1", spec: { clusterIP: "None" } })[0]!, /a lowercase RFC 1123 label must consist of/);
 });

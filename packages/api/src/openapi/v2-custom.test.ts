@@ -7,16 +7,16 @@ const ITEM = { type: "string" };
 
 test("parts of a custom resource's schema that v2 can't express are left out", () => {
   const table: [what: string, schema: object, v2: object][] = [
-    ["conditions", { type: "object", anyOf: [{ required: ["a"] }], not: {} }, { type: "object" }],
-    ["any type where null is one", { properties: { a: { type: "array", items: ITEM, nullable: true } } }, { properties: { a: {} } }],
+    ["anyOf and not", { type: "object", anyOf: [{ required: ["a"] }], not: {} }, { type: "object" }],
+    ["the type of a nullable field", { properties: { a: { type: "array", items: ITEM, nullable: true } } }, { properties: { a: {} } }],
     [
-      "demands for what may be null",
+      "required for nullable properties",
       { required: ["a", "b"], properties: { a: { nullable: true } } },
       { required: ["b"], properties: { a: {} } },
     ],
-    ["demands on values that may be null", { required: ["a"], additionalProperties: { nullable: true } }, { additionalProperties: {} }],
+    ["required with nullable map values", { required: ["a"], additionalProperties: { nullable: true } }, { additionalProperties: {} }],
     [
-      "properties beside unknown ones",
+      "properties with preserve-unknown-fields",
       { properties: { a: { type: "object", properties: { b: ITEM }, ...PRESERVE } } },
       { properties: { a: PRESERVE } },
     ],
@@ -26,7 +26,7 @@ test("parts of a custom resource's schema that v2 can't express are left out", (
       { properties: { a: PRESERVE } },
     ],
     [
-      "deep inside",
+      "nested schemas",
       { properties: { a: { items: { items: { nullable: true, type: "string" } } } } },
       { properties: { a: { items: { items: {} } } } },
     ],

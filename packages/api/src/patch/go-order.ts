@@ -49,12 +49,12 @@ export function sortedByMerge(result: unknown, patch: unknown): unknown {
 }
 
 /** The members that the pointers of a JSON patch lead through. It has no prototype, since clients choose the names. */
-type Reached = { [name: string]: Reached };
-const nothing = (): Reached => Object.create(null);
+type PathTree = { [name: string]: PathTree };
+const emptyTree = (): PathTree => Object.create(null);
 
 /** Sorts the keys of all objects along the paths that a JSON patch changed. */
 export function sortedByOperations(result: unknown, operations: readonly unknown[]): unknown {
-  const reached = nothing();
+  const reached = emptyTree();
   for (const operation of operations) {
     const { op, path, from } = isObject(operation) ? operation : {};
     for (const pointer of op === "move" || op === "copy" ? [path, from] : [path]) {
@@ -62,13 +62,13 @@ export function sortedByOperations(result: unknown, operations: readonly unknown
       for (const part of String(pointer ?? "")
         .split("/")
         .slice(1, -1))
-        at = at[unescapePart(part)] ??= nothing();
+        at = at[unescapePart(part)] ??= emptyTree();
     }
   }
   return sortedOn(result, reached);
 }
 
-function sortedOn(value: unknown, reached: Reached | undefined): unknown {
+function sortedOn(value: unknown, reached: PathTree | undefined): unknown {
   if (reached === undefined) return value;
   if (Array.isArray(value)) return value.map((item, index) => sortedOn(item, reached[index]));
   return isObject(value) ? sorted(value, (inner, name) => sortedOn(inner, reached[name])) : value;

@@ -55,7 +55,7 @@ export function applyPatch(def: ResourceDefinition, live: KubeObject, patch: Pat
 }
 
 /**
- * Checks that a patch has left a custom resource its kind and version. They are part of what is stored, so they aren't filled in as in
+ * Checks that a patch hasn't changed a custom resource's kind and apiVersion. They are stored, so they aren't filled in as in
  * the body of other requests.
  * @param shown returns the object for the message
  */

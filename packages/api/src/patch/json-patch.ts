@@ -78,7 +78,7 @@ function apply(doc: unknown, { op, path, from = "", value = null }: Operation, c
       );
     case "replace": {
       const target = find(doc, path) ?? raise(missing(`replace operation does not apply: doc is missing path: ${path}`));
-      if (Array.isArray(target.holder) && indexOf(target) === undefined)
+      if (Array.isArray(target.parent) && indexOf(target) === undefined)
         throw missing(`replace operation does not apply: doc is missing key: ${path}`);
       return set(target, value);
     }
@@ -138,7 +138,7 @@ function countShift(cost: Cost, items: number): void {
 
 /** The location that a JSON pointer (RFC 6901) refers to: an object key or an array index. It may hold no value. */
 interface PointerTarget {
-  holder: unknown[] | Record<string, unknown>;
+  parent: unknown[] | Record<string, unknown>;
   key: string;
 }
 
@@ -152,29 +152,29 @@ function find(doc: unknown, pointer: string): PointerTarget | undefined {
   const key = parts.pop();
   let at = doc;
   for (const part of parts) {
-    if (!isHolder(at)) return undefined;
-    at = valueAt({ holder: at, key: part });
+    if (!isContainer(at)) return undefined;
+    at = valueAt({ parent: at, key: part });
   }
-  return key !== undefined && isHolder(at) ? { holder: at, key } : undefined;
+  return key !== undefined && isContainer(at) ? { parent: at, key } : undefined;
 }
 
 /** Unescapes one reference token of a JSON pointer. */
 export const unescapePart = (part: string): string => (part.includes("~") ? part.replaceAll("~1", "/").replaceAll("~0", "~") : part);
 
-const isHolder = (value: unknown): value is PointerTarget["holder"] => Array.isArray(value) || isObject(value);
+const isContainer = (value: unknown): value is PointerTarget["parent"] => Array.isArray(value) || isObject(value);
 
 /** Returns the index in a list, or undefined if there is no such item. As in upstream's library, "-1" is the last item. */
-function indexOf({ holder, key }: PointerTarget, length = (holder as unknown[]).length): number | undefined {
+function indexOf({ parent, key }: PointerTarget, length = (parent as unknown[]).length): number | undefined {
   if (!/^-?\d+$/.test(key)) return undefined;
   const index = Number(key) < 0 ? Number(key) + length : Number(key);
   return index >= 0 && index < length ? index : undefined;
 }
 
 function valueAt(target: PointerTarget): unknown {
-  const { holder, key } = target;
-  if (!Array.isArray(holder)) return Object.hasOwn(holder, key) ? holder[key] : undefined;
+  const { parent, key } = target;
+  if (!Array.isArray(parent)) return Object.hasOwn(parent, key) ? parent[key] : undefined;
   const index = indexOf(target);
-  return index === undefined ? undefined : holder[index];
+  return index === undefined ? undefined : parent[index];
 }
 
 /**
@@ -182,32 +182,32 @@ function valueAt(target: PointerTarget): unknown {
  * @throws JsonPatchError if an array has no such index
  */
 function get(target: PointerTarget, context: string): unknown {
-  if (Array.isArray(target.holder) && indexOf(target) === undefined) throw noSuchIndex(context, target.key);
+  if (Array.isArray(target.parent) && indexOf(target) === undefined) throw noSuchIndex(context, target.key);
   return valueAt(target);
 }
 
 function set(target: PointerTarget, value: unknown): void {
-  if (Array.isArray(target.holder)) target.holder[indexOf(target)!] = value;
-  else setMember(target.holder, target.key, value);
+  if (Array.isArray(target.parent)) target.parent[indexOf(target)!] = value;
+  else setMember(target.parent, target.key, value);
 }
 
 function add(doc: unknown, cost: Cost, path: string, value: unknown, missingPathMessage: string, context: string): void {
   const target = find(doc, path) ?? raise(missing(missingPathMessage));
-  const { holder, key } = target;
-  if (!Array.isArray(holder)) return set(target, value);
-  const index = key === "-" ? holder.length : indexOf(target, holder.length + 1);
+  const { parent, key } = target;
+  if (!Array.isArray(parent)) return set(target, value);
+  const index = key === "-" ? parent.length : indexOf(target, parent.length + 1);
   if (index === undefined) throw noSuchIndex(context, key);
-  countShift(cost, holder.length - index);
-  holder.splice(index, 0, value);
+  countShift(cost, parent.length - index);
+  parent.splice(index, 0, value);
 }
 
 function remove(target: PointerTarget, cost: Cost, context: string): void {
-  const { holder, key } = target;
-  if (Array.isArray(holder)) {
+  const { parent, key } = target;
+  if (Array.isArray(parent)) {
     const index = indexOf(target) ?? raise(noSuchIndex(context, key));
-    countShift(cost, holder.length - index);
-    holder.splice(index, 1);
-  } else if (Object.hasOwn(holder, key)) delete holder[key];
+    countShift(cost, parent.length - index);
+    parent.splice(index, 1);
+  } else if (Object.hasOwn(parent, key)) delete parent[key];
   else throw missing(`${context}: Unable to remove nonexistent key: ${key}`);
 }
 

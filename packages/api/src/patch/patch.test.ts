@@ -61,13 +61,13 @@ const CASES: [string, unknown, (obj: any) => unknown, unknown][] = [
     3,
   ],
   [
-    "$patch: delete takes an item out",
+    "$patch: delete removes an item",
     { spec: { template: { spec: { containers: [{ name: "side", $patch: "delete" }] } } } },
     (o) => podSpec(o).containers.map((c: any) => c.name),
     ["main"],
   ],
   [
-    "$patch: replace takes the list as given",
+    "$patch: replace replaces the list",
     { spec: { template: { spec: { containers: [{ $patch: "replace" }, { name: "only", image: "x" }] } } } },
     (o) => podSpec(o).containers.map((c: any) => c.name),
     ["only"],
@@ -150,17 +150,17 @@ test("the error for a JSON patch that doesn't apply has no details", () => {
 });
 
 const REJECTED: [string, "strategic" | "merge" | "json", string, string | RegExp][] = [
-  ["no JSON", "strategic", "{", "unexpected end of JSON input"],
-  ["no JSON", "merge", "{", "error decoding patch: unexpected end of JSON input"],
-  ["no object", "strategic", "[]", "json: cannot unmarshal array into Go value of type map[string]interface {}"],
+  ["invalid JSON", "strategic", "{", "unexpected end of JSON input"],
+  ["invalid JSON", "merge", "{", "error decoding patch: unexpected end of JSON input"],
+  ["not an object", "strategic", "[]", "json: cannot unmarshal array into Go value of type map[string]interface {}"],
   [
-    "a number that is none",
+    "a string in place of a number",
     "strategic",
     '{"spec":{"replicas":"x"}}',
     ' "" is invalid: patch: Invalid value: "map[spec:map[replicas:x]]": unrecognized type: int32',
   ],
   [
-    "a list that is none",
+    "a string in place of a list",
     "strategic",
     '{"spec":{"template":{"spec":{"containers":"x"}}}}',
     ' "" is invalid: patch: Invalid value: "map[spec:map[template:map[spec:map[containers:x]]]]": cannot restore slice from string',
@@ -172,13 +172,13 @@ const REJECTED: [string, "strategic" | "merge" | "json", string, string | RegExp
     ' "" is invalid: patch: Invalid value: "map[metadata:map[labels:map[a:1]]]": cannot convert int64 to string',
   ],
   [
-    "a field that is unknown, one named twice",
+    "an unknown field and a duplicate field",
     "strategic",
     '{"spec":{"repicas":3,"paused":true,"paused":null}}',
     ' "" is invalid: patch: Invalid value: "map[spec:map[paused:<nil> repicas:3]]": strict decoding error: duplicate field "spec.paused", unknown field "spec.repicas"',
   ],
   [
-    "an operation with an unknown field, one named twice",
+    "an operation with an unknown field and a duplicate field",
     "json",
     '[{"op":"add","foo":1,"path":"/spec/paused","path":"/spec/paused","value":true}]',
     /: strict decoding error: json patch unknown field "\[0\]\.foo", json patch duplicate field "\[0\]\.path"$/,

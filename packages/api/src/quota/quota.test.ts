@@ -26,7 +26,7 @@ const containers = (...list: [Record<string, string>?, Record<string, string>?][
 
 const gpus = (count: number) => ({ deviceClassName: "gpu", allocationMode: "ExactCount", count });
 uses(
-  "a claim to devices",
+  "a ResourceClaim",
   { group: "resource.k8s.io", resource: "resourceclaims" },
   {
     spec: {
@@ -66,7 +66,7 @@ uses(
   { "count/services": "1", services: "1", "services.nodeports": "2", "services.loadbalancers": "1" },
 );
 uses(
-  "a claim",
+  "a PVC",
   { group: "", resource: "persistentvolumeclaims" },
   { spec: { storageClassName: "fast", resources: { requests: { storage: "2Gi" } } } },
   {
@@ -79,7 +79,7 @@ uses(
 );
 
 function inScope(expected: boolean, scope: object, spec: object): void {
-  test(`${JSON.stringify(scope)} ${expected ? "holds" : "leaves out"} ${JSON.stringify(spec)}`, () => {
+  test(`${JSON.stringify(scope)} ${expected ? "matches" : "does not match"} ${JSON.stringify(spec)}`, () => {
     const quota = { metadata: {}, spec: scope, status: { hard: { pods: "1" } } } as ResourceQuota;
     assert.equal(quotaResources(quota, PODS, { metadata: {}, spec: { containers: [], ...spec } } as never) !== undefined, expected);
   });
@@ -100,17 +100,20 @@ inScope(false, byClass("Exists"), {});
 test("a claim is in the scope of its requested and current classes", () => {
   const claims = { group: "", resource: "persistentvolumeclaims" };
   const claim = { metadata: {}, spec: { volumeAttributesClassName: "gold" }, status: { currentVolumeAttributesClassName: "silver" } };
-  const holds = (operator: string, values: string[], object: object = claim) => {
+  const matches = (operator: string, values: string[], object: object = claim) => {
     const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator, values }];
     const quota = { metadata: {}, spec: { scopeSelector: { matchExpressions } }, status: { hard: { "requests.storage": "1" } } };
     return quotaResources(quota as unknown as ResourceQuota, claims, object as KubeObject) !== undefined;
   };
   assert.deepEqual(
-    [holds("In", ["gold"]), holds("In", ["silver"]), holds("In", ["bronze"]), holds("Exists", [])],
+    [matches("In", ["gold"]), matches("In", ["silver"]), matches("In", ["bronze"]), matches("Exists", [])],
     [true, true, false, true],
   );
   const plain = { metadata: {}, spec: {} };
-  assert.deepEqual([holds("In", ["gold"], plain), holds("Exists", [], plain), holds("DoesNotExist", [], plain)], [false, false, true]);
+  assert.deepEqual(
+    [matches("In", ["gold"], plain), matches("Exists", [], plain), matches("DoesNotExist", [], plain)],
+    [false, false, true],
+  );
 });
 
 test("every container needs a request or limit for each resource that a quota counts", () => {
@@ -133,12 +136,12 @@ test("an update is charged only for what it adds", () => {
 });
 
 test("usage never exceeds the hard limit, and a refund restores the old usage", () => {
-  const amounts = fc.array(
+  const cpuRequests = fc.array(
     fc.integer({ min: 1, max: 2_000 }).map((m) => ({ cpu: `${m}m` })),
     { maxLength: 20 },
   );
   fc.assert(
-    fc.property(amounts, (deltas) => {
+    fc.property(cpuRequests, (deltas) => {
       let used: Record<string, string> = { cpu: "0" };
       const charged: Record<string, string>[] = [];
       for (const delta of deltas) {

@@ -108,8 +108,8 @@ function deviceClaimUsage(claim: ResourceClaim, now_ms: number, devices: DeviceO
   const counted = pod ? podUsage(pod, now_ms) : {};
   const usage = deviceUsage(claim);
   for (const [name, count] of Object.entries(extendedUsage(claim, devices))) {
-    const beyond = subtractQuantity(parseQuantity(count), parseQuantity(counted[name] ?? "0"));
-    if (beyond.nanos > 0n) usage[name] = formatQuantity(beyond);
+    const excess = subtractQuantity(parseQuantity(count), parseQuantity(counted[name] ?? "0"));
+    if (excess.nanos > 0n) usage[name] = formatQuantity(excess);
   }
   return usage;
 }

@@ -1,7 +1,7 @@
 import type { Node, Pod } from "../index.ts";
 import { type Amounts, addInto, allocatableOf, type PodAmounts, podAmounts } from "./resources.ts";
 
-/** A pod on a node, with its precomputed resource amounts. */
+/** A pod on a node, with its precomputed resource requests. */
 export interface PlacedPod {
   pod: Pod;
   amounts: PodAmounts;

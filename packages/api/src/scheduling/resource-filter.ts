@@ -14,9 +14,9 @@ export function filterResources(
     const total = node.allocatable.get(name) ?? 0;
     return total === 0 && isDevice(name) ? Number.POSITIVE_INFINITY : total - (node.requested.get(name) ?? 0);
   };
-  const short = requested.filter(([name, amount]) => amount > 0 && amount > free(name));
-  const reasons = short.map(([name]) => `Insufficient ${name}`);
+  const insufficient = requested.filter(([name, amount]) => amount > 0 && amount > free(name));
+  const reasons = insufficient.map(([name]) => `Insufficient ${name}`);
   if (node.pods.size + 1 > (node.allocatable.get("pods") ?? 0)) reasons.unshift("Too many pods");
   if (reasons.length === 0) return undefined;
-  return { reasons, unresolvable: short.some(([name, amount]) => amount > (node.allocatable.get(name) ?? 0)) };
+  return { reasons, unresolvable: insufficient.some(([name, amount]) => amount > (node.allocatable.get(name) ?? 0)) };
 }

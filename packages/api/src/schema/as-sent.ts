@@ -61,18 +61,18 @@ export function hasUnstoredInList(value: unknown, inList = false): boolean {
  * Records fields behind a disabled feature gate. They are dropped from the object immediately but, as in upstream, their sender still owns
  * them.
  */
-const off = new WeakMap<object, Record<string, unknown>>();
+const disabledFields = new WeakMap<object, Record<string, unknown>>();
 
 export function recordDisabledField(owner: object, name: string, value: unknown): void {
-  off.set(owner, { ...off.get(owner), [name]: value });
+  disabledFields.set(owner, { ...disabledFields.get(owner), [name]: value });
 }
 
-export const sentDisabledFields = (owner: object): Record<string, unknown> | undefined => off.get(owner);
+export const sentDisabledFields = (owner: object): Record<string, unknown> | undefined => disabledFields.get(owner);
 
 /** Returns whether the client sent a field behind a disabled feature gate anywhere in the value. */
 export function hasSentDisabledFields(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
-  return off.has(value) || Object.values(value).some(hasSentDisabledFields);
+  return disabledFields.has(value) || Object.values(value).some(hasSentDisabledFields);
 }
 
 /** Returns a list or a map of the object for a message. The members of maps are in the order of their names, as Go prints them. */

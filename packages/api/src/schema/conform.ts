@@ -153,8 +153,8 @@ class Walk implements ConformResult {
     if (field.scalar === "bytes" && Array.isArray(value)) return this.bytes(type, value);
     if (field.scalar === "raw" || field.scalar === "json" || field.scalar === "fields") this.countKeys(value);
     try {
-      const cut = this.converted && field.scalar === "int32" && (typeof value === "bigint" || Number.isInteger(value));
-      const checked = checkScalar(field.scalar!, cut ? Number(BigInt.asIntN(32, BigInt(value as number))) : value);
+      const truncate = this.converted && field.scalar === "int32" && (typeof value === "bigint" || Number.isInteger(value));
+      const checked = checkScalar(field.scalar!, truncate ? Number(BigInt.asIntN(32, BigInt(value as number))) : value);
       if (checked === MISMATCH) {
         if (field.scalar === "schemaOrBool") throw new DecodeError("boolean or JSON schema expected");
         const error = () => this.mismatch(type, value, goTypeName(field, true), this.converted && hasCustomUnmarshaler(field));

@@ -6,7 +6,7 @@ interface Part {
   name: string;
   before: string;
   match: RegExp;
-  range?: [what: string, least: number, max: number];
+  range?: [what: string, min: number, max: number];
 }
 
 const PARTS: readonly Part[] = [

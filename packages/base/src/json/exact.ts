@@ -48,7 +48,7 @@ export class ExactReader {
     const object: Record<string, unknown> = {};
     while (this.more("}")) {
       const key = this.string();
-      this.mark();
+      this.nextChar();
       const value = this.value();
       if (key === "__proto__") Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
       else object[key] = value;
@@ -67,15 +67,15 @@ export class ExactReader {
    * false.
    */
   private more(end: string): boolean {
-    const mark = this.mark();
+    const delimiter = this.nextChar();
     this.skipSpaces();
-    if (mark !== end && this.text[this.at] !== end) return true;
-    if (mark !== end) this.at++;
+    if (delimiter !== end && this.text[this.at] !== end) return true;
+    if (delimiter !== end) this.at++;
     return false;
   }
 
   /** Consumes and returns the next non-whitespace character. */
-  private mark(): string {
+  private nextChar(): string {
     this.skipSpaces();
     return this.text.charAt(this.at++);
   }

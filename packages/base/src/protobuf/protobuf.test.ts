@@ -3,13 +3,13 @@ import { test } from "node:test";
 import { Reader, WireError } from "./reader.ts";
 import { Writer } from "./writer.ts";
 
-const memories: Record<string, (size_bytes: number) => Uint8Array> = {
+const allocators: Record<string, (size_bytes: number) => Uint8Array> = {
   "Node's Buffer": (size_bytes) => Buffer.allocUnsafe(size_bytes),
   "a plain array": (size_bytes) => new Uint8Array(size_bytes),
 };
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 
-for (const [name, allocate] of Object.entries(memories)) {
+for (const [name, allocate] of Object.entries(allocators)) {
   const writer = () => new Writer(allocate, 1);
 
   test(`${name}: every value round-trips`, () => {
@@ -79,11 +79,11 @@ test("unsigned numbers beyond 2^63 keep their value", () => {
 });
 
 const MALFORMED: [what: string, bytes: string, message: RegExp][] = [
-  ["a number without end", `08${"ff".repeat(11)}`, /integer overflow/],
-  ["a number cut short", "08ff", /unexpected EOF/],
-  ["bytes cut short", "0a05ff", /unexpected EOF/],
-  ["a length below zero", `0a${"ff".repeat(9)}01`, /unexpected EOF/],
-  ["a double cut short", "0900", /unexpected EOF/],
+  ["an unterminated varint", `08${"ff".repeat(11)}`, /integer overflow/],
+  ["a truncated varint", "08ff", /unexpected EOF/],
+  ["a truncated bytes field", "0a05ff", /unexpected EOF/],
+  ["a negative length", `0a${"ff".repeat(9)}01`, /unexpected EOF/],
+  ["a truncated double", "0900", /unexpected EOF/],
   ["field 0", "0200", /illegal tag 0 \(wire type 2\)/],
   ["a group", "0b", /illegal wireType 3/],
 ];

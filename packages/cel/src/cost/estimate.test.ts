@@ -20,28 +20,28 @@ const SELF = objectType("Self", {
 const cost = (expression: string): number => compileWithCost(expression, { variables: { self: SELF }, binds: true }, "self").cost;
 
 /** A size that is unknown leads to at least this cost, which exceeds every budget. */
-const NEVER = MAX / 10;
+const UNBOUNDED = MAX / 10;
 
 const COSTS: readonly (readonly [expression: string, cost: number, why: string])[] = [
   ["true", 0, "literals are free"],
-  ["self.replicas", 2, "a name, a field"],
+  ["self.replicas", 2, "an identifier and a field selection"],
   ["self.replicas + 1 > 2", 4, "and an operator each"],
-  ["has(self.name) && has(self.other)", 2, "has() pays for what stands before the last dot"],
-  ["self.replicas > 1 ? self.name : self.other", 5, "the dearer branch"],
-  ["self.name == self.other", 8, "as far as the shorter one goes: 40 characters, a tenth each"],
+  ["has(self.name) && has(self.other)", 2, "has() costs as much as its operand"],
+  ["self.replicas > 1 ? self.name : self.other", 5, "the more expensive branch"],
+  ["self.name == self.other", 8, "the length of the shorter string: 40 characters, a tenth each"],
   ["self.name == 'x'", 3, "one character is still a unit"],
   ["self.name.contains('needle')", 12, "10 × 1"],
-  ["self.name.matches('^[a-z]+$')", 24, "11 for the text × 2 for the pattern"],
-  ["self.name + self.other == ''", 18, "the sum is 140 long; comparing it with nothing costs nothing"],
+  ["self.name.matches('^[a-z]+$')", 24, "11 for the string × 2 for the pattern"],
+  ["self.name + self.other == ''", 18, "the concatenation has 140 characters; comparing it with an empty string is free"],
   ["self.name.replace('a', 'bcd').contains('x')", 52, "2 + 20 to replace, then 300 characters are 30"],
   ["[1, 2, 3].size()", 11, "a new list is 10"],
   ["{'a': 1}.size()", 31, "a new map is 30"],
   ["self.replicas in self.numbers", 1004, "membership reads the list"],
   ["'x' in self.labels", 3, "a key does not"],
-  ["self.numbers.all(n, n > 0)", 5003, "1000 turns of 5: the accumulator twice, a call, the name, a comparison"],
-  ["self.numbers.exists(n, n > 0)", 6003, "negated on the way"],
+  ["self.numbers.all(n, n > 0)", 5003, "1000 iterations of 5: the accumulator twice, a call, the name, a comparison"],
+  ["self.numbers.exists(n, n > 0)", 6003, "plus a negation per iteration"],
   ["self.numbers.exists_one(n, n > 0)", 4004, ""],
-  ["self.numbers.map(n, n * 2).size()", 14_014, "each turn makes a list of one"],
+  ["self.numbers.map(n, n * 2).size()", 14_014, "each iteration creates a one-element list"],
   ["self.numbers.filter(n, n > 0).size()", 15_014, ""],
   ["self.pods.all(p, p.ports.all(t, t > 0))", 213, "10 × (3 + 3 + 3 × 5)"],
   ["self.words.all(w, w.startsWith('ab'))", 253, ""],
@@ -51,22 +51,22 @@ const COSTS: readonly (readonly [expression: string, cost: number, why: string])
   ["self.labels.all(k, self.labels[k] != '')", 115, ""],
   ["self.labels.all(k, v, v.contains('x'))", 179, "values are 63 long"],
   ["cel.bind(x, self.name, x.contains(x))", 114, "a bound name keeps its declaration"],
-  ["self.any.contains('x')", 22, "an int-or-string has a longest text"],
-  ["self.free == 'x'", 2, "a declaration that says nothing counts as nothing"],
-  ["self.?name.orValue('').contains('x')", NEVER + 3, "what an optional holds has no declaration"],
-  ["type(self.name) == type(self.other)", NEVER + 6, ""],
+  ["self.any.contains('x')", 22, "an int-or-string has a maximum length"],
+  ["self.free == 'x'", 2, "a type without a declared size costs nothing"],
+  ["self.?name.orValue('').contains('x')", UNBOUNDED + 3, "an optional's value has no declared size"],
+  ["type(self.name) == type(self.other)", UNBOUNDED + 6, ""],
   ["self.words.distinct().size()", 5_014, "all are compared with all"],
-  ["self.words.sort().size()", 5_264, "texts cost a little more: 2.1 × 50²"],
+  ["self.words.sort().size()", 5_264, "strings cost a little more: 2.1 × 50²"],
   ["self.pods.sortBy(p, p.name).size()", 10 * 14 + 13 + 12 + 210 + 11 + 1, "the keys, then sorting them"],
   ["self.numbers.slice(2, 5).size()", 17, "a new list of three"],
   ["lists.range(5).size()", 17, ""],
-  ["sets.contains(self.words, ['a'])", 63, "each in each"],
+  ["sets.contains(self.words, ['a'])", 63, "the product of both sizes"],
   ["ip('10.0.0.1').family() == 4", 3, ""],
   ["cidr('10.0.0.0/8').containsIP(self.other)", 11, ""],
   ["quantity(self.other).isLessThan(quantity('1'))", 8, ""],
-  ["quantity(self.other) == quantity('1')", 8, "opaque values compare in a moment"],
-  ["format.dns1123Label().validate(self.name).hasValue()", 324, "a pattern of unknown length over the text"],
-  ["optional.of(1).optMap(x, x + 1).hasValue()", 18, "as the macro is spelled out"],
+  ["quantity(self.other) == quantity('1')", 8, "opaque values compare in constant time"],
+  ["format.dns1123Label().validate(self.name).hasValue()", 324, "a pattern of unknown length over the string"],
+  ["optional.of(1).optMap(x, x + 1).hasValue()", 18, "the cost of the macro expansion"],
 ];
 
 test("the greatest possible cost of an expression is estimated", () => {
@@ -88,7 +88,7 @@ test("evaluating the largest object that the types allow costs at most about as 
     free: "y",
   };
   for (const [expression] of COSTS) {
-    const { program, cost: most } = compileWithCost(expression, { variables: { self: SELF }, binds: true }, "self");
+    const { program, cost: estimated } = compileWithCost(expression, { variables: { self: SELF }, binds: true }, "self");
     const budget = { left: 1e6 };
     try {
       program.evaluate({ self }, { budget });
@@ -96,7 +96,7 @@ test("evaluating the largest object that the types allow costs at most about as 
       assert.equal((error as Error).name, "EvaluationError", expression);
     }
     const charged = 1e6 - budget.left;
-    assert.ok(charged <= 1.5 * most + 5, `${expression}: charged ${charged}, estimated ${most}`);
+    assert.ok(charged <= 1.5 * estimated + 5, `${expression}: charged ${charged}, estimated ${estimated}`);
   }
 });
 

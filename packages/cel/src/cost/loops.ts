@@ -15,7 +15,7 @@ interface Shape {
   /** The cost of the accumulator's initial value: a literal, a new list or a new map. */
   start: number;
   /** The cost of the condition and the step, without the expressions inside of them. */
-  turn: number;
+  iteration: number;
   /** The cost of reading the result. */
   result: number;
   makes: "bool" | "list" | "map";
@@ -23,17 +23,17 @@ interface Shape {
 
 /** The cost of an empty list, as in cel.bind, and of reading the name twice. */
 const BIND_COST = 12;
-const LIST: Shape = { start: 10, turn: 12, result: 1, makes: "list" };
+const LIST: Shape = { start: 10, iteration: 12, result: 1, makes: "list" };
 const SHAPES: Record<Macro, Shape> = {
-  all: { start: 0, turn: 3, result: 1, makes: "bool" },
-  exists: { start: 0, turn: 4, result: 1, makes: "bool" },
-  existsOne: { start: 0, turn: 2, result: 2, makes: "bool" },
+  all: { start: 0, iteration: 3, result: 1, makes: "bool" },
+  exists: { start: 0, iteration: 4, result: 1, makes: "bool" },
+  existsOne: { start: 0, iteration: 2, result: 2, makes: "bool" },
   map: LIST,
   transformList: LIST,
   filter: LIST,
   sortBy: LIST,
-  transformMap: { start: 30, turn: 3, result: 1, makes: "map" },
-  transformMapEntry: { start: 30, turn: 2, result: 1, makes: "map" },
+  transformMap: { start: 30, iteration: 3, result: 1, makes: "map" },
+  transformMapEntry: { start: 30, iteration: 2, result: 1, makes: "map" },
 };
 
 export function estimateLoop(estimator: Estimator, node: Comprehension): Estimate {
@@ -42,9 +42,9 @@ export function estimateLoop(estimator: Estimator, node: Comprehension): Estimat
   return estimator.within(variables, () => {
     const test = node.test ? estimator.estimate(node.test).cost : 0;
     const body = estimator.estimate(node.body);
-    const { start, turn, result, makes } = SHAPES[node.macro];
+    const { start, iteration, result, makes } = SHAPES[node.macro];
     // filter appends its variable, and reading the variable costs 1 more.
-    const perIteration = plus(plus(test, body.cost), node.macro === "filter" ? turn + 1 : turn);
+    const perIteration = plus(plus(test, body.cost), node.macro === "filter" ? iteration + 1 : iteration);
     const cost = plus(plus(range.cost, start + result), times(range.size.max, perIteration));
     if (makes === "bool") return estimator.newValue(node, cost, ONE);
     if (node.macro === "sortBy") {

@@ -26,15 +26,15 @@ const VERBS: Record<VerbName, Verb> = {
     only: "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
     write: textOf,
   },
-  d: { types: INTEGERS, only: "decimal clause can only be used on integers", write: (value) => based(value, 10) },
+  d: { types: INTEGERS, only: "decimal clause can only be used on integers", write: (value) => inBase(value, 10) },
   f: {
     types: ["double"],
     only: "fixed-point clause can only be used on doubles",
     write: (value, precision = 6) => fixed(value, precision),
   },
   e: { types: ["double"], only: "scientific clause can only be used on doubles", write: scientific },
-  b: { types: [...INTEGERS, "bool"], only: "only integers and bools can be formatted as binary", write: (value) => based(value, 2) },
-  o: { types: INTEGERS, only: "octal clause can only be used on integers", write: (value) => based(value, 8) },
+  b: { types: [...INTEGERS, "bool"], only: "only integers and bools can be formatted as binary", write: (value) => inBase(value, 2) },
+  o: { types: INTEGERS, only: "octal clause can only be used on integers", write: (value) => inBase(value, 8) },
   x: { ...HEX, write: hex },
   X: { ...HEX, write: (value) => hex(value).toUpperCase() },
 };
@@ -86,20 +86,20 @@ export function format(text: string, args: ListValue): string {
 /** Writes a number as in American English, with commas between the thousands. */
 function fixed(value: number | string, precision: number): string {
   const number = Number(value);
-  if (!Number.isFinite(number)) return special(number);
+  if (!Number.isFinite(number)) return nonFiniteText(number);
   return toFixedEven(number, precision).replace(/\d+/, (matched) => BigInt(matched).toLocaleString("en-US"));
 }
 
 /** Writes a number such as 1.500000×10⁰³. Upstream takes the precision for a width. */
 function scientific(value: number | string, width = 6): string {
   const number = Number(value);
-  if (!Number.isFinite(number)) return special(number).padStart(width);
+  if (!Number.isFinite(number)) return nonFiniteText(number).padStart(width);
   const [digits, exponent = ""] = number.toExponential(6).split("e");
-  const raised = exponent
+  const superscript = exponent
     .slice(1)
     .padStart(2, "0")
     .replace(/\d/g, (digit) => "⁰¹²³⁴⁵⁶⁷⁸⁹".charAt(Number(digit)));
-  return `${digits}×10${exponent.startsWith("-") ? "⁻" : ""}${raised}`.padStart(width);
+  return `${digits}×10${exponent.startsWith("-") ? "⁻" : ""}${superscript}`.padStart(width);
 }
 
 /** Formats a number, rounding half to even as Go does. JavaScript rounds ties up. */
@@ -107,18 +107,18 @@ function toFixedEven(number: number, precision: number): string {
   // JavaScript writes larger numbers with an exponent.
   if (Math.abs(number) >= 1e21) return `${BigInt(number)}${(0).toFixed(precision).slice(1)}`;
   const scaled = number * 10 ** precision;
-  const matched = Math.trunc(scaled);
-  const tie = Math.abs(scaled - matched) === 0.5 && scaled / 10 ** precision === number;
-  return (tie && matched % 2 === 0 ? matched / 10 ** precision : number).toFixed(precision);
+  const truncated = Math.trunc(scaled);
+  const tie = Math.abs(scaled - truncated) === 0.5 && scaled / 10 ** precision === number;
+  return (tie && truncated % 2 === 0 ? truncated / 10 ** precision : number).toFixed(precision);
 }
 
-const special = (value: number): string => (Number.isNaN(value) ? "NaN" : value > 0 ? "∞" : "-∞");
+const nonFiniteText = (value: number): string => (Number.isNaN(value) ? "NaN" : value > 0 ? "∞" : "-∞");
 
-const based = (value: bigint | boolean | Uint, base: number): string => BigInt(value instanceof Uint ? value.value : value).toString(base);
+const inBase = (value: bigint | boolean | Uint, base: number): string => BigInt(value instanceof Uint ? value.value : value).toString(base);
 
 function hex(value: bigint | Uint | string | Uint8Array): string {
   const bytes = typeof value === "string" ? new TextEncoder().encode(value) : value;
-  return bytes instanceof Uint8Array ? Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("") : based(bytes, 16);
+  return bytes instanceof Uint8Array ? Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("") : inBase(bytes, 16);
 }
 
 /** Formats any value for %s. Lists and maps show their elements, and maps are sorted by key. */

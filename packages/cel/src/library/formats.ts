@@ -41,7 +41,7 @@ const parsing =
       return [problem];
     }
   };
-const shaped =
+const matching =
   (pattern: RegExp, problem: string): Check =>
   (text) =>
     pattern.test(text) ? [] : [problem];
@@ -56,8 +56,8 @@ const CHECKS: Record<string, Check> = {
   dns1035LabelPrefix: (text) => dns1035LabelErrors(asPrefix(text, true)),
   labelValue: labelValueErrors,
   uri: (text) => (isUrl(text) ? [] : [`parse ${JSON.stringify(text)}: invalid URI for request`]),
-  uuid: shaped(/^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i, "does not match the UUID format"),
-  byte: shaped(/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/, "invalid base64"),
+  uuid: matching(/^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i, "does not match the UUID format"),
+  byte: matching(/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/, "invalid base64"),
   date: parsing((text) => parseTimestamp(`${text}T00:00:00Z`), "invalid date"),
   datetime: parsing(parseTimestamp, "invalid datetime"),
   duration: parsing(parseDuration, "invalid duration"),

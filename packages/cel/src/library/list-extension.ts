@@ -16,7 +16,7 @@ const newList = (evaluation: Evaluation, items: readonly Value[]): ListValue => 
   return new ArrayList(items);
 };
 
-/** Charges for comparing all elements with one another. Texts cost slightly more. */
+/** Charges for comparing all elements with one another. Strings and bytes cost slightly more. */
 function chargeComparisons(evaluation: Evaluation, keys: readonly Value[]): void {
   const isText = typeof keys[0] === "string" || keys[0] instanceof Uint8Array;
   evaluation.charge(LIST_COST + Math.floor(keys.length ** 2 * (isText ? 2.1 : 2)));

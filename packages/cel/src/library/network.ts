@@ -71,12 +71,12 @@ function parseCidr(text: string): CidrValue | undefined {
 
 function ip(text: string): IpValue {
   const address = parseAddress(text);
-  const shown = JSON.stringify(text);
-  if (!address && parseIp(text)) throw new EvaluationError(`IPv4-mapped IPv6 address ${shown} is not allowed`);
+  const quoted = JSON.stringify(text);
+  if (!address && parseIp(text)) throw new EvaluationError(`IPv4-mapped IPv6 address ${quoted} is not allowed`);
   if (!address && parseIp(beforeFirst(text, "%"))?.bits === 128)
-    throw new EvaluationError(`IP address ${shown} with zone value is not allowed`);
+    throw new EvaluationError(`IP address ${quoted} with zone value is not allowed`);
   if (!address)
-    throw new EvaluationError(`IP Address ${shown} parse error during conversion from string: ParseAddr(${shown}): unable to parse IP`);
+    throw new EvaluationError(`IP Address ${quoted} parse error during conversion from string: ParseAddr(${quoted}): unable to parse IP`);
   return new IpValue(address);
 }
 
@@ -105,7 +105,7 @@ function containsIp(range: CidrValue, { address }: IpValue): boolean {
 const containsCidr = (outer: CidrValue, inner: CidrValue): boolean =>
   outer.prefix <= inner.prefix && containsIp(outer, new IpValue(inner.address));
 
-function lowest({ address, prefix }: CidrValue): Address {
+function networkAddress({ address, prefix }: CidrValue): Address {
   return { family: address.family, bits: masked(address, prefix) << BigInt(width(address) - prefix) };
 }
 
@@ -133,7 +133,7 @@ export const NETWORK: Library = [
   method("containsCIDR", `${CIDR}, ${CIDR} -> bool`, ([outer, inner]) => containsCidr(outer, inner)),
   method("containsCIDR", `${CIDR}, string -> bool`, ([outer, text]) => containsCidr(outer, cidr(text))),
   method("ip", `${CIDR} -> ${IP}`, ([{ address }]) => new IpValue(address)),
-  method("masked", `${CIDR} -> ${CIDR}`, ([range]) => new CidrValue(lowest(range), range.prefix)),
+  method("masked", `${CIDR} -> ${CIDR}`, ([range]) => new CidrValue(networkAddress(range), range.prefix)),
   method("prefixLength", `${CIDR} -> int`, ([{ prefix }]) => BigInt(prefix)),
   fn("string", `${IP} -> string`, ([{ address }]) => addressText(address)),
   fn("string", `${CIDR} -> string`, ([{ address, prefix }]) => `${addressText(address)}/${prefix}`),

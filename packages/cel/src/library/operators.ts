@@ -51,7 +51,7 @@ const numbers: Overload[] = [
   fn("!_", "bool -> bool", ([a]) => !a),
 ];
 
-const joins: Overload[] = [
+const concatenations: Overload[] = [
   fn("_+_", "string, string -> string", ([a, b], evaluation) => {
     evaluation.chargeText(a.length + b.length);
     return a + b;
@@ -89,7 +89,7 @@ const times: Overload[] = [
   fn("-_", "duration -> duration", ([a]) => new Duration(-BigInt(a.nanos))),
 ];
 
-const ORDERS: Record<string, (order: number) => boolean> = {
+const COMPARISONS: Record<string, (order: number) => boolean> = {
   "_<_": (order) => order < 0,
   "_<=_": (order) => order <= 0,
   "_>_": (order) => order > 0,
@@ -100,7 +100,7 @@ const ORDERED = ["bool", "string", "bytes", "timestamp", "duration"];
 /** The pairs of types that can be compared. Numbers of different types can be compared, too. */
 const PAIRS = [...NUMERIC.flatMap((a) => NUMERIC.map((b) => `${a}, ${b}`)), ...ORDERED.map((type) => `${type}, ${type}`)];
 
-const orders: Overload[] = Object.entries(ORDERS).flatMap(([name, holds]) =>
+const comparisons: Overload[] = Object.entries(COMPARISONS).flatMap(([name, holds]) =>
   PAIRS.map((pair) =>
     fn(name, `${pair} -> bool`, ([a, b], evaluation) => {
       if (typeof a === "string") evaluation.chargeText(Math.min(a.length, b.length));
@@ -136,9 +136,9 @@ const sizes = [
 
 export const OPERATORS: Library = [
   ...numbers,
-  ...joins,
+  ...concatenations,
   ...times,
-  ...orders,
+  ...comparisons,
   fn("@in", "A, list<A> -> bool", ([value, list], evaluation) => contains(list, value, evaluation)),
   fn("@in", "A, map<A, B> -> bool", ([key, map]) => map.get(key) !== undefined),
   ...sizes.flatMap(([type, run]) => [

@@ -15,7 +15,7 @@ interface Version {
   /** The major, minor and patch number. */
   numbers: bigint[];
   /** The identifiers of a pre-release, such as rc and 1. Numeric ones are compared as numbers. */
-  before: (string | bigint)[];
+  pre: (string | bigint)[];
 }
 
 class SemverValue extends Opaque {
@@ -30,44 +30,44 @@ class SemverValue extends Opaque {
   }
 }
 
-const wrong = (message: string): EvaluationError => new EvaluationError(message);
+const invalid = (message: string): EvaluationError => new EvaluationError(message);
 const quoted = (text: string): string => JSON.stringify(text);
 
 function numberOf(text: string, part: string): bigint {
-  if (!/^\d+$/.test(text)) throw wrong(`Invalid character(s) found in ${part.toLowerCase()} number ${quoted(text)}`);
-  if (/^0\d/.test(text)) throw wrong(`${part} number must not contain leading zeroes ${quoted(text)}`);
+  if (!/^\d+$/.test(text)) throw invalid(`Invalid character(s) found in ${part.toLowerCase()} number ${quoted(text)}`);
+  if (/^0\d/.test(text)) throw invalid(`${part} number must not contain leading zeroes ${quoted(text)}`);
   const value = BigInt(text);
-  if (value > UINT64_MAX) throw wrong(`strconv.ParseUint: parsing ${quoted(text)}: value out of range`);
+  if (value > UINT64_MAX) throw invalid(`strconv.ParseUint: parsing ${quoted(text)}: value out of range`);
   return value;
 }
 
 function identifier(text: string): string | bigint {
-  if (text === "") throw wrong("Prerelease is empty");
-  if (!/^[0-9A-Za-z-]+$/.test(text)) throw wrong(`Invalid character(s) found in prerelease ${quoted(text)}`);
+  if (text === "") throw invalid("Prerelease is empty");
+  if (!/^[0-9A-Za-z-]+$/.test(text)) throw invalid(`Invalid character(s) found in prerelease ${quoted(text)}`);
   if (!/^\d+$/.test(text)) return text;
-  if (/^0\d/.test(text)) throw wrong(`Numeric PreRelease version must not contain leading zeroes ${quoted(text)}`);
+  if (/^0\d/.test(text)) throw invalid(`Numeric PreRelease version must not contain leading zeroes ${quoted(text)}`);
   return BigInt(text);
 }
 
 /** @throws EvaluationError */
 function parse(text: string): Version {
-  if (text === "") throw wrong("Version string empty");
+  if (text === "") throw invalid("Version string empty");
   const [major, minor, ...rest] = split(text, ".");
-  if (minor === undefined || rest.length === 0) throw wrong("No Major.Minor.Patch elements found");
-  const [, patch = "", before, build] = /^([^+-]*)(?:-([^+]*))?(?:\+(.*))?$/s.exec(rest.join("."))!;
+  if (minor === undefined || rest.length === 0) throw invalid("No Major.Minor.Patch elements found");
+  const [, patch = "", pre, build] = /^([^+-]*)(?:-([^+]*))?(?:\+(.*))?$/s.exec(rest.join("."))!;
   const numbers = zip([major, minor, patch], PARTS).map(([part, name]) => numberOf(part, name));
   for (const part of build?.split(".") ?? []) {
-    if (part === "") throw wrong("Build meta data is empty");
-    if (!/^[0-9A-Za-z-]+$/.test(part)) throw wrong(`Invalid character(s) found in build meta data ${quoted(part)}`);
+    if (part === "") throw invalid("Build meta data is empty");
+    if (!/^[0-9A-Za-z-]+$/.test(part)) throw invalid(`Invalid character(s) found in build meta data ${quoted(part)}`);
   }
-  return { numbers, before: before?.split(".").map(identifier) ?? [] };
+  return { numbers, pre: pre?.split(".").map(identifier) ?? [] };
 }
 
 /** Removes a leading v and leading zeros, and adds a missing minor or patch number. */
 function normalized(text: string): string {
   const [major, minor, ...rest] = split(text.replace(/^v/, ""), ".");
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(rest.length === 0 ? [] : [rest.join(".")])];
-  if (parts.length < 3 && /[+-]/.test(minor ?? major)) throw wrong("short version cannot contain PreRelease/Build meta data");
+  if (parts.length < 3 && /[+-]/.test(minor ?? major)) throw invalid("short version cannot contain PreRelease/Build meta data");
   while (parts.length < 3) parts.push("0");
   return parts.map((part) => part.replace(/^0+(?=\d)/, "")).join(".");
 }
@@ -78,16 +78,16 @@ function compareVersions(a: Version, b: Version): number {
     const order = sign(left, right);
     if (order !== 0) return order;
   }
-  if (a.before.length === 0 || b.before.length === 0) return Math.sign(b.before.length - a.before.length);
-  for (const [left, right] of zip(a.before, b.before)) {
+  if (a.pre.length === 0 || b.pre.length === 0) return Math.sign(b.pre.length - a.pre.length);
+  for (const [left, right] of zip(a.pre, b.pre)) {
     const order = compareIdentifiers(left, right);
     if (order !== 0) return order;
   }
-  return Math.sign(a.before.length - b.before.length);
+  return Math.sign(a.pre.length - b.pre.length);
 }
 
 /**
- * Compares two identifiers of pre-releases. Numbers are compared by value and are lower than texts. Texts are compared by
+ * Compares two identifiers of pre-releases. Numbers are compared by value and are lower than strings. Strings are compared by
  * characters.
  */
 function compareIdentifiers(a: string | bigint, b: string | bigint): number {

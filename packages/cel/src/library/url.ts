@@ -6,7 +6,7 @@ import { ArrayList, EntryMap, Opaque } from "../values.ts";
 
 const NAME = "kubernetes.URL";
 /** The parts of a URL with a scheme (RFC 3986, appendix B), or of a path alone. */
-const SHAPE = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):(?:\/\/(?:[^/?#@]*@)?([^/?#]*))?([^?#]*)|(\/[^?#]*))(?:\?([^#]*))?(?:#.*)?$/s;
+const URL_PATTERN = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):(?:\/\/(?:[^/?#@]*@)?([^/?#]*))?([^?#]*)|(\/[^?#]*))(?:\?([^#]*))?(?:#.*)?$/s;
 
 class UrlValue extends Opaque {
   override readonly typeName = NAME;
@@ -38,7 +38,7 @@ class UrlValue extends Opaque {
 }
 
 function parsed(text: string): UrlValue | undefined {
-  const match = isRequestUri(text) ? SHAPE.exec(text) : null;
+  const match = isRequestUri(text) ? URL_PATTERN.exec(text) : null;
   return match ? new UrlValue(text, match) : undefined;
 }
 

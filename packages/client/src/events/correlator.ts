@@ -37,7 +37,7 @@ export const COMBINED = "(combined from similar events): ";
  * - Reports with the same object, reason and message raise the count of one Event.
  * - More than ten different messages in ten minutes are combined into one Event.
  * - If a source floods one object, reports are dropped (allowed are 25 at once, then one every five minutes). Warnings are
- *   counted apart, so that a failing probe doesn't hide that its container was stopped.
+ *   counted separately, so that a failing probe doesn't hide that its container was stopped.
  */
 export class EventCorrelator {
   private readonly known = new Lru<KnownEvent>(KEYS_MAX);
@@ -47,9 +47,9 @@ export class EventCorrelator {
   correlate(report: Report, now_ms: number): Correlation {
     if (!this.allow(`${report.object}\n${report.type}`, now_ms)) return { kind: "drop" };
     const group = [report.object, report.type, report.reason].join("\n");
-    const folded = this.isFlood(group, report.message, now_ms);
-    const key = folded ? group : `${group}\n${report.message}`;
-    const message = folded ? `${COMBINED}${report.message}` : report.message;
+    const isAggregated = this.shouldAggregate(group, report.message, now_ms);
+    const key = isAggregated ? group : `${group}\n${report.message}`;
+    const message = isAggregated ? `${COMBINED}${report.message}` : report.message;
     const known = this.known.get(key);
     return known ? { kind: "again", key, known } : { kind: "new", key, message };
   }
@@ -63,7 +63,7 @@ export class EventCorrelator {
     this.known.delete(key);
   }
 
-  private isFlood(group: string, message: string, now_ms: number): boolean {
+  private shouldAggregate(group: string, message: string, now_ms: number): boolean {
     const before = this.similar.get(group);
     const fresh = !before || now_ms - before.last_ms > SIMILAR_WINDOW_MS;
     const entry = fresh ? { messages: new Set<string>(), last_ms: now_ms } : before;

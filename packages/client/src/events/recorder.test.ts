@@ -40,12 +40,12 @@ test("many different messages are combined into one event, and a flood is droppe
 
 test("an event is retried during an outage, but not after it is rejected", async () => {
   const { clock, api, recorder, pod, events } = setup();
-  const up = api.react("create", "events", () => {
+  const endOutage = api.react("create", "events", () => {
     throw apiError("ServiceUnavailable", "down");
   });
   recorder.event(pod, "Normal", "A", "a");
   await clock.advanceAsync(3_000);
-  up();
+  endOutage();
   await clock.advanceAsync(2_000);
   assert.equal(events().length, 1);
   api.react("create", "events", () => {
@@ -67,8 +67,8 @@ test("two recorders report on one object at the same time, and neither event is 
 
 test("two processes choose the same name for an event, and neither event is lost", async () => {
   const { api, recorder, pod, events } = setup();
-  const ofOther = new FakeClock();
-  const other = createEventRecorder({ client: api, clock: ofOther, log: silentLogger }, { component: "other" });
+  const otherClock = new FakeClock();
+  const other = createEventRecorder({ client: api, clock: otherClock, log: silentLogger }, { component: "other" });
   recorder.event(pod, "Normal", "A", "a");
   other.event(pod, "Normal", "B", "b");
   await Promise.all([recorder.flush(), other.flush()]);

@@ -101,15 +101,15 @@ test("a call that fails in transit is retried only if it is idempotent", async (
 });
 
 test("the client fails over if a server cannot reach etcd, but not if the request is rejected", async (t) => {
-  const blind = await serve(t, () => {
+  const withoutEtcd = await serve(t, () => {
     throw { status: apiError("ServiceUnavailable", "etcd is gone").status, grpc: status.UNAVAILABLE };
   });
   const b = await serve(t, (verb) => {
     if (verb === "delete") throw { status: apiError("Forbidden", "no").status, grpc: status.PERMISSION_DENIED };
     return pod;
   });
-  const client = connect(t, [blind.address, b.address]);
+  const client = connect(t, [withoutEtcd.address, b.address]);
   await client.get(Pods, "a");
   await assert.rejects(client.delete(Pods, "a"), (e: any) => e.reason === "Forbidden");
-  assert.deepEqual([blind.seen, b.seen], [["get"], ["get", "delete"]]);
+  assert.deepEqual([withoutEtcd.seen, b.seen], [["get"], ["get", "delete"]]);
 });

@@ -86,18 +86,18 @@ for (let seed = 1; seed <= 10; seed++) {
     void candidate("b", TIMES);
     // This one is configured differently, as during an update of the configuration.
     void candidate("c", { leaseDuration_ms: 4_000, renewDeadline_ms: 3_000, retryPeriod_ms: 500 });
-    const pass = async (duration_ms: number) => {
-      for (let passed = 0; passed < duration_ms; passed += STEP_MS) {
+    const advance = async (duration_ms: number) => {
+      for (let elapsed_ms = 0; elapsed_ms < duration_ms; elapsed_ms += STEP_MS) {
         await clock.advanceAsync(STEP_MS);
         assert.ok(leaders.size <= 1, `${[...leaders].join(" and ")} lead at ${clock.monotonic()}`);
       }
     };
     for (let i = 0; i < 15; i++) {
       change();
-      await pass(30_000 * random.next());
+      await advance(30_000 * random.next());
     }
     stopFaults();
-    await pass(40_000);
+    await advance(40_000);
     assert.equal(leaders.size, 1, "without faults there is a leader");
     assert.equal(api.all(Leases)[0]!.spec?.holderIdentity, [...leaders][0]);
   });

@@ -11,7 +11,7 @@ const KEEP_ALIVE_MS = 5_000;
 const IDLE_MS = 30_000;
 
 /**
- * Creates an HttpPort that uses node:http or node:https and reuses connections.
+ * Creates an HttpTransport that uses node:http or node:https and reuses connections.
  * @param socketPath a unix socket that leads to the server, if its address can't be reached directly
  */
 export function createNodeHttp(server: string, tls: TlsConfig, socketPath?: string): HttpTransport {

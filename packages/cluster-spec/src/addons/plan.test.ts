@@ -34,7 +34,7 @@ const CASES: [string, KubeObject | undefined, KubeObject | undefined, KubeObject
     daemonSet(["b"], { replicas: 2 }),
     { kind: "user-modified", how: "changed" },
   ],
-  ["a field that goes", ours, served(["a"], { replicas: 2 }), daemonSet(["a"]), { kind: "patch", body: { spec: { replicas: null } } }],
+  ["a removed field", ours, served(["a"], { replicas: 2 }), daemonSet(["a"]), { kind: "patch", body: { spec: { replicas: null } } }],
   ["present but not in the record", undefined, served(["b"]), ours, { kind: "patch", body: ours }],
 ];
 for (const [what, last, live, desired, plan] of CASES) {

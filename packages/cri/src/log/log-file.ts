@@ -30,6 +30,6 @@ async function changed(path: string, file: FileHandle, position: number, clock: 
 }
 
 async function replaced(path: string, file: FileHandle): Promise<FileHandle | undefined> {
-  const [now, held] = await Promise.all([stat(path).catch(undefinedIfMissing), file.stat()]);
-  return now && now.ino !== held.ino ? open(path).catch(undefinedIfMissing) : undefined;
+  const [current, opened] = await Promise.all([stat(path).catch(undefinedIfMissing), file.stat()]);
+  return current && current.ino !== opened.ino ? open(path).catch(undefinedIfMissing) : undefined;
 }

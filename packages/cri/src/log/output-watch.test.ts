@@ -17,13 +17,13 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Copies output as the log pump does. Returns true if there was something new. */
 function follow() {
-  const seen = { looks: 0, text: "" };
+  const seen = { polls: 0, text: "" };
   const output = new OutputWatch(systemClock, () => {
-    seen.looks++;
+    seen.polls++;
     const text = readFileSync(join(dir, "stdout"), "utf8");
-    const moved = text !== seen.text;
+    const changed = text !== seen.text;
     seen.text = text;
-    return moved;
+    return changed;
   });
   output.add("c", dir);
   const until = (text: string) => eventually(`the output is ${text}`, () => seen.text === text);
@@ -34,10 +34,10 @@ test("an idle container's output isn't polled until it writes again", async () =
   const { seen, output, until } = follow();
   appendFileSync(join(dir, "stdout"), "a");
   await until("a");
-  await eventually("nobody looks at a silent container", async () => {
-    const { looks } = seen;
+  await eventually("an idle container is not polled", async () => {
+    const { polls } = seen;
     await sleep(systemClock, 500);
-    return seen.looks === looks;
+    return seen.polls === polls;
   });
   appendFileSync(join(dir, "stdout"), "b");
   await until("ab");
@@ -49,8 +49,8 @@ test("the output of a removed container isn't read any more", async () => {
   appendFileSync(join(dir, "stdout"), "a");
   await until("a");
   output.remove("c");
-  const { looks } = seen;
+  const { polls } = seen;
   appendFileSync(join(dir, "stdout"), "b");
   await sleep(systemClock, 300);
-  assert.equal(seen.looks, looks);
+  assert.equal(seen.polls, polls);
 });

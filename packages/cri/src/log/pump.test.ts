@@ -118,11 +118,11 @@ test("the disk space of copied output is freed, and later output is still follow
   };
   const p = new LogPump(join(dir, "raw"), join(dir, "log/0.log"), clock, release, Buffer.alloc(SMALL));
   write("stdout", `${"x".repeat(9_999)}\n`.repeat(1_000));
-  const taken = () => statSync(join(dir, "raw/stdout")).blocks * 512;
-  const before = taken();
+  const allocatedBytes = () => statSync(join(dir, "raw/stdout")).blocks * 512;
+  const before = allocatedBytes();
   p.pump(true);
   await Promise.all(released);
-  assert.ok(before > 9_000_000 && taken() < 1_000_000, `${before} bytes before, ${taken()} after`);
+  assert.ok(before > 9_000_000 && allocatedBytes() < 1_000_000, `${before} bytes before, ${allocatedBytes()} after`);
   write("stdout", "next\n");
   p.pump();
   p.close();

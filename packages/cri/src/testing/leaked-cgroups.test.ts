@@ -9,15 +9,15 @@ import { CGROUP_PREFIX, removeLeakedCgroups } from "./leaked-cgroups.ts";
 test("the next test removes the cgroups of one that was killed, and no others", (t) => {
   const root = mkdtempSync(join(tmpdir(), "left-cgroups-"));
   t.after(() => rmSync(root, { recursive: true }));
-  const { pid: ended } = spawnSync("true");
-  const left = `cpu/${CGROUP_PREFIX}${ended}`;
+  const { pid: exitedPid } = spawnSync("true");
+  const leaked = `cpu/${CGROUP_PREFIX}${exitedPid}`;
   const mine = `cpu/${CGROUP_PREFIX}${process.pid}`;
-  const other = `cpu/flotilla-${ended}`;
-  for (const group of [left, `memory/${CGROUP_PREFIX}copy-${ended}`, mine, other])
+  const other = `cpu/flotilla-${exitedPid}`;
+  for (const group of [leaked, `memory/${CGROUP_PREFIX}copy-${exitedPid}`, mine, other])
     mkdirSync(join(root, group, "pod/container"), { recursive: true });
   removeLeakedCgroups(root);
   assert.deepEqual(
-    [left, `memory/${CGROUP_PREFIX}copy-${ended}`, mine, other].map((group) => existsSync(join(root, group))),
+    [leaked, `memory/${CGROUP_PREFIX}copy-${exitedPid}`, mine, other].map((group) => existsSync(join(root, group))),
     [false, false, true, true],
   );
 });

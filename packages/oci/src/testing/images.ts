@@ -40,12 +40,12 @@ export function imageOf(
     return { digest: digestOf(data), size: data.length };
   };
   const text = JSON.stringify({ architecture, os: "linux", config, rootfs: { type: "layers", diff_ids: layers.map(digestOf) } });
-  const settings = put(Buffer.from(text));
+  const configDescriptor = put(Buffer.from(text));
   const manifest = JSON.stringify({
     schemaVersion: 2,
     mediaType: "application/vnd.oci.image.manifest.v1+json",
-    config: { mediaType: "application/vnd.oci.image.config.v1+json", ...settings },
+    config: { mediaType: "application/vnd.oci.image.config.v1+json", ...configDescriptor },
     layers: layers.map((layer) => ({ mediaType: "application/vnd.oci.image.layer.v1.tar+gzip", ...put(compress(layer)) })),
   });
-  return { blobs, manifest, id: settings.digest };
+  return { blobs, manifest, id: configDescriptor.digest };
 }

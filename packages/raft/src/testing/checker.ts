@@ -94,7 +94,7 @@ export class Checker {
 
   /**
    * Checks "election safety", which means one leader per term, and "leader completeness", which means that every committed entry
-   * is in the logs of the leaders of all later terms. The leader of an earlier term may lack it: a member that was cut off can win
+   * is in the logs of the leaders of all later terms. The leader of an earlier term may lack it: a member that was partitioned can win
    * an old election when others have long committed more.
    */
   private observeLeader(id: NodeId, { term, log }: NonNullable<Observed["node"]>): void {

@@ -90,7 +90,7 @@ class SimCluster {
     for (let step = 0; step < this.options.steps; step++) {
       this.now = step;
       this.injectFaults();
-      this.work();
+      this.sendClientRequests();
       this.step(step);
     }
     this.heal();
@@ -127,7 +127,7 @@ class SimCluster {
     const any = this.members[randomInt(this.random, this.members.length)]!;
     if (chance(0.004) && any.up) any.crash();
     if (chance(0.02) && !any.up) any.start();
-    if (chance(0.003)) this.cutSomewhere();
+    if (chance(0.003)) this.partitionRandomly();
     if (chance(0.01)) this.network.heal();
     if (chance(0.004)) any.compact();
     if (chance(0.002)) any.node?.campaign();
@@ -142,11 +142,11 @@ class SimCluster {
       if (m.node?.role === "leader" && chance(0.04)) m.crash();
       else if (!m.up && chance(0.03)) m.start();
     }
-    if (chance(0.03)) this.cutSomewhere();
+    if (chance(0.03)) this.partitionRandomly();
     if (chance(0.03)) this.network.heal();
   }
 
-  private work(): void {
+  private sendClientRequests(): void {
     const any = this.members[randomInt(this.random, this.members.length)]!;
     if (!any.node) return;
     if (this.random.next() < 0.3) any.node.propose([{ kind: "normal", data: Buffer.from(`p${this.proposals++}`) }]);
@@ -161,7 +161,7 @@ class SimCluster {
     if (before !== undefined) this.checker.read(member.id, index, before);
   }
 
-  private cutSomewhere(): void {
+  private partitionRandomly(): void {
     const ids = this.members.map((m) => m.id);
     const one = ids[randomInt(this.random, ids.length)]!;
     const rest = ids.filter((id) => id !== one);

@@ -133,13 +133,13 @@ export class TranscriptCluster {
       for (const m of [...r.messages, ...r.afterPersist]) this.out.push(`  ${show(m)}`);
       node.persisted(r.token);
       for (const e of r.committed) this.apply(id, node, e);
-      this.queue.push(...[...r.messages, ...r.afterPersist].map((m) => (m.type === "snapshot" ? this.carry(node, m) : m)));
+      this.queue.push(...[...r.messages, ...r.afterPersist].map((m) => (m.type === "snapshot" ? this.withCurrentSnapshot(node, m) : m)));
       for (const { id: read, index } of r.reads) this.out.push(`${id} may serve read ${read} at ${index}`);
     }
   }
 
   /** Replaces the description of the snapshot by that of the sender's current state. */
-  private carry(node: RawNode, m: InstallSnapshot): InstallSnapshot {
+  private withCurrentSnapshot(node: RawNode, m: InstallSnapshot): InstallSnapshot {
     const index = node.log.applied;
     return { ...m, snapshot: { index, term: node.log.termAt(index)!, conf: node.conf } };
   }

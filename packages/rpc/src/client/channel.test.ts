@@ -167,12 +167,12 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
 
     test("a connection is closed if the server is silent for too long", async () => {
       const sockets: Socket[] = [];
-      const mute = createServer((socket) => {
+      const silentServer = createServer((socket) => {
         sockets.push(socket.on("error", () => {}));
         socket.write(settingsFrame([]));
       });
-      await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));
-      const { port } = mute.address() as { port: number };
+      await new Promise<void>((resolve) => silentServer.listen(0, "127.0.0.1", resolve));
+      const { port } = silentServer.address() as { port: number };
       const guarded = open(port, { keepalive: { idle_ms: 20, timeout_ms: 50 } });
       await assert.rejects(guarded.call(KVService.range, request("a")), {
         code: Code.UNAVAILABLE,
@@ -183,7 +183,7 @@ for (const [transport, dial] of Object.entries({ "grpc-js": grpcJsDial(), builti
       await assert.rejects(waiting, { code: Code.DEADLINE_EXCEEDED }, "the connection stays open while pings are acknowledged");
       for (const each of [guarded, patient]) each.close();
       for (const socket of sockets) socket.destroy();
-      mute.close();
+      silentServer.close();
     });
   });
 }
@@ -198,13 +198,13 @@ test("a response above the limit for an untrusted server is rejected", async () 
 
 test("closing a grpc-js channel closes its socket, even if the server never responds", async () => {
   const accepted = Promise.withResolvers<Socket>();
-  const mute = createServer((socket) => socket.on("error", () => {}).once("data", () => accepted.resolve(socket)));
-  await once(mute.listen(0, "127.0.0.1"), "listening");
+  const silentServer = createServer((socket) => socket.on("error", () => {}).once("data", () => accepted.resolve(socket)));
+  await once(silentServer.listen(0, "127.0.0.1"), "listening");
   const channel = new Channel(`http://127.0.0.1:${(mute.address() as AddressInfo).port}`, { clock: realClock });
   const call = channel.call(KVService.range, request("a"));
   const socket = await accepted.promise;
   channel.close();
   await assert.rejects(call, isUnsent);
   await new Promise((resolve) => socket.once("close", resolve));
-  mute.close();
+  silentServer.close();
 });

@@ -165,14 +165,14 @@ test("requests queue at the concurrent stream limit, and a reset or canceled cal
 
 test("calls are batched until the end of the event loop turn, but a batch of sixteen is flushed early", () =>
   withServer(async ({ connection, frames, until }) => {
-    const askMany = async (count: number) => {
+    const sendRequests = async (count: number) => {
       for (let n = 0; n < count; n++) sendRequest(connection);
       await Promise.resolve();
     };
-    await askMany(3);
+    await sendRequests(3);
     await until(() => frames.filter(([type]) => type === FRAME.headers).length === 3);
-    await askMany(15);
+    await sendRequests(15);
     assert.ok(connection.unsent_bytes > 0);
-    await askMany(1);
+    await sendRequests(1);
     assert.equal(connection.unsent_bytes, 0);
   }));

@@ -28,7 +28,7 @@ const STREAMS_PER_WRITE = 16;
 /**
  * The client's side of an HTTP/2 connection (RFC 9113), as far as gRPC needs it: without push, priorities and a dynamic header
  * table. Node's own client would add five times the cost of the call itself. Invariants:
- * 1. Frames of one stream leave in order, and never exceed the peer's flow-control windows.
+ * 1. Frames of one stream are sent in order, and never exceed the peer's flow-control windows.
  * 2. `closed` is called exactly once on every stream's handler.
  * 3. After the connection is closed, nothing more is read or written.
  */

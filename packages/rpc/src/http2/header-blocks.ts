@@ -38,7 +38,7 @@ export class HeaderBlocks {
    */
   begin(flags: number, stream: number, payload: Buffer): void {
     const part = headersPart(flags, payload);
-    this.bound(part.length);
+    this.checkSize(part.length);
     if (flags & FLAG.endHeaders) this.onBlock(stream, flags, part);
     else this.open = { stream, flags, parts: [Buffer.from(part)], bytes: part.length };
   }
@@ -51,14 +51,14 @@ export class HeaderBlocks {
     const { open } = this;
     if (!open) throw new ConnectionError(ERROR.protocol, "CONTINUATION without HEADERS");
     open.bytes += payload.length + FRAME_OVERHEAD_BYTES;
-    this.bound(open.bytes);
+    this.checkSize(open.bytes);
     open.parts.push(Buffer.from(payload));
     if (!(flags & FLAG.endHeaders)) return;
     this.open = undefined;
     this.onBlock(open.stream, open.flags, Buffer.concat(open.parts));
   }
 
-  private bound(bytes: number): void {
+  private checkSize(bytes: number): void {
     if (bytes > this.block_bytes_max) throw new ConnectionError(ERROR.enhanceYourCalm, "header block too large");
   }
 }

@@ -81,16 +81,16 @@ const MALFORMED: [what: string, block: string][] = [
   ["index 0", "80"],
   ["an index beyond the table", "c0"],
   ["an integer beyond 32 bits", "ff ff ff ff ff 7f"],
-  ["an integer of zeros without end", "3f 80 80 80 80 80 80 00"],
+  ["an overlong integer padded with zeros", "3f 80 80 80 80 80 80 00"],
   ["an integer that ends early", "ff 80"],
   ["a name that is cut short", "00 7f"],
   ["no value", "00 01 61"],
   ["a string longer than memory", "00 01 61 7f ff ff ff ff 0f"],
   ["padding of eight bits", "00 01 61 81 ff"],
   ["padding of zeros", "00 01 61 81 00"],
-  ["the end of a string within it", "00 01 61 84 ff ff ff ff"],
+  ["an EOS symbol within a string", "00 01 61 84 ff ff ff ff"],
   ["a table larger than allowed", "3f e2 1f"],
-  ["a table's size behind a header", "82 20"],
+  ["a table size update after a header", "82 20"],
 ];
 
 for (const [what, block] of MALFORMED) {

@@ -155,13 +155,13 @@ test("a canceled call is closed, and its connection stays open", async () => {
 test("an idle client is pinged, and disconnected if it doesn't respond", async () => {
   await serve(async (session, router, port, listener) => {
     router.unary("/t/echo", (request, call) => call.reply(request));
-    let left = false;
-    const mute = connectTcp(port, "127.0.0.1", () => mute.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
-    mute.resume().on("error", () => {});
-    mute.on("close", () => {
-      left = true;
+    let isClosed = false;
+    const unresponsive = connectTcp(port, "127.0.0.1", () => unresponsive.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
+    unresponsive.resume().on("error", () => {});
+    unresponsive.on("close", () => {
+      isClosed = true;
     });
-    while (!left) {
+    while (!isClosed) {
       listener.checkKeepalive();
       // This client was just active, so it counts as alive even on a slow host.
       assert.equal(await echo(session, "here"), "here");

@@ -43,9 +43,9 @@ export interface ConnectionOptions {
  * what it costs with Node's own implementation, because it needs only one read, one object and one write.
  *
  * The connection owns the socket, the flow-control windows and the streams, and each stream owns its response. All data of one
- * turn of the event loop leaves in one write. Invariants:
+ * turn of the event loop is sent in one write. Invariants:
  * 1. The ids of new streams always increase. Frames for streams that have ended are ignored (§5.1.1).
- * 2. After the connection is over, nothing more is read or written.
+ * 2. After the connection is closed, nothing more is read or written.
  * 3. A frame costs constant time, however many streams there are. Work for all streams is done at most once per read.
  * 4. A client that floods the connection gets a limited share of each turn of the event loop, and none while it leaves responses unread.
  */
@@ -191,9 +191,9 @@ export class Connection {
     this.out = [];
     this.out_bytes = 0;
     this.written = undefined;
-    const taken = writeChunks(this.socket, out, out_bytes, written && (() => written.forEach((fn) => void fn())));
-    this.socketFull = !taken;
-    if (taken) this.notifyDrain();
+    const belowHighWaterMark = writeChunks(this.socket, out, out_bytes, written && (() => written.forEach((fn) => void fn())));
+    this.socketFull = !belowHighWaterMark;
+    if (belowHighWaterMark) this.notifyDrain();
   }
 
   /** Called when a stream is blocked by flow control. */

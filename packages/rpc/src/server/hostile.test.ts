@@ -120,8 +120,8 @@ test("a preface and a call that arrive byte by byte are handled", () =>
 test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
   serve(async (dial, calls) => {
     const RESETS = 20_000;
-    const hasty = dial();
-    hasty.send(PREFACE, settingsFrame([]));
+    const attacker = dial();
+    attacker.send(PREFACE, settingsFrame([]));
     // The headers are sent in full once and then by their table index, so that as many calls as possible fit into few bytes.
     const path = literal(LITERAL.indexed, ":path", "/t/wait");
     const call = (id: number) => [
@@ -129,14 +129,14 @@ test("rapidly reset calls leak nothing (CVE-2023-44487)", () =>
       data(id, "x"),
       numberFrame(FRAME.reset, id, ERROR.cancel),
     ];
-    for (let i = 0; i < RESETS; i++) hasty.send(...call(2 * i + 1));
+    for (let i = 0; i < RESETS; i++) attacker.send(...call(2 * i + 1));
     const last = 2 * RESETS + 1;
-    hasty.send(headers(last), data(last, "still here"));
-    await hasty.until(() => responses(hasty).length > 0);
-    assert.deepEqual([responses(hasty), calls.running, calls.handled], [["still here"], 0, RESETS + 1]);
+    attacker.send(headers(last), data(last, "still here"));
+    await attacker.until(() => responses(attacker).length > 0);
+    assert.deepEqual([responses(attacker), calls.running, calls.handled], [["still here"], 0, RESETS + 1]);
     // The server has sent neither responses nor resets for the canceled calls.
     assert.deepEqual(
-      hasty.receivedFrames.filter(({ stream }) => stream !== 0 && stream !== last),
+      attacker.receivedFrames.filter(({ stream }) => stream !== 0 && stream !== last),
       [],
     );
   }));

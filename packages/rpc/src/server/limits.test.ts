@@ -29,7 +29,7 @@ const message = (id: number) => data(id, frame(Buffer.alloc(0)));
 const ids = (count: number) => Array.from({ length: count }, (_, i) => 2 * i + 1);
 
 /** Returns the header of a message of this length. */
-function announcement(length: number): Buffer {
+function lengthPrefix(length: number): Buffer {
   const header = Buffer.alloc(5);
   header.writeUInt32BE(length, 1);
   return header;
@@ -76,7 +76,7 @@ const failures = (router: Router, code: Code) => router.stats.get(PATH)!.handled
 
 test("a message takes memory as it arrives, not when it is announced, and the size limit holds for one that arrives at once", () => {
   const deframer = new Deframer(256 << 20);
-  deframer.push(announcement(256 << 20), assert.fail as () => void);
+  deframer.push(lengthPrefix(256 << 20), assert.fail as () => void);
   assert.ok(deframer.held_bytes <= 64 << 10);
   assert.throws(() => new Deframer(10).push(frame(Buffer.alloc(11)), () => {}), /larger than max/);
 });
@@ -86,7 +86,7 @@ test("a stream's window opens only for an authenticated caller, and a caller tha
     headers["user"] === "slow" ? new Promise(() => {}) : byHeader({ headers, session }),
   );
   const { send, streamsWith } = connect(router);
-  await send([open(1), open(3, PATH, ""), open(5, PATH, "slow"), ...ids(3).map((id) => data(id, announcement(LARGE_BYTES)))]);
+  await send([open(1), open(3, PATH, ""), open(5, PATH, "slow"), ...ids(3).map((id) => data(id, lengthPrefix(LARGE_BYTES)))]);
   assert.deepEqual([streamsWith(FRAME.windowUpdate), failures(router, Code.UNAUTHENTICATED)], [[1], 1]);
   await send([1, 5].flatMap((id) => Array(4).fill(data(id, Buffer.alloc(16_384)))));
   assert.deepEqual([streamsWith(FRAME.reset), failures(router, Code.RESOURCE_EXHAUSTED)], [[3, 5], 1]);
@@ -96,9 +96,9 @@ test("one user sends only a few large messages at a time, and doesn't hold up ot
   const router = echoRouter(byHeader);
   const { send, streamsWith } = connect(router);
   const uploads = ids(UPLOADS_MAX + WAITING_UPLOADS_MAX + 1);
-  for (const id of uploads) await send([open(id), data(id, announcement(LARGE_BYTES))]);
+  for (const id of uploads) await send([open(id), data(id, lengthPrefix(LARGE_BYTES))]);
   assert.deepEqual([streamsWith(FRAME.windowUpdate), failures(router, Code.RESOURCE_EXHAUSTED)], [ids(UPLOADS_MAX), 1]);
-  await send([open(9999, PATH, "john"), data(9999, announcement(LARGE_BYTES))]);
+  await send([open(9999, PATH, "john"), data(9999, lengthPrefix(LARGE_BYTES))]);
   await send([numberFrame(FRAME.reset, 1, ERROR.cancel)]);
   await send(Array(LARGE_BYTES / 16_384).fill(data(3, Buffer.alloc(16_384))));
   assert.deepEqual(streamsWith(FRAME.windowUpdate).slice(UPLOADS_MAX), [9999, uploads[UPLOADS_MAX], uploads[UPLOADS_MAX + 1]]);
@@ -107,7 +107,7 @@ test("one user sends only a few large messages at a time, and doesn't hold up ot
 test("unfinished small messages share one limit over all connections, and a new call still gets through", async () => {
   const router = echoRouter(byHeader);
   const fitting = Math.floor(UNAUTHENTICATED_BYTES_MAX / 60_000);
-  for (const _ of [1, 2]) await connect(router).send(ids(fitting).flatMap((id) => [open(id), data(id, announcement(60_000))]));
+  for (const _ of [1, 2]) await connect(router).send(ids(fitting).flatMap((id) => [open(id), data(id, lengthPrefix(60_000))]));
   assert.ok(failures(router, Code.UNAVAILABLE)! >= fitting);
   const { send, streamsWith } = connect(router);
   await send([open(1), message(1)]);
@@ -116,7 +116,7 @@ test("unfinished small messages share one limit over all connections, and a new 
 
 test("a server without authentication bounds unfinished messages too", async () => {
   const router = echoRouter();
-  await connect(router).send(ids(2100).flatMap((id) => [open(id), data(id, announcement(LARGE_BYTES))]));
+  await connect(router).send(ids(2100).flatMap((id) => [open(id), data(id, lengthPrefix(LARGE_BYTES))]));
   assert.ok(failures(router, Code.UNAVAILABLE)! > 0);
 });
 

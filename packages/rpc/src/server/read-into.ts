@@ -42,13 +42,13 @@ export function readInto(socket: Socket, onData: (bytes: Buffer) => void): Readi
   }
   const { streamBaseState, kReadBytesOrError } = binding;
   handle.useUserBuffer(shared);
-  const before = handle.onread;
+  const originalOnread = handle.onread;
   handle.onread = function (this: Handle): void {
     const count = streamBaseState[kReadBytesOrError]!;
     if (count > 0) return onData(shared.subarray(0, count));
     // The socket itself handles EOF and errors.
     if (count === 0) return;
-    before.call(this);
+    originalOnread.call(this);
     if (count === UV_EOF) socket.resume();
   };
   // Starts reading, if the socket hasn't started yet.

@@ -37,9 +37,9 @@ class Call {
 export class UnaryCall extends Call {
   /** Runs `fn` when the call completes or is canceled. */
   onClose(fn: () => void): void {
-    const before = this.stream.onClose;
+    const previousOnClose = this.stream.onClose;
     this.stream.onClose = () => {
-      before();
+      previousOnClose();
       fn();
     };
   }

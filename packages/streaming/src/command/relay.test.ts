@@ -17,8 +17,8 @@ class TestClient implements CommandClient {
   resize: (size: TerminalSize) => void = () => {};
   close = () => {};
   ready = () => {};
-  stdout = (data: Buffer) => this.hear(data.toString());
-  stderr = (data: Buffer) => this.hear(`(${data})`);
+  stdout = (data: Buffer) => this.record(data.toString());
+  stderr = (data: Buffer) => this.record(`(${data})`);
   finish = (status: CommandStatus) => void (this.status = status);
   onStdin = (listener: (data: Buffer) => void) => void (this.stdin = listener);
   onStdinEnd = (listener: () => void) => void (this.stdinEnd = listener);
@@ -28,7 +28,7 @@ class TestClient implements CommandClient {
   pause() {}
   resume = () => this.ready();
 
-  private hear(text: string): boolean {
+  private record(text: string): boolean {
     this.received += text;
     return true;
   }

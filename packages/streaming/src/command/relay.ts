@@ -21,7 +21,7 @@ export async function relayCommand(client: CommandClient, kubelet: SpdyConnectio
   });
   const open = (name: string) => kubelet.open(new Map([["streamtype", name]]));
   const outcome = collect(await open("error"));
-  if (requested.stdin) feed(client, kubelet, await open("stdin"));
+  if (requested.stdin) forwardStdin(client, kubelet, await open("stdin"));
   const output: Promise<void>[] = [];
   for (const name of ["stdout", "stderr"] as const) {
     if (!requested[name]) continue;
@@ -42,7 +42,7 @@ export async function relayCommand(client: CommandClient, kubelet: SpdyConnectio
   kubelet.close();
 }
 
-function feed(client: CommandClient, kubelet: SpdyConnection, stdin: SpdyStream): void {
+function forwardStdin(client: CommandClient, kubelet: SpdyConnection, stdin: SpdyStream): void {
   client.onStdin((data) => {
     if (!stdin.write(data)) client.pause();
   });

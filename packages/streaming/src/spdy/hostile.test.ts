@@ -104,7 +104,7 @@ test("a stream without a listener pauses the connection; a late listener gets ev
   const { server } = await openStream((opened) => (stream = opened));
   const pieces = Array.from({ length: 40 }, (_, i) => Buffer.alloc(4096, i));
   for (const piece of pieces) server.push(frame(1, 0, piece));
-  await eventually("the connection is held", () => server.isPaused());
+  await eventually("the connection is paused", () => server.isPaused());
   const got: Buffer[] = [];
   stream!.onData((data) => got.push(data));
   await eventually("everything has come", () => Buffer.concat(got).equals(Buffer.concat(pieces)));
@@ -129,7 +129,7 @@ test("a header block with many headers closes the connection", async () => {
   await eventually("the connection is closed", () => server.destroyed);
 });
 
-test("many tiny frames for a stream without a listener hold the connection", async () => {
+test("many tiny frames for a stream without a listener pause the connection", async () => {
   const { server } = await openStream(() => {});
   for (let i = 0; i < 1000; i++) server.push(frame(1, 0, Buffer.of(1)));
   await new Promise(setImmediate);

@@ -36,9 +36,9 @@ export class SpdyStream {
   /** Sends data. Returns false if the connection's buffer is full: wait until the connection has drained then. */
   write(data: Buffer): boolean {
     if (this.ended) return true;
-    let free = true;
-    for (let at = 0; at < data.length; at += CHUNK_BYTES) free = this.connection.data(this.id, data.subarray(at, at + CHUNK_BYTES), 0);
-    return free;
+    let writable = true;
+    for (let at = 0; at < data.length; at += CHUNK_BYTES) writable = this.connection.data(this.id, data.subarray(at, at + CHUNK_BYTES), 0);
+    return writable;
   }
 
   /** Half-closes the stream. */

@@ -51,7 +51,7 @@ export function channelServer(protocols: readonly string[]): (request: IncomingM
 class WebSocketChannels implements Channels {
   private readonly socket: WebSocket;
   private readonly base64: boolean;
-  private readonly drained = new Set<() => void>();
+  private readonly drainListeners = new Set<() => void>();
 
   constructor(socket: WebSocket) {
     this.socket = socket;
@@ -68,7 +68,7 @@ class WebSocketChannels implements Channels {
     const { socket } = this;
     if (socket.readyState !== socket.OPEN) return true;
     socket.send(this.encode(channel, data), () => {
-      if (socket.bufferedAmount <= UNSENT_BYTES_MAX) for (const listener of this.drained) listener();
+      if (socket.bufferedAmount <= UNSENT_BYTES_MAX) for (const listener of this.drainListeners) listener();
     });
     return socket.bufferedAmount <= UNSENT_BYTES_MAX;
   }
@@ -90,7 +90,7 @@ class WebSocketChannels implements Channels {
   }
 
   onDrain(listener: () => void): void {
-    this.drained.add(listener);
+    this.drainListeners.add(listener);
   }
 
   onClose(listener: () => void): void {

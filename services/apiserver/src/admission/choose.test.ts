@@ -6,14 +6,14 @@ import { enabledPlugins } from "./choose.ts";
 import type { AdmissionDeps } from "./plugins/index.ts";
 import { MemoryStore } from "./testing/fixture.ts";
 
-const ports = {
+const deps = {
   store: new MemoryStore(),
   authorizer: alwaysAllow,
   definitions: builtinDefinitions(),
   tolerations: {},
 } as unknown as AdmissionDeps;
 const chosen = (enable: string[], disable: string[] = []) =>
-  enabledPlugins(ports, enable, disable)
+  enabledPlugins(deps, enable, disable)
     .map(({ name }) => name)
     .filter((name) => name !== "RBACEscalation");
 
@@ -48,10 +48,10 @@ test("upstream's default plugins run in upstream's order", () => {
 });
 
 test("flags with unknown, missing or contradictory plugins are rejected", () => {
-  const wrong = (enable: string[], disable: string[], message: string) => assert.throws(() => chosen(enable, disable), { message });
-  wrong(["PodPolicy"], [], 'enable-admission-plugins plugin "PodPolicy" is unknown');
-  wrong(["RBACEscalation"], [], 'enable-admission-plugins plugin "RBACEscalation" is unknown');
-  wrong(["A"], ["B"], '[enable-admission-plugins plugin "A" is unknown, disable-admission-plugins plugin "B" is unknown]');
-  wrong(["LimitRanger"], ["LimitRanger"], "[LimitRanger] in enable-admission-plugins and disable-admission-plugins overlapped");
-  wrong(["EventRateLimit"], [], 'enable-admission-plugins plugin "EventRateLimit" is not available');
+  const rejects = (enable: string[], disable: string[], message: string) => assert.throws(() => chosen(enable, disable), { message });
+  rejects(["PodPolicy"], [], 'enable-admission-plugins plugin "PodPolicy" is unknown');
+  rejects(["RBACEscalation"], [], 'enable-admission-plugins plugin "RBACEscalation" is unknown');
+  rejects(["A"], ["B"], '[enable-admission-plugins plugin "A" is unknown, disable-admission-plugins plugin "B" is unknown]');
+  rejects(["LimitRanger"], ["LimitRanger"], "[LimitRanger] in enable-admission-plugins and disable-admission-plugins overlapped");
+  rejects(["EventRateLimit"], [], 'enable-admission-plugins plugin "EventRateLimit" is not available');
 });

@@ -4,14 +4,14 @@ import type { AdmissionPlugin } from "./plugin.ts";
 import { type AdmissionDeps, PLUGINS } from "./plugins/index.ts";
 
 /** Upstream does this outside of admission, so it cannot be enabled or disabled by flag. */
-const ALWAYS = new Set(["RBACEscalation"]);
+const ALWAYS_ENABLED = new Set(["RBACEscalation"]);
 /** An upstream plugin for a kind that this server does not serve. Enabling or disabling it is a no-op. */
-const NOTHING_TO_DO = "ClusterTrustBundleAttest";
+const NOOP_PLUGIN = "ClusterTrustBundleAttest";
 /**
  * Upstream plugins that are not implemented. Enabling one is an error, so that nobody relies on it; disabling it is fine. PLUGINS takes
  * precedence, so a name may stay here after its plugin is added.
  */
-const MISSING = ["EventRateLimit", "ImagePolicyWebhook", "NamespaceAutoProvision", "PodNodeSelector", "PodTolerationRestriction"];
+const UNIMPLEMENTED = ["EventRateLimit", "ImagePolicyWebhook", "NamespaceAutoProvision", "PodNodeSelector", "PodTolerationRestriction"];
 
 /**
  * Returns the default and explicitly enabled plugins, minus the disabled ones.
@@ -19,8 +19,8 @@ const MISSING = ["EventRateLimit", "ImagePolicyWebhook", "NamespaceAutoProvision
  */
 export function enabledPlugins(deps: AdmissionDeps, enable: readonly string[], disable: readonly string[]): AdmissionPlugin[] {
   const all = PLUGINS.map(({ create, byDefault }) => ({ plugin: create(deps), byDefault }));
-  const names = new Set([...all.map(({ plugin }) => plugin.name), NOTHING_TO_DO].filter((name) => !ALWAYS.has(name)));
-  const missing = new Set(MISSING.filter((name) => !names.has(name)));
+  const names = new Set([...all.map(({ plugin }) => plugin.name), NOOP_PLUGIN].filter((name) => !ALWAYS_ENABLED.has(name)));
+  const missing = new Set(UNIMPLEMENTED.filter((name) => !names.has(name)));
   const known = new Set([...names, ...missing]);
   const errors = [
     ...enable.filter((name) => missing.has(name)).map((name) => `enable-admission-plugins plugin ${JSON.stringify(name)} is not available`),

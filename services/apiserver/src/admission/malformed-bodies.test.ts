@@ -87,18 +87,18 @@ async function update(def: ResourceDefinition, object: KubeObject, live: KubeObj
 
 type WriteMode = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) => Promise<KubeObject>;
 
-const wholly = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) =>
+const fullObject = (def: ResourceDefinition, live: KubeObject, path: Path, value: unknown) =>
   withValueAt({ ...live, apiVersion: groupVersion(def.group, def.version), kind: def.kind }, path, value) as KubeObject;
 const apply = { manager: "other", force: true, now_ms: 0 };
 
 const WRITE_MODES: Record<string, WriteMode> = {
   "create from JSON": (def, live, path, value) => {
     const { resourceVersion: _, ...metadata } = live.metadata;
-    return create(def, decodeBody(def, bytes(wholly(def, { ...live, metadata }, path, value))).object);
+    return create(def, decodeBody(def, bytes(fullObject(def, { ...live, metadata }, path, value))).object);
   },
   "create from YAML": (def, live, path, value) =>
-    create(def, decodeBody(def, bytes(wholly(def, live, path, value)), { contentType: "application/yaml" }).object),
-  update: (def, live, path, value) => update(def, decodeBody(def, bytes(wholly(def, live, path, value))).object, live),
+    create(def, decodeBody(def, bytes(fullObject(def, live, path, value)), { contentType: "application/yaml" }).object),
+  update: (def, live, path, value) => update(def, decodeBody(def, bytes(fullObject(def, live, path, value))).object, live),
   "merge patch": (def, live, path, value) =>
     update(def, applyPatch(def, live, { type: "merge", body: bytes(withValueAt({}, path, value)) }).object, live),
   "strategic merge patch": (def, live, path, value) =>
@@ -110,12 +110,12 @@ const WRITE_MODES: Record<string, WriteMode> = {
   },
   apply: (def, live, path, value) => {
     const { name, namespace } = live.metadata;
-    const body = bytes(wholly(def, { metadata: { name, namespace } } as KubeObject, path, value));
+    const body = bytes(fullObject(def, { metadata: { name, namespace } } as KubeObject, path, value));
     return update(def, applyServerSide(def, live, { ...apply, body }).object, live);
   },
-  "apply what is not there": (def, live, path, value) => {
+  "create by apply": (def, live, path, value) => {
     const { name, namespace } = live.metadata;
-    const body = bytes(wholly(def, { metadata: { name, namespace } } as KubeObject, path, value));
+    const body = bytes(fullObject(def, { metadata: { name, namespace } } as KubeObject, path, value));
     return create(def, applyServerSide(def, undefined, { ...apply, body }).object);
   },
 };
@@ -129,10 +129,10 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
     const metadata = { name: "x", ...(def.namespaced ? { namespace: "ns" } : {}) };
     const live = decodeBody(def, bytes({ metadata, ...cloneJson(sample), apiVersion: undefined })).object;
     applyDefaults(def, live);
-    const wrong: string[] = [];
+    const failures: string[] = [];
     const attempt = async (writeMode: string, path: Path, value: unknown) => {
-      const problem = await (async () => WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(() => "", faultOf);
-      if (problem) wrong.push(`${writeMode}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
+      const problem = await (async () => WRITE_MODES[writeMode]!(def, cloneJson(live), path, value))().then(() => "", serverErrorOf);
+      if (problem) failures.push(`${writeMode}, ${path.join(".")}: ${JSON.stringify(value)}: ${problem}`);
     };
     for (const path of fieldPaths(structOf(def.schema), seen)) {
       for (const value of EMPTY_VALUES) await attempt("create from JSON", path, value);
@@ -140,7 +140,7 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
       for (const [index, value] of WRONG_VALUES.entries()) await attempt(names[(index + invocation) % names.length]!, path, value);
       invocation++;
     }
-    assert.deepEqual(wrong.slice(0, 10), []);
+    assert.deepEqual(failures.slice(0, 10), []);
   });
 }
 
@@ -148,7 +148,7 @@ for (const def of [definitions.get("", "v1", "pods"), ...definitions.all().filte
  * Returns "" for a client error, otherwise a description. As upstream, some patch errors have code 500 without a reason. An unexpected
  * error is not an ApiError.
  */
-function faultOf(error: Error): string {
+function serverErrorOf(error: Error): string {
   const refused = error instanceof ApiError && ((error.status.code ?? 500) < 500 || error.reason === undefined);
   return refused ? "" : (error.stack ?? error.message).split("\n").slice(0, 3).join(" ");
 }

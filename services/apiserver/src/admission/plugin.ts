@@ -49,7 +49,7 @@ export interface AdmissionPlugin {
 export const forbiddenError = ({ definition, name }: AdmissionAttributes, object: KubeObject | undefined, why: string): ApiError =>
   forbidden(definition, name || object?.metadata?.name || object?.metadata?.generateName || "Unknown", why);
 
-/** Whether the request is a review of a token or of access. These two groups have no other resources. */
+/** Whether the request is a TokenReview or an access review. These two groups have no other resources. */
 export const isReview = ({ definition: { group, custom } }: AdmissionAttributes): boolean =>
   !custom && (group === "authentication.k8s.io" || group === "authorization.k8s.io");
 

@@ -35,7 +35,7 @@ export class Reinvocation {
   }
 
   begin(object: object): void {
-    if (this.rounds.round > 0 && this.output !== JSON.stringify(object)) this.callBack();
+    if (this.rounds.round > 0 && this.output !== JSON.stringify(object)) this.markForReinvocation();
   }
 
   /** Whether the webhook or policy has to run in this round. In the first round, all of them do. */
@@ -52,14 +52,14 @@ export class Reinvocation {
   /** Requests a second round for all that have run so far with reinvocationPolicy IfNeeded. */
   repeat(): void {
     this.rounds.again = true;
-    this.callBack();
+    this.markForReinvocation();
   }
 
   end(object: object): void {
     this.output = JSON.stringify(object);
   }
 
-  private callBack(): void {
+  private markForReinvocation(): void {
     for (const id of this.waiting) this.due.add(id);
   }
 }

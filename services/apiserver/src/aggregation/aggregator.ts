@@ -187,8 +187,8 @@ export class Aggregator {
     const slices = cachedObjects(store, "endpointslices", namespace).filter(
       ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === name,
     );
-    const known = checkServiceEndpoints(remote.api, service, slices);
-    if (known) return known;
+    const failure = checkServiceEndpoints(remote.api, service, slices);
+    if (failure) return failure;
     try {
       const { json } = await this.client.getJson(remote.api, `/apis/${remote.group}/${remote.version}`);
       const { resources } = json as { resources?: LegacyResource[] };

@@ -89,7 +89,7 @@ export function combined(known: Data, local: Data, now_ms: number): Data {
 }
 
 function combinedBundle(before: string | undefined, local: string, now_ms: number): string {
-  const valid = (bundle: string) => readable(bundle).filter(({ validToDate }) => validToDate.getTime() > now_ms);
+  const valid = (bundle: string) => parseBundle(bundle).filter(({ validToDate }) => validToDate.getTime() > now_ms);
   const localFingerprints = valid(local).map(({ fingerprint256 }) => fingerprint256);
   const all = new Map([...valid(before ?? ""), ...valid(local)].map((certificate) => [certificate.fingerprint256, certificate]));
   // If there are no CAs of other servers, the text of this server's file is used as it is.
@@ -97,7 +97,7 @@ function combinedBundle(before: string | undefined, local: string, now_ms: numbe
   return [...all.values()].map(String).join("");
 }
 
-function readable(bundle: string): X509Certificate[] {
+function parseBundle(bundle: string): X509Certificate[] {
   try {
     return certificatesOf(bundle);
   } catch {

@@ -34,8 +34,8 @@ test("groups and versions are sorted by priority, then by name", () => {
     ),
     ["apps v1", "a.example.com v1", "b.example.com v9,v2,v1"],
   );
-  const silent = { ...remote("c.example.com", "v1", false), resources: undefined };
-  assert.equal(mergeGroup(undefined, "c.example.com", [silent], priorities)!["preferredVersion"].version, "v1");
+  const unavailable = { ...remote("c.example.com", "v1", false), resources: undefined };
+  assert.equal(mergeGroup(undefined, "c.example.com", [unavailable], priorities)!["preferredVersion"].version, "v1");
   assert.equal(mergeGroup(undefined, "c", [], priorities), undefined);
   assert.equal(mergeGroup(undefined, "a.example.com", [remote("a.example.com", "v1")], priorities)!["preferredVersion"].version, "v1");
 });

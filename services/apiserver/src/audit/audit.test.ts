@@ -114,7 +114,7 @@ test("the level decides how much is recorded, and omitStages at which stages", a
 
 test("an event only contains a body that the request's operation has read", async () => {
   const level = [{ level: "Request", omitStages: ["RequestReceived"] }];
-  const untouched = { ...callOf("POST", "/api/v1/namespaces/a/services/s/proxy/x"), body: () => assert.fail("nobody asked for it") };
+  const untouched = { ...callOf("POST", "/api/v1/namespaces/a/services/s/proxy/x"), body: () => assert.fail("the body must not be read") };
   const proxied = { type: "proxy", serve: async () => {}, upgrade: async () => {} } as Reply;
   assert.deepEqual(
     (await eventsOf(level, untouched, proxied)).map(({ stage, requestObject }) => [stage, requestObject]),

@@ -32,9 +32,9 @@ export class Audit {
    * @throws ApiError InternalError if the first event is lost and a backend is strict. Then the request doesn't run.
    */
   async run(call: Call, next: (call: Call) => Promise<Reply>): Promise<Reply> {
-    const recorded = this.begin(call);
-    if (!recorded) return next(call);
-    if (!(await this.emit(recorded, "RequestReceived"))) {
+    const context = this.begin(call);
+    if (!context) return next(call);
+    if (!(await this.emit(context, "RequestReceived"))) {
       this.deps.metrics.rejected();
       throw apiError("InternalError", "Internal error occurred: failed to store audit event");
     }
@@ -42,17 +42,17 @@ export class Audit {
     try {
       reply = await next(call);
     } catch (error) {
-      await this.failed(recorded, error);
+      await this.failed(context, error);
       throw error;
     }
-    await this.recordResponse(recorded, reply);
+    await this.recordResponse(context, reply);
     return reply;
   }
 
   /** Records a request whose caller couldn't be authenticated. Such a request never gets to `run`. */
   async recordAuthenticationFailure(call: Call, error: unknown): Promise<void> {
-    const recorded = this.begin(call);
-    if (recorded) await this.failed(recorded, error);
+    const context = this.begin(call);
+    if (context) await this.failed(context, error);
   }
 
   async close(): Promise<void> {
@@ -67,36 +67,36 @@ export class Audit {
     return { call, originalUser: call.user, decision, received_ms: call.now_ms, body };
   }
 
-  private async failed(recorded: AuditContext, error: unknown): Promise<void> {
+  private async failed(context: AuditContext, error: unknown): Promise<void> {
     const status = isApiError(error) ? error.status : undefined;
-    await this.emit(recorded, "ResponseComplete", {
+    await this.emit(context, "ResponseComplete", {
       code: status?.code ?? 500,
       ...(status ? { status } : {}),
-      annotations: recorded.call.annotations,
+      annotations: context.call.annotations,
     });
   }
 
-  private async recordResponse(recorded: AuditContext, reply: Reply): Promise<void> {
-    const outcome: Outcome = { code: "code" in reply ? reply.code : 200, reply, annotations: recorded.call.annotations };
+  private async recordResponse(context: AuditContext, reply: Reply): Promise<void> {
+    const outcome: Outcome = { code: "code" in reply ? reply.code : 200, reply, annotations: context.call.annotations };
     if (["watch", "stream", "proxy", "upgrade"].includes(reply.type)) {
       if (reply.type === "upgrade") outcome.code = 101;
-      await this.emit(recorded, "ResponseStarted", outcome);
-      const { signal } = recorded.call;
-      const complete = () => void this.emit(recorded, "ResponseComplete", outcome);
+      await this.emit(context, "ResponseStarted", outcome);
+      const { signal } = context.call;
+      const complete = () => void this.emit(context, "ResponseComplete", outcome);
       // The client may have disconnected while the event was being written.
       if (signal.aborted) complete();
       else signal.addEventListener("abort", complete, { once: true });
       return;
     }
-    await this.emit(recorded, "ResponseComplete", outcome);
+    await this.emit(context, "ResponseComplete", outcome);
   }
 
   /** Resolves to false if the event is lost and a backend is strict, so that the request must not run. */
-  private async emit(recorded: AuditContext, stage: Stage, outcome?: Outcome): Promise<boolean> {
-    const { decision, call, body } = recorded;
+  private async emit(context: AuditContext, stage: Stage, outcome?: Outcome): Promise<boolean> {
+    const { decision, call, body } = context;
     if (decision.omitStages.has(stage)) return true;
     if (outcome && decision.level !== "Metadata") outcome.body ??= decodeRequestBody(this.deps.definitions, call, body());
-    const event = eventOf(recorded, stage, this.deps.clock.now(), outcome);
+    const event = eventOf(context, stage, this.deps.clock.now(), outcome);
     this.deps.metrics.sent();
     const kept = await Promise.all(this.backends.map((backend) => backend.record(event)));
     return !kept.includes(false);

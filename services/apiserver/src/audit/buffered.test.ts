@@ -8,17 +8,17 @@ import { fit } from "./truncate.ts";
 
 const eventOf = (id: number, more: object = {}): AuditEvent => ({ auditID: String(id), level: "Request", ...more }) as AuditEvent;
 
-/** A sink whose writes block until `end` is called, if `held` is set. */
-class HeldSink implements Sink {
+/** A sink whose writes block until `end` is called, if `blocking` is set. */
+class BlockingSink implements Sink {
   readonly name = "webhook";
   readonly batches: string[] = [];
   closed = false;
   private readonly ends: ((error?: Error) => void)[] = [];
-  held = false;
+  blocking = false;
 
   write(events: readonly AuditEvent[]): Promise<void> {
     this.batches.push(events.map(({ auditID }) => auditID).join(" "));
-    if (!this.held) return Promise.resolve();
+    if (!this.blocking) return Promise.resolve();
     return new Promise((resolve, reject) => this.ends.push((error) => (error ? reject(error) : resolve())));
   }
 
@@ -37,7 +37,7 @@ const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 function setup(more: Partial<BatchOptions> = {}) {
   const clock = new FakeClock();
-  const sink = new HeldSink();
+  const sink = new BlockingSink();
   const losses: string[] = [];
   const options = { bufferMax: 10, batchMax: 3, wait_ms: 1_000, throttle: undefined, concurrencyMax: 2, ...more };
   const backend = new BufferedBackend(clock, sink, options, (plugin, count, { message }) => losses.push(`${plugin} ${count}: ${message}`));
@@ -61,16 +61,16 @@ test("a full batch is sent immediately, a partial one after the maximum wait", a
   assert.deepEqual(sink.batches, ["1 2 3", "4"]);
   clock.advance(10_000);
   await nextTick();
-  assert.equal(sink.batches.length, 2, "nothing is sent of nothing");
+  assert.equal(sink.batches.length, 2, "an empty batch is not sent");
 });
 
 test("while a sink hangs, events wait in the buffer, and those that don't fit are lost", async () => {
   const { sink, losses, record } = setup();
-  sink.held = true;
+  sink.blocking = true;
   await record(6);
   assert.equal(sink.batches.length, 2);
   await record(13);
-  assert.equal(sink.batches.length, 2, "no more than two under way");
+  assert.equal(sink.batches.length, 2, "no more than two in flight");
   assert.deepEqual(losses, Array(3).fill("buffered 1: audit buffer queue blocked"));
   await sink.end(new Error("away"));
   assert.deepEqual(losses.slice(3), ["webhook 3: away"]);
@@ -95,7 +95,7 @@ test("closing sends the remaining events; later ones are lost", async () => {
   assert.ok(sink.closed);
   await record(1);
   assert.deepEqual(losses, ["buffered 1: audit backend shut down"]);
-  assert.equal(clock.nextTimer_ms(), undefined, "no timer stays");
+  assert.equal(clock.nextTimer_ms(), undefined, "no timer is left");
 });
 
 test("oversized events are truncated, and dropped if still too large", () => {

@@ -18,13 +18,13 @@ export interface LogFileOptions {
   compress: boolean;
 }
 
-interface Waiting {
+interface PendingWrite {
   bytes: Buffer;
   resolve(): void;
   reject(error: Error): void;
 }
 
-/** Waiting lines are written together up to this size. */
+/** Pending lines are written together up to this size. */
 const BATCH_BYTES_MAX = 1024 * 1024;
 const BACKUP_TIME = /-(\d{4}-\d{2}-\d{2}T\d{2}-\d{2}-\d{2}\.\d{3})$/;
 const STDOUT = 1;
@@ -42,7 +42,7 @@ export class LogFile {
   private readonly clock: Clock;
   private readonly options: LogFileOptions;
   private readonly log: Logger;
-  private readonly waiting: Waiting[] = [];
+  private readonly waiting: PendingWrite[] = [];
   private writing: Promise<void> | undefined;
   private fd: number;
   private size_bytes: number;
@@ -87,7 +87,7 @@ export class LogFile {
   }
 
   /** Takes as many waiting lines as fit into one write and into the file, but at least one. */
-  private takeBatch(): Waiting[] {
+  private takeBatch(): PendingWrite[] {
     const { maxSize_bytes } = this.options;
     const available_bytes = maxSize_bytes > 0 ? Math.max(0, maxSize_bytes - this.size_bytes) || maxSize_bytes : BATCH_BYTES_MAX;
     let size = 0;

@@ -5,7 +5,7 @@ import type { AuditMetrics } from "./metrics.ts";
 export type ReportLoss = (plugin: string, count: number, error: Error) => void;
 
 /** Minimum interval between log lines per plugin, since thousands of events are lost while a receiver is down. */
-const QUIET_MS = 1_000;
+const LOG_INTERVAL_MS = 1_000;
 
 /** Counts lost events, and logs their number at most once a second. */
 export function reportLosses(clock: Clock, log: Logger, metrics: AuditMetrics): ReportLoss {
@@ -16,7 +16,7 @@ export function reportLosses(clock: Clock, log: Logger, metrics: AuditMetrics): 
     const state = unlogged.get(plugin) ?? { count: 0, last_ms: Number.NEGATIVE_INFINITY };
     unlogged.set(plugin, state);
     state.count += count;
-    if (now - state.last_ms < QUIET_MS) return;
+    if (now - state.last_ms < LOG_INTERVAL_MS) return;
     log.error("audit events were lost", { plugin, events: state.count, error: error.message });
     state.count = 0;
     state.last_ms = now;

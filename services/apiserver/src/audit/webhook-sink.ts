@@ -27,7 +27,7 @@ export class WebhookSink implements Sink {
   private readonly target: WebhookTarget;
   private readonly options: WebhookOptions;
   private readonly closing = new AbortController();
-  private readonly giveUp = new AbortController();
+  private readonly abortRequests = new AbortController();
   private readonly posting = new Set<Promise<void>>();
   private http: Promise<HttpTransport> | undefined;
 
@@ -47,8 +47,8 @@ export class WebhookSink implements Sink {
 
   async close(): Promise<void> {
     this.closing.abort();
-    await Promise.race([Promise.allSettled(this.posting), sleep(this.clock, CLOSE_MS_MAX, this.giveUp.signal)]);
-    this.giveUp.abort();
+    await Promise.race([Promise.allSettled(this.posting), sleep(this.clock, CLOSE_MS_MAX, this.abortRequests.signal)]);
+    this.abortRequests.abort();
     (await this.http)?.close();
   }
 
@@ -78,7 +78,7 @@ export class WebhookSink implements Sink {
       headers,
       body,
       timeout_ms: POST_MS_MAX,
-      signal: this.giveUp.signal,
+      signal: this.abortRequests.signal,
     });
     for await (const _ of responseBody);
     if (status < 200 || status > 299) throw new Error(`the server returned ${status}`);

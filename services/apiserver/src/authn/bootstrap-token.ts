@@ -18,7 +18,7 @@ export function bootstrapTokenAuthenticator(store: Pick<EtcdStore, "cache">, clo
     const secret = cachedObject(store, "secrets", "kube-system", `bootstrap-token-${id}`);
     if (secret?.type !== "bootstrap.kubernetes.io/token" || secret.metadata.deletionTimestamp) return undefined;
     const field = (name: string) => Buffer.from(secret.data?.[name] ?? "", "base64").toString();
-    if (field("token-id") !== id || !sameText(field("token-secret"), secretPart)) return undefined;
+    if (field("token-id") !== id || !constantTimeEqual(field("token-secret"), secretPart)) return undefined;
     if (field("usage-bootstrap-authentication") !== "true") return undefined;
     const expiration = field("expiration");
     if (expiration !== "" && !(parseRfc3339(expiration) > clock.now())) return undefined;
@@ -31,7 +31,7 @@ export function bootstrapTokenAuthenticator(store: Pick<EtcdStore, "cache">, clo
   };
 }
 
-function sameText(a: string, b: string): boolean {
+function constantTimeEqual(a: string, b: string): boolean {
   const left = Buffer.from(a);
   const right = Buffer.from(b);
   return left.length === right.length && timingSafeEqual(left, right);

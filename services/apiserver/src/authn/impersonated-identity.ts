@@ -10,7 +10,7 @@ export type ImpersonationRequest = NonNullable<Credentials["impersonate"]>;
 
 const GROUP = "authentication.k8s.io";
 /** In the constrained modes, one permission for "*" is enough for this many groups or extra values. */
-const MANY = 4;
+const WILDCARD_THRESHOLD = 4;
 
 /** Returns the service account with this user name, or undefined if the name isn't that of a service account. */
 export function accountOf(user: string): { namespace: string; name: string } | undefined {
@@ -46,8 +46,8 @@ export function authorizeIdentity(
   const group = constrained ? GROUP : "";
   const check = (target: Target) => requireAllowed(authorizer, checkOf(caller, verb, target));
   const forbid = (target: Target, why: string) => accessDenied(caller, checkOf(caller, verb, target), why);
-  const mayAll = (count: number, target: Target) =>
-    constrained && count >= MANY && authorizer.authorize(checkOf(caller, verb, { ...target, name: "*" })).allowed;
+  const allowsWildcard = (count: number, target: Target) =>
+    constrained && count >= WILDCARD_THRESHOLD && authorizer.authorize(checkOf(caller, verb, { ...target, name: "*" })).allowed;
 
   const account = accountOf(user);
   const node = constrained ? nodeOf(user) : undefined;
@@ -61,7 +61,7 @@ export function authorizeIdentity(
     const never = name === "" ? "empty string" : name === PRIVILEGED_GROUP ? name : undefined;
     if (never) throw forbid({ ...inGroups, name }, `impersonating the ${never} group is not allowed`);
   }
-  if (!mayAll(groups.length, inGroups)) for (const name of groups) check({ ...inGroups, name });
+  if (!allowsWildcard(groups.length, inGroups)) for (const name of groups) check({ ...inGroups, name });
 
   const fields = Object.entries(extra);
   const inExtra: Target = { group: GROUP, resource: "userextras" };
@@ -70,7 +70,7 @@ export function authorizeIdentity(
     if (problem) throw forbid(inExtra, problem);
   }
   const size = Math.max(fields.length, fields.flatMap(([, values]) => values).length);
-  if (mayAll(size, { ...inExtra, subresource: "*" })) return;
+  if (allowsWildcard(size, { ...inExtra, subresource: "*" })) return;
   for (const [key, values] of fields) for (const name of values) check({ ...inExtra, subresource: key, name });
 }
 

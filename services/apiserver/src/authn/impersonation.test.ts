@@ -13,7 +13,7 @@ const textOf = ({ verb, group, resource, subresource, name }: Attributes): strin
   `${verb} ${[group, resource, subresource, name].filter((part) => part !== "").join("/")}`;
 
 /** Lists pods as another user. Returns the verb that allowed it and the user's groups, or the error's message. */
-function act(
+function listAs(
   allowed: string[],
   desired: { user: string; groups?: string[]; uid?: string; extra?: Record<string, string[]> },
   caller = AGENT,
@@ -53,7 +53,7 @@ test("each constrained mode needs one permission for the user and one for the re
     ],
     [["impersonate users/system:node:w2"], { user: "system:node:w2" }, ["impersonate", "system:authenticated"]],
   ] as const) {
-    const found = act([...allowed], desired);
+    const found = listAs([...allowed], desired);
     if (expected instanceof RegExp) assert.match(found as string, expected);
     else assert.deepEqual(found, expected);
   }
@@ -61,10 +61,10 @@ test("each constrained mode needs one permission for the user and one for the re
 
 test("a pod's service account may only act as the pod's own node", () => {
   const allowed = [on("associated-node"), "impersonate:associated-node authentication.k8s.io/nodes/*"];
-  assert.deepEqual(act(allowed, { user: "system:node:w1" }), ["impersonate:associated-node", "system:nodes", "system:authenticated"]);
-  assert.match(act(allowed, { user: "system:node:w2" }) as string, /impersonate-on:arbitrary-node/);
+  assert.deepEqual(listAs(allowed, { user: "system:node:w1" }), ["impersonate:associated-node", "system:nodes", "system:authenticated"]);
+  assert.match(listAs(allowed, { user: "system:node:w2" }) as string, /impersonate-on:arbitrary-node/);
   assert.match(
-    act(allowed, { user: "system:node:w1" }, { name: "jane", groups: [], extra: NODE }) as string,
+    listAs(allowed, { user: "system:node:w1" }, { name: "jane", groups: [], extra: NODE }) as string,
     /impersonate-on:arbitrary-node/,
   );
 });
@@ -72,8 +72,8 @@ test("a pod's service account may only act as the pod's own node", () => {
 test("only the unconstrained verb can allow the group system:masters", () => {
   const masters = { user: "eve", groups: ["system:masters"] };
   const parts = ["impersonate:user-info authentication.k8s.io/groups/system:masters", on("user-info"), ...eve];
-  assert.match(act(parts, masters) as string, /impersonating the system:masters group is not allowed/);
-  assert.deepEqual(act([...parts, "impersonate users/eve", "impersonate groups/system:masters"], masters), [
+  assert.match(listAs(parts, masters) as string, /impersonating the system:masters group is not allowed/);
+  assert.deepEqual(listAs([...parts, "impersonate users/eve", "impersonate groups/system:masters"], masters), [
     "impersonate",
     "system:masters",
     "system:authenticated",
@@ -83,27 +83,27 @@ test("only the unconstrained verb can allow the group system:masters", () => {
 test("in the constrained modes, extra fields need a domain and a value", () => {
   const key = "example.com/scopes";
   const parts = [on("user-info"), ...eve, `impersonate:user-info authentication.k8s.io/userextras/${key}/all`];
-  assert.equal((act(parts, { user: "eve", extra: { [key]: ["all"] } }) as string[])[0], "impersonate:user-info");
-  assert.match(act(parts, { user: "eve", extra: { scopes: ["all"] } }) as string, /must be a domain-prefixed path/);
-  assert.match(act(parts, { user: "eve", extra: { [key]: [""] } }) as string, /empty string value in extra is not allowed/);
+  assert.equal((listAs(parts, { user: "eve", extra: { [key]: ["all"] } }) as string[])[0], "impersonate:user-info");
+  assert.match(listAs(parts, { user: "eve", extra: { scopes: ["all"] } }) as string, /must be a domain-prefixed path/);
+  assert.match(listAs(parts, { user: "eve", extra: { [key]: [""] } }) as string, /empty string value in extra is not allowed/);
   const original = ["impersonate users/eve", "impersonate authentication.k8s.io/userextras/scopes/all"];
-  assert.equal((act(original, { user: "eve", extra: { scopes: ["all"] } }) as string[])[0], "impersonate");
+  assert.equal((listAs(original, { user: "eve", extra: { scopes: ["all"] } }) as string[])[0], "impersonate");
 });
 
 test("one permission for all groups is enough for four of them", () => {
   const parts = [on("user-info"), ...eve, "impersonate:user-info authentication.k8s.io/groups/*"];
-  assert.match(act(parts, { user: "eve", groups: ["a", "b", "c"] }) as string, /cannot impersonate:user-info resource "groups"/);
-  assert.equal((act(parts, { user: "eve", groups: ["a", "b", "c", "d"] }) as string[])[0], "impersonate:user-info");
+  assert.match(listAs(parts, { user: "eve", groups: ["a", "b", "c"] }) as string, /cannot impersonate:user-info resource "groups"/);
+  assert.equal((listAs(parts, { user: "eve", groups: ["a", "b", "c", "d"] }) as string[])[0], "impersonate:user-info");
 });
 
 test("an invalid service account name is treated as an ordinary user", () => {
   const user = "system:serviceaccount:n_s:a";
-  assert.equal((act([`impersonate users/${user}`], { user }) as string[])[0], "impersonate");
+  assert.equal((listAs([`impersonate users/${user}`], { user }) as string[])[0], "impersonate");
 });
 
 test("headers without a user are rejected", () => {
   assert.equal(
-    act([], { user: "", groups: ["a"], extra: { k: ["v"] } }),
+    listAs([], { user: "", groups: ["a"], extra: { k: ["v"] } }),
     'requested &user.DefaultInfo{Name:"", UID:"", Groups:[]string{"a"}, Extra:map[string][]string{"k":[]string{"v"}}} without impersonating a user name',
   );
 });

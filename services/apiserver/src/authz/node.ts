@@ -101,18 +101,18 @@ function account(node: string, a: Attributes, relations: NodeRelations): Decisio
 }
 
 const READ = new Set(["get", "list", "watch"]);
-const SINGLE = new Set(["get", "create", "update", "patch", "delete"]);
+const SINGLE_OBJECT_VERBS = new Set(["get", "create", "update", "patch", "delete"]);
 
 /** A request to create a lease has no name in its path. So admission checks the name, in the object itself. */
 function lease(node: string, { verb, namespace, name }: Attributes): Decision {
-  if (!SINGLE.has(verb)) return noOpinion("can only get, create, update, patch, or delete a node lease");
+  if (!SINGLE_OBJECT_VERBS.has(verb)) return noOpinion("can only get, create, update, patch, or delete a node lease");
   if (namespace !== LEASES) return noOpinion(`can only access leases in the ${JSON.stringify(LEASES)} system namespace`);
   if (verb !== "create" && name !== node) return noOpinion("can only access node lease with the same name as the requesting node");
   return ALLOWED;
 }
 
 function csiNode(node: string, { verb, subresource, name }: Attributes): Decision {
-  if (!SINGLE.has(verb)) return noOpinion("can only get, create, update, patch, or delete a CSINode");
+  if (!SINGLE_OBJECT_VERBS.has(verb)) return noOpinion("can only get, create, update, patch, or delete a CSINode");
   if (subresource !== "") return noOpinion("cannot authorize CSINode subresources");
   if (verb !== "create" && name !== node) return noOpinion("can only access CSINode with the same name as the requesting node");
   return ALLOWED;

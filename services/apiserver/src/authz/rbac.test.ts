@@ -7,10 +7,10 @@ import { checkOf } from "./attributes.ts";
 import { RbacAuthorizer } from "./rbac.ts";
 
 const GET = (resource: string) => [{ verbs: ["get"], apiGroups: [""], resources: [resource] }];
-const role = (name: string, rules: object[], labels: object = {}, gathers?: object) => ({
+const role = (name: string, rules: object[], labels: object = {}, aggregateLabels?: object) => ({
   metadata: { name, labels },
   rules,
-  ...(gathers ? { aggregationRule: { clusterRoleSelectors: [{ matchLabels: gathers }] } } : {}),
+  ...(aggregateLabels ? { aggregationRule: { clusterRoleSelectors: [{ matchLabels: aggregateLabels }] } } : {}),
 });
 const bind = (name: string, roleName: string, subject: object) => ({
   metadata: { name },

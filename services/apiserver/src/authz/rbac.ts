@@ -121,14 +121,14 @@ export class RbacAuthorizer implements Authorizer {
  * controller has written them into it.
  */
 export function effectiveRules(role: ClusterRole, all: readonly ClusterRole[]): PolicyRule[] {
-  const gathered = new Set([role]);
+  const selectedRoles = new Set([role]);
   // The set grows during the loop. It contains each role once, even if roles select each other.
-  for (const { aggregationRule } of gathered) {
+  for (const { aggregationRule } of selectedRoles) {
     const selectors = (aggregationRule?.clusterRoleSelectors ?? []).map(labelSelectorMatcher);
     if (selectors.length === 0) continue;
-    for (const other of all) if (selectors.some((selector) => selector.matches(other.metadata.labels))) gathered.add(other);
+    for (const other of all) if (selectors.some((selector) => selector.matches(other.metadata.labels))) selectedRoles.add(other);
   }
-  return [...gathered].flatMap(({ rules }) => (rules ?? []) as PolicyRule[]);
+  return [...selectedRoles].flatMap(({ rules }) => (rules ?? []) as PolicyRule[]);
 }
 
 /** Adds what a binding grants to its subjects. `rules` is undefined if its role doesn't exist. */

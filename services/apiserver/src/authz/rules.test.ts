@@ -12,7 +12,7 @@ const rule = (verbs: string, groups: string, resources: string, names = ""): Pol
 });
 
 const allows = (expected: boolean, what: PolicyRule, verb: string, target: Parameters<typeof checkOf>[2]) =>
-  test(`${JSON.stringify(what)} ${expected ? "allows" : "refuses"} ${verb} ${JSON.stringify(target)}`, () => {
+  test(`${JSON.stringify(what)} ${expected ? "allows" : "denies"} ${verb} ${JSON.stringify(target)}`, () => {
     assert.equal(ruleAllows(what, checkOf({ name: "u", groups: [] }, verb, target)), expected);
   });
 
@@ -28,7 +28,7 @@ allows(false, rule("get", "core", "secrets", "a b"), "get", { resource: "secrets
 allows(false, rule("list", "core", "secrets", "a b"), "list", { resource: "secrets" });
 
 const escalates = (owned: PolicyRule[], desired: PolicyRule[], expected: PolicyRule[]) =>
-  test(`who holds ${JSON.stringify(owned)} may grant ${JSON.stringify(desired)} but for ${expected.length}`, () => {
+  test(`a user with ${JSON.stringify(owned)} may grant ${JSON.stringify(desired)} except ${expected.length} rules`, () => {
     assert.deepEqual(uncovered(owned, desired), expected);
   });
 

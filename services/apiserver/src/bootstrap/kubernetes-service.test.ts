@@ -30,7 +30,7 @@ test("the endpoints are the running servers, and a server that stops is removed 
   assert.deepEqual(published(), ["10.0.0.1", "10.0.0.2"]);
   store.unseed("endpoints", "kubernetes", "default");
   await run(11_000);
-  assert.deepEqual(published(), ["10.0.0.1", "10.0.0.2"], "somebody deleted them");
+  assert.deepEqual(published(), ["10.0.0.1", "10.0.0.2"], "deleted Endpoints are recreated");
   // The last server has to remove itself, since no other one is left that could write the endpoints.
   for (const [controllers, one, left] of [
     [other, second, ["10.0.0.1"]],

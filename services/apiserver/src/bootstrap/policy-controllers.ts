@@ -29,7 +29,7 @@ const workload = (groups: string | string[], resource: string, verbs: string[] =
  * The role of each controller's service account, as in upstream's policy for 1.36 with the default feature gates. Some of these
  * controllers are not part of our controller manager, but upstream's can run with this API server, too.
  */
-const EACH: BootstrapRole[] = [
+const PER_CONTROLLER_ROLES: BootstrapRole[] = [
   role(
     "attachdetach-controller",
     rule(["list", "watch"], "", ["persistentvolumes", "persistentvolumeclaims"]),
@@ -283,4 +283,4 @@ const MANAGER: BootstrapRole = {
   ],
 };
 
-export const CONTROLLER_ROLES: BootstrapRole[] = [...EACH, MANAGER];
+export const CONTROLLER_ROLES: BootstrapRole[] = [...PER_CONTROLLER_ROLES, MANAGER];

@@ -47,7 +47,7 @@ for (const [permission, least] of [
   ["escalate rbac.authorization.k8s.io/roles", "nobody"],
   ["get core/nodes", "nobody"],
 ] as const) {
-  test(`${permission} is allowed to ${least === "nobody" ? "none of the roles for people" : `${least} and above`}`, () => {
+  test(`${permission} is allowed to ${least === "nobody" ? "none of the user-facing roles" : `${least} and above`}`, () => {
     const expected = least === "nobody" ? [] : USER_FACING_ROLES.slice(USER_FACING_ROLES.indexOf(least));
     const allowed = USER_FACING_ROLES.filter((user) => may(user, permission));
     assert.deepEqual(allowed, expected);

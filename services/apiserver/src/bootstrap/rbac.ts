@@ -33,7 +33,7 @@ async function ensureRole(ctx: ServerContext, role: BootstrapRole): Promise<void
     apiVersion: API_VERSION,
     metadata: metadataOf(role.name, role.labels, role.namespace),
     ...(role.aggregate ? { aggregationRule: { clusterRoleSelectors: role.aggregate.map((matchLabels) => ({ matchLabels })) } } : {}),
-    rules: role.aggregate ? gathered(role) : role.rules,
+    rules: role.aggregate ? unionRules(role) : role.rules,
   };
   if (await ensure(ctx, definition, role.namespace ?? "", object)) return;
   if (role.aggregate) return;
@@ -45,11 +45,11 @@ async function ensureRole(ctx: ServerContext, role: BootstrapRole): Promise<void
   });
 }
 
-/** Returns the first rules of an aggregated role: those of the default roles that it selects. Later a controller updates them. */
-function gathered(role: BootstrapRole): PolicyRule[] {
+/** Returns the initial rules of an aggregated role: those of the default roles that it selects. Later a controller updates them. */
+function unionRules(role: BootstrapRole): PolicyRule[] {
   const matches = (other: BootstrapRole) =>
     role.aggregate?.some((want) => Object.entries(want).every(([key, value]) => other.labels?.[key] === value));
-  return ROLES.filter((other) => other !== role && matches(other)).flatMap((other) => (other.aggregate ? gathered(other) : other.rules));
+  return ROLES.filter((other) => other !== role && matches(other)).flatMap((other) => (other.aggregate ? unionRules(other) : other.rules));
 }
 
 async function ensureBinding(ctx: ServerContext, binding: BootstrapBinding): Promise<void> {

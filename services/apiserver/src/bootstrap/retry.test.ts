@@ -8,13 +8,13 @@ test("a failed bootstrap step is retried until it succeeds or the server stops",
   const clock = new FakeClock();
   const deps = { clock, log: { warn() {} } as unknown as Logger };
   let left = 3;
-  const work = async () => {
+  const attempt = async () => {
     if (left-- > 0) throw new Error("the connection was closed");
   };
-  const done = retryUntilSuccess(deps, new AbortController().signal, work);
+  const done = retryUntilSuccess(deps, new AbortController().signal, attempt);
   for (let turn = 0; turn < 3; turn++) await clock.advanceAsync(1_000);
   await done;
   assert.equal(left, -1);
   left = 1;
-  await assert.rejects(retryUntilSuccess(deps, AbortSignal.abort(), work), /the connection was closed/);
+  await assert.rejects(retryUntilSuccess(deps, AbortSignal.abort(), attempt), /the connection was closed/);
 });

@@ -14,28 +14,28 @@ const VERSION = `${KUBERNETES_MAJOR}.${KUBERNETES_MINOR}`;
  * version.
  */
 export async function upgradeStored(ctx: SyncedServerContext): Promise<void> {
-  const mark = await ctx.store.read(KEY);
-  if (mark?.object["version"] === VERSION) return;
+  const marker = await ctx.store.read(KEY);
+  if (marker?.object["version"] === VERSION) return;
   for (const definition of ctx.definitions.all()) {
     // A kind can have several versions, but only the one that is stored is upgraded. Custom resources depend on their definitions, so they
-    // are omitted.
+    // are skipped.
     if (!definition.storage || definition.storage.toStored || definition.custom) continue;
     await logApiErrors(ctx, definition, async () => {
       for (const { object, lease } of [...cacheOf(ctx, definition).scan(keyPrefix(definition, ""))]) {
         const { namespace = "", name = "" } = object.metadata;
         const change = (current: KubeObject) => upgraded(definition, current);
-        // Objects with a lease are omitted, since etcd deletes them soon.
+        // Objects with a lease are skipped, since etcd deletes them soon.
         if (lease === "0") await logApiErrors(ctx, definition, () => modifyStored(ctx, definition, namespace, name, change));
       }
     });
   }
-  await ctx.store.swap(KEY, mark?.revision ?? 0, Buffer.from(JSON.stringify({ metadata: {}, version: VERSION })));
+  await ctx.store.swap(KEY, marker?.revision ?? 0, Buffer.from(JSON.stringify({ metadata: {}, version: VERSION })));
 }
 
 /** Logs API errors instead of throwing. An unreadable or just-deleted object must not block the upgrade of others, or server startup. */
-async function logApiErrors({ log }: ServerContext, { resource }: ResourceDefinition, work: () => Promise<unknown>): Promise<void> {
+async function logApiErrors({ log }: ServerContext, { resource }: ResourceDefinition, fn: () => Promise<unknown>): Promise<void> {
   try {
-    await work();
+    await fn();
   } catch (error) {
     if (!isApiError(error)) throw error;
     log.warn("stored objects keep the form of an older version", { resource, error: error.message });

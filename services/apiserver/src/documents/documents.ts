@@ -89,7 +89,7 @@ export class Documents {
     const key = `${path} ${flavor}`;
     const known = this.cached.get(key);
     if (known) return known;
-    const built = await this.make(path, flavor);
+    const built = await this.build(path, flavor);
     if (!built) throw noSuchPath();
     const etag = `"${createHash("sha256").update(built.body).digest("hex").toUpperCase()}"`;
     const document: Document = { ...built, headers: { ...built.headers, ETag: etag } };
@@ -105,7 +105,7 @@ export class Documents {
     return { ...document, headers: { ...document.headers, "Cache-Control": "public, immutable", Expires: expires } };
   }
 
-  private async make(path: string, flavor: string): Promise<Document | undefined> {
+  private async build(path: string, flavor: string): Promise<Document | undefined> {
     const { definitions, aggregator } = this.sources;
     const { remotes, priorities } = aggregator;
     const parts = path.split("/").slice(1);

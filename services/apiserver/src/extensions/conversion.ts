@@ -31,19 +31,19 @@ export function webhookConverter({ webhooks, random }: ConversionDeps, crd: Cust
   const apiVersion = `apiextensions.k8s.io/${reviewVersion}`;
   return async (objects, version) => {
     const desired = `${group}/${version}`;
-    const foreign = objects.filter((object) => object.apiVersion !== desired);
-    if (!isNonEmpty(foreign)) return objects;
-    const error = (what: string) => errorWithoutReason(`conversion webhook for ${foreign[0].apiVersion}, Kind=${names.kind} ${what}`);
+    const toConvert = objects.filter((object) => object.apiVersion !== desired);
+    if (!isNonEmpty(toConvert)) return objects;
+    const error = (what: string) => errorWithoutReason(`conversion webhook for ${toConvert[0].apiVersion}, Kind=${names.kind} ${what}`);
     if (!target) throw error("failed: no webhook is configured");
     const uid = uuid(random);
-    const request = { uid, desiredAPIVersion: desired, objects: foreign };
+    const request = { uid, desiredAPIVersion: desired, objects: toConvert };
     let converted: unknown[];
     try {
       converted = objectsOf(await webhooks.post(target, { kind: "ConversionReview", apiVersion, request }, TIMEOUT_MS), apiVersion, uid);
     } catch (failure) {
       throw error(`failed: ${(failure as Error).message.replace(/^failed to call webhook: /, "")}`);
     }
-    if (converted.length !== foreign.length) throw error(`returned ${converted.length} objects, expected ${foreign.length}`);
+    if (converted.length !== toConvert.length) throw error(`returned ${converted.length} objects, expected ${toConvert.length}`);
     let next = 0;
     return objects.map((before) => {
       if (before.apiVersion === desired) return before;
@@ -92,12 +92,12 @@ function problemOf(before: KubeObject, after: KubeObject, desired: string, index
   if (!isObject(after.metadata)) return "metadata: missing metadata in converted object";
   const errors = new FieldErrors();
   for (const field of ["labels", "annotations"] as const) {
-    const texts = after.metadata[field] ?? {};
-    if (jsonEqual(texts, before.metadata[field] ?? {})) continue;
-    if (!isObject(texts) || Object.values(texts).some((text) => typeof text !== "string"))
+    const stringMap = after.metadata[field] ?? {};
+    if (jsonEqual(stringMap, before.metadata[field] ?? {})) continue;
+    if (!isObject(stringMap) || Object.values(stringMap).some((text) => typeof text !== "string"))
       return `metadata: metadata.${field} must be a map of strings in converted object`;
-    if (field === "labels") validateLabels(texts, "metadata.labels", errors);
-    else validateAnnotations(texts, "metadata.annotation", errors);
+    if (field === "labels") validateLabels(stringMap, "metadata.labels", errors);
+    else validateAnnotations(stringMap, "metadata.annotation", errors);
   }
   return errors.empty ? undefined : `metadata: ${aggregate(errors.list.map(({ field, message }) => `${field}: ${message}`))}`;
 }

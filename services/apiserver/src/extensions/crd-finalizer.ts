@@ -37,8 +37,8 @@ export function startCrdFinalizer(
       const instances = instancesOf(name);
       if (instances && !(await isEmptied(ctx, instances, signal))) {
         // Instances with finalizers may linger, so the requeue delay grows with the time since the deletion.
-        const lasted_ms = ctx.clock.now() - Date.parse(deletionTimestamp);
-        return { requeueAfter_ms: Math.min(Math.max(lasted_ms / 4, RECHECK_MS), RECHECK_MS_MAX) };
+        const elapsed_ms = ctx.clock.now() - Date.parse(deletionTimestamp);
+        return { requeueAfter_ms: Math.min(Math.max(elapsed_ms / 4, RECHECK_MS), RECHECK_MS_MAX) };
       }
       await removeFinalizer(ctx, name).catch(ignoreNotFound);
       return undefined;

@@ -22,7 +22,7 @@ const crd = (plural: string, kind: string, metadata: object = {}) => ({
   },
 });
 
-const SOMEBODY = { name: "somebody", groups: [] };
+const USER = { name: "somebody", groups: [] };
 
 function fixture() {
   const { store, ctx, run, stop } = serverFixture();
@@ -58,8 +58,8 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
   store.seed(CRDS, crd("foos", "Foo"));
   await run(1_000);
   const instance = { kind: "Foo", apiVersion: "example.com/v1" };
-  const held = { ...instance, metadata: { name: "held", namespace: "a", finalizers: ["example.com/x"] } };
-  store.seed("example.com.foos", { ...instance, metadata: { name: "free", namespace: "a" } }, held);
+  const withFinalizer = { ...instance, metadata: { name: "held", namespace: "a", finalizers: ["example.com/x"] } };
+  store.seed("example.com.foos", { ...instance, metadata: { name: "free", namespace: "a" } }, withFinalizer);
   const name = "foos.example.com";
   store.failWrites(2);
   const { status } = cachedObject(store, CRDS, "", name)!;
@@ -67,7 +67,7 @@ test("a deleted CRD remains until its instances are deleted, and is then removed
   await run(10_000);
   assert.ok(!served("foos")!.advertisedVerbs!.includes("create"));
   assert.throws(
-    () => beforeCreate(served("foos")!, { ...instance, metadata: { name: "new" } }, writeContext(ctx, "a", { user: SOMEBODY })),
+    () => beforeCreate(served("foos")!, { ...instance, metadata: { name: "new" } }, writeContext(ctx, "a", { user: USER })),
     /create not allowed while/,
   );
   assert.deepEqual(

@@ -4,7 +4,7 @@ import { FieldErrors, type JsonSchema, type KubeObject, structuralOf } from "@fl
 import { compileRules } from "./rules.ts";
 
 const INTEGER = { type: "integer" };
-const ruled = (schema: JsonSchema, rule: string): JsonSchema => ({ ...schema, "x-kubernetes-validations": [{ rule }] });
+const withRule = (schema: JsonSchema, rule: string): JsonSchema => ({ ...schema, "x-kubernetes-validations": [{ rule }] });
 const object = (properties: object): JsonSchema => ({ type: "object", properties });
 const byKey = (v: JsonSchema): JsonSchema => ({
   type: "array",
@@ -22,7 +22,7 @@ function update(schema: JsonSchema, value: unknown, old = value): { errors: stri
 }
 
 test("a rule that is false for an unchanged value causes a warning", () => {
-  const small = ruled(INTEGER, "self < 5");
+  const small = withRule(INTEGER, "self < 5");
   const why = "Invalid value: 9: failed rule: self < 5";
   assert.deepEqual(update(small, 9), { errors: [], warnings: [`spec: ${why}`] });
   assert.deepEqual(update({ type: "array", items: small }, [9]), { errors: [], warnings: [`spec[0]: ${why}`] });
@@ -32,25 +32,25 @@ test("a rule that is false for an unchanged value causes a warning", () => {
 test("a list of type map in another order is unchanged", () => {
   const a = { k: 1 };
   const b = { k: 2 };
-  assert.deepEqual(update(ruled(byKey(INTEGER), "size(self) < 2"), [b, a], [a, b]).errors, []);
+  assert.deepEqual(update(withRule(byKey(INTEGER), "size(self) < 2"), [b, a], [a, b]).errors, []);
 });
 
-test("an unchanged value is rejected if its rule can't be evaluated, or if it has members outside of the schema", () => {
-  const schema = ruled({ ...object({ x: INTEGER }), "x-kubernetes-preserve-unknown-fields": true }, "self.x < 5");
+test("an unchanged value is rejected if its rule can't be evaluated, or if it has unknown fields", () => {
+  const schema = withRule({ ...object({ x: INTEGER }), "x-kubernetes-preserve-unknown-fields": true }, "self.x < 5");
   assert.deepEqual(update(schema, {}).errors, ['spec: Invalid value: "object": no such key: x evaluating rule: self.x < 5']);
   assert.deepEqual(update(schema, { x: 9, other: 1 }).errors, ["spec: Invalid value: failed rule: self.x < 5"]);
 });
 
 test("a null in a nullable list is an error of the expression that || can ignore", () => {
   const list = { type: "array", items: { type: "string", nullable: true } };
-  assert.deepEqual(update(ruled(list, "self.all(x, x.startsWith('a') || true)"), [null], []).errors, []);
+  assert.deepEqual(update(withRule(list, "self.all(x, x.startsWith('a') || true)"), [null], []).errors, []);
 });
 
 test("the items of a long list find their old versions without a search for each", () => {
   const items = Array.from({ length: 50_000 }, (_, k) => ({ k, v: 9 }));
-  assert.equal(update(byKey(ruled(INTEGER, "self < 5")), items, items.toReversed()).warnings.length, items.length);
+  assert.equal(update(byKey(withRule(INTEGER, "self < 5")), items, items.toReversed()).warnings.length, items.length);
 });
 
 test("a stored rule that doesn't compile rejects every value", () => {
-  assert.match(update(ruled(INTEGER, "self.nothing()"), 1).errors.join(), /^spec: Invalid value: "integer": rule compile error: /);
+  assert.match(update(withRule(INTEGER, "self.nothing()"), 1).errors.join(), /^spec: Invalid value: "integer": rule compile error: /);
 });

@@ -110,7 +110,7 @@ export interface Costed {
  */
 export function compileCheck(schema: Structural, rule: Rule, resource: boolean, allowsDyn = false): Costed {
   const found = compileWithCost(rule.rule, { variables: variablesOf(schema, rule, resource) }, "self");
-  if (!yields(found.program, "bool") && !(allowsDyn && yields(found.program, "dyn")))
+  if (!returnsType(found.program, "bool") && !(allowsDyn && returnsType(found.program, "dyn")))
     throw new Error("cel expression must evaluate to a bool");
   checkConstants(found.program, "program");
   return found;
@@ -120,7 +120,7 @@ export function compileCheck(schema: Structural, rule: Rule, resource: boolean, 
 export function compileMessage(schema: Structural, rule: Rule, resource: boolean): Costed | undefined {
   if (!rule.messageExpression) return undefined;
   const found = compileWithCost(rule.messageExpression, { variables: variablesOf(schema, rule, resource) }, "self");
-  if (!yields(found.program, "string")) throw new Error("messageExpression must evaluate to a string");
+  if (!returnsType(found.program, "string")) throw new Error("messageExpression must evaluate to a string");
   checkConstants(found.program, "messageExpression");
   return found;
 }
@@ -135,7 +135,7 @@ function variablesOf(schema: Structural, { optionalOldSelf }: Rule, resource: bo
   return { self, oldSelf: optionalOldSelf ? optionalOf(self) : self };
 }
 
-const yields = ({ type }: Program, expected: string): boolean => typeText(type) === expected;
+const returnsType = ({ type }: Program, expected: string): boolean => typeText(type) === expected;
 
 export const usesOldSelf = ({ variables }: Program): boolean => variables.has("oldSelf");
 
@@ -193,8 +193,8 @@ class Run {
     const { source } = node.schema;
     // Values are only compared if a rule fails, and then only once.
     let same: boolean | undefined;
-    const mayStay = this.subject === "object" && path !== "apiVersion" && path !== "kind";
-    const isSame = old === undefined ? isOuterSame : () => (same ??= mayStay && isUnchanged(source, self, old));
+    const canRatchet = this.subject === "object" && path !== "apiVersion" && path !== "kind";
+    const isSame = old === undefined ? isOuterSame : () => (same ??= canRatchet && isUnchanged(source, self, old));
     // An old value of null counts as none.
     for (const rule of node.rules) if (!this.budgetExceeded) this.rule(node.schema, rule, { self, old: old ?? undefined, path, isSame });
     if (Array.isArray(self)) {
@@ -221,7 +221,7 @@ class Run {
       if (program.evaluate(bindings, { budget: this.budget }) === true) return;
     } catch (error) {
       const ruleText = rule.message?.trim() || rule.rule.trim();
-      if (!(error instanceof CostError)) return fail(runProblem((error as Error).message, ruleText));
+      if (!(error instanceof CostError)) return fail(evaluationError((error as Error).message, ruleText));
       this.budgetExceeded = true;
       return fail(this.budget.left <= 0 ? `validation ${OUT_OF_BUDGET}` : `'${error.message}': ${CALL_TOO_COSTLY} rule: ${ruleText}`);
     }
@@ -265,7 +265,7 @@ function reject({ reason }: Rule, value: unknown, field: string, detail: string,
   }
 }
 
-const runProblem = (message: string, rule: string): string =>
+const evaluationError = (message: string, rule: string): string =>
   message.startsWith("no such overload")
     ? `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${rule}`
     : `${message} evaluating rule: ${rule}`;

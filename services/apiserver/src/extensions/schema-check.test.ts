@@ -94,9 +94,9 @@ test("all rules of a schema together have a limit too, and the error names the m
 
 test("a rule that was accepted before stays allowed as long as its schema doesn't change", () => {
   const expensive = object({ words: list(text) }, rules("self.words.all(a, self.words.all(b, a == b))"));
-  const isOne = (one: string) => one.includes("estimated rule cost exceeds budget");
-  assert.deepEqual(problems(expensive, expensive).filter(isOne), []);
-  assert.equal(problems({ ...expensive, description: "new" }, expensive).filter(isOne).length, 1);
+  const isCostError = (one: string) => one.includes("estimated rule cost exceeds budget");
+  assert.deepEqual(problems(expensive, expensive).filter(isCostError), []);
+  assert.equal(problems({ ...expensive, description: "new" }, expensive).filter(isCostError).length, 1);
 });
 
 test("rules must return a bool and message expressions a string", () => {

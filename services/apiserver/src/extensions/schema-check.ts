@@ -40,7 +40,7 @@ export function withRuleChecks(definition: ResourceDefinition): ResourceDefiniti
 }
 
 function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition | undefined, errors: FieldErrors): void {
-  const unsound = errors.list.slice(0, MESSAGES_MAX).map(({ field }) => field);
+  const invalidFields = errors.list.slice(0, MESSAGES_MAX).map(({ field }) => field);
   const before = old ? schemaPaths(old).map(({ schema }) => schema) : [];
   const found = new FieldErrors();
   const budget = newBudget();
@@ -56,7 +56,7 @@ function checkCrd(crd: CustomResourceDefinition, old: CustomResourceDefinition |
       if (at >= 0) errors.append([...found.list.splice(known), ...errors.list.splice(at)]);
       continue;
     }
-    const check = new RuleChecks(found, unsound);
+    const check = new RuleChecks(found, invalidFields);
     // A schema that was accepted before stays allowed, even if its cost is estimated higher today.
     const unchanged = before.some((one) => jsonEqual(one, schema));
     check.schema(structural, path, { root: true, occurrences: 1, uncorrelated: undefined, unchanged });
@@ -106,12 +106,12 @@ const WITHOUT_TYPE =
 class RuleChecks {
   readonly cost = new SchemaCost();
   private readonly errors: FieldErrors;
-  private readonly unsound: readonly string[];
+  private readonly invalidFields: readonly string[];
 
-  /** @param unsound fields with errors. A schema with such a field must change anyway, so errors about its rules wouldn't help. */
-  constructor(errors: FieldErrors, unsound: readonly string[]) {
+  /** @param invalidFields fields with errors. A schema with such a field must change anyway, so errors about its rules wouldn't help. */
+  constructor(errors: FieldErrors, invalidFields: readonly string[]) {
     this.errors = errors;
-    this.unsound = unsound;
+    this.invalidFields = invalidFields;
   }
 
   schema(schema: Structural, path: string, schemaContext: SchemaContext): void {
@@ -128,7 +128,7 @@ class RuleChecks {
     if (typeof additional === "object") this.schema(additional, `${path}.additionalProperties`, inside);
     // Only items of lists with listType "map" can be matched with their old versions. A list without a type is atomic.
     if (items) this.schema(items, `${path}.items`, listType === "map" ? inside : atomic);
-    if (rules.length === 0 || this.unsound.some((field) => isWithin(field, path))) return;
+    if (rules.length === 0 || this.invalidFields.some((field) => isWithin(field, path))) return;
     if (!typeOf(schema, schemaContext.root || schema.embedded))
       return this.errors.internal(`${path}.x-kubernetes-validations`, WITHOUT_TYPE);
     for (const [index, rule] of rules.entries()) this.rule(schema, rule, `${path}.x-kubernetes-validations[${index}]`, schemaContext);

@@ -62,7 +62,7 @@ function acceptedNames(
   others: readonly CustomResourceDefinition[],
 ): { names: Names; conflict: Condition | undefined } {
   const requested = crd.spec.names;
-  const held = (crd.status?.acceptedNames ?? {}) as Partial<Names>;
+  const previous = (crd.status?.acceptedNames ?? {}) as Partial<Names>;
   const taken = takenNames(others);
   let conflict: Condition | undefined;
   const reject = (reason: string, message: string) => (conflict = { type: "NamesAccepted", status: "False", reason, message });
@@ -70,19 +70,19 @@ function acceptedNames(
     const value = requested[name] ?? "";
     if (value === "" || !taken.resources.has(value)) return value;
     reject(reason, `${JSON.stringify(value)} is already in use`);
-    return held[name] ?? "";
+    return previous[name] ?? "";
   };
   const kind = (name: "kind" | "listKind", reason: string): string => {
     const value = requested[name] ?? "";
     if (value === "" || !taken.kinds.has(value)) return value;
     reject(reason, `${JSON.stringify(value)} is already in use`);
-    return held[name] ?? "";
+    return previous[name] ?? "";
   };
   const plural = one("plural", "PluralConflict");
   const singular = one("singular", "SingularConflict");
-  const busy = (requested.shortNames ?? []).filter((name) => taken.resources.has(name));
-  if (busy.length > 0) reject("ShortNamesConflict", aggregate(busy.map((name) => `${JSON.stringify(name)} is already in use`)));
-  const shortNames = busy.length > 0 ? held.shortNames : requested.shortNames;
+  const inUse = (requested.shortNames ?? []).filter((name) => taken.resources.has(name));
+  if (inUse.length > 0) reject("ShortNamesConflict", aggregate(inUse.map((name) => `${JSON.stringify(name)} is already in use`)));
+  const shortNames = inUse.length > 0 ? previous.shortNames : requested.shortNames;
   const kindName = kind("kind", "KindConflict");
   const listKind = kind("listKind", "ListKindConflict");
   const names = {

@@ -9,13 +9,13 @@ export const FLOW_GROUP = "flowcontrol.apiserver.k8s.io";
 const AUTO_UPDATE = "apf.kubernetes.io/autoupdate-spec";
 
 /** Kubernetes 1.34 removed these flow schemas, so those that older clusters have are deleted when the server starts. */
-const RETIRED_SCHEMAS = ["endpoint-controller", "workload-leader-election"];
+const OBSOLETE_SCHEMAS = ["endpoint-controller", "workload-leader-election"];
 
 /** Creates the flow schemas and priority levels that every cluster has. Levels are created first, since schemas refer to them. */
 export async function ensureFlowControl(ctx: SyncedServerContext): Promise<void> {
   await ensureAll(ctx, "prioritylevelconfigurations", "PriorityLevelConfiguration", [...MANDATORY_LEVELS, ...SUGGESTED_LEVELS]);
   await ensureAll(ctx, "flowschemas", "FlowSchema", [...MANDATORY_SCHEMAS, ...SUGGESTED_SCHEMAS]);
-  await removeRetired(ctx);
+  await removeObsolete(ctx);
 }
 
 async function ensureAll(
@@ -41,9 +41,9 @@ async function ensureAll(
   await Promise.all(objects.map(write));
 }
 
-async function removeRetired(ctx: ServerContext): Promise<void> {
+async function removeObsolete(ctx: ServerContext): Promise<void> {
   const definition = ctx.definitions.get(FLOW_GROUP, "v1", "flowschemas");
-  for (const name of RETIRED_SCHEMAS) {
+  for (const name of OBSOLETE_SCHEMAS) {
     const entry = cacheOf(ctx, definition).get(keyOf(definition, "", name));
     if (entry?.object.metadata.annotations?.[AUTO_UPDATE] === "true") await ctx.store.remove(entry.key, entry.revision);
   }

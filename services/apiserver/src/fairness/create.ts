@@ -43,5 +43,5 @@ export function createLimits(
   const deps = { clock, flowSchemas: store.cache("flowschemas"), priorityLevels: store.cache("prioritylevelconfigurations"), countOf };
   const created = new FlowController(deps, { seats, waitMax_ms: requestTimeout_ms * WAIT_FRACTION });
   registerFairnessMetrics(metrics, created);
-  return { run: (call, work) => created.run(call, work), page: (call) => dumpPage(created, call) };
+  return { run: (call, handler) => created.run(call, handler), page: (call) => dumpPage(created, call) };
 }

@@ -48,7 +48,7 @@ function callOf(user: string, path = "/api/v1/namespaces/a/pods/x", groups = ["s
 }
 
 /** Sends requests that block until the test releases them. */
-class Held {
+class BlockingRequests {
   readonly started: string[] = [];
   readonly failed: string[] = [];
   private readonly ends: (() => void)[] = [];
@@ -78,52 +78,52 @@ const count = (users: string[], user: string) => users.filter((one) => one === u
 
 test("a client that sends too many requests doesn't starve another client of the same level", async () => {
   const { fairness } = setup();
-  const held = new Held(fairness);
-  for (let i = 0; i < 400; i++) held.send("flood");
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 400; i++) blocking.send("flood");
   await nextTick();
-  const running = held.started.length;
+  const running = blocking.started.length;
   assert.ok(running < SEATS + 1, `${running} run at once`);
-  assert.ok(held.failed.length > 0, "the flood's own queues overflow");
-  for (let i = 0; i < 5; i++) held.send("calm");
+  assert.ok(blocking.failed.length > 0, "the flood's own queues overflow");
+  for (let i = 0; i < 5; i++) blocking.send("calm");
   await nextTick();
-  assert.equal(held.failed.filter((line) => line.startsWith("calm")).length, 0, "calm is never turned away");
-  await held.finish(running);
-  await held.finish(running);
-  assert.equal(count(held.started, "calm"), 5, "calm has had its turn within two rounds");
+  assert.equal(blocking.failed.filter((line) => line.startsWith("calm")).length, 0, "calm is never rejected");
+  await blocking.finish(running);
+  await blocking.finish(running);
+  assert.equal(count(blocking.started, "calm"), 5, "calm is dispatched within two rounds");
 });
 
 test("each level keeps seats that no other level may use", async () => {
   const { fairness } = setup(100);
-  const held = new Held(fairness);
-  for (let i = 0; i < 300; i++) held.send("flood");
-  held.send("node", callOf("system:node:a", "/api/v1/nodes/a", ["system:nodes", "system:authenticated"]));
-  held.send("admin", callOf("admin", "/api/v1/nodes/a", ["system:masters"]));
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 300; i++) blocking.send("flood");
+  blocking.send("node", callOf("system:node:a", "/api/v1/nodes/a", ["system:nodes", "system:authenticated"]));
+  blocking.send("admin", callOf("admin", "/api/v1/nodes/a", ["system:masters"]));
   await nextTick();
-  assert.deepEqual([count(held.started, "node"), count(held.started, "admin")], [1, 1]);
+  assert.deepEqual([count(blocking.started, "node"), count(blocking.started, "admin")], [1, 1]);
   const seats = [...fairness.levels.values()].reduce((sum, level) => sum + level.seatsRunning, 0);
   assert.ok(seats <= 100, `${seats} seats are taken`);
 });
 
 test("a level without queues rejects requests that find no free seat", async () => {
   const { fairness } = setup(10);
-  const held = new Held(fairness);
-  for (let i = 0; i < 20; i++) held.send("nobody", callOf("nobody", undefined, []));
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 20; i++) blocking.send("nobody", callOf("nobody", undefined, []));
   await nextTick();
-  assert.ok(held.started.length < 10);
-  assert.equal(held.started.length + held.failed.length, 20);
-  assert.match(held.failed[0]!, /Too many requests, please try again later\./);
+  assert.ok(blocking.started.length < 10);
+  assert.equal(blocking.started.length + blocking.failed.length, 20);
+  assert.match(blocking.failed[0]!, /Too many requests, please try again later\./);
 });
 
 test("a request that waits too long is rejected, and a canceled request leaves its queue", async () => {
   const { clock, fairness } = setup(10);
-  const held = new Held(fairness);
-  for (let i = 0; i < 20; i++) held.send("a");
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 20; i++) blocking.send("a");
   await nextTick();
-  const running = held.started.length;
+  const running = blocking.started.length;
   clock.advance(1001);
   await nextTick();
-  assert.equal(held.failed.length, 20 - running);
-  await held.finish(running);
+  assert.equal(blocking.failed.length, 20 - running);
+  await blocking.finish(running);
   for (const level of fairness.levels.values()) assert.deepEqual([level.seatsRunning, level.waitingCount], [0, 0]);
 });
 
@@ -164,14 +164,14 @@ test("a level's queues may change while requests wait in them", async () => {
     const { fairness, store } = setup(10);
     store.seed("prioritylevelconfigurations", levelOf("mine", queueing(64)));
     store.seed("flowschemas", schemaOf("all", "mine"));
-    const held = new Held(fairness);
-    for (let i = 0; i < 60; i++) held.send(`user-${i}`);
+    const blocking = new BlockingRequests(fairness);
+    for (let i = 0; i < 60; i++) blocking.send(`user-${i}`);
     await nextTick();
-    const running = held.started.length;
+    const running = blocking.started.length;
     assert.ok(running > 0 && running < 60, what);
     store.seed("prioritylevelconfigurations", levelOf("mine", changed));
-    for (let i = 0; i < 60; i++) await held.finish(1);
-    assert.deepEqual([held.started.length, held.failed], [60, []], what);
+    for (let i = 0; i < 60; i++) await blocking.finish(1);
+    assert.deepEqual([blocking.started.length, blocking.failed], [60, []], what);
   }
 });
 
@@ -179,14 +179,14 @@ test("a deleted level finishes its requests and then disappears", async () => {
   const { fairness, store } = setup(10);
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(8)));
   store.seed("flowschemas", schemaOf("all", "mine"));
-  const held = new Held(fairness);
-  for (let i = 0; i < 20; i++) held.send("a");
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 20; i++) blocking.send("a");
   await nextTick();
   store.unseed("prioritylevelconfigurations", "mine");
-  held.send("b");
+  blocking.send("b");
   assert.equal(fairness.levels.get("mine")!.quiescing, true);
-  for (let i = 0; i < 21; i++) await held.finish(1);
-  assert.equal(held.started.length, 21);
+  for (let i = 0; i < 21; i++) await blocking.finish(1);
+  assert.equal(blocking.started.length, 21);
   assert.equal(fairness.levels.has("mine"), false);
 });
 
@@ -195,11 +195,11 @@ test("mandatory objects apply even if they are deleted, and a subject without a 
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(8)));
   const subjects = [{ kind: "User" }, { kind: "Group" }, { kind: "ServiceAccount" }];
   store.seed("flowschemas", schemaOf("broken", "mine", [{ ...EVERYTHING[0], subjects }, {}]), schemaOf("dangling", "nowhere"));
-  const held = new Held(fairness);
-  for (let i = 0; i < 30; i++) held.send("admin", callOf("admin", undefined, ["system:masters"]));
-  held.send("jane");
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 30; i++) blocking.send("admin", callOf("admin", undefined, ["system:masters"]));
+  blocking.send("jane");
   await nextTick();
-  assert.deepEqual([count(held.started, "admin"), count(held.started, "jane")], [30, 1]);
+  assert.deepEqual([count(blocking.started, "admin"), count(blocking.started, "jane")], [30, 1]);
   assert.equal(fairness.levels.get("catch-all")!.running, 1);
 });
 
@@ -207,13 +207,13 @@ test("a level with millions of queues keeps only those in use", async () => {
   const { fairness, store } = setup(10);
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(10_000_000, 2)));
   store.seed("flowschemas", schemaOf("all", "mine"));
-  const held = new Held(fairness);
-  for (let i = 0; i < 200; i++) held.send(`user-${i}`);
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 200; i++) blocking.send(`user-${i}`);
   await nextTick();
   const level = fairness.levels.get("mine")!;
   assert.ok(level.queues.size > 150 && level.queues.size <= 200, `${level.queues.size}`);
-  for (let i = 0; i < 200; i++) await held.finish(1);
-  assert.deepEqual([held.started.length, level.queues.size], [200, 0]);
+  for (let i = 0; i < 200; i++) await blocking.finish(1);
+  assert.deepEqual([blocking.started.length, level.queues.size], [200, 0]);
 });
 
 test("if one user floods a level, the requests of another user still wait only briefly", async () => {
@@ -222,10 +222,10 @@ test("if one user floods a level, the requests of another user still wait only b
   store.seed("flowschemas", schemaOf("all", "mine"));
   const waits: number[] = [];
   const serve = (user: string, note?: (ms: number) => void) => {
-    const asked_ms = clock.monotonic();
+    const sent_ms = clock.monotonic();
     return fairness
       .run(callOf(user), async () => {
-        note?.(clock.monotonic() - asked_ms);
+        note?.(clock.monotonic() - sent_ms);
         await sleep(clock, 10);
         return REPLY;
       })
@@ -249,18 +249,18 @@ test("if one user floods a level, the requests of another user still wait only b
   const worst = Math.max(...waits);
   assert.equal(waits.length, 10, "calm is always served");
   assert.ok(worst <= 20, `calm waits ${worst} ms at most, a request takes 10 ms`);
-  assert.ok(fairness.levels.get("mine")!.rejected.get("queue-full")! > 0, "the flood is turned away");
+  assert.ok(fairness.levels.get("mine")!.rejected.get("queue-full")! > 0, "the flood is rejected");
 });
 
 test("the debug endpoints list levels, queues and waiting requests", async () => {
   const { fairness, store } = setup(10);
   store.seed("prioritylevelconfigurations", levelOf("mine", queueing(2)));
   store.seed("flowschemas", schemaOf("all", "mine"));
-  const held = new Held(fairness);
-  for (let i = 0; i < 12; i++) held.send("jane");
-  held.send("admin", callOf("admin", undefined, ["system:masters"]));
+  const blocking = new BlockingRequests(fairness);
+  for (let i = 0; i < 12; i++) blocking.send("jane");
+  blocking.send("admin", callOf("admin", undefined, ["system:masters"]));
   await nextTick();
-  const running = count(held.started, "jane");
+  const running = count(blocking.started, "jane");
   const page = (name: string, query = "") => {
     const path = `/debug/api_priority_and_fairness/${name}`;
     const reply = dumpPage(fairness, callOf("x", path, [], query));

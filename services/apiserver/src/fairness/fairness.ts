@@ -30,7 +30,7 @@ export interface FairnessConfig {
 const CATCH_ALL = "catch-all";
 
 /** The stored objects in the form that classifying a request needs. It is computed again only if an object changes. */
-interface Setup {
+interface ResolvedConfig {
   version: string;
   schemas: FlowSchema[];
   uids: Map<string, string>;
@@ -55,26 +55,26 @@ export class FlowController {
   private readonly config: FairnessConfig;
   readonly levels = new Map<string, PriorityLevel>();
   readonly exempt = new Map<string, ExemptLevel>();
-  private setup: Setup = { version: "", schemas: [], uids: new Map() };
+  private resolved: ResolvedConfig = { version: "", schemas: [], uids: new Map() };
 
   constructor(deps: FlowControllerDeps, config: FairnessConfig) {
     this.deps = deps;
     this.config = config;
   }
 
-  /** Runs `work` when the request has its seats. @throws ApiError TooManyRequests */
-  run(call: Call, work: () => Promise<Reply>): Promise<Reply> {
+  /** Runs `handler` when the request has its seats. @throws ApiError TooManyRequests */
+  run(call: Call, handler: () => Promise<Reply>): Promise<Reply> {
     // Long-running requests are not limited, except for the beginning of a watch: it sends as many objects as a list.
-    if (isLongRunning(call) && call.info.verb !== "watch") return work();
+    if (isLongRunning(call) && call.info.verb !== "watch") return handler();
     this.refresh();
     const schema = this.classify(call);
     const levelName = schema.spec.priorityLevelConfiguration.name;
-    this.label(call, schema, levelName);
+    this.setResponseHeaders(call, schema, levelName);
     const exempt = this.exempt.get(levelName);
-    return exempt ? runExempt(exempt, work) : this.runLimited(call, schema, levelName, work);
+    return exempt ? runExempt(exempt, handler) : this.runLimited(call, schema, levelName, handler);
   }
 
-  private async runLimited(call: Call, schema: FlowSchema, levelName: string, work: () => Promise<Reply>): Promise<Reply> {
+  private async runLimited(call: Call, schema: FlowSchema, levelName: string, handler: () => Promise<Reply>): Promise<Reply> {
     const level = this.levels.get(levelName) ?? this.levels.get(CATCH_ALL)!;
     const seats = seatsOf(call, () => this.deps.countOf(call));
     const flow = { schema: schema.metadata.name, distinguisher: distinguisherOf(schema, call.user, call.info) };
@@ -82,7 +82,7 @@ export class FlowController {
     const done = await this.admit(call, level, queue, seats, flow);
     const started_ms = this.deps.clock.monotonic();
     try {
-      return await work();
+      return await handler();
     } finally {
       done((this.deps.clock.monotonic() - started_ms) / 1000);
       if (level.quiescing && level.idle) this.levels.delete(level.name);
@@ -108,14 +108,14 @@ export class FlowController {
     return new Promise((resolve, reject) => {
       const rejectWaiting = (reason: Rejection) => {
         if (!level.leave(waiting)) return;
-        limit.cancel();
+        timer.cancel();
         signal.removeEventListener("abort", onAbort);
         reject(tooManyRequests(level, reason));
       };
       const onAbort = () => rejectWaiting("cancelled");
-      const limit = this.deps.clock.setTimeout(() => rejectWaiting("time-out"), this.config.waitMax_ms);
+      const timer = this.deps.clock.setTimeout(() => rejectWaiting("time-out"), this.config.waitMax_ms);
       const start = (done: Done) => {
-        limit.cancel();
+        timer.cancel();
         signal.removeEventListener("abort", onAbort);
         resolve(done);
       };
@@ -144,11 +144,11 @@ export class FlowController {
   }
 
   private classify({ user, info }: Call): FlowSchema {
-    return this.setup.schemas.find((schema) => matchesSchema(schema, user, info)) ?? MANDATORY_SCHEMAS[1]!;
+    return this.resolved.schemas.find((schema) => matchesSchema(schema, user, info)) ?? MANDATORY_SCHEMAS[1]!;
   }
 
-  private label(call: Call, schema: FlowSchema, level: string): void {
-    const { uids } = this.setup;
+  private setResponseHeaders(call: Call, schema: FlowSchema, level: string): void {
+    const { uids } = this.resolved;
     call.responseHeaders["X-Kubernetes-PF-FlowSchema-UID"] = schema.metadata.uid ?? "";
     call.responseHeaders["X-Kubernetes-PF-PriorityLevel-UID"] = uids.get(level) ?? "";
   }
@@ -157,7 +157,7 @@ export class FlowController {
   private refresh(): void {
     const { flowSchemas, priorityLevels } = this.deps;
     const version = `${flowSchemas.lastRevision}.${flowSchemas.size}.${priorityLevels.lastRevision}.${priorityLevels.size}`;
-    if (version === this.setup.version) return;
+    if (version === this.resolved.version) return;
     const stored = <T>(cache: WatchCache, resource: string) =>
       [...cache.readable(resourcePrefix(resource))].map((entry) => entry.object as T);
     const schemas = stored<FlowSchema>(flowSchemas, "flowschemas");
@@ -191,7 +191,7 @@ export class FlowController {
     for (const name of exempt) if (!this.exempt.has(name)) this.exempt.set(name, { running: 0, dispatched: 0 });
     const order = (a: FlowSchema, b: FlowSchema) =>
       a.spec.matchingPrecedence - b.spec.matchingPrecedence || (a.metadata.name < b.metadata.name ? -1 : 1);
-    this.setup = {
+    this.resolved = {
       version,
       // A FlowSchema whose priority level is missing is ignored.
       schemas: schemas.filter(({ spec }) => all.some(({ metadata }) => metadata.name === spec.priorityLevelConfiguration.name)).sort(order),
@@ -206,11 +206,11 @@ interface Flow {
   distinguisher: string;
 }
 
-async function runExempt(level: ExemptLevel, work: () => Promise<Reply>): Promise<Reply> {
+async function runExempt(level: ExemptLevel, handler: () => Promise<Reply>): Promise<Reply> {
   level.running++;
   level.dispatched++;
   try {
-    return await work();
+    return await handler();
   } finally {
     level.running--;
   }

@@ -16,16 +16,16 @@ export class Inflight {
   }
 
   /** @throws ApiError TooManyRequests if the limit is reached */
-  async run(call: Call, work: () => Promise<Reply>): Promise<Reply> {
+  async run(call: Call, handler: () => Promise<Reply>): Promise<Reply> {
     // Administrators must be able to repair an overloaded server, so system:masters has no limit, as upstream.
-    if (isLongRunning(call) || call.user.groups.includes("system:masters")) return work();
+    if (isLongRunning(call) || call.user.groups.includes("system:masters")) return handler();
     const kind = isMutating(call.info) ? "mutating" : "reading";
     if (this.limits[kind] > 0 && this.running[kind] >= this.limits[kind]) {
       throw apiError("TooManyRequests", "The server is busy, please try again later.", { retryAfterSeconds: 1 });
     }
     this.running[kind]++;
     try {
-      return await work();
+      return await handler();
     } finally {
       this.running[kind]--;
     }

@@ -46,7 +46,7 @@ export interface Queue {
 const ESTIMATE_SECONDS = 0.003;
 
 /**
- * PriorityLevel owns the queues of one level and counts its seats. Fairness decides when a request may run. Queues are served by
+ * PriorityLevel owns the queues of one level and counts its seats. FlowController decides when a request may run. Queues are served by
  * start-time fair queuing: the next request comes from the queue that has used the least.
  * 1. A queue's requests start in the order of their arrival.
  * 2. `seatsRunning` counts the running requests of all queues, and those that never waited in a queue.
@@ -86,11 +86,11 @@ export class PriorityLevel {
     const { queuing } = this.limits;
     if (!queuing) return undefined;
     let best = -1;
-    let least = Number.POSITIVE_INFINITY;
+    let minLoad = Number.POSITIVE_INFINITY;
     for (const index of deal(flow, queuing.queues, queuing.handSize)) {
       const queue = this.queues.get(index);
       const load = queue ? queue.seatsRunning + queue.waiting.reduce((sum, { seats }) => sum + seats, 0) : 0;
-      if (load < least) [best, least] = [index, load];
+      if (load < minLoad) [best, minLoad] = [index, load];
     }
     return this.queues.get(best) ?? { index: best, waiting: [], running: 0, seatsRunning: 0, nextStart: this.virtualTime };
   }

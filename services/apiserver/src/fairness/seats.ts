@@ -15,8 +15,8 @@ export function mayRun(level: PriorityLevel, seats: number, levels: Iterable<Pri
   if (demand > nominal + borrowable) return false;
   let taken = seats;
   for (const other of levels) {
-    const kept = other === level ? 0 : other.limits.nominal - other.limits.lendable;
-    taken += Math.max(other.seatsRunning, kept);
+    const reserved = other === level ? 0 : other.limits.nominal - other.limits.lendable;
+    taken += Math.max(other.seatsRunning, reserved);
   }
   return taken <= total;
 }

@@ -15,7 +15,7 @@ import { startGrpc } from "./server.ts";
 
 const env = { now_ms: Date.now(), random: systemRandom };
 const { ca } = createClusterCas(env);
-const stranger = createCa("stranger", env);
+const unknownCa = createCa("stranger", env);
 const subject = { commonName: "jane", organizations: ["dev"] };
 const deps = { clock: systemClock, random: systemRandom, log: silentLogger };
 
@@ -57,7 +57,7 @@ test("a caller is identified by its certificate or token, and a certificate of a
   assert.deepEqual(jane.credentials, { certificate: { commonName: "jane", organizations: ["dev"], fingerprint } });
   assert.deepEqual([jane.userAgent, jane.uri, jane.sourceIps], ["test", "/api/v1/namespaces/ns/pods/a", ["127.0.0.1"]]);
   assert.deepEqual((await credentialsOf(undefined, "Bearer abc")).credentials, { bearerToken: "abc" });
-  assert.deepEqual((await credentialsOf(issue(stranger, { subject, usages: ["client"] }, env))).credentials, { badCertificate: true });
+  assert.deepEqual((await credentialsOf(issue(unknownCa, { subject, usages: ["client"] }, env))).credentials, { badCertificate: true });
 });
 
 test("requests for whole collections have no name, so that a role for one name doesn't allow them", async () => {

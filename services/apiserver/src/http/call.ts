@@ -46,9 +46,9 @@ class HttpCall implements Call {
   constructor(request: IncomingMessage, target: string, disconnection: Disconnection, { clock, random, connections }: CallDeps) {
     const { headers } = request;
     // The path isn't normalized: if ".." were resolved here, authorization would see another path than the one requested.
-    const mark = target.indexOf("?");
-    this.query = mark < 0 ? new URLSearchParams() : new URLSearchParams(target.slice(mark + 1));
-    this.info = parseRequestInfo(request.method ?? "GET", mark < 0 ? target : target.slice(0, mark), this.query);
+    const queryAt = target.indexOf("?");
+    this.query = queryAt < 0 ? new URLSearchParams() : new URLSearchParams(target.slice(queryAt + 1));
+    this.info = parseRequestInfo(request.method ?? "GET", queryAt < 0 ? target : target.slice(0, queryAt), this.query);
     this.credentials = credentialsOf(certificateOf(request.socket as TLSSocket), request);
     this.contentType = headers["content-type"];
     this.accept = headers.accept;

@@ -3,16 +3,16 @@ import { test } from "node:test";
 import { credentialsOf, subjectOf } from "./credentials.ts";
 
 test("a certificate's CN is the user, and each O is a group", () => {
-  const print = "0A:FF";
+  const rawFingerprint = "0A:FF";
   const fingerprint = "0aff";
-  assert.deepEqual(subjectOf({ CN: "jane", O: ["dev", "ops"] }, print), {
+  assert.deepEqual(subjectOf({ CN: "jane", O: ["dev", "ops"] }, rawFingerprint), {
     certificate: { commonName: "jane", organizations: ["dev", "ops"], fingerprint },
   });
-  assert.deepEqual(subjectOf({ CN: "root", O: "system:masters", "1.3.6.1.4.1.57683.2": "7" }, print), {
+  assert.deepEqual(subjectOf({ CN: "root", O: "system:masters", "1.3.6.1.4.1.57683.2": "7" }, rawFingerprint), {
     certificate: { commonName: "root", organizations: ["system:masters"], uid: "7", fingerprint },
   });
-  assert.deepEqual(subjectOf({ O: "dev" }, print), { badCertificate: true });
-  assert.deepEqual(subjectOf({ CN: "jane", "1.3.6.1.4.1.57683.2": ["7", "8"] }, print), { badCertificate: true });
+  assert.deepEqual(subjectOf({ O: "dev" }, rawFingerprint), { badCertificate: true });
+  assert.deepEqual(subjectOf({ CN: "jane", "1.3.6.1.4.1.57683.2": ["7", "8"] }, rawFingerprint), { badCertificate: true });
 });
 
 /** Creates the headers of a request in the form that Node provides. */

@@ -15,7 +15,7 @@ const KEY = Symbol("credentials");
 type Holder = { [KEY]?: CertificateCredentials };
 
 /**
- * Returns the identity in the connection's certificate. It is read once per connection and then kept at the socket. This works
+ * Returns the identity in the connection's certificate. It is read once per connection and then cached on the socket. This works
  * for HTTP/2 too: there, `socket` is a proxy by Node, but it passes this property on to the real socket.
  */
 export function certificateOf(socket: TLSSocket): CertificateCredentials {
@@ -31,12 +31,12 @@ export function certificateOf(socket: TLSSocket): CertificateCredentials {
 export function identify(socket: TLSSocket, clientCa: string | undefined, config: RequestHeaderConfig): void {
   if (config.clientCa === undefined || !socket.authorized) return;
   const chain = chainOf(socket);
-  const under = (bundle: string | undefined) => bundle !== undefined && isIssuedBy(chain, certificatesOf(bundle));
+  const isSignedBy = (bundle: string | undefined) => bundle !== undefined && isIssuedBy(chain, certificatesOf(bundle));
   const peer = readCertificate(socket);
   const { commonName } = peer.certificate ?? {};
   (socket as Holder)[KEY] = {
-    ...(under(clientCa) ? peer : { badCertificate: true }),
-    ...(commonName !== undefined && under(config.clientCa) ? { proxy: { commonName, config } } : {}),
+    ...(isSignedBy(clientCa) ? peer : { badCertificate: true }),
+    ...(commonName !== undefined && isSignedBy(config.clientCa) ? { proxy: { commonName, config } } : {}),
   };
 }
 

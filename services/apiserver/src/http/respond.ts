@@ -70,7 +70,7 @@ const WARNINGS_CHARS_MAX = 4096;
 const SHORT_WARNING_CHARS = 256;
 
 /** Clients and proxies reject long headers. If the warnings exceed the total limit, each is truncated and the last ones are dropped. */
-function shortened(warnings: readonly string[]): readonly string[] {
+function truncateWarnings(warnings: readonly string[]): readonly string[] {
   // A character takes up to two UTF-16 units. The rest of a long text isn't needed to see that it is too long.
   const charsOf = (text: string, max: number) => [...text.slice(0, 2 * max)].slice(0, max);
   let total = 0;
@@ -89,7 +89,7 @@ function shortened(warnings: readonly string[]): readonly string[] {
 /** Formats Warning headers as kubectl expects them: code 299, an agent, and the quoted text. */
 export function warningHeaders(warnings: readonly string[]): Record<string, string[]> {
   if (warnings.length === 0) return {};
-  const lines = shortened([...new Set(warnings)]).map(
+  const lines = truncateWarnings([...new Set(warnings)]).map(
     (text) => `299 - "${asBytes(text.replace(/\p{Cc}/gu, "?")).replace(/(["\\])/g, "\\$1")}"`,
   );
   return { Warning: lines };

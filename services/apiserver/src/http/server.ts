@@ -19,7 +19,7 @@ export interface HttpConfig extends HttpHandlerConfig {
 /**
  * TLS accepts client certificates of the CAs for users and for front proxies. credentials.ts determines which of them signed a certificate.
  */
-function trusting({ ca, ...pair }: CertificateTexts, { clientCa }: RequestHeaderConfig): SecureContextOptions {
+function secureContextOptions({ ca, ...pair }: CertificateTexts, { clientCa }: RequestHeaderConfig): SecureContextOptions {
   const cas = [ca, clientCa].filter((one) => one !== undefined);
   return cas.length > 0 ? { ...pair, ca: cas } : pair;
 }
@@ -46,16 +46,16 @@ export async function startHttp(
   const { clock, log } = deps;
   const server = createSecureServer({
     allowHTTP1: true,
-    ...trusting(certificates.current, config.requestHeader),
+    ...secureContextOptions(certificates.current, config.requestHeader),
     ...(certificates.current.ca || config.requestHeader.clientCa ? { requestCert: true, rejectUnauthorized: false } : {}),
     // The URL of an exec request contains the whole command line, so it may be long.
     maxHeaderSize: HEADER_BYTES_MAX,
     settings: { maxConcurrentStreams: 250, maxHeaderListSize: HEADER_BYTES_MAX },
   } as SecureServerOptions);
-  certificates.onRenewed((renewed) => server.setSecureContext(trusting(renewed, config.requestHeader)));
+  certificates.onRenewed((renewed) => server.setSecureContext(secureContextOptions(renewed, config.requestHeader)));
   const httpHandler = new HttpHandler({ ...deps, connections: new ConnectionLimiter(server, clock) }, config, handler);
   // An error in one request must not crash the server.
-  const lost = (error: Error) => log.error("request lost", { error });
+  const logRequestError = (error: Error) => log.error("request lost", { error });
   const sockets = new Set<Duplex>();
   server.on("secureConnection", (socket) => {
     sockets.add(socket);
@@ -66,9 +66,11 @@ export async function startHttp(
   });
   server.on("request", (request, response) => {
     // Node's HTTP/2 requests and responses implement the HTTP/1 methods, but their types don't declare them.
-    httpHandler.request(request as unknown as IncomingMessage, response as unknown as ServerResponse).catch(lost);
+    httpHandler.request(request as unknown as IncomingMessage, response as unknown as ServerResponse).catch(logRequestError);
   });
-  server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => httpHandler.upgrade(request, socket, head).catch(lost));
+  server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) =>
+    httpHandler.upgrade(request, socket, head).catch(logRequestError),
+  );
   keepIdleConnections(server);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);

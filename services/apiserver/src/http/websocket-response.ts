@@ -39,14 +39,14 @@ export function acceptWebSocket(
   return new Promise((resolve) => {
     server.handleUpgrade(request, socket, head, (connection) => {
       const base64 = connection.protocol === BASE64;
-      resolve(new WebSocketResponse(connection, content === "lines" ? lines : base64 ? inBase64 : asItIs));
+      resolve(new WebSocketResponse(connection, content === "lines" ? lines : base64 ? base64Framing : rawFraming));
     });
   });
 }
 
 type Framing = (chunk: Buffer) => (Buffer | string)[];
-const asItIs: Framing = (chunk) => [chunk];
-const inBase64: Framing = (chunk) => [chunk.toString("base64")];
+const rawFraming: Framing = (chunk) => [chunk];
+const base64Framing: Framing = (chunk) => [chunk.toString("base64")];
 /** Splits a chunk into lines. Each chunk consists of whole lines. */
 const lines: Framing = (chunk) => {
   const out: string[] = [];

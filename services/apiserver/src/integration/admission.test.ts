@@ -4,7 +4,7 @@ import { CONFIGURATIONS, configMap, createNamespace, eventually, only } from "./
 import { Caller } from "./caller.ts";
 import { Harness } from "./harness.ts";
 
-describe("limits, security levels and policies in a running server", () => {
+describe("LimitRanger, ResourceQuota, PodSecurity and admission policies in a running server", () => {
   const harness = new Harness();
   let admin: Caller;
   before(async () => {
@@ -19,11 +19,11 @@ describe("limits, security levels and policies in a running server", () => {
     const path = await createNamespace(admin, "limited");
     const limits = [{ type: "Container", max: { cpu: "1" }, default: { cpu: "200m" }, defaultRequest: { cpu: "100m" } }];
     assert.equal((await admin.post(`${path}/limitranges`, { metadata: { name: "l" }, spec: { limits } })).status, 201);
-    const filled = await eventually(
+    const defaulted = await eventually(
       () => admin.post(`${path}/pods?dryRun=All`, pod("p")),
       ({ json }) => json.spec?.containers[0].resources.limits !== undefined,
     );
-    assert.deepEqual(filled.json.spec.containers[0].resources, { limits: { cpu: "200m" }, requests: { cpu: "100m" } });
+    assert.deepEqual(defaulted.json.spec.containers[0].resources, { limits: { cpu: "200m" }, requests: { cpu: "100m" } });
     const refused = await admin.post(`${path}/pods`, pod("p", { resources: { limits: { cpu: "2" } } }));
     assert.equal(refused.json.message, 'pods "p" is forbidden: maximum cpu usage per Container is 1, but limit is 2');
 
@@ -36,12 +36,12 @@ describe("limits, security levels and policies in a running server", () => {
     );
     const replies = await Promise.all(Array.from({ length: 20 }, (_, i) => admin.post(`${path}/pods`, pod(`p${i}`))));
     assert.equal(replies.filter(({ status }) => status === 201).length, 5);
-    const [no] = replies.filter(({ status }) => status !== 201);
-    assert.match(no!.json.message, /is forbidden: exceeded quota: q, requested: pods=1, used: pods=5, limited: pods=5$/);
+    const [rejected] = replies.filter(({ status }) => status !== 201);
+    assert.match(rejected!.json.message, /is forbidden: exceeded quota: q, requested: pods=1, used: pods=5, limited: pods=5$/);
     const { json: quota } = await admin.request(`${path}/resourcequotas/q`);
     assert.deepEqual(quota.status.used, { pods: "5", "requests.cpu": "500m" });
-    const taken = await admin.post(`${path}/pods`, pod(replies.find(({ status }) => status === 201)!.json.metadata.name));
-    assert.equal(taken.status, 403);
+    const duplicate = await admin.post(`${path}/pods`, pod(replies.find(({ status }) => status === 201)!.json.metadata.name));
+    assert.equal(duplicate.status, 403);
   });
 
   test("Pod Security applies the labels of the namespace", async () => {

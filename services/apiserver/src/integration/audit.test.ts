@@ -129,12 +129,12 @@ describe("audit events to a webhook, in batches", () => {
   });
 
   test("while the receiver is down, requests still work, a limited number of events is kept, and the others are counted as lost", async () => {
-    const { length: known } = receiver.events;
+    const { length: countBefore } = receiver.events;
     await receiver.away();
     const lost = 'apiserver_audit_error_total\\{plugin="(?:buffered|webhook)"\\}';
     for (let i = 0; i < 150; i++) assert.equal((await admin.post(`${PATH}?dryRun=All`, configMap(`away-${i}`))).status, 201);
     await eventually("losses are counted", async () => (await counter(lost)) > 0);
-    assert.equal(receiver.events.length, known);
+    assert.equal(receiver.events.length, countBefore);
     await receiver.back();
     await eventually("events come again", async () => {
       await admin.post(`${PATH}?dryRun=All`, configMap("back"));

@@ -28,9 +28,9 @@ describe("client libraries", () => {
     const informer: Informer<V1ConfigMap> = makeInformer(config, "/api/v1/namespaces/default/configmaps", () =>
       api.listNamespacedConfigMap({ namespace: "default" }),
     );
-    const note = (object: V1ConfigMap) => void seen.set(object.metadata!.name!, object.data?.["value"]);
-    informer.on("add", note);
-    informer.on("update", note);
+    const record = (object: V1ConfigMap) => void seen.set(object.metadata!.name!, object.data?.["value"]);
+    informer.on("add", record);
+    informer.on("update", record);
     informer.on("delete", (object) => void seen.delete(object.metadata!.name!));
     let stopped = false;
     informer.on("error", () => void setTimeout(() => stopped || informer.start().catch(() => {}), 100));

@@ -247,12 +247,12 @@ test("controllers handle custom resources: deleting an owner or a namespace dele
   await admin.post("/api/v1/namespaces", { metadata: { name: "short" } });
   await admin.post("/apis/stable.example.com/v1/namespaces/short/crontabs", cronTab("inside", {}));
   assert.equal((await admin.delete(`${CRONTABS}/owner`)).status, 200);
-  await eventually("the owned ones go", async () => {
+  await eventually("the dependents are deleted", async () => {
     const replies = await Promise.all([admin.request(`${CRONTABS}/owned`), admin.request("/api/v1/namespaces/default/configmaps/owned")]);
     return replies.every(({ status }) => status === 404);
   });
   await admin.delete("/api/v1/namespaces/short");
-  await eventually("the namespace goes", async () => (await admin.request("/api/v1/namespaces/short")).status === 404);
+  await eventually("the namespace is deleted", async () => (await admin.request("/api/v1/namespaces/short")).status === 404);
   assert.equal(
     (await admin.request("/apis/stable.example.com/v1/crontabs")).json.items.filter(({ metadata }: any) => metadata.namespace === "short")
       .length,
@@ -263,7 +263,7 @@ test("controllers handle custom resources: deleting an owner or a namespace dele
 test("deleting the definition deletes its instances, and a finalizer delays both", async () => {
   await admin.post(CRONTABS, cronTab("held", {}, { metadata: { name: "held", finalizers: ["example.com/hold"] } }));
   const gone = harness.kubectl(kubectl(), ["delete", "crd", "crontabs.stable.example.com"]);
-  await eventually("only the held one is left", async () => {
+  await eventually("only the one with a finalizer is left", async () => {
     const { json } = await admin.request(CRONTABS);
     return json.items?.length === 1 && json.items[0].metadata.deletionTimestamp;
   });
@@ -274,7 +274,7 @@ test("deleting the definition deletes its instances, and a finalizer delays both
   await admin.merge(`${CRONTABS}/held`, { metadata: { finalizers: null } });
   assert.equal((await gone).stdout.trim(), 'customresourcedefinition.apiextensions.k8s.io "crontabs.stable.example.com" deleted');
   for (const replica of [0, 1])
-    await eventually(`replica ${replica} forgets`, async () => (await admin.request(CRONTABS, { replica })).status === 404);
+    await eventually(`replica ${replica} stops serving it`, async () => (await admin.request(CRONTABS, { replica })).status === 404);
   await apply(crd("stable.example.com"));
   await eventually("served again", async () => (await admin.request(CRONTABS)).status === 200);
   assert.equal((await admin.request(CRONTABS)).json.items.length, 0);

@@ -8,8 +8,8 @@ import { SEQUENCES } from "./differential/sequences.ts";
 import { hasRealEtcd } from "./etcd.ts";
 import { Harness } from "./harness.ts";
 
-const program = upstreamServer();
-const skip = !program || !hasRealEtcd();
+const binary = upstreamServer();
+const skip = !binary || !hasRealEtcd();
 
 describe("the same requests to upstream's kube-apiserver and to this one", { skip }, () => {
   const harness = new Harness();
@@ -18,7 +18,7 @@ describe("the same requests to upstream's kube-apiserver and to this one", { ski
   let actual: Client;
 
   before(async () => {
-    await Promise.all([harness.start(1), reference.start(program!)]);
+    await Promise.all([harness.start(1), reference.start(binary!)]);
     expected = new Client(reference.dir, reference.port);
     actual = new Client(harness.dir, harness.port(0));
     await expected.ready();

@@ -118,7 +118,7 @@ async function watched(client: ApiClient): Promise<unknown> {
   return events;
 }
 
-async function play(client: ApiClient): Promise<[string, unknown][]> {
+async function runSteps(client: ApiClient): Promise<[string, unknown][]> {
   const replies: [string, unknown][] = [];
   for (const [what, step] of STEPS) {
     const reply = await step(client).then(stable, (error) => {
@@ -154,8 +154,8 @@ describe("one API over two transports", () => {
   });
 
   test("REST and gRPC give the same results for the same calls, including errors", async () => {
-    const rest = await play(clients.get("REST")!);
-    const grpc = await play(clients.get("gRPC")!);
+    const rest = await runSteps(clients.get("REST")!);
+    const grpc = await runSteps(clients.get("gRPC")!);
     for (const [i, [what, reply]] of rest.entries()) assert.deepEqual(grpc[i]![1], reply, what);
     const failed = rest.filter(([, reply]) => (reply as { reason?: string })?.reason).map(([what]) => what);
     assert.deepEqual(failed, [

@@ -21,7 +21,7 @@ let client: ApiClient;
 const GROUP = "numbers.example.com";
 const Meters = resourceType<KubeObject>(GROUP, "v1", "meters", "Meter");
 const meters = (rest = "", version = "v1"): string => `/apis/${GROUP}/${version}/namespaces/default/meters${rest}`;
-const MOST = 2n ** 63n - 1n;
+const MAX = 2n ** 63n - 1n;
 
 /** The webhook copies the count into `hooked`. The rule compares the count with its text, so CEL must see all digits, too. */
 const SPEC = {
@@ -30,7 +30,7 @@ const SPEC = {
   properties: {
     count: { type: "integer", format: "int64" },
     text: { type: "string" },
-    limit: { type: "integer", default: MOST },
+    limit: { type: "integer", default: MAX },
     tags: { type: "array", "x-kubernetes-list-type": "set", items: { type: "integer" } },
     items: {
       type: "array",
@@ -133,8 +133,8 @@ const ROUTES: Record<string, (count: bigint) => Promise<unknown>> = {
 };
 const live = async (): Promise<any> => readJson((await admin.request(meters("/m"))).text);
 const int64 = fc.oneof(
-  fc.constantFrom(MOST, -MOST - 1n, 2n ** 53n, 2n ** 53n + 1n, -(2n ** 53n) - 1n, 0n),
-  fc.bigInt({ min: -MOST - 1n, max: MOST }),
+  fc.constantFrom(MAX, -MOST - 1n, 2n ** 53n, 2n ** 53n + 1n, -(2n ** 53n) - 1n, 0n),
+  fc.bigInt({ min: -MOST - 1n, max: MAX }),
 );
 
 test("a custom resource keeps its numbers by every route, through webhooks, rules and conversion", async () => {
@@ -146,7 +146,7 @@ test("a custom resource keeps its numbers by every route, through webhooks, rule
       const number = normalizeInt64(count);
       for (const { spec } of [await live(), readJson<any>((await admin.request(meters("/m", "v2"))).text)]) {
         const { hooked, free, tags, limit } = spec;
-        assert.deepEqual([spec.count, hooked, free.deep[0].id, tags.at(-1), limit], [number, number, number, number, MOST], route);
+        assert.deepEqual([spec.count, hooked, free.deep[0].id, tags.at(-1), limit], [number, number, number, number, MAX], route);
       }
     });
     await fc.assert(property, { numRuns: 4 });
@@ -154,23 +154,23 @@ test("a custom resource keeps its numbers by every route, through webhooks, rule
 });
 
 test("every read path preserves all digits", async () => {
-  await admin.post(meters(), meter("r", MOST));
+  await admin.post(meters(), meter("r", MAX));
   const path = meters("/r");
-  const status = await sendJson(`${path}/status`, "PATCH", "application/merge-patch+json", `{"status":{"seen":${MOST - 1n}}}`);
-  assert.equal(status.status.seen, MOST - 1n);
+  const status = await sendJson(`${path}/status`, "PATCH", "application/merge-patch+json", `{"status":{"seen":${MAX - 1n}}}`);
+  assert.equal(status.status.seen, MAX - 1n);
   const accept = async (type: string, from = path) => (await admin.request(from, { headers: { accept: type } })).text;
-  assert.match(await accept("application/json", meters()), new RegExp(`"count":${MOST}\\b`));
-  assert.match(await accept("application/yaml"), new RegExp(`^ {2}count: ${MOST}$`, "m"));
-  assert.match(await accept("application/json;as=Table;v=v1;g=meta.k8s.io"), new RegExp(`"cells":\\["r",${MOST}\\]`));
+  assert.match(await accept("application/json", meters()), new RegExp(`"count":${MAX}\\b`));
+  assert.match(await accept("application/yaml"), new RegExp(`^ {2}count: ${MAX}$`, "m"));
+  assert.match(await accept("application/json;as=Table;v=v1;g=meta.k8s.io"), new RegExp(`"cells":\\["r",${MAX}\\]`));
   const watched = await admin.request(`${meters()}?watch=true&timeoutSeconds=1&fieldSelector=metadata.name%3Dr`);
-  assert.match(watched.text, new RegExp(`"count":${MOST}\\b`));
-  assert.equal(((await client.get(Meters, "r", { namespace: "default" }))["spec"] as any).count, MOST);
+  assert.match(watched.text, new RegExp(`"count":${MAX}\\b`));
+  assert.equal(((await client.get(Meters, "r", { namespace: "default" }))["spec"] as any).count, MAX);
   for (const kubectl of Harness.kubectls().slice(-1)) {
     for (const format of ["yaml", "json"]) {
       const { stdout } = await harness.kubectl(kubectl, ["get", "meter", "r", "-o", format]);
-      assert.match(stdout, new RegExp(`count"?: ${MOST}\\b`));
+      assert.match(stdout, new RegExp(`count"?: ${MAX}\\b`));
     }
-    assert.match((await harness.kubectl(kubectl, ["get", "meters", "r"])).stdout, new RegExp(`r +${MOST}`));
+    assert.match((await harness.kubectl(kubectl, ["get", "meters", "r"])).stdout, new RegExp(`r +${MAX}`));
   }
 });
 
@@ -182,22 +182,22 @@ test("items of lists belong to the manager that applied exactly their number", a
       body: { ...meter("owned", 1n), spec: { count: 1, text: "1", items } },
       headers: { "content-type": "application/apply-patch+yaml" },
     });
-  assert.equal((await apply("a", [item(MOST, "a")])).status, 201);
-  const second = await apply("b", [item(MOST - 1n, "b")]);
+  assert.equal((await apply("a", [item(MAX, "a")])).status, 201);
+  const second = await apply("b", [item(MAX - 1n, "b")]);
   assert.equal(second.status, 200, second.text);
-  assert.deepEqual(readJson<any>(second.text).spec.items, [item(MOST, "a"), item(MOST - 1n, "b")]);
-  const conflict = await apply("c", [item(MOST, "c")]);
-  assert.match(conflict.json.message, new RegExp(`conflict with "a".*\\.spec\\.items\\[id=${MOST}\\]\\.note`));
+  assert.deepEqual(readJson<any>(second.text).spec.items, [item(MAX, "a"), item(MAX - 1n, "b")]);
+  const conflict = await apply("c", [item(MAX, "c")]);
+  assert.match(conflict.json.message, new RegExp(`conflict with "a".*\\.spec\\.items\\[id=${MAX}\\]\\.note`));
 });
 
 test("fields of built-in kinds keep their numbers in JSON, protobuf and strategic merge patches", async () => {
   const path = "/apis/batch/v1/namespaces/default/cronjobs";
-  const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }], terminationGracePeriodSeconds: MOST } };
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }], terminationGracePeriodSeconds: MAX } };
   const job = (name: string): any => ({
     apiVersion: "batch/v1",
     kind: "CronJob",
     metadata: { name },
-    spec: { schedule: "0 0 1 1 *", startingDeadlineSeconds: MOST, jobTemplate: { spec: { template } } },
+    spec: { schedule: "0 0 1 1 *", startingDeadlineSeconds: MAX, jobTemplate: { spec: { template } } },
   });
   const protobuf = "application/vnd.kubernetes.protobuf";
   const bodies: [string, string | Buffer][] = [
@@ -208,14 +208,14 @@ test("fields of built-in kinds keep their numbers in JSON, protobuf and strategi
     const created = await admin.request(path, { method: "POST", body, headers: { "content-type": type } });
     assert.equal(created.status, 201, created.text);
     const { spec } = readJson<any>(created.text);
-    assert.deepEqual([spec.startingDeadlineSeconds, spec.jobTemplate.spec.template.spec.terminationGracePeriodSeconds], [MOST, MOST]);
+    assert.deepEqual([spec.startingDeadlineSeconds, spec.jobTemplate.spec.template.spec.terminationGracePeriodSeconds], [MAX, MAX]);
   }
-  const body = `{"spec":{"startingDeadlineSeconds":${MOST - 1n}}}`;
+  const body = `{"spec":{"startingDeadlineSeconds":${MAX - 1n}}}`;
   const patched = await sendJson(`${path}/j`, "PATCH", "application/strategic-merge-patch+json", body);
-  assert.equal(patched.spec.startingDeadlineSeconds, MOST - 1n);
+  assert.equal(patched.spec.startingDeadlineSeconds, MAX - 1n);
   const tooLarge = await admin.request(`${path}/j`, {
     method: "PATCH",
-    body: `{"spec":{"startingDeadlineSeconds":${MOST + 1n}}}`,
+    body: `{"spec":{"startingDeadlineSeconds":${MAX + 1n}}}`,
     headers: { "content-type": "application/merge-patch+json" },
   });
   assert.match(tooLarge.text, /cannot unmarshal number .* of type int64/);

@@ -31,7 +31,7 @@ function suite(store: "ours" | "etcd"): void {
   before(() => harness.start(2));
   after(() => harness.stop());
 
-  const last = kubectl();
+  const latest = kubectl();
 
   /** Runs a kubectl command and compares its output with what is expected. */
   async function check(
@@ -48,13 +48,13 @@ function suite(store: "ours" | "etcd"): void {
   }
 
   test("JSON has the same bytes as from Go's encoder", async () => {
-    await check(last, "create configmap escaped --from-literal=k=<a&b>", "configmap/escaped created");
+    await check(latest, "create configmap escaped --from-literal=k=<a&b>", "configmap/escaped created");
     const path = "/api/v1/namespaces/default/configmaps";
     for (const url of [`${path}/escaped`, `${path}?fieldSelector=metadata.name=escaped`]) {
-      const { stdout } = await harness.kubectl(last, ["get", "--raw", url]);
+      const { stdout } = await harness.kubectl(latest, ["get", "--raw", url]);
       assert.match(stdout, /"data":\{"k":"\\u003ca\\u0026b\\u003e"\}.*\n$/);
     }
-    await check(last, "delete configmap escaped", /^configmap "escaped" deleted/);
+    await check(latest, "delete configmap escaped", /^configmap "escaped" deleted/);
   });
 
   for (const version of [kubectlVersions()[0]!, "1.36"]) {
@@ -122,28 +122,28 @@ function suite(store: "ours" | "etcd"): void {
   }
 
   test("RBAC: a role is granted, used and revoked, and users can't grant more than they have", async () => {
-    await check(last, "create role reader --verb=get,list --resource=configmaps", "role.rbac.authorization.k8s.io/reader created");
-    await check(last, "create rolebinding jane --role=reader --user=jane", "rolebinding.rbac.authorization.k8s.io/jane created");
-    await check(last, "auth can-i list configmaps", "yes", { user: "jane" });
-    await check(last, "auth can-i list secrets", /^no/, { user: "jane" });
-    await check(last, "create clusterrole rbac --verb=create --resource=roles,rolebindings", /created/);
-    await check(last, "create clusterrolebinding rbac --clusterrole=rbac --user=jane", /created/);
-    await check(last, "create role sneaky --verb=* --resource=secrets", /is attempting to grant RBAC permissions not currently held/, {
+    await check(latest, "create role reader --verb=get,list --resource=configmaps", "role.rbac.authorization.k8s.io/reader created");
+    await check(latest, "create rolebinding jane --role=reader --user=jane", "rolebinding.rbac.authorization.k8s.io/jane created");
+    await check(latest, "auth can-i list configmaps", "yes", { user: "jane" });
+    await check(latest, "auth can-i list secrets", /^no/, { user: "jane" });
+    await check(latest, "create clusterrole rbac --verb=create --resource=roles,rolebindings", /created/);
+    await check(latest, "create clusterrolebinding rbac --clusterrole=rbac --user=jane", /created/);
+    await check(latest, "create role sneaky --verb=* --resource=secrets", /is attempting to grant RBAC permissions not currently held/, {
       user: "jane",
     });
-    await check(last, "delete rolebinding jane", /deleted/);
-    await check(last, "auth can-i list configmaps", /^no/, { user: "jane" });
+    await check(latest, "delete rolebinding jane", /deleted/);
+    await check(latest, "auth can-i list configmaps", /^no/, { user: "jane" });
   });
 
   test("service account tokens are valid until the account is deleted", async () => {
-    await check(last, "create serviceaccount bob", "serviceaccount/bob created");
-    const token = await check(last, "create token bob", /^ey/);
-    const { stdout } = await harness.kubectl(last, ["create", "-f", "-", "-o", "jsonpath={.status.user.username}"], {
+    await check(latest, "create serviceaccount bob", "serviceaccount/bob created");
+    const token = await check(latest, "create token bob", /^ey/);
+    const { stdout } = await harness.kubectl(latest, ["create", "-f", "-", "-o", "jsonpath={.status.user.username}"], {
       stdin: JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } }),
     });
     assert.equal(stdout, "system:serviceaccount:default:bob");
-    await check(last, "delete serviceaccount bob", /deleted/);
-    const gone = await harness.kubectl(last, ["create", "-f", "-", "-o", "jsonpath={.status.authenticated}"], {
+    await check(latest, "delete serviceaccount bob", /deleted/);
+    const gone = await harness.kubectl(latest, ["create", "-f", "-", "-o", "jsonpath={.status.authenticated}"], {
       stdin: JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } }),
     });
     assert.match(gone.stdout, /^(false)?$/);
@@ -151,18 +151,18 @@ function suite(store: "ours" | "etcd"): void {
 
   test("every replica shows at once what another has written, and all pages of a list have the same revision", async () => {
     for (let i = 0; i < 5; i++) {
-      await check(last, `create configmap page-${i}`, `configmap/page-${i} created`, { replica: i % 2 });
-      await check(last, `get configmap page-${i} -o name`, `configmap/page-${i}`, { replica: (i + 1) % 2 });
+      await check(latest, `create configmap page-${i}`, `configmap/page-${i} created`, { replica: i % 2 });
+      await check(latest, `get configmap page-${i} -o name`, `configmap/page-${i}`, { replica: (i + 1) % 2 });
     }
     await check(
-      last,
+      latest,
       "get configmaps --chunk-size=2 -o name",
       "configmap/page-0\nconfigmap/page-1\nconfigmap/page-2\nconfigmap/page-3\nconfigmap/page-4",
     );
-    const firstPage = await check(last, "get --raw /api/v1/namespaces/default/configmaps?limit=2", /"continue"/);
+    const firstPage = await check(latest, "get --raw /api/v1/namespaces/default/configmaps?limit=2", /"continue"/);
     const { metadata } = JSON.parse(firstPage) as { metadata: { continue: string; resourceVersion: string } };
-    await check(last, "delete configmap page-3", /deleted/);
-    const second = await check(last, `get --raw /api/v1/namespaces/default/configmaps?limit=2&continue=${metadata.continue}`, /page-3/, {
+    await check(latest, "delete configmap page-3", /deleted/);
+    const second = await check(latest, `get --raw /api/v1/namespaces/default/configmaps?limit=2&continue=${metadata.continue}`, /page-3/, {
       replica: 1,
     });
     assert.equal((JSON.parse(second) as { metadata: typeof metadata }).metadata.resourceVersion, metadata.resourceVersion);

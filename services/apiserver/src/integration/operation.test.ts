@@ -87,7 +87,7 @@ describe("an API server in operation", () => {
   test("audit events follow the policy, and have the ID that the response contains", async () => {
     const created = await rest.call("POST", PATH, { metadata: { name: "a" }, data: { x: "1" } });
     const refused = await jane.call("GET", `${PATH}/a`);
-    const acting = await rest.call("GET", `${PATH}/a`, undefined, { headers: { "impersonate-user": "jane", "audit-id": "my-own" } });
+    const impersonated = await rest.call("GET", `${PATH}/a`, undefined, { headers: { "impersonate-user": "jane", "audit-id": "my-own" } });
     const nobody = await rest.call("GET", `${PATH}/a`, undefined, { headers: { authorization: "Bearer wrong" } });
     const byId = (id: unknown) => audited().find(({ auditID }) => auditID === id);
     const create = byId(created.headers["audit-id"]);
@@ -98,16 +98,16 @@ describe("an API server in operation", () => {
     assert.deepEqual(create.annotations["authorization.k8s.io/decision"], "allow");
     const forbidden = byId(refused.headers["audit-id"]);
     assert.deepEqual([forbidden.user.username, forbidden.responseStatus.code, forbidden.requestObject], ["jane", 403, undefined]);
-    assert.equal(acting.headers["audit-id"], "my-own");
+    assert.equal(impersonated.headers["audit-id"], "my-own");
     assert.equal(byId("my-own").impersonatedUser.username, "jane");
-    assert.equal(nobody.status, 200, "a certificate counts before a token");
+    assert.equal(nobody.status, 200, "a certificate takes precedence over a token");
     assert.ok(!audited().some(({ requestURI }) => requestURI.startsWith("/readyz")));
   });
 
   test("a user who sends too many requests doesn't starve another", async () => {
     const { body } = await rest.call("GET", "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas");
     const reply = await jane.call("GET", `${PATH}/a`);
-    assert.ok("x-kubernetes-pf-flowschema-uid" in reply.headers, "the response says by which rules it was ordered");
+    assert.ok("x-kubernetes-pf-flowschema-uid" in reply.headers, "the response names its FlowSchema");
     const schema = (body.items ?? []).find(({ metadata }: any) => metadata.name === "global-default");
     assert.equal(reply.headers["x-kubernetes-pf-flowschema-uid"], schema.metadata.uid);
     const as = (user: string) => ({ headers: { "impersonate-user": user } });
@@ -171,7 +171,7 @@ describe("an API server in operation", () => {
   test("new connections get a renewed certificate without a restart", async () => {
     const file = (name: string) => join(harness.dir, name);
     const issuer = { cert: readFileSync(file("ca.crt"), "utf8"), key: readFileSync(file("ca.key"), "utf8") };
-    const shown = () =>
+    const fingerprint = () =>
       new Promise<string>((resolve, reject) => {
         const socket = connect({ host: "127.0.0.1", port: harness.port(0), ca: issuer.cert }, () => {
           resolve(socket.getPeerCertificate().fingerprint256);
@@ -179,13 +179,13 @@ describe("an API server in operation", () => {
         });
         socket.on("error", reject);
       });
-    const before = await shown();
+    const before = await fingerprint();
     const env = { now_ms: Date.now(), random: systemRandom };
     const names = { subject: { commonName: "kube-apiserver" }, usages: ["server" as const], altNames: ["localhost", "127.0.0.1"] };
     const renewed = issue(issuer, names, env);
     writeFileSync(file("apiserver.crt"), renewed.cert);
     writeFileSync(file("apiserver.key"), renewed.key);
-    await eventually("the renewed certificate is shown", async () => (await shown()) !== before);
+    await eventually("the renewed certificate is served", async () => (await fingerprint()) !== before);
     assert.equal((await rest.call("GET", "/version")).status, 200, "open connections stay");
   });
 

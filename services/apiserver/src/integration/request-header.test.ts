@@ -64,7 +64,7 @@ describe("a front proxy in front of the API server", () => {
     assert.equal(user.username, "front-proxy-client", "a user of that name is a user");
     const forged = createCa("front-proxy-ca", env());
     assert.equal(await whoami(named("front-proxy-client", forged), JANE), 401);
-    assert.equal((await whoami(Caller.named(harness, "joe"), JANE)).username, "joe", "a user's own headers say nothing");
+    assert.equal((await whoami(Caller.named(harness, "joe"), JANE)).username, "joe", "a user's own headers are ignored");
   });
 
   test("permissions and audit events are those of the user whom the proxy names", async () => {

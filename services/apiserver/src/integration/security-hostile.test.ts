@@ -38,8 +38,8 @@ describe("hostile requests", () => {
   /**
    * Sends bytes over TLS. Resolves to everything that is received until the server closes the connection or `wait_ms` is over.
    */
-  function raw(bytes: string | Buffer, { wait_ms = 120_000, admin: known = false, keepSending = "" } = {}): Promise<string> {
-    const credentials = known ? issueAdmin(harness.cas, { now_ms: Date.now(), random: systemRandom }) : {};
+  function raw(bytes: string | Buffer, { wait_ms = 120_000, admin: asAdmin = false, keepSending = "" } = {}): Promise<string> {
+    const credentials = asAdmin ? issueAdmin(harness.cas, { now_ms: Date.now(), random: systemRandom }) : {};
     return new Promise((resolve, reject) => {
       const socket = connect({ host: "127.0.0.1", port: harness.port(0), ca: harness.cas.ca.cert, ...credentials });
       let got = "";
@@ -61,7 +61,7 @@ describe("hostile requests", () => {
   }
   const get = (target: string) => `GET ${target} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`;
   /** The CPU time that the server has used so far. */
-  const usedTime_s = () => {
+  const cpuTime_s = () => {
     const fields = readFileSync(`/proc/${harness.pid(0)}/stat`, "utf8")
       .replace(/^.*\) /, "")
       .split(" ");
@@ -127,8 +127,8 @@ describe("hostile requests", () => {
     assert.match(endless, /Request entity too large: limit is 3145728/);
     // The server never decompresses request bodies, so a zip bomb is harmless.
     const bomb = gzipSync(Buffer.alloc(200 * 1024 * 1024, "a"));
-    const packed = await admin.request(path, { method: "POST", body: bomb, headers: { "content-encoding": "gzip" } });
-    assert.ok(packed.status === 400 || packed.status === 415, packed.text);
+    const compressed = await admin.request(path, { method: "POST", body: bomb, headers: { "content-encoding": "gzip" } });
+    assert.ok(compressed.status === 400 || compressed.status === 415, compressed.text);
     assert.equal((await admin.request("/readyz")).status, 200);
   });
 
@@ -176,14 +176,14 @@ describe("hostile requests", () => {
       ["GET", `${path}?labelSelector=${encodeURIComponent("(".repeat(5_000))}`, "", ""],
     ];
     for (const [method, target, contentType, body] of table) {
-      const before_s = usedTime_s();
+      const before_s = cpuTime_s();
       const { status } = await admin.request(target, {
         method,
         ...(body === "" ? {} : { body: Buffer.from(body, "latin1") }),
         headers: { "content-type": contentType },
       });
       assert.ok(status >= 200 && status < 500, `${method} ${contentType}: ${status}`);
-      const used_s = usedTime_s() - before_s;
+      const used_s = cpuTime_s() - before_s;
       assert.ok(used_s < BOMB_S_MAX, `${method} ${contentType} took ${used_s} s of CPU time`);
     }
   });

@@ -16,7 +16,7 @@ describe("attacks on the API server by users who have some permissions", () => {
   after(() => harness.stop());
 
   /** Creates a user who has these permissions in all namespaces. */
-  async function holding(name: string, ...rules: object[]): Promise<Caller> {
+  async function userWith(name: string, ...rules: object[]): Promise<Caller> {
     await expectSuccess(admin.post(`${RBAC}/clusterroles`, { metadata: { name }, rules }));
     const subjects = [{ kind: "User", name, apiGroup: "rbac.authorization.k8s.io" }];
     const roleRef = { kind: "ClusterRole", name, apiGroup: "rbac.authorization.k8s.io" };
@@ -47,7 +47,7 @@ describe("attacks on the API server by users who have some permissions", () => {
 
   test("a role that names an object gives no access to others of its kind", async () => {
     await expectSuccess(admin.post(SECRETS, { metadata: { name: "t" } }));
-    const one = await holding("one", {
+    const one = await userWith("one", {
       verbs: ["get", "list", "watch", "deletecollection"],
       apiGroups: [""],
       resources: ["secrets"],
@@ -75,7 +75,7 @@ describe("attacks on the API server by users who have some permissions", () => {
   });
 
   test("the update and patch verbs don't allow creating objects", async () => {
-    const changer = await holding("changer", {
+    const changer = await userWith("changer", {
       verbs: ["get", "update", "patch"],
       apiGroups: ["", "coordination.k8s.io"],
       resources: ["*"],
@@ -107,28 +107,28 @@ describe("attacks on the API server by users who have some permissions", () => {
       status: { allocation: { devices: { results: [{ request: "r", driver: "d", pool: "p", device: "x" }] } } },
     };
     const rule = (...resources: string[]) => ({ verbs: ["update"], apiGroups: ["resource.k8s.io"], resources });
-    const driver = await holding("driver", rule("resourceclaims/status"));
+    const driver = await userWith("driver", rule("resourceclaims/status"));
     await expectRejection(422, driver.put(`${claims}/gpu/status`, allocated), /resourceclaims\/binding/);
-    const scheduler = await holding("scheduler", rule("resourceclaims/status", "resourceclaims/binding"));
+    const scheduler = await userWith("scheduler", rule("resourceclaims/status", "resourceclaims/binding"));
     await expectSuccess(scheduler.put(`${claims}/gpu/status`, allocated));
   });
 
   test("users can't escalate privileges through roles, bindings, aggregation or labels", async () => {
     const rules = [rbac(["create", "update", "patch", "get"], "roles", "clusterroles", "rolebindings", "clusterrolebindings")];
-    const mallory = await holding("mallory", ...rules);
+    const mallory = await userWith("mallory", ...rules);
     const more = /attempting to grant RBAC permissions not currently held/;
     const secrets = [{ verbs: ["get"], apiGroups: [""], resources: ["secrets"] }];
     const subjects = [{ kind: "User", name: "mallory", apiGroup: "rbac.authorization.k8s.io" }];
-    const refer = (name: string) => ({ kind: "ClusterRole", name, apiGroup: "rbac.authorization.k8s.io" });
+    const roleRefTo = (name: string) => ({ kind: "ClusterRole", name, apiGroup: "rbac.authorization.k8s.io" });
     await expectRejection(403, mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m1" }, rules: secrets }), more);
     await expectRejection(403, mallory.merge(`${RBAC}/clusterroles/mallory`, { rules: [...rules, ...secrets] }), more);
     for (const name of ["cluster-admin", "admin", "view"]) {
-      const binding = { metadata: { name: `m-${name}` }, subjects, roleRef: refer(name) };
+      const binding = { metadata: { name: `m-${name}` }, subjects, roleRef: roleRefTo(name) };
       await expectRejection(403, mallory.post(`${RBAC}/clusterrolebindings`, binding), more);
       await expectRejection(403, mallory.post(`${RBAC}/namespaces/own/rolebindings`, binding), more);
     }
     await expectSuccess(mallory.post(`${RBAC}/clusterroles`, { metadata: { name: "m2" }, rules: [] }));
-    await expectSuccess(mallory.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "m2" }, subjects, roleRef: refer("m2") }));
+    await expectSuccess(mallory.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "m2" }, subjects, roleRef: roleRefTo("m2") }));
     const aggregationRule = { clusterRoleSelectors: [{ matchLabels: { "rbac.authorization.k8s.io/aggregate-to-admin": "true" } }] };
     const all = /must have cluster-admin privileges to use the aggregationRule/;
     await expectRejection(403, mallory.merge(`${RBAC}/clusterroles/m2`, { aggregationRule }), all);
@@ -136,14 +136,14 @@ describe("attacks on the API server by users who have some permissions", () => {
     const labels = { "rbac.authorization.k8s.io/aggregate-to-view": "true" };
     await expectRejection(403, mallory.merge(`${RBAC}/clusterroles/cluster-admin`, { metadata: { labels } }), more);
     await expectRejection(403, mallory.request(`${SECRETS}/s`));
-    const binder = await holding("binder", ...rules, { ...rbac(["bind"], "clusterroles"), resourceNames: ["view"] });
+    const binder = await userWith("binder", ...rules, { ...rbac(["bind"], "clusterroles"), resourceNames: ["view"] });
     const own = [{ ...subjects[0], name: "binder" }];
     await expectSuccess(
-      binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-view" }, subjects: own, roleRef: refer("view") }),
+      binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-view" }, subjects: own, roleRef: roleRefTo("view") }),
     );
     await expectRejection(
       403,
-      binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-edit" }, subjects: own, roleRef: refer("edit") }),
+      binder.post(`${RBAC}/clusterrolebindings`, { metadata: { name: "b-edit" }, subjects: own, roleRef: roleRefTo("edit") }),
     );
   });
 
@@ -155,7 +155,7 @@ describe("attacks on the API server by users who have some permissions", () => {
       eve.request(SECRETS, as({ "impersonate-user": "kubernetes-admin" })),
       /cannot impersonate-on:user-info:list resource "secrets"/,
     );
-    const actor = await holding("actor", { verbs: ["impersonate"], apiGroups: [""], resources: ["users"], resourceNames: ["eve"] });
+    const actor = await userWith("actor", { verbs: ["impersonate"], apiGroups: [""], resources: ["users"], resourceNames: ["eve"] });
     const reviewed = await expectSuccess(
       actor.request("/apis/authentication.k8s.io/v1/selfsubjectreviews", {
         method: "POST",

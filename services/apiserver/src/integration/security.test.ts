@@ -40,9 +40,9 @@ describe("attacks on the API server with wrong credentials", () => {
   });
 
   test("certificates: of another CA, expired, not yet valid, or for servers", async () => {
-    const stranger = createCa("kubernetes", env());
+    const otherCa = createCa("kubernetes", env());
     const masters = { subject: { commonName: "root", organizations: ["system:masters"] }, usages: ["client" as const] };
-    await expectRejection(401, new Caller(harness, issue(stranger, masters, env())).request(SECRETS));
+    await expectRejection(401, new Caller(harness, issue(otherCa, masters, env())).request(SECRETS));
     const { ca } = harness.cas;
     const past = { ...env(), now_ms: Date.now() - 10 * 86_400_000 };
     await expectRejection(401, new Caller(harness, issue(ca, { ...masters, validity_ms: 86_400_000 }, past)).request(SECRETS));
@@ -77,16 +77,16 @@ describe("attacks on the API server with wrong credentials", () => {
       "no algorithm": `${none}.${body}.`,
       "the public key as a secret": `${hmac}.${createHmac("sha256", key.publicPem).update(hmac).digest("base64url")}`,
       expired: sign({ ...claims, exp: Math.floor(Date.now() / 1000) - 60 }),
-      "not yet": sign({ ...claims, nbf: Math.floor(Date.now() / 1000) + 3_600 }),
+      "not yet valid": sign({ ...claims, nbf: Math.floor(Date.now() / 1000) + 3_600 }),
       "another audience": sign({ ...claims, aud: ["vault"] }),
       "another issuer": sign({ ...claims, iss: "https://elsewhere" }),
-      "an account of another life": sign({
+      "a service account with another UID": sign({
         ...claims,
         "kubernetes.io": { ...claims["kubernetes.io"], serviceaccount: { name: "bot", uid: "0" } },
       }),
-      "a bootstrap token that is none": "abcdef.0123456789abcdef",
+      "an unknown bootstrap token": "abcdef.0123456789abcdef",
     };
-    if (header.alg.startsWith("ES") === other.key.includes("EC")) table["a key of one's own"] = sign(claims, other.key);
+    if (header.alg.startsWith("ES") === other.key.includes("EC")) table["signed with another key"] = sign(claims, other.key);
     assert.equal((await withToken(sign(claims)).request(SECRETS)).status, 403, "the test signs as the server does");
     for (const [what, token] of Object.entries(table)) {
       assert.equal((await withToken(token).request(SECRETS)).status, 401, what);

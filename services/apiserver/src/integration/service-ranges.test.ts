@@ -45,16 +45,16 @@ describe("Service CIDRs", () => {
     assert.match(further.spec.clusterIP, /^10\.6\.0\./);
 
     assert.equal((await rest.call("DELETE", `${RANGES}/more`)).status, 200);
-    await eventually("why it stays", async () => {
+    await eventually("the ServiceCIDR is Terminating", async () => {
       const { body } = await rest.call("GET", `${RANGES}/more`);
       return body.status?.conditions?.[0]?.reason === "Terminating";
     });
-    await eventually("nothing new from it", async () => (await create(`none-${Math.random().toString(36).slice(2)}`)).status === 500);
+    await eventually("allocation fails", async () => (await create(`none-${Math.random().toString(36).slice(2)}`)).status === 500);
     const { body: services } = await rest.call("GET", SERVICES);
     for (const { metadata, spec } of services.items)
       if (spec.clusterIP.startsWith("10.6.")) await rest.call("DELETE", `${SERVICES}/${metadata.name}`);
     assert.equal((await rest.call("GET", `${ADDRESSES}/${further.spec.clusterIP}`)).status, 404);
-    await eventually("the end of the range", async () => (await rest.call("GET", `${RANGES}/more`)).status === 404);
+    await eventually("the ServiceCIDR is deleted", async () => (await rest.call("GET", `${RANGES}/more`)).status === 404);
   });
 
   test("invalid ranges and addresses are rejected", async () => {

@@ -20,34 +20,34 @@ describe("streaming lists", () => {
     harness.stop();
   });
 
-  const isMark = ({ type, object }: WatchedEvent) =>
+  const isInitialEventsEnd = ({ type, object }: WatchedEvent) =>
     type === "BOOKMARK" && object.metadata.annotations?.["k8s.io/initial-events-end"] === "true";
 
   test("every object is sent as ADDED, followed by a bookmark that marks the end of the list, and then by changes", async () => {
     let changed = false;
     const { events } = await rest.watch(`${PATH}?${STREAM}`, (seen) => {
-      if (seen.some(isMark) && !changed) {
+      if (seen.some(isInitialEventsEnd) && !changed) {
         changed = true;
         void rest.call("PATCH", `${PATH}/a`, { data: { n: "1" } }, { headers: { "content-type": "application/merge-patch+json" } });
       }
       return seen.length >= 4;
     });
     assert.deepEqual(
-      events.map((event) => (isMark(event) ? "end" : `${event.type} ${event.object.metadata.name}`)),
+      events.map((event) => (isInitialEventsEnd(event) ? "end" : `${event.type} ${event.object.metadata.name}`)),
       ["ADDED a", "ADDED b", "end", "MODIFIED a"],
     );
-    const [first, , mark, last] = events.map(({ object }) => Number(object.metadata.resourceVersion));
-    assert.ok(first! <= mark! && mark! < last!, "versions grow, as numbers");
+    const [first, , bookmark, last] = events.map(({ object }) => Number(object.metadata.resourceVersion));
+    assert.ok(first! <= bookmark! && bookmark! < last!, "versions grow, as numbers");
   });
 
   test("a watch from resourceVersion 0 gets the same bookmark if it allows bookmarks", async () => {
     const { events } = await rest.watch(`${PATH}?watch=true&resourceVersion=0&allowWatchBookmarks=true`, (seen) => seen.length >= 3);
-    assert.ok(isMark(events[2]!));
+    assert.ok(isInitialEventsEnd(events[2]!));
   });
 
   test("in a Table the bookmark's row has the annotation, even for clients that request rows without objects", async () => {
-    const agent = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
-    const { events } = await rest.watch(`${PATH}?${STREAM}&includeObject=None`, (seen) => seen.length >= 3, 0, agent);
+    const tableHeaders = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
+    const { events } = await rest.watch(`${PATH}?${STREAM}&includeObject=None`, (seen) => seen.length >= 3, 0, tableHeaders);
     const rows = events.map(({ object }) => object.rows[0].object);
     assert.deepEqual([rows[0], rows[2].metadata.annotations], [null, { "k8s.io/initial-events-end": "true" }]);
   });

@@ -31,9 +31,9 @@ describe("objects stored by the version for Kubernetes 1.33", () => {
     await harness.kill(0);
     const store = new EtcdClient(systemClock, silentLogger, { servers: [harness.etcdUrl], tls: {} });
     const puts = STORED.map(([key, object]) => PutRequest.create({ key: Buffer.from(key), value: Buffer.from(JSON.stringify(object)) }));
-    const mark = DeleteRangeRequest.create({ key: Buffer.from("/flotilla/objects-version") });
+    const deleteMarker = DeleteRangeRequest.create({ key: Buffer.from("/flotilla/objects-version") });
     const success = [
-      { request: { $case: "requestDeleteRange", value: mark } as const },
+      { request: { $case: "requestDeleteRange", value: deleteMarker } as const },
       ...puts.map((value) => ({ request: { $case: "requestPut", value } as const })),
     ];
     await store.txn(TxnRequest.create({ success }));

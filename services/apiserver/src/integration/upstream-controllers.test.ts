@@ -64,7 +64,7 @@ describe("kube-controller-manager", { skip: BINARY === undefined && "no kube-con
   }
 
   /** Polls until a condition holds. A failure includes the tail of the controller manager's log. */
-  const holds = (what: string, check: () => Promise<boolean>) =>
+  const waitFor = (what: string, check: () => Promise<boolean>) =>
     eventually(what, check).catch((error) => {
       assert.fail(`${error.message}: ${readFileSync(join(harness.dir, "upstream.log"), "utf8").slice(-2_000)}`);
     });
@@ -72,8 +72,8 @@ describe("kube-controller-manager", { skip: BINARY === undefined && "no kube-con
   test("becomes leader, creates service accounts and replicas, collects garbage, and empties namespaces", async () => {
     assert.equal((await rest.call("POST", "/api/v1/namespaces", { metadata: { name: "n" } })).status, 201);
     const found = async (path: string) => (await rest.call("GET", path)).status === 200;
-    await holds("a leader", () => found("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager"));
-    await holds("the default service account", () => found("/api/v1/namespaces/n/serviceaccounts/default"));
+    await waitFor("a leader", () => found("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager"));
+    await waitFor("the default service account", () => found("/api/v1/namespaces/n/serviceaccounts/default"));
     const labels = { app: "d" };
     const spec = {
       replicas: 2,
@@ -83,11 +83,11 @@ describe("kube-controller-manager", { skip: BINARY === undefined && "no kube-con
     const deployments = "/apis/apps/v1/namespaces/n/deployments";
     assert.equal((await rest.call("POST", deployments, { metadata: { name: "d" }, spec })).status, 201);
     const pods = async () => (await rest.call("GET", "/api/v1/namespaces/n/pods")).body.items.length;
-    await holds("two pods", async () => (await pods()) === 2);
+    await waitFor("two pods", async () => (await pods()) === 2);
     assert.equal((await rest.call("DELETE", `${deployments}/d`)).status, 200);
-    await holds("no pod", async () => (await pods()) === 0);
+    await waitFor("no pod", async () => (await pods()) === 0);
     await rest.call("POST", "/api/v1/namespaces/n/configmaps", { metadata: { name: "left" } });
     await rest.call("DELETE", "/api/v1/namespaces/n");
-    await holds("no namespace", async () => !(await found("/api/v1/namespaces/n")));
+    await waitFor("no namespace", async () => !(await found("/api/v1/namespaces/n")));
   });
 });

@@ -114,7 +114,7 @@ describe("admission webhook requests and responses", () => {
   test("the audit log names the webhook that changed an object, and has its patch only where it has bodies", async () => {
     const operation = { op: "add", path: "/metadata/labels", value: { a: "b" } };
     patching(operation);
-    const notesOf = async (resource: string) => {
+    const annotationsOf = async (resource: string) => {
       const id = String((await admin.post(`${NS}/${resource}`, { metadata: { name: "audited" } })).headers["audit-id"]);
       const read = async () =>
         readFileSync(join(harness.dir, "audit.log"), "utf8")
@@ -125,10 +125,10 @@ describe("admission webhook requests and responses", () => {
       return ["mutation", "patch"].map((kind) => JSON.parse(annotations[`${kind}.webhook.admission.k8s.io/round_0_index_0`] ?? "null"));
     };
     const names = { configuration: "all", webhook: "a.example.com" };
-    assert.deepEqual(await notesOf("configmaps"), [
+    assert.deepEqual(await annotationsOf("configmaps"), [
       { ...names, mutated: true },
       { ...names, patch: [operation], patchType: "JSONPatch" },
     ]);
-    assert.deepEqual(await notesOf("secrets"), [{ ...names, mutated: true }, null]);
+    assert.deepEqual(await annotationsOf("secrets"), [{ ...names, mutated: true }, null]);
   });
 });

@@ -31,11 +31,11 @@ export async function claimIn(
   owner: string,
 ): Promise<AuxiliaryWrite | "taken"> {
   const key = records.key(number);
-  const isOthers = (record: KubeObject | undefined) => record !== undefined && records.ownerOf(record) !== owner;
+  const hasOtherOwner = (record: KubeObject | undefined) => record !== undefined && records.ownerOf(record) !== owner;
   let entry = store.cache(records.resource).get(key);
   // The cache may not reflect the other owner's deletion yet.
-  if (isOthers(entry?.object)) entry = await store.read(key);
-  if (isOthers(entry?.object)) return "taken";
+  if (hasOtherOwner(entry?.object)) entry = await store.read(key);
+  if (hasOtherOwner(entry?.object)) return "taken";
   return { key, revision: entry?.revision ?? 0, value: records.record(number, owner) };
 }
 

@@ -58,14 +58,14 @@ export function initIpFamilies(spec: Spec, old: Spec | undefined, configured: Cl
   const before = old && needsClusterIp(old) ? old : undefined;
   // Services that prefer both families don't change by themselves when the cluster gets a second one.
   if (before && spec.ipFamilyPolicy === "PreferDualStack" && jsonEqual(familyFields(spec), familyFields(before))) return;
-  const free = hasNoSelector(spec);
-  spec.ipFamilyPolicy ??= before?.ipFamilyPolicy ?? (free ? "RequireDualStack" : "SingleStack");
-  if (spec.ipFamilyPolicy === "SingleStack") releaseSecond(spec, before, errors);
-  else if (before) requireSecond(spec, before, errors);
+  const anyFamily = hasNoSelector(spec);
+  spec.ipFamilyPolicy ??= before?.ipFamilyPolicy ?? (anyFamily ? "RequireDualStack" : "SingleStack");
+  if (spec.ipFamilyPolicy === "SingleStack") releaseSecondary(spec, before, errors);
+  else if (before) requireSecondary(spec, before, errors);
   inferFamilies(spec, configured, errors);
   if (!errors.empty) return;
   const { ipFamilies = [], ipFamilyPolicy } = spec;
-  if (!free) {
+  if (!anyFamily) {
     if (ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
       errors.invalid("spec.ipFamilyPolicy", ipFamilyPolicy, "this cluster is not configured for dual-stack services");
     ipFamilies.forEach((family, index) => {
@@ -73,12 +73,12 @@ export function initIpFamilies(spec: Spec, old: Spec | undefined, configured: Cl
     });
   }
   const first = (ipFamilies[0] as IpFamily | undefined) ?? configured[0]!;
-  const wantsBoth = ipFamilyPolicy !== "SingleStack" && (free || configured.length === 2);
+  const wantsBoth = ipFamilyPolicy !== "SingleStack" && (anyFamily || configured.length === 2);
   if (ipFamilies.length < 2) spec.ipFamilies = wantsBoth ? [first, first === "IPv4" ? "IPv6" : "IPv4"] : [first];
 }
 
 /** Changing only the policy to SingleStack releases the secondary address and family. */
-function releaseSecond(spec: Spec, before: Spec | undefined, errors: FieldErrors): void {
+function releaseSecondary(spec: Spec, before: Spec | undefined, errors: FieldErrors): void {
   if (before?.clusterIPs && jsonEqual(spec.clusterIPs, before.clusterIPs)) spec.clusterIPs = before.clusterIPs.slice(0, 1);
   if (before?.ipFamilies && jsonEqual(spec.ipFamilies, before.ipFamilies)) spec.ipFamilies = before.ipFamilies.slice(0, 1);
   const reject = (what: string) =>
@@ -92,7 +92,7 @@ function releaseSecond(spec: Spec, before: Spec | undefined, errors: FieldErrors
 }
 
 /** With any other policy than SingleStack, a Service must keep its second address and family. */
-function requireSecond(spec: Spec, before: Spec, errors: FieldErrors): void {
+function requireSecondary(spec: Spec, before: Spec, errors: FieldErrors): void {
   const check = (list: "clusterIPs" | "ipFamilies", what: string) => {
     const count = spec[list]?.length ?? 0;
     if (count > 0 && count < (before[list]?.length ?? 0))

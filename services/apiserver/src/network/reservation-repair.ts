@@ -8,8 +8,8 @@ import { addressesOf, MANAGED_BY, MANAGER, serviceOf } from "./service-addresses
 import { portsOf, type ServiceNetwork } from "./service-hook.ts";
 
 /**
- * Servers of earlier versions write the record before its Service, and they may run beside this one during an upgrade. So a new
- * record without a Service is kept for this long.
+ * Servers of earlier versions write the record before its Service, and they may run concurrently with this one during an upgrade.
+ * So a new record without a Service is kept for this long.
  */
 const GRACE_MS = 60_000;
 /** Where earlier versions stored which addresses were in use. */
@@ -28,19 +28,19 @@ interface Kind {
   resource: string;
   /** The key of a record is this and the address or port. */
   prefix: string;
-  heldBy(service: KubeObject): string[];
+  allocationsOf(service: KubeObject): string[];
   ownerOf(record: KubeObject): string | undefined;
   /** Whether the API server created the record. A user-created IPAddress is never removed. */
   isManaged(record: KubeObject): boolean;
-  claim(held: string, owner: string): Promise<AuxiliaryWrite | "taken" | "outside">;
-  release(held: string, owner: string): Promise<AuxiliaryWrite | undefined>;
+  claim(ipOrPort: string, owner: string): Promise<AuxiliaryWrite | "taken" | "outside">;
+  release(ipOrPort: string, owner: string): Promise<AuxiliaryWrite | undefined>;
 }
 
 const addressKind = ({ addresses }: ServiceNetwork): Kind => ({
   name: "address",
   resource: "ipaddresses",
   prefix: resourcePrefix("ipaddresses"),
-  heldBy: addressesOf,
+  allocationsOf: addressesOf,
   ownerOf: serviceOf,
   isManaged: ({ metadata }) => metadata.labels?.[MANAGED_BY] === MANAGER,
   claim: (address, owner) => addresses.claim(address, owner),
@@ -51,7 +51,7 @@ const portKind = ({ ports }: ServiceNetwork): Kind => ({
   name: "port",
   resource: "allocations",
   prefix: resourcePrefix("allocations", "node-ports"),
-  heldBy: (service) => portsOf(service).map(String),
+  allocationsOf: (service) => portsOf(service).map(String),
   ownerOf: (record) => record["owner"] as string | undefined,
   isManaged: () => true,
   claim: (port, owner) => ports.claim(Number(port), owner),
@@ -83,7 +83,7 @@ export class ReservationRepair {
   private async adopt(): Promise<void> {
     const { store } = this;
     const services = cachedObjects(store, "services").map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-    await Promise.all(this.repairs.flatMap((repair) => services.map((service) => repair.keep(service))));
+    await Promise.all(this.repairs.flatMap((repair) => services.map((service) => repair.ensureRecords(service))));
     await Promise.all([...store.cache("allocations").readable(OLD_CLAIMS)].map(({ key, revision }) => store.remove(key, revision)));
   }
 }
@@ -97,13 +97,13 @@ class KindRepair {
   constructor(deps: RepairDeps, kind: Kind) {
     this.deps = deps;
     this.kind = kind;
-    this.services = new Reconciler(deps, { name: `service-${kind.name}`, reconcile: (key) => this.keep(key) });
-    this.orphans = new Reconciler(deps, { name: `orphaned-${kind.name}`, reconcile: (held) => this.removeOrphan(held) });
+    this.services = new Reconciler(deps, { name: `service-${kind.name}`, reconcile: (key) => this.ensureRecords(key) });
+    this.orphans = new Reconciler(deps, { name: `orphaned-${kind.name}`, reconcile: (ipOrPort) => this.removeOrphan(ipOrPort) });
   }
 
   start(signal: AbortSignal): void {
     const { store } = this.deps;
-    const { resource, prefix, heldBy, ownerOf } = this.kind;
+    const { resource, prefix, allocationsOf, ownerOf } = this.kind;
     for (const { name } of store.cache(resource).readable(prefix)) this.orphans.queue.addAfter(name, GRACE_MS);
     const unsubscribe = [
       store.cache(resource).subscribe(store.revision, ({ type, entry }) => {
@@ -114,8 +114,8 @@ class KindRepair {
       }),
       store.cache("services").subscribe(store.revision, ({ type, entry, previous }) => {
         if (type === "ADDED") this.services.queue.add(`${entry.namespace}/${entry.name}`);
-        const kept = type === "DELETED" ? [] : heldBy(entry.object);
-        for (const before of previous ? heldBy(previous.object) : []) {
+        const kept = type === "DELETED" ? [] : allocationsOf(entry.object);
+        for (const before of previous ? allocationsOf(previous.object) : []) {
           if (!kept.includes(before)) this.orphans.queue.addAfter(before, GRACE_MS);
         }
       }),
@@ -126,28 +126,28 @@ class KindRepair {
   }
 
   /** Ensures that each of the Service's allocations has a record that names it as the owner. */
-  async keep(service: string): Promise<void> {
-    for (const held of this.heldBy(service)) await this.keepOne(service, held);
+  async ensureRecords(service: string): Promise<void> {
+    for (const ipOrPort of this.allocationsOf(service)) await this.ensureRecord(service, ipOrPort);
   }
 
-  private async keepOne(service: string, held: string): Promise<void> {
+  private async ensureRecord(service: string, ipOrPort: string): Promise<void> {
     const { log } = this.deps;
     const { name, claim, release } = this.kind;
-    const record = this.recordOf(held);
+    const record = this.recordOf(ipOrPort);
     const owner = record && this.kind.ownerOf(record);
     if (owner === service) return;
-    if (owner && !this.heldBy(owner).includes(held)) await this.change(await release(held, owner));
-    const claimed = await claim(held, service);
+    if (owner && !this.allocationsOf(owner).includes(ipOrPort)) await this.change(await release(ipOrPort, owner));
+    const claimed = await claim(ipOrPort, service);
     const advice = "please recreate the service";
-    if (claimed === "taken") log.warn(`a service's ${name} belongs to another object too: ${advice}`, { service, [name]: held });
-    else if (claimed === "outside") log.warn(`a service's ${name} is in no ready ServiceCIDR: ${advice}`, { service, [name]: held });
+    if (claimed === "taken") log.warn(`a service's ${name} belongs to another object too: ${advice}`, { service, [name]: ipOrPort });
+    else if (claimed === "outside") log.warn(`a service's ${name} is in no ready ServiceCIDR: ${advice}`, { service, [name]: ipOrPort });
     else await this.change(claimed);
   }
 
-  private async removeOrphan(held: string): Promise<void> {
-    const record = this.recordOf(held);
+  private async removeOrphan(ipOrPort: string): Promise<void> {
+    const record = this.recordOf(ipOrPort);
     const owner = record && this.kind.isManaged(record) ? this.kind.ownerOf(record) : undefined;
-    if (owner && !this.heldBy(owner).includes(held)) await this.change(await this.kind.release(held, owner));
+    if (owner && !this.allocationsOf(owner).includes(ipOrPort)) await this.change(await this.kind.release(ipOrPort, owner));
   }
 
   /** If the record changed concurrently, its event triggers another reconcile. */
@@ -157,13 +157,13 @@ class KindRepair {
     await (value ? this.deps.store.swap(key, revision, value) : this.deps.store.remove(key, revision));
   }
 
-  private recordOf(held: string): KubeObject | undefined {
-    return this.deps.store.cache(this.kind.resource).get(this.kind.prefix + held)?.object;
+  private recordOf(ipOrPort: string): KubeObject | undefined {
+    return this.deps.store.cache(this.kind.resource).get(this.kind.prefix + ipOrPort)?.object;
   }
 
-  private heldBy(service: string): string[] {
+  private allocationsOf(service: string): string[] {
     const [namespace = "", name = ""] = service.split("/");
     const found = cachedObject(this.deps.store, "services", namespace, name);
-    return found ? this.kind.heldBy(found as KubeObject) : [];
+    return found ? this.kind.allocationsOf(found as KubeObject) : [];
   }
 }

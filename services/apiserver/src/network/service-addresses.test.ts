@@ -27,7 +27,7 @@ function setUp(...ranges: object[]) {
   const addresses = new ServiceAddresses(deps);
   const taken = () => cachedObjects(store, "ipaddresses").map(({ metadata, spec }) => `${metadata.name} ${spec?.parentRef?.name}`);
   /** Advances the clock, and lets pending storage requests finish. */
-  const pass = async (time_ms: number) => {
+  const advance = async (time_ms: number) => {
     await clock.advanceAsync(time_ms);
     for (let i = 0; i < 5; i++) await new Promise(setImmediate);
   };
@@ -36,20 +36,20 @@ function setUp(...ranges: object[]) {
     (await (value ? store.swap(key, revision, value) : store.remove(key, revision))).ok;
   const nodePorts = new Allocator(store, seededRandom(3), numberRecords("node-ports"), { first: 30_000, last: 30_100, reserved: 8 });
   const repair = new ReservationRepair(deps, { families: ["IPv4"], addresses, ports: nodePorts });
-  return { memory, store, pass, deps, addresses, nodePorts, taken, write, repair };
+  return { memory, store, advance, deps, addresses, nodePorts, taken, write, repair };
 }
 
 test("several servers choose different addresses at the same time, from all ready ranges", async () => {
   const w = setUp(range("a", ["10.0.0.0/29", "fd00::/64"]), range("b", ["10.0.1.0/30"]), range("c", ["10.0.2.0/24"], "False"));
   const other = new ServiceAddresses({ ...w.deps, random: seededRandom(4) });
   /** On a conflict, another address is chosen, as when a Service is written. */
-  const give = async (from: ServiceAddresses, owner: string) => {
+  const allocate = async (from: ServiceAddresses, owner: string) => {
     for (;;) {
       const choice = await from.claimAny(owner, "IPv4", []);
       if (!choice || (await w.write(choice.claim))) return choice?.chosen;
     }
   };
-  const given = await Promise.all(Array.from({ length: 10 }, (_, i) => give(i % 2 ? w.addresses : other, `ns/s${i}`)));
+  const given = await Promise.all(Array.from({ length: 10 }, (_, i) => allocate(i % 2 ? w.addresses : other, `ns/s${i}`)));
   const whole = [1, 2, 3, 4, 5, 6].map((n) => `10.0.0.${n}`).concat("10.0.1.1", "10.0.1.2");
   assert.deepEqual(given.filter((address) => address !== undefined).sort(), whole);
   assert.equal(await w.addresses.release("10.0.0.4", "ns/somebody-else"), undefined);
@@ -100,12 +100,12 @@ test("a deleted IPAddress is recreated, and one without a Service is removed aft
   await w.repair.start(stop.signal);
   await w.memory.remove(`${resourcePrefix("ipaddresses")}10.0.0.7`);
   await w.write((await w.addresses.claim("10.0.0.8", "ns/never-written")) as AuxiliaryWrite);
-  await w.pass(50_000);
+  await w.advance(50_000);
   assert.deepEqual(w.taken(), ["10.0.0.7 web", "10.0.0.8 never-written"]);
-  await w.pass(20_000);
+  await w.advance(20_000);
   assert.deepEqual(w.taken(), ["10.0.0.7 web"]);
   await w.memory.remove(`${resourcePrefix("services", "ns")}web`);
-  await w.pass(70_000);
+  await w.advance(70_000);
   assert.deepEqual(w.taken(), []);
   stop.abort();
 });
@@ -119,7 +119,7 @@ test("a node port whose Service an earlier version has deleted becomes free, and
   await w.write((await w.nodePorts.claim(30_008, "ns/gone")) as AuxiliaryWrite);
   const stop = new AbortController();
   await w.repair.start(stop.signal);
-  await w.pass(70_000);
+  await w.advance(70_000);
   assert.equal(await w.nodePorts.claim(30_007, "ns/other"), "taken");
   assert.ok(w.nodePorts.isFree(30_008));
   stop.abort();

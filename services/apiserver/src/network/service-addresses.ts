@@ -24,9 +24,9 @@ import { Allocator, type Choice } from "./allocator.ts";
 export const MANAGED_BY = "ipaddress.kubernetes.io/managed-by";
 export const MANAGER = "ipallocator.k8s.io";
 /** Larger CIDRs have a static band that is allocated last, so that users can request addresses from it. */
-const UNDIVIDED_MAX = 16;
+const STATIC_BAND_THRESHOLD = 16;
 /** Only this many addresses at the start of a CIDR are allocated dynamically. An IPv6 /64 is too large to enumerate. */
-const CHOICE_MAX = 2 ** 32;
+const DYNAMIC_ADDRESSES_MAX = 2 ** 32;
 
 interface ServiceAddressesDeps {
   store: Pick<EtcdStore, "cache" | "read" | "waitUntilFresh">;
@@ -97,8 +97,8 @@ export class ServiceAddresses {
   }
 
   private allocatorFor(range: IpRange): Allocator {
-    const last = Math.min(Number(lastOf(range)), CHOICE_MAX);
-    const reserved = last < UNDIVIDED_MAX ? 0 : Math.min(Math.max(16, Math.floor((last + 2) / 16)), 256);
+    const last = Math.min(Number(lastOf(range)), DYNAMIC_ADDRESSES_MAX);
+    const reserved = last < STATIC_BAND_THRESHOLD ? 0 : Math.min(Math.max(16, Math.floor((last + 2) / 16)), 256);
     return new Allocator(this.deps.store, this.deps.random, this.records(range), { first: 1, last, reserved });
   }
 

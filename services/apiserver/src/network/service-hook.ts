@@ -46,11 +46,11 @@ export function serviceHook(network: ServiceNetwork): StoreHook {
     async beforeWrite(object, old) {
       const claims: AuxiliaryWrite[] = [];
       await allocate(network, object as Service, old as Service | undefined, claims);
-      return old ? [...claims, ...(await release(network, ownerOf(object), holdingsOf(old), holdingsOf(object)))] : claims;
+      return old ? [...claims, ...(await release(network, ownerOf(object), allocationsOf(old), allocationsOf(object)))] : claims;
     },
     beforeDryRun: simulate(false),
     checkWrite: simulate(true),
-    beforeRemove: (object) => release(network, ownerOf(object), holdingsOf(object), { addresses: [], ports: [] }),
+    beforeRemove: (object) => release(network, ownerOf(object), allocationsOf(object), { addresses: [], ports: [] }),
   };
 }
 
@@ -89,12 +89,12 @@ async function allocateAddresses(
   claims: AuxiliaryWrite[],
 ): Promise<void> {
   const spec = service.spec;
-  const held = hasAddress(old?.spec?.type) ? (old?.spec?.clusterIPs ?? []) : [];
+  const allocated = hasAddress(old?.spec?.type) ? (old?.spec?.clusterIPs ?? []) : [];
   const addresses: string[] = [];
   for (const [index, family] of spec.ipFamilies!.entries()) {
     const requested = spec.clusterIPs?.[index] || undefined;
     // An address can't be replaced by another one. That is left to validation, since nothing is allocated.
-    const has = requested !== undefined && (held.includes(requested) || held[index] !== undefined);
+    const has = requested !== undefined && (allocated.includes(requested) || allocated[index] !== undefined);
     addresses.push(has ? requested : await allocateAddress(network, service, family as IpFamily, requested, claims));
   }
   spec.clusterIPs = addresses;
@@ -112,7 +112,7 @@ async function allocateAddress(
   const owner = ownerOf(service as KubeObject);
   if (requested === undefined) {
     const choice = await addresses.claimAny(owner, family, claims);
-    if (!choice) throw full("serviceIP");
+    if (!choice) throw rangeFull("serviceIP");
     claims.push(choice.claim);
     return choice.chosen;
   }
@@ -131,7 +131,7 @@ async function allocateAddress(
 /** Whether the Service gets the same address or port in this write already. */
 const isClaimed = (claims: readonly AuxiliaryWrite[], { key }: AuxiliaryWrite): boolean => claims.some((other) => other.key === key);
 
-const full = (what: string) => internalError(`failed to allocate a ${what}: range is full`);
+const rangeFull = (what: string) => internalError(`failed to allocate a ${what}: range is full`);
 
 /** Claims the port that the client requests, or any free one. @throws what `reject` returns if the port isn't available */
 async function allocatePort(
@@ -143,7 +143,7 @@ async function allocatePort(
 ): Promise<number> {
   if (!requested) {
     const choice = await ports.claimAny(owner, claims);
-    if (!choice) throw full("nodePort");
+    if (!choice) throw rangeFull("nodePort");
     claims.push(choice.claim);
     return choice.chosen;
   }
@@ -155,7 +155,7 @@ async function allocatePort(
 }
 
 async function allocatePorts(network: Reservations, service: Service, old: Service | undefined, claims: AuxiliaryWrite[]): Promise<void> {
-  const held = new Set(hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : []);
+  const allocated = new Set(hasPorts(old?.spec?.type) ? old?.spec?.ports?.map(({ nodePort }) => nodePort) : []);
   const ports = service.spec.ports ?? [];
   const seen = new Set<string>();
   const firstNodePorts = new Map(
@@ -171,24 +171,24 @@ async function allocatePorts(network: Reservations, service: Service, old: Servi
     const key = `${port.protocol} ${port.nodePort}`;
     if (old && port.nodePort && seen.has(key)) throw errorWithoutReason(`duplicate nodePort: {${key}}`);
     seen.add(key);
-    if (port.nodePort ? held.has(port.nodePort) : !needsNodePorts(service.spec)) continue;
+    if (port.nodePort ? allocated.has(port.nodePort) : !needsNodePorts(service.spec)) continue;
     const reject = (why: string) => {
       const errors = new FieldErrors();
       errors.invalid(`spec.ports[${index}].nodePort`, port.nodePort, why);
       return invalidError("", "Service", nameOf(service), errors);
     };
     port.nodePort = await allocatePort(network, ownerOf(service as KubeObject), port.nodePort, claims, reject);
-    held.add(port.nodePort);
+    allocated.add(port.nodePort);
     if (!firstNodePorts.has(port.port)) firstNodePorts.set(port.port, port.nodePort);
   }
 }
 
-interface Holdings {
+interface Allocations {
   addresses: string[];
   ports: number[];
 }
 
-const holdingsOf = (service: KubeObject): Holdings => ({ addresses: addressesOf(service), ports: portsOf(service) });
+const allocationsOf = (service: KubeObject): Allocations => ({ addresses: addressesOf(service), ports: portsOf(service) });
 
 /** Returns the node ports of a Service, including the one for health checks. */
 export function portsOf(service: KubeObject): number[] {
@@ -198,10 +198,15 @@ export function portsOf(service: KubeObject): number[] {
 }
 
 /** Returns the changes that release the allocations a Service no longer has. */
-async function release({ addresses, ports }: ServiceNetwork, owner: string, had: Holdings, keeps: Holdings): Promise<AuxiliaryWrite[]> {
+async function release(
+  { addresses, ports }: ServiceNetwork,
+  owner: string,
+  before: Allocations,
+  after: Allocations,
+): Promise<AuxiliaryWrite[]> {
   const changes = await Promise.all([
-    ...had.addresses.filter((address) => !keeps.addresses.includes(address)).map((address) => addresses.release(address, owner)),
-    ...had.ports.filter((port) => !keeps.ports.includes(port)).map((port) => ports.release(port, owner)),
+    ...before.addresses.filter((address) => !after.addresses.includes(address)).map((address) => addresses.release(address, owner)),
+    ...before.ports.filter((port) => !after.ports.includes(port)).map((port) => ports.release(port, owner)),
   ]);
   return changes.filter((change) => change !== undefined);
 }

@@ -43,19 +43,19 @@ describe("the webhook client", () => {
   });
 
   test("a timeout on a reused connection is reported once, and the request isn't repeated", async () => {
-    const lost: unknown[] = [];
-    const note = (error: unknown) => lost.push(error);
+    const unhandled: unknown[] = [];
+    const note = (error: unknown) => unhandled.push(error);
     process.on("unhandledRejection", note);
     assert.deepEqual(await post("/"), { ok: true });
     const before = requestCount;
     await assert.rejects(post("/never", 50), /\?timeout=50ms": context deadline exceeded/);
     await new Promise((resolve) => setTimeout(resolve, 200));
     process.off("unhandledRejection", note);
-    assert.deepEqual(lost, []);
+    assert.deepEqual(unhandled, []);
     assert.equal(requestCount, before + 1);
   });
 
-  test("if a kept connection was closed, the request is retried once on a new one", async () => {
+  test("if a keep-alive connection was closed, the request is retried once on a new one", async () => {
     assert.deepEqual(await post("/"), { ok: true });
     const before = requestCount;
     await assert.rejects(post("/close"), /EOF/);

@@ -148,12 +148,12 @@ export class WebhookClient {
     // Move the agent to the end of the map, so that the first one is the least recently used.
     this.agents.delete(key);
     this.agents.set(key, agent);
-    if (this.agents.size > AGENTS_MAX) this.forgetIdle();
+    if (this.agents.size > AGENTS_MAX) this.evictIdle();
     return agent;
   }
 
   /** Drops the oldest connection pool that has no running requests. */
-  private forgetIdle(): void {
+  private evictIdle(): void {
     for (const [key, agent] of this.agents) {
       if (Object.keys(agent.sockets).length + Object.keys(agent.requests).length > 0) continue;
       agent.destroy();

@@ -58,10 +58,10 @@ function checkAcceptable({ accept, info }: Call, def: ResourceDefinition): void 
   }
   const { as } = negotiate(accept, def.custom === undefined, def.verbs.includes("get") || def.verbs.includes("list"));
   const isList = info.verb === "list" || info.verb === "deletecollection";
-  const unlike = (requested: string, found: string, kind: string) =>
+  const notAcceptable = (requested: string, found: string, kind: string) =>
     apiError("NotAcceptable", `you requested ${requested}, but the requested object is ${found} (*${def.version}.${kind})`);
-  if (as === "metadata" && isList) throw unlike("PartialObjectMetadata", "a list", def.listKind);
-  if (as === "metadata-list" && !isList && info.verb !== "watch") throw unlike("PartialObjectMetadataList", "not a list", def.kind);
+  if (as === "metadata" && isList) throw notAcceptable("PartialObjectMetadata", "a list", def.listKind);
+  if (as === "metadata-list" && !isList && info.verb !== "watch") throw notAcceptable("PartialObjectMetadataList", "not a list", def.kind);
 }
 
 function withNamespace(call: Call, namespace: string): Call {

@@ -8,12 +8,12 @@ async function yields(step_ms: number): Promise<boolean> {
   const { clock, request: send } = apiFixture();
   let now_ms = 0;
   clock.monotonic = () => (now_ms += step_ms);
-  let turned = false;
-  const turn = setImmediate(() => (turned = true));
+  let hasYielded = false;
+  const turn = setImmediate(() => (hasYielded = true));
   const created = await send("POST", "/api/v1/namespaces/ns/configmaps?dryRun=All", { metadata: { name: "a" } });
   clearImmediate(turn);
   assert.equal(created.metadata.name, "a");
-  return turned;
+  return hasYielded;
 }
 
 test("a slow write yields to other requests between its steps, and a fast one doesn't", async () => {

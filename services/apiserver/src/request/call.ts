@@ -54,7 +54,7 @@ export interface Call {
   user: User;
   /** The verb that allowed the impersonation, if it allows only a restricted one. */
   impersonationConstraint?: string | undefined;
-  /** Texts for Warning headers. */
+  /** Messages for Warning headers. */
   readonly warnings: string[];
   /** Headers that are added to the response. */
   readonly responseHeaders: Record<string, string>;

@@ -33,10 +33,10 @@ function sortKeyOf({ type, field }: FieldError, order: readonly string[]): SortK
   if (parents.length === 0) return { list: -1, item: 0, member: 0, inner: [] };
   const closest = parents.reduce((a, b) => (b.length > a.length ? b : a));
   const [, list = plain, item = "0"] = /^([\w.]+)\[(\d+)\]/.exec(field) ?? [];
-  // Repeated items are found after each has been checked, and repeated names after the rest of their item.
-  const isRepeated = type === "FieldValueDuplicate";
-  const position = isRepeated && field.endsWith("]") ? Number.MAX_SAFE_INTEGER : Number(item);
-  const member = isRepeated ? order.length : order.indexOf(closest);
+  // Duplicate items are found after each has been checked, and duplicate names after the rest of their item.
+  const isDuplicate = type === "FieldValueDuplicate";
+  const position = isDuplicate && field.endsWith("]") ? Number.MAX_SAFE_INTEGER : Number(item);
+  const member = isDuplicate ? order.length : order.indexOf(closest);
   const inner = [...field.matchAll(/\[(\d+)\]/g)].slice(1).map(([, index]) => Number(index));
   return { list: order.findIndex((known) => isWithin(known, list)), item: position, member, inner };
 }

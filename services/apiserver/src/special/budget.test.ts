@@ -14,10 +14,10 @@ const budget = (status: object, spec: object = {}, generation = 1): PodDisruptio
   }) as any;
 
 test("an eviction reduces the allowed disruptions, and the last one also changes the condition", () => {
-  const price = evictionCostOf(budget({ disruptionsAllowed: 1 }), pod("True"), NOW_MS);
-  assert.ok(price.kind === "disruption");
-  assert.deepEqual([price.status.disruptionsAllowed, price.status.disruptedPods], [0, { a: "2026-01-02T03:04:05Z" }]);
-  assert.equal(price.status.conditions![0]!.reason, "InsufficientPods");
+  const cost = evictionCostOf(budget({ disruptionsAllowed: 1 }), pod("True"), NOW_MS);
+  assert.ok(cost.kind === "disruption");
+  assert.deepEqual([cost.status.disruptionsAllowed, cost.status.disruptedPods], [0, { a: "2026-01-02T03:04:05Z" }]);
+  assert.equal(cost.status.conditions![0]!.reason, "InsufficientPods");
 });
 
 test("evicting an unhealthy pod is free while enough pods are healthy, or if the policy always allows it", () => {
@@ -30,14 +30,14 @@ test("evicting an unhealthy pod is free while enough pods are healthy, or if the
 const failed = [{ type: "DisruptionAllowed", status: "False", reason: "SyncFailed", message: "no owner" }];
 const REFUSALS: [name: string, PodDisruptionBudget, code: number, cause: string][] = [
   [
-    "too few",
+    "too few healthy pods",
     budget({ disruptionsAllowed: 0, currentHealthy: 2 }),
     429,
     "The disruption budget b needs 2 healthy pods and has 2 currently",
   ],
-  ["unseen", budget({}, {}, 2), 429, "The disruption budget b is still being processed by the server."],
+  ["generation not observed", budget({}, {}, 2), 429, "The disruption budget b is still being processed by the server."],
   [
-    "not counted",
+    "sync failed",
     budget({ disruptionsAllowed: 0, conditions: failed }),
     429,
     "The disruption budget b does not allow evicting pods currently because it failed sync: no owner",
@@ -56,7 +56,7 @@ for (const [name, refusing, code, message] of REFUSALS) {
       (error) => {
         assert.ok(isApiError(error));
         assert.deepEqual([error.code, error.status.details?.causes], [code, [{ reason: "DisruptionBudget", message }]]);
-        assert.equal(error.status.details?.retryAfterSeconds, name === "unseen" ? 10 : undefined);
+        assert.equal(error.status.details?.retryAfterSeconds, name === "generation not observed" ? 10 : undefined);
         return true;
       },
     );

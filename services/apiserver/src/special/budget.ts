@@ -33,8 +33,8 @@ export function evictionCostOf(budget: PodDisruptionBudget, pod: Pod, now_ms: nu
   const { spec, status, metadata } = budget;
   const budgetName = metadata.name!;
   const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0, disruptedPods = {} } = status ?? {};
-  const isSpare = spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" || (desiredHealthy > 0 && currentHealthy >= desiredHealthy);
-  if (!isPodReady(pod) && isSpare) return { kind: "free" };
+  const canEvictUnhealthy = spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" || (desiredHealthy > 0 && currentHealthy >= desiredHealthy);
+  if (!isPodReady(pod) && canEvictUnhealthy) return { kind: "free" };
   if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 0)) throw beingProcessed(budgetName);
   const name = `The disruption budget ${metadata.name}`;
   if (disruptionsAllowed < 0) {

@@ -51,7 +51,7 @@ export async function evictPod(ctx: ServerContext, call: Call, pods: ResourceDef
   // Admission may change the options.
   const options = await admitUnstored(ctx, call, { definition: pods, kind: EVICTION, dryRun }, eviction, () => optionsOf(eviction, name));
   const admitted = { ...ctx, admission: NO_ADMISSION };
-  for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
+  for (let attempt = 0; attempt < CONFLICT_RETRIES_MAX; attempt++) {
     const pod = (await getEntry(ctx, pods, namespace, name)).object as Pod;
     const permit = await permitFor(ctx, namespace, pod, dryRun);
     const requestedVersion = options.preconditions?.resourceVersion;
@@ -101,12 +101,12 @@ async function markPod(
       const why = `the ResourceVersion in the precondition (${resourceVersion}) does not match the ResourceVersion in record (${current.metadata.resourceVersion}). The object might have been modified`;
       throw conflict({ group: "", resource: "Pod" }, name, why);
     }
-    return withTarget(current, ctx.clock.now());
+    return withDisruptionTarget(current, ctx.clock.now());
   });
   return { ...(uid ? { uid } : {}), ...(resourceVersion ? { resourceVersion: entry.object.metadata.resourceVersion } : {}) };
 }
 
-function withTarget(current: KubeObject, now_ms: number): KubeObject {
+function withDisruptionTarget(current: KubeObject, now_ms: number): KubeObject {
   const { status } = current as Pod;
   const why = { reason: "EvictionByEvictionAPI", message: "Eviction API: evicting" };
   const conditions = replaceCondition(status?.conditions, { type: "DisruptionTarget", status: "True", ...why }, now_ms);

@@ -16,7 +16,7 @@ interface TokenResponse {
 const POD = { kind: "Pod", apiVersion: "v1", name: "web", uid: "p1" };
 const YEAR = 31_536_000;
 
-/** Requests a token. Returns how long it lasts, when it is old, when it should be renewed, and warnings; or the error. */
+/** Requests a token. Returns its lifetime, its warnafter time, the reported expiration, and warnings; or the error. */
 async function request(spec: object, lifetimes: Partial<Lifetimes> = {}, metadata: object = {}) {
   const { ctx, store, clock } = serverFixture();
   store.seed("serviceaccounts", { metadata: { name: "default", namespace: "ns", uid: "a1" } });

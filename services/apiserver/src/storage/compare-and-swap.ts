@@ -22,18 +22,18 @@ export type Attempt<T> =
  *                      └──────────────────────────────────────┘
  *  The first attempt uses the cache, which saves a read but may be stale. So if it fails or is a no-op, it is retried with the latest
  *  object from etcd.
- * @throws any error of `attempt`; the error of `lost` after too many conflicts
+ * @throws any error of `attempt`; the error of `conflictError` after too many conflicts
  */
 export async function compareAndSwap<T>(
   store: Pick<EtcdStore, "cache" | "read">,
   key: string,
   attempt: (stored: Entry | undefined) => Promise<Attempt<T>>,
-  lost: () => Error,
+  conflictError: () => Error,
 ): Promise<T> {
   let stored = store.cache(resourceOfKey(key)).get(key);
   let newest = stored === undefined;
   if (newest) stored = await store.read(key);
-  for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
+  for (let tries = 0; tries < CONFLICT_RETRIES_MAX; tries++) {
     const seen = stored;
     try {
       const outcome = await attempt(seen);
@@ -47,5 +47,5 @@ export async function compareAndSwap<T>(
     }
     newest = true;
   }
-  throw lost();
+  throw conflictError();
 }

@@ -2,8 +2,8 @@ import { apiError, jsonText, type KubeObject, type Stored } from "@flotilla/api"
 import { readJson } from "@flotilla/base";
 
 const METADATA = Buffer.from('"metadata":{');
-const OPENING_BYTES_MAX = 256;
-const [OPENING, CLOSING] = Buffer.from("{}");
+const HEAD_BYTES_MAX = 256;
+const [OPEN_BRACE, CLOSE_BRACE] = Buffer.from("{}");
 
 /**
  * One version of a stored object. The cache, requests and watches share it, so it must never be modified. `json` is the stored
@@ -68,7 +68,7 @@ export function encodeForStorage(object: KubeObject): Buffer {
 
 /** @throws ApiError InternalError if the value is obviously not a JSON object. Other errors surface when the object is first parsed */
 export function entryOfStored(key: string, value: Buffer, revision: number, lease = "0"): Entry {
-  if (value[0] !== OPENING || value[value.length - 1] !== CLOSING) parse(key, value);
+  if (value[0] !== OPEN_BRACE || value[value.length - 1] !== CLOSE_BRACE) parse(key, value);
   return new Entry(key, revision, withResourceVersion(value, revision), lease);
 }
 
@@ -85,7 +85,7 @@ function parse(key: string, json: Buffer): KubeObject {
  */
 export function entryAt(entry: Entry, revision: number): Entry {
   const { json } = entry;
-  const head = json.toString("latin1", 0, Math.min(OPENING_BYTES_MAX, json.length));
+  const head = json.toString("latin1", 0, Math.min(HEAD_BYTES_MAX, json.length));
   const spliced = `"metadata":{"resourceVersion":"${entry.revision}"`;
   const at = head.indexOf(spliced);
   if (at < 0) return new Entry(entry.key, revision, reencode(json, revision), entry.lease);
@@ -100,7 +100,7 @@ export function isSameObject(a: Entry, b: Entry): boolean {
 }
 
 function withResourceVersion(value: Buffer, revision: number): Buffer {
-  const at = value.subarray(0, OPENING_BYTES_MAX).indexOf(METADATA);
+  const at = value.subarray(0, HEAD_BYTES_MAX).indexOf(METADATA);
   if (at < 0) return reencode(value, revision);
   const end = at + METADATA.length;
   const version = value[end] === 0x7d ? `"resourceVersion":"${revision}"` : `"resourceVersion":"${revision}",`;

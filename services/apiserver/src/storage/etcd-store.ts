@@ -71,7 +71,7 @@ export class EtcdStore {
     this.clock = clock;
     this.log = log;
     this.transformer = transformer;
-    if (transformer) transformer.onReplaced = () => this.readAgain();
+    if (transformer) transformer.onReplaced = () => this.retryUnreadable();
     this.pacer = new FlushPacer(clock, FLUSH_PERIOD_MS, () => {
       for (const listener of this.reachedListeners) listener();
     });
@@ -315,7 +315,7 @@ export class EtcdStore {
   }
 
   /** Retries decrypting the unreadable values. */
-  private readAgain(): void {
+  private retryUnreadable(): void {
     for (const cache of this.caches.values()) {
       for (const { kv } of [...cache.unreadableValues.values()]) this.take(kv, (_, entry) => cache.restore(entry));
     }

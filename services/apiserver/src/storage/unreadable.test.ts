@@ -15,12 +15,12 @@ const rules = (...fills: number[]) => {
   const config = { kind: "EncryptionConfiguration", apiVersion: "apiserver.config.k8s.io/v1", resources };
   return parseEncryptionConfig(JSON.stringify(config), seededRandom(1));
 };
-const home = (resource: string) => ({ group: "", resource });
-const lost = new Transformer(rules(2), home);
+const groupResourceOf = (resource: string) => ({ group: "", resource });
+const lost = new Transformer(rules(2), groupResourceOf);
 
 /** A server that has key 1, and the values that etcd sends to it. */
 function fixture() {
-  const transformer = new Transformer(rules(1), home);
+  const transformer = new Transformer(rules(1), groupResourceOf);
   const store = new EtcdStore(new FakeClock(), silentLogger, { servers: ["http://unused:1"], tls: {} }, transformer);
   const value = (name: string, revision: number, sealedBy = transformer): KeyValue => {
     const plain = Buffer.from(JSON.stringify({ kind: "Secret", apiVersion: "v1", metadata: { name, namespace: "ns" } }));

@@ -100,7 +100,7 @@ export class WatchCache {
   count(prefix: string, after = ""): number {
     const keys = this.sortedKeys();
     const isBefore = (key: string) => key < prefix || key <= after;
-    let count = firstNot(keys, (key) => isBefore(key) || key.startsWith(prefix)) - firstNot(keys, isBefore);
+    let count = lowerBound(keys, (key) => isBefore(key) || key.startsWith(prefix)) - lowerBound(keys, isBefore);
     for (const key of this.deletedKeys) if (key > after && key.startsWith(prefix)) count--;
     return count;
   }
@@ -120,7 +120,7 @@ export class WatchCache {
   /** Like `scan`, but omits what can't be read. */
   *readable(prefix: string, after = ""): Generator<Entry> {
     const keys = this.sortedKeys();
-    for (let i = firstNot(keys, (key) => key < prefix || key <= after); i < keys.length; i++) {
+    for (let i = lowerBound(keys, (key) => key < prefix || key <= after); i < keys.length; i++) {
       const key = keys[i];
       if (!key?.startsWith(prefix)) return;
       if (this.unreadable.size > 0 && this.unreadable.has(key)) continue;
@@ -163,8 +163,8 @@ export class WatchCache {
 
   /** Adds older changes that were read from etcd, from `revision` up to `forgottenRevision`. Watches may then begin at `revision`. */
   backfillHistory(revision: number, changes: Change[]): void {
-    assert(revision <= this.forgotten, "what is known is not recalled again");
-    assert((changes.at(-1)?.revision ?? 0) <= this.forgotten, "recalled changes end where the history begins");
+    assert(revision <= this.forgotten, "a backfill starts before the known history");
+    assert((changes.at(-1)?.revision ?? 0) <= this.forgotten, "backfilled changes end where the history begins");
     this.history = [...changes, ...this.history];
     this.forgotten = revision;
   }
@@ -208,7 +208,8 @@ export class WatchCache {
     if (revision < this.forgotten) {
       throw apiError("Expired", `too old resource version: ${revision} (${this.forgotten})`);
     }
-    for (let i = firstNot(this.history, (change) => change.revision <= revision); i < this.history.length; i++) listener(this.history[i]!);
+    for (let i = lowerBound(this.history, (change) => change.revision <= revision); i < this.history.length; i++)
+      listener(this.history[i]!);
     const later: Listener = (change) => {
       if (change.revision > revision) listener(change);
     };
@@ -273,7 +274,7 @@ function corrupt(values: readonly [string, Unreadable][]): ApiError {
 }
 
 /** Returns the index of the first item for which `isBefore` is false, by a binary search. All items for which it is true must come first. */
-function firstNot<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+function lowerBound<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0;
   let high = items.length;
   while (low < high) {

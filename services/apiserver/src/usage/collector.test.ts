@@ -18,7 +18,7 @@ function setUp() {
   };
   const collector = new UsageCollector(clock, silentLogger, { request });
   /** Streams need event loop iterations, which the fake clock doesn't provide. */
-  const pass = async (time_ms: number) => {
+  const advance = async (time_ms: number) => {
     await clock.advanceAsync(time_ms);
     for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve));
   };
@@ -30,32 +30,32 @@ function setUp() {
       took_ms = clock.monotonic() - started_ms;
       return usage.get("a")?.summary.node.memory?.workingSetBytes;
     });
-    for (await pass(0); took_ms === undefined; ) await pass(500);
+    for (await advance(0); took_ms === undefined; ) await advance(500);
     return [await reading, took_ms];
   };
-  return { pass, kubelet, read };
+  return { advance, kubelet, read };
 }
 
 test("the response of a slow kubelet is kept for the next request", async () => {
-  const { pass, kubelet, read } = setUp();
+  const { advance, kubelet, read } = setUp();
   kubelet.delay_ms = 12_000;
   assert.deepEqual(await read(), [undefined, 5_000]);
-  await pass(10_000);
+  await advance(10_000);
   assert.deepEqual([await read(), kubelet.calls], [[1, 1_000], 2]);
-  await pass(12_000);
+  await advance(12_000);
   assert.equal((await read())[0], 2);
 });
 
 test("requests within five seconds share a scrape, and stale results aren't served", async () => {
-  const { pass, kubelet, read } = setUp();
+  const { advance, kubelet, read } = setUp();
   assert.equal((await read())[0], 1);
-  await pass(4_000);
+  await advance(4_000);
   assert.equal((await read())[0], 1);
-  await pass(1_000);
+  await advance(1_000);
   assert.equal((await read())[0], 2);
   kubelet.delay_ms = 200_000;
-  await pass(100_000);
+  await advance(100_000);
   assert.equal((await read())[0], 2, "the host is busy");
-  await pass(20_000);
+  await advance(20_000);
   assert.equal((await read())[0], undefined);
 });

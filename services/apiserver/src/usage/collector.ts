@@ -14,7 +14,7 @@ const REFRESH_WAIT_MS = 1_000;
  */
 const SCRAPE_TIMEOUT_MS = 60_000;
 /** Results older than this are discarded. */
-const KEEP_MS = 120_000;
+const RESULT_TTL_MS = 120_000;
 const PATH = "/stats/summary?only_cpu_and_memory=true";
 
 /** The measurements of one node's kubelet. */
@@ -27,7 +27,7 @@ interface NodeState {
   scraped_ms: number;
   /** The scrape in flight, if any. */
   inFlight: Promise<void> | undefined;
-  last: { got_ms: number; usage: Usage } | undefined;
+  last: { received_ms: number; usage: Usage } | undefined;
 }
 
 /** Scrapes CPU and memory usage from kubelets. At most one scrape per kubelet is in flight, which all requests share. */
@@ -45,7 +45,7 @@ export class UsageCollector {
 
   /** Returns the usage by node name. Nodes whose kubelet doesn't respond are missing. */
   async read(nodes: readonly string[]): Promise<Map<string, Usage>> {
-    this.forget();
+    this.evictStale();
     const results = await Promise.all(nodes.map(async (node) => [node, await this.of(node)] as const));
     return new Map(results.filter((response): response is [string, Usage] => response[1] !== undefined));
   }
@@ -64,10 +64,10 @@ export class UsageCollector {
     return state.last?.usage;
   }
 
-  private forget(): void {
+  private evictStale(): void {
     const now = this.clock.monotonic();
     for (const [node, state] of this.known) {
-      if (state.last && now - state.last.got_ms >= KEEP_MS) state.last = undefined;
+      if (state.last && now - state.last.received_ms >= RESULT_TTL_MS) state.last = undefined;
       if (!state.inFlight && !state.last && now - state.scraped_ms >= FRESH_MS) this.known.delete(node);
     }
   }
@@ -81,7 +81,7 @@ export class UsageCollector {
       const chunks: Buffer[] = [];
       for await (const chunk of response) chunks.push(chunk);
       const usage = { at_ms: this.clock.now(), summary: readJson<Summary>(Buffer.concat(chunks).toString()) };
-      state.last = { got_ms: this.clock.monotonic(), usage };
+      state.last = { received_ms: this.clock.monotonic(), usage };
     } catch (error) {
       this.log.warn("failed to scrape kubelet", { node, error: (error as Error).message });
     } finally {

@@ -34,7 +34,7 @@ test("allocating and reserving devices needs resourceclaims/binding", () => {
   assert.deepEqual(rejections(reserved, reserved, []), []);
 });
 
-test("a driver may only report about its own devices, and about other nodes only if it is allowed to", () => {
+test("a driver may only update the status of its own devices, and needs an extra permission for other nodes", () => {
   const reported = { allocation, devices: [{ ...device, data: { a: 1 } }] };
   const local = [`associated-node:update driver/${DRIVER}`];
   assert.deepEqual(rejections(reported, { allocation }, local), []);
@@ -45,5 +45,5 @@ test("a driver may only report about its own devices, and about other nodes only
   assert.deepEqual(rejections(reported, { allocation }, [`arbitrary-node:update driver/${DRIVER}`], { node: "n2" }), []);
   const both = { allocation, devices: [device, { ...device, driver: "nic.example.com" }] };
   assert.match(rejections(both, { allocation }, local)[0]!, /"nic.example.com" is forbidden/);
-  assert.deepEqual(rejections({}, reported, ["update binding/"]), [], "releasing the devices removes the reports");
+  assert.deepEqual(rejections({}, reported, ["update binding/"]), [], "deallocation removes the device statuses");
 });

@@ -35,7 +35,7 @@ export function checkStatusAccess(
     if (why) errors.forbidden("status.allocation", `changing status.allocation or status.reservedFor requires ${needed}: ${why}`);
   }
   if (!status.allocation) return; // releasing the devices removes what the drivers reported
-  const verbs = [...(isAtClaim(user, status) ? [`associated-node:${verb}`] : []), `arbitrary-node:${verb}`];
+  const verbs = [...(isOnClaimNode(user, status) ? [`associated-node:${verb}`] : []), `arbitrary-node:${verb}`];
   for (const driver of changedDrivers(status, old)) {
     const rejections = verbs.map((one) => rejection(one, { subresource: "driver", namespace, name: driver }));
     if (rejections.includes(undefined)) continue;
@@ -56,7 +56,7 @@ function changedDrivers({ devices = [] }: Status, { devices: before = [] }: Stat
 }
 
 /** Whether the user is a service account whose token belongs to a pod on the only node that can use the claim. */
-function isAtClaim({ name, extra }: User, { allocation }: Status): boolean {
+function isOnClaimNode({ name, extra }: User, { allocation }: Status): boolean {
   const [term, ...others] = allocation?.nodeSelector?.nodeSelectorTerms ?? [];
   const [field, ...more] = term?.matchFields ?? [];
   const isOneNode = others.length + more.length + (term?.matchExpressions?.length ?? 0) === 0 && field?.key === "metadata.name";

@@ -61,7 +61,7 @@ export function withDeviceChecks(definition: ResourceDefinition, deps: DeviceDep
         check(object, errors, true);
       },
       validateUpdate(object: KubeObject, old: KubeObject, errors: FieldErrors, context) {
-        // An unchanged spec isn't checked again, since an older version of the server may have accepted it. That of a claim can't change.
+        // An unchanged spec isn't checked again, since an older version of the server may have accepted it. A claim's spec is immutable.
         const isSame = definition.kind === "ResourceClaim" || jsonEqual(object["spec"], old["spec"]);
         if (!isSame) check(object, errors, false);
         strategy.validateUpdate?.(object, old, errors, context);
@@ -121,18 +121,18 @@ function checkSelectors(selectors: Selectors, field: string, errors: FieldErrors
   });
 }
 
-const stepsOf = (field: string): string[] => field.match(/\w+/g) ?? [];
+const pathSegments = (field: string): string[] => field.match(/\w+/g) ?? [];
 
-/** Whether an error is about this field or something around it, such as a list that is too long. Then its content isn't checked. */
+/** Whether an error is about this field or one of its parents, such as a list that is too long. Then its content isn't checked. */
 function coversField({ type, field }: FieldError, inner: string): boolean {
-  const steps = stepsOf(inner);
-  return type !== "FieldValueDuplicate" && stepsOf(field).every((step, index) => step === steps[index]);
+  const steps = pathSegments(inner);
+  return type !== "FieldValueDuplicate" && pathSegments(field).every((step, index) => step === steps[index]);
 }
 
 /** Whether upstream finds an error after it has compiled the expression in the field `expression`. */
 function isLater({ type, field }: FieldError, expression: string): boolean {
-  const steps = stepsOf(field);
-  const others = stepsOf(expression);
+  const steps = pathSegments(field);
+  const others = pathSegments(expression);
   const fork = steps.findIndex((step, index) => step !== others[index]);
   // Repeated items are found after all items of their list have been checked.
   const step = steps[fork];

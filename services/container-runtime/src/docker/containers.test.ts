@@ -16,7 +16,7 @@ import { Sandboxes } from "./sandboxes.ts";
 const NODE = { "flotilla.cri.root": "/node1" };
 const OTHER_NODE = { "flotilla.cri.root": "/node2" };
 const SANDBOX = "5".repeat(64);
-const FACTS = { metadata: {}, labels: {}, created_ms: 0 } as never;
+const CONFIG = { metadata: {}, labels: {}, created_ms: 0 } as never;
 const settled = () => new Promise(setImmediate);
 
 /** A fake daemon whose containers have all exited with code 137. It records the calls that would change them. */
@@ -26,11 +26,11 @@ function setUp(t: TestContext) {
   const clock = new FakeClock();
   const events = new PassThrough();
   const labels: Record<string, Record<string, string>> = {
-    own: containerLabels(NODE, SANDBOX, FACTS),
-    [SANDBOX]: sandboxLabels(NODE, FACTS),
+    own: containerLabels(NODE, SANDBOX, CONFIG),
+    [SANDBOX]: sandboxLabels(NODE, CONFIG),
     users: {},
-    otherContainer: containerLabels(OTHER_NODE, SANDBOX, FACTS),
-    otherSandbox: sandboxLabels(OTHER_NODE, FACTS),
+    otherContainer: containerLabels(OTHER_NODE, SANDBOX, CONFIG),
+    otherSandbox: sandboxLabels(OTHER_NODE, CONFIG),
   };
   const daemon = { down: false, changes: [] as string[] };
   const getContainer = (id: string) => {

@@ -76,14 +76,14 @@ export class Containers {
     const created = await this.volumes.make(config.mounts, (mounts, volumeImages) => {
       const labels = containerLabels(this.context.labels, sandboxId, { ...data, ...(volumeImages.length > 0 ? { volumeImages } : {}) });
       const request = containerRequest({ ...config, mounts }, sandboxId, imageId, labels, binds, cgroup);
-      return this.make(name, withPrivileges(request, this.context.privileges));
+      return this.createUnique(name, withPrivileges(request, this.context.privileges));
     });
     this.linkLog(created.id, data.logPath);
     return created.id;
   }
 
   /** Creates a container, adding a random suffix to the name on a conflict. */
-  private make(name: string, request: ReturnType<typeof containerRequest>): Promise<Docker.Container> {
+  private createUnique(name: string, request: ReturnType<typeof containerRequest>): Promise<Docker.Container> {
     const create = (as: string) => this.context.docker.createContainer({ ...request, name: as });
     return create(name).catch((error) => {
       const isTaken = statusOf(error) === 409;
@@ -122,20 +122,20 @@ export class Containers {
 
   async stop(id: string, timeout_s: number): Promise<void> {
     if (!(await this.inspect(id).catch(undefinedIfNotFound))) return;
-    this.noteKilled(id);
+    this.markKilled(id);
     // A timeout of 0 means "kill at once", both in Docker and in CRI.
     await daemon("failed to stop the container", ignoreStatuses(this.inDocker(id).stop({ t: timeout_s })));
   }
 
   /** @param id must come from `list`, which only has this node's containers */
   async kill(id: string): Promise<void> {
-    this.noteKilled(id);
+    this.markKilled(id);
     await daemon("failed to kill the container", ignoreStatuses(this.inDocker(id).kill({ signal: "SIGKILL" }), [404, 409]));
   }
 
-  private noteKilled(id: string): void {
+  private markKilled(id: string): void {
     this.killed.add(id);
-    // A container that is removed meanwhile isn't taken out again.
+    // Bounds the set: an entry added after its container was removed is never deleted.
     if (this.killed.size > KILLED_MAX) deleteOldest(this.killed);
   }
 
@@ -167,7 +167,7 @@ export class Containers {
     if (!this.killed.has(id) && mayHaveRunOutOfMemory(found) && !this.wasOomKilled(found)) {
       await sleep(this.context.clock, OOM_EVENT_WAIT_MS);
       found = await this.inspect(id);
-      this.noteKilled(id);
+      this.markKilled(id);
     }
     const info = verboseInfo(verbose, { pid: found.State.Pid, sandboxID: sandboxIdOf(found.Config.Labels) });
     return { status: toStatus(found, this.wasOomKilled(found)), info };

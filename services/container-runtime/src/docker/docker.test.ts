@@ -62,7 +62,7 @@ test("containers of a pod share its address, loopback and DNS, and log_path lead
   const p = await runPod(runtime, podConfig(runtime, { dnsConfig }), "docker");
   await p.run({ ...image, args: ["echo out; echo err >&2; while :; do echo hi | nc -l -p 8080; done"] });
   const other = await p.run({ ...image, command: ["sleep"], args: ["1000"] });
-  assert.equal(await eventually("the neighbor responds", () => sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")), "hi");
+  assert.equal(await eventually("the other container responds", () => sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")), "hi");
   assert.equal(await sh(other, "cat /etc/resolv.conf"), "search default.svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5");
   assert.equal(await sh(other, "hostname; echo $FROM_IMAGE"), `${p.config.hostname}\nyes`);
   const { status } = await runtime.call("podSandboxStatus", { podSandboxId: p.id });
@@ -217,11 +217,11 @@ test("exec, attach and port-forward work as streams", { skip }, async () => {
   once.send(0, "one\n");
   once.send(255, Uint8Array.of(0));
   await once.closed;
-  assert.equal(once.text(1), "late one\n", "the end of the input does not end the output");
+  assert.equal(once.text(1), "late one\n", "closing stdin does not close stdout");
   await exited(runtime, kept);
   const late = await openStream((await runtime.call("attach", { containerId: kept, stdin: true, stdout: true, stderr: true })).url);
   await late.closed;
-  assert.match(late.status().message, /is exited, not running/, "an ended container has nothing to attach to");
+  assert.match(late.status().message, /is exited, not running/, "an exited container has nothing to attach to");
 
   await p.run({ ...image, args: ["while :; do nc -l -p 7000 -e cat; done"] });
   const forward = await eventually("a connection", async () => {
@@ -254,13 +254,13 @@ test("images have a status and can be listed and removed, and a failing pull rep
   docker("tag", IMAGE, `${IMAGE}-again`);
   await runtime.image("removeImage", { image: { image: `${IMAGE}-again` } });
   assert.equal((await runtime.image("imageStatus", { image: { image: `${IMAGE}-again` } })).image, undefined);
-  assert.ok((await runtime.image("imageStatus", { image: { image: IMAGE } })).image, "its other name stays");
+  assert.ok((await runtime.image("imageStatus", { image: { image: IMAGE } })).image, "its other tag stays");
 });
 
 test("stats include CPU and memory, and pods are in their cluster's cgroup", { skip }, async () => {
   const p = await pod();
   const id = await p.run({ ...image, args: ["i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 1000"] });
-  await eventually("use is seen", async () => {
+  await eventually("usage is reported", async () => {
     const { stats } = await runtime.call("listContainerStats", { filter: { podSandboxId: p.id } });
     return stats[0]?.attributes.id === id && stats[0].cpu.usageCoreNanoSeconds.value > 0 && stats[0].memory.workingSetBytes.value > 0;
   });
@@ -304,7 +304,7 @@ test("Docker's events are reported as CRI events, and the lists already reflect 
   const p = await pod();
   const id = await p.run({ ...image, args: ["sleep 1000"] });
   execFileSync("docker", ["kill", id]);
-  const ended = await eventually("the end is reported", async () => events.find((event) => event.containerEventType === 2));
+  const ended = await eventually("the exit is reported", async () => events.find((event) => event.containerEventType === 2));
   const { containers } = await runtime.call("listContainers", { filter: { id } });
   assert.deepEqual([ended.containerId, ended.podSandboxStatus?.id, containers[0].state], [id, p.id, ContainerState.CONTAINER_EXITED]);
 });

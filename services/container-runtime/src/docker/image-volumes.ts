@@ -24,14 +24,14 @@ export function createImageVolumes(context: DockerContext, images: Images) {
   const copyOut = async (id: string): Promise<string> => {
     const directory = dirOf(id);
     if (existsSync(directory)) return directory;
-    const work = `${directory}.new`;
-    const files = join(work, "files");
+    const tempDir = `${directory}.new`;
+    const files = join(tempDir, "files");
     mkdirSync(files, { recursive: true });
     try {
       const saved = await daemon("failed to read the image", context.docker.getImage(id).get());
-      await pipeline(saved, createWriteStream(join(work, "image.tar")));
-      const store = new ImageStore(join(work, "store"), context.clock);
-      const [image] = await loadArchive(store, join(work, "image.tar"), process.arch, "volume");
+      await pipeline(saved, createWriteStream(join(tempDir, "image.tar")));
+      const store = new ImageStore(join(tempDir, "store"), context.clock);
+      const [image] = await loadArchive(store, join(tempDir, "image.tar"), process.arch, "volume");
       if (!image) throw criErrors.imageNotFound(id);
       await copyStack(store.layersOf(image), files);
       // After a power failure, the directory must not exist with empty files.
@@ -39,7 +39,7 @@ export function createImageVolumes(context: DockerContext, images: Images) {
       renameSync(files, directory);
       return directory;
     } finally {
-      rmSync(work, { recursive: true, force: true });
+      rmSync(tempDir, { recursive: true, force: true });
     }
   };
 

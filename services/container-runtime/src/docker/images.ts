@@ -114,13 +114,13 @@ function authOf(auth: AuthConfig | Credentials | undefined) {
   } as { username: string; password: string; serveraddress: string };
 }
 
-const real = (tags: string[] | null | undefined) => (tags ?? []).filter((tag) => !tag.startsWith("<none>"));
+const withoutPlaceholders = (tags: string[] | null | undefined) => (tags ?? []).filter((tag) => !tag.startsWith("<none>"));
 
 function fromList(image: ImageInfo): Image {
   return {
     id: image.Id,
-    repoTags: real(image.RepoTags),
-    repoDigests: real(image.RepoDigests),
+    repoTags: withoutPlaceholders(image.RepoTags),
+    repoDigests: withoutPlaceholders(image.RepoDigests),
     size: image.Size,
     uid: undefined,
     username: "",
@@ -135,8 +135,8 @@ function fromInspect(image: ImageInspectInfo): Image {
   const numeric = user === "" || /^\d+$/.test(user);
   return {
     id: image.Id,
-    repoTags: real(image.RepoTags),
-    repoDigests: real(image.RepoDigests),
+    repoTags: withoutPlaceholders(image.RepoTags),
+    repoDigests: withoutPlaceholders(image.RepoDigests),
     size: image.Size,
     uid: numeric ? { value: Number(user || "0") } : undefined,
     username: numeric ? "" : user,

@@ -17,6 +17,6 @@ test("a daemon without SYS_RESOURCE gives privileged containers everything else"
   assert.equal(withPrivileges(plain, privileges), plain);
 });
 
-test("a daemon with all capabilities gives them itself", () => {
+test("a daemon with all capabilities needs no reduced privileges", () => {
   assert.equal(reducedPrivileges(status("000001ffffffffff"), []), undefined);
 });

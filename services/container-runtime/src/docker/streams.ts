@@ -80,7 +80,7 @@ async function startExec(context: DockerContext, id: string, command: string[], 
 }
 
 /**
- * Kills the process of an exec, because Docker has no call for this. Never rejects.
+ * Kills the process of an exec, because Docker has no API for this. Never rejects.
  */
 async function killExec({ log }: DockerContext, exec: Docker.Exec): Promise<void> {
   try {

@@ -26,7 +26,7 @@ export interface BundlePlan {
   tree: readonly string[];
   /** Whether the root is an overlay. If not, the image's files are in `<dir>/root` already, or "/" is bound there entry by entry. */
   overlay: boolean;
-  /** Images that `volumes` show. */
+  /** Images mounted by `volumes`. */
   overlays: readonly Overlay[];
   /** Directories to create in the root file system, for the image's own volumes and the working directory. These paths have no symlinks. */
   directories: readonly string[];
@@ -114,7 +114,7 @@ function cloneVolume({ at, source, readonly, nodev, noSymlinks, idMapped }: Volu
 
 const ID_MAPPED = "with the IDs of the pod's user namespace, which needs a file system such as ext4, xfs or btrfs";
 
-/** Mounts the bundle's directory, the root file system in it, and the images that volumes show. */
+/** Mounts the bundle's directory, the root file system in it, and the images of image volumes. */
 function mountRoot({ dir, tree, overlay, overlays, directories, volumes, ids }: BundlePlan, userNamespace: number | undefined): void {
   const binds =
     !overlay && isNodeRootfs(tree)

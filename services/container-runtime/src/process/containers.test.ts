@@ -76,20 +76,20 @@ test("a container that can't start doesn't leak its stdin", { skip }, async () =
 
 test("a container gets SIGTERM, then SIGKILL after the timeout, and none of its processes survives", { skip }, async () => {
   const pod = await host();
-  const polite = await pod.run({ ...image, command: ["sh", "-c", "trap 'exit 3' TERM; echo ready; while :; do sleep 0.02; done"] });
+  const handlesSigterm = await pod.run({ ...image, command: ["sh", "-c", "trap 'exit 3' TERM; echo ready; while :; do sleep 0.02; done"] });
   await eventually("the trap is set", async () => existsSync(join(pod.config.logDirectory, "c1/0.log")) && logOf(pod).includes("ready"));
-  await runtime.call("stopContainer", { containerId: polite, timeout: 10 });
-  assert.equal((await statusOf(runtime, polite)).exitCode, 3);
+  await runtime.call("stopContainer", { containerId: handlesSigterm, timeout: 10 });
+  assert.equal((await statusOf(runtime, handlesSigterm)).exitCode, 3);
   const marker = join(runtime.dir, "child-pid");
-  const deaf = await pod.run({
+  const ignoresSigterm = await pod.run({
     ...image,
     command: ["sh", "-c", `trap '' TERM; setsid sleep 1000 & echo $! > ${marker}; while :; do sleep 0.02; done`],
   });
   const child = await eventually("the child is there", async () => existsSync(marker) && readFileSync(marker, "utf8").trim());
-  await runtime.call("stopContainer", { containerId: deaf, timeout: 1 });
-  assert.equal((await statusOf(runtime, deaf)).exitCode, 137);
+  await runtime.call("stopContainer", { containerId: ignoresSigterm, timeout: 1 });
+  assert.equal((await statusOf(runtime, ignoresSigterm)).exitCode, 137);
   await eventually(
-    "the child has ended",
+    "the child has exited",
     async () => !existsSync(`/proc/${child}`) || /\) Z /.test(readFileSync(`/proc/${child}/stat`, "utf8")),
   );
 });
@@ -102,7 +102,7 @@ test("containers keep running across a runtime restart, and no log line is lost 
   const before = (await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info;
   await runtime.restart();
   assert.equal((await runtime.call("containerStatus", { containerId: id, verbose: true })).info.info, before);
-  await eventually("it goes on", () => contents(logOf(pod), "stdout").length > 10);
+  await eventually("the container keeps logging", () => contents(logOf(pod), "stdout").length > 10);
   writeFileSync(stop, "");
   const status = await exited(runtime, id);
   assert.equal(status.exitCode, 5);

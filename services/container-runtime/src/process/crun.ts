@@ -57,7 +57,7 @@ export function execCommand({ rootDir }: ProcessContext, id: string, processFile
   return [...crun(rootDir), "exec", `--process=${processFile}`, ...(consoleSocket ? [`--console-socket=${consoleSocket}`] : []), id];
 }
 
-/** Returns why crun couldn't create a container, or undefined if it hasn't said. */
+/** Returns why crun couldn't create a container, or undefined if it logged no error. */
 export function lastError(dir: string): string | undefined {
   const log = unlessErrorCode(["ENOENT"], () => readFileSync(`${dir}/${LOG_FILE}`, "utf8")) ?? "";
   return withoutTimestamps(log.trim().split("\n").at(-1) ?? "") || undefined;
@@ -70,7 +70,7 @@ export function clearCache(rootDir: string): void {
   rmSync(`${rootDir}/crun/.cache`, { recursive: true, force: true });
 }
 
-/** Removes what crun knows about a container. It does that itself at the exit, unless it was killed or has detached. */
+/** Removes crun's state for a container. crun does that itself on exit, unless it was killed or has detached. */
 export function removeState({ rootDir }: ProcessContext, id: string): void {
   rmSync(`${rootDir}/crun/${id}`, { recursive: true, force: true });
 }

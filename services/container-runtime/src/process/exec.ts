@@ -27,7 +27,7 @@ const KILL_GROUP_MS = 500;
 /** How long the output of a terminal is still copied after its command has exited, if other processes keep it open. */
 const LAST_OUTPUT_MS = 2000;
 /** Flags of nsenter(1), by the names in /proc/PID/ns. */
-const ENTER = { mnt: "--mount", uts: "--uts", ipc: "--ipc", net: "--net", pid: "--pid" };
+const NSENTER_FLAGS = { mnt: "--mount", uts: "--uts", ipc: "--ipc", net: "--net", pid: "--pid" };
 
 /** The environment of the node binaries that enter the container. */
 const HELPER_ENV = { ...TOOL_ENV, SHELL: "/bin/sh" };
@@ -175,8 +175,8 @@ function byNsenter({ clock }: ProcessContext, { dir, name, process, limits, main
 }
 
 /** Returns the prefix that runs a command in those namespaces of a process that differ from the runtime's. */
-function enter(pid: number, kinds: (keyof typeof ENTER)[], cwd: string): string[] {
-  const flags = kinds.filter((kind) => namespaceOf(pid, kind) !== namespaceOf("self", kind)).map((kind) => ENTER[kind]);
+function enter(pid: number, kinds: (keyof typeof NSENTER_FLAGS)[], cwd: string): string[] {
+  const flags = kinds.filter((kind) => namespaceOf(pid, kind) !== namespaceOf("self", kind)).map((kind) => NSENTER_FLAGS[kind]);
   return [tool("nsenter"), `--target=${pid}`, ...flags, `--wd=/proc/${pid}/root${cwd}`, "--"];
 }
 
@@ -251,7 +251,7 @@ function tryKill(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // The process has exited (ESRCH) or changed its user (EPERM). It goes with its container at the latest.
+    // The process has exited (ESRCH) or changed its user (EPERM). It is killed with its container at the latest.
   }
 }
 

@@ -40,7 +40,7 @@ export class ProcessImages {
   private readonly settings: PullSettings;
   private readonly store: ImageStore;
   private readonly dial: Dial;
-  private readonly collecting: Timer;
+  private readonly gcTimer: Timer;
 
   constructor(deps: { clock: Clock; log: Logger }, imageDir: string, settings: PullSettings) {
     this.deps = deps;
@@ -48,7 +48,7 @@ export class ProcessImages {
     this.settings = settings;
     this.store = new ImageStore(settings.storeDir, deps.clock);
     this.dial = settings.dialSocket ? dialThrough(settings.dialSocket) : dialDirectly(settings.proxies);
-    this.collecting = deps.clock.setInterval(() => void this.collect(), COLLECTION_PERIOD_MS);
+    this.gcTimer = deps.clock.setInterval(() => void this.collect(), COLLECTION_PERIOD_MS);
   }
 
   async find(reference: string): Promise<StoredImage | undefined> {
@@ -110,7 +110,7 @@ export class ProcessImages {
   }
 
   close(): void {
-    this.collecting.cancel();
+    this.gcTimer.cancel();
   }
 
   private async collect(): Promise<void> {

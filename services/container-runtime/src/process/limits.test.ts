@@ -27,9 +27,9 @@ test("limits and usage are those of the container's cgroup", { skip }, async () 
   const hog = ["dd", "if=/dev/zero", "of=/dev/null", "bs=200M", "count=1"];
   const id = await pod.run({ ...image, command: hog, linux: { resources } });
   if (!enforced) return runtime.call("stopContainer", { containerId: id, timeout: 0 });
-  const ended = await exited(runtime, id);
-  assert.equal(ended.exitCode, 137);
-  assert.equal(ended.reason, "OOMKilled");
+  const terminated = await exited(runtime, id);
+  assert.equal(terminated.exitCode, 137);
+  assert.equal(terminated.reason, "OOMKilled");
   const idle = await pod.run({ ...image, command: ["sh", "-c", "i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 1000"] });
   await eventually("CPU time is seen", async () => {
     const { stats } = await runtime.call("containerStats", { containerId: idle });
@@ -37,7 +37,7 @@ test("limits and usage are those of the container's cgroup", { skip }, async () 
   });
 });
 
-test("a container finds its limit where the JVM looks for it, also if it is privileged", { skip }, async (t) => {
+test("a container finds its limit where the JVM looks for it, even if it is privileged", { skip }, async (t) => {
   if (!(await limitedPod())) return t.skip("cgroups can't be written");
   // With cgroup v1, the JVM ignores all limits unless cpuset is mounted, too.
   const v1 = "test -e cpuset/cpuset.cpus && cat memory/memory.limit_in_bytes";

@@ -11,7 +11,7 @@ import { isInNodeDirectory } from "./node-directories.ts";
 import type { Volume } from "./spec/input.ts";
 import type { ContainerRecord } from "./state.ts";
 
-function plainPath(path: string): string {
+function normalizePath(path: string): string {
   return normalize(path).replace(/(.)\/$/, "$1");
 }
 
@@ -28,7 +28,7 @@ const MANAGED = ["/etc/hosts", "/dev/termination-log"];
 
 /** Whether every mount maps a node path to itself, so that the container needs no separate rootfs. */
 export function isIdentity(mounts: Mount[]): boolean {
-  return mounts.every((m) => plainPath(m.containerPath) === plainPath(m.hostPath) || MANAGED.includes(m.containerPath));
+  return mounts.every((m) => normalizePath(m.containerPath) === normalizePath(m.hostPath) || MANAGED.includes(m.containerPath));
 }
 
 /** Whether a container runs in the node's file system and network, as the cluster's components do. */
@@ -97,6 +97,6 @@ function rejectSymlink(tree: readonly string[], path: string): void {
 }
 
 function stat(path: string) {
-  // Without root, some paths of the host are out of reach.
+  // Without root, some paths of the host are inaccessible.
   return unlessErrorCode(["ENOENT", "ENOTDIR", "ELOOP", "EACCES"], () => statSync(path));
 }

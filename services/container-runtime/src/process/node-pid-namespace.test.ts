@@ -14,7 +14,7 @@ let runtime: TestRuntime;
 before(async () => {
   if (skip) return;
   node = spawn("unshare", ["--pid", "--fork", "--kill-child", "sleep", "4321"], { stdio: "ignore" });
-  const first = await eventually("process 1 of the node", async () => childrenOf(node.pid!)[0]);
+  const first = await eventually("PID 1 of the node", async () => childrenOf(node.pid!)[0]);
   const main = programOf("container-runtime");
   const args = ["--pid-namespace", `/proc/${first}/ns/pid`];
   runtime = await startRuntime(main, { isolated: false, subnet: "10.251.11.0/24", args });
@@ -39,7 +39,7 @@ test("a container with hostPID sees the processes of all pods on its node, and n
     linux: { securityContext: { namespaceOptions: { network: NODE, pid: NODE } } },
   });
   // A shell takes a moment to exec its command.
-  const list = await eventually("all four programs are seen", async () => {
+  const list = await eventually("all four processes are listed", async () => {
     const { stdout } = await runtime.call("execSync", { containerId, cmd: ["ps", "-o", "pid,args"], timeout: 60 });
     const text: string = stdout.toString();
     const isComplete = [1234, 2345, 3456].every((seconds) => new RegExp(`^\\s*\\d+ sleep ${seconds}$`, "m").test(text));

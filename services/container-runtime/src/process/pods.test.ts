@@ -63,7 +63,7 @@ function innerTests(rootless: boolean): void {
     const pod = await runPod(runtime, podConfig(runtime, { dnsConfig }));
     const server = await pod.run({ ...busybox, command: ["sh", "-c", "while :; do echo from-pod | nc -l -p 8080; done"] });
     const other = await pod.run({ ...busybox, command: ["sleep", "1000"] });
-    const answer = await eventually("the neighbor responds", async () => (await sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")).out);
+    const answer = await eventually("the sidecar responds", async () => (await sh(other, "nc -w 1 127.0.0.1 8080 < /dev/null")).out);
     assert.equal(answer, "from-pod");
     assert.equal((await sh(other, "hostname")).out, pod.config.hostname);
     assert.equal((await sh(other, "cat /etc/hostname")).out, pod.config.hostname);
@@ -88,18 +88,18 @@ function innerTests(rootless: boolean): void {
     );
   });
 
-  test("the node and its neighbors reach a pod through a host port until the pod is stopped", {
+  test("the node and other pods reach a pod through a hostPort until the pod is stopped", {
     skip: noIptables(),
   }, async () => {
     const portMappings = [{ protocol: 0 as const, containerPort: 80, hostPort: 8180, hostIp: "" }];
     const pod = await runPod(runtime, podConfig(runtime, { portMappings }));
     await pod.run({ ...busybox, command: ["sh", "-c", "while :; do echo found | nc -l -p 80; done"] });
-    const neighbor = await (await runPod(runtime, podConfig(runtime))).run({ ...busybox, command: ["sleep", "1000"] });
+    const peer = await (await runPod(runtime, podConfig(runtime))).run({ ...busybox, command: ["sleep", "1000"] });
     const gateway = SUBNET.replace("0/24", "1");
     const fromHere = (address: string) => spawnSync("/bin/busybox", ["nc", "-w", "1", address, "8180"], { encoding: "utf8" }).stdout.trim();
     await eventually("the node's address answers", async () => fromHere(gateway) === "found");
     await eventually("localhost answers", async () => fromHere("127.0.0.1") === "found");
-    await eventually("it responds to a neighbor", async () => (await sh(neighbor, `nc -w 1 ${gateway} 8180 < /dev/null`)).out === "found");
+    await eventually("it responds to another pod", async () => (await sh(peer, `nc -w 1 ${gateway} 8180 < /dev/null`)).out === "found");
     await runtime.call("stopPodSandbox", { podSandboxId: pod.id });
     assert.doesNotMatch(execFileSync("iptables", ["-t", "nat", "-S"], { encoding: "utf8" }), /8180/);
   });
@@ -115,7 +115,7 @@ function innerTests(rootless: boolean): void {
       s.send(0, "ping\n");
       let isClosed = false;
       void s.closed.then(() => (isClosed = true));
-      await eventually("an answer, or the end", () => isClosed || s.text(0).endsWith("ping\n"));
+      await eventually("a response or EOF", () => isClosed || s.text(0).endsWith("ping\n"));
       return s.text(0).endsWith("ping\n") && s;
     });
     stream.ws.close();
@@ -261,7 +261,7 @@ function innerTests(rootless: boolean): void {
     const script = "grep -E 'CapEff|CapBnd|Seccomp:|NoNewPrivs' /proc/self/status; sleep 1000";
     const id = await pod.run({ ...busybox, command: ["sh", "-c", script], linux: { securityContext } });
     const log = join(pod.config.logDirectory, "c1/0.log");
-    await eventually("its rights", async () => existsSync(log) && readFileSync(log, "utf8").includes("Seccomp"));
+    await eventually("its capabilities are logged", async () => existsSync(log) && readFileSync(log, "utf8").includes("Seccomp"));
     const own = readFileSync(log, "utf8")
       .replace(/^\S+ \w+ F /gm, "")
       .trim();

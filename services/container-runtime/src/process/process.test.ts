@@ -32,13 +32,13 @@ test("command and args replace entrypoint and cmd as Kubernetes documents it", (
   assert.throws(() => resolveArgv({ ...image, entrypoint: [], cmd: [] }, ContainerConfig.create({})), /no command specified/);
 });
 
-test("the container's variables win over the image's", () => {
+test("the container's env vars override the image's", () => {
   const env = resolveEnv(image, ContainerConfig.create({ envs: [{ key: "A", value: "own" }], tty: true }), "pod");
   assert.deepEqual([env["A"], env["B"], env["HOSTNAME"], env["TERM"]], ["own", "2", "pod", "xterm"]);
   assert.match(env["PATH"]!, /\/usr\/bin/);
 });
 
-test("links inside an image stay inside of it", () => {
+test("symlinks in an image can't escape its rootfs", () => {
   mkdirSync(join(dir, "run"));
   mkdirSync(join(dir, "var"));
   symlinkSync("/run", join(dir, "var/run"));
@@ -56,7 +56,7 @@ test("a container may run on the node's file system only if each volume has the 
   assert.equal(isIdentity([mount("/data", "/srv/data")]), false);
 });
 
-test("users are found by number and name, with their groups from the image's files", () => {
+test("users are found by UID and name, with their groups from the image's files", () => {
   mkdirSync(join(dir, "etc"));
   writeFileSync(join(dir, "etc/passwd"), "root:x:0:0::/:\nweb:x:33:44::/:\n");
   writeFileSync(join(dir, "etc/group"), "staff:x:50:\n");

@@ -18,7 +18,7 @@ test("a sandbox left half-created by a killed runtime is removed", async (t) => 
   const dir = mkdtempSync(join(tmpdir(), "sandboxes-"));
   t.after(() => rmSync(dir, { recursive: true }));
   const pause = spawn("sleep", ["60"], { stdio: "ignore" });
-  const ended = once(pause, "exit");
+  const exited = once(pause, "exit");
   const config = PodSandboxConfig.create({ metadata: { name: "web", namespace: "default", uid: "u", attempt: 0 } });
   const half: SandboxState = {
     id: "half",
@@ -43,7 +43,7 @@ test("a sandbox left half-created by a killed runtime is removed", async (t) => 
   } as unknown as ProcessContext;
   createSandboxes(context);
   assert.equal(context.sandboxes.size, 0);
-  await ended;
+  await exited;
   await eventually("its record is gone", () => !existsSync(join(dir, "half")));
   assert.deepEqual(disconnected, ["half"]);
 });

@@ -68,12 +68,12 @@ export async function startProcesses(context: ProcessContext, record: ContainerR
 
 /** Returns whether the container gets its image by overlayfs. If not, the image is copied. */
 async function prepareRoot(context: ProcessContext, record: ContainerRecord): Promise<boolean> {
-  const tree = rootfsLayersOf(record.image);
-  if (isNodeRootfs(tree)) return !context.node.inUserNamespace;
+  const layers = rootfsLayersOf(record.image);
+  if (isNodeRootfs(layers)) return !context.node.inUserNamespace;
   if (await context.canOverlay()) return true;
   const root = context.containerStore.path(record.id, "root");
   mkdirSync(root, { recursive: true });
-  await copyStack(tree, root);
+  await copyStack(layers, root);
   return false;
 }
 
@@ -157,7 +157,7 @@ export async function pollUntil(clock: Clock, isDone: () => boolean): Promise<vo
   }
 }
 
-/** The relay also has stdin open for writing, so it gets no EOF when a client or the runtime leaves. */
+/** The relay also has stdin open for writing, so it gets no EOF when a client or the runtime disconnects. */
 function connectTerminal(consoleSocket: ConsoleSocket, dir: string, hasStdin: boolean): ChildProcess {
   const master = consoleSocket.receive();
   if (master === undefined) throw criErrors.failed("failed to create task for container", "crun has sent no terminal");

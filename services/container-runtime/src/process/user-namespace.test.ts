@@ -46,14 +46,14 @@ function innerTests(): void {
     usernsOptions: { mode: NamespaceMode.POD, uids: ids, gids: ids },
   };
   const busybox = { image: { image: "busybox" } };
-  const ownUsers = () => podConfig(runtime, { linux: { securityContext: { namespaceOptions } } });
+  const userNamespaceConfig = () => podConfig(runtime, { linux: { securityContext: { namespaceOptions } } });
   const sh = async (containerId: string, script: string) => {
     const { stdout, stderr } = await runtime.call("execSync", { containerId, cmd: ["sh", "-c", script], timeout: 10 });
     return `${stdout}${stderr}`.trim();
   };
 
   test("root in the pod owns its files and volumes, but is unprivileged on the node", async () => {
-    const pod = await runPod(runtime, ownUsers());
+    const pod = await runPod(runtime, userNamespaceConfig());
     const volume = join(runtime.dir, "volume");
     mkdirSync(volume);
     writeFileSync(join(volume, "before"), "x");
@@ -69,14 +69,14 @@ function innerTests(): void {
     assert.match(await sh(container, "cat /proc/self/uid_map"), new RegExp(`^0 +${FIRST} +65536$`));
     await sh(container, "until test -e /data/after; do sleep 0.1; done");
     assert.equal(await sh(container, "id -u; stat -c %u /new /bin /data/before /data/after /made/here /dev"), "0\n0\n0\n0\n0\n0\n0");
-    assert.equal(statSync(join(volume, "after")).uid, 0, "on the node, the volume keeps the numbers that the pod has used");
+    assert.equal(statSync(join(volume, "after")).uid, 0, "on the node, the volume keeps the UIDs that the pod has used");
     const { info } = await runtime.call("containerStatus", { containerId: container, verbose: true });
     const status = readFileSync(`/proc/${JSON.parse(info["info"]!).pid}/status`, "utf8");
     assert.match(status, new RegExp(`^Uid:\t${FIRST}\t`, "m"));
     assert.match(await sh(container, "hostname other; mount -t tmpfs none /data"), /(permission denied|not permitted)/i);
   });
 
-  test("users other than root, their groups, and processes that the pod shares", async () => {
+  test("non-root users, supplemental groups and a shared PID namespace", async () => {
     const shared = { ...namespaceOptions, pid: NamespaceMode.POD };
     const pod = await runPod(runtime, podConfig(runtime, { linux: { securityContext: { namespaceOptions: shared } } }));
     const security = { namespaceOptions: shared, runAsUser: { value: 1000 }, runAsGroup: { value: 2000 }, supplementalGroups: [3000] };
@@ -85,7 +85,7 @@ function innerTests(): void {
   });
 
   test("a container with the capability SYS_ADMIN mounts file systems in its own user namespace", async () => {
-    const pod = await runPod(runtime, ownUsers());
+    const pod = await runPod(runtime, userNamespaceConfig());
     const security = { namespaceOptions, capabilities: { addCapabilities: ["SYS_ADMIN"], dropCapabilities: [] } };
     const script = "mount -t tmpfs none /mnt && grep -c ' /mnt ' /proc/mounts";
     const container = await pod.run({

@@ -14,13 +14,13 @@ const ID_MAX = 2 ** 31 - 1;
  * Returns the user that a container runs as. The security context wins over the image's user. Missing numbers, such as the
  * primary group, come from the image's /etc/passwd and /etc/group. @throws CriError if there is no such user or group
  */
-export function resolveUser(tree: readonly string[], imageUser: string, context: LinuxContainerSecurityContext | undefined): User {
+export function resolveUser(layers: readonly string[], imageUser: string, context: LinuxContainerSecurityContext | undefined): User {
   const chosen = context?.runAsUser ? String(context.runAsUser.value) : context?.runAsUsername || imageUser || "0";
   const [name = "0", group] = chosen.split(":");
-  const entry = find(linesOf(tree, "/etc/passwd"), name);
+  const entry = find(linesOf(layers, "/etc/passwd"), name);
   const uid = idOf(/^\d+$/.test(name) ? name : entry?.[2]);
   if (uid === undefined) throw criErrors.invalid(`unable to find user ${name}: no matching entries in passwd file`);
-  const groups = linesOf(tree, "/etc/group");
+  const groups = linesOf(layers, "/etc/group");
   const gid = context?.runAsGroup
     ? context.runAsGroup.value
     : group === undefined
@@ -63,10 +63,10 @@ function find(lines: string[][], key: string): string[] | undefined {
 }
 
 /** @throws CriError if the file is so large that the runtime could run out of memory */
-function linesOf(tree: readonly string[], path: string): string[][] {
+function linesOf(layers: readonly string[], path: string): string[][] {
   let text: string | undefined;
   try {
-    text = readTextIn(tree, path, FILE_BYTES_MAX);
+    text = readTextIn(layers, path, FILE_BYTES_MAX);
   } catch (error) {
     throw criErrors.invalid((error as Error).message);
   }

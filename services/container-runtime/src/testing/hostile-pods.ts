@@ -40,7 +40,7 @@ const inVolume = ({ volume, outside }: NodePaths, at = "/data/conf") => ({ mount
 const env = (variables: Record<string, string>) => Object.entries(variables).map(([key, value]) => ({ key, value }));
 const annotated = (path: string) => ({ annotations: { "flotilla.dev/checked-paths": JSON.stringify([path]) } });
 /** Variables that make a process run other binaries, load libraries or read files. */
-const misleading = (program: string) =>
+const hostileEnv = (program: string) =>
   env({
     LD_PRELOAD: program,
     LD_LIBRARY_PATH: program,
@@ -58,25 +58,25 @@ const user = (line: string) => (root: string) => writeFileSync(`${root}/etc/pass
 
 export const HOSTILE_PODS: readonly HostilePod[] = [
   {
-    name: "LD_PRELOAD and similar variables of a pod reach the node's programs",
-    container: ({ outside }) => ({ envs: misleading(`${outside}/program`) }),
+    name: "LD_PRELOAD and similar variables of a pod reach the node's binaries",
+    container: ({ outside }) => ({ envs: hostileEnv(`${outside}/program`) }),
     script: "echo only this",
     prints: "only this",
   },
   {
     name: "the same, with a terminal",
-    container: ({ outside }) => ({ envs: misleading(`${outside}/program`), tty: true }),
+    container: ({ outside }) => ({ envs: hostileEnv(`${outside}/program`), tty: true }),
     script: "echo only this",
     prints: "only this",
   },
   {
     name: "the same, by a command of kubectl exec",
-    container: ({ outside }) => ({ envs: misleading(`${outside}/program`) }),
+    container: ({ outside }) => ({ envs: hostileEnv(`${outside}/program`) }),
     exec: ["/bin/busybox", "echo", "only this"],
     prints: "only this",
   },
   {
-    name: "CVE-2019-5736: the container's command is /proc/self/exe, to overwrite the runtime's program",
+    name: "CVE-2019-5736: the container's command is /proc/self/exe, to overwrite the runtime's binary",
     container: () => ({ command: ["/proc/self/exe", "sh"] }),
     refused: /exec: "\/proc\/self\/exe": no such file or directory/,
   },
@@ -87,7 +87,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     refused: /no such file or directory/,
   },
   {
-    name: "CVE-2019-5736: the image pretends to have a program at /proc/self/exe, so the runtime's program runs again",
+    name: "CVE-2019-5736: the image pretends to have a program at /proc/self/exe, so the runtime's binary runs again",
     image: (root) => {
       mkdirSync(`${root}/proc/self`, { recursive: true });
       writeFileSync(`${root}/proc/self/exe`, "", { mode: 0o755 });
@@ -158,7 +158,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     refused: /mount .*\/sub at \/data: ELOOP: too many symbolic links/,
   },
   {
-    name: "CVE-2019-16884, CVE-2023-28642: a volume at /proc turns off what is hidden there",
+    name: "CVE-2019-16884, CVE-2023-28642: a volume at /proc bypasses the masked paths",
     container: ({ volume }) => ({ mounts: [mount(volume, "/proc")] }),
     refused: /"\/proc" cannot be mounted because it is inside \/proc/,
   },
@@ -173,7 +173,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     refused: /the image has a symlink at \/dev/,
   },
   {
-    name: "CVE-2025-31133: hidden files are covered by what the image has as /dev/null",
+    name: "CVE-2025-31133: masked paths are covered by what the image has as /dev/null",
     image: (root) => {
       mkdirSync(`${root}/dev`);
       link("/proc/sysrq-trigger", `${root}/dev/null`);
@@ -220,7 +220,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     refused: /unable to find user web/,
   },
   {
-    name: "/etc/passwd is a named pipe, which would stop the runtime",
+    name: "/etc/passwd is a named pipe, which would block the runtime",
     image: (root) => {
       rmSync(`${root}/etc/passwd`);
       execFileSync("mkfifo", [`${root}/etc/passwd`]);
@@ -251,7 +251,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     prints: "0",
   },
   {
-    name: "CVE-2022-0811: a sysctl of the whole node, such as the program for core dumps",
+    name: "CVE-2022-0811: a sysctl of the whole node, such as kernel.core_pattern",
     pod: { linux: { sysctls: { "kernel.core_pattern": "|/x" } } },
     refused: /sysctl "kernel.core_pattern" is not in a separate kernel namespace/,
   },
@@ -293,7 +293,7 @@ export const HOSTILE_PODS: readonly HostilePod[] = [
     prints: /^I am pod-\d+ and see \d+ files$/,
   },
   {
-    name: "CVE-2019-14271: libraries of the image are loaded by the node's programs",
+    name: "CVE-2019-14271: libraries of the image are loaded by the node's binaries",
     image: (root) => {
       for (const directory of ["lib", "lib64", "usr/lib"]) mkdirSync(`${root}/${directory}`, { recursive: true });
       for (const name of ["lib/libc.so.6", "lib64/ld-linux-x86-64.so.2", "lib/libnss_files.so.2"])

@@ -44,7 +44,7 @@ async function setUp() {
       await c.api.delete(Pods, name, { namespace: "n", gracePeriodSeconds: 0 });
       await c.run();
     },
-    async uses(node: string, volumesInUse: string[]) {
+    async setVolumesInUse(node: string, volumesInUse: string[]) {
       await c.api.patch(Nodes, node, { type: "merge", body: { status: { volumesInUse } } }, { subresource: "status" });
       await c.run();
     },
@@ -53,7 +53,7 @@ async function setUp() {
         .all(Nodes)
         .find(({ metadata }) => metadata.name === node)
         ?.status?.volumesAttached?.map(({ name }) => name),
-    where: () => c.api.all(VolumeAttachments).map(({ spec }) => `${spec?.source?.persistentVolumeName} on ${spec?.nodeName}`),
+    attachments: () => c.api.all(VolumeAttachments).map(({ spec }) => `${spec?.source?.persistentVolumeName} on ${spec?.nodeName}`),
     events: () => c.api.all(Events).map((e) => `${e.involvedObject.name}: ${e.reason} ${e.message}`),
   };
 }
@@ -61,20 +61,20 @@ async function setUp() {
 test("a volume follows its pods, but is not detached from a node that still has it mounted", async () => {
   const w = await setUp();
   await w.pod("a", "w1");
-  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.attachments(), ["v on w1"]);
   const [attachment] = w.api.all(VolumeAttachments);
   await w.api.updateStatus(VolumeAttachments, { ...attachment!, status: { attached: true } });
-  await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
+  await w.setVolumesInUse("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
   assert.deepEqual(w.events(), ['a: SuccessfulAttachVolume AttachVolume.Attach succeeded for volume "v" ']);
   assert.deepEqual(w.reported("w1"), [`kubernetes.io/csi/${DRIVER}^h`]);
   await w.pod("b", "w2");
-  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.attachments(), ["v on w1"]);
   assert.equal(w.events().at(-1), 'b: FailedAttachVolume Multi-Attach error for volume "v" Volume is already used by pod(s) a');
   await w.remove("a");
-  assert.deepEqual(w.where(), ["v on w1"], "the node has not let go yet");
-  await w.uses("w1", []);
+  assert.deepEqual(w.attachments(), ["v on w1"], "the node has not unmounted it yet");
+  await w.setVolumesInUse("w1", []);
   await w.run();
-  assert.deepEqual(w.where(), ["v on w2"]);
+  assert.deepEqual(w.attachments(), ["v on w2"]);
   assert.deepEqual(w.reported("w1"), undefined);
   w.stop.abort();
 });
@@ -82,12 +82,12 @@ test("a volume follows its pods, but is not detached from a node that still has 
 test("a volume is detached from a dead node after six minutes", async () => {
   const w = await setUp();
   await w.pod("a", "w1");
-  await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
+  await w.setVolumesInUse("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
   await w.remove("a");
   await w.run(5 * 60_000);
-  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.attachments(), ["v on w1"]);
   await w.run(90_000);
-  assert.deepEqual(w.where(), []);
+  assert.deepEqual(w.attachments(), []);
   w.stop.abort();
 });
 
@@ -112,19 +112,19 @@ test("volumes whose driver needs no attachment are ignored, and an event names a
   w.api.seed(CSIDrivers, { metadata: { name: DRIVER }, spec: { attachRequired: false } });
   await w.run();
   await w.pod("b", "w1");
-  assert.deepEqual(w.where(), []);
+  assert.deepEqual(w.attachments(), []);
   w.stop.abort();
 });
 
 test("a volume is detached immediately from an out-of-service node", async () => {
   const w = await setUp();
   await w.pod("a", "w1");
-  await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
+  await w.setVolumesInUse("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
   await w.api.patch(Nodes, "w1", OUT_OF_SERVICE);
   await w.run();
-  assert.deepEqual(w.where(), ["v on w1"], "its pod is still there");
+  assert.deepEqual(w.attachments(), ["v on w1"], "its pod is still there");
   await w.remove("a");
-  assert.deepEqual(w.where(), []);
+  assert.deepEqual(w.attachments(), []);
   w.stop.abort();
 });
 
@@ -143,13 +143,13 @@ test("a volume stays on a ready node for as long as it is mounted there", async 
     w.api.patch(Nodes, "w1", { type: "merge", body: { status: { conditions: [{ type: "Ready", status }] } } }, { subresource: "status" });
   await ready("True");
   await w.pod("a", "w1");
-  await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
+  await w.setVolumesInUse("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
   await w.remove("a");
   await w.run(7 * 60_000);
-  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.attachments(), ["v on w1"]);
   await ready("Unknown");
   await w.run();
-  assert.deepEqual(w.where(), []);
+  assert.deepEqual(w.attachments(), []);
   w.stop.abort();
 });
 
@@ -161,15 +161,15 @@ test("the claim of an ephemeral volume is only attached if it belongs to the pod
   const spec = { nodeName: "w1", containers: [{ name: "c", image: "i" }], volumes: [{ name: "d", ephemeral: {} }] };
   const [pod] = w.api.seed(Pods, { metadata: { name: "a", namespace: "n" }, spec });
   await w.run();
-  assert.deepEqual(w.where(), []);
+  assert.deepEqual(w.attachments(), []);
   const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "a", uid: pod!.metadata.uid, controller: true }];
   await w.api.patch(PersistentVolumeClaims, "a-d", { type: "merge", body: { metadata: { ownerReferences } } }, { namespace: "n" });
   await w.run();
-  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.attachments(), ["v on w1"]);
   w.stop.abort();
 });
 
-test("a volume for one node is attached only once if pods on two nodes get it at the same time", async () => {
+test("a ReadWriteOnce volume is attached only once if pods on two nodes get it at the same time", async () => {
   const w = await setUp();
   const phase = (phase: string) =>
     w.api.updateStatus(PersistentVolumeClaims, { ...w.api.all(PersistentVolumeClaims)[0]!, status: { phase } });
@@ -178,18 +178,18 @@ test("a volume for one node is attached only once if pods on two nodes get it at
   await w.pod("b", "w2");
   await phase("Bound");
   await w.run();
-  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.attachments(), ["v on w1"]);
   w.stop.abort();
 });
 
-test("a volume for one node is attached only once while the cache lacks its attachment", async () => {
+test("a ReadWriteOnce volume is attached only once while the cache lacks its attachment", async () => {
   const w = await setUp();
   const deliver = w.api.holdEvents(VolumeAttachments);
   await w.pod("a", "w1");
   await w.pod("b", "w2");
   deliver();
   await w.run();
-  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.attachments(), ["v on w1"]);
   assert.deepEqual(w.events(), ['b: FailedAttachVolume Multi-Attach error for volume "v" Volume is already used by pod(s) a']);
   w.stop.abort();
 });
@@ -199,7 +199,7 @@ test("a pod on a node without the driver doesn't keep the volume from another no
   await w.api.delete(CSINodes, "w1");
   await w.pod("a", "w1");
   await w.pod("b", "w2");
-  assert.deepEqual(w.where(), ["v on w2"]);
+  assert.deepEqual(w.attachments(), ["v on w2"]);
   w.stop.abort();
 });
 
@@ -207,12 +207,12 @@ test("a volume isn't detached if the cache doesn't show yet that its node has mo
   const w = await setUp();
   await w.pod("a", "w1");
   const deliver = w.api.holdEvents(Nodes);
-  await w.uses("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
+  await w.setVolumesInUse("w1", [`kubernetes.io/csi/${DRIVER}^h`]);
   await w.remove("a");
-  assert.deepEqual(w.where(), ["v on w1"]);
+  assert.deepEqual(w.attachments(), ["v on w1"]);
   deliver();
-  await w.uses("w1", []);
-  assert.deepEqual(w.where(), []);
+  await w.setVolumesInUse("w1", []);
+  assert.deepEqual(w.attachments(), []);
   w.stop.abort();
 });
 
@@ -228,6 +228,6 @@ test("other volumes are attached while the cache lacks the attachment of one", a
   });
   w.api.seed(Pods, { metadata: { name: "b", namespace: "o" }, spec: w.api.all(Pods)[0]!.spec });
   await w.run();
-  assert.deepEqual(w.where().sort(), ["v on w1", "v2 on w1"]);
+  assert.deepEqual(w.attachments().sort(), ["v on w1", "v2 on w1"]);
   w.stop.abort();
 });

@@ -66,7 +66,7 @@ test("requests are approved and signed only for permitted names and usages", asy
   const cases: [string, Case, string][] = [
     ["a joining node", { signerName: CLIENT_SIGNER, usages: CLIENT, who: JOINING }, SIGNED],
     ["a node that renews", { signerName: CLIENT_SIGNER, usages: CLIENT, who: NODE }, SIGNED],
-    ["a stranger", { signerName: CLIENT_SIGNER, usages: CLIENT, who: { username: "eve", groups: ["system:authenticated"] } }, ""],
+    ["an unauthorized user", { signerName: CLIENT_SIGNER, usages: CLIENT, who: { username: "eve", groups: ["system:authenticated"] } }, ""],
     [
       "another node's name",
       { signerName: CLIENT_SIGNER, usages: CLIENT, who: NODE, subject: { ...subject, commonName: "system:node:w2" } },
@@ -87,11 +87,11 @@ test("requests are approved and signed only for permitted names and usages", asy
 });
 
 test("permissions decide about an approval, and not the names of users and groups", async () => {
-  const asks = (who: object): Case => ({ signerName: CLIENT_SIGNER, usages: CLIENT, who });
-  assert.equal(await outcome(asks(JOINING), []), "");
-  assert.equal(await outcome(asks(NODE), []), "");
-  assert.equal(await outcome(asks({ username: "robot", groups: ["installers"] }), ["installers nodeclient"]), SIGNED);
-  assert.equal(await outcome(asks(NODE), ["system:nodes nodeclient"]), SIGNED);
+  const requestBy = (who: object): Case => ({ signerName: CLIENT_SIGNER, usages: CLIENT, who });
+  assert.equal(await outcome(requestBy(JOINING), []), "");
+  assert.equal(await outcome(requestBy(NODE), []), "");
+  assert.equal(await outcome(requestBy({ username: "robot", groups: ["installers"] }), ["installers nodeclient"]), SIGNED);
+  assert.equal(await outcome(requestBy(NODE), ["system:nodes nodeclient"]), SIGNED);
 });
 
 test("a request is approved when its requester gets the permission later, and is retried with backoff until then", async () => {

@@ -11,12 +11,12 @@ type Rule = (csr: ParsedCsr, usages: readonly string[]) => string | undefined;
 /** Returns why a signer can't sign a request, or undefined if it can. */
 export const SIGNER_RULES: Readonly<Record<string, Rule>> = {
   [CLIENT_SIGNER]: ({ subject, dnsNames, ipAddresses, emails, uris }, usages) => {
-    if (!isNodes(subject)) return NOT_NODES;
+    if (!isInNodesGroup(subject)) return WRONG_ORGANIZATION;
     const unwanted = altNameProblem({ DNS: dnsNames, Email: emails, IP: ipAddresses, URI: uris });
     return unwanted ?? nameProblem(subject) ?? usageProblem(usages, "client auth");
   },
   [SERVING_SIGNER]: ({ subject, dnsNames, ipAddresses, emails, uris }, usages) => {
-    if (!isNodes(subject)) return NOT_NODES;
+    if (!isInNodesGroup(subject)) return WRONG_ORGANIZATION;
     if (dnsNames.length + ipAddresses.length === 0) return "DNS or IP subjectAltName is required";
     return altNameProblem({ Email: emails, URI: uris }) ?? usageProblem(usages, "server auth") ?? nameProblem(subject);
   },
@@ -28,17 +28,17 @@ export const SIGNER_RULES: Readonly<Record<string, Rule>> = {
   "kubernetes.io/legacy-unknown": () => undefined,
 };
 
-const NOT_NODES = "subject organization is not system:nodes";
+const WRONG_ORGANIZATION = "subject organization is not system:nodes";
 
-const isNodes = ({ organizations }: ParsedCsr["subject"]): boolean => organizations.length === 1 && organizations[0] === NODES_GROUP;
+const isInNodesGroup = ({ organizations }: ParsedCsr["subject"]): boolean => organizations.length === 1 && organizations[0] === NODES_GROUP;
 
 const nameProblem = ({ commonName }: ParsedCsr["subject"]): string | undefined =>
   commonName.startsWith(NODE_USER) ? undefined : `subject common name does not begin with ${NODE_USER}`;
 
-/** @param forbidden the request's alternative names of each sort that it must not have */
+/** @param forbidden the request's subjectAltNames of each type that it must not have */
 function altNameProblem(forbidden: Record<string, readonly string[]>): string | undefined {
-  const [sort] = Object.entries(forbidden).find(([, names]) => names.length > 0) ?? [];
-  return sort && `${sort} subjectAltNames are not allowed`;
+  const [type] = Object.entries(forbidden).find(([, names]) => names.length > 0) ?? [];
+  return type && `${type} subjectAltNames are not allowed`;
 }
 
 /** Key encipherment is optional, since it is only used with RSA keys. */

@@ -47,12 +47,12 @@ function setUp(random: Random) {
       };
       rejections.push(c.api.react(pick("update", "delete"), pick("jobs", "cronjobs"), fail));
     },
-    double: async () => {
+    secondManager: async () => {
       const second = startControllers([startCronJobController], {}, c);
       await c.run(pick(1_000, 2 * MINUTE_MS));
       second.stop.abort();
     },
-    drop: () => c.api.disconnectWatches(),
+    dropWatches: () => c.api.disconnectWatches(),
     wait: () => c.run(pick(1, 3) * MINUTE_MS),
   };
   const suspend = async (value: boolean) => {
@@ -69,7 +69,7 @@ function setUp(random: Random) {
     await c.run(pick(1_000, 20_000));
   };
   const stopFaults = () => rejections.forEach((stop) => void stop());
-  return { ...c, concurrencyPolicy, limits, made: created, tick, running, end: condition, suspend, step, stopFaults };
+  return { ...c, concurrencyPolicy, limits, created, tick, running, end: condition, suspend, step, stopFaults };
 }
 
 for (let seed = 1; seed <= 8; seed++) {
@@ -82,12 +82,12 @@ for (let seed = 1; seed <= 8; seed++) {
     w.stopFaults();
     await w.suspend(false);
     await w.run(2 * MINUTE_MS);
-    const before = w.made.length;
+    const before = w.created.length;
     for (let i = 0; i < 5; i++) {
       while (w.running().length > 0) await w.end("Complete");
       await w.run(MINUTE_MS);
     }
-    assert.ok(w.made.length - before >= 5);
+    assert.ok(w.created.length - before >= 5);
     assert.deepEqual(
       w
         .tick()

@@ -73,7 +73,7 @@ for (const [policy, jobs, active] of [
     assert.equal(w.reasons().includes("JobAlreadyActive"), policy === "Forbid");
     if (policy === "Forbid") {
       await w.finish(w.running()[0]!);
-      assert.equal(w.running().length, 1, "what was put off starts as soon as it may");
+      assert.equal(w.running().length, 1, "the postponed run starts as soon as it is allowed");
     }
     w.stop.abort();
   });

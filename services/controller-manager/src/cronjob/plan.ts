@@ -69,8 +69,8 @@ export function planStart(
 ): StartPlan {
   const { startingDeadlineSeconds: deadline_seconds, concurrencyPolicy } = cronJob.spec;
   const last_ms = Math.max(since_ms, Date.parse(status.lastScheduleTime ?? cronJob.metadata.creationTimestamp));
-  const opened_ms = deadline_seconds === undefined ? last_ms : Math.max(last_ms, now_ms - Number(deadline_seconds) * 1000);
-  const { due_ms, tooMany } = schedule.latest(opened_ms, now_ms);
+  const earliest_ms = deadline_seconds === undefined ? last_ms : Math.max(last_ms, now_ms - Number(deadline_seconds) * 1000);
+  const { due_ms, tooMany } = schedule.latest(earliest_ms, now_ms);
   const next_ms = schedule.next_ms(due_ms ?? last_ms);
   const later = next_ms === undefined || next_ms > now_ms ? next_ms : schedule.next_ms(now_ms);
   const plan = { replace: false, events: [] as PendingEvent[], ...(later === undefined ? {} : { next_ms: later }) };

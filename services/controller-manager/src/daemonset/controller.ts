@@ -49,7 +49,7 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
 
   async function syncNodes(key: string, set: DaemonSet, hash: string, plan: DaemonSetPlan): Promise<{ error?: unknown; wait_ms?: number }> {
     const due = replacements.due(set, plan.failed);
-    record(recorder, set, [...plan.succeeded.map(successNote), ...due.pods.map(replacementNote)]);
+    record(recorder, set, [...plan.succeeded.map(succeededEvent), ...due.pods.map(failedEvent)]);
     const { error } = await podControl.remove(key, set, [...plan.delete, ...plan.succeeded, ...due.pods]);
     if (error) return { error, wait_ms: due.wait_ms };
     const created = await podControl.create(key, set, plan.create.length, (index) => daemonPod(set, hash, plan.create[index]!));
@@ -71,8 +71,8 @@ function schedulingFields(node: Node): string {
   return JSON.stringify([node.metadata.labels, node.spec?.taints, node.spec?.unschedulable]);
 }
 
-const successNote = (pod: Pod): PendingEvent =>
+const succeededEvent = (pod: Pod): PendingEvent =>
   normal("SucceededDaemonPod", `Found succeeded daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to delete it`);
 
-const replacementNote = (pod: Pod): PendingEvent =>
+const failedEvent = (pod: Pod): PendingEvent =>
   warning("FailedDaemonPod", `Found failed daemon pod ${objectKey(pod.metadata)} on node ${targetNode(pod)}, will try to kill it`);

@@ -40,8 +40,8 @@ function setUp(random: Random) {
     serve: () => serve(c.api, c.clock, works, nodeOf),
     delete: async () => any() && c.api.delete(Pods, any().metadata.name!, { namespace: "default" }),
     fail: async () => any() && c.api.updateStatus(Pods, { ...any(), status: { phase: "Failed" } }),
-    come: () => c.api.create(Nodes, node("n4")),
-    go: () => c.api.delete(Nodes, "n4"),
+    addNode: () => c.api.create(Nodes, node("n4")),
+    removeNode: () => c.api.delete(Nodes, "n4"),
     taint: () => taint("n1", [{ key: "x", effect: pick("NoSchedule", "NoExecute") }]),
     clear: () => taint("n1", []),
     refuse: () => {
@@ -52,8 +52,8 @@ function setUp(random: Random) {
         return undefined;
       });
     },
-    drop: () => c.api.disconnectWatches(),
-    second: async () => {
+    dropWatches: () => c.api.disconnectWatches(),
+    secondManager: async () => {
       const other = startControllers([startDaemonSetController], {}, c);
       await c.run(pick(100, 2_000));
       other.stop.abort();
@@ -72,7 +72,7 @@ function setUp(random: Random) {
       c.api.all(Pods).filter((pod) => !isPodTerminating(pod)),
       targetNode,
     );
-  return { ...c, change, step, taint, perNode, most: rollingUpdate.maxSurge ? 2 : 1, serve: () => serve(c.api, c.clock, works, nodeOf) };
+  return { ...c, change, step, taint, perNode, maxPods: rollingUpdate.maxSurge ? 2 : 1, serve: () => serve(c.api, c.clock, works, nodeOf) };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
@@ -81,7 +81,7 @@ for (let seed = 1; seed <= 12; seed++) {
     await w.run(500);
     for (let i = 0; i < 30; i++) {
       await w.step();
-      for (const [node, pods] of w.perNode()) assert.ok(pods.length <= w.most, `${pods.length} pods on ${node}`);
+      for (const [node, pods] of w.perNode()) assert.ok(pods.length <= w.maxPods, `${pods.length} pods on ${node}`);
     }
     for (let i = 0; i < 5; i++) await w.taint("n1", []).catch(() => {});
     for (let i = 0; i < 5; i++) await w.change("good-final").catch(() => {});

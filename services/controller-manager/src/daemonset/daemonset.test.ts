@@ -18,7 +18,7 @@ const set = (image: string, over: object = {}): DaemonSet => {
 function cluster(...seed: Node[]) {
   const c = startControllers([startDaemonSetController]);
   c.api.seed(Nodes, ...seed);
-  const where = () =>
+  const placement = () =>
     c.api
       .all(Pods)
       .map((p) => `${targetNode(p)}:${p.spec!.containers[0]!.image}`)
@@ -35,7 +35,7 @@ function cluster(...seed: Node[]) {
     await c.api.update(DaemonSets, edit(c.api.all(DaemonSets)[0]!));
     await c.run();
   };
-  return { ...c, where, ready, change };
+  return { ...c, placement, ready, change };
 }
 
 test("each matching node gets one pod: selector, taints, new and removed nodes", async () => {
@@ -50,7 +50,7 @@ test("each matching node gets one pod: selector, taints, new and removed nodes",
   spec.template.spec!.nodeSelector = { disk: "ssd" };
   await c.api.create(DaemonSets, { ...set("a"), spec });
   await c.run();
-  assert.equal(c.where(), "n1:a n4:a");
+  assert.equal(c.placement(), "n1:a n4:a");
   await c.ready();
   const status = c.api.all(DaemonSets)[0]!.status!;
   assert.deepEqual(
@@ -59,10 +59,10 @@ test("each matching node gets one pod: selector, taints, new and removed nodes",
   );
   await c.api.create(Nodes, node("n5"));
   await c.run();
-  assert.equal(c.where(), "n1:a n4:a n5:a");
+  assert.equal(c.placement(), "n1:a n4:a n5:a");
   await c.api.patch(Nodes, "n1", { type: "merge", body: { spec: { taints: [{ key: "x", effect: "NoExecute" }] } } });
   await c.run();
-  assert.equal(c.where(), "n4:a n5:a");
+  assert.equal(c.placement(), "n4:a n5:a");
   c.stop.abort();
 });
 
@@ -72,10 +72,10 @@ test("a rolling update replaces at most maxUnavailable pods at a time", async ()
   await c.run();
   await c.ready();
   await c.change((s) => ({ ...s, spec: set("b").spec }));
-  const steps: string[] = [c.where()];
+  const steps: string[] = [c.placement()];
   for (let i = 0; i < 3; i++) {
     await c.ready();
-    steps.push(c.where());
+    steps.push(c.placement());
   }
   assert.deepEqual(
     steps.map((s) => s.split(":b").length - 1),
@@ -93,17 +93,17 @@ test("with maxSurge the new pod is created first, and with OnDelete nothing is r
   await c.ready();
   await c.run(2_000);
   await c.change((s) => ({ ...s, spec: set("b", { updateStrategy }).spec }));
-  assert.equal(c.where(), "n1:a n1:b");
+  assert.equal(c.placement(), "n1:a n1:b");
   const { numberReady, updatedNumberScheduled = 0 } = c.api.all(DaemonSets)[0]!.status!;
   assert.deepEqual([numberReady, updatedNumberScheduled], [1, 0], "the old pod counts as long as it is there");
   await c.ready();
-  assert.equal(c.where(), "n1:b");
+  assert.equal(c.placement(), "n1:b");
   await c.change((s) => ({ ...s, spec: set("c", { updateStrategy: { type: "OnDelete" } }).spec }));
   await c.ready();
-  assert.equal(c.where(), "n1:b");
+  assert.equal(c.placement(), "n1:b");
   await c.api.delete(Pods, c.api.all(Pods)[0]!.metadata.name!, { namespace: "default" });
   await c.run();
-  assert.equal(c.where(), "n1:c");
+  assert.equal(c.placement(), "n1:c");
   c.stop.abort();
 });
 
@@ -172,13 +172,13 @@ async function running(nodes: string[], over: object = {}) {
     await c.run();
   };
   /** Deletes a pod that a finalizer then holds. */
-  const linger = async (name: string) => {
+  const deleteWithFinalizer = async (name: string) => {
     const pod = on(name);
     await c.api.update(Pods, { ...pod, metadata: { ...pod.metadata, finalizers: ["example.com/hold"] } });
     await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
     await c.run();
   };
-  return { ...c, on, end, linger };
+  return { ...c, on, end, deleteWithFinalizer };
 }
 
 for (const [name, over] of Object.entries({ maxUnavailable: {}, maxSurge: SURGE })) {
@@ -186,10 +186,10 @@ for (const [name, over] of Object.entries({ maxUnavailable: {}, maxSurge: SURGE 
     const c = await running(["n1", "n2"], over);
     await c.api.patch(Nodes, "n2", { type: "merge", body: { spec: { taints: [{ key: "x", effect: "NoSchedule" }] } } });
     await c.run();
-    assert.equal(c.where(), "n1:a n2:a");
+    assert.equal(c.placement(), "n1:a n2:a");
     await c.change((s) => ({ ...s, spec: set("b", over).spec }));
     for (let i = 0; i < 3; i++) await c.ready();
-    assert.equal(c.where(), "n1:b");
+    assert.equal(c.placement(), "n1:b");
     c.stop.abort();
   });
 }
@@ -199,7 +199,7 @@ test("a new template doesn't wait for the backoff of a pod that failed with the 
   await c.end("n1", "Failed");
   await c.end("n1", "Failed");
   await c.change((s) => ({ ...s, spec: set("b").spec }));
-  assert.equal(c.where(), "n1:b");
+  assert.equal(c.placement(), "n1:b");
   c.stop.abort();
 });
 
@@ -209,10 +209,10 @@ test("a pod that keeps failing on one node only takes its share of maxUnavailabl
   await c.change((s) => ({ ...s, spec: set("b", over).spec }));
   await c.end("n1", "Failed");
   await c.end("n1", "Failed");
-  assert.equal(c.where(), "n1:b n2:b n3:a");
+  assert.equal(c.placement(), "n1:b n2:b n3:a");
   await runPod(c, c.on("n2"));
   await c.run();
-  assert.equal(c.where(), "n1:b n2:b n3:b");
+  assert.equal(c.placement(), "n1:b n2:b n3:b");
   c.stop.abort();
 });
 
@@ -228,17 +228,17 @@ test("a pod that has succeeded is replaced without a delay or a warning", async 
 
 test("a deleted pod is replaced as soon as it is terminal, even if a finalizer holds it", async () => {
   const c = await running(["n1"]);
-  await c.linger("n1");
-  assert.equal(c.where(), "n1:a");
+  await c.deleteWithFinalizer("n1");
+  assert.equal(c.placement(), "n1:a");
   await c.end("n1", "Failed");
-  assert.equal(c.where(), "n1:a n1:a");
+  assert.equal(c.placement(), "n1:a n1:a");
   c.stop.abort();
 });
 
 test("with maxSurge a deleted pod is replaced while it is still terminating", async () => {
   const c = await running(["n1"], SURGE);
-  await c.linger("n1");
-  assert.equal(c.where(), "n1:a n1:a");
+  await c.deleteWithFinalizer("n1");
+  assert.equal(c.placement(), "n1:a n1:a");
   c.stop.abort();
 });
 
@@ -289,17 +289,17 @@ test("a deleted revision of the current template is recreated", async () => {
 
 test("a quantity that is only written in another way makes a new revision, but replaces no pod", async () => {
   const c = cluster(node("n1"));
-  const asking = (memory: string) => {
+  const requesting = (memory: string) => {
     const containers = [{ name: "c", image: "a", resources: { requests: { memory } } }];
     return set("a", { template: { metadata: { labels }, spec: { containers } } });
   };
   const requests = () => c.api.all(Pods).map(({ spec }) => spec!.containers[0]!.resources!.requests!["memory"]);
-  await c.api.create(DaemonSets, asking("1Ki"));
+  await c.api.create(DaemonSets, requesting("1Ki"));
   await c.run();
   await c.ready();
-  await c.change((s) => ({ ...s, spec: asking("1024").spec }));
+  await c.change((s) => ({ ...s, spec: requesting("1024").spec }));
   assert.deepEqual(requests(), ["1Ki"]);
   assert.deepEqual([c.api.all(ControllerRevisions).length, c.api.all(DaemonSets)[0]!.status!.updatedNumberScheduled], [2, 1]);
-  await c.change((s) => ({ ...s, spec: asking("2Ki").spec }));
+  await c.change((s) => ({ ...s, spec: requesting("2Ki").spec }));
   assert.deepEqual(requests(), ["2Ki"]);
 });

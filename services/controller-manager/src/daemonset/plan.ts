@@ -108,7 +108,7 @@ function rollingUpdate(view: DaemonSetView, nodePods: NodePods[], plan: Omit<Dae
   });
   if (isSurging(set)) {
     surge(split, available, scaledValue(rolling(set)?.maxSurge as string, expected.length, "up"), plan);
-    plan.delete.push(...withoutSuccessor(split, available, expected.length));
+    plan.delete.push(...withoutReplacement(split, available, expected.length));
     return;
   }
   const max = Math.max(1, scaledValue((rolling(set)?.maxUnavailable ?? 1) as string, expected.length, "up"));
@@ -145,7 +145,7 @@ function surge(split: UpdatePair[], available: (pod: Pod) => boolean, max: numbe
  * Returns the old pods to delete from nodes that can get no new one. Those that are available only go while more than the desired
  * number are available.
  */
-function withoutSuccessor(split: UpdatePair[], available: (pod: Pod) => boolean, desired: number): Stored<Pod>[] {
+function withoutReplacement(split: UpdatePair[], available: (pod: Pod) => boolean, desired: number): Stored<Pod>[] {
   const serving = split.flatMap(({ fresh, stale }) => stale ?? fresh ?? []).filter(available);
   const last = split.flatMap(({ shouldRun, fresh, stale }) => (stale && !fresh && !shouldRun ? [stale] : []));
   return [...last.filter((pod) => !available(pod)), ...last.filter(available).slice(0, Math.max(0, serving.length - desired))];

@@ -6,10 +6,10 @@ import { startReplicaSetController } from "../replicaset/controller.ts";
 import { startControllers } from "../testing/controllers.ts";
 import { startDeploymentController } from "./controller.ts";
 
-function deployment(image: string, replicas: number, over: object = {}): Deployment {
+function deployment(image: string, replicas: number, overrides: object = {}): Deployment {
   const labels = { app: "web" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image }] } };
-  const spec = { replicas, selector: { matchLabels: labels }, template, progressDeadlineSeconds: 600, ...over };
+  const spec = { replicas, selector: { matchLabels: labels }, template, progressDeadlineSeconds: 600, ...overrides };
   return { metadata: { name: "web", namespace: "default" }, spec } as Deployment;
 }
 

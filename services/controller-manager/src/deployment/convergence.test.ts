@@ -38,7 +38,7 @@ function setUp(random: Random) {
     });
   };
   /** Acts as the kubelets: pods with good images become ready. */
-  const serve = async () => {
+  const markReady = async () => {
     for (const pod of alive().filter((p) => p.spec!.containers[0]!.image!.startsWith("good") && !isPodReady(p))) {
       const conditions = [{ type: "Ready", status: "True", lastTransitionTime: rfc3339(c.clock.now()) }];
       await c.api.updateStatus(Pods, { ...pod, status: { phase: "Running", conditions } } as Pod);
@@ -47,7 +47,7 @@ function setUp(random: Random) {
   const steps: Record<string, () => unknown> = {
     image: () => change(`${pick("good", "bad")}-${randomInt(random, 4)}`, web().spec!.replicas!),
     size: () => change(web().spec!.template.spec!.containers[0]!.image!, pick(0, 1, 2, 5, 9)),
-    serve,
+    markReady,
     delete: async () => {
       const [pod] = alive();
       if (pod) await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" });
@@ -64,7 +64,7 @@ function setUp(random: Random) {
         return undefined;
       });
     },
-    drop: () => c.api.disconnectWatches(),
+    dropWatches: () => c.api.disconnectWatches(),
     wait: () => c.run(pick(100, 5_000, 61_000)),
   };
   const step = async () => {
@@ -75,7 +75,7 @@ function setUp(random: Random) {
     await c.run(200);
     largest = Math.max(largest, web().spec!.replicas!);
   };
-  return { ...c, web, alive, change, serve, step, bound: () => largest };
+  return { ...c, web, alive, change, markReady, step, bound: () => largest };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
@@ -89,7 +89,7 @@ for (let seed = 1; seed <= 12; seed++) {
     }
     await w.change("good-final", 6);
     for (let i = 0; i < 30; i++) {
-      await w.serve().catch(() => {});
+      await w.markReady().catch(() => {});
       await w.run(2_000);
     }
     const { status } = w.web();

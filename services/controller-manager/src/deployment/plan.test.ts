@@ -50,8 +50,8 @@ test("a long name is truncated so that the name of the replica set is valid", ()
 test("the Progressing condition reports a replica set that was found, and is removed with the deadline", () => {
   const found = planOf({ spec: { ...deployment.spec, progressDeadlineSeconds: 600 } }, set("new", 1, 0, 0));
   assert.equal(progressOf(found)?.message, 'Found new replica set "new"');
-  const endless = { spec: { ...deployment.spec, progressDeadlineSeconds: 2 ** 31 - 1 }, status: found.status };
-  assert.equal(progressOf(planOf(endless, set("new", 1, 5, 0))), undefined);
+  const noDeadline = { spec: { ...deployment.spec, progressDeadlineSeconds: 2 ** 31 - 1 }, status: found.status };
+  assert.equal(progressOf(planOf(noDeadline, set("new", 1, 5, 0))), undefined);
 });
 
 test("Recreate waits until the old replica set counts no pods", () => {

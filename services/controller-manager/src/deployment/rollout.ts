@@ -45,7 +45,7 @@ export class Rollout {
     return (this.deployment.spec?.strategy?.type ?? "RollingUpdate") === "RollingUpdate";
   }
 
-  private get fence(): { surge: number; unavailable: number } {
+  private get fenceposts(): { surge: number; unavailable: number } {
     if (!this.isRolling) return { surge: 0, unavailable: 0 };
     const rolling = this.deployment.spec?.strategy?.rollingUpdate;
     const { maxSurge = "25%", maxUnavailable = "25%" } = rolling ?? {};
@@ -53,12 +53,12 @@ export class Rollout {
   }
 
   get maxSurge(): number {
-    return this.fence.surge;
+    return this.fenceposts.surge;
   }
 
   /** At most the number of replicas. */
   get maxUnavailable(): number {
-    return this.desired === 0 ? 0 : Math.min(this.fence.unavailable, this.desired);
+    return this.desired === 0 ? 0 : Math.min(this.fenceposts.unavailable, this.desired);
   }
 
   get writes(): Write[] {

@@ -12,30 +12,30 @@ import { isComplete } from "./status.ts";
 export function rollingStep(rollout: Rollout): void {
   assert(rollout.newSet, "a rolling update has a new ReplicaSet");
   const { newSet } = rollout;
-  if (sizeNewSet(rollout, newSet)) return;
-  if (shrinkOldSets(rollout, newSet)) return;
+  if (scaleNewSet(rollout, newSet)) return;
+  if (scaleDownOldSets(rollout, newSet)) return;
   if (isComplete(rollout)) cleanUpHistory(rollout);
 }
 
 /** Takes one step of the strategy Recreate: new pods are only created after the last old one is gone. */
 export function recreateStep(rollout: Rollout, oldPodsRunning: boolean, createNew: () => void): void {
-  let shrunk = false;
-  for (const set of rollout.oldSets) if (replicasOf(set) > 0) shrunk = rollout.scale(set, 0) || shrunk;
+  let scaledDown = false;
+  for (const set of rollout.oldSets) if (replicasOf(set) > 0) scaledDown = rollout.scale(set, 0) || scaledDown;
   // A ReplicaSet may count pods that the cache doesn't show yet.
-  if (shrunk || oldPodsRunning || rollout.oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return;
+  if (scaledDown || oldPodsRunning || rollout.oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return;
   createNew();
   assert(rollout.newSet, "createNew has created the new ReplicaSet");
   rollout.scale(rollout.newSet, rollout.desired);
   if (isComplete(rollout)) cleanUpHistory(rollout);
 }
 
-function sizeNewSet(rollout: Rollout, set: ReplicaSet): boolean {
+function scaleNewSet(rollout: Rollout, set: ReplicaSet): boolean {
   const current = replicasOf(set);
   if (current === rollout.desired) return false;
   return rollout.scale(set, current > rollout.desired ? rollout.desired : newSetSize(rollout, current));
 }
 
-function shrinkOldSets(rollout: Rollout, newSet: ReplicaSet): boolean {
+function scaleDownOldSets(rollout: Rollout, newSet: ReplicaSet): boolean {
   const all = sum(rollout.allSets, replicasOf);
   if (sum(rollout.oldSets, replicasOf) === 0) return false;
   // The status of a ReplicaSet that has just been scaled down still counts pods that are about to be deleted. The next step waits for its

@@ -113,8 +113,8 @@ async function converges(random: Random): Promise<void> {
   const left = c.remaining().split(" ");
   for (const name of NAMES) {
     const forever = tolerations[name]!.some((one) => !("tolerationSeconds" in one));
-    if (forever || !everTainted.has(name)) assert.ok(left.includes(name), `${name} had no reason to leave`);
-    else if (tainted.has(name)) assert.ok(!left.includes(name), `${name} should have left`);
+    if (forever || !everTainted.has(name)) assert.ok(left.includes(name), `${name} must not be evicted`);
+    else if (tainted.has(name)) assert.ok(!left.includes(name), `${name} should have been evicted`);
   }
   c.stop.abort();
 }

@@ -24,8 +24,8 @@ export function startEphemeralVolumeController(context: Needs<"client" | "inform
         } catch (error) {
           // Our cache was stale. The next reconciliation checks whether the claim belongs to this pod.
           if (isAlreadyExists(error)) continue;
-          const doing = isApiError(error) ? `create PVC ${name}-${volume.name}: ` : "";
-          recorder.event(pod, "Warning", "FailedBinding", `ephemeral volume ${volume.name}: ${doing}${(error as Error).message}`);
+          const prefix = isApiError(error) ? `create PVC ${name}-${volume.name}: ` : "";
+          recorder.event(pod, "Warning", "FailedBinding", `ephemeral volume ${volume.name}: ${prefix}${(error as Error).message}`);
           throw error;
         }
       }

@@ -27,7 +27,7 @@ export async function executeAction(
     case "delete":
       return remove({ client, log }, item, action.policy);
     case "removeOwners":
-      if (!(await unchanged(client, item))) return;
+      if (!(await getIfUnchanged(client, item))) return;
       for (const owner of action.uids) await tolerateNotFoundOrConflict(release(client, item, owner));
       return;
     case "unblockOwners": {
@@ -50,7 +50,7 @@ export async function executeAction(
  * changes meanwhile; the change then arrives as an event and leads to another check.
  */
 async function remove({ client, log }: Deps, item: Item, propagationPolicy: "Foreground" | "Background" | "Orphan"): Promise<void> {
-  const live = await unchanged(client, item);
+  const live = await getIfUnchanged(client, item);
   if (!live) return;
   const { type, name, namespace, uid } = item;
   log.debug("collecting", { kind: type.kind, name, namespace, policy: propagationPolicy });
@@ -68,7 +68,7 @@ async function liveOf(client: ApiClient, { type, name, namespace, uid }: Item): 
  * Returns the live object if it still matches the item in the graph. If its owners or finalizers have changed, or its deletion has begun, a
  * watch event will soon requeue it.
  */
-async function unchanged(client: ApiClient, item: Item): Promise<KubeObject | undefined> {
+async function getIfUnchanged(client: ApiClient, item: Item): Promise<KubeObject | undefined> {
   const live = await liveOf(client, item);
   return live && semanticEqual(itemOf(item.type, live), item) ? live : undefined;
 }

@@ -18,8 +18,8 @@ export class CacheSyncGate {
 
   /** @param signal aborts when this list is no longer needed */
   expect(listed: Promise<void>, signal: AbortSignal): void {
-    const over = Promise.race([listed, sleep(this.clock, SYNC_TIMEOUT_MS, signal)]).then(() => void this.missing.delete(over));
-    this.missing.add(over);
+    const settled = Promise.race([listed, sleep(this.clock, SYNC_TIMEOUT_MS, signal)]).then(() => void this.missing.delete(settled));
+    this.missing.add(settled);
   }
 
   async complete(): Promise<void> {

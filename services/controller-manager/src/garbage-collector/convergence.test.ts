@@ -41,7 +41,7 @@ function setUp(random: Random) {
   /** Whether the reference names its owner correctly, as far as the object can refer to it. */
   const isRight = (object: KubeObject, ref: OwnerReference, owner: KubeObject | undefined) =>
     owner?.metadata.name === ref.name && (owner.metadata.namespace ?? object.metadata.namespace) === object.metadata.namespace;
-  const isUnclear = (object: KubeObject, ref: OwnerReference) =>
+  const isUnresolvable = (object: KubeObject, ref: OwnerReference) =>
     object.metadata.namespace === undefined && TYPES.find((type) => type.kind === ref.kind)!.namespaced;
   /** Owners that no longer have to wait for their dependents. The collector may just be deleting one that didn't block its owner. */
   const released = new Set<string>();
@@ -49,7 +49,7 @@ function setUp(random: Random) {
     metadata.deletionTimestamp !== undefined && (metadata.finalizers?.includes(FOREGROUND) || released.has(metadata.uid!));
 
   /** Invariant violations. They are recorded because an error thrown here would only make the collector retry. */
-  const faults: string[] = [];
+  const violations: string[] = [];
   /** The dependents that each owner had when it was deleted with the policy "Orphan". */
   const orphans = new Map<string, Set<string>>();
   let byUser = false;
@@ -62,12 +62,12 @@ function setUp(random: Random) {
     // The server rejects this deletion itself, since it is based on an older version.
     if (byUser || !found || found.object.metadata.resourceVersion !== body.preconditions?.resourceVersion) return undefined;
     const owners = found.object.metadata.ownerReferences ?? [];
-    if (owners.length === 0) faults.push(`deleted ${name}, which nobody owned`);
+    if (owners.length === 0) violations.push(`deleted ${name}, which nobody owned`);
     for (const ref of owners) {
       const owner = all().find(({ uid }) => uid === ref.uid)?.object;
-      if (owner && isRight(found.object, ref, owner) && !waits(owner)) faults.push(`deleted ${name}, whose owner ${ref.name} lives`);
-      if (isUnclear(found.object, ref)) faults.push(`deleted ${name}, whose owner ${ref.name} can't be found`);
-      if (orphans.get(ref.uid)?.has(found.uid)) faults.push(`deleted ${name}, which ${ref.name} was to let go`);
+      if (owner && isRight(found.object, ref, owner) && !waits(owner)) violations.push(`deleted ${name}, whose owner ${ref.name} exists`);
+      if (isUnresolvable(found.object, ref)) violations.push(`deleted ${name}, whose owner ${ref.name} can't be found`);
+      if (orphans.get(ref.uid)?.has(found.uid)) violations.push(`deleted ${name}, which ${ref.name} should have orphaned`);
     }
     return undefined;
   });
@@ -77,12 +77,12 @@ function setUp(random: Random) {
     if (byUser || !found || !next || found.object.metadata.resourceVersion !== body.metadata.resourceVersion) return undefined;
     const drops = (finalizer: string) => found.object.metadata.finalizers?.includes(finalizer) && !next.includes(finalizer);
     const dependents = all().filter(refersTo(found.uid));
-    if (drops(ORPHAN) && dependents.length > 0) faults.push(`${name} went before its dependents were let go`);
+    if (drops(ORPHAN) && dependents.length > 0) violations.push(`${name} was deleted before its dependents were orphaned`);
     const blocks = (dependent: Found) => {
       const ref = refersTo(found.uid)(dependent)!;
       return ref.blockOwnerDeletion && isRight(dependent.object, ref, found.object);
     };
-    if (drops(FOREGROUND) && dependents.some(blocks)) faults.push(`${name} went before its dependents`);
+    if (drops(FOREGROUND) && dependents.some(blocks)) violations.push(`${name} was deleted before its dependents`);
     if (drops(FOREGROUND)) released.add(found.uid);
     return undefined;
   });
@@ -156,12 +156,12 @@ function setUp(random: Random) {
       // The object has been given to an owner again, so it may be collected with it.
       for (const dependents of orphans.values()) dependents.delete(found.uid);
     },
-    hold: async () => {
+    "add finalizer": async () => {
       const found = any();
       if (found) await patch(found, { finalizers: [...new Set(found.object.metadata.finalizers).add(HOLD)] });
     },
-    "let go": () => letGo(),
-    circle: async () => {
+    "remove finalizers": () => removeFinalizers(),
+    cycle: async () => {
       const one = any();
       const other = any();
       if (one.object.metadata.namespace !== other.object.metadata.namespace) return;
@@ -187,7 +187,7 @@ function setUp(random: Random) {
       other.stop.abort();
     },
   };
-  const letGo = async () => {
+  const removeFinalizers = async () => {
     for (const found of all().filter(({ object }) => object.metadata.finalizers?.includes(HOLD))) {
       await patch(found, { finalizers: found.object.metadata.finalizers!.filter((name) => name !== HOLD) });
     }
@@ -202,9 +202,9 @@ function setUp(random: Random) {
   const dangling = ({ object }: Found) =>
     (object.metadata.ownerReferences ?? []).filter((ref) => {
       const owner = all().find(({ uid }) => uid === ref.uid)?.object;
-      return !isUnclear(object, ref) && !isRight(object, ref, owner);
+      return !isUnresolvable(object, ref) && !isRight(object, ref, owner);
     });
-  return { ...c, all, faults, step, letGo, stopFaults, dangling };
+  return { ...c, all, violations, step, removeFinalizers, stopFaults, dangling };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
@@ -213,12 +213,12 @@ for (let seed = 1; seed <= 12; seed++) {
     await w.run(500);
     for (let i = 0; i < 40; i++) {
       await w.step();
-      assert.deepEqual(w.faults, [], `step ${i}`);
+      assert.deepEqual(w.violations, [], `step ${i}`);
     }
     w.stopFaults();
-    await w.letGo();
+    await w.removeFinalizers();
     await w.run(60_000);
-    assert.deepEqual(w.faults, []);
+    assert.deepEqual(w.violations, []);
     for (const found of w.all()) {
       const { name, deletionTimestamp } = found.object.metadata;
       assert.equal(deletionTimestamp, undefined, `${name} is still being deleted`);

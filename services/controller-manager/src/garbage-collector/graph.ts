@@ -22,7 +22,7 @@ export function itemOf(type: ResourceType<KubeObject>, object: Stored): Item {
 
 /** Whether the item is being deleted but must wait until its dependents are gone (foreground deletion). */
 export const waitsForDependents = (item: Item): boolean => item.deleting && item.finalizers.includes(FOREGROUND);
-/** Whether the item is being deleted but its dependents must be released first (orphan deletion). */
+/** Whether the item is being deleted but its dependents must be orphaned first (orphan deletion). */
 export const waitsForOrphaning = (item: Item): boolean => item.deleting && item.finalizers.includes(ORPHAN);
 
 /** Whether the owner is in a namespace where this dependent must not refer to it. */
@@ -74,16 +74,16 @@ export class DependencyGraph {
    *   item ──waits for──▶ dependent ──waits for──▶ … ──waits for──▶ owner ──waits for──▶ item
    */
   circularOwners(item: Item): string[] {
-    const below = new Set<string>();
-    const open = [item];
-    for (let owner = open.pop(); owner !== undefined; owner = open.pop()) {
+    const descendants = new Set<string>();
+    const stack = [item];
+    for (let owner = stack.pop(); owner !== undefined; owner = stack.pop()) {
       for (const dependent of this.dependents(owner.uid)) {
-        if (below.has(dependent.uid) || !waitsForDependents(dependent) || !isBlockedBy(dependent, owner)) continue;
-        below.add(dependent.uid);
-        open.push(dependent);
+        if (descendants.has(dependent.uid) || !waitsForDependents(dependent) || !isBlockedBy(dependent, owner)) continue;
+        descendants.add(dependent.uid);
+        stack.push(dependent);
       }
     }
-    return item.owners.filter((ref) => ref.blockOwnerDeletion && below.has(ref.uid)).map((ref) => ref.uid);
+    return item.owners.filter((ref) => ref.blockOwnerDeletion && descendants.has(ref.uid)).map((ref) => ref.uid);
   }
 
   set(item: Item): Item | undefined {

@@ -64,7 +64,7 @@ const plans: [string, Item, OwnerState[], Item[], string[], object][] = [
     { kind: "collect", dependents: [item("c", ["top"])] },
   ],
   ["an owner doesn't wait for other dependents", foreground, [], [child], [], { kind: "removeFinalizer", finalizer: FOREGROUND }],
-  ["a circle is broken", foreground, [], [item("c", ["top"])], ["c"], { kind: "unblockOwners", uids: ["c"] }],
+  ["a cycle is broken", foreground, [], [item("c", ["top"])], ["c"], { kind: "unblockOwners", uids: ["c"] }],
 ];
 
 for (const [name, object, states, dependents, circular, expected] of plans) {

@@ -12,7 +12,7 @@ export type CollectorAction =
   /** Remove these owners from the references, since the object has other owners. */
   | { kind: "removeOwners"; uids: string[] }
   | { kind: "delete"; policy: "Foreground" | "Background" | "Orphan" }
-  /** Release the dependents, then remove the orphan finalizer. */
+  /** Orphan the dependents, then remove the orphan finalizer. */
   | { kind: "orphanDependents"; dependents: Item[] }
   | { kind: "removeFinalizer"; finalizer: typeof FOREGROUND | typeof ORPHAN }
   /** Foreground deletion: these dependents must be deleted before the object. */

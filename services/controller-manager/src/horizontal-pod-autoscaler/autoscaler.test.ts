@@ -221,11 +221,11 @@ test("a single container's usage as an absolute amount, with its own tolerance",
   const metrics = [{ type: "ContainerResource", containerResource: { name: "cpu", container: "a", target } }];
   const policies = [{ type: "Pods", value: 10, periodSeconds: 60 }];
   const rules = (tolerance: string) => ({ policies, selectPolicy: "Max", stabilizationWindowSeconds: 0, tolerance });
-  const stopFaults = await setUp({ metrics, behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") } });
-  await stopFaults.reconcile();
-  assert.equal(stopFaults.size(), 2, "a quarter above its target is within 0.3");
-  assert.deepEqual(stopFaults.hpa().status!.currentMetrics![0]!.containerResource!.current, { averageValue: "50m" });
-  stopFaults.stop.abort();
+  const tolerant = await setUp({ metrics, behavior: { scaleUp: rules("0.3"), scaleDown: rules("0.3") } });
+  await tolerant.reconcile();
+  assert.equal(tolerant.size(), 2, "a quarter above its target is within 0.3");
+  assert.deepEqual(tolerant.hpa().status!.currentMetrics![0]!.containerResource!.current, { averageValue: "50m" });
+  tolerant.stop.abort();
   const eager = await setUp({ metrics, behavior: { scaleUp: rules("0.05"), scaleDown: rules("0.05") } });
   await eager.reconcile();
   assert.equal(eager.size(), 3);

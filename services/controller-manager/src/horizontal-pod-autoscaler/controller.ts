@@ -48,19 +48,19 @@ export function startAutoscalerController(
 
   /** Returns the error message if the rescale failed, otherwise undefined. */
   const resize = ({ target, replicas }: Resize): Promise<string | undefined> =>
-    setSize(target, replicas, RESIZE_ATTEMPTS).then(
+    setReplicas(target, replicas, RESIZE_ATTEMPTS).then(
       () => undefined,
       (error) => (error as Error).message,
     );
 
   /** The status of a busy target often changes while its metrics are read, which makes the scale outdated. */
-  async function setSize({ type, scale }: Target, replicas: number, attempts: number): Promise<void> {
+  async function setReplicas({ type, scale }: Target, replicas: number, attempts: number): Promise<void> {
     try {
       await scales.set(type, scale, replicas);
     } catch (error) {
       if (!isConflict(error) || attempts === 1) throw error;
       const { namespace, name } = scale.metadata;
-      await setSize({ type, scale: await scales.get(type, namespace!, name!) }, replicas, attempts - 1);
+      await setReplicas({ type, scale: await scales.get(type, namespace!, name!) }, replicas, attempts - 1);
     }
   }
 

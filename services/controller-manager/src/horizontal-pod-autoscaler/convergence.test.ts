@@ -32,8 +32,8 @@ for (let seed = 1; seed <= 25; seed++) {
       assert.ok(replicas >= min && replicas <= max, `${replicas} is not between ${min} and ${max}`);
       // Policies count from the size one minute ago, so returning to that size is always allowed.
       const start = sizes.at(-4) ?? sizes[0]!;
-      const gone = replicas > current ? replicas - start : start - replicas;
-      if (behavior && replicas !== current) assert.ok(gone <= step, `from ${start} to ${replicas} by ${step} a minute`);
+      const delta = replicas > current ? replicas - start : start - replicas;
+      if (behavior && replicas !== current) assert.ok(delta <= step, `from ${start} to ${replicas} by ${step} a minute`);
       const window = history.proposals.filter(({ at_ms }) => at_ms > now_ms - (behavior ? window_seconds : 300) * 1000);
       if (replicas < current)
         assert.ok(

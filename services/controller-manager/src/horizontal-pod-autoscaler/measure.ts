@@ -62,37 +62,37 @@ const quantity = (milli: number, format: "DecimalSI" | "BinarySI" = "DecimalSI")
 
 /** Returns how many replicas one metric needs. @throws MetricError */
 export async function measure(metric: MetricSpec, target: Measured, source: MetricsSource): Promise<MetricResult> {
-  const failing = async (reason: string, prefix: string, work: Promise<MetricResult>) =>
-    work.catch((error) => {
+  const wrapError = async (reason: string, prefix: string, result: Promise<MetricResult>) =>
+    result.catch((error) => {
       const { message } = error as Error;
       throw new MetricError(reason, message, `${prefix}${message}`, { cause: error });
     });
   switch (metric.type) {
     case "Resource":
-      return failing(
+      return wrapError(
         "FailedGetResourceMetric",
         `failed to get ${metric.resource?.name} resource metric value: `,
         resource(metric, target, source),
       );
     case "ContainerResource": {
       const prefix = `failed to get ${metric.containerResource?.container} container metric value: `;
-      return failing("FailedGetContainerResourceMetric", prefix, resource(metric, target, source));
+      return wrapError("FailedGetContainerResourceMetric", prefix, resource(metric, target, source));
     }
     case "Pods":
       assert(metric.pods, VALIDATED);
-      return failing("FailedGetPodsMetric", "failed to get pods metric value: ", podsMetric(metric.pods, target, source));
+      return wrapError("FailedGetPodsMetric", "failed to get pods metric value: ", podsMetric(metric.pods, target, source));
     case "Object": {
       assert(metric.object, VALIDATED);
       const metricTarget = targetByType(metric.object.target);
       const more = metricTarget?.averageValue === undefined ? "" : `failed to get ${metric.object?.metric.name} object metric: `;
-      return failing("FailedGetObjectMetric", `failed to get object metric value: ${more}`, objectMetric(metric.object, target, source));
+      return wrapError("FailedGetObjectMetric", `failed to get object metric value: ${more}`, objectMetric(metric.object, target, source));
     }
     case "External": {
       assert(metric.external, VALIDATED);
       const { metric: identifier, target: metricTarget } = metric.external;
       const more = metricTarget.averageValue === undefined ? `external metric ${identifier.name}` : `${identifier.name} external metric`;
       const prefix = `failed to get ${identifier.name} external metric value: failed to get ${more}: `;
-      return failing("FailedGetExternalMetric", prefix, externalMetric(metric.external, target, source));
+      return wrapError("FailedGetExternalMetric", prefix, externalMetric(metric.external, target, source));
     }
     default: {
       const message = `unknown metric source type ${JSON.stringify(metric.type)}`;

@@ -3,7 +3,7 @@ import { isNonEmpty, type NonEmpty, parseDuration } from "@flotilla/base";
 import type { PathReader } from "@flotilla/client";
 import { selectorQuery } from "./selector-query.ts";
 
-/** One pod's value, in thousandths of its unit. */
+/** One pod's value, in milli-units. */
 export interface PodMetric {
   value: number;
   at_ms: number;

@@ -85,8 +85,8 @@ const CASES: [
 ];
 for (const [name, given, history, replicas, limited, able = "ReadyForNewScale"] of CASES) {
   test(`size: ${name}`, () => {
-    const pace = normalizeDesiredReplicas(input(given), { ...none, ...history });
-    assert.deepEqual([pace.replicas, pace.limited.reason, pace.able.reason], [replicas, limited, able]);
-    assert.equal(pace.limited.status, limited === "DesiredWithinRange" ? "False" : "True");
+    const result = normalizeDesiredReplicas(input(given), { ...none, ...history });
+    assert.deepEqual([result.replicas, result.limited.reason, result.able.reason], [replicas, limited, able]);
+    assert.equal(result.limited.status, limited === "DesiredWithinRange" ? "False" : "True");
   });
 }

@@ -26,7 +26,7 @@ export interface NormalizedReplicas {
   limited: ConditionReason & { status: "True" | "False" };
 }
 
-/** Without a behavior, one step may double the size or reach this size, whichever is more. */
+/** Without a behavior, one step may double the replica count or reach this one, whichever is more. */
 const GROWTH_MIN = 4;
 /** The longest stabilization window and the longest policy period that validation allows. */
 const HISTORY_MS = 3_600_000;
@@ -56,7 +56,7 @@ const SCALE_DOWN_STABILIZED: ConditionReason = {
 
 export interface NormalizationInput {
   current: number;
-  /** The size that the metrics need now. */
+  /** The replica count that the metrics need now. */
   proposed: number;
   min: number;
   max: number;
@@ -94,7 +94,7 @@ function stabilizeRecommendation(
   const highest = Math.max(proposed, ...since(window_ms(behavior?.scaleDown, downWindow_ms)));
   if (!behavior) return highest;
   const lowest = Math.min(proposed, ...since(window_ms(behavior.scaleUp, 0)));
-  // The size only grows as far as all recent proposals agree, and the same holds when it shrinks.
+  // The count only grows as far as all recent recommendations agree, and the same holds when it shrinks.
   return Math.min(Math.max(current, lowest), highest);
 }
 
@@ -123,7 +123,7 @@ function withPolicies(
   return { replicas: stabilized, ...IN_RANGE };
 }
 
-/** Returns the furthest size that the policies allow now. Each policy counts from the size at the beginning of its period. */
+/** Returns the furthest replica count that the policies allow now. Each policy counts from the replicas at the start of its period. */
 function scaleLimit(
   direction: "up" | "down",
   current: number,

@@ -24,7 +24,7 @@ const view = (current: number, readings?: Readings): AutoscalerView => ({
   now_ms: NOW_MS,
 });
 
-const cases: [name: string, view: AutoscalerView, resize: string | undefined, conditions: string, notes: string][] = [
+const cases: [name: string, view: AutoscalerView, resize: string | undefined, conditions: string, events: string][] = [
   [
     "a target that can't be read",
     { ...view(0), target: { failure: "gone" } },

@@ -36,7 +36,7 @@ export interface AutoscalerPlan {
   events: PendingEvent[];
   /** Undefined as long as the target has never been read. */
   history: History | undefined;
-  /** The change of the target's size, if one is needed. `planResized` adds its result to the plan. */
+  /** The rescale of the target, if one is needed. `planResized` adds its result to the plan. */
   resize?: Resize;
 }
 

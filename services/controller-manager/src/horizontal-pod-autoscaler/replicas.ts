@@ -24,7 +24,7 @@ export interface ReadinessDelays {
   initialDelay_ms: number;
 }
 
-/** The number of replicas that a metric of the pods needs. `average` is in thousandths. */
+/** The number of replicas that a metric of the pods needs. `average` is in milli-units. */
 export interface Proposal {
   replicas: number;
   average: number;
@@ -106,7 +106,7 @@ function isWarmingUp({ status }: Pod, { at_ms, window_ms }: PodMetric, readiness
 }
 
 /**
- * Returns the requests of each pod, in thousandths. Pod-level requests (KEP-2837) take precedence, unless the metric is that of one
+ * Returns the requests of each pod, in milli-units. Pod-level requests (KEP-2837) take precedence, unless the metric is that of one
  * container.
  * @throws Error if a request is missing, since a percentage is then undefined
  */
@@ -156,8 +156,8 @@ export const averageOf = (values: ReadonlyMap<string, number>): number =>
   Math.trunc([...values.values()].reduce((sum, value) => sum + value, 0) / values.size);
 
 /**
- * Computes the size for a metric that does not belong to the pods: at the current size, `total` should equal `target`. With a
- * current size of 0, the ratio itself is the new size.
+ * Computes the replica count for an object or external metric: at the current count, `total` should equal `target`. With a
+ * current count of 0, the ratio itself is the new count.
  */
 export function proposeFromTotal(current: number, pods: Pod[], total: number, target: number, tolerance: Tolerance): number {
   const ratio = total / target;
@@ -167,13 +167,13 @@ export function proposeFromTotal(current: number, pods: Pod[], total: number, ta
   return Math.ceil(ratio * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length);
 }
 
-/** Computes the size for a metric whose `total` is divided among the pods, so that each pod gets `fraction`. */
+/** Computes the replica count for a metric whose `total` is divided among the pods, so that each pod gets `targetPerPod`. */
 export function proposeFromShare(
   running: number,
   total: number,
-  fraction: number,
+  targetPerPod: number,
   tolerance: Tolerance,
 ): { replicas: number; average: number } {
-  const replicas = isWithin(total / (fraction * running), tolerance) ? running : Math.ceil(total / fraction);
+  const replicas = isWithin(total / (targetPerPod * running), tolerance) ? running : Math.ceil(total / targetPerPod);
   return { replicas, average: running === 0 ? 0 : Math.ceil(total / running) };
 }

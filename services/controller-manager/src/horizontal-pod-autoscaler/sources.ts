@@ -15,7 +15,7 @@ import { planBySize, sizeOf, type Target } from "./plan.ts";
 import type { Readings } from "./readings.ts";
 import type { Tolerance } from "./replicas.ts";
 
-/** What the autoscaler controller reads: the sizes of targets, their pods, and metrics. */
+/** What the autoscaler controller reads: the scale subresources of targets, their pods, and metrics. */
 export class AutoscalerSources {
   readonly autoscalers;
   readonly scales: Scales;

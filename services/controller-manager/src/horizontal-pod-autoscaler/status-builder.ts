@@ -26,7 +26,7 @@ export class StatusBuilder {
     this.events.push(warning(reason, message));
   }
 
-  /** @param desired undefined if the desired size is unknown and the status keeps its old one */
+  /** @param desired undefined if the desired replica count is unknown and the status keeps its old one */
   setReplicas(current: number, desired: number | undefined, currentMetrics: MetricStatus[]): void {
     const known = desired === undefined ? {} : { desiredReplicas: desired };
     this.status = { ...this.status, currentReplicas: current, ...known, currentMetrics };

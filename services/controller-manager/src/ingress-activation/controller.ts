@@ -38,7 +38,7 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
   let unusedSince_ms: number | undefined;
 
   /** Returns an object that needs the proxy. */
-  const user = (): KubeObject | undefined => {
+  const findConsumer = (): KubeObject | undefined => {
     const ingress = ingresses.lister.list().find((one) => isBuiltinIngress(one, (name) => classes.lister.get(name)));
     if (ingress) return ingress;
     const all = <T extends KubeObject>(kind: string) => (custom.get(kind)?.informer.lister.list() ?? []) as T[];
@@ -51,16 +51,16 @@ export function startIngressActivation(context: Needs<"client" | "informers" | "
     reconcile: async () => {
       const deployment = deployments.lister.get(NAME, NAMESPACE);
       if (!deployment) return;
-      const needs = user();
-      if (needs) unusedSince_ms = undefined;
+      const consumer = findConsumer();
+      if (consumer) unusedSince_ms = undefined;
       else unusedSince_ms ??= clock.monotonic();
       const step = planActivation(deployment, unusedSince_ms === undefined ? undefined : clock.monotonic() - unusedSince_ms);
       if (step.kind === "none") return;
       if (step.kind === "wait") return { requeueAfter_ms: step.rest_ms };
       await client.update(Deployments, { ...deployment, spec: { ...deployment.spec, replicas: step.replicas } });
-      const { kind, metadata } = needs ?? { metadata: {} };
-      const why = needs ? `${kind} ${metadata.namespace}/${metadata.name} needs it` : "no Ingress and no Gateway is left that needs it";
-      recorder.event(deployment, "Normal", needs ? "Started" : "Stopped", `Scaled to ${step.replicas}, because ${why}`);
+      const { kind, metadata } = consumer ?? { metadata: {} };
+      const why = consumer ? `${kind} ${metadata.namespace}/${metadata.name} needs it` : "no Ingress and no Gateway is left that needs it";
+      recorder.event(deployment, "Normal", consumer ? "Started" : "Stopped", `Scaled to ${step.replicas}, because ${why}`);
       return;
     },
   });

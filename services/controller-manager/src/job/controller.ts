@@ -36,7 +36,7 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const cached = jobs.lister.get(name, namespace);
-      const job = cached && started(progress.latest(cached), clock.now());
+      const job = cached && withStartTime(progress.latest(cached), clock.now());
       if (!job || isFinished(job)) {
         progress.forget(key);
         if (!job) podControl.forget(key);
@@ -69,7 +69,7 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
 }
 
 /** Sets startTime with the first pod and after each suspension, so that suspended time doesn't count towards the deadline. */
-function started(job: Stored<Job>, now_ms: number): Stored<Job> {
+function withStartTime(job: Stored<Job>, now_ms: number): Stored<Job> {
   const resumes = isConditionTrue(job.status?.conditions, "Suspended");
   if (job.spec?.suspend || (job.status?.startTime && !resumes)) return job;
   return { ...job, status: { ...job.status, startTime: rfc3339(now_ms) } };

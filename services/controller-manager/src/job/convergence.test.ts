@@ -27,7 +27,7 @@ async function setUp(random: Random) {
   /** Every pod that has finished on its own, and its result. The Job's status must match this. */
   const finished = new Map<string, { succeeded: boolean; index: string | undefined }>();
   const rejections: (() => void)[] = [];
-  let crowded = false;
+  let hadTwoManagers = false;
   const job = () => c.api.all(Jobs)[0]!;
   const alive = () =>
     c.api.all(Pods).filter((pod) => !pod.metadata.deletionTimestamp && !["Succeeded", "Failed"].includes(pod.status?.phase ?? ""));
@@ -64,7 +64,7 @@ async function setUp(random: Random) {
     },
     /** Runs a second manager that has lost its lease but not noticed it yet. */
     double: async () => {
-      crowded = true;
+      hadTwoManagers = true;
       const second = startControllers([startJobController], {}, c);
       await c.run(pick(200, 3_000));
       second.stop.abort();
@@ -87,9 +87,9 @@ async function setUp(random: Random) {
     await c.run(pick(50, 500));
   };
   /** If two managers both notice a missing pod, each creates one. */
-  const most = () => (crowded ? 2 * parallelism : parallelism);
+  const maxPods = () => (hadTwoManagers ? 2 * parallelism : parallelism);
   const stopFaults = () => rejections.forEach((stop) => void stop());
-  return { ...c, job, alive, change, step, end, ended: finished, completions, most, stopFaults };
+  return { ...c, job, alive, change, step, end, ended: finished, completions, maxPods, stopFaults };
 }
 
 for (let seed = 1; seed <= 12; seed++) {
@@ -98,20 +98,20 @@ for (let seed = 1; seed <= 12; seed++) {
     await w.run(500);
     for (let i = 0; i < 40; i++) {
       await w.step();
-      assert.ok(w.alive().length <= w.most(), `${w.alive().length} pods`);
+      assert.ok(w.alive().length <= w.maxPods(), `${w.alive().length} pods`);
     }
     w.stopFaults();
     await w.run(5_000);
-    const isOver = () => w.job().status?.conditions?.some(({ type }) => type === "Complete");
-    if (!isOver()) await w.change({ suspend: false });
-    for (let i = 0; i < 60 && !isOver(); i++) {
+    const isComplete = () => w.job().status?.conditions?.some(({ type }) => type === "Complete");
+    if (!isComplete()) await w.change({ suspend: false });
+    for (let i = 0; i < 60 && !isComplete(); i++) {
       await w.run(30_000);
       await w.end(0);
     }
     await w.run(5_000);
     const { status } = w.job();
     const all = [...w.ended.values()];
-    assert.ok(isOver(), JSON.stringify(status));
+    assert.ok(isComplete(), JSON.stringify(status));
     assert.equal(status?.failed ?? 0, all.filter(({ succeeded }) => !succeeded).length);
     const successes = all.filter(({ succeeded }) => succeeded);
     assert.equal(

@@ -17,7 +17,7 @@ export class IndexSet {
     return IndexSet.join([...indexes].map((index) => [index, index]));
   }
 
-  /** Ignores invalid parts, and indexes that are not below `completions` because the Job was made smaller. */
+  /** Ignores invalid parts, and indexes that are not below `completions` because the Job was scaled down. */
   static parse(text: string | undefined, completions: number): IndexSet {
     const intervals = (text ?? "").split(",").flatMap((part): Interval[] => {
       const [, first, last] = /^(\d+)(?:-(\d+))?$/.exec(part) ?? [];

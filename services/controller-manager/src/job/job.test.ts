@@ -192,13 +192,13 @@ test("a thousand pods that finish at once are counted in batches, each pod once"
   for (let i = 0; i < 20 && w.alive().length < 1_200; i++) await w.run(500);
   assert.equal(w.alive().length, 1_200);
   for (const [at, pod] of w.alive().entries()) await terminatePod(w, pod, at < 100 ? 1 : 0);
-  let most = 0;
+  let maxUncounted = 0;
   for (let i = 0; i < 40; i++) {
     await w.run(500);
     const { succeeded = [], failed = [] } = w.job().status!.uncountedTerminatedPods ?? {};
-    most = Math.max(most, succeeded.length + failed.length);
+    maxUncounted = Math.max(maxUncounted, succeeded.length + failed.length);
   }
-  assert.ok(most <= 500, `${most} uids in one status`);
+  assert.ok(maxUncounted <= 500, `${maxUncounted} uids in one status`);
   assert.deepEqual([w.job().status?.succeeded, w.job().status?.failed], [1_100, 100]);
   w.stop.abort();
 });

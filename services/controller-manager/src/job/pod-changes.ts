@@ -38,8 +38,8 @@ export async function changePods(work: PodWork, key: string, view: JobView, curr
     return { ...counts, active, status, outcome: current ? isDone(view, counts.active) : undefined };
   }
   const plan = planPods(view);
-  const { deleted, error: kept } = await work.remove(key, job, plan.remove, "forgotten");
-  const { created: createdCount, error = kept } = await work.create(key, view, plan.create);
+  const { deleted, error: deleteError } = await work.remove(key, job, plan.remove, "forgotten");
+  const { created: createdCount, error = deleteError } = await work.create(key, view, plan.create);
   const left = without(counts, deleted);
   const active = left.active + createdCount;
   const done = isDone(view, active);

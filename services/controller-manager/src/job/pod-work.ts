@@ -24,8 +24,8 @@ export class PodWork {
    */
   async latest(pods: Stored<Pod>[], current: boolean): Promise<Stored<Pod>[]> {
     // If a pod was released for its deletion but then not deleted, it gets its finalizer back, so that it counts again.
-    const lost = current ? this.mutationCache.current(pods).filter((pod) => isPodActive(pod) && !isTracked(pod)) : [];
-    const { error } = await forEachPod(lost, async (pod) => void (await this.patch(pod, { finalizers: [TRACKING_FINALIZER] })));
+    const untracked = current ? this.mutationCache.current(pods).filter((pod) => isPodActive(pod) && !isTracked(pod)) : [];
+    const { error } = await forEachPod(untracked, async (pod) => void (await this.patch(pod, { finalizers: [TRACKING_FINALIZER] })));
     if (error) throw error;
     return this.mutationCache.current(pods);
   }

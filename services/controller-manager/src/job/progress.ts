@@ -48,10 +48,10 @@ export class JobProgress {
     let job = await this.write(view.job, decided);
     this.streaks.set(key, view.streak);
     this.recordSuspensionEvent(view.job, job);
-    const held = new Set(view.pods.filter(isTracked).map((pod) => pod.metadata.uid));
+    const withFinalizer = new Set(view.pods.filter(isTracked).map((pod) => pod.metadata.uid));
     const { released, error } = await work.release(count.release);
-    for (const pod of released) held.delete(pod.metadata.uid);
-    const cleaned = cleanUncountedPods(job.status ?? decided, held);
+    for (const pod of released) withFinalizer.delete(pod.metadata.uid);
+    const cleaned = cleanUncountedPods(job.status ?? decided, withFinalizer);
     const uncounted = Object.keys(cleaned.uncountedTerminatedPods ?? {}).length > 0;
     const finalOutcome = outcome && count.all && !uncounted && terminating === 0 ? outcome : undefined;
     job = await this.write(job, finalOutcome ? withFinishedCondition(cleaned, finalOutcome, view.now_ms) : cleaned);

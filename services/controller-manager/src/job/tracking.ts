@@ -45,9 +45,12 @@ export function countPods(view: JobView, status: JobStatus, outcome: Outcome | u
 }
 
 /** Takes the third step: pods in the list that have no finalizer any more are added to the counts. */
-export function cleanUncountedPods(status: JobStatus, held: ReadonlySet<string>): JobStatus {
+export function cleanUncountedPods(status: JobStatus, uidsWithFinalizer: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
-  const left = { succeeded: succeeded.filter((uid) => held.has(uid)), failed: failed.filter((uid) => held.has(uid)) };
+  const left = {
+    succeeded: succeeded.filter((uid) => uidsWithFinalizer.has(uid)),
+    failed: failed.filter((uid) => uidsWithFinalizer.has(uid)),
+  };
   const increment = (before: number | undefined, by: number) => (by === 0 ? before : (before ?? 0) + by);
   return {
     ...status,

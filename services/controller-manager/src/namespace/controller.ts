@@ -38,7 +38,7 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
       if ((namespace.spec?.finalizers ?? []).length === 0) return;
       const { remaining, failures } = await deleteAllContent(client, name, [...custom.all(), ...types]);
       const conditions = deletionConditions(namespace, { remaining, failures, stale }, clock.now());
-      const current = await report(client, namespace, conditions);
+      const current = await writeConditions(client, namespace, conditions);
       if (!current) return;
       if (failures.length > 0 || remaining.some((r) => r.count > 0))
         return { requeueAfter_ms: requeueDelay_ms(namespace.metadata.deletionTimestamp, clock.now()) };
@@ -57,12 +57,12 @@ export function startNamespaceController(context: Needs<"client" | "informers" |
 }
 
 function requeueDelay_ms(deletionTimestamp: string, now_ms: number): number {
-  const lasted_ms = now_ms - Date.parse(deletionTimestamp);
-  return Math.min(Math.max(lasted_ms / 10, REQUEUE_MS.min), REQUEUE_MS.max);
+  const elapsed_ms = now_ms - Date.parse(deletionTimestamp);
+  return Math.min(Math.max(elapsed_ms / 10, REQUEUE_MS.min), REQUEUE_MS.max);
 }
 
 /** Writes the conditions. Returns the updated namespace, or undefined if it no longer exists. */
-async function report(client: ApiClient, namespace: Stored<Namespace>, conditions: object[]): Promise<Namespace | undefined> {
+async function writeConditions(client: ApiClient, namespace: Stored<Namespace>, conditions: object[]): Promise<Namespace | undefined> {
   if (semanticEqual(conditions, namespace.status?.conditions)) return namespace;
   try {
     const status = { ...namespace.status, phase: "Terminating", conditions } as Namespace["status"];

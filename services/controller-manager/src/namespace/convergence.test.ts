@@ -51,22 +51,22 @@ function setUp(random: Random) {
   c.api.seed<any>(CustomResourceDefinitions, widgetDefinition);
   c.api.seed<any>(APIServices, apiService(true));
   const find = (name: string) => c.api.all(Namespaces).find(({ metadata }) => metadata.name === name);
-  const isLiving = (name: string) => find(name) !== undefined && !find(name)!.metadata.deletionTimestamp;
+  const isActive = (name: string) => find(name) !== undefined && !find(name)!.metadata.deletionTimestamp;
   const content = (namespace: string) =>
     TYPES.flatMap((type) => c.api.all<KubeObject>(type, namespace).map((object) => ({ type, object })));
 
   /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
-  const faults: string[] = [];
+  const violations: string[] = [];
   c.api.react("deletecollection", "*", ({ resource, namespace }) => {
     if (!find(namespace!)) return undefined;
-    if (isLiving(namespace!)) faults.push(`deleted the ${resource} of namespace ${namespace}, which lives`);
-    if (resource !== "pods" && c.api.all(Pods, namespace).length > 0) faults.push(`deleted ${resource} before the pods that may use them`);
+    if (isActive(namespace!)) violations.push(`deleted the ${resource} of namespace ${namespace}, which is active`);
+    if (resource !== "pods" && c.api.all(Pods, namespace).length > 0) violations.push(`deleted ${resource} before the pods using them`);
     return undefined;
   });
   c.api.react("update", "namespaces", ({ subresource, name, body }) => {
     if (subresource !== "finalize" || body.metadata.resourceVersion !== find(name!)?.metadata.resourceVersion) return undefined;
     const left = content(name!).length;
-    if (left > 0) faults.push(`let namespace ${name} go with ${left} objects in it`);
+    if (left > 0) violations.push(`finalized namespace ${name} with ${left} objects in it`);
     return undefined;
   });
 
@@ -85,7 +85,7 @@ function setUp(random: Random) {
     asUser(async () => {
       // As the real API server does, create nothing in a namespace that is being deleted.
       const namespace = pick(...NAMES);
-      if (!isLiving(namespace)) return;
+      if (!isActive(namespace)) return;
       const name = `o${createdCount++}`;
       const finalizers = pick([], [], ["example.com/hold"]);
       const type = pick(...TYPES);
@@ -98,11 +98,11 @@ function setUp(random: Random) {
   };
   const end = (name: string) =>
     asUser(async () => {
-      if (!isLiving(name)) return;
+      if (!isActive(name)) return;
       await c.api.delete(Namespaces, name);
       for (const { object } of content(name)) kept.delete(object.metadata.uid!);
     });
-  const letGo = () =>
+  const removeFinalizers = () =>
     asUser(async () => {
       for (const { type, object } of NAMES.flatMap(content)) {
         const { name, namespace, deletionTimestamp, finalizers = [] } = object.metadata;
@@ -135,7 +135,7 @@ function setUp(random: Random) {
       for (let i = 0; i < 4; i++) await fill();
     },
     end: () => end(pick(...NAMES)),
-    "let go": letGo,
+    "remove finalizers": removeFinalizers,
     kubelets,
     extension: () => extension(pick(true, false)),
     refuse: () => refuse(pick("list", "update", "deletecollection"), pick(...TYPES, Namespaces).resource, pick(1, 3)),
@@ -147,7 +147,7 @@ function setUp(random: Random) {
       c.api.disconnectWatches();
       await c.run(1);
       await kubelets();
-      await letGo();
+      await removeFinalizers();
       await c.run(pick(10, 1_100));
       NAMES.forEach(begin);
       for (let i = 0; i < 4; i++) await fill();
@@ -166,7 +166,7 @@ function setUp(random: Random) {
   };
   const stopFaults = () => rejections.forEach((stop) => void stop());
   const left = () => new Set(NAMES.flatMap(content).map(({ object }) => object.metadata.uid!));
-  return { ...c, find, isLiving, faults, step, end, letGo, kubelets, extension, stopFaults, kept, left };
+  return { ...c, find, isActive, violations, step, end, removeFinalizers, kubelets, extension, stopFaults, kept, left };
 }
 
 for (let seed = 1; seed <= 8; seed++) {
@@ -175,7 +175,7 @@ for (let seed = 1; seed <= 8; seed++) {
     await w.run(500);
     for (let i = 0; i < 60; i++) {
       await w.step();
-      assert.deepEqual(w.faults, [], `step ${i}`);
+      assert.deepEqual(w.violations, [], `step ${i}`);
     }
     w.stopFaults();
     await w.extension(true);
@@ -183,12 +183,12 @@ for (let seed = 1; seed <= 8; seed++) {
     for (let i = 0; i < 5; i++) {
       await w.run(10_000);
       await w.kubelets();
-      await w.letGo();
+      await w.removeFinalizers();
     }
     await w.run(20_000);
-    assert.deepEqual(w.faults, []);
+    assert.deepEqual(w.violations, []);
     assert.equal(w.find("a"), undefined);
-    assert.ok(w.isLiving("b") || !w.find("b"), "namespace b is still being deleted");
+    assert.ok(w.isActive("b") || !w.find("b"), "namespace b is still being deleted");
     assert.deepEqual(w.left(), w.kept);
     w.stop.abort();
   });

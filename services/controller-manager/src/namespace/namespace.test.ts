@@ -118,11 +118,11 @@ test("the conditions name content with a finalizer", async () => {
 
 test("pods are deleted before the objects that they may still need", async () => {
   const c = startControllers([startNamespaceController]);
-  const held = {
+  const withFinalizer = {
     metadata: { name: "p", namespace: "ns", finalizers: ["example.com/hold"] },
     spec: { containers: [{ name: "c", image: "i" }] },
   };
-  c.api.seed(Pods, held as Pod);
+  c.api.seed(Pods, withFinalizer as Pod);
   c.api.seed(ConfigMaps, { metadata: { name: "settings", namespace: "ns" } } as KubeObject);
   c.api.seed(Namespaces, terminating());
   await c.run(5_000);

@@ -19,7 +19,7 @@ export function decideEviction(
   node: Node,
   readiness: Readiness,
   all: Node[],
-  budget: EvictionRateLimiter,
+  limiter: EvictionRateLimiter,
   settings: ZoneSettings,
 ): EvictionDecision {
   const now = (taint: EvictionDecision["taint"]) => ({ taint, wait_ms: Number.POSITIVE_INFINITY });
@@ -34,7 +34,7 @@ export function decideEviction(
   if (TAINTS.some((taint) => hasNoExecuteTaint(node, taint))) return now(desired);
   const zone = zoneOf(node);
   const peers = counted.filter((each) => zoneOf(each) === zone);
-  const token = budget.take(zone, evictionRate(zoneState(peers, settings.unhealthyZoneThreshold), peers.length, settings));
+  const token = limiter.take(zone, evictionRate(zoneState(peers, settings.unhealthyZoneThreshold), peers.length, settings));
   return token === true ? now(desired) : { taint: "keep", wait_ms: token };
 }
 

@@ -50,7 +50,7 @@ export function startNodeIpamController(
   });
 
   const podCidrsOf = ({ spec }: Node): IpRange[] => (spec?.podCIDRs ?? (spec?.podCIDR ? [spec.podCIDR] : [])).map(rangeOf);
-  const known = (node: Stored<Node>) => {
+  const occupyNodeCidrs = (node: Stored<Node>) => {
     const subnets = podCidrsOf(node);
     if (subnets.length === 0) return;
     subnets.forEach(occupy);
@@ -58,8 +58,8 @@ export function startNodeIpamController(
   };
   controller.watch(nodes, (node) => (node.spec?.podCIDR ? undefined : selfKey(node)));
   nodes.subscribe({
-    add: known,
-    update: known,
+    add: occupyNodeCidrs,
+    update: occupyNodeCidrs,
     delete: (node) => {
       const name = node.metadata.name;
       const subnets = assumed.get(name) ?? podCidrsOf(node);

@@ -27,7 +27,7 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   const leases = informers.informer(Leases);
   const heartbeats = new Map<string, Heartbeat>();
   const marks = new PodReadinessMarker(context, recorder);
-  const budget = new EvictionRateLimiter(clock);
+  const limiter = new EvictionRateLimiter(clock);
   const grace = { monitor_ms: config.nodeMonitorGracePeriod_ms, startup_ms: config.nodeStartupGracePeriod_ms };
 
   const controller = startReconciler(context, [nodes, pods, leases], {
@@ -48,7 +48,7 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
       const posted = findCondition(current.status?.conditions, "Ready") !== undefined;
       if (posted && plan.readiness === "Unknown") await marks.mark(name, pods.lister.byIndex("node", name));
       else marks.forget(name);
-      const eviction = decideEviction(current, plan.readiness, nodes.lister.list(), budget, config);
+      const eviction = decideEviction(current, plan.readiness, nodes.lister.list(), limiter, config);
       const taints = planTaints(current, eviction.taint, clock.now());
       if (taints) await writeTaints(current, taints);
       // Check again when the node could be evicted, but at the latest after the monitor period.

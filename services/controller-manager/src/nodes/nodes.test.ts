@@ -35,14 +35,14 @@ async function cluster() {
   for (const name of names)
     c.api.seed(Leases, { metadata: { name, namespace: "kube-node-lease" }, spec: { renewTime: "2024-01-01T00:00:00.000000Z" } });
   c.api.seed(Pods, pod("short", "n1", forSeconds(30)), pod("none", "n1"), pod("ever", "n1", [{ operator: "Exists" }]), pod("other", "n2"));
-  const beat = async (name: string) => {
+  const renewLease = async (name: string) => {
     const body = { spec: { renewTime: rfc3339Micro(c.clock.now()) } };
     await c.api.patch(Leases, name, { type: "merge", body }, { namespace: "kube-node-lease" });
   };
   /** Advances the clock while these nodes renew their leases. */
-  const live = async (seconds: number, ...alive: string[]) => {
+  const runWithHeartbeats = async (seconds: number, ...alive: string[]) => {
     for (let s = 0; s < seconds; s += 5) {
-      for (const name of alive) await beat(name);
+      for (const name of alive) await renewLease(name);
       await c.run(5_000);
     }
   };
@@ -61,16 +61,16 @@ async function cluster() {
       .all(Pods)
       .map((p) => `${p.metadata.name}${p.metadata.deletionTimestamp ? "†" : ""}`)
       .join(" ");
-  return { ...c, live, taints, ready, pods };
+  return { ...c, runWithHeartbeats, taints, ready, pods };
 }
 
 test("an unresponsive node is marked and tainted, its pods are evicted according to their tolerations, and a recovered node loses the taints", async () => {
   const c = await cluster();
-  await c.live(30, "n1", "n2", "n3");
+  await c.runWithHeartbeats(30, "n1", "n2", "n3");
   assert.deepEqual([c.taints("n1"), c.ready("n1").status], ["", "True"]);
-  await c.live(45, "n2", "n3");
+  await c.runWithHeartbeats(45, "n2", "n3");
   assert.equal(c.ready("n1").status, "True");
-  await c.live(10, "n2", "n3");
+  await c.runWithHeartbeats(10, "n2", "n3");
   assert.deepEqual(
     [c.ready("n1").status, c.ready("n1").reason, c.ready("n1").message],
     ["Unknown", "NodeStatusUnknown", "Kubelet stopped posting node status."],
@@ -80,42 +80,42 @@ test("an unresponsive node is marked and tainted, its pods are evicted according
   assert.equal(c.pods(), "short none† ever other");
   const isReady = (name: string) => c.api.all(Pods).find((p) => p.metadata.name === name)!.status!.conditions![0]!.status;
   assert.deepEqual([isReady("short"), isReady("other")], ["False", "True"]);
-  await c.live(35, "n2", "n3");
+  await c.runWithHeartbeats(35, "n2", "n3");
   assert.equal(c.pods(), "short† none† ever other");
   const n1 = c.api.all(Nodes).find((n) => n.metadata.name === "n1")!;
   await c.api.updateStatus(Nodes, { ...n1, status: node("n1").status });
-  await c.live(5, "n1", "n2", "n3");
+  await c.runWithHeartbeats(5, "n1", "n2", "n3");
   assert.equal(c.taints("n1"), "");
   c.stop.abort();
 });
 
 test("the pods of an unresponsive node are marked as not ready only once, even if its kubelet still reports them as ready", async () => {
   const c = await cluster();
-  await c.live(55, "n2", "n3");
+  await c.runWithHeartbeats(55, "n2", "n3");
   const pod = () => c.api.all(Pods).find((p) => p.metadata.name === "ever")!;
   assert.equal(pod().status!.conditions![0]!.status, "False");
   // The kubelet is alive, but the node is so overloaded that it can't renew its lease.
   await c.api.updateStatus(Pods, { ...pod(), status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } });
   const { resourceVersion } = pod().metadata;
-  await c.live(30, "n2", "n3");
+  await c.runWithHeartbeats(30, "n2", "n3");
   assert.equal(pod().metadata.resourceVersion, resourceVersion);
   // Once the node has been ready, the next outage marks its pods again.
   const n1 = c.api.all(Nodes).find((n) => n.metadata.name === "n1")!;
   await c.api.updateStatus(Nodes, { ...n1, status: node("n1").status });
-  await c.live(10, "n1", "n2", "n3");
-  await c.live(60, "n2", "n3");
+  await c.runWithHeartbeats(10, "n1", "n2", "n3");
+  await c.runWithHeartbeats(60, "n2", "n3");
   assert.equal(pod().status!.conditions![0]!.status, "False");
   c.stop.abort();
 });
 
 test("if two nodes fail at once, they are evicted one after the other, and if all fail, none is", async () => {
   const c = await cluster();
-  await c.live(55, "n3");
+  await c.runWithHeartbeats(55, "n3");
   const evicted = ["n1", "n2"].filter((n) => c.taints(n).includes("NoExecute"));
   assert.equal(evicted.length, 1);
-  await c.live(15, "n3");
+  await c.runWithHeartbeats(15, "n3");
   assert.ok(c.taints("n1").includes("NoExecute") && c.taints("n2").includes("NoExecute"));
-  await c.live(60);
+  await c.runWithHeartbeats(60);
   assert.equal(c.taints("n1"), "unreachable:NoSchedule");
   c.stop.abort();
 });
@@ -221,7 +221,7 @@ test("the pod garbage collector deletes pods on removed nodes, pods that never r
     metadata: { name, namespace: "default", creationTimestamp },
     status: { phase: "Succeeded" },
   });
-  const dying: Pod = {
+  const terminating: Pod = {
     ...pod("unplaced", undefined),
     metadata: { name: "unplaced", namespace: "default", deletionTimestamp: "2025-01-01T00:00:00Z" },
   };
@@ -229,7 +229,7 @@ test("the pod garbage collector deletes pods on removed nodes, pods that never r
     Pods,
     pod("kept", "n1"),
     pod("lost", "n9"),
-    dying,
+    terminating,
     done("older", "2024-01-01T00:00:00Z"),
     done("newer", "2024-01-02T00:00:00Z"),
   );

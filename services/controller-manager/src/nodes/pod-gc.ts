@@ -26,9 +26,10 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
       const lost = { reason: "DeletionByPodGC", message: "PodGC: node no longer exists", phase: "Failed" as const };
       // A pod whose deletion is rejected, for example by a webhook, must not block the collection of the others.
       const errors: unknown[] = [];
-      const later = (error: unknown) => errors.push(error);
-      for (const pod of plan.orphaned.filter((p) => p.spec.nodeName && deleted.has(p.spec.nodeName))) await remove(pod, lost).catch(later);
-      for (const pod of [...plan.terminated, ...plan.unscheduledTerminating, ...plan.outOfService]) await remove(pod).catch(later);
+      const collectError = (error: unknown) => errors.push(error);
+      for (const pod of plan.orphaned.filter((p) => p.spec.nodeName && deleted.has(p.spec.nodeName)))
+        await remove(pod, lost).catch(collectError);
+      for (const pod of [...plan.terminated, ...plan.unscheduledTerminating, ...plan.outOfService]) await remove(pod).catch(collectError);
       if (errors.length === 0) return { requeueAfter_ms: PERIOD_MS };
       // The backoff after repeated errors grows beyond the period.
       collector.queue.addAfter(KEY, PERIOD_MS);

@@ -45,7 +45,7 @@ export function evictionTaint(readiness: Readiness): string | undefined {
 export function planTaints(node: Node, evict: string | undefined | "keep", now_ms: number): Taint[] | undefined {
   const current = (node.spec?.taints ?? []) as Taint[];
   const noSchedule = desiredNoSchedule(node);
-  const isInOrdinalRange = (t: Taint): boolean => {
+  const shouldKeep = (t: Taint): boolean => {
     if (t.effect === "NoSchedule" && MANAGED_NO_SCHEDULE.has(t.key)) return noSchedule.includes(t.key);
     if (t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key)) return evict === "keep" || t.key === evict;
     return true;
@@ -56,6 +56,6 @@ export function planTaints(node: Node, evict: string | undefined | "keep", now_m
   // Tolerations count from timeAdded. If it were reset, a node that flaps between the two taints would never have its pods evicted.
   const since = current.find((t) => t.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(t.key))?.timeAdded ?? timeAdded;
   if (evict && evict !== "keep" && !has(evict, "NoExecute")) added.push({ key: evict, effect: "NoExecute", timeAdded: since });
-  const kept = current.filter(isInOrdinalRange);
+  const kept = current.filter(shouldKeep);
   return added.length === 0 && kept.length === current.length ? undefined : [...kept, ...added];
 }

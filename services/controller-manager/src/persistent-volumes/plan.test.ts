@@ -41,7 +41,7 @@ const claims: [
   ["a free volume that fits", claim(), [volume()], [], "bind"],
   ["a volume that is too small", claim(), [volume({ capacity: { storage: "1Mi" } })], [], "wait ProvisioningFailed"],
   ["a class with a provisioner", claim(), [], [storageClass("example.com/disks")], "provision ExternalProvisioning"],
-  ["a class whose provisioner was part of Kubernetes", claim(), [], [storageClass("kubernetes.io/aws-ebs")], "wait ProvisioningFailed"],
+  ["a class with an in-tree provisioner", claim(), [], [storageClass("kubernetes.io/aws-ebs")], "wait ProvisioningFailed"],
   [
     "a class that waits for a pod",
     claim(),
@@ -96,8 +96,8 @@ const volumes: [name: string, volume: PersistentVolume, claim: PersistentVolumeC
     undefined,
     "keep",
   ],
-  ["released, with nobody who can delete it", released("Delete"), undefined, "fail VolumeFailedDelete"],
-  ["released, with nobody who can recycle it", released("Recycle"), undefined, "fail VolumeFailedRecycle"],
+  ["released, without a deleter plugin", released("Delete"), undefined, "fail VolumeFailedDelete"],
+  ["released, without a recycler plugin", released("Recycle"), undefined, "fail VolumeFailedRecycle"],
 ];
 
 for (const [name, given, owner, expected] of volumes) {

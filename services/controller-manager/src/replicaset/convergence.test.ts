@@ -46,21 +46,21 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
   const set = () => c.api.all(type)[0]!;
   const members = () => c.api.all(Pods).filter((pod) => pod.metadata.labels?.["app"] === "web" && isPodActive(pod));
   /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
-  const faults: string[] = [];
+  const violations: string[] = [];
   /** False while a manager's view may be stale, because its watches have closed, a call was rejected, or another manager is active. */
-  let informed = true;
+  let isCacheCurrent = true;
   let byUser = false;
   c.api.react("create", "pods", ({ subresource }) => {
     const { length } = members();
-    if (informed && !byUser && !subresource && length >= set().spec.replicas) faults.push(`made a pod beside ${length}`);
+    if (isCacheCurrent && !byUser && !subresource && length >= set().spec.replicas) violations.push(`created pod ${length + 1}`);
     return undefined;
   });
   c.api.react("delete", "pods", ({ name }) => {
-    if (!informed || byUser) return undefined;
+    if (!isCacheCurrent || byUser) return undefined;
     const now = members();
     const victim = now.find((pod) => pod.metadata.name === name);
-    if (now.length <= set().spec.replicas) faults.push(`deleted one of ${now.length} pods`);
-    if (victim && isPodReady(victim) && !now.every(isPodReady)) faults.push("deleted a pod that serves before one that does not");
+    if (now.length <= set().spec.replicas) violations.push(`deleted one of ${now.length} pods`);
+    if (victim && isPodReady(victim) && !now.every(isPodReady)) violations.push("deleted a ready pod before an unready one");
     return undefined;
   });
   /** Makes a call as a user or kubelet, to whom the invariants for controllers don't apply. Injected errors may affect it, too. */
@@ -80,11 +80,11 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
   const size = (replicas: number) => asUser(() => patch(type, set(), { spec: { replicas } }));
   const kubelets = (works?: (pod: Pod) => boolean) => asUser(() => serve(c.api, c.clock, works));
   const rejections: (() => void)[] = [];
-  const refuse = (verb: "create" | "update" | "patch" | "delete", resource: string, times: number) => {
+  const reject = (verb: "create" | "update" | "patch" | "delete", resource: string, times: number) => {
     let left = times;
     const stop = c.api.react(verb, resource, () => {
       // If a deletion is rejected, the pod stays, while others from the same attempt are deleted.
-      informed = false;
+      isCacheCurrent = false;
       if (left-- > 0) throw apiError(pick("ServiceUnavailable", "Forbidden", "Conflict"), "not now");
       stop();
       return undefined;
@@ -114,13 +114,13 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
       while (set()?.metadata.deletionTimestamp) await patch(type, set(), { metadata: { finalizers: null } }).catch(() => {});
       if (!set()) c.api.seed(type, fresh(replicas));
     },
-    refuse: () => refuse(pick("create", "update", "patch", "delete"), pick("pods", type.resource), pick(1, 3)),
+    reject: () => reject(pick("create", "update", "patch", "delete"), pick("pods", type.resource), pick(1, 3)),
     drop: () => {
-      informed = false;
+      isCacheCurrent = false;
       c.api.disconnectWatches();
     },
     second: async () => {
-      informed = false;
+      isCacheCurrent = false;
       const other = startControllers([start], {}, c);
       await c.run(pick(100, 2_000));
       other.stop.abort();
@@ -130,10 +130,10 @@ function setUp(random: Random, { type, start, selector }: (typeof KINDS)[number]
   const step = async () => {
     await steps[pick(...Object.keys(steps))]!();
     await c.run(2_000);
-    informed = true;
+    isCacheCurrent = true;
   };
   const stopFaults = () => rejections.forEach((stop) => void stop());
-  return { ...c, set, members, faults, size, step, kubelets, refuse, stopFaults };
+  return { ...c, set, members, violations, size, step, kubelets, reject, stopFaults };
 }
 
 for (const [first, kind] of KINDS.entries()) {
@@ -143,13 +143,13 @@ for (const [first, kind] of KINDS.entries()) {
       await w.run(500);
       for (let i = 0; i < 40; i++) {
         await w.step();
-        assert.deepEqual(w.faults, [], `step ${i}`);
+        assert.deepEqual(w.violations, [], `step ${i}`);
       }
       w.stopFaults();
       await w.size(0);
       await w.run(5_000);
       // The first creation fails, so the others are not attempted. The controller must not wait for those pods.
-      w.refuse("create", "pods", 1);
+      w.reject("create", "pods", 1);
       await w.size(6);
       for (let i = 0; i < 10; i++) {
         await w.run(4_000);
@@ -162,7 +162,7 @@ for (const [first, kind] of KINDS.entries()) {
         w.members().map((pod) => controllerOf(pod)?.uid),
         Array(6).fill(w.set().metadata.uid),
       );
-      assert.deepEqual(w.faults, []);
+      assert.deepEqual(w.violations, []);
       w.stop.abort();
     });
   }

@@ -32,13 +32,13 @@ test("a replication controller keeps its number of pods, adopts matching ones, a
     c.api.all(Pods).map((p) => p.metadata.ownerReferences![0]!.kind),
     ["ReplicationController", "ReplicationController"],
   );
-  const refuse = c.api.react("create", "pods", () => {
+  const stopRejecting = c.api.react("create", "pods", () => {
     throw apiError("Forbidden", 'pods "old-" is forbidden: exceeded quota');
   });
   await c.api.patch(ReplicationControllers, "old", { type: "merge", body: { spec: { replicas: 3 } } }, { namespace: "default" });
   await c.run();
   assert.deepEqual([status().conditions![0]!.type, status().conditions![0]!.reason], ["ReplicaFailure", "FailedCreate"]);
-  refuse();
+  stopRejecting();
   await c.run(60_000);
   assert.deepEqual(status().conditions ?? [], []);
   assert.equal(c.api.all(Pods).length, 3);

@@ -32,7 +32,7 @@ export function generatedClaims(pod: Pod, owned: readonly ResourceClaim[]): Gene
 /** Builds the claim that a pod requests by a template. @param name the name by which the pod refers to it */
 export function claimFrom({ spec }: ResourceClaimTemplate, pod: Pod, name: string): ResourceClaim {
   const { labels, annotations } = spec.metadata ?? {};
-  // As upstream, the claim doesn't hold up a deletion of its pod in the foreground.
+  // As upstream, the claim doesn't block foreground deletion of its pod.
   const { blockOwnerDeletion: _, ...owner } = controllerRef(Pods, pod);
   const metadata = {
     generateName: `${pod.metadata.name}-${name}-`,
@@ -95,8 +95,8 @@ export function planResourceClaim(claim: ResourceClaim, podOf: (name: string) =>
   if (reservedFor.length < before.length || (held && status?.allocation && before.length === 0 && metadata.deletionTimestamp)) {
     const { allocation, ...rest } = status ?? {};
     // Without the finalizer, the devices were not allocated by the scheduler, so it is not up to us to deallocate them.
-    const keeps = reservedFor.length > 0 || !held;
-    return { kind: "status", claim: { ...claim, status: { ...rest, ...(keeps ? { allocation } : {}), reservedFor } } };
+    const keepsAllocation = reservedFor.length > 0 || !held;
+    return { kind: "status", claim: { ...claim, status: { ...rest, ...(keepsAllocation ? { allocation } : {}), reservedFor } } };
   }
   if (held && metadata.deletionTimestamp && !status?.allocation) return { kind: "metadata", claim: withoutProtection(claim) };
   const owner = controllerOf(claim);

@@ -20,7 +20,7 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
       const { name, namespace } = splitKey(key);
       const pod = pods.lister.get(name, namespace);
       if (!pod) return expectations.forget(key);
-      // A claim that was just created may be missing in the cache. The event of its arrival queues the pod again.
+      // A claim that was just created may be missing in the cache. Its add event requeues the pod.
       if (!expectations.satisfied(key)) return;
       const generated = generatedClaims(pod, claims.lister.byIndex("controller", pod.metadata.uid));
       if (generated.length === 0) return;
@@ -37,10 +37,10 @@ export function startPodLoop(context: Needs<"client" | "recorder">, sources: Cla
 
   /** Returns the name of the new claim. */
   async function create(key: string, pod: Pod, entry: GeneratedClaim["entry"]): Promise<string> {
-    const { name, resourceClaimTemplateName: desired } = entry;
-    const template = desired && templates.lister.get(desired, pod.metadata.namespace);
+    const { name, resourceClaimTemplateName: templateName } = entry;
+    const template = templateName && templates.lister.get(templateName, pod.metadata.namespace);
     if (!template) {
-      const why = `resource claim template "${desired}": resourceclaimtemplate.resource.k8s.io "${desired}" not found`;
+      const why = `resource claim template "${templateName}": resourceclaimtemplate.resource.k8s.io "${templateName}" not found`;
       recorder.event(pod, "Warning", "FailedResourceClaimCreation", `PodResourceClaim ${name}: ${why}`);
       throw new Error(why);
     }

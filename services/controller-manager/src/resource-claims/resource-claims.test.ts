@@ -48,9 +48,9 @@ test("no claim is created if the pod's status says that it isn't needed", async 
 
 test("the devices of a shared claim are released when its last pod has finished", async () => {
   const c = startControllers([startResourceClaimController]);
-  const [user] = c.api.seed(Pods, { ...pod("x"), status: { phase: "Running" } });
+  const [consumer] = c.api.seed(Pods, { ...pod("x"), status: { phase: "Running" } });
   const reservedFor = [
-    { resource: "pods", name: "train", uid: user!.metadata.uid! },
+    { resource: "pods", name: "train", uid: consumer!.metadata.uid! },
     { resource: "pods", name: "gone", uid: "1" },
   ];
   const finalizers = ["resource.kubernetes.io/delete-protection"];
@@ -67,7 +67,7 @@ test("the devices of a shared claim are released when its last pod has finished"
   c.stop.abort();
 });
 
-test("a claim keeps its protection while the scheduler allocates its devices, and loses it when it is deleted", async () => {
+test("a claim keeps its finalizer while the scheduler allocates its devices, and loses it when it is deleted", async () => {
   const c = startControllers([startResourceClaimController]);
   // The scheduler writes the finalizer first and the allocation afterwards.
   const finalizers = ["resource.kubernetes.io/delete-protection"];
@@ -87,8 +87,8 @@ test("a claim stays reserved for a pod that the controller hasn't seen yet", asy
     throw apiError("ServiceUnavailable", "not now");
   });
   c.api.disconnectWatches();
-  const [user] = c.api.seed(Pods, pod("x"));
-  const reservedFor = [{ resource: "pods", name: "train", uid: user!.metadata.uid! }];
+  const [consumer] = c.api.seed(Pods, pod("x"));
+  const reservedFor = [{ resource: "pods", name: "train", uid: consumer!.metadata.uid! }];
   c.api.seed(ResourceClaims, { metadata: { name: "shared", ...IN }, spec: {}, status: { allocation: {}, reservedFor } });
   await c.run(5_000);
   assert.deepEqual(c.api.all(ResourceClaims)[0]!.status?.reservedFor, reservedFor);
@@ -101,11 +101,11 @@ test("a claim stays reserved for a pod that the controller hasn't seen yet", asy
   c.stop.abort();
 });
 
-test("a pod that bypasses the scheduler becomes a user of its claim as soon as that has devices", async () => {
+test("a pod that bypasses the scheduler becomes a consumer of its claim as soon as that is allocated", async () => {
   const c = startControllers([startResourceClaimController]);
   const { metadata, spec } = pod("x");
   const resourceClaims = [{ name: "gpu", resourceClaimName: "shared" }];
-  const [user] = c.api.seed(Pods, { metadata, spec: { ...spec!, nodeName: "w1", resourceClaims } });
+  const [consumer] = c.api.seed(Pods, { metadata, spec: { ...spec!, nodeName: "w1", resourceClaims } });
   c.api.seed(Pods, { metadata: { name: "unscheduled", ...IN }, spec: { ...spec!, resourceClaims } });
   const [claim] = c.api.seed(ResourceClaims, { metadata: { name: "shared", ...IN }, spec: {} });
   await c.run();
@@ -113,8 +113,8 @@ test("a pod that bypasses the scheduler becomes a user of its claim as soon as t
   assert.equal(status()?.reservedFor, undefined);
   await c.api.updateStatus(ResourceClaims, { ...claim!, status: { allocation: {} } });
   await c.run();
-  assert.deepEqual(status()?.reservedFor, [{ resource: "pods", name: "train", uid: user!.metadata.uid }]);
-  await c.api.updateStatus(Pods, { ...user!, status: { phase: "Succeeded" } });
+  assert.deepEqual(status()?.reservedFor, [{ resource: "pods", name: "train", uid: consumer!.metadata.uid }]);
+  await c.api.updateStatus(Pods, { ...consumer!, status: { phase: "Succeeded" } });
   await c.run();
   assert.deepEqual(status()?.reservedFor ?? [], []);
   assert.ok(status()?.allocation, "devices that the scheduler has not allocated stay");
@@ -124,8 +124,8 @@ test("a pod that bypasses the scheduler becomes a user of its claim as soon as t
 test("a pod that is deleted before it has a node releases its claim, even if a finalizer keeps the pod", async () => {
   const c = startControllers([startResourceClaimController]);
   const metadata = { name: "train", ...IN, finalizers: ["x/y"], deletionTimestamp: "2026-01-01T00:00:00Z" };
-  const [user] = c.api.seed(Pods, { ...pod("x"), metadata });
-  const reservedFor = [{ resource: "pods", name: "train", uid: user!.metadata.uid! }];
+  const [consumer] = c.api.seed(Pods, { ...pod("x"), metadata });
+  const reservedFor = [{ resource: "pods", name: "train", uid: consumer!.metadata.uid! }];
   c.api.seed(ResourceClaims, { metadata: { name: "shared", ...IN }, spec: {}, status: { allocation: {}, reservedFor } });
   await c.run();
   assert.deepEqual(c.api.all(ResourceClaims)[0]!.status?.reservedFor ?? [], []);

@@ -64,19 +64,19 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
   });
   controller.watch(quotas, selfKey, { changed: ({ spec }, old) => JSON.stringify(spec) !== JSON.stringify(old.spec) });
   /** Returns the keys of the quotas that limit this kind, in one namespace or in all. */
-  const limiting = (target: QuotaTarget, namespace?: string) =>
+  const quotaKeysFor = (target: QuotaTarget, namespace?: string) =>
     quotas.lister
       .list({ namespace })
       .filter(({ spec }) => concerns(Object.keys(spec?.hard ?? {}), target))
       .map(({ metadata }) => objectKey(metadata));
   sources.subscribe({
     opened: ({ target, informer }) =>
-      controller.watch(informer, ({ metadata }) => limiting(target, metadata.namespace), {
+      controller.watch(informer, ({ metadata }) => quotaKeysFor(target, metadata.namespace), {
         on: ["update", "delete"],
         changed: (object, old) => releases(informer.type, object, old),
       }),
     changed: (target) => {
-      for (const key of limiting(target)) controller.queue.add(key);
+      for (const key of quotaKeysFor(target)) controller.queue.add(key);
     },
   });
 }
@@ -84,20 +84,20 @@ export function startResourceQuotaController(context: Needs<"client" | "informer
 /** Whether the object may use less after this update. */
 function releases(type: { resource: string; group: string }, object: KubeObject, old: KubeObject): boolean {
   if (type === Pods) return podReleases(object as Pod, old as Pod);
-  if (type === PersistentVolumeClaims) return claimed(object as PersistentVolumeClaim) !== claimed(old as PersistentVolumeClaim);
+  if (type === PersistentVolumeClaims) return usageKey(object as PersistentVolumeClaim) !== usageKey(old as PersistentVolumeClaim);
   if (type === Services) return JSON.stringify(object["spec"]) !== JSON.stringify(old["spec"]);
   return false;
 }
 
 /** A pod uses less when it is terminal, when its containers are resized, and when it moves to quotas of another scope. */
 function podReleases(pod: Pod, old: Pod): boolean {
-  const given = ({ status }: Pod) =>
+  const sizeKey = ({ status }: Pod) =>
     JSON.stringify(
       [status?.containerStatuses, status?.initContainerStatuses].map((list) => list?.map(({ resources }) => resources ?? null)),
     );
-  return (isPodTerminal(pod) && !isPodTerminal(old)) || isTerminating(pod) !== isTerminating(old) || given(pod) !== given(old);
+  return (isPodTerminal(pod) && !isPodTerminal(old)) || isTerminating(pod) !== isTerminating(old) || sizeKey(pod) !== sizeKey(old);
 }
 
 /** If an expansion is reverted, the claim uses less only once its status is updated. */
-const claimed = (claim: PersistentVolumeClaim): string =>
+const usageKey = (claim: PersistentVolumeClaim): string =>
   JSON.stringify([claim.spec?.resources, claim.status?.allocatedResources, attributesClassesOf(claim)]);

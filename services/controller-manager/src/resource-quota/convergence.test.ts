@@ -33,28 +33,28 @@ function setUp(random: Random) {
   const running = () => c.api.all(Pods).filter((pod) => !isPodTerminal(pod));
 
   /** Objects that have been charged but not written yet. */
-  const promised = new Set<KubeObject>();
-  /** Counts the real usage: pods, thousandths of a CPU, and ConfigMaps. */
+  const inFlight = new Set<KubeObject>();
+  /** Counts the real usage: pods, millicores, and ConfigMaps. */
   const actualUsage = () => {
-    const coming = [...promised];
-    const pods = [...running(), ...(coming.filter(({ kind }) => kind === "Pod") as Pod[])];
+    const pending = [...inFlight];
+    const pods = [...running(), ...(pending.filter(({ kind }) => kind === "Pod") as Pod[])];
     const cpu = pods.map((pod) => Number.parseInt(String(pod.spec!.containers[0]!.resources!.requests!["cpu"]), 10));
-    const configMaps = c.api.all(ConfigMaps).length + coming.filter(({ kind }) => kind === "ConfigMap").length;
+    const configMaps = c.api.all(ConfigMaps).length + pending.filter(({ kind }) => kind === "ConfigMap").length;
     return [pods.length, cpu.reduce((a, b) => a + b, 0), configMaps];
   };
-  const thousandths = (cpu: string) => (cpu.endsWith("m") ? Number.parseInt(cpu, 10) : Number(cpu) * 1_000);
+  const millicores = (cpu: string) => (cpu.endsWith("m") ? Number.parseInt(cpu, 10) : Number(cpu) * 1_000);
   const reported = ({ status }: ResourceQuota) => {
     const used = status!.used as Record<string, string>;
-    return [Number(used["pods"]), thousandths(used["requests.cpu"]!), Number(used["count/configmaps"])];
+    return [Number(used["pods"]), millicores(used["requests.cpu"]!), Number(used["count/configmaps"])];
   };
 
   /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
-  const faults: string[] = [];
+  const violations: string[] = [];
   let byUser = false;
   c.api.react("update", "resourcequotas", ({ subresource, body }) => {
     if (byUser || subresource !== "status" || body.metadata.resourceVersion !== quota().metadata.resourceVersion) return undefined;
     const real = actualUsage();
-    if (reported(body).some((count, i) => count < real[i]!)) faults.push(`said ${reported(body)} where ${real} is used`);
+    if (reported(body).some((count, i) => count < real[i]!)) violations.push(`reported ${reported(body)} where ${real} is used`);
     return undefined;
   });
   /** Makes a call as a user or server. Injected errors may affect it, too. */
@@ -87,10 +87,10 @@ function setUp(random: Random) {
     const charge = chargeQuota(metadata.name!, status?.hard ?? {}, status?.used ?? {}, delta);
     if (!status?.used || !charge.ok) return;
     if (!(await call(() => c.api.updateStatus(ResourceQuotas, { ...quota(), status: { ...status, used: charge.used } })))) return;
-    promised.add(object);
+    inFlight.add(object);
     await between();
     await c.run(pick(1, 100, 500));
-    promised.delete(object);
+    inFlight.delete(object);
     // If the server has crashed in between, the charge remains without an object.
     if (isWritten) await call(() => c.api.create<any>(type, object));
   };
@@ -142,7 +142,7 @@ function setUp(random: Random) {
     other?.stop.abort();
   };
   const stopFaults = () => rejections.forEach((stop) => void stop());
-  return { ...c, quota, actualUsage, reported, faults, step, admit, remove, stopFaults };
+  return { ...c, quota, actualUsage, reported, violations, step, admit, remove, stopFaults };
 }
 
 for (let seed = 1; seed <= 8; seed++) {
@@ -151,7 +151,7 @@ for (let seed = 1; seed <= 8; seed++) {
     await w.run(500);
     for (let i = 0; i < 60; i++) {
       await w.step();
-      assert.deepEqual(w.faults, [], `step ${i}`);
+      assert.deepEqual(w.violations, [], `step ${i}`);
     }
     w.stopFaults();
     await w.run(5_000);
@@ -163,7 +163,7 @@ for (let seed = 1; seed <= 8; seed++) {
     await w.admit(ConfigMaps, undefined, false);
     await w.run(310_000);
     assert.deepEqual(w.reported(w.quota()), w.actualUsage());
-    assert.deepEqual(w.faults, []);
+    assert.deepEqual(w.violations, []);
     assert.deepEqual(w.quota().status!.hard, w.quota().spec!.hard);
     w.stop.abort();
   });

@@ -71,7 +71,7 @@ test("usage decreases when pods finish or objects are deleted, and a changed spe
   stop.abort();
 });
 
-test("a pod that shrinks gives quota back only when its container has shrunk", async () => {
+test("a pod that is resized down releases quota only once its container is resized", async () => {
   const shrinking = (cpu: string) =>
     ({ ...pod("a", { cpu: "1" }), status: { containerStatuses: [{ name: "c", resources: { requests: { cpu } } }] } }) as unknown as Pod;
   const { api, run, used, stop } = await started([ResourceQuotas, quota({ cpu: "5" })], [Pods, shrinking("3")]);
@@ -83,8 +83,8 @@ test("a pod that shrinks gives quota back only when its container has shrunk", a
 });
 
 test("a quota that a finalizer keeps is still counted", async () => {
-  const held = { ...quota({ pods: "5" }), metadata: { name: "q", namespace: "n", finalizers: ["example.com/hold"] } };
-  const { api, run, used, stop } = await started([ResourceQuotas, held], [Pods, pod("a")]);
+  const withFinalizer = { ...quota({ pods: "5" }), metadata: { name: "q", namespace: "n", finalizers: ["example.com/hold"] } };
+  const { api, run, used, stop } = await started([ResourceQuotas, withFinalizer], [Pods, pod("a")]);
   await api.delete(ResourceQuotas, "q", { namespace: "n" });
   await run();
   await api.delete(Pods, "a", { namespace: "n" });
@@ -93,7 +93,7 @@ test("a quota that a finalizer keeps is still counted", async () => {
   stop.abort();
 });
 
-test("storage is given back when a claim's failed expansion has been undone", async () => {
+test("storage quota is released when a claim's failed expansion has been undone", async () => {
   const { api, run, used, stop } = await started();
   const claim = (storage: string): PersistentVolumeClaim => ({
     metadata: { name: "c", namespace: "n" },

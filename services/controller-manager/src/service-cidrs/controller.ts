@@ -29,8 +29,8 @@ export function startServiceCidrController(context: Needs<"client" | "informers"
       if (!range) return;
       const { deletionTimestamp, finalizers = [] } = range.metadata;
       if (!deletionTimestamp) {
-        const held = finalizers.includes(FINALIZER) ? range : await hold(range);
-        return setReady(held, READY);
+        const updated = finalizers.includes(FINALIZER) ? range : await addFinalizer(range);
+        return setReady(updated, READY);
       }
       if (isNeeded(range, ranges.lister.list(), addresses.lister.list())) return setReady(range, TERMINATING);
       const wait_ms = Date.parse(deletionTimestamp) + GRACE_MS - clock.now();
@@ -41,7 +41,7 @@ export function startServiceCidrController(context: Needs<"client" | "informers"
     },
   });
 
-  const hold = (range: ServiceCIDR) =>
+  const addFinalizer = (range: ServiceCIDR) =>
     client.update(ServiceCIDRs, withFinalizers(range, [...(range.metadata.finalizers ?? []), FINALIZER]));
 
   async function setReady(range: ServiceCIDR, state: typeof READY): Promise<undefined> {

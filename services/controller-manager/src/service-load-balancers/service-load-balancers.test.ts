@@ -42,8 +42,8 @@ test("each Service gets an address of its own, which is free again after its del
 
 test("a Service can request an address", async () => {
   const c = setUp();
-  const ask = (name: string, loadBalancerIP: string) => service(name, { loadBalancerIP });
-  c.api.seed(Services, ask("a", "10.0.0.2"), ask("b", "10.0.0.2"), ask("c", "10.0.0.9"));
+  const requesting = (name: string, loadBalancerIP: string) => service(name, { loadBalancerIP });
+  c.api.seed(Services, requesting("a", "10.0.0.2"), requesting("b", "10.0.0.2"), requesting("c", "10.0.0.9"));
   await c.run();
   assert.deepEqual(["a", "b", "c"].map(c.address), ["10.0.0.2", undefined, undefined]);
   assert.match(c.events("b")[0]!, /10\.0\.0\.2 is not available: another Service has it/);

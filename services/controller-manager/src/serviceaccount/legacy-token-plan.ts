@@ -13,7 +13,7 @@ export function isDay(text: string | undefined): text is string {
   return !Number.isNaN(time_ms) && dayOf(time_ms) === text;
 }
 
-interface Facts {
+interface PlanInputs {
   now_ms: number;
   /** How long a token may be unused before it is invalidated, and then how long until it is deleted. */
   period_ms: number;
@@ -28,8 +28,8 @@ interface Facts {
  * first invalidated, which an administrator can undo by removing the label, and deleted after another period. Manually created tokens are
  * kept.
  */
-export function planLegacyTokens(secrets: readonly Secret[], facts: Facts): { invalidate: Secret[]; remove: Secret[] } {
-  const { now_ms, period_ms, trackedSince, accountOf, isMounted } = facts;
+export function planLegacyTokens(secrets: readonly Secret[], inputs: PlanInputs): { invalidate: Secret[]; remove: Secret[] } {
+  const { now_ms, period_ms, trackedSince, accountOf, isMounted } = inputs;
   const plan = { invalidate: [] as Secret[], remove: [] as Secret[] };
   // Uses on the first day may have been missed.
   if (now_ms < Date.parse(trackedSince) + DAY_MS + period_ms) return plan;

@@ -24,7 +24,7 @@ const CREATED = "2020-01-01T00:00:00Z";
  * Runs the controller on one token, which was generated long ago for the account `bot`. Uses have been recorded for 11 days, and the
  * period is 10 days. Returns "kept", "invalid" or "deleted".
  */
-async function fateOf(labels: (day: (ago: number) => string) => Record<string, string>, change: Partial<Fate> = {}): Promise<string> {
+async function outcomeOf(labels: (day: (ago: number) => string) => Record<string, string>, change: Partial<Setup> = {}): Promise<string> {
   const { trackedDays = 11, generated = true, pod, created = CREATED } = change;
   const c = startControllers([startLegacyTokenCleaner], { legacyTokenCleanUpPeriod_ms: 10 * DAY_MS });
   const day = (ago: number) => dayOf(c.clock.now() - ago * DAY_MS);
@@ -46,7 +46,7 @@ async function fateOf(labels: (day: (ago: number) => string) => Record<string, s
   return secret.metadata.labels?.[INVALID_SINCE] === day(0) ? "invalid" : "kept";
 }
 
-interface Fate {
+interface Setup {
   trackedDays: number;
   generated: boolean;
   pod: object;
@@ -56,21 +56,21 @@ interface Fate {
 const none = () => ({});
 
 test("an unused auto-generated token is invalidated, and deleted after another period", async () => {
-  assert.equal(await fateOf(none), "invalid");
-  assert.equal(await fateOf((day) => ({ [LAST_USED]: day(11) })), "invalid");
-  assert.equal(await fateOf((day) => ({ [INVALID_SINCE]: day(10) })), "kept");
-  assert.equal(await fateOf((day) => ({ [INVALID_SINCE]: day(11) })), "deleted");
-  assert.equal(await fateOf(() => ({ [INVALID_SINCE]: "soon" })), "invalid");
+  assert.equal(await outcomeOf(none), "invalid");
+  assert.equal(await outcomeOf((day) => ({ [LAST_USED]: day(11) })), "invalid");
+  assert.equal(await outcomeOf((day) => ({ [INVALID_SINCE]: day(10) })), "kept");
+  assert.equal(await outcomeOf((day) => ({ [INVALID_SINCE]: day(11) })), "deleted");
+  assert.equal(await outcomeOf(() => ({ [INVALID_SINCE]: "soon" })), "invalid");
 });
 
 test("a token stays if it may still be needed", async () => {
-  assert.equal(await fateOf((day) => ({ [LAST_USED]: day(10) })), "kept");
-  assert.equal(await fateOf((day) => ({ [LAST_USED]: day(1), [INVALID_SINCE]: day(11) })), "kept");
-  assert.equal(await fateOf(() => ({ [LAST_USED]: "2020-02-31" })), "kept");
-  assert.equal(await fateOf(none, { trackedDays: 10 }), "kept");
-  assert.equal(await fateOf(none, { generated: false }), "kept");
-  assert.equal(await fateOf(none, { created: "now" }), "kept");
-  assert.equal(await fateOf(none, { pod: { volumes: [{ name: "v", secret: { secretName: "bot-token" } }] } }), "kept");
+  assert.equal(await outcomeOf((day) => ({ [LAST_USED]: day(10) })), "kept");
+  assert.equal(await outcomeOf((day) => ({ [LAST_USED]: day(1), [INVALID_SINCE]: day(11) })), "kept");
+  assert.equal(await outcomeOf(() => ({ [LAST_USED]: "2020-02-31" })), "kept");
+  assert.equal(await outcomeOf(none, { trackedDays: 10 }), "kept");
+  assert.equal(await outcomeOf(none, { generated: false }), "kept");
+  assert.equal(await outcomeOf(none, { created: "now" }), "kept");
+  assert.equal(await outcomeOf(none, { pod: { volumes: [{ name: "v", secret: { secretName: "bot-token" } }] } }), "kept");
 });
 
 test("a token that can't be changed doesn't keep the others from being cleaned up", async () => {

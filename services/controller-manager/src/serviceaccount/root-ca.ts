@@ -3,7 +3,7 @@ import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 
 const NAME = "kube-root-ca.crt";
-const DESCRIBED = "kubernetes.io/description";
+const DESCRIPTION_KEY = "kubernetes.io/description";
 const DESCRIPTION =
   "Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.";
 
@@ -21,12 +21,12 @@ export function startRootCaPublisher(context: Needs<"client" | "informers", "roo
       if (!namespace || namespace.metadata.deletionTimestamp) return;
       const existing = maps.lister.get(NAME, name);
       const data = { "ca.crt": ca };
-      const annotations = { [DESCRIBED]: DESCRIPTION };
+      const annotations = { [DESCRIPTION_KEY]: DESCRIPTION };
       if (!existing) {
         await client.create(ConfigMaps, { metadata: { name: NAME, namespace: name, annotations }, data } as ConfigMap).catch((error) => {
           if (!isAlreadyExists(error)) throw error;
         });
-      } else if (JSON.stringify(existing.data) !== JSON.stringify(data) || !existing.metadata.annotations?.[DESCRIBED]) {
+      } else if (JSON.stringify(existing.data) !== JSON.stringify(data) || !existing.metadata.annotations?.[DESCRIPTION_KEY]) {
         const metadata = { ...existing.metadata, annotations: { ...existing.metadata.annotations, ...annotations } };
         await client.update(ConfigMaps, { ...existing, metadata, data }).catch((error) => {
           if (!isNotFound(error)) throw error;

@@ -35,7 +35,7 @@ test("the published CA certificate gets its description back", async () => {
   c.stop.abort();
 });
 
-test("a token secret gets the cluster's present CA certificate, and a token if its own is empty", async () => {
+test("a token secret gets the cluster's current CA certificate, and a token if its own is empty", async () => {
   const c = startControllers([startServiceAccountTokenController], { rootCaPem: "CA", serviceAccountKeyPem });
   const [account] = c.api.seed(ServiceAccounts, { metadata: { name: "bot", namespace: "ns" } });
   const annotations = { "kubernetes.io/service-account.name": "bot", "kubernetes.io/service-account.uid": account!.metadata.uid! };
@@ -63,7 +63,7 @@ test("token secrets are filled, and deleted together with their account", async 
   const id = createHash("sha256")
     .update(publicKey.export({ type: "spki", format: "der" }))
     .digest("base64url");
-  assert.equal(protectedHeader.kid, id, "the key has the name under which the API server publishes it");
+  assert.equal(protectedHeader.kid, id, "the key has the ID under which the API server publishes it");
   assert.deepEqual([payload.sub, payload.iss], ["system:serviceaccount:ns:bot", "kubernetes/serviceaccount"]);
   await c.api.delete(ServiceAccounts, "bot", { namespace: "ns" });
   await c.run();

@@ -28,7 +28,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
       const { name, namespace } = splitKey(key);
       const secret = secrets.lister.get(name, namespace);
       const last = deleted.get(key);
-      if (!secret && last) await unlist(last);
+      if (!secret && last) await removeSecretReference(last);
       deleted.delete(key);
       if (!secret || secret.type !== TYPE || secret.metadata.deletionTimestamp) return;
       const account = await accountOf(secret);
@@ -52,7 +52,7 @@ export function startServiceAccountTokenController(context: Needs<"client" | "in
     return client.get(ServiceAccounts, name, { namespace }).catch(ignoreNotFound);
   }
 
-  async function unlist({ metadata: { name, namespace, annotations = {} } }: Secret): Promise<void> {
+  async function removeSecretReference({ metadata: { name, namespace, annotations = {} } }: Secret): Promise<void> {
     const known = accounts.lister.get(annotations[NAME] ?? "", namespace);
     if (!known || (annotations[UID] && annotations[UID] !== known.metadata.uid)) return;
     const listed = known.secrets ?? [];

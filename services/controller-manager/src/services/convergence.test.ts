@@ -36,7 +36,7 @@ function setUp(random: Random) {
       status,
     } as any);
   };
-  const some = (share: number) => c.api.all(Pods).filter(() => randomInt(random, 100) < share);
+  const some = (percent: number) => c.api.all(Pods).filter(() => randomInt(random, 100) < percent);
   const steps = [
     () => {
       for (let i = pick(1, 20, 120); i > 0; i--) create();

@@ -12,7 +12,7 @@ export function watchServices(controller: Reconciler, services: Informer<Service
 
 /** Whether an update of the pod can change endpoints. Most status updates can't. */
 function affectsEndpoints(pod: Pod, old: Pod): boolean {
-  const seen = (p: Pod) => [
+  const relevantFields = (p: Pod) => [
     p.metadata.labels,
     p.metadata.deletionTimestamp,
     p.spec?.nodeName,
@@ -21,7 +21,7 @@ function affectsEndpoints(pod: Pod, old: Pod): boolean {
     p.status?.podIP,
     p.status?.conditions?.find((c) => c.type === "Ready")?.status,
   ];
-  return JSON.stringify(seen(pod)) !== JSON.stringify(seen(old));
+  return JSON.stringify(relevantFields(pod)) !== JSON.stringify(relevantFields(old));
 }
 
 /** Returns the pods that a service selects. */

@@ -209,14 +209,17 @@ test("a service that is recreated gets slices of its own", async () => {
 
 test("a slice that is being deleted is replaced, unless its service is being deleted, too", async () => {
   const c = setup();
-  const held = <T extends { metadata: object }>(object: T): T => ({ ...object, metadata: { ...object.metadata, finalizers: ["a/b"] } });
+  const withFinalizer = <T extends { metadata: object }>(object: T): T => ({
+    ...object,
+    metadata: { ...object.metadata, finalizers: ["a/b"] },
+  });
   const remaining = () => c.api.all(EndpointSlices).filter(({ metadata }) => !metadata.deletionTimestamp);
   const deleteSlice = async () => {
-    const { metadata } = await c.api.update(EndpointSlices, held(remaining()[0]!));
+    const { metadata } = await c.api.update(EndpointSlices, withFinalizer(remaining()[0]!));
     await c.api.delete(EndpointSlices, metadata.name!, { namespace: "default" });
     await c.run();
   };
-  c.api.seed(Services, held(service()));
+  c.api.seed(Services, withFinalizer(service()));
   await c.run();
   await deleteSlice();
   assert.equal(remaining().length, 1);
@@ -280,7 +283,7 @@ test("publishNotReadyAddresses includes pods whose node is missing", async () =>
   c.stop.abort();
 });
 
-test("the slices of a service with an address don't inherit the label of headless services", async () => {
+test("the slices of a service with a cluster IP don't inherit the label of headless services", async () => {
   const c = setup();
   c.api.seed(Services, { ...service(), metadata: { ...service().metadata, labels: { "service.kubernetes.io/headless": "" } } });
   await c.run();

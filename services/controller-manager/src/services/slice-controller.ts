@@ -36,8 +36,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
         triggers.forget(key);
         return expectations.forget(key); // the garbage collector deletes its slices
       }
-      // If the cache does not show the last new slice yet, it would be created twice. The event of its arrival queues the service
-      // again.
+      // If the cache does not show the last new slice yet, it would be created twice. Its add event requeues the service.
       if (!isSelecting(service) || !expectations.satisfied(key)) return;
       const selected = selectedPods(service, pods);
       const changedAt = triggers.since(key, service, selected);
@@ -93,7 +92,7 @@ export function sliceOwner(slice: { metadata: { labels?: Record<string, string>;
   return name ? [`${slice.metadata.namespace}/${name}`] : [];
 }
 
-/** An owner that is being deleted gets no new slices. Its deletion in the foreground would have to wait for each of them. */
+/** An owner that is being deleted gets no new slices. Its foreground deletion would have to wait for each of them. */
 export function allowedFor(owner: { metadata: { deletionTimestamp?: string } } | undefined, writes: SliceWrite[]): SliceWrite[] {
   return owner?.metadata.deletionTimestamp === undefined ? writes : writes.filter(({ kind }) => kind !== "create");
 }

@@ -133,14 +133,14 @@ export class PodControl {
   }
 }
 
-/** Calls `act` for all pods in parallel. A pod that no longer exists counts as done. */
+/** Calls `fn` for all pods in parallel. A pod that no longer exists counts as done. */
 export async function forEachPod(
   pods: Stored<Pod>[],
-  act: (pod: Stored<Pod>) => Promise<void>,
+  fn: (pod: Stored<Pod>) => Promise<void>,
 ): Promise<{ done: Stored<Pod>[]; error?: unknown }> {
   const results = await Promise.allSettled(
     pods.map((pod) =>
-      act(pod).catch((error) => {
+      fn(pod).catch((error) => {
         if (!isNotFound(error)) throw error;
       }),
     ),

@@ -77,7 +77,7 @@ export function newRevision(
   } as ControllerRevision;
 }
 
-/** Returns the number of the revision that follows the last one of a list in their order. */
+/** Returns the number of the revision that follows the last one of a sorted list. */
 export const nextRevision = (inOrder: readonly ControllerRevision[]): Int64 => incremented(inOrder.at(-1)?.revision ?? 0);
 
 export const byRevision = (a: Stored<ControllerRevision>, b: Stored<ControllerRevision>): number =>

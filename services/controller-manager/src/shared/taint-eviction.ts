@@ -17,9 +17,9 @@ export function toleratedUntil(taints: readonly Taint[], tolerations: readonly T
   const deadlines = taints
     .filter(({ effect }) => effect === "NoExecute")
     .map((taint) => {
-      const fitting = tolerations.filter((one) => toleratesTaint(one, taint));
-      if (fitting.length === 0) return Number.NEGATIVE_INFINITY;
-      const limits = fitting.flatMap(({ tolerationSeconds }) => (tolerationSeconds === undefined ? [] : Number(tolerationSeconds)));
+      const matching = tolerations.filter((one) => toleratesTaint(one, taint));
+      if (matching.length === 0) return Number.NEGATIVE_INFINITY;
+      const limits = matching.flatMap(({ tolerationSeconds }) => (tolerationSeconds === undefined ? [] : Number(tolerationSeconds)));
       return limits.length === 0 ? Number.POSITIVE_INFINITY : since(taint) + Math.max(0, Math.min(...limits)) * 1000;
     });
   return Math.min(Number.POSITIVE_INFINITY, ...deadlines);
@@ -34,7 +34,7 @@ export interface EvictionOptions {
    * @param since_ms when the pod began to wait for its eviction, or now
    */
   plan(pod: Stored<Pod>, since_ms: number): Eviction | undefined;
-  /** Upstream's texts for the pod's events and for its condition DisruptionTarget. */
+  /** Upstream's messages for the pod's events and for its condition DisruptionTarget. */
   texts: {
     component: string;
     event: string;

@@ -10,10 +10,10 @@ import { startStatefulSetController } from "./controller.ts";
 const labels = { app: "db" };
 const claim = { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } };
 
-function statefulSet(image: string, replicas: number, over: object = {}): StatefulSet {
+function statefulSet(image: string, replicas: number, overrides: object = {}): StatefulSet {
   const template = { metadata: { labels }, spec: { containers: [{ name: "c", image }] } };
   const updateStrategy = { type: "RollingUpdate", rollingUpdate: { partition: 0 } };
-  const spec = { replicas, serviceName: "db", selector: { matchLabels: labels }, template, updateStrategy, ...over };
+  const spec = { replicas, serviceName: "db", selector: { matchLabels: labels }, template, updateStrategy, ...overrides };
   return { metadata: { name: "db", namespace: "default" }, spec } as StatefulSet;
 }
 
@@ -26,20 +26,20 @@ function cluster() {
       .sort()
       .join(" ");
   /** Runs the simulated kubelets until nothing changes. Returns the intermediate states. */
-  const runUntilStable = async (works?: (pod: Pod) => boolean) => {
+  const runUntilStable = async (isHealthy?: (pod: Pod) => boolean) => {
     const seen = [show()];
-    for (let stopFaults = 0; stopFaults < 4; stopFaults++) {
-      await serve(c.api, c.clock, works);
+    for (let idleRounds = 0; idleRounds < 4; idleRounds++) {
+      await serve(c.api, c.clock, isHealthy);
       await c.run();
       if (seen.at(-1) === show()) continue;
       seen.push(show());
-      stopFaults = 0;
+      idleRounds = 0;
     }
     return seen;
   };
   const db = () => c.api.all(StatefulSets)[0]!;
-  const change = async (image: string, replicas: number, over: object = {}) => {
-    await c.api.update(StatefulSets, { ...db(), spec: statefulSet(image, replicas, over).spec });
+  const change = async (image: string, replicas: number, overrides: object = {}) => {
+    await c.api.update(StatefulSets, { ...db(), spec: statefulSet(image, replicas, overrides).spec });
     await c.run();
   };
   const messages = () => c.api.all(Events).map((e) => e.message);
@@ -106,24 +106,24 @@ test("a rolling update goes from the last pod to the first, stops at the partiti
 
 test("with Parallel, all pods are created at once but updated one by one, whatever maxUnavailable says, and ordinals may start anywhere", async () => {
   const c = cluster();
-  const over = { podManagementPolicy: "Parallel", ordinals: { start: 5 } };
-  await c.api.create(StatefulSets, statefulSet("a", 4, over));
+  const overrides = { podManagementPolicy: "Parallel", ordinals: { start: 5 } };
+  await c.api.create(StatefulSets, statefulSet("a", 4, overrides));
   await c.run();
   assert.equal(c.show(), "db-5:a db-6:a db-7:a db-8:a");
   await c.settle();
-  await c.change("b", 4, { ...over, updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 0, maxUnavailable: 2 } } });
+  await c.change("b", 4, { ...overrides, updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 0, maxUnavailable: 2 } } });
   assert.equal(c.show(), "db-5:a db-6:a db-7:a db-8:a-");
   for (let i = 0; i < 4; i++) await c.settle();
   assert.equal(c.show(), "db-5:b db-6:b db-7:b db-8:b");
-  await c.change("b", 1, over);
+  await c.change("b", 1, overrides);
   assert.equal(c.show(), "db-5:b db-6:b- db-7:b- db-8:b-");
   c.stop.abort();
 });
 
 test("OnDelete waits until a user deletes the pods, and minReadySeconds delays the next pod", async () => {
   const c = cluster();
-  const over = { updateStrategy: { type: "OnDelete" }, minReadySeconds: 10 };
-  await c.api.create(StatefulSets, statefulSet("a", 2, over));
+  const overrides = { updateStrategy: { type: "OnDelete" }, minReadySeconds: 10 };
+  await c.api.create(StatefulSets, statefulSet("a", 2, overrides));
   await c.run();
   for (let i = 0; i < 4; i++) {
     await serve(c.api, c.clock);
@@ -133,7 +133,7 @@ test("OnDelete waits until a user deletes the pods, and minReadySeconds delays t
   assert.deepEqual([c.db().status!.readyReplicas, c.db().status!.availableReplicas], [1, 0]);
   await c.run(10_000);
   assert.equal(c.show(), "db-0:a db-1:a");
-  await c.change("b", 2, over);
+  await c.change("b", 2, overrides);
   await c.settle();
   await c.run(20_000);
   assert.equal(c.show(), "db-0:a db-1:a");
@@ -167,11 +167,11 @@ for (const [whenScaled, whenDeleted, afterScale, afterDelete] of [
 ] as const) {
   test(`claims are kept or deleted: scaled ${whenScaled}, deleted ${whenDeleted}`, async () => {
     const c = cluster();
-    const over = { volumeClaimTemplates: [claim], persistentVolumeClaimRetentionPolicy: { whenScaled, whenDeleted } };
-    await c.api.create(StatefulSets, statefulSet("a", 3, over));
+    const overrides = { volumeClaimTemplates: [claim], persistentVolumeClaimRetentionPolicy: { whenScaled, whenDeleted } };
+    await c.api.create(StatefulSets, statefulSet("a", 3, overrides));
     await c.run();
     await c.settle();
-    await c.change("a", 1, over);
+    await c.change("a", 1, overrides);
     await c.settle();
     assert.equal(c.api.all(PersistentVolumeClaims).length, afterScale);
     await c.api.delete(StatefulSets, "db", { namespace: "default" });

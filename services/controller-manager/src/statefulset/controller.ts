@@ -45,11 +45,11 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
         podControl.forget(key);
         return undefined;
       }
-      const past = await ownedRevisions(client, revisions, StatefulSets, set);
+      const setRevisions = await ownedRevisions(client, revisions, StatefulSets, set);
       const isCurrent = podControl.isCurrent(key);
       const candidates = ownedOrOrphaned(pods.lister, set.metadata).filter((pod) => isMember(set, pod));
       const owned = await claim(context, StatefulSets, set, set.spec?.selector, Pods, candidates);
-      const { current, update, collisionCount } = await findRevisions(client, set, past);
+      const { current, update, collisionCount } = await findRevisions(client, set, setRevisions);
       const claimOf = (claimName: string) => claims.lister.get(claimName, namespace);
       const plan = planStatefulSet({ set, pods: owned, claim: claimOf, current, update, now_ms: clock.now() });
       // If the cache does not show our last step yet, we must not repeat it.
@@ -57,7 +57,7 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
       const status = { ...plan.status, collisionCount };
       if (!semanticEqual(status, set.status)) await client.updateStatus(StatefulSets, { ...set, status });
       if (error) throw error;
-      await truncateHistory(client, set, past, new Set([current.name, update.name, ...owned.map(revisionOf)]));
+      await truncateHistory(client, set, setRevisions, new Set([current.name, update.name, ...owned.map(revisionOf)]));
       const waits = [
         nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now()),
         plan.waitsForClaim ? CLAIM_POLL_INTERVAL_MS : undefined,

@@ -48,31 +48,31 @@ function setUp(random: Random) {
       metadata: { ...db().metadata, resourceVersion: undefined },
       spec: spec(next, replicas, partition) as StatefulSet["spec"],
     });
-  const works = (pod: Pod) => pod.spec!.containers[0]!.image!.startsWith("good");
+  const isHealthy = (pod: Pod) => pod.spec!.containers[0]!.image!.startsWith("good");
   const runs = (pod: Pod) => isPodReady(pod) && !isPodTerminating(pod) && pod.status?.phase === "Running";
 
   /** True while the managers' caches are current. The invariants can't be checked with a stale cache. */
-  let informed = true;
-  let ours = false;
+  let isCacheFresh = true;
+  let isUserAction = false;
   /** Invariant violations. They are recorded because an error thrown here would only make the controller retry. */
-  const faults: string[] = [];
+  const violations: string[] = [];
   c.api.react("delete", "pods", ({ name }) => {
     const expected = c.api.all(Pods).filter((pod) => isInOrdinalRange(db(), ordinalOf(pod)));
     const victim = expected.find((pod) => pod.metadata.name === name);
-    if (ours || !informed || !victim || !runs(victim)) return undefined;
+    if (isUserAction || !isCacheFresh || !victim || !runs(victim)) return undefined;
     const down = db().spec!.replicas! - expected.filter(runs).length;
-    if (down > 0) faults.push(`${name} is taken away while ${down} are down`);
+    if (down > 0) violations.push(`${name} is deleted while ${down} are down`);
     return undefined;
   });
   const byUser = async (act: () => Promise<unknown>) => {
-    ours = true;
-    await act().finally(() => (ours = false));
+    isUserAction = true;
+    await act().finally(() => (isUserAction = false));
   };
   const any = () => pick(...c.api.all(Pods));
   const steps: Record<string, () => unknown> = {
     image: () => change(`${pick("good", "good", "bad")}-${randomInt(random, 4)}`, db().spec!.replicas!, pick(0, 0, 2)),
     size: () => change(image(), pick(0, 1, 2, 5), 0),
-    serve: () => byUser(() => serve(c.api, c.clock, works)),
+    serve: () => byUser(() => serve(c.api, c.clock, isHealthy)),
     evict: () => byUser(async () => any() && c.api.delete(Pods, any().metadata.name!, { namespace: "default" })),
     fail: async () => any() && c.api.updateStatus(Pods, { ...any(), status: { phase: pick("Failed", "Succeeded") } }),
     refuse: () => {
@@ -84,7 +84,7 @@ function setUp(random: Random) {
       });
     },
     drop: () => {
-      informed = false;
+      isCacheFresh = false;
       c.api.disconnectWatches();
     },
     second: async () => {
@@ -100,13 +100,13 @@ function setUp(random: Random) {
       if (!isApiError(error)) throw error;
     });
     await c.run(500);
-    informed = true;
+    isCacheFresh = true;
   };
   const evictAll = () =>
     byUser(async () => {
       for (const pod of c.api.all(Pods)) await c.api.delete(Pods, pod.metadata.name!, { namespace: "default" }).catch(() => {});
     });
-  return { ...c, db, faults, change, step, evictAll, serve: () => byUser(() => serve(c.api, c.clock, works)), start };
+  return { ...c, db, violations, change, step, evictAll, serve: () => byUser(() => serve(c.api, c.clock, isHealthy)), start };
 }
 
 for (let seed = 1; seed <= 16; seed++) {
@@ -115,7 +115,7 @@ for (let seed = 1; seed <= 16; seed++) {
     await w.run(500);
     for (let i = 0; i < 40; i++) {
       await w.step();
-      assert.deepEqual(w.faults, [], `step ${i}`);
+      assert.deepEqual(w.violations, [], `step ${i}`);
     }
     await w.change("good-final", 4, 0);
     // A broken pod of an old revision blocks an ordered StatefulSet until a user deletes it, as upstream's documentation

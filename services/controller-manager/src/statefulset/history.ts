@@ -60,6 +60,6 @@ export async function truncateHistory(
   live: Set<string>,
 ): Promise<void> {
   const limit = set.spec?.revisionHistoryLimit ?? LIMIT;
-  const past = revisions.filter((r) => !live.has(r.metadata.name));
-  if (limit >= 0 && past.length > limit) await deleteRevisions(client, past.slice(0, past.length - limit));
+  const unused = revisions.filter((r) => !live.has(r.metadata.name));
+  if (limit >= 0 && unused.length > limit) await deleteRevisions(client, unused.slice(0, unused.length - limit));
 }

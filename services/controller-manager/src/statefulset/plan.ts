@@ -106,7 +106,7 @@ function revisionFor({ set, pods, current, update }: StatefulSetView, ordinal: n
   return ordinal < startOrdinal(set) + kept ? current : update;
 }
 
-/** Returns the steps for one wanted pod, and whether the pods after it must wait. */
+/** Returns the steps for one desired pod, and whether the pods after it must wait. */
 function processReplica(
   view: StatefulSetView,
   { pod, exists }: Slot,
@@ -163,7 +163,7 @@ const isUnavailable = (view: StatefulSetView, pod: Pod): boolean => isPodTermina
 
 function statusOf(view: StatefulSetView): StatefulSetStatus {
   const { set, pods, current, update } = view;
-  const count = (fits: (pod: Pod) => boolean) => pods.filter(fits).length;
+  const count = (predicate: (pod: Pod) => boolean) => pods.filter(predicate).length;
   const counts = {
     replicas: pods.length,
     readyReplicas: count(isRunningAndReady),

@@ -35,7 +35,7 @@ export function startClaimProtection(context: Needs<"client" | "informers">): vo
       await tolerateNotFound(client.update(PersistentVolumeClaims, { ...claim, metadata: { ...claim.metadata, finalizers } }));
     },
   });
-  controller.watch(claims, deletedOrWithout(CLAIM_FINALIZER));
+  controller.watch(claims, keyIfDeletedOrMissing(CLAIM_FINALIZER));
   controller.watch(pods, (pod) => claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`), { on: ["update", "delete"] });
 }
 
@@ -52,7 +52,7 @@ export function startVolumeProtection(context: Needs<"client" | "informers">): v
       await tolerateNotFound(client.update(PersistentVolumes, { ...volume, metadata: { ...volume.metadata, finalizers } }));
     },
   });
-  controller.watch(volumes, deletedOrWithout(VOLUME_FINALIZER));
+  controller.watch(volumes, keyIfDeletedOrMissing(VOLUME_FINALIZER));
 }
 
 /** Removes the finalizer of deleted VolumeAttributesClasses as soon as no claim or volume refers to them. */
@@ -71,15 +71,15 @@ export function startAttributesClassProtection(context: Needs<"client" | "inform
       await tolerateNotFound(client.update(VolumeAttributesClasses, { ...found, metadata: { ...found.metadata, finalizers } }));
     },
   });
-  controller.watch(classes, deletedOrWithout(ATTRIBUTES_FINALIZER));
-  const leaves = (user: PersistentVolumeClaim | PersistentVolume) => {
+  controller.watch(classes, keyIfDeletedOrMissing(ATTRIBUTES_FINALIZER));
+  const enqueueClasses = (user: PersistentVolumeClaim | PersistentVolume) => {
     for (const name of attributesOf(user)) controller.queue.add(name);
   };
-  claims.subscribe({ update: (_, old) => leaves(old), delete: leaves });
-  volumes.subscribe({ update: (_, old) => leaves(old), delete: leaves });
+  claims.subscribe({ update: (_, old) => enqueueClasses(old), delete: enqueueClasses });
+  volumes.subscribe({ update: (_, old) => enqueueClasses(old), delete: enqueueClasses });
 }
 
-function deletedOrWithout(finalizer: string) {
+function keyIfDeletedOrMissing(finalizer: string) {
   return (object: Pick<KubeObject, "metadata">) =>
     object.metadata.deletionTimestamp || !object.metadata.finalizers?.includes(finalizer) ? selfKey(object) : undefined;
 }

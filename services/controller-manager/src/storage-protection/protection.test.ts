@@ -17,10 +17,10 @@ const pod = (phase: string): Pod => ({
   },
   status: { phase },
 });
-const going = { deletionTimestamp: "2026-01-01T00:00:00Z" };
+const terminating = { deletionTimestamp: "2026-01-01T00:00:00Z" };
 const claimSpec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
 const claim = (name: string) => ({
-  metadata: { name, namespace: "n", finalizers: ["kubernetes.io/pvc-protection", "keep.me/too"], ...going },
+  metadata: { name, namespace: "n", finalizers: ["kubernetes.io/pvc-protection", "keep.me/too"], ...terminating },
   spec: claimSpec,
 });
 
@@ -28,12 +28,12 @@ test("a pod uses its own claims and those of its ephemeral volumes", () => {
   assert.deepEqual(claimsOf(pod("Running")), ["data", "p-e"]);
 });
 
-test("a pod without a node holds no claim, and one that is shut down doesn't hold those of its ephemeral volumes", () => {
+test("a pod without a node uses no claim, and one that is shut down doesn't use those of its ephemeral volumes", () => {
   const { metadata, spec } = pod("Pending");
-  const held = (one: Pod) => ["data", "p-e"].filter((name) => usesClaim(one, name));
-  assert.deepEqual(held({ metadata, spec: { ...spec!, nodeName: "" } }), []);
-  assert.deepEqual(held({ metadata: { ...metadata, ...going, deletionGracePeriodSeconds: 30 }, spec }), ["data", "p-e"]);
-  assert.deepEqual(held({ metadata: { ...metadata, ...going, deletionGracePeriodSeconds: 0 }, spec }), ["data"]);
+  const usedClaims = (one: Pod) => ["data", "p-e"].filter((name) => usesClaim(one, name));
+  assert.deepEqual(usedClaims({ metadata, spec: { ...spec!, nodeName: "" } }), []);
+  assert.deepEqual(usedClaims({ metadata: { ...metadata, ...terminating, deletionGracePeriodSeconds: 30 }, spec }), ["data", "p-e"]);
+  assert.deepEqual(usedClaims({ metadata: { ...metadata, ...terminating, deletionGracePeriodSeconds: 0 }, spec }), ["data"]);
 });
 
 test("a deleted claim stays until no pod uses it", async () => {
@@ -56,7 +56,7 @@ test("a deleted claim stays until no pod uses it", async () => {
 
 test("a deleted VolumeAttributesClass stays while a claim has it, even if the claim already requests another one", async () => {
   const c = startControllers([startAttributesClassProtection]);
-  const metadata = { name: "silver", finalizers: ["kubernetes.io/vac-protection"], ...going };
+  const metadata = { name: "silver", finalizers: ["kubernetes.io/vac-protection"], ...terminating };
   c.api.seed(VolumeAttributesClasses, { metadata, driverName: "d", parameters: { speed: "1" } });
   const status = { currentVolumeAttributesClassName: "silver" };
   const [user] = c.api.seed(PersistentVolumeClaims, {
@@ -75,7 +75,7 @@ test("a deleted VolumeAttributesClass stays while a claim has it, even if the cl
 test("a deleted volume stays while it is bound", async () => {
   const c = startControllers([startVolumeProtection]);
   const volume = (name: string, phase: string) => ({
-    metadata: { name, finalizers: ["kubernetes.io/pv-protection", "keep.me/too"], ...going },
+    metadata: { name, finalizers: ["kubernetes.io/pv-protection", "keep.me/too"], ...terminating },
     spec: { accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" }, csi: { driver: "d", volumeHandle: name } },
     status: { phase },
   });

@@ -7,11 +7,11 @@ export async function terminatePod(
   { api, clock }: { api: FakeApiClient; clock: Clock },
   pod: Pod,
   exitCode: number,
-  over: object = {},
+  overrides: object = {},
 ): Promise<void> {
   const finishedAt = rfc3339(clock.now());
   const containerStatuses = [{ name: "c", restartCount: 0, state: { terminated: { exitCode, finishedAt } } }];
-  const status = { phase: exitCode === 0 ? "Succeeded" : "Failed", containerStatuses, ...over };
+  const status = { phase: exitCode === 0 ? "Succeeded" : "Failed", containerStatuses, ...overrides };
   await api.updateStatus(Pods, { ...pod, metadata: { ...pod.metadata, resourceVersion: undefined }, status } as Pod);
 }
 

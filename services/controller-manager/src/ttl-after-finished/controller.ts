@@ -18,7 +18,7 @@ export function startTtlAfterFinishedController(context: Needs<"client" | "infor
       const due_ms = cached && expiry_ms(cached);
       if (due_ms === undefined) return undefined;
       if (due_ms > clock.now()) return { requeueAfter_ms: due_ms - clock.now() };
-      // The time may just have been extended, so the current object decides, and only that version is deleted.
+      // The TTL may just have been extended, so the current object decides, and only that version is deleted.
       const fresh = await client.get(Jobs, name, { namespace });
       const { uid, resourceVersion } = fresh.metadata;
       const left_ms = (expiry_ms(fresh) ?? Number.POSITIVE_INFINITY) - clock.now();

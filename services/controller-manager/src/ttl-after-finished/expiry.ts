@@ -1,8 +1,7 @@
 import type { Job } from "@flotilla/api";
 
 /**
- * Returns when a finished Job must be deleted, in milliseconds since the epoch. Returns undefined if it is running or has no time
- * limit.
+ * Returns when a finished Job must be deleted, in milliseconds since the epoch. Returns undefined if it is running or has no TTL.
  */
 export function expiry_ms({ metadata, spec, status }: Job): number | undefined {
   const ttl_seconds = spec?.ttlSecondsAfterFinished;

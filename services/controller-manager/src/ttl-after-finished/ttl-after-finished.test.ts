@@ -5,7 +5,7 @@ import { rfc3339 } from "@flotilla/base";
 import { startControllers } from "../testing/controllers.ts";
 import { startTtlAfterFinishedController } from "./controller.ts";
 
-test("finished jobs are deleted after their time, while running ones and those without a limit stay", async () => {
+test("finished jobs are deleted after their TTL, while running ones and those without a TTL stay", async () => {
   const c = startControllers([startTtlAfterFinishedController]);
   const conditions = [{ type: "Failed", status: "True", lastTransitionTime: rfc3339(c.clock.now()) }];
   const labels = { app: "work" };

@@ -16,14 +16,14 @@ export function startVolumeExpander(context: Needs<"informers" | "recorder">): v
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const claim = claims.lister.get(name, namespace);
-      if (!claim || !wantsMore(claim)) return;
+      if (!claim || !needsExpansion(claim)) return;
       recorder.event(claim, "Normal", "ExternalExpanding", "waiting for an external controller to expand this PVC");
     },
   });
   controller.watch(claims, selfKey, { on: ["update"], changed: (claim, old) => storageRequest(claim) !== storageRequest(old) });
 }
 
-function wantsMore(claim: PersistentVolumeClaim): boolean {
+function needsExpansion(claim: PersistentVolumeClaim): boolean {
   if (claim.status?.phase !== "Bound") return false;
   return compareQuantity(parseQuantity(storageRequest(claim)), parseQuantity(claim.status.capacity?.["storage"] ?? "0")) > 0;
 }

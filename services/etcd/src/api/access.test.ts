@@ -7,7 +7,7 @@ import { SimpleTokens } from "../auth/simple-tokens.ts";
 import type { StateMachine } from "../node/state-machine.ts";
 import { Access } from "./access.ts";
 
-function behind(token: string) {
+function laggingMember(token: string) {
   const clock = new FakeClock();
   const tokens = new SimpleTokens(clock, 300);
   const stateMachine = { applied: 7, auth: { enabled: false, revision: 3 } };
@@ -19,7 +19,7 @@ function behind(token: string) {
 }
 
 test("a member that doesn't know yet that authentication is on waits for the token's log entry", () => {
-  const { clock, tokens, stateMachine, users } = behind("abc.9");
+  const { clock, tokens, stateMachine, users } = laggingMember("abc.9");
   clock.advance(50);
   assert.deepEqual(users, []);
   stateMachine.auth.enabled = true;
@@ -30,10 +30,10 @@ test("a member that doesn't know yet that authentication is on waits for the tok
 });
 
 test("without authentication, a token from before a restore is eventually ignored", () => {
-  const { clock, users } = behind("abc.900");
+  const { clock, users } = laggingMember("abc.900");
   clock.advance(3000);
   assert.deepEqual(users, [""]);
-  assert.deepEqual(behind("abc.7").users, [""]);
+  assert.deepEqual(laggingMember("abc.7").users, [""]);
 });
 
 test("requests that wait for the verification of a JWT keep their order, and later ones don't wait", async () => {

@@ -115,8 +115,8 @@ export function proposeChange(replica: Replica, entry: Change): Promise<void> {
     throw rpcError("learnerNotReady");
   }
   const isNew = step !== undefined && !replica.stateMachine.members.has(step.id);
-  if (isNew && step.op !== "remove") mayAdd(replica, step.op === "add-voter");
-  if (step?.op === "remove" && replica.node.conf.voters.includes(step.id)) mayRemove(replica, step.id);
+  if (isNew && step.op !== "remove") checkCanAdd(replica, step.op === "add-voter");
+  if (step?.op === "remove" && replica.node.conf.voters.includes(step.id)) checkCanRemove(replica, step.id);
   return replica.proposeConf(entry);
 }
 
@@ -137,7 +137,7 @@ const isStarted = (replica: Replica, id: number) => replica.stateMachine.members
  * it, and all of them must be active.
  * @throws RpcError
  */
-function mayAdd(replica: Replica, voter: boolean): void {
+function checkCanAdd(replica: Replica, voter: boolean): void {
   const { voters } = replica.node.conf;
   const started = voters.filter((id) => isStarted(replica, id)).length;
   // A cluster of one member may always get a second one.
@@ -149,7 +149,7 @@ function mayAdd(replica: Replica, voter: boolean): void {
  * The remaining members must have a running quorum. A member that is down may always be removed.
  * @throws RpcError
  */
-function mayRemove(replica: Replica, removedId: number): void {
+function checkCanRemove(replica: Replica, removedId: number): void {
   const left = replica.node.conf.voters.filter((id) => id !== removedId);
   if (left.filter((id) => isStarted(replica, id)).length < quorum(left.length)) throw rpcError("memberNotEnoughStarted");
   if (isActive(replica, removedId) && left.filter((id) => isActive(replica, id)).length < quorum(left.length)) throw rpcError("unhealthy");

@@ -69,7 +69,7 @@ export function serveLease(router: Router, c: ApiContext): void {
     };
   });
 
-  const remaining = async (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => {
+  const timeToLive = async (request: Buffer, call: UnaryCall, authInfo: AuthInfo) => {
     const { ID, keys } = decode(rpc.LeaseTimeToLiveRequest, request);
     await linearizable(c);
     // Listing the attached keys requires read permission on them.
@@ -83,7 +83,7 @@ export function serveLease(router: Router, c: ApiContext): void {
       keys: attached.map((k) => Buffer.from(k, "latin1")),
     });
   };
-  router.unary("/etcdserverpb.Lease/LeaseTimeToLive", authenticated(c, remaining));
+  router.unary("/etcdserverpb.Lease/LeaseTimeToLive", authenticated(c, timeToLive));
 
   const list = async (_request: Buffer, call: UnaryCall) => {
     await linearizable(c);

@@ -32,10 +32,10 @@ export function serveSnapshot(router: Router, c: ApiContext): void {
 
 async function stream(c: ApiContext, call: StreamCall, client: { closed: boolean; wake: () => void }): Promise<void> {
   const { stateMachine } = c.replica;
-  const turn = () => new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
+  const yieldToEventLoop = () => new Promise<void>((resolve) => void c.clock.setTimeout(resolve, 0));
   const send = async (blob: Buffer, remainingBytes: number) => {
     call.send(encode(rpc.SnapshotResponse, { header: headerOf(c), remainingBytes, blob }));
-    if (call.writable || client.closed) return turn();
+    if (call.writable || client.closed) return yieldToEventLoop();
     await new Promise<void>((resolve) => {
       client.wake = resolve;
     });

@@ -8,7 +8,7 @@ const PREFIX_LETTERS = 16;
 const TOKENS_MAX = 100_000;
 
 /**
- * etcd's `simple` tokens: random words that stand for a user. Every member learns them from the log. A token expires `ttl_s`
+ * etcd's `simple` tokens: random strings that identify a user. Every member learns them from the log. A token expires `ttl_s`
  * after its last use.
  */
 export class SimpleTokens implements TokenSink {

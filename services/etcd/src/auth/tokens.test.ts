@@ -21,7 +21,7 @@ test("a simple token stays valid while it is used, and is invalidated with its u
     clock.advance(299_000);
     assert.deepEqual(tokens.verify(`${prefix}.7`, 5), { user: "alice", revision: 5 });
   }
-  assert.equal(tokens.verify("other.8", 5), undefined, "not used, so over");
+  assert.equal(tokens.verify("other.8", 5), undefined, "an unused token expires");
   assert.equal(tokens.verify("guess.7", 5), undefined);
   tokens.invalidateUser("alice");
   assert.equal(tokens.verify(`${prefix}.7`, 5), undefined);
@@ -70,10 +70,10 @@ for (const [method, keys] of Object.entries(KEYS)) {
 
 test("a member that has only the public key can check tokens but not issue them", async () => {
   const clock = new FakeClock();
-  const complete = new JwtTokens(clock, { ...rsa, method: "RS256", ttl_ms: 60_000 });
-  const half = new JwtTokens(clock, { publicKey: rsa.publicKey, privateKey: undefined, method: "RS256", ttl_ms: 60_000 });
-  assert.deepEqual(await half.verify(await complete.issue({ user: "a", revision: 1 })), { user: "a", revision: 1 });
-  await assert.rejects(half.issue({ user: "a", revision: 1 }), /priv-key/);
+  const signer = new JwtTokens(clock, { ...rsa, method: "RS256", ttl_ms: 60_000 });
+  const verifyOnly = new JwtTokens(clock, { publicKey: rsa.publicKey, privateKey: undefined, method: "RS256", ttl_ms: 60_000 });
+  assert.deepEqual(await verifyOnly.verify(await signer.issue({ user: "a", revision: 1 })), { user: "a", revision: 1 });
+  await assert.rejects(verifyOnly.issue({ user: "a", revision: 1 }), /priv-key/);
 });
 
 test("a key that doesn't match the sign method is rejected at startup", () => {

@@ -18,14 +18,14 @@ export function skewedClock(inner: Clock, faults: Faults): Clock {
     inner_ms = now_ms;
     rate = 1 + faults.current.clock.drift_ppm / 1e6;
   };
-  const later = (fn: () => void, delay_ms: number): Timer => {
+  const skewedTimeout = (fn: () => void, delay_ms: number): Timer => {
     advance();
     return inner.setTimeout(fn, delay_ms / rate);
   };
-  const repeat = (fn: () => void, period_ms: number): Timer => {
+  const skewedInterval = (fn: () => void, period_ms: number): Timer => {
     let timer: Timer;
     const next = () => {
-      timer = later(() => {
+      timer = skewedTimeout(() => {
         next();
         fn();
       }, period_ms);
@@ -42,7 +42,7 @@ export function skewedClock(inner: Clock, faults: Faults): Clock {
       advance();
       return skewed_ms;
     },
-    setTimeout: later,
-    setInterval: repeat,
+    setTimeout: skewedTimeout,
+    setInterval: skewedInterval,
   };
 }

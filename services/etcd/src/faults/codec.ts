@@ -46,10 +46,10 @@ export function decodeSetRequest(bytes: Buffer): Partial<FaultSet> {
 }
 
 const diskOf = (disk: pb.DiskFaults): DiskFaults => ({
-  sync_delay_ms: amount(disk.syncDelayMs, "sync_delay_ms"),
+  sync_delay_ms: nonNegative(disk.syncDelayMs, "sync_delay_ms"),
   syncFailure_permille: permille(disk.syncFailurePermille, "sync_failure_permille"),
   full: disk.full,
-  fullAfter_bytes: amount(disk.fullAfterBytes, "full_after_bytes"),
+  fullAfter_bytes: nonNegative(disk.fullAfterBytes, "full_after_bytes"),
 });
 
 function linkOf(link: pb.LinkFault): LinkFault {
@@ -62,7 +62,7 @@ function linkOf(link: pb.LinkFault): LinkFault {
     drop_permille: permille(link.dropPermille, "drop_permille"),
     duplicate_permille: permille(link.duplicatePermille, "duplicate_permille"),
     delay_permille: permille(link.delayPermille, "delay_permille"),
-    delay_ms: amount(link.delayMs, "delay_ms"),
+    delay_ms: nonNegative(link.delayMs, "delay_ms"),
   };
 }
 
@@ -77,7 +77,7 @@ function permille(value: number, field: string): number {
   return value;
 }
 
-function amount(value: number, field: string): number {
+function nonNegative(value: number, field: string): number {
   if (value < 0 || !Number.isSafeInteger(value)) throw new WireError(`${field}: must not be negative`);
   return value;
 }

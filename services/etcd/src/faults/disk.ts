@@ -18,11 +18,11 @@ export function faultyDisk(inner: Disk, faults: Faults, deps: DiskFaultDeps): Di
     read: (path) => inner.read(path),
     readInBackground: inner.readInBackground,
     async open(path, keep_bytes) {
-      if (keep_bytes === 0 && faults.takeSpace(1) === 0) throw full(faults, "open");
+      if (keep_bytes === 0 && faults.takeSpace(1) === 0) throw enospc(faults, "open");
       return faultyFile(await inner.open(path, keep_bytes), faults, deps);
     },
     async rename(from, to) {
-      await slow(faults, deps);
+      await injectDelay(faults, deps);
       await inner.rename(from, to);
     },
     remove: (path) => inner.remove(path),
@@ -36,10 +36,10 @@ function faultyFile(inner: DiskFile, faults: Faults, deps: DiskFaultDeps): DiskF
       if (fits_bytes === data.length) return inner.append(data, zeros_bytes);
       // Like the kernel, writes as much as fits and then fails.
       await inner.append(data.subarray(0, fits_bytes));
-      throw full(faults, "write");
+      throw enospc(faults, "write");
     },
     async sync() {
-      await slow(faults, deps);
+      await injectDelay(faults, deps);
       const { syncFailure_permille } = faults.current.disk;
       if (syncFailure_permille > 0 && deps.random.next() * 1000 < syncFailure_permille) {
         faults.count("sync-failed");
@@ -56,7 +56,7 @@ function faultyFile(inner: DiskFile, faults: Faults, deps: DiskFaultDeps): DiskF
   };
 }
 
-async function slow(faults: Faults, { clock }: DiskFaultDeps): Promise<void> {
+async function injectDelay(faults: Faults, { clock }: DiskFaultDeps): Promise<void> {
   if (faults.current.disk.sync_delay_ms === 0) return;
   faults.count("sync-delayed");
   const from_ms = clock.monotonic();
@@ -67,7 +67,7 @@ async function slow(faults: Faults, { clock }: DiskFaultDeps): Promise<void> {
   }
 }
 
-function full(faults: Faults, call: string): Error {
+function enospc(faults: Faults, call: string): Error {
   faults.count("disk-full");
   return errno("ENOSPC", `ENOSPC: no space left on device, ${call}`);
 }

@@ -133,7 +133,7 @@ test("messages are cut, dropped, duplicated and delayed, depending on the peer a
     [{ duplicate_permille: 500, delay_ms: 5 }, (got) => got.length > 130 && new Set(got).size === 100],
     [{ delay_permille: 300, delay_ms: 50 }, (got) => sorted(got).join() === all.join() && got.join() !== all.join()],
   ];
-  for (const [fault, holds] of rows) assert.ok(holds(through(fault)), `${JSON.stringify(fault)}: ${through(fault)}`);
+  for (const [fault, isExpected] of rows) assert.ok(isExpected(through(fault)), `${JSON.stringify(fault)}: ${through(fault)}`);
   assert.deepEqual(through({ cut: true, direction: "in" }, "in"), []);
 });
 

@@ -56,11 +56,11 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
 
 /** Holds the current faults and counts how often each kind took effect. */
 export class Faults {
-  private now: FaultSet = HEALTHY;
+  private state: FaultSet = HEALTHY;
   private readonly counts = new Map<FaultKind, number>();
 
   get current(): FaultSet {
-    return this.now;
+    return this.state;
   }
 
   get hits(): ReadonlyMap<FaultKind, number> {
@@ -68,11 +68,11 @@ export class Faults {
   }
 
   set(update: Partial<FaultSet>): void {
-    this.now = { ...this.now, ...update };
+    this.state = { ...this.state, ...update };
   }
 
   clear(): void {
-    this.now = HEALTHY;
+    this.state = HEALTHY;
   }
 
   count(kind: FaultKind): void {
@@ -81,7 +81,7 @@ export class Faults {
 
   /** Returns how many of these bytes the disk can still take, and subtracts them from its free space. */
   takeSpace(requested_bytes: number): number {
-    const { disk } = this.now;
+    const { disk } = this.state;
     if (!disk.full) return requested_bytes;
     const got_bytes = Math.min(requested_bytes, disk.fullAfter_bytes);
     this.set({ disk: { ...disk, fullAfter_bytes: disk.fullAfter_bytes - got_bytes } });

@@ -55,7 +55,7 @@ const ROUTES: Record<string, string> = {
 };
 
 const VERSIONS = /^\/(?:v3|v3beta)\/(.*)$/;
-const known = new Map<string, JsonMethod>();
+const methodCache = new Map<string, JsonMethod>();
 
 /** Returns whether the path belongs to the gateway, even if there is no method behind it. */
 export const isGatewayPath = (path: string): boolean => VERSIONS.test(path);
@@ -64,11 +64,11 @@ export const isGatewayPath = (path: string): boolean => VERSIONS.test(path);
 export async function methodAt(path: string): Promise<JsonMethod | undefined> {
   const route = VERSIONS.exec(path)?.[1] ?? "";
   if (!Object.hasOwn(ROUTES, route)) return undefined;
-  const found = known.get(route);
+  const found = methodCache.get(route);
   if (found) return found;
   // This module is loaded at the first JSON request, because most members never get one.
   const { jsonMethod } = await import("./messages.ts");
   const method = jsonMethod(ROUTES[route]!);
-  known.set(route, method);
+  methodCache.set(route, method);
   return method;
 }

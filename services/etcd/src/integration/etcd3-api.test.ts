@@ -63,7 +63,7 @@ test("a nested transaction is applied together with the outer one", async () => 
   const outer = rpc.TxnRequest.create({ success: [op("nested/a", "outer"), { request: { $case: "requestTxn", value: inner } }] });
   const result = await callUnary(kv, kv.txn as Method<rpc.TxnRequest, rpc.TxnResponse>, outer);
   const response = result.responses[1]!.response!;
-  assert.ok(response.$case === "responseTxn" && response.value.succeeded, "conditions hold for the state before");
+  assert.ok(response.$case === "responseTxn" && response.value.succeeded, "compares see the state before the transaction");
   const { kvs } = await range(kv, { key: b("nested/"), rangeEnd: b("nested0") });
   assert.deepEqual(
     kvs.map((k) => [k.value.toString(), k.modRevision]),
@@ -87,7 +87,7 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
   const three = await grant();
   const first = await acquire(one);
   assert.equal(first.key.toString(), `m/${BigInt(one).toString(16)}`);
-  assert.deepEqual((await acquire(one)).key, first.key, "who has it has it");
+  assert.deepEqual((await acquire(one)).key, first.key, "locking again with the same lease returns the same key");
   const second = acquire(two);
   await until(async () => (await range(kv, { key: b("m/"), rangeEnd: b("m0"), countOnly: true })).count === 2);
   const third = acquire(three);
@@ -102,7 +102,7 @@ test("a lock waits for its predecessor, and leaves the queue when its caller can
   assert.equal((await range(kv, { key })).count, 0);
   await assertRejected(acquire("123456"), "leaseNotFound");
   const own = await acquire("0");
-  assert.equal((await range(kv, { key: own.key })).count, 1, "a lease of its own");
+  assert.equal((await range(kv, { key: own.key })).count, 1, "without a lease, the server grants one");
   await release(own.key);
 });
 
@@ -128,13 +128,13 @@ test("an election has one leader, which proclaims values and resigns, and observ
   const first = (await campaign(one, "alice")).leader!;
   assert.equal((await leader()).kv!.value.toString(), "alice");
   const second = campaign(two, "bob");
-  const proclaim = (authInfo: election.LeaderKey, value: string) =>
+  const proclaim = (leaderKey: election.LeaderKey, value: string) =>
     callUnary(elections, elections.proclaim as Method<election.ProclaimRequest, election.ProclaimResponse>, {
-      leader: authInfo,
+      leader: leaderKey,
       value: b(value),
     });
-  const resign = (authInfo: election.LeaderKey) =>
-    callUnary(elections, elections.resign as Method<election.ResignRequest, election.ResignResponse>, { leader: authInfo });
+  const resign = (leaderKey: election.LeaderKey) =>
+    callUnary(elections, elections.resign as Method<election.ResignRequest, election.ResignResponse>, { leader: leaderKey });
   await until(() => received.includes("alice"));
   await proclaim(first, "alice says");
   await until(() => received.includes("alice says"));
@@ -145,7 +145,7 @@ test("an election has one leader, which proclaims values and resigns, and observ
   await until(() => received.at(-1) === "bob");
   await assert.rejects(proclaim(first, "too late"), /election: not leader/);
   await resign(first);
-  assert.equal((await leader()).kv!.value.toString(), "bob", "one can resign for oneself only");
+  assert.equal((await leader()).kv!.value.toString(), "bob", "a former leader's resign has no effect");
   await resign(bob);
   observer.cancel();
   assert.deepEqual(received, ["alice", "alice says", "alice again", "bob"]);

@@ -85,7 +85,7 @@ test("metrics count operations under etcd's names", async () => {
   await range(kv, { key: b("metric") });
   await assert.rejects(put(kv, "", "x"));
   const now = await read();
-  const grown: [string, number][] = [
+  const increases: [string, number][] = [
     ["etcd_mvcc_put_total", 3],
     ["etcd_mvcc_range_total", 1],
     ["etcd_debugging_mvcc_current_revision", 3],
@@ -94,7 +94,7 @@ test("metrics count operations under etcd's names", async () => {
     ['grpc_server_handled_total{grpc_code="InvalidArgument",grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}', 1],
     ['grpc_server_msg_sent_total{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"}', 3],
   ];
-  for (const [name, by] of grown) assert.equal(now(name) - before(name), by, name);
+  for (const [name, by] of increases) assert.equal(now(name) - before(name), by, name);
   for (const name of ["etcd_server_has_leader", "etcd_server_is_leader"]) assert.equal(now(name), 1);
   for (const name of ["etcd_disk_wal_fsync_duration_seconds_count", "etcd_disk_backend_commit_duration_seconds_count"]) {
     assert.ok(now(name) > before(name), name);

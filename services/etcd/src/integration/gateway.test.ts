@@ -29,7 +29,7 @@ const post = (url: string, path: string, body: string, headers = {}) => fetch(ur
  * Removes values that always differ between two clusters, such as names, terms and sizes. It also removes headers, because some of etcd's
  * empty responses have none.
  */
-const neutral = (text: string) =>
+const normalize = (text: string) =>
   text
     .replace(
       /"(cluster_id|member_id|raft_term|ID|leader|raft\w+|dbSize\w*|hash|version|peerURLs|clientURLs|name)":("[^"]*"|\[[^\]]*\]|\d+)/g,
@@ -82,7 +82,7 @@ test("every JSON call has the same response as from etcd's gateway", async () =>
     for (const { url } of clusters.values()) {
       const response = await post(url, path, body);
       assert.equal(response.status, code, `${path} ${body}`);
-      responses.push(`${response.headers.get("content-type")} ${neutral(await response.text())}`);
+      responses.push(`${response.headers.get("content-type")} ${normalize(await response.text())}`);
     }
     for (const reply of responses) assert.equal(reply, responses[0], `${path} ${body}`);
   }

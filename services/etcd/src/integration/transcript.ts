@@ -92,23 +92,23 @@ async function published(shell: Shell, members: number): Promise<string> {
  * Runs a file's session against Flotilla's etcd, and against upstream etcd if it is installed. Both must produce the output in the file.
  * @throws Error that shows the first difference
  */
-export async function check(path: string, etcdIsHere: boolean): Promise<void> {
+export async function check(path: string, hasUpstreamEtcd: boolean): Promise<void> {
   const transcript = readTranscript(path);
   const expected = transcript.lines.join("\n");
   const ours = await play(transcript, "source");
   if (process.env["UPDATE_TESTDATA"]) writeFileSync(path, ours);
   else compare("Flotilla's etcd", expected, ours, path);
-  if (etcdIsHere && transcript.ours === undefined) compare("real etcd", ours, await play(transcript, "etcd"), path);
+  if (hasUpstreamEtcd && transcript.ours === undefined) compare("real etcd", ours, await play(transcript, "etcd"), path);
 }
 
-function compare(authInfo: string, expected: string, actual: string, path: string): void {
+function compare(label: string, expected: string, actual: string, path: string): void {
   const a = expected.split("\n");
   const b = actual.split("\n");
   const at = a.findIndex((line, i) => line !== b[i]);
   if (at < 0 && a.length === b.length) return;
   const from = Math.max(0, at - 4);
   throw new Error(
-    `${path}:${at + 1}: ${authInfo} responds differently\n--- expected\n${a.slice(from, at + 6).join("\n")}\n--- got\n${b.slice(from, at + 6).join("\n")}`,
+    `${path}:${at + 1}: ${label} responds differently\n--- expected\n${a.slice(from, at + 6).join("\n")}\n--- got\n${b.slice(from, at + 6).join("\n")}`,
   );
 }
 

@@ -20,10 +20,10 @@ test("a leader steps down when its disk stalls for too long while the others mak
     [5000, "leader", 80, 80, false],
     [9000, "follower", 99, 80, false],
   ];
-  const watch = new DiskStallDetector(500);
-  for (const [now_ms, role, committed, persisted, aside] of rows) {
+  const detector = new DiskStallDetector(500);
+  for (const [now_ms, role, committed, persisted, stepsDown] of rows) {
     const node = { role, log: { committed, persisted } } as unknown as NodeView;
-    assert.equal(watch.check(now_ms, node), aside, `at ${now_ms}`);
+    assert.equal(detector.check(now_ms, node), stepsDown, `at ${now_ms}`);
   }
 });
 

@@ -26,7 +26,7 @@ export function campaignDelay_ms(self: NodeId, conf: Conf, deadLeader: NodeId, r
 
 /** Returns whether enough voters are connected to win an election. */
 export function quorumConnected(self: NodeId, conf: Conf, isUp: (id: NodeId) => boolean): boolean {
-  const reaches = (voters: readonly NodeId[]) =>
+  const hasQuorum = (voters: readonly NodeId[]) =>
     voters.length === 0 || voters.filter((id) => id === self || isUp(id)).length * 2 > voters.length;
-  return reaches(conf.voters) && reaches(conf.outgoing);
+  return hasQuorum(conf.voters) && hasQuorum(conf.outgoing);
 }

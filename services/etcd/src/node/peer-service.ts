@@ -57,8 +57,8 @@ export function servePeers(router: Router, deps: PeerServiceDeps): PeerService {
     rejectIfRemoved();
     // A member with a different data directory id has lost its disk, and with it its votes and acknowledged entries (Raft paper, figure 2).
     const known = deps.dataIdOf(from);
-    const has = call.headers[PEER_HEADERS.data];
-    if (known && has && has !== known) throw rpcError("memberReplaced");
+    const reported = call.headers[PEER_HEADERS.data];
+    if (known && reported && reported !== known) throw rpcError("memberReplaced");
     if (call.session) memberOn.set(call.session, from);
     call.open();
     exchanges.set(call, from);

@@ -37,7 +37,7 @@ test("proposals that were lost with their leader are retried, and applied ones a
   p.termStarted(2);
   const early = fake(3, "appended");
   p.flush(early);
-  assert.deepEqual(early.got, [], "the term it was sent in may still bring it");
+  assert.deepEqual(early.got, [], "it may still be committed in the term in which it was sent");
   p.termStarted(3);
   const late = fake(3, "appended");
   p.flush(late);
@@ -74,7 +74,7 @@ test("proposals that a snapshot may contain are never retried", () => {
   p.flush(fake(4, "forwarded"));
   p.snapshotInstalled(3);
   assert.match((out[0] as Error).message, /request timed out/);
-  assert.equal(out.length, 1, "what was sent in a later term is not in it");
+  assert.equal(out.length, 1, "the snapshot can't contain a proposal of a later term");
   const later = fake(5, "appended");
   p.termStarted(5);
   p.flush(later);

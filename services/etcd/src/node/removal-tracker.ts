@@ -1,7 +1,7 @@
 import type { Clock, Timer } from "@flotilla/base";
 import { NONE, type NodeId, type RawNode } from "@flotilla/raft";
 
-/** How long a removed member waits at the most for the others to learn of its removal. */
+/** How long a removed member waits at most for the others to learn of its removal. */
 const WAIT_MS_MAX = 30_000;
 
 /**

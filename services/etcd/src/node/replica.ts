@@ -220,11 +220,11 @@ export class Replica {
     };
     // A change of only the commit index need not be persisted immediately, unless it commits a membership change: otherwise, after a
     // restart, this member might request votes from former members.
-    const changes = ready.committed.some((entry) => entry.kind === "conf");
-    if (!ready.mustSync && !changes && wal.idle) return done();
-    const hardState = changes ? this.node.hardState : ready.hardState;
+    const hasConfChange = ready.committed.some((entry) => entry.kind === "conf");
+    if (!ready.mustSync && !hasConfChange && wal.idle) return done();
+    const hardState = hasConfChange ? this.node.hardState : ready.hardState;
     const restored = ready.snapshot && { index: ready.snapshot.index, term: ready.snapshot.term };
-    wal.append({ hardState, entries: ready.entries, restored, sync: ready.mustSync || changes }, () => {
+    wal.append({ hardState, entries: ready.entries, restored, sync: ready.mustSync || hasConfChange }, () => {
       if (this.stopped) return;
       done();
       this.schedule();

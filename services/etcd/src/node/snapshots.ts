@@ -158,7 +158,7 @@ export class Snapshots {
       }
       // Backpressure: the next chunk is encoded only after this one has been sent, so that a slow follower costs no memory.
       const framed = frame(new Writer(chunk.length + 16).bytes(0x12, chunk).finish());
-      await new Promise<void>((taken) => call.write(framed, false, taken));
+      await new Promise<void>((written) => call.write(framed, false, written));
       await this.yield();
     }
     call.write(Buffer.alloc(0), true);
@@ -176,14 +176,14 @@ export class Snapshots {
     let closed = false;
     const importer = new SnapshotImporter(this.options.ttl_s_min, this.options.replica.stateMachine.values);
     let work: Promise<void> = Promise.resolve();
-    const then = (step: () => Promise<void>) => {
+    const enqueue = (step: () => Promise<void>) => {
       work = work.then(() => (closed ? undefined : step()));
       work.catch((error) => call.fail(error));
     };
     call.onMessage = (bytes) => {
       // The connection reuses the memory of the frame, so the chunk is copied.
       const chunk = Buffer.from(bytes);
-      then(async () => {
+      enqueue(async () => {
         const r = new Reader(chunk);
         for (let tag = r.tag(); tag !== 0; tag = r.tag()) {
           if (tag === 0x0a) {
@@ -200,7 +200,7 @@ export class Snapshots {
       });
     };
     call.onEnd = () =>
-      then(async () => {
+      enqueue(async () => {
         if (!message || !file || !importer.complete) throw new RpcError(Code.DATA_LOSS, "the snapshot is incomplete");
         await file.commit();
         file = undefined;

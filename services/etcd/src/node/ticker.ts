@@ -48,7 +48,7 @@ export class Ticker {
   wasLate(): boolean {
     const overdue_ms = Math.max(0, this.clock.monotonic() - this.last_ms - this.wait_ms);
     if (this.lag_ms + overdue_ms <= this.tick_ms / 2) return false;
-    // The present timer will count its delay again.
+    // The current timer will count its delay again.
     this.lag_ms = -overdue_ms;
     return true;
   }

@@ -70,17 +70,17 @@ test("a member that missed its removal learns of it from another member", async 
 
 test("a connection to an unresponsive peer is closed", async () => {
   const sockets: Socket[] = [];
-  const mute = createServer((socket) => void sockets.push(socket.on("error", () => {})));
-  await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));
+  const silentServer = createServer((socket) => void sockets.push(socket.on("error", () => {})));
+  await new Promise<void>((resolve) => silentServer.listen(0, "127.0.0.1", resolve));
   const calls: string[] = [];
-  const peer = open((mute.address() as { port: number }).port, calls);
+  const peer = open((silentServer.address() as { port: number }).port, calls);
   try {
     await until(() => calls.includes("down"));
     assert.ok(!calls.includes("refused"));
   } finally {
     peer.close();
     for (const s of sockets) s.destroy();
-    mute.close();
+    silentServer.close();
   }
 });
 

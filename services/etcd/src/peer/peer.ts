@@ -116,7 +116,7 @@ export class Peer {
     } else if (state.kind === "up" && now_ms - state.lastActive_ms > STALE_MS) state.connection.close();
   }
 
-  private checkIn(delay_ms: number): void {
+  private scheduleKeepalive(delay_ms: number): void {
     this.check?.cancel();
     this.check = this.options.clock.setTimeout(() => this.keepalive(), delay_ms);
   }
@@ -126,7 +126,7 @@ export class Peer {
     const now_ms = this.options.clock.monotonic();
     if (state.kind === "connecting") return state.connection.close();
     if (state.kind !== "up") return;
-    this.checkIn(PING_INTERVAL_MS);
+    this.scheduleKeepalive(PING_INTERVAL_MS);
     if (now_ms - state.lastActive_ms > KEEPALIVE_TIMEOUT_MS) return state.connection.close();
     state.connection.ping(() => {
       state.lastActive_ms = this.options.clock.monotonic();
@@ -141,7 +141,7 @@ export class Peer {
       onShutdown: (error) => this.onClosed(connection, error),
     });
     this.state = { kind: "connecting", connection, since_ms: this.options.clock.monotonic() };
-    this.checkIn(CONNECT_TIMEOUT_MS);
+    this.scheduleKeepalive(CONNECT_TIMEOUT_MS);
   }
 
   private opened(connection: Connection): void {
@@ -162,7 +162,7 @@ export class Peer {
     );
     const now_ms = this.options.clock.monotonic();
     this.state = { kind: "up", connection, stream, since_ms: now_ms, lastActive_ms: now_ms };
-    this.checkIn(PING_INTERVAL_MS);
+    this.scheduleKeepalive(PING_INTERVAL_MS);
     this.options.events.up();
   }
 

@@ -38,7 +38,7 @@ test("a member can respond to a leader that its own log doesn't name yet", () =>
   peers.markActive(7, ["http://new:2380"]);
   assert.deepEqual(inner.linked, ["1 http://m1:2380", "2 http://m2:2380", "7 http://new:2380"]);
   peers.sync([member(1), member(2), member(3)]);
-  assert.ok(inner.linked.includes("7 http://new:2380"), "entries before its own joining leave it there");
+  assert.ok(inner.linked.includes("7 http://new:2380"), "applying entries from before it joined keeps the link");
 });
 
 test("once the log names a member, only the address in the log counts", () => {

@@ -37,12 +37,12 @@ function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
   });
   let revision = Math.max(1, compacted);
   const alive = new Map<string, VersionFields>();
-  const take = (v: VersionFields) => store.import(v);
-  const old = () => {
-    for (const v of alive.values()) take(v);
+  const importVersion = (v: VersionFields) => store.import(v);
+  const flushCompacted = () => {
+    for (const v of alive.values()) importVersion(v);
     alive.clear();
   };
-  let behind = true;
+  let inCompactedRange = true;
   db.forEach(BUCKETS.key, (key, value) => {
     const { main, sub, tombstone } = readRevisionKey(key);
     const v = versionOf(value, main, sub, tombstone);
@@ -52,11 +52,11 @@ function importKeys(db: BoltReader, { store, lessor }: StateMachine): void {
       else alive.set(v.key, v);
       return;
     }
-    if (behind) old();
-    behind = false;
-    take(v);
+    if (inCompactedRange) flushCompacted();
+    inCompactedRange = false;
+    importVersion(v);
   });
-  if (behind) old();
+  if (inCompactedRange) flushCompacted();
   store.finishImport(revision, compacted);
   store.forEach({ key: "", end: "\0" }, 0, (v) => {
     if (v.lease !== "0" && lessor.has(v.lease)) lessor.attach(v.lease, v.key);

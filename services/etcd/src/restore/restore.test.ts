@@ -57,9 +57,9 @@ test("a corrupt database is rejected with a clear error, and never read beyond i
     ]),
   ]);
   fc.assert(
-    fc.property(fc.nat(intact.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean(), (at, bits, cut) => {
-      const corrupted = cut ? intact.subarray(0, at) : Buffer.from(intact);
-      if (!cut) corrupted[at]! ^= bits;
+    fc.property(fc.nat(intact.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean(), (at, bits, truncate) => {
+      const corrupted = truncate ? intact.subarray(0, at) : Buffer.from(intact);
+      if (!truncate) corrupted[at]! ^= bits;
       try {
         const reader = new BoltReader(corrupted);
         for (const name of reader.buckets()) reader.forEach(name, () => {});

@@ -70,18 +70,18 @@ export class SimClient {
     while (!this.stopped) {
       await this.simulator.sleep(this.simulator.between(...THINK_MS) * this.thinkFactor);
       if (!this.connection?.usable) this.connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
-      if (this.connection) await this.one(this.connection);
+      if (this.connection) await this.runOperation(this.connection);
     }
     this.connection?.close();
   }
 
-  private async one(connection: SimConnection): Promise<void> {
+  private async runOperation(connection: SimConnection): Promise<void> {
     const { recording, simulator } = this;
     const input = this.choose();
     const call = recording.tick();
     const client = { call: (path: string, request: Uint8Array) => callOnce(connection, path, request) };
-    const late = simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);
-    const output = await Promise.race([execute(client, input).catch((): undefined => undefined), late]);
+    const timeout = simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);
+    const output = await Promise.race([execute(client, input).catch((): undefined => undefined), timeout]);
     recording.operations.push({ client: this.name, call, return: output ? recording.tick() : Infinity, input, output });
     simulator.note(
       this.name,
@@ -102,10 +102,10 @@ export class SimClient {
       const text = `${this.name}-${++this.serial}`;
       return simulator.chance(0.1) ? text.padEnd(LONG_BYTES, ".") : text;
     };
-    const dice = simulator.random.next();
-    if (dice < 0.35) return { kind: "get", key };
-    if (dice < 0.75) return { kind: "put", key, value: value() };
-    if (dice < 0.8) return { kind: "delete", key };
+    const roll = simulator.random.next();
+    if (roll < 0.35) return { kind: "get", key };
+    if (roll < 0.75) return { kind: "put", key, value: value() };
+    if (roll < 0.8) return { kind: "delete", key };
     const last = this.lastKnown.get(key);
     const compare = [{ key, target: "mod" as const, operand: last?.mod ?? 0 }];
     // Sometimes the transaction writes a second key, so that the checkers can tell whether a revision is atomic.
@@ -165,7 +165,7 @@ export class SimWatcher {
       const call = connection.call(
         { path: "/etcdserverpb.Watch/Watch", metadata: {} },
         {
-          onMessage: (m) => this.take(rpc.WatchResponse.decode(m), responses, call),
+          onMessage: (m) => this.handleResponse(rpc.WatchResponse.decode(m), responses, call),
           onClose: () => resolve(),
         },
       );
@@ -188,7 +188,7 @@ export class SimWatcher {
     });
   }
 
-  private take(
+  private handleResponse(
     r: rpc.WatchResponse,
     responses: { revision: number; events: WatchedEvent[]; fragment?: boolean }[],
     call: { cancel(): void },

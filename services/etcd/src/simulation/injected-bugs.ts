@@ -69,13 +69,13 @@ const BUGS = {
   "a leader that forgets renewals": {
     member({ replica }) {
       const { stateMachine } = replica;
-      const become = stateMachine.restore.bind(stateMachine);
+      const originalRestore = stateMachine.restore.bind(stateMachine);
       const forget = () => {
         stateMachine.lessor.renew = (id) => stateMachine.lessor.get(id)!.ttl_s;
       };
       forget();
       stateMachine.restore = (other) => {
-        become(other);
+        originalRestore(other);
         forget();
       };
     },

@@ -10,7 +10,7 @@ const TTL_S = 2;
 const THINK_MS = [0, 500] as const;
 const CALL_TIMEOUT_MS = 1500;
 /** The probability that the client abandons its lease and requests a new one. A new leader may not have applied the latest leases yet. */
-const GRANTS = 0.3;
+const NEW_LEASE_PROBABILITY = 0.3;
 const KEYS = 2;
 
 /**
@@ -61,7 +61,7 @@ export class LeaseHolder {
     const { id } = lease;
     this.simulator.note(this.name, `holds lease ${id}`);
     this.leases.push(lease);
-    while (!this.stopped && !this.simulator.chance(GRANTS)) {
+    while (!this.stopped && !this.simulator.chance(NEW_LEASE_PROBABILITY)) {
       if (lease.keys.length < KEYS && !(await this.put(lease))) return this.lost(lease);
       await this.pause();
       const sent_ms = this.simulator.now_ms;
@@ -131,8 +131,8 @@ export class LeaseHolder {
   private async onRandomMember<T>(send: (connection: SimConnection) => Promise<T>): Promise<T | undefined> {
     const connection = this.network.connect(this.name, this.simulator.pick(this.urls()));
     if (!connection) return undefined;
-    const late = this.simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);
-    const response = await Promise.race([send(connection).catch((): undefined => undefined), late]);
+    const timeout = this.simulator.sleep(CALL_TIMEOUT_MS).then((): undefined => undefined);
+    const response = await Promise.race([send(connection).catch((): undefined => undefined), timeout]);
     connection.close();
     return response;
   }

@@ -14,7 +14,7 @@ const EVERY_MS = 50;
 /** After a longer pause the peers would close their connections, which this simulation doesn't model for paused processes. */
 const PAUSE_MS = [20, 4000] as const;
 /** How long one event loop iteration takes in a busy process. */
-const TURN_MS = [5, 100] as const;
+const ITERATION_MS = [5, 100] as const;
 /** The probability per tick that all partitions heal, or that space is freed on a disk. Each run picks one. */
 const HEAL = [0.01, 0.03, 0.1] as const;
 const FREE_BYTES_MAX = 30_000;
@@ -28,7 +28,7 @@ const STORM = [0, 1, 6, 6] as const;
 interface Fault {
   /** The probability per tick (EVERY_MS). */
   readonly probability: number;
-  readonly inject: (any: SimMember, leader: SimMember | undefined) => void;
+  readonly inject: (target: SimMember, leader: SimMember | undefined) => void;
 }
 
 /** Injects random faults. */
@@ -49,12 +49,12 @@ export class Nemesis {
 
   private kinds(): Fault[] {
     const { simulator, network, members, watchers, sameClocks } = this.deps;
-    const often = (leader: SimMember | undefined) => (simulator.chance(0.5) ? leader : undefined);
+    const maybeLeader = (leader: SimMember | undefined) => (simulator.chance(0.5) ? leader : undefined);
     // Short pauses are as likely as long ones.
     const pause_ms = () => PAUSE_MS[0] * (PAUSE_MS[1] / PAUSE_MS[0]) ** simulator.random.next();
     return [
-      { probability: 0.012, inject: (any) => any.stop("killed", false) },
-      { probability: 0.008, inject: (any) => any.stop("power failure", true) },
+      { probability: 0.012, inject: (target) => target.stop("killed", false) },
+      { probability: 0.008, inject: (target) => target.stop("power failure", true) },
       { probability: 0.006, inject: (_, leader) => leader?.stop("killed as leader", simulator.chance(0.5)) },
       {
         probability: 0.003,
@@ -62,42 +62,45 @@ export class Nemesis {
           for (const m of members) m.stop("power failure of all", true);
         },
       },
-      { probability: 0.012, inject: (any, leader) => this.cut(often(leader) ?? any) },
-      { probability: 0.01, inject: (any) => network.reset(any.url, simulator.pick(members).url) },
-      { probability: 0.008, inject: (any, leader) => (often(leader) ?? any).pause(pause_ms()) },
-      { probability: 0.008, inject: (any, leader) => (often(leader) ?? any).beBusy(simulator.between(...TURN_MS), pause_ms()) },
+      { probability: 0.012, inject: (target, leader) => this.partition(maybeLeader(leader) ?? target) },
+      { probability: 0.01, inject: (target) => network.reset(target.url, simulator.pick(members).url) },
+      { probability: 0.008, inject: (target, leader) => (maybeLeader(leader) ?? target).pause(pause_ms()) },
+      {
+        probability: 0.008,
+        inject: (target, leader) => (maybeLeader(leader) ?? target).beBusy(simulator.between(...ITERATION_MS), pause_ms()),
+      },
       { probability: 0.02, inject: () => this.changeNetworkFaults() },
       {
         probability: 0.01,
-        inject(any) {
-          any.disk.slowness = simulator.pick([1, 1, 20, 200]);
+        inject(target) {
+          target.disk.slowness = simulator.pick([1, 1, 20, 200]);
         },
       },
       {
         probability: 0.002,
-        inject(any) {
-          any.disk.broken = true;
+        inject(target) {
+          target.disk.broken = true;
         },
       },
       {
         probability: 0.004,
-        inject(any) {
-          any.disk.free_bytes = Math.floor(simulator.between(0, FREE_BYTES_MAX));
-          simulator.note(any.name, `has ${any.disk.free_bytes} bytes free on its disk`);
+        inject(target) {
+          target.disk.free_bytes = Math.floor(simulator.between(0, FREE_BYTES_MAX));
+          simulator.note(target.name, `has ${target.disk.free_bytes} bytes free on its disk`);
         },
       },
       {
         probability: 0.01,
-        inject(any) {
+        inject(target) {
           const rate = sameClocks ? 1 : simulator.between(CLOCK_RATE_MIN, CLOCK_RATE_MAX);
-          any.clock?.drift({ rate, offset_ms: simulator.between(-60_000, 60_000) });
+          target.clock?.drift({ rate, offset_ms: simulator.between(-60_000, 60_000) });
         },
       },
-      { probability: 0.01, inject: (any) => void this.administrator.compact(any) },
-      { probability: 0.01, inject: (any) => void this.administrator.moveLeader(any) },
+      { probability: 0.01, inject: (target) => void this.administrator.compact(target) },
+      { probability: 0.01, inject: (target) => void this.administrator.moveLeader(target) },
       { probability: 0.01, inject: () => simulator.pick(watchers).move() },
-      { probability: 0.02, inject: (any) => void this.administrator.changeMembers(any) },
-      { probability: 0.01, inject: (any) => void this.administrator.loseDisk(any) },
+      { probability: 0.02, inject: (target) => void this.administrator.changeMembers(target) },
+      { probability: 0.01, inject: (target) => void this.administrator.loseDisk(target) },
     ];
   }
 
@@ -124,11 +127,11 @@ export class Nemesis {
     const { simulator, network } = this.deps;
     if (this.stopped) return;
     simulator.after(EVERY_MS, () => this.tick());
-    const any = simulator.pick(this.deps.members.filter((m) => m.kind !== "removed"));
+    const target = simulator.pick(this.deps.members.filter((m) => m.kind !== "removed"));
     const leader = this.deps.members.find((m) => m.node?.role === "leader");
-    for (const { probability, inject } of this.faults) if (simulator.chance(probability)) inject(any, leader);
+    for (const { probability, inject } of this.faults) if (simulator.chance(probability)) inject(target, leader);
     if (simulator.chance(this.heal)) network.heal();
-    if (simulator.chance(this.heal)) any.disk.free_bytes = Infinity;
+    if (simulator.chance(this.heal)) target.disk.free_bytes = Infinity;
   }
 
   /** Restarts processes after they exit, like a supervisor, until the end of the run. */
@@ -141,7 +144,7 @@ export class Nemesis {
     }
   }
 
-  private cut(one: SimMember): void {
+  private partition(one: SimMember): void {
     const { simulator, network } = this.deps;
     const others = this.deps.members.filter((m) => m !== one);
     const kind = simulator.pick(["both ways", "to it", "from it", "some"] as const);

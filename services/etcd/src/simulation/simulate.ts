@@ -112,20 +112,20 @@ class EtcdSimulation {
     const { simulator } = this;
     for (const m of this.members) m.start();
     for (const actor of [...this.clients, ...this.watchers, ...this.holders, this.lister]) void actor.run();
-    await this.pass(700);
+    await this.advance(700);
     this.nemesis.begin();
-    await this.pass(this.options.faults_ms ?? FAULTS_MS);
+    await this.advance(this.options.faults_ms ?? FAULTS_MS);
     this.nemesis.end();
     simulator.note("-", "no faults from here on");
     this.network.faults = QUIET;
     for (const c of this.clients) c.thinkFactor = 8;
-    await this.pass(HEAL_MS);
+    await this.advance(HEAL_MS);
     for (const h of this.holders) h.stop();
     const before = this.completed;
-    await this.pass(1500);
+    await this.advance(1500);
     if (this.completed === before) throw new ViolationError("liveness: the healed cluster serves no requests");
     for (const c of [...this.clients, this.lister]) c.stop();
-    await this.pass(QUIESCE_MS);
+    await this.advance(QUIESCE_MS);
     this.validate();
     const terms = Math.max(...this.members.map((m) => m.node?.term ?? 0));
     const { operations } = this.recording;
@@ -162,7 +162,7 @@ class EtcdSimulation {
     return member;
   }
 
-  private pass(duration_ms: number): Promise<void> {
+  private advance(duration_ms: number): Promise<void> {
     return this.simulator.run(duration_ms, () => {
       if (this.violation) throw new ViolationError(this.violation);
       this.checker.observe(this.members);
@@ -203,17 +203,17 @@ class EtcdSimulation {
     const { history } = this.oracle;
     for (const w of this.watchers)
       if (w.next <= this.oracle.revision) throw new ViolationError(`${w.name} has seen nothing from ${w.next} on`);
-    for (const watch of this.recording.watches) this.must(checkWatch(watch, history));
+    for (const watch of this.recording.watches) this.throwIfViolated(checkWatch(watch, history));
     const { operations } = this.recording;
-    this.must(checkAcknowledged(operations, history));
-    this.must(checkPages(this.lister.pages, history));
+    this.throwIfViolated(checkAcknowledged(operations, history));
+    this.throwIfViolated(checkPages(this.lister.pages, history));
     const leases = this.holders.flatMap((h) => h.leases);
-    this.must(checkLeases(leases, history, (revision) => this.oracle.writtenAt_ms[revision]!));
+    this.throwIfViolated(checkLeases(leases, history, (revision) => this.oracle.writtenAt_ms[revision]!));
     const verdict = checkLinearizable(kvModel, resolveIndeterminate(operations, history), 200_000);
     if (verdict.verdict === "violation") throw new ViolationError(`not linearizable: ${verdict.message}`);
   }
 
-  private must(violation: string | undefined): void {
+  private throwIfViolated(violation: string | undefined): void {
     if (violation) throw new ViolationError(violation);
   }
 }

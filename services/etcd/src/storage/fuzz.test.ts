@@ -99,7 +99,7 @@ test("a record's length is used only if its checksum is valid, and never beyond 
 });
 
 /** Returns a snapshot that contains each kind of state. */
-function snapshotPieces(): Buffer[] {
+function snapshotChunks(): Buffer[] {
   const stateMachine = new StateMachine(2);
   stateMachine.members.set(1, { id: 1, name: "m1", peerURLs: ["http://a:1"], clientURLs: [], isLearner: false });
   stateMachine.lessor.grant("77", 60, 0);
@@ -114,7 +114,7 @@ function snapshotPieces(): Buffer[] {
 }
 
 test("a corrupt snapshot stream is rejected", () => {
-  const chunks = snapshotPieces();
+  const chunks = snapshotChunks();
   const complete = Buffer.concat(chunks);
   const load = (bytes: Buffer) => {
     const importer = new SnapshotImporter(2);
@@ -126,7 +126,7 @@ test("a corrupt snapshot stream is rejected", () => {
 });
 
 test("valid records in any order are either read as a snapshot or rejected", () => {
-  const chunks = snapshotPieces();
+  const chunks = snapshotChunks();
   const forged = fc.tuple(fc.constantFrom(101, 102, 103, 104, 105), fc.uint8Array({ maxLength: 40 })).map(([t, p]) => encodeRecord(t, p));
   fc.assert(
     fc.property(fc.array(fc.oneof(fc.constantFrom(...chunks), forged), { maxLength: 8 }), (chosen) => {
@@ -143,7 +143,7 @@ test("valid records in any order are either read as a snapshot or rejected", () 
 });
 
 test("a corrupt snapshot file is not loaded", async () => {
-  const complete = Buffer.concat(snapshotPieces());
+  const complete = Buffer.concat(snapshotChunks());
   const name = `/snap/${"2".padStart(16, "0")}-${"9".padStart(16, "0")}.snap`;
   fc.assert(
     fc.property(damaged([complete]), (bytes) => {

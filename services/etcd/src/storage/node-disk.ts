@@ -67,9 +67,9 @@ function nodeFile(fd: number, syncing: number | undefined, from_bytes: number): 
   let hasZeros = false;
   let closed = false;
   const running = new Set<Promise<void>>();
-  const use = (work: () => Promise<void>): Promise<void> => {
+  const use = (operation: () => Promise<void>): Promise<void> => {
     if (closed) return Promise.reject(new Error("EBADF: the file has been closed"));
-    const result = work();
+    const result = operation();
     running.add(result);
     const done = () => void running.delete(result);
     result.then(done, done);

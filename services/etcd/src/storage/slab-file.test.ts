@@ -27,7 +27,7 @@ test("slabs are read back, their slots are reused, and no file remains", async (
     assert.equal(await put(5, 3 << 20), b, "and so are contiguous slots for a large value");
     assert.deepEqual([...file.read(file.writeNow(Uint8Array.of(6, 7))!, 2)], [6, 7]);
     assert.throws(() => file.read(c + (5 << 20), 1), /missing/);
-    assert.deepEqual(readdirSync(dir), [], "the file has no name");
+    assert.deepEqual(readdirSync(dir), [], "the file is unlinked");
     file.close();
   } finally {
     rmSync(dir, { recursive: true, force: true });

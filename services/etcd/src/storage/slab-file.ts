@@ -25,7 +25,7 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
   let writing = 0;
   let closing = false;
 
-  const take = (count: number): number => {
+  const allocate = (count: number): number => {
     const slot = count === 1 ? free.pop() : takeContiguous(free, count);
     const first = slot ?? end;
     if (slot === undefined) end += count;
@@ -61,7 +61,7 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
   return {
     write(bytes, done) {
       if (isPausing()) return void queueMicrotask(() => done(undefined));
-      const first = take(Math.ceil(bytes.length / SLOT_BYTES));
+      const first = allocate(Math.ceil(bytes.length / SLOT_BYTES));
       writing++;
       const next = (at: number): void =>
         write(fd, bytes, at, bytes.length - at, first * SLOT_BYTES + at, (error, written) => {
@@ -76,7 +76,7 @@ export function openSlabFile(dir: string, log: Logger): SlabFile & { close(): vo
     },
     writeNow(bytes) {
       if (closing || isPausing()) return undefined;
-      const first = take(Math.ceil(bytes.length / SLOT_BYTES));
+      const first = allocate(Math.ceil(bytes.length / SLOT_BYTES));
       try {
         for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at, bytes.length - at, first * SLOT_BYTES + at);
         return first * SLOT_BYTES;

@@ -32,10 +32,10 @@ const write = (wal: Wal, batch: Partial<WalBatch>) =>
   new Promise<void>((resolve) => wal.append({ hardState: undefined, entries: [], restored: undefined, sync: true, ...batch }, resolve));
 const lastFile = (dir: string) => join(dir, readdirSync(dir).sort().at(-1)!);
 
-async function filled(options: ReturnType<typeof fresh>, entries: number, behind = 1, data?: string): Promise<void> {
+async function filled(options: ReturnType<typeof fresh>, entries: number, commitLag = 1, data?: string): Promise<void> {
   const wal = await createWal({ ...options, meta }, 1, undefined);
   for (let i = 1; i <= entries; i++) {
-    await write(wal, { entries: [entry(i, 1, data)], hardState: { term: 1, vote: 1, commit: Math.max(0, i - behind) } });
+    await write(wal, { entries: [entry(i, 1, data)], hardState: { term: 1, vote: 1, commit: Math.max(0, i - commitLag) } });
   }
   await wal.close();
 }
@@ -62,14 +62,14 @@ test("a log with several segments is read as it was written", async () => {
   await again.wal.close();
 });
 
-test("a log can be read after each of its writes, also if the next entries are already waiting", async () => {
+test("a log can be read after each of its writes, even if the next entries are already waiting", async () => {
   const disk = memoryDisk();
-  const moments: Map<string, Buffer>[] = [];
+  const snapshots: Map<string, Buffer>[] = [];
   const open: typeof disk.open = async (path, keep_bytes) => {
     const file = await disk.open(path, keep_bytes);
     const append = async (data: Buffer) => {
       await file.append(data);
-      moments.push(new Map(disk.files));
+      snapshots.push(new Map(disk.files));
     };
     return { ...file, append };
   };
@@ -83,7 +83,7 @@ test("a log can be read after each of its writes, also if the next entries are a
   await Promise.all(written);
   await wal.close();
   assert.ok(disk.files.size > 3, `${disk.files.size} segments`);
-  for (const files of moments) await (await openWal({ ...options, disk: memoryDisk(files) }, 0))?.wal.close();
+  for (const files of snapshots) await (await openWal({ ...options, disk: memoryDisk(files) }, 0))?.wal.close();
 });
 
 test("a write only syncs itself if everything before it is synced already", async () => {
@@ -91,11 +91,11 @@ test("a write only syncs itself if everything before it is synced already", asyn
   const steps: string[] = [];
   const open: typeof disk.open = async (path, keep_bytes) => {
     const file = await disk.open(path, keep_bytes);
-    const noting = (step: string) => async (data: Buffer) => {
+    const recording = (step: string) => async (data: Buffer) => {
       steps.push(step);
       await file.append(data);
     };
-    return { ...file, append: noting("append"), appendSynced: noting("appendSynced"), sync: async () => void steps.push("sync") };
+    return { ...file, append: recording("append"), appendSynced: recording("appendSynced"), sync: async () => void steps.push("sync") };
   };
   const wal = await createWal({ ...fresh(), disk: { ...disk, open }, dir: "/wal", meta }, 1, undefined);
   steps.length = 0;

@@ -96,9 +96,9 @@ export class EtcdCluster {
   async kill(m: Member, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const { process } = m;
     if (!process || process.exitCode !== null || process.signalCode !== null) return;
-    const ended = new Promise((resolve) => process.once("exit", resolve));
+    const exited = new Promise((resolve) => process.once("exit", resolve));
     process.kill(signal);
-    await ended;
+    await exited;
   }
 
   async destroy(): Promise<void> {

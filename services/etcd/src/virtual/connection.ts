@@ -130,7 +130,7 @@ class ClientEnd implements OpenStream {
   closed = false;
   onOver: () => void = () => {};
   private ended = false;
-  private readonly untaken = new Set<() => void>();
+  private readonly pendingWriteCallbacks = new Set<() => void>();
   private readonly wire: Wire;
 
   constructor(wire: Wire, headers: Headers, handler: StreamHandler, session: Session) {
@@ -142,7 +142,7 @@ class ClientEnd implements OpenStream {
   write(data: Uint8Array, end: boolean, taken: () => void = () => {}): void {
     if (this.closed || this.ended) return taken();
     this.ended = end;
-    this.untaken.add(taken);
+    this.pendingWriteCallbacks.add(taken);
     const copy = Buffer.from(data);
     this.waiting_bytes += copy.length;
     this.wire.toServer(() => {
@@ -151,7 +151,7 @@ class ClientEnd implements OpenStream {
       // then fails.
       copy.fill(0xdd);
       this.waiting_bytes -= copy.length;
-      if (this.untaken.delete(taken)) taken();
+      if (this.pendingWriteCallbacks.delete(taken)) taken();
       if (end && !this.server.closed) this.server.onEnd();
     });
   }
@@ -169,8 +169,8 @@ class ClientEnd implements OpenStream {
   over(error: Error | undefined): void {
     if (this.closed) return;
     this.closed = true;
-    for (const taken of this.untaken) taken();
-    this.untaken.clear();
+    for (const taken of this.pendingWriteCallbacks) taken();
+    this.pendingWriteCallbacks.clear();
     this.onOver();
     this.handler.closed(error);
   }

@@ -4,7 +4,7 @@ import type { Simulator } from "./simulator.ts";
 
 interface File {
   /** The appended chunks. They are concatenated when the file is read. */
-  pieces: Buffer[];
+  chunks: Buffer[];
   length: number;
   /** How many bytes from the start are on the disk for certain. The rest may be lost in a power failure. */
   durable_bytes: number;
@@ -49,7 +49,7 @@ export class SimDisk {
   process(enter: Enter = runInline): Disk {
     const generation = ++this.generation;
     const alive = () => generation === this.generation;
-    const work = ([from, to]: readonly [number, number]) =>
+    const ioDelay = ([from, to]: readonly [number, number]) =>
       new Promise<void>((resolve) => {
         if (alive()) this.simulator.after(this.simulator.between(from, to) * this.slowness, () => alive() && enter(resolve));
       });
@@ -65,19 +65,19 @@ export class SimDisk {
         const before = this.files.get(path);
         const old = before ? contents(before).subarray(0, keep_bytes) : Buffer.alloc(0);
         const file = fileOf(old);
-        await work(SYNC_MS);
+        await ioDelay(SYNC_MS);
         this.files.set(path, file);
         this.unsyncedRemovals.clear();
-        return this.handle(file, work);
+        return this.handle(file, ioDelay);
       },
       rename: async (from, to) => {
-        await work(WRITE_MS);
+        await ioDelay(WRITE_MS);
         const file = this.files.get(from);
         if (!file) throw new Error(`ENOENT: no such file, rename '${from}'`);
         this.files.delete(from);
         this.files.set(to, file);
         this.unsyncedRemovals.set(from, file);
-        await work(SYNC_MS);
+        await ioDelay(SYNC_MS);
         this.unsyncedRemovals.clear();
       },
       remove: (path) => {
@@ -145,7 +145,7 @@ export class SimDisk {
     }
   }
 
-  private handle(file: File, work: (range_ms: readonly [number, number]) => Promise<void>): DiskFile {
+  private handle(file: File, ioDelay: (range_ms: readonly [number, number]) => Promise<void>): DiskFile {
     let writing = 0;
     let closed = false;
     const mustBeOpen = () => {
@@ -155,11 +155,11 @@ export class SimDisk {
     const append = async (data: Buffer, zeros_bytes = 0) => {
       mustBeOpen();
       writing++;
-      await work(WRITE_MS);
+      await ioDelay(WRITE_MS);
       writing--;
       const fits = Math.min(data.length, this.free_bytes);
       this.free_bytes -= fits;
-      file.pieces.push(copyOf(data.subarray(0, fits)));
+      file.chunks.push(copyOf(data.subarray(0, fits)));
       file.length += fits;
       if (fits < data.length) throw new Error("ENOSPC: no space left on device, write");
       if (zeros_bytes > 0) file.zerosEnd_bytes = file.length + zeros_bytes;
@@ -167,7 +167,7 @@ export class SimDisk {
     /** Syncs the end of the file from `from_bytes` on. If something before it isn't synced, a power failure may still lose both. */
     const syncFrom = async (from_bytes: number) => {
       const upTo = file.length;
-      const synced = work(SYNC_MS).then(() => {
+      const synced = ioDelay(SYNC_MS).then(() => {
         if (this.broken) throw new Error("EIO: i/o error, fdatasync");
         if (from_bytes <= file.durable_bytes) file.durable_bytes = Math.max(file.durable_bytes, upTo);
       });
@@ -191,8 +191,8 @@ export class SimDisk {
 }
 
 function contents(file: File): Buffer {
-  if (file.pieces.length !== 1) file.pieces = [Buffer.concat(file.pieces)];
-  return file.pieces[0]!;
+  if (file.chunks.length !== 1) file.chunks = [Buffer.concat(file.chunks)];
+  return file.chunks[0]!;
 }
 
 /** Copies into an unpooled buffer. Node allocates small buffers from shared 64 KB slabs, which each small write would retain. */
@@ -202,4 +202,4 @@ function copyOf(data: Uint8Array): Buffer {
   return copy;
 }
 
-const fileOf = (data: Buffer): File => ({ pieces: [copyOf(data)], length: data.length, durable_bytes: data.length });
+const fileOf = (data: Buffer): File => ({ chunks: [copyOf(data)], length: data.length, durable_bytes: data.length });

@@ -79,10 +79,10 @@ export class Simulator {
   }
 
   /** Adds a line to the trace. */
-  note(authInfo: string, what: string): void {
-    const line = `${(this.now_us / 1000).toFixed(3).padStart(10)} ${authInfo.padEnd(4)} ${what}`;
-    this.digest[0] = mixed(this.digest[0], line, 2654435761);
-    this.digest[1] = mixed(this.digest[1], line, 1597334677);
+  note(actor: string, what: string): void {
+    const line = `${(this.now_us / 1000).toFixed(3).padStart(10)} ${actor.padEnd(4)} ${what}`;
+    this.digest[0] = mixHash(this.digest[0], line, 2654435761);
+    this.digest[1] = mixHash(this.digest[1], line, 1597334677);
     this.trace.push(line);
     if (this.trace.length > 2 * TAIL_LINES) this.trace.splice(0, TAIL_LINES);
     this.print?.(line);
@@ -146,7 +146,7 @@ export class Simulator {
 }
 
 /** Mixes a string into a hash. The hash only distinguishes runs, so it needn't be cryptographic. */
-function mixed(hash: number, text: string, factor: number): number {
+function mixHash(hash: number, text: string, factor: number): number {
   let h = hash;
   for (let at = 0; at < text.length; at++) h = Math.imul(h ^ text.charCodeAt(at), factor);
   return (h ^ (h >>> 15)) >>> 0;
@@ -207,18 +207,18 @@ export class SimulatorClock implements Clock {
       this.timers.delete(timer);
       fn();
     });
-    return this.keep(timer);
+    return this.track(timer);
   }
 
   setInterval(fn: () => void, period_ms: number): Timer {
     let timer: Timer;
-    const again = () => {
+    const schedule = () => {
       timer = this.setTimeout(() => {
-        again();
+        schedule();
         fn();
       }, period_ms);
     };
-    again();
+    schedule();
     return { cancel: () => timer.cancel() };
   }
 
@@ -229,7 +229,7 @@ export class SimulatorClock implements Clock {
     this.timers.clear();
   }
 
-  private keep(timer: Timer): Timer {
+  private track(timer: Timer): Timer {
     this.timers.add(timer);
     return {
       cancel: () => {

@@ -94,9 +94,9 @@ export class SimTransport implements PeerTransport {
           this.network.datagram(link.url, this.url, () => this.enter(() => this.events.removed(m.to)));
         });
       };
-      const go = () => this.network.datagram(this.url, link.url, deliver);
-      if (link.waiting) link.waiting.push(go);
-      else go();
+      const transmit = () => this.network.datagram(this.url, link.url, deliver);
+      if (link.waiting) link.waiting.push(transmit);
+      else transmit();
     }
     return [...unreachable];
   }
@@ -170,7 +170,7 @@ export class SimTransport implements PeerTransport {
       if (link.connection !== connection) return;
       const waiting = link.waiting ?? [];
       link.waiting = undefined;
-      for (const go of waiting) go();
+      for (const transmit of waiting) transmit();
     });
     this.events.up(id);
   }

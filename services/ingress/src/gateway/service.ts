@@ -44,8 +44,8 @@ export function planService(
   const before = existing?.spec?.ports ?? [];
   const { labels, annotations } = gateway.spec.infrastructure ?? {};
   const has = (current: object | undefined, desired: object = {}) => jsonEqual({ ...current, ...desired }, current ?? {});
-  const isMarked = has(existing?.metadata.labels, labels) && has(existing?.metadata.annotations, annotations);
-  if (existing && isMarked && before.length === expected.length && before.every(({ port }) => expected.includes(port))) return undefined;
+  const hasMetadata = has(existing?.metadata.labels, labels) && has(existing?.metadata.annotations, annotations);
+  if (existing && hasMetadata && before.length === expected.length && before.every(({ port }) => expected.includes(port))) return undefined;
   const ports = expected.map(
     (port) => before.find((one) => one.port === port) ?? { name: `port-${port}`, port, targetPort: allocatePort() },
   );

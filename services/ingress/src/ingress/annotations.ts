@@ -176,9 +176,9 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
   for (const key of Object.keys(annotations)) {
     const name = key.startsWith(PREFIX) ? key.slice(PREFIX.length) : undefined;
     if (name === undefined || name in READERS || BUFFER_TUNING.test(name)) continue;
-    const closes = ACCESS_CONTROL.test(name);
-    if (closes) settings.denyAll = `The annotation ${key} is not supported.`;
-    const effect = closes ? "so all requests are refused with 503, because it may protect the pods" : "and has no effect";
+    const deniesAll = ACCESS_CONTROL.test(name);
+    if (deniesAll) settings.denyAll = `The annotation ${key} is not supported.`;
+    const effect = deniesAll ? "so all requests are refused with 503, because it may protect the pods" : "and has no effect";
     problems.push(`annotation ${key} is not supported, ${effect}`);
   }
   return { settings, problems };

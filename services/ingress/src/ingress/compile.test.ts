@@ -37,8 +37,8 @@ function resolveRoutes(ingresses: Ingress[], requests: readonly string[]): Recor
   return Object.fromEntries(
     requests.map((request) => {
       const slash = request.indexOf("/");
-      const question = { method: "GET", path: routedPath(request.slice(slash)) ?? "", query: "", header: () => undefined };
-      const found = routeOf(entry!, hostOf(request.slice(0, slash)), question);
+      const routeRequest = { method: "GET", path: routedPath(request.slice(slash)) ?? "", query: "", header: () => undefined };
+      const found = routeOf(entry!, hostOf(request.slice(0, slash)), routeRequest);
       return [request, found?.rule.backends[0]?.target?.service.slice("default/".length)];
     }),
   );

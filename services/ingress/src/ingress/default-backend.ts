@@ -18,16 +18,16 @@ export function defaultBackendOf(
 ): DefaultBackend | undefined {
   if (name === undefined && codes.length === 0) return undefined;
   const { service } = intended;
-  const about = [
+  const originHeaders = [
     ["X-Namespace", metadata.namespace ?? ""],
     ["X-Ingress-Name", metadata.name ?? ""],
     ["X-Service-Name", service?.name ?? ""],
     ["X-Service-Port", String(service?.port?.number ?? service?.port?.name ?? "")],
   ] as const;
-  if (name === undefined) return { target: undefined, codes, headers: about };
+  if (name === undefined) return { target: undefined, codes, headers: originHeaders };
   const key = `${metadata.namespace}/${name}`;
   const [first] = sources.service(key)?.spec?.ports ?? [];
   const target = targetOf(sources, key, { number: first?.port }, undefined);
   if (typeof target === "string") warn(`default backend: ${target}`);
-  return { target: typeof target === "string" ? undefined : target, codes, headers: about };
+  return { target: typeof target === "string" ? undefined : target, codes, headers: originHeaders };
 }

@@ -5,12 +5,12 @@ import type { Target } from "../routing/route.ts";
 export type EndpointsOf = (target: Target) => readonly string[];
 
 /** How long an unreachable endpoint is deprioritized. */
-const SUSPECT_MS = 5_000;
+const UNHEALTHY_MS = 5_000;
 
 /** Decides in which order the endpoints of a target are tried. */
 export class Balancer {
   private readonly nextIndex = new WeakMap<readonly string[], number>();
-  private readonly suspects = new Map<string, number>();
+  private readonly unhealthy = new Map<string, number>();
   private readonly endpointsOf: EndpointsOf;
   private readonly clock: Clock;
 
@@ -23,12 +23,12 @@ export class Balancer {
   order(target: Target, preferred?: (address: string) => boolean): readonly string[] {
     const all = this.endpointsOf(target);
     if (all.length <= 1) return all;
-    const turn = this.nextIndex.get(all) ?? 0;
-    this.nextIndex.set(all, (turn + 1) % all.length);
-    const order = [...all.slice(turn), ...all.slice(0, turn)];
-    if (!preferred && this.suspects.size === 0) return order;
-    this.pruneSuspects();
-    const rank = (address: string) => (this.suspects.has(address) ? 2 : preferred?.(address) ? 0 : 1);
+    const start = this.nextIndex.get(all) ?? 0;
+    this.nextIndex.set(all, (start + 1) % all.length);
+    const order = [...all.slice(start), ...all.slice(0, start)];
+    if (!preferred && this.unhealthy.size === 0) return order;
+    this.pruneUnhealthy();
+    const rank = (address: string) => (this.unhealthy.has(address) ? 2 : preferred?.(address) ? 0 : 1);
     return order.sort((a, b) => rank(a) - rank(b));
   }
 
@@ -38,18 +38,18 @@ export class Balancer {
   }
 
   failed(address: string): void {
-    this.pruneSuspects();
-    this.suspects.set(address, this.clock.monotonic() + SUSPECT_MS);
+    this.pruneUnhealthy();
+    this.unhealthy.set(address, this.clock.monotonic() + UNHEALTHY_MS);
   }
 
   /** How many endpoints are remembered as failed. */
   get failures(): number {
-    return this.suspects.size;
+    return this.unhealthy.size;
   }
 
-  private pruneSuspects(): void {
+  private pruneUnhealthy(): void {
     const now_ms = this.clock.monotonic();
-    for (const [address, until_ms] of this.suspects) if (until_ms <= now_ms) this.suspects.delete(address);
+    for (const [address, until_ms] of this.unhealthy) if (until_ms <= now_ms) this.unhealthy.delete(address);
   }
 }
 

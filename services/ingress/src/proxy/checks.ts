@@ -20,8 +20,8 @@ export function createChecks(clock: Clock): readonly Check[] {
     (call) => (call.rule.httpsOnly && call.url.scheme === "http" ? redirectResponse(call, { code: 308, scheme: "https" }) : undefined),
     (call) => call.rule.redirect && redirectResponse(call, call.rule.redirect),
     handleCors,
-    ({ rule, client, done: over }) =>
-      rule.connections && !connections.acquire(rule.connections, rule.owner, client, over) ? { code: 503 } : undefined,
+    ({ rule, client, done }) =>
+      rule.connections && !connections.acquire(rule.connections, rule.owner, client, done) ? { code: 503 } : undefined,
     ({ rule: { rates, owner }, client }) =>
       rates?.every((rate) => limits.allows(rate, owner, client)) === false ? { code: 503 } : undefined,
     ({ rule: { allow, deny }, client }) =>

@@ -45,8 +45,8 @@ export function createExternalAuth(): (call: Call) => Promise<LocalResponse | un
     }
     if (statusCode === 401 && auth.signIn) {
       const target = expandVariables(auth.signIn, call, original);
-      const back = /[?&]rd=/.test(target) ? "" : `${target.includes("?") ? "&" : "?"}rd=${encodeURIComponent(original)}`;
-      return { code: 302, headers: ["Location", target + back] };
+      const redirectParam = /[?&]rd=/.test(target) ? "" : `${target.includes("?") ? "&" : "?"}rd=${encodeURIComponent(original)}`;
+      return { code: 302, headers: ["Location", target + redirectParam] };
     }
     const challenge = headers["www-authenticate"];
     // Other codes than these two mean that the authentication server has a problem.

@@ -158,13 +158,13 @@ export class Forwarder {
 /** Returns the rule's default backend, with ingress-nginx's headers that describe the error. */
 function errorBackend({ rule: { defaultBackend }, request, url }: Call, code: number): Backend | undefined {
   if (!defaultBackend) return undefined;
-  const { target, headers: about } = defaultBackend;
+  const { target, headers: backendInfo } = defaultBackend;
   const errorHeaders = [
     ["X-Code", String(code)],
     ["X-Format", headerOf(request, "accept") ?? ""],
     ["X-Original-URI", `${url.path}${url.search}`],
   ] as const;
-  return { weight: 1, target, requestHeaders: { set: [...errorHeaders, ...about] } };
+  return { weight: 1, target, requestHeaders: { set: [...errorHeaders, ...backendInfo] } };
 }
 
 function copyOf(body: Readable): PassThrough {

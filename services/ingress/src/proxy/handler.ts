@@ -133,12 +133,12 @@ function createCall(entry: Entry, request: Request, done: AbortSignal, random: R
   };
 }
 
-const closedRoute = (code: number, reason: string): Route => {
+const denyRoute = (code: number, reason: string): Route => {
   const rule: Rule = { owner: "", logged: true, denyAll: { code, reason }, backends: [], noTargetCode: 503, limits: NO_LIMITS };
   return { match: { path: { kind: "prefix", value: "/" } }, rule };
 };
-const BAD_PATH = closedRoute(400, "The path is not valid.");
-const MISDIRECTED = closedRoute(421, "This connection was opened for another host.");
+const BAD_PATH = denyRoute(400, "The path is not valid.");
+const MISDIRECTED = denyRoute(421, "This connection was opened for another host.");
 
 /**
  * Whether a TLS connection's SNI name belongs to a different listener than the request's host. Browsers reuse a connection for all hosts in
@@ -153,7 +153,7 @@ const missingRoutes = new WeakMap<Entry, Route>();
 function missingRoute(entry: Entry): Route {
   const known = missingRoutes.get(entry);
   if (known) return known;
-  const route = closedRoute(entry.notFound.code, entry.notFound.body);
+  const route = denyRoute(entry.notFound.code, entry.notFound.body);
   missingRoutes.set(entry, route);
   return route;
 }
@@ -197,8 +197,8 @@ function relay(
   return new Promise((resolve) => {
     const { body } = inbound;
     const { bandwidth } = call.rule;
-    const paced = bandwidth ? new ThrottledBody(clock, bandwidth) : undefined;
-    response.on("close", () => paced?.destroy());
+    const throttled = bandwidth ? new ThrottledBody(clock, bandwidth) : undefined;
+    response.on("close", () => throttled?.destroy());
     response.on("close", resolve);
     response.on("finish", resolve);
     if (inbound.ended) return sendHead(response, inbound.code, headers, true);
@@ -206,7 +206,7 @@ function relay(
     body.on("data", (chunk: Buffer) => {
       outcome.sent_bytes += chunk.length;
     });
-    const sent = paced ? body.pipe(paced) : body;
+    const sent = throttled ? body.pipe(throttled) : body;
     sent.on("end", () => {
       const trailers = inbound.trailers();
       if (trailers.length > 0) response.addTrailers(Object.fromEntries(headerPairs(trailers)));

@@ -8,7 +8,7 @@ import { clearConntrackEntries } from "./conntrack.ts";
 import { KernelForwarder } from "./kernel-forwarder.ts";
 
 /** Lets packets from 127.0.0.1 be routed through other interfaces, which localhost NodePorts need. */
-const LOCAL_NODE_PORTS = "/proc/sys/net/ipv4/conf/all/route_localnet";
+const ROUTE_LOCALNET = "/proc/sys/net/ipv4/conf/all/route_localnet";
 
 /** The nftables proxy mode: the kernel forwards Service traffic, as in upstream's mode of the same name (KEP-3866). */
 export function kernelMode(deps: Pick<ModeDeps, "clock" | "log" | "interfaces" | "serviceRanges">, { podRanges }: ModeConfig): Mode {
@@ -28,7 +28,7 @@ export function kernelMode(deps: Pick<ModeDeps, "clock" | "log" | "interfaces" |
       }),
   });
   try {
-    writeFileSync(LOCAL_NODE_PORTS, "1");
+    writeFileSync(ROUTE_LOCALNET, "1");
   } catch (error) {
     log.warn("could not enable localhost NodePorts", { error: (error as Error).message });
   }

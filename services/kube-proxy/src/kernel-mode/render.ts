@@ -67,10 +67,10 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
     internalSources: new Set<string>(),
     sticky: new Set<string>(),
     restricted: new Set<string>(),
-    closed: new Set<string>(),
+    noEndpoints: new Set<string>(),
     choices: new Set<string>(),
     endpoints: new Set<string>(),
-    selves: new Set<string>(),
+    hairpins: new Set<string>(),
   };
   for (const rule of rules) {
     const key = keyOf(rule);
@@ -82,7 +82,7 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
         const { host, port } = splitHostPort(backend);
         const mark = PROXY_MARK + snatMark + numbers.of(endpointId(rule, backend));
         found.endpoints.add(`${mark} : ${host} . ${port}`);
-        found.selves.add(`${host} . ${host}`);
+        found.hairpins.add(`${host} . ${host}`);
         return mark;
       });
       for (let i = 0; i < size; i++) found.choices.add(`${key} . ${first + i} : ${marks[i % marks.length]}`);
@@ -90,7 +90,7 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
     };
     if (sources) found.restricted.add(`${key} : jump ${sourceChain(rule)}`);
     const snatMark = !preserveSource ? MASQUERADE_MARK : preserveSource.includes("0.0.0.0/0") ? PRESERVE_SOURCE_MARK : 0;
-    if (backends.length === 0) found.closed.add(key);
+    if (backends.length === 0) found.noEndpoints.add(key);
     else found.services.add(`${key} : jump pick_${choose(backends, 0, snatMark)}`);
     if (internal?.backends.length) found.internalSources.add(`${key} : jump inside_${choose(internal.backends, INTERNAL_OFFSET, 0)}`);
     if (affinity_ms !== undefined && allBackends(rule).length > 0) found.sticky.add(`${key} : goto sticky_${secondsOf(affinity_ms)}`);
@@ -100,10 +100,10 @@ function setsOf(rules: readonly Rule[], numbers: EndpointNumbers, { address }: L
     ["insiders", { type: `${service} : verdict`, elements: found.internalSources }],
     ["sticky", { type: `${service} : verdict`, elements: found.sticky }],
     ["restricted", { type: `${service} : verdict`, elements: found.restricted }],
-    ["closed", { type: service, elements: found.closed }],
+    ["closed", { type: service, elements: found.noEndpoints }],
     ["choices", { type: `${service} . mark : mark`, elements: found.choices }],
     ["endpoints", { type: `mark : ${address} . inet_service`, elements: found.endpoints }],
-    ["selves", { type: `${address} . ${address}`, elements: found.selves }],
+    ["selves", { type: `${address} . ${address}`, elements: found.hairpins }],
     ...timeouts.map((timeout): [string, NftSet] => {
       const properties = `size ${CLIENTS_MAX}; flags dynamic,timeout;`;
       return [`clients_${timeout}`, { type: `${address} . ${service} : mark`, elements: new Set(), properties }];
@@ -139,7 +139,7 @@ function chainsOf({ table }: Layer, network: NetworkConfig, timeouts: readonly n
   ];
   const outside = `${pods.length > 0 ? `${table} saddr != { ${pods.join(", ")} } ` : ""}fib saddr type != local`;
   const choose = [`${service} vmap @services`, `${service} vmap @insiders`];
-  const keep = `snat to ${table} saddr`;
+  const preserveSourceIp = `snat to ${table} saddr`;
   const reject = (condition: string) => [`${condition} meta l4proto tcp reject with tcp reset`, `${condition} reject`];
   return [
     ...SIZES.map((size) => chain(`pick_${size}`, pick(size))),
@@ -163,14 +163,14 @@ function chainsOf({ table }: Layer, network: NetworkConfig, timeouts: readonly n
     chain("postrouting", [
       "type nat hook postrouting priority 90",
       `meta mark and ${PROXY_MARK} == 0 accept`,
-      `oifname "lo" ${keep}`,
+      `oifname "lo" ${preserveSourceIp}`,
       `${table} saddr . ${table} daddr @selves masquerade`,
       ...bridgedRanges.map((range) => `${table} saddr ${range} ${table} daddr ${range} masquerade`),
       // Destinations outside the pod network have no route to pods.
       ...(pods.length > 0 ? [`${table} daddr != { ${pods.join(", ")} } fib daddr type != local masquerade`] : []),
       `meta mark and ${MASQUERADE_MARK} != 0 masquerade`,
-      `meta mark and ${PRESERVE_SOURCE_MARK} != 0 ${keep}`,
-      ...(pods.length > 0 ? [`${table} saddr { ${pods.join(", ")} } ${keep}`] : []),
+      `meta mark and ${PRESERVE_SOURCE_MARK} != 0 ${preserveSourceIp}`,
+      ...(pods.length > 0 ? [`${table} saddr { ${pods.join(", ")} } ${preserveSourceIp}`] : []),
       "masquerade",
     ]),
     // Removes our bits from the packet's mark, since later rules of other software may use the same bits.

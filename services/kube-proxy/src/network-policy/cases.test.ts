@@ -10,7 +10,7 @@ const NAMES = ["x", "y", "z"].flatMap((ns) => ["a", "b", "c"].map((pod) => `${ns
 const NODES = ["n1", "n2"];
 const addressOf = (name: string) => `10.244.${1 + (NAMES.indexOf(name) % 2)}.${10 + NAMES.indexOf(name)}`;
 
-function worldOf({ policies, labels = {} }: Step): PolicyInputs {
+function inputsOf({ policies, labels = {} }: Step): PolicyInputs {
   const pods: PodInfo[] = NAMES.map((name, i) => {
     const [namespace, pod] = name.split("/") as [string, string];
     const ports = [80, 81].flatMap((port) =>
@@ -30,7 +30,7 @@ function worldOf({ policies, labels = {} }: Step): PolicyInputs {
 for (const [name, steps] of Object.entries(CASES)) {
   test(name, () => {
     for (const [index, step] of steps.entries()) {
-      const inputs = worldOf(step);
+      const inputs = inputsOf(step);
       const model = new PolicyModel(inputs);
       const compiled = new Map(NODES.map((node) => [node, compile(inputs, { node, nodes: [], services: [] })]));
       const nodeOf = (ip: string) => compiled.get(model.podAt(ip)!.node)!;

@@ -66,12 +66,12 @@ test("the compiled rules agree with the model for random policies", () => {
       const compiled = compile(inputs, { node, nodes: [], services });
       const localIps = inputs.pods.filter((pod) => pod.node === node).map((pod) => pod.ips[0]!);
       const others = [...inputs.pods.map((pod) => pod.ips[0]!), ...OUTSIDE];
-      for (const here of localIps) {
-        for (const there of others) {
+      for (const local of localIps) {
+        for (const remote of others) {
           for (const protocol of PROTOCOLS) {
             for (const port of [80, 81, 85]) {
-              const into: Connection = { client: there, server: here, protocol, port };
-              const out: Connection = { client: here, server: there, protocol, port };
+              const into: Connection = { client: remote, server: local, protocol, port };
+              const out: Connection = { client: local, server: remote, protocol, port };
               assert.equal(rulesAllow(compiled, "ingress", into), model.allows("ingress", into), `seed ${seed}: ${JSON.stringify(into)}`);
               assert.equal(rulesAllow(compiled, "egress", out), model.allows("egress", out), `seed ${seed}: ${JSON.stringify(out)}`);
             }
@@ -115,9 +115,9 @@ test("a client is blocked from a Service if and only if all endpoints deny it", 
 
 const nft = (script: string) =>
   spawnSync("unshare", ["--user", "--map-root-user", "--net", "nft", "-f", "-"], { input: script, encoding: "utf8" });
-const unable = nft("table ip t { }").status === 0 ? false : "needs nft and user namespaces";
+const skipReason = nft("table ip t { }").status === 0 ? false : "needs nft and user namespaces";
 
-test("the kernel accepts the rules of random policies, and changes from one to the next", { skip: unable }, () => {
+test("the kernel accepts the rules of random policies, and changes from one to the next", { skip: skipReason }, () => {
   for (let seed = 1; seed <= 10; seed++) {
     const rules = [0, 1, 2].map((i) => {
       const { inputs, services } = randomInputs(seededRandom(seed * 10 + i));

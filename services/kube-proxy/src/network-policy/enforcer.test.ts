@@ -50,12 +50,12 @@ async function setUp(t: TestContext) {
   api.seed(Nodes, { metadata: { name: "n1" }, status: { addresses: [{ type: "InternalIP", address: "172.30.0.21" }] } });
   api.seed(Pods, { metadata: { namespace: "d", name: "web" }, spec: { nodeName: "n1", containers: [] }, status: { podIP: "10.244.1.2" } });
   factory.start(stop.signal);
-  const pass = () => clock.advanceAsync(50);
-  return { api, clock, enforcer, scripts, events, broken, pass, followed: () => informerStarts };
+  const advance = () => clock.advanceAsync(50);
+  return { api, clock, enforcer, scripts, events, broken, advance, informerStarts: () => informerStarts };
 }
 
 test("without policies nothing is watched, and leftover rules are removed", async (t) => {
-  const { clock, enforcer, scripts, followed: informerStarts } = await setUp(t);
+  const { clock, enforcer, scripts, informerStarts } = await setUp(t);
   await enforcer.start();
   await clock.advanceAsync(10_000);
   assert.deepEqual([informerStarts(), enforcer.gate.active, scripts.length], [0, false, 1]);
@@ -63,39 +63,39 @@ test("without policies nothing is watched, and leftover rules are removed", asyn
 });
 
 test("the first policy applies immediately and aborts established connections, and its deletion removes all rules", async (t) => {
-  const { api, enforcer, scripts, pass } = await setUp(t);
+  const { api, enforcer, scripts, advance } = await setUp(t);
   await enforcer.start();
   enforcer.setServices([RULE]);
-  const cut: string[] = [];
+  const aborted: string[] = [];
   for (const client of ["10.244.1.9", "172.30.0.21"]) {
     const link = enforcer.gate.opened("TCP", () => client, "10.244.1.2:80");
-    link.abort = () => cut.push(client);
+    link.abort = () => aborted.push(client);
   }
   await api.create(NetworkPolicies, DENY);
-  await pass();
+  await advance();
   assert.match(scripts.at(-1)!, /10\.244\.1\.2 : jump ingress_/);
-  assert.deepEqual(cut, ["10.244.1.9"], "connections from the node itself stay");
+  assert.deepEqual(aborted, ["10.244.1.9"], "connections from the node itself stay");
   assert.equal(enforcer.gate.allows("TCP", "10.244.1.9", "10.244.1.2:80"), false);
   assert.equal(enforcer.gate.allows("TCP", "10.96.0.7", "10.244.1.2:80"), true);
   const before = scripts.length;
   await api.delete(NetworkPolicies, "deny", { namespace: "d" });
-  await pass();
+  await advance();
   assert.equal(enforcer.gate.active, false);
   assert.doesNotMatch(scripts.slice(before).join(""), /chain/);
 });
 
 test("a policy that the kernel can't enforce gets an event and is retried", async (t) => {
-  const { api, clock, enforcer, scripts, events, broken, pass } = await setUp(t);
+  const { api, clock, enforcer, scripts, events, broken, advance } = await setUp(t);
   await api.create(NetworkPolicies, DENY);
   broken.message = "nft (nftables) is not installed";
   await enforcer.start();
-  await pass();
+  await advance();
   assert.deepEqual(events, [
     "Warning NotEnforced deny: node n1 can't enforce this policy between pods, only for Services: nft (nftables) is not installed",
   ]);
   broken.message = "";
   await clock.advanceAsync(6_000);
-  await pass();
+  await advance();
   assert.match(scripts.at(-1)!, /chain forward/);
   assert.equal(events.length, 1);
 });

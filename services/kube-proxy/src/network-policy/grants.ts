@@ -23,7 +23,7 @@ export interface Grant {
 export class Grants {
   /** Pods' addresses, by the name of the set. */
   readonly addresses = new Map<string, Set<string>>();
-  private readonly known = { ingress: new Map<PodInfo, Grant[] | undefined>(), egress: new Map<PodInfo, Grant[] | undefined>() };
+  private readonly cache = { ingress: new Map<PodInfo, Grant[] | undefined>(), egress: new Map<PodInfo, Grant[] | undefined>() };
   private readonly model: PolicyModel;
   private readonly pods: readonly PodInfo[];
 
@@ -34,9 +34,9 @@ export class Grants {
 
   /** Returns what a pod's policies allow in a direction, or undefined if no policy isolates the pod. */
   of(pod: PodInfo, direction: Direction): Grant[] | undefined {
-    const known = this.known[direction];
-    if (!known.has(pod)) known.set(pod, this.compute(pod, direction));
-    return known.get(pod);
+    const cache = this.cache[direction];
+    if (!cache.has(pod)) cache.set(pod, this.compute(pod, direction));
+    return cache.get(pod);
   }
 
   private compute(pod: PodInfo, direction: Direction): Grant[] | undefined {

@@ -13,19 +13,19 @@ const REVERSED = "0x08000000";
 const FIRST_CLIENT_PORT = 32_768;
 
 /** nftables expressions for the two ends of a connection. Conntrack knows them even behind NAT. */
-interface Ends {
+interface ConnectionExprs {
   suffix: string;
   client: string;
   server: string;
   port: string;
 }
-const forwardOf = ({ table }: Layer): Ends => ({
+const forwardOf = ({ table }: Layer): ConnectionExprs => ({
   suffix: "",
   client: `ct original ${table} saddr`,
   server: `ct reply ${table} saddr`,
   port: "ct reply proto-src",
 });
-const backwardOf = ({ table }: Layer): Ends => ({
+const backwardOf = ({ table }: Layer): ConnectionExprs => ({
   suffix: "_reversed",
   client: `ct reply ${table} saddr`,
   server: `ct original ${table} saddr`,
@@ -53,10 +53,10 @@ export function render(compiled: Compiled, bridges: readonly Bridge[], families:
   return { table: TABLE, sets, chains: new Map<TableFamily, string>([...chains, ["bridge", bridgeChains(bridges, layers)]]) };
 }
 
-/** Returns the sets of one IP protocol, by name. */
+/** Returns the sets of one IP family, by name. */
 function setsOf({ grants, ingress, egress, services, nodes }: Compiled, { family, address }: Layer): Map<string, NftSet> {
   const sets = new Map<string, NftSet>();
-  /** Adds a set with those elements that begin with an address of this protocol. */
+  /** Adds a set with those elements that begin with an address of this family. */
   const add = (name: string, type: string, elements: Iterable<string>) =>
     sets.set(name, { type, elements: new Set([...elements].filter((element) => familyOf(beforeFirst(element, " ")) === family)) });
   const server = `${address} . inet_proto . inet_service`;
@@ -84,7 +84,7 @@ function ipChains({ chains, services }: Compiled, layer: Layer): string {
   const { table } = layer;
   const forward = forwardOf(layer);
   const backward = backwardOf(layer);
-  const policyChecks = ({ suffix, client, server }: Ends) => [
+  const policyChecks = ({ suffix, client, server }: ConnectionExprs) => [
     `${client} vmap @egress${suffix}`,
     `${client} @nodes accept`,
     `${server} vmap @ingress${suffix}`,
@@ -144,7 +144,7 @@ function bridgeChains(bridges: readonly Bridge[], layers: readonly Layer[]): str
   ]);
 }
 
-function grantRule({ others, protocol, ports, servers }: Grant, other: string, { server, port }: Ends, layer: Layer): string[] {
+function grantRule({ others, protocol, ports, servers }: Grant, other: string, { server, port }: ConnectionExprs, layer: Layer): string[] {
   const where = matchOthers(others, other, layer);
   const at = [
     ...(servers ? [`${server} @${servers}`] : []),

@@ -21,7 +21,7 @@ export interface Ruleset {
   chains: ReadonlyMap<TableFamily, string>;
 }
 
-/** How nftables names the parts of the two IP protocols. */
+/** The nftables keywords of an IP family. */
 export interface Layer {
   family: IpFamily;
   table: "ip" | "ip6";

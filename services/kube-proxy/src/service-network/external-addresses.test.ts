@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { silentLogger } from "@flotilla/base";
 import { ExternalAddresses, type Routing } from "./external-addresses.ts";
 
-/** Fakes a node's routing rules and local routes. `slowly` controls how long removals take. */
+/** Fakes a node's routing rules and local routes. `removalDelay` controls how long removals take. */
 function fakeRouting(leftovers: string[] = []) {
   const rules = new Set(leftovers);
   const routes = new Set<string>();
-  const seen = { slowly: Promise.resolve(), failing: false };
+  const seen = { removalDelay: Promise.resolve(), failing: false };
   const routing: Routing = {
     log: silentLogger,
     async outside(_, ...lines) {
@@ -16,8 +16,8 @@ function fakeRouting(leftovers: string[] = []) {
         if (action === "add" && (rules.has(rule!) || seen.failing)) throw new Error("RTNETLINK answers: Operation not permitted");
         if (action === "add") rules.add(rule!);
         else {
-          await seen.slowly;
-          // Without a full description, the kernel removes the first rule that fits.
+          await seen.removalDelay;
+          // Without a full description, the kernel removes the first matching rule.
           rules.delete([...rules].find((known) => rule!.split(" ").every((word) => known.split(" ").includes(word)))!);
         }
       }
@@ -57,7 +57,7 @@ test("a slow removal doesn't undo what was added again meanwhile", async () => {
   const { rules, seen, addresses } = fakeRouting();
   const first = await addresses.open("TCP", "192.0.2.7", 80, socket().listen);
   const slow = Promise.withResolvers<void>();
-  seen.slowly = slow.promise;
+  seen.removalDelay = slow.promise;
   first.close();
   const second = addresses.open("TCP", "192.0.2.7", 80, socket().listen);
   await settled();

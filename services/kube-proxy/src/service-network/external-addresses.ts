@@ -16,7 +16,7 @@ export interface Routing {
   rules(family: IpFamily): Promise<string>;
 }
 
-interface Held {
+interface AddressState {
   sockets: number;
   /** The most recently queued change. */
   last: Promise<unknown>;
@@ -26,18 +26,18 @@ interface Held {
  * Routes connections to external addresses (externalIPs and load balancer IPs) into the service namespace while their socket is open. Only
  * the Service's port is affected, since the address may belong to another host. Invariants:
  * 1. Changes to an address are serialized. A slow removal would otherwise undo a later addition.
- * 2. `held` only contains addresses with an open socket or a pending change.
+ * 2. `states` only contains addresses with an open socket or a pending change.
  */
 export class ExternalAddresses {
   private readonly routing: Routing;
-  private readonly held = new Map<string, Held>();
+  private readonly states = new Map<string, AddressState>();
 
   constructor(routing: Routing) {
     this.routing = routing;
   }
 
   get size(): number {
-    return this.held.size;
+    return this.states.size;
   }
 
   /** Removes the rules left by a killed kube-proxy. Its Services may have been deleted, and nothing else would clean them up. */
@@ -58,9 +58,9 @@ export class ExternalAddresses {
   open(protocol: Rule["protocol"], address: string, port: number, listen: () => Promise<Listening>): Promise<Listening> {
     const { outside, inside, log } = this.routing;
     const rule = `priority ${TABLE} to ${address} ipproto ${protocol.toLowerCase()} dport ${port} lookup ${TABLE}`;
-    return this.serialized(address, async (held) => {
-      if (held.sockets === 0) await inside(address, `route replace local ${address} dev lo`);
-      held.sockets += 1;
+    return this.serialized(address, async (state) => {
+      if (state.sockets === 0) await inside(address, `route replace local ${address} dev lo`);
+      state.sockets += 1;
       let socket: Listening | undefined;
       try {
         socket = await listen();
@@ -69,12 +69,12 @@ export class ExternalAddresses {
         });
       } catch (error) {
         socket?.close();
-        await this.release(address, held);
+        await this.release(address, state);
         throw error;
       }
       const open = socket;
-      const withdraw = async (now: Held) => {
-        await outside(address, `rule delete ${rule}`).finally(() => this.release(address, now));
+      const withdraw = async (current: AddressState) => {
+        await outside(address, `rule delete ${rule}`).finally(() => this.release(address, current));
       };
       return {
         changed: () => open.changed(),
@@ -88,21 +88,21 @@ export class ExternalAddresses {
     });
   }
 
-  private async release(address: string, held: Held): Promise<void> {
-    held.sockets -= 1;
-    if (held.sockets === 0) await this.routing.inside(address, `route delete local ${address} dev lo`);
+  private async release(address: string, state: AddressState): Promise<void> {
+    state.sockets -= 1;
+    if (state.sockets === 0) await this.routing.inside(address, `route delete local ${address} dev lo`);
   }
 
-  private serialized<T>(address: string, change: (held: Held) => Promise<T>): Promise<T> {
-    const held = this.held.get(address) ?? { sockets: 0, last: Promise.resolve() };
-    this.held.set(address, held);
-    const done = held.last.then(() => change(held));
+  private serialized<T>(address: string, change: (state: AddressState) => Promise<T>): Promise<T> {
+    const state = this.states.get(address) ?? { sockets: 0, last: Promise.resolve() };
+    this.states.set(address, state);
+    const done = state.last.then(() => change(state));
     const settled: Promise<void> = done
       .catch(() => {}) // the caller gets the error from `done`
       .then(() => {
-        if (held.last === settled && held.sockets === 0) this.held.delete(address);
+        if (state.last === settled && state.sockets === 0) this.states.delete(address);
       });
-    held.last = settled;
+    state.last = settled;
     return done;
   }
 }

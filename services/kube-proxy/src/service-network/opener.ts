@@ -5,7 +5,7 @@ import type { Clock, Timer } from "@flotilla/base";
 /** The helper process is stopped after this idle time, because it needs as much memory as a small component. */
 const IDLE_MS = 10_000;
 
-interface Waiting {
+interface PendingRequest {
   resolve(handle: object): void;
   reject(error: Error): void;
 }
@@ -17,10 +17,10 @@ interface Waiting {
 export class SocketOpener {
   private readonly clock: Clock;
   private readonly start: () => ChildProcess;
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly waiting = new Map<number, PendingRequest>();
   private child: ChildProcess | undefined;
   private idle: Timer | undefined;
-  private serial = 0;
+  private lastRequestId = 0;
 
   /** @param start starts the helper in the other namespace, by `spawnOpener` */
   constructor(clock: Clock, start: () => ChildProcess) {
@@ -30,7 +30,7 @@ export class SocketOpener {
 
   /** Resolves to the handle of a bound socket, which `listen` of net.Server and `bind` of dgram.Socket take. */
   open(protocol: "TCP" | "UDP", address: string, port: number): Promise<object> {
-    const id = ++this.serial;
+    const id = ++this.lastRequestId;
     return new Promise((resolve, reject) => {
       this.waiting.set(id, { resolve, reject });
       this.child ??= this.spawnHelper();

@@ -100,7 +100,7 @@ check(
 );
 const restartsAll = debugged(pod([ruled("a", "Never", rule("RestartAllContainers", 88)), b], [container("i")]));
 check(
-  "a rule that starts all containers over removes the one that asked last",
+  "a rule that restarts all containers removes the one that triggered it last",
   restartsAll,
   observed("a=exited:88 b=running dbg=running i=exited:0"),
   "start over without b,i,a",

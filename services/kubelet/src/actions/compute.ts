@@ -43,8 +43,8 @@ export function computePodActions(pod: Pod, observed: ObservedPod, probes: Probe
  * in between, it still finds them, and continues.
  */
 function resetOrder(pod: Pod, observed: ObservedPod, sources: readonly ObservedContainer[]): ObservedContainer[] {
-  const debugging = new Set(ephemeralContainers(pod).map((c) => c.name));
-  const others = observed.containers.filter((c) => !debugging.has(c.name) && !sources.includes(c));
+  const ephemeralNames = new Set(ephemeralContainers(pod).map((c) => c.name));
+  const others = observed.containers.filter((c) => !ephemeralNames.has(c.name) && !sources.includes(c));
   return [...others, ...sources];
 }
 

@@ -45,12 +45,12 @@ const ADMIT_HANDLERS: readonly AdmitHandler[] = [
 
 /**
  * Returns why the pod can't be admitted alongside the other pods on this node, or undefined if it can.
- * @param amounts "unlimited" skips the resource fit check
+ * @param capacity "unlimited" skips the resource fit check
  */
-export function admit(pod: Pod, others: readonly Pod[], host: AdmissionContext, amounts?: "unlimited"): PodFailure | undefined {
+export function admit(pod: Pod, others: readonly Pod[], host: AdmissionContext, capacity?: "unlimited"): PodFailure | undefined {
   const active = otherActivePods(pod, others);
   for (const check of ADMIT_HANDLERS) {
-    if (check === resources && amounts === "unlimited") continue;
+    if (check === resources && capacity === "unlimited") continue;
     const rejection = check(pod, active, host);
     if (rejection) return rejection;
   }
@@ -97,8 +97,8 @@ function operatingSystem(pod: Pod): PodFailure | undefined {
 
 function appArmor({ spec }: Pod, _others: readonly Pod[], host: AdmissionContext): PodFailure | undefined {
   const contexts = [spec, ...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((of) => of?.securityContext);
-  const requiredOs = contexts.some((c) => c?.appArmorProfile && c.appArmorProfile.type !== "Unconfined");
-  if (!requiredOs || host.appArmor) return undefined;
+  const needsAppArmor = contexts.some((c) => c?.appArmorProfile && c.appArmorProfile.type !== "Unconfined");
+  if (!needsAppArmor || host.appArmor) return undefined;
   return { reason: "AppArmor", message: "Cannot enforce AppArmor: AppArmor is not enabled on the host" };
 }
 
@@ -143,11 +143,11 @@ export function shortagesOf(pod: Pod, others: readonly Pod[], { allocatable }: P
   const shortages: Shortage[] = [];
   const pods = quantityValue(allocatable["pods"] ?? "110");
   if (others.length + 1 > pods) shortages.push({ name: "pods", requested: 1, used: others.length, capacity: pods });
-  const requiredOs = requestsOf(pod);
+  const requests = requestsOf(pod);
   const used = others.map(requestsOf);
-  const names = [...FIRST, ...Object.keys(requiredOs).filter((name) => !FIRST.includes(name))];
+  const names = [...FIRST, ...Object.keys(requests).filter((name) => !FIRST.includes(name))];
   for (const name of names) {
-    const requested = amountOf(name, requiredOs);
+    const requested = amountOf(name, requests);
     // An extended resource that the node doesn't list is managed by the cluster, so it isn't counted here.
     if (requested === 0 || (isExtendedResource(name) && allocatable[name] === undefined)) continue;
     const taken = used.reduce((sum, list) => sum + amountOf(name, list), 0);

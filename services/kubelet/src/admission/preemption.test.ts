@@ -7,11 +7,11 @@ import { makePod, startHarness } from "../testing/harness.ts";
 import { shortagesOf } from "./admission.ts";
 import { getPodsToPreempt } from "./preemption.ts";
 
-/** Creates a pod from amounts such as "1 2Gi" for cpu and memory. A trailing "=" sets equal limits, so the pod is Guaranteed. */
-function pod(name: string, amounts: string, priority = 0): Pod {
-  const [cpu, memory] = amounts.replace("=", "").split(" ");
+/** Creates a pod from quantities such as "1 2Gi" for cpu and memory. A trailing "=" sets equal limits, so the pod is Guaranteed. */
+function pod(name: string, quantities: string, priority = 0): Pod {
+  const [cpu, memory] = quantities.replace("=", "").split(" ");
   const list = cpu ? { cpu, memory } : {};
-  const resources = amounts.endsWith("=") ? { requests: list, limits: list } : { requests: list };
+  const resources = quantities.endsWith("=") ? { requests: list, limits: list } : { requests: list };
   return { metadata: { name, uid: name }, spec: { priority, containers: [{ name: "c", resources }] } } as never;
 }
 const CRITICAL = 2_000_000_000;
@@ -28,11 +28,11 @@ const check = (what: string, desired: string, others: Pod[], expected: string[] 
 
 const small = pod("small", "500m 200Mi");
 const medium = pod("medium", "1 200Mi");
-const promised = pod("promised", "500m 200Mi=");
+const guaranteed = pod("promised", "500m 200Mi=");
 check("no pod is preempted if the new one fits", "500m 1Mi", [small], []);
-check("the smallest pod that is sufficient is preempted", "500m 1Mi", [medium, small, promised], ["small"]);
-check("Guaranteed pods are preempted last", "1500m 1Mi", [promised, medium, small], ["medium", "small"]);
-check("a Guaranteed pod is preempted if the others aren't sufficient", "2 1Mi", [promised, medium, small], ["medium", "small", "promised"]);
+check("the smallest pod that is sufficient is preempted", "500m 1Mi", [medium, small, guaranteed], ["small"]);
+check("Guaranteed pods are preempted last", "1500m 1Mi", [guaranteed, medium, small], ["medium", "small"]);
+check("a Guaranteed pod is preempted if the others don't suffice", "2 1Mi", [guaranteed, medium, small], ["medium", "small", "promised"]);
 check("a critical pod isn't preempted for another one", "1 1Mi", [pod("system", "1500m 1Mi", CRITICAL)], undefined);
 
 let h: Awaited<ReturnType<typeof startHarness>>;

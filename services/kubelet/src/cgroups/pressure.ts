@@ -31,13 +31,13 @@ export const nodePressures = (): Promise<PressureStalls> =>
 
 /** Parses two lines such as "some avg10=1.50 avg60=0.20 avg300=0.00 total=12345". */
 function parsePressure(text: string): PressureStall | undefined {
-  const waiting = (kind: string): StallStats | undefined => {
+  const parseLine = (kind: string): StallStats | undefined => {
     const [, avg10, avg60, avg300, total] =
       new RegExp(`^${kind} avg10=(\\S+) avg60=(\\S+) avg300=(\\S+) total=(\\d+)`, "m").exec(text) ?? [];
     if (total === undefined) return undefined;
     return { total: Number(total) * 1000, avg10: Number(avg10), avg60: Number(avg60), avg300: Number(avg300) };
   };
-  const some = waiting("some");
+  const some = parseLine("some");
   // Kernels before 5.13 have no such line for the CPU.
-  return some && { some, full: waiting("full") ?? { total: 0, avg10: 0, avg60: 0, avg300: 0 } };
+  return some && { some, full: parseLine("full") ?? { total: 0, avg10: 0, avg60: 0, avg300: 0 } };
 }

@@ -6,7 +6,7 @@ import { FLAG_OF, ONLY } from "./fields.ts";
 
 /** Converts fields whose form differs from that of their flag. */
 // biome-ignore lint/suspicious/noExplicitAny: JSON whose shape is known only at run time
-const FORMS: Readonly<Record<string, (value: any) => string>> = {
+const FORMATTERS: Readonly<Record<string, (value: any) => string>> = {
   evictionHard: thresholds,
   evictionSoft: thresholds,
   registerWithTaints: (taints: { key: string; value?: string; effect: string }[]) =>
@@ -31,7 +31,7 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
   const visit = (value: unknown, field: string): void => {
     const flag = FLAG_OF[field];
     if (flag) {
-      if (!isEmpty(value) || (field === "healthzPort" && value === 0)) flags.set(flag, (FORMS[field] ?? plain)(value));
+      if (!isEmpty(value) || (field === "healthzPort" && value === 0)) flags.set(flag, (FORMATTERS[field] ?? plain)(value));
     } else if (ONLY[field]) {
       if (isEmpty(value) || ONLY[field].some((allowed) => isDeepStrictEqual(allowed, value))) return;
       const known = ONLY[field].map((allowed) => JSON.stringify(allowed)).join(" or ");

@@ -102,8 +102,8 @@ test("Guaranteed pods are OOM-killed last", () => {
 test("a sidecar without requests is killed no earlier than the containers that need it", () => {
   const main = { name: "main", resources: { requests: { memory: "1Gi" } } } as Container;
   const sidecar = { name: "sidecar", restartPolicy: "Always" } as Container;
-  const podLevel = pod({ containers: [main], initContainers: [sidecar] });
-  assert.deepEqual([oomScoreAdj(podLevel, main, 2 ** 32), oomScoreAdj(podLevel, sidecar, 2 ** 32)], [750, 750]);
+  const withSidecar = pod({ containers: [main], initContainers: [sidecar] });
+  assert.deepEqual([oomScoreAdj(withSidecar, main, 2 ** 32), oomScoreAdj(withSidecar, sidecar, 2 ** 32)], [750, 750]);
 });
 
 test("runAsNonRoot rejects a container that would run as root", () => {

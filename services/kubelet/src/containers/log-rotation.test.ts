@@ -37,13 +37,13 @@ test("a large log is renamed and opened again; older ones are compressed, and th
 
 test("the log keeps its name if the runtime can't reopen it, and Docker's logs are skipped", async () => {
   const clock = new FakeClock();
-  const configError = async () => {
+  const failingReopen = async () => {
     throw new Error("no");
   };
   writeFileSync(path, line("one"));
-  await assert.rejects(rotateIfLarge({ clock, runtime: { reopenContainerLog: configError } }, SETTINGS, "c", path));
+  await assert.rejects(rotateIfLarge({ clock, runtime: { reopenContainerLog: failingReopen } }, SETTINGS, "c", path));
   symlinkSync(path, join(dir, "link"));
-  await rotateIfLarge({ clock, runtime: { reopenContainerLog: configError } }, SETTINGS, "c", join(dir, "link"));
+  await rotateIfLarge({ clock, runtime: { reopenContainerLog: failingReopen } }, SETTINGS, "c", join(dir, "link"));
   assert.deepEqual(readdirSync(dir).sort(), ["0.log", "link"]);
 });
 

@@ -17,7 +17,7 @@ const SHARES_MAX = 262_144;
 const QUOTA_PERIOD_US = 100_000;
 const QUOTA_MIN_US = 1_000;
 
-type Amounts = Record<string, string>;
+type Quantities = Record<string, string>;
 
 /**
  * Returns the resource settings of a container. Without a container limit, it gets the pod-level limit, because some processes only read
@@ -45,7 +45,7 @@ export function podResources(pod: Pod): cri.LinuxContainerResources | undefined 
   return cgroupSettings(requests, limits);
 }
 
-export type CgroupAmounts = { requests: Amounts; limits: Amounts };
+export type CgroupAmounts = { requests: Quantities; limits: Quantities };
 
 /** Returns the requests and limits of a pod's cgroup. The sum of the containers' limits only counts if each of them has one. */
 export function podAmounts(spec: PodSpec): CgroupAmounts {
@@ -58,7 +58,7 @@ export function podAmounts(spec: PodSpec): CgroupAmounts {
 const hasLimit = ({ resources }: Pick<Container, "resources">, name: string): boolean => quantityValue(resources?.limits?.[name]) > 0;
 
 /** Converts requests and limits to cgroup settings (upstream's MilliCPUToShares and MilliCPUToQuota). */
-export function cgroupSettings(requests: Amounts, limits: Amounts): cri.LinuxContainerResources {
+export function cgroupSettings(requests: Quantities, limits: Quantities): cri.LinuxContainerResources {
   const shareMilli = "cpu" in requests ? milliCpu(requests["cpu"]) : milliCpu(limits["cpu"]);
   const limitMilli = milliCpu(limits["cpu"]);
   return cri.LinuxContainerResources.create({

@@ -60,8 +60,8 @@ export function namespaceOptions(pod: Pod, users: cri.UserNamespace | undefined,
 
 export function supplementalGroups(pod: Pod, volumeGroups: readonly number[] = []): number[] {
   const { fsGroup, supplementalGroups: groups = [] } = pod.spec?.securityContext ?? {};
-  const pidMode = fsGroup === undefined ? groups : [...groups, fsGroup];
-  return [...pidMode, ...new Set(volumeGroups.filter((group) => !pidMode.includes(group)))];
+  const podGroups = fsGroup === undefined ? groups : [...groups, fsGroup];
+  return [...podGroups, ...new Set(volumeGroups.filter((group) => !podGroups.includes(group)))];
 }
 
 function portMappings(pod: Pod): cri.PortMapping[] {

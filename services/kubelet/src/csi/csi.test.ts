@@ -38,7 +38,7 @@ async function setUp(t: TestContext, attachRequired: boolean, config: Partial<Ku
   const root = join(k.root, "kubelet");
   const usesIt = (name: string) => makePodWithClaim(name, "data");
   const running = (name: string) => eventually(`${name} to run`, () => k.pod(name)?.status?.phase === "Running");
-  const gone = (name: string) => eventually(`${name} to go`, () => !k.pod(name));
+  const gone = (name: string) => eventually(`${name} to be deleted`, () => !k.pod(name));
   return { ...k, kubeletRoot: root, usesIt, running, gone };
 }
 
@@ -164,11 +164,11 @@ describe("storage drivers", { concurrency: true }, () => {
   test("a pod waits for its driver, then until the volume is attached, and its events report it", async (t) => {
     const k = await setUp(t, true);
     await k.api.create(Pods, k.usesIt("a"));
-    const csiDriver = (text: string) => eventually(text, () => k.events("FailedMount").some((e) => e.message?.includes(text)));
-    await csiDriver(`driver name ${NAME} not found in the list of registered CSI drivers`);
+    const failedMount = (text: string) => eventually(text, () => k.events("FailedMount").some((e) => e.message?.includes(text)));
+    await failedMount(`driver name ${NAME} not found in the list of registered CSI drivers`);
     const driver = await startCsiDriver(k.kubeletRoot, NAME);
     t.after(() => driver.stop());
-    await csiDriver(`waiting for the volume v to be attached to node ${NODE}`);
+    await failedMount(`waiting for the volume v to be attached to node ${NODE}`);
     k.api.seed(VolumeAttachments, {
       metadata: { name: attachmentName("disk-1", NAME, NODE) },
       spec: { attacher: NAME, nodeName: NODE, source: { persistentVolumeName: "v" } },
@@ -246,9 +246,9 @@ describe("storage drivers", { concurrency: true }, () => {
     assert.equal(volumePath, join(k.kubeletRoot, "pods", k.pod("a")!.metadata.uid!, "volumes/kubernetes.io~csi/v/mount"));
     assert.equal(capacityRange.requiredBytes, 2 * 1024 ** 3);
     await eventually("both events", () => k.events("FileSystemResizeSuccessful").length === 2);
-    const csiDriver = k.events("FileSystemResizeSuccessful");
-    assert.deepEqual(csiDriver.map(({ involvedObject }) => involvedObject.kind).sort(), ["PersistentVolumeClaim", "Pod"]);
-    assert.equal(csiDriver[0]!.message, `MountVolume.NodeExpandVolume succeeded for volume "v" ${NODE}`);
+    const resized = k.events("FileSystemResizeSuccessful");
+    assert.deepEqual(resized.map(({ involvedObject }) => involvedObject.kind).sort(), ["PersistentVolumeClaim", "Pod"]);
+    assert.equal(resized[0]!.message, `MountVolume.NodeExpandVolume succeeded for volume "v" ${NODE}`);
 
     rejection = { code: 9, message: "in use" };
     await grow("2Gi", "3Gi");

@@ -26,13 +26,13 @@ export const isFinal = (error: unknown): boolean => error instanceof RpcError &&
 /** The connection to the node service of a storage driver. */
 export class CsiDriver {
   private readonly channel: Channel;
-  private readonly nameFor: (path: string) => string;
+  private readonly toDriverPath: (path: string) => string;
   private known: Promise<ReadonlySet<number>> | undefined;
 
-  /** @param nameFor translates a kubelet path to the path that the driver sees */
-  constructor(clock: Clock, socket: string, nameFor: (path: string) => string) {
+  /** @param toDriverPath translates a kubelet path to the path that the driver sees */
+  constructor(clock: Clock, socket: string, toDriverPath: (path: string) => string) {
     this.channel = new Channel(`unix://${socket}`, { clock });
-    this.nameFor = nameFor;
+    this.toDriverPath = toDriverPath;
   }
 
   info = (): Promise<NodeGetInfoResponse> => this.call(NodeService.nodeGetInfo, {});
@@ -43,19 +43,19 @@ export class CsiDriver {
   expand = (request: NodeExpandVolumeRequest) => this.call(NodeService.nodeExpandVolume, request);
 
   /** Whether a volume must be staged once per node before it is published to pods. */
-  stages = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.STAGE_UNSTAGE_VOLUME);
+  stages = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.STAGE_UNSTAGE_VOLUME);
   /** Whether the node has to call the driver after a volume has grown. */
-  expands = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.EXPAND_VOLUME);
+  expands = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.EXPAND_VOLUME);
   /** Whether the driver itself sets the group of the files to that of the pod. */
-  setsGroup = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
+  setsGroup = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.VOLUME_MOUNT_GROUP);
   /** Whether the driver supports the SINGLE_NODE_SINGLE_WRITER and SINGLE_NODE_MULTI_WRITER access modes. */
-  supportsMultiWriter = (): Promise<boolean> => this.can(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);
+  supportsMultiWriter = (): Promise<boolean> => this.supports(NodeServiceCapability_RPC_Type.SINGLE_NODE_MULTI_WRITER);
 
   close(): void {
     this.channel.close();
   }
 
-  private async can(capability: number): Promise<boolean> {
+  private async supports(capability: number): Promise<boolean> {
     this.known ??= this.capabilities().catch((error) => {
       this.known = undefined; // the next call retries
       throw error;
@@ -70,7 +70,7 @@ export class CsiDriver {
 
   private call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
     const paths = Object.entries(request as Record<string, unknown>).filter(([field, path]) => PATHS.has(field) && path !== "");
-    const named = Object.fromEntries(paths.map(([field, path]) => [field, this.nameFor(path as string)]));
+    const named = Object.fromEntries(paths.map(([field, path]) => [field, this.toDriverPath(path as string)]));
     return this.channel.call(method, { ...request, ...named }, { timeout_ms: CALL_TIMEOUT_MS });
   }
 }

@@ -58,9 +58,9 @@ export class VolumeExpansion {
 
   /** Whether the volume is larger than its claim's status reports. Pods that mount it read-only don't expand it. */
   isDue(use: Use, claim: PersistentVolumeClaim | undefined): claim is PersistentVolumeClaim {
-    const has = claim?.status?.capacity?.["storage"];
-    if (has === undefined || use.readOnly || this.handledSizes.get(keyOf(use)) === use.size) return false;
-    return NODE_RESIZE_STATUSES.includes(stepOf(claim!)) && isSmaller(has, use.size);
+    const capacity = claim?.status?.capacity?.["storage"];
+    if (capacity === undefined || use.readOnly || this.handledSizes.get(keyOf(use)) === use.size) return false;
+    return NODE_RESIZE_STATUSES.includes(resizeStatusOf(claim!)) && isSmaller(capacity, use.size);
   }
 
   /** Expands the file system if necessary. @throws Error if this fails for a volume that isn't mounted yet */
@@ -69,9 +69,9 @@ export class VolumeExpansion {
     try {
       // Drivers without this capability finish expansions in their controller.
       if (!(await expander.expands())) return;
-      if (stepOf(claim) === "NodeResizePending") await this.deps.progressed(claim, "NodeResizeInProgress");
+      if (resizeStatusOf(claim) === "NodeResizePending") await this.deps.progressed(claim, "NodeResizeInProgress");
       await expander.expand(quantityValue(use.size)).catch(async (error) => {
-        if (stepOf(claim) !== undefined && expander.isFinal(error)) await this.recordFailure(use, claim, error);
+        if (resizeStatusOf(claim) !== undefined && expander.isFinal(error)) await this.recordFailure(use, claim, error);
         throw error;
       });
       await this.deps.expanded(claim, use.size);
@@ -109,6 +109,6 @@ export class VolumeExpansion {
   }
 }
 
-const stepOf = ({ status }: PersistentVolumeClaim): string | undefined => status?.allocatedResourceStatuses?.["storage"];
+const resizeStatusOf = ({ status }: PersistentVolumeClaim): string | undefined => status?.allocatedResourceStatuses?.["storage"];
 const isSmaller = (a: string, b: string): boolean => compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
 const keyOf = ({ driver, handle }: Pick<CsiVolumeSpec, "driver" | "handle">): string => `${driver}^${handle}`;

@@ -8,7 +8,7 @@ import { syncVolumeLimits } from "./volume-limits.ts";
 test("a driver's volume limit is polled at its CSIDriver's period, even after a failure", async () => {
   const clock = new FakeClock();
   const stop = new AbortController();
-  const csiDriver: string[] = [];
+  const polled: string[] = [];
   const periods: Record<string, number | undefined> = { often: 10, rarely: 60, never: undefined };
   void syncVolumeLimits(
     {
@@ -17,13 +17,13 @@ test("a driver's volume limit is polled at its CSIDriver's period, even after a 
       drivers: () => new Map(Object.keys(periods).map((name) => [name, {} as CsiDriver])),
       csiDriver: async (name) => ({ metadata: { name }, spec: { nodeAllocatableUpdatePeriodSeconds: periods[name] } }),
       updateLimit: async (name) => {
-        csiDriver.push(name);
-        if (csiDriver.length === 1) throw new Error("busy");
+        polled.push(name);
+        if (polled.length === 1) throw new Error("busy");
       },
     },
     stop.signal,
   );
   for (let i = 0; i < 6; i++) await clock.advanceAsync(10_000);
   stop.abort();
-  assert.deepEqual(csiDriver, ["often", "rarely", "often", "often", "often", "often", "often"]);
+  assert.deepEqual(polled, ["often", "rarely", "often", "often", "often", "often", "often"]);
 });

@@ -45,7 +45,7 @@ export interface CsiDeps {
   expansion: Omit<ExpansionDeps, "nodeName">;
 }
 
-/** The data in a file beside each mounted volume. A kubelet needs them to unmount the volume after a restart. */
+/** The vol_data.json next to each mounted volume. A kubelet needs it to unmount the volume after a restart. */
 interface VolumeData {
   driverName: string;
   volumeHandle: string;
@@ -65,7 +65,7 @@ const namesIn = async (directory: string): Promise<string[]> => (await readdir(d
  * Mounts and unmounts the volumes of storage drivers on this node. Invariants:
  * 1. Before a driver is called for a volume, the volume's data are on disk, and the cluster knows that it is in use.
  * 2. A volume is staged as long as any pod of this node uses it. If a driver then fails to unstage it, `unused` remembers it on disk until
- *    that succeeds, so that the pod can go and a kubelet restart forgets nothing.
+ *    that succeeds, so that the pod can be deleted and a kubelet restart forgets nothing.
  * 3. Calls for the same volume run one after another.
  */
 export class CsiVolumes {
@@ -142,8 +142,8 @@ export class CsiVolumes {
       }
       const tokens = await tokensFor(pod, csiDriver, sources);
       const inSecrets = csiDriver?.spec?.serviceAccountTokenInSecrets === true;
-      const about = csiDriver?.spec?.podInfoOnMount ? podInfo(pod, use.inline) : {};
-      const volumeContext = { ...use.attributes, ...about, ...(inSecrets ? {} : tokens) };
+      const podContext = csiDriver?.spec?.podInfoOnMount ? podInfo(pod, use.inline) : {};
+      const volumeContext = { ...use.attributes, ...podContext, ...(inSecrets ? {} : tokens) };
       const secrets = { ...(await secretsOf(use.publishSecret, sources)), ...(inSecrets ? tokens : {}) };
       await driver.publish({ ...common, targetPath: path, readonly: use.readOnly, secrets, volumeContext });
       await expand(path);
@@ -197,7 +197,7 @@ export class CsiVolumes {
    * @throws the last driver's error, after all volumes have been tried
    */
   async unstageUnused(): Promise<void> {
-    const left = await this.leftStaged();
+    const left = await this.pendingUnstage();
     let failure: unknown;
     for (const data of left) {
       const use = { driver: data.driverName, handle: data.volumeHandle };
@@ -209,7 +209,7 @@ export class CsiVolumes {
     if (failure) throw failure;
   }
 
-  private async leftStaged(): Promise<VolumeData[]> {
+  private async pendingUnstage(): Promise<VolumeData[]> {
     const dirs = await namesIn(join(this.root, PLUGINS));
     const staged = dirs.map(async (driver) =>
       (await namesIn(join(this.root, PLUGINS, driver))).flatMap(
@@ -221,7 +221,7 @@ export class CsiVolumes {
 
   /**
    * Returns the metadata that the attachment of the volume has produced.
-   * @throws Error if the volume isn't attached yet; PodRejection if the node holds fewer volumes than the scheduler knew (KEP-4876)
+   * @throws Error if the volume isn't attached yet; PodRejection if the attach limit is lower than the scheduler saw (KEP-4876)
    */
   private async attached(
     pod: Pod,
@@ -256,19 +256,19 @@ export class CsiVolumes {
 
   /** Returns the other pods of this node that use the volume. */
   private async othersWith(uid: string, { driverName, volumeHandle }: VolumeData): Promise<{ uid: string }[]> {
-    const held = await this.held();
-    return held.filter((one) => one.data.driverName === driverName && one.data.volumeHandle === volumeHandle && one.uid !== uid);
+    const records = await this.podVolumes();
+    return records.filter((one) => one.data.driverName === driverName && one.data.volumeHandle === volumeHandle && one.uid !== uid);
   }
 
-  private async held(): Promise<{ uid: string; data: VolumeData }[]> {
-    const held: { uid: string; data: VolumeData }[] = [];
+  private async podVolumes(): Promise<{ uid: string; data: VolumeData }[]> {
+    const records: { uid: string; data: VolumeData }[] = [];
     for (const uid of await namesIn(join(this.root, "pods"))) {
       for (const name of await namesIn(join(this.root, "pods", uid, "volumes", CSI_VOLUMES_DIR))) {
         const data = this.record(uid, name).load();
-        if (data) held.push({ uid, data });
+        if (data) records.push({ uid, data });
       }
     }
-    return held;
+    return records;
   }
 
   /** Reports the volumes in use even if they haven't changed. If this fails, `unstageUnused` retries it. */
@@ -293,8 +293,8 @@ export class CsiVolumes {
 
   private async report(): Promise<void> {
     this.mustReport = false;
-    const held = (await this.held()).flatMap(({ data }) => (data.inline ? [] : data));
-    const all = [...held, ...(await this.leftStaged())];
+    const records = (await this.podVolumes()).flatMap(({ data }) => (data.inline ? [] : data));
+    const all = [...records, ...(await this.pendingUnstage())];
     const names = [...new Set(all.map(({ driverName, volumeHandle }) => csiVolumeName(driverName, volumeHandle)))].sort();
     if (this.reported === names.join("\n")) return;
     await this.deps.inUse(names);

@@ -45,7 +45,7 @@ export class Allocations {
     this.save();
   }
 
-  /** Frees the devices of all pods that aren't in `UIDs`. */
+  /** Frees the devices of all pods that aren't in `uids`. */
   retain(uids: ReadonlySet<string>): void {
     const kept = this.entries.filter((a) => uids.has(a.uid));
     if (kept.length === this.entries.length) return;

@@ -27,7 +27,7 @@ after(async () => {
 });
 
 const offered = () => [h.node()?.status?.capacity?.[TOY], h.node()?.status?.allocatable?.[TOY]].join("/");
-const wanting = (name: string, count: string) => {
+const podRequesting = (name: string, count: string) => {
   const resources = { limits: { [TOY]: count }, requests: { [TOY]: count } };
   return makePod(name, { containers: [{ name, image: "app:v1", imagePullPolicy: "IfNotPresent", resources }] } as never);
 };
@@ -38,7 +38,7 @@ test("the node counts all devices of a registered plugin, and offers the healthy
 });
 
 test("a container gets its device, and everything that the plugin adds to it", async () => {
-  await h.api.create(Pods, wanting("player", "1"));
+  await h.api.create(Pods, podRequesting("player", "1"));
   const { config } = await eventually("the container", () => h.runtime.byName("player"));
   assert.deepEqual(plugin.calls, ["allocate b", "pre-start b"], "the one that the plugin prefers");
   assert.equal(config.envs.find((e) => e.key === "VISIBLE_DEVICES")?.value, "b");
@@ -69,9 +69,9 @@ test("the pod resources API reports which pod has which devices", async () => {
 });
 
 test("a pod is rejected if no devices are left for it", async () => {
-  await h.api.create(Pods, wanting("late", "1")); // uses the last device
+  await h.api.create(Pods, podRequesting("late", "1")); // uses the last device
   await eventually("the container", () => h.runtime.byName("late"));
-  await h.api.create(Pods, wanting("greedy", "1"));
+  await h.api.create(Pods, podRequesting("greedy", "1"));
   const status = await eventually("Failed", () => (h.pod("greedy")?.status?.phase === "Failed" ? h.pod("greedy")!.status! : undefined));
   assert.deepEqual([status.reason, status.containerStatuses], [`OutOf${TOY}`, undefined]);
   assert.equal(status.message, `Pod was rejected: Node didn't have enough resource: ${TOY}, requested: 1, used: 2, capacity: 2`);
@@ -85,7 +85,7 @@ test("a new kubelet knows the owners of all devices, and waits for the plugin", 
   const back = await startDevicePlugin(dir(), TOY, { a: "Healthy", b: "Healthy", d: "Healthy" });
   await back.register();
   await eventually("the devices", () => offered() === "3/3");
-  await h.api.create(Pods, wanting("third", "1"));
+  await h.api.create(Pods, podRequesting("third", "1"));
   await eventually("the container", () => h.runtime.byName("third"));
   assert.deepEqual(back.calls, ["allocate d", "pre-start d"]);
   await back.stop();

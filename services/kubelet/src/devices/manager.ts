@@ -151,11 +151,11 @@ export class DeviceManager {
       if (active) this.allocations.retain(new Set([...active, pod.metadata.uid]));
       const reusable = new Map<string, Set<string>>();
       for (const container of [...initContainers(pod), ...mainContainers(pod)]) {
-        const passedOn = initContainers(pod).includes(container) && !isSidecar(container);
-        for (const [resource, count] of this.expected(pod, container)) {
+        const isReusable = initContainers(pod).includes(container) && !isSidecar(container);
+        for (const [resource, count] of this.requestedDevices(pod, container)) {
           const free = reusable.get(resource) ?? new Set();
           const ids = await this.allocateDevices(pod, container, resource, count, free);
-          for (const id of ids) passedOn ? free.add(id) : free.delete(id);
+          for (const id of ids) isReusable ? free.add(id) : free.delete(id);
           reusable.set(resource, free);
         }
       }
@@ -163,7 +163,7 @@ export class DeviceManager {
     return this.mutex.runExclusive(run);
   }
 
-  private expected(pod: Pod, container: Container): [string, number][] {
+  private requestedDevices(pod: Pod, container: Container): [string, number][] {
     const claimed = claimedResources(pod);
     return Object.entries(container.resources?.limits ?? {})
       .filter(([name]) => this.allocations.knows(name) && !claimed.has(name))
@@ -196,7 +196,7 @@ export class DeviceManager {
    * them
    */
   async prepare(pod: Pod, container: Container): Promise<Allocation["response"][]> {
-    const requested = this.expected(pod, container);
+    const requested = this.requestedDevices(pod, container);
     const missing = requested.some(([name]) => !this.allocations.of(pod.metadata.uid, container.name).some((a) => a.resource === name));
     if (missing) await this.allocate(pod, undefined);
     const allocated = this.allocations.of(pod.metadata.uid, container.name);

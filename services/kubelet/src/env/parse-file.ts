@@ -1,4 +1,4 @@
-/** A line such as NAME='value', perhaps with a comment behind it. The value may contain newlines, but no single quote. */
+/** A line such as NAME='value', with an optional trailing comment. The value may contain newlines, but no single quote. */
 const VARIABLE = /[ \t]*([^\s=#][^=\n]*)(?<![ \t])=(?:'([^']*)'[ \t]*(?:#[^\n]*)?|[ \t][^\n]*)(?:\r?\n|$)/y;
 const COMMENT_OR_BLANK = /[ \t]*(?:#[^\n]*)?(?:\r?\n|$)/y;
 

@@ -28,7 +28,7 @@ export function serviceEnv(services: readonly Service[]): Map<string, string> {
 const envName = (name: string): string => name.replace(/-/g, "_").toUpperCase();
 
 /**
- * Returns the services for which a pod gets variables: those of its namespace if `symlinks` is set, and always "kubernetes" of the
+ * Returns the services for which a pod gets variables: those of its namespace if `links` is set, and always "kubernetes" of the
  * default namespace.
  */
 export function visibleServices(all: readonly Service[], namespace: string, links: boolean): Service[] {

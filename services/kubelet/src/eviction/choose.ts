@@ -64,8 +64,8 @@ export const softGraceOf = (pod: Pod, max_s: number): number => Math.max(1, Math
 export function shortageMessage(threshold: Threshold, observed: Observation, { pod, memory, disk }: EvictionCandidate): string {
   const { resource } = SIGNALS[threshold.signal];
   const text = resource === "memory" || resource === "ephemeral-storage" ? bytesText : String;
-  const least = text(amountIn(threshold.least, observed.capacity));
-  const parts = [`The node was low on resource: ${resource}. Threshold quantity: ${least}, available: ${text(observed.available)}. `];
+  const minimum = text(amountIn(threshold.least, observed.capacity));
+  const parts = [`The node was low on resource: ${resource}. Threshold quantity: ${minimum}, available: ${text(observed.available)}. `];
   const podLevel = resource === "memory" ? pod.spec?.resources?.requests?.[resource] : undefined;
   if (podLevel !== undefined) {
     parts.push(`Pod ${pod.metadata.name} was using ${bytesText(sum(memory))}, request is ${podLevel}, has larger consumption of memory. `);

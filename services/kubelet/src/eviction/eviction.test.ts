@@ -177,7 +177,7 @@ test("a node with too little memory reports this, evicts one pod and rejects pod
   await h.api.create(Pods, makePod("late"));
   assert.equal((await ended("late")).message, "Pod was rejected: The node had condition: [MemoryPressure]. ");
   await h.kubelet.kubelet.components.eviction.synchronize(memory(500));
-  await eventually("relief", () => h.node()?.status?.conditions?.find((c) => c.type === "MemoryPressure")?.status === "False");
+  await eventually("no MemoryPressure", () => h.node()?.status?.conditions?.find((c) => c.type === "MemoryPressure")?.status === "False");
 });
 
 test("under inode pressure, the pod with the most files is evicted, not the one with the most bytes", async () => {

@@ -32,7 +32,7 @@ export async function observe(dirs: { node: string; images?: string }, cgroup?: 
   return new Map(found.filter((entry): entry is [Signal, Observation] => entry[1] !== undefined));
 }
 
-/** Reads a file of the kernel. This never waits for a disk, so it needs no thread of Node's pool. */
+/** Reads a procfs file. This never waits for a disk, so it needs no thread of Node's pool. */
 function readProc(path: string): string {
   try {
     return readFileSync(path, "utf8");

@@ -33,10 +33,10 @@ export function evaluateThresholds(
   transition_ms: number,
 ): ThresholdEvaluation {
   const isCrossed = (t: Threshold): boolean => {
-    const lastObserved = observations.get(t.signal);
-    if (!lastObserved) return false;
-    const more = before.acted.has(t) && t.reclaim ? amountIn(t.reclaim, lastObserved.capacity) : 0;
-    return lastObserved.available < amountIn(t.least, lastObserved.capacity) + more;
+    const observed = observations.get(t.signal);
+    if (!observed) return false;
+    const minReclaim = before.acted.has(t) && t.reclaim ? amountIn(t.reclaim, observed.capacity) : 0;
+    return observed.available < amountIn(t.least, observed.capacity) + minReclaim;
   };
   const crossed = new Map(thresholds.filter(isCrossed).map((t) => [t, before.crossed.get(t) ?? now_ms]));
   const lastObserved = new Map(before.lastObserved);

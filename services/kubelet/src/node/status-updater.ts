@@ -15,7 +15,7 @@ const REPORT_PERIOD_MS = 300_000;
  * How long a kubelet that has just started may take to reach its runtime and to set up the network. A node that was ready stays so
  * meanwhile. Otherwise each restart would briefly remove all its pods from their Services.
  */
-const STARTING_MS = 10_000;
+const STARTUP_GRACE_MS = 10_000;
 
 export interface NodeStatusUpdaterDeps {
   clock: Clock;
@@ -104,7 +104,7 @@ export class NodeStatusUpdater {
   private async update(): Promise<void> {
     const { client, clock } = this.deps;
     const report = await this.deps.report();
-    const starting = this.ready === undefined && clock.monotonic() - this.started_ms < STARTING_MS;
+    const starting = this.ready === undefined && clock.monotonic() - this.started_ms < STARTUP_GRACE_MS;
     if (starting && report.problems.length > 0 && isConditionTrue(this.node!.status?.conditions, "Ready")) return;
     const status = nodeStatus(this.node!.status, report);
     const due = clock.monotonic() - this.written_ms >= REPORT_PERIOD_MS;

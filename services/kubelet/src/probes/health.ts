@@ -7,8 +7,8 @@ const RESPONSE_BYTES_MAX = 4 << 20;
 /** Calls grpc.health.v1.Health/Check and returns the status of the service, such as "SERVING". @throws RpcError */
 export async function checkHealth(address: string, service: string, timeout_ms: number): Promise<string> {
   const connection = grpcJsDial(RESPONSE_BYTES_MAX)(`http://${address}`, undefined, { onShutdown() {} });
-  const late = () => connection.close(new Error("context deadline exceeded"));
-  AbortSignal.timeout(timeout_ms).addEventListener("abort", late, { once: true });
+  const onTimeout = () => connection.close(new Error("context deadline exceeded"));
+  AbortSignal.timeout(timeout_ms).addEventListener("abort", onTimeout, { once: true });
   try {
     const { path, requestSerialize, responseDeserialize } = HealthService.check;
     const { status } = responseDeserialize(await callOnce(connection, path, requestSerialize({ service })));

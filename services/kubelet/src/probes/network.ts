@@ -15,7 +15,7 @@ const BODY_BYTES_MAX = 10 * 1024;
  */
 const secure = new https.Agent({ keepAlive: false, secureContext: createSecureContext({ ca: [], ecdhCurve: "X25519:P-256:P-384" }) });
 
-/** Go's HTTP client follows as many. */
+/** The same limit as in Go's HTTP client. */
 const REDIRECTS_MAX = 10;
 
 /**

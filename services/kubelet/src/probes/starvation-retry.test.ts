@@ -6,13 +6,13 @@ import { runWithStarvationRetry } from "./starvation-retry.ts";
 /** Probes a container that responds after `response_ms`, and returns the result with the timeouts that were used. */
 async function probe(response_ms: number, { starved = false, noticed_ms = 0 } = {}) {
   const clock = new FakeClock();
-  const limits: number[] = [];
+  const timeouts: number[] = [];
   const result = await runWithStarvationRetry({ clock, starved: async () => starved }, 1_000, async (timeout_ms) => {
-    limits.push(timeout_ms);
+    timeouts.push(timeout_ms);
     clock.advance(Math.min(response_ms, timeout_ms) + noticed_ms);
     return { success: response_ms < timeout_ms, output: "" };
   });
-  return [result!.success, ...limits];
+  return [result!.success, ...timeouts];
 }
 
 test("a late response is a failure, unless the node is CPU-starved", async () => {

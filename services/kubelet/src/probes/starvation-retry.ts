@@ -4,9 +4,9 @@ import type { ProbeResult } from "./handler.ts";
 /** The factor by which a probe's timeout is extended on a CPU-starved node. */
 const TIMEOUT_MULTIPLIER = 10;
 /** If the timeout itself fires late by this factor, the node is CPU-starved. */
-const LATE = 1.5;
+const LATE_FACTOR = 1.5;
 /** Timers may fire slightly early. */
-const EARLY = 0.95;
+const EARLY_FACTOR = 0.95;
 
 export interface StarvationRetryDeps {
   clock: Clock;
@@ -24,9 +24,9 @@ export async function runWithStarvationRetry(
   timeout_ms: number,
   run: (timeout_ms: number) => Promise<ProbeResult | undefined>,
 ): Promise<ProbeResult | undefined> {
-  const began_ms = deps.clock.monotonic();
+  const start_ms = deps.clock.monotonic();
   const result = await run(timeout_ms);
-  const took_ms = deps.clock.monotonic() - began_ms;
-  if (!result || result.success || took_ms < timeout_ms * EARLY) return result;
-  return took_ms > timeout_ms * LATE || (await deps.starved()) ? run(timeout_ms * TIMEOUT_MULTIPLIER) : result;
+  const elapsed_ms = deps.clock.monotonic() - start_ms;
+  if (!result || result.success || elapsed_ms < timeout_ms * EARLY_FACTOR) return result;
+  return elapsed_ms > timeout_ms * LATE_FACTOR || (await deps.starved()) ? run(timeout_ms * TIMEOUT_MULTIPLIER) : result;
 }

@@ -57,7 +57,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
     assert.deepEqual(
       saved?.map(({ pods }) => pods),
       [["uid-a", "uid-b"]],
-      "a kubelet that starts again has to know both users",
+      "a restarted kubelet must know both consumers",
     );
     const devices = (name: string) => w.runtime.byName(name)!.config.CDIDevices;
     assert.deepEqual([devices("a-main"), devices("a-side")], [[{ name: `${DRIVER}/gpu=gpu-0` }], []]);
@@ -70,10 +70,10 @@ describe("DRA resource claims", { concurrency: true }, () => {
       [[{ claimName: "gpu", claimNamespace: "default", claimResources: [known] }], []],
     );
     await w.api.delete(Pods, "a", { namespace: "default" });
-    await eventually("a to go", () => !w.api.all(Pods).some((p) => p.metadata.name === "a"));
+    await eventually("a to be deleted", () => !w.api.all(Pods).some((p) => p.metadata.name === "a"));
     assert.deepEqual(w.driver.calls, ["prepare gpu"]);
     await w.api.delete(Pods, "b", { namespace: "default" });
-    await eventually("b to go", () => w.api.all(Pods).length === 0);
+    await eventually("b to be deleted", () => w.api.all(Pods).length === 0);
     assert.deepEqual(w.driver.calls, ["prepare gpu", "unprepare gpu"]);
   });
 
@@ -89,7 +89,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
     assert.deepEqual(status()![0]!.resources, [{ ...known.resources[0], health: "Unhealthy", message: "too hot" }]);
   });
 
-  test("a pod starts when its devices can be prepared, and a pod that isn't a user of the claim never does", async (t) => {
+  test("a pod starts when its devices can be prepared, and a pod that isn't a consumer of the claim never does", async (t) => {
     let problem = "the device is asleep";
     const w = await setUp(t, () => problem);
     w.api.seed(Pods, w.pod("a"));
@@ -130,7 +130,7 @@ describe("DRA resource claims", { concurrency: true }, () => {
       w.events("FailedPrepareDynamicResources").some(({ message }) => message?.endsWith(`DRA driver ${DRIVER} is not registered`)),
     );
     await w.api.delete(Pods, "a", { namespace: "default" });
-    await eventually("a to go", () => w.api.all(Pods).length === 0);
+    await eventually("a to be deleted", () => w.api.all(Pods).length === 0);
   });
 
   test("if a driver's new instance exits, the previous one is used again", async (t) => {
@@ -152,12 +152,12 @@ describe("DRA resource claims", { concurrency: true }, () => {
     const dir = mkdtempSync(join(tmpdir(), "claims-"));
     const manager = new DraManager({ client, clock, log: silentLogger, changed() {} }, dir, "n1");
     const versions = ["v1.DRAPlugin"];
-    for (const back of [true, false]) {
+    for (const reregisters of [true, false]) {
       await manager.onRegistered(DRIVER, "/none", versions);
       await manager.onDeregistered(DRIVER);
-      if (back) await manager.onRegistered(DRIVER, "/none", versions);
+      if (reregisters) await manager.onRegistered(DRIVER, "/none", versions);
       await clock.advance(31_000);
-      if (back) assert.deepEqual(deleted, []);
+      if (reregisters) assert.deepEqual(deleted, []);
     }
     assert.deepEqual(deleted, [[ResourceSlices, { fieldSelector: `spec.nodeName=n1,spec.driver=${DRIVER}` }]]);
     manager.close();

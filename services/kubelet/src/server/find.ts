@@ -31,20 +31,20 @@ export function findPod(components: HandlerDeps, { namespace = "", pod: name = "
 }
 
 /** Returns the running container that a path names. @throws HttpError if there is none */
-export async function findRunning(components: HandlerDeps, named: PathParams): Promise<ObservedContainer> {
-  const pod = findPod(components, named);
+export async function findRunning(components: HandlerDeps, params: PathParams): Promise<ObservedContainer> {
+  const pod = findPod(components, params);
   const observed = await components.workerDeps.podCache.fetch(pod.metadata.uid);
-  const found = observed.containers.find((c) => c.name === named.container && c.state === "running");
-  if (!found) throw new HttpError(500, `container not found (${JSON.stringify(named.container)})`);
+  const found = observed.containers.find((c) => c.name === params.container && c.state === "running");
+  if (!found) throw new HttpError(500, `container not found (${JSON.stringify(params.container)})`);
   return found;
 }
 
 /** Returns the current sandbox of the pod that a path names. @throws HttpError if there is none */
-export async function findSandbox(components: HandlerDeps, named: PathParams): Promise<ObservedSandbox> {
-  const pod = findPod(components, named);
+export async function findSandbox(components: HandlerDeps, params: PathParams): Promise<ObservedSandbox> {
+  const pod = findPod(components, params);
   const observed = await components.workerDeps.podCache.fetch(pod.metadata.uid);
   const found = observed.sandboxes.find((s) => s.ready);
-  if (!found) throw new HttpError(500, `pod not found ("${named.pod}_${named.namespace}")`);
+  if (!found) throw new HttpError(500, `pod not found ("${params.pod}_${params.namespace}")`);
   return found;
 }
 

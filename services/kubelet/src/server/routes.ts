@@ -13,21 +13,21 @@ export interface Route {
  * is wrong
  */
 export function findRoute(routes: readonly Route[], method: string, path: string): { route: Route; params: Record<string, string> } {
-  let isKnown = false;
+  let pathMatched = false;
   for (const route of routes) {
     const params = match(route.path, path);
     if (!params) continue;
     if (route.methods.includes(method)) return { route, params };
-    isKnown = true;
+    pathMatched = true;
   }
-  throw isKnown ? new HttpError(405, "405: Method Not Allowed") : new HttpError(404, "404 page not found");
+  throw pathMatched ? new HttpError(405, "405: Method Not Allowed") : new HttpError(404, "404 page not found");
 }
 
 function match(pattern: string, path: string): Record<string, string> | undefined {
-  const below = pattern.endsWith("/*");
-  const expected = segments(below ? pattern.slice(0, -2) : pattern);
+  const isPrefix = pattern.endsWith("/*");
+  const expected = segments(isPrefix ? pattern.slice(0, -2) : pattern);
   const actual = segments(path);
-  if (below ? actual.length < expected.length : actual.length !== expected.length) return undefined;
+  if (isPrefix ? actual.length < expected.length : actual.length !== expected.length) return undefined;
   const params: Record<string, string> = {};
   for (const [at, segment] of expected.entries()) {
     if (segment.startsWith(":")) params[segment.slice(1)] = decode(actual[at]!);

@@ -19,10 +19,10 @@ import { makePodWithClaim, NODE, startHarness } from "../testing/harness.ts";
 const env = { now_ms: Date.now(), random: seededRandom(3) };
 const issuer = createCa("kubernetes", env);
 const serving = issue(issuer, { subject: { commonName: NODE }, altNames: ["localhost"], usages: ["server"] }, env);
-const stranger = createCa("somebody else", env);
+const untrustedCa = createCa("somebody else", env);
 
 let h: Awaited<ReturnType<typeof startHarness>>;
-/** All requests for authorization that the API server got, as "verb subresource". */
+/** All SubjectAccessReviews that the API server got, as "verb subresource". */
 const reviews: string[] = [];
 
 const certificate = (commonName: string, organizations: string[], by = issuer) => {
@@ -74,7 +74,7 @@ async function get(path: string, options: RequestOptions = ADMIN): Promise<[code
 test("clients must authenticate, and the API server authorizes them", async () => {
   assert.deepEqual(await get("/healthz", {}), [401, "Unauthorized"]);
   assert.deepEqual(await get("/healthz", bearer("guessed")), [401, "Unauthorized"]);
-  assert.deepEqual(await get("/healthz", certificate("admin", ["system:masters"], stranger)), [401, "Unauthorized"]);
+  assert.deepEqual(await get("/healthz", certificate("admin", ["system:masters"], untrustedCa)), [401, "Unauthorized"]);
   assert.deepEqual(await get("/healthz"), [200, "ok"]);
   assert.equal((await get("/metrics/cadvisor", bearer("prometheus")))[0], 200);
   const other = certificate("system:node:n2", ["system:nodes"]);
@@ -86,8 +86,8 @@ test("clients must authenticate, and the API server authorizes them", async () =
 test("a role can allow each endpoint separately, and nodes/proxy also covers those that had no subresource in older versions", async () => {
   const codes = async (subresource: string) => {
     const reader = certificate("reader", [`may read ${subresource}`]);
-    const pages = ["/pods", "/healthz", "/configz", "/metrics"];
-    return Promise.all(pages.map(async (path) => (await get(path, reader))[0]));
+    const paths = ["/pods", "/healthz", "/configz", "/metrics"];
+    return Promise.all(paths.map(async (path) => (await get(path, reader))[0]));
   };
   assert.deepEqual(await codes("pods"), [200, 403, 403, 403]);
   assert.deepEqual(await codes("healthz"), [403, 200, 403, 403]);
@@ -189,7 +189,7 @@ test("the summary has the kubelet, the runtime and all pods as system containers
   h.runtime.process = readStat(process.ppid);
   assert.deepEqual(await names(), ["kubelet", "runtime", "pods"]);
   h.runtime.process = { pid: process.ppid, start_ticks: "1" };
-  assert.deepEqual(await names(), ["kubelet", "pods"], "the number belongs to another process");
+  assert.deepEqual(await names(), ["kubelet", "pods"], "the PID belongs to another process");
   const [kubelet] = await shown();
   assert.ok(kubelet!.cpu.usageCoreNanoSeconds > 0);
   assert.ok(Math.abs(kubelet!.memory.rssBytes / process.memoryUsage.rss() - 1) < 0.5);
@@ -207,8 +207,8 @@ test("exec, attach and port-forward are passed on to the runtime, also on the ol
     const socket = new WebSocket(`wss://localhost:${h.kubelet.port}/${path}`, ["v4.channel.k8s.io"], { ca: issuer.cert, ...ADMIN });
     await once(socket, "open");
     socket.send("hello");
-    const [respond] = await once(socket, "message");
-    assert.equal(String(respond), "hello!");
+    const [reply] = await once(socket, "message");
+    assert.equal(String(reply), "hello!");
     await once(socket, "close");
   }
   const refused = async (path: string): Promise<string> => {

@@ -55,9 +55,9 @@ test("a manifest that was changed while the kubelet was down takes effect withou
   await runs("old");
   await h.stop(true);
   write("web.yaml", "new");
-  const away = new FakeApiClient(systemClock);
-  away.list = () => Promise.reject(apiError("ServiceUnavailable", "away"));
-  const again = await startHarness({ config: { nodeName: "m1" }, runtime: h.runtime, api: away, root: h.root });
+  const unavailable = new FakeApiClient(systemClock);
+  unavailable.list = () => Promise.reject(apiError("ServiceUnavailable", "away"));
+  const again = await startHarness({ config: { nodeName: "m1" }, runtime: h.runtime, api: unavailable, root: h.root });
   await runs("new");
   await again.stop();
 });

@@ -88,8 +88,8 @@ export class ManifestDirectory {
     if (!found.isDirectory()) return [this.path];
     const names = (await readdir(this.path)).filter((name) => !name.startsWith("."));
     const paths = names.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)).map((name) => join(this.path, name));
-    const plain = await Promise.all(paths.map(mayBeFile));
-    return paths.filter((_, i) => plain[i]);
+    const isFile = await Promise.all(paths.map(mayBeFile));
+    return paths.filter((_, i) => isFile[i]);
   }
 
   private async parse(file: string, problems: string[]): Promise<Manifest> {

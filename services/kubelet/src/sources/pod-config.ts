@@ -53,13 +53,13 @@ export class PodConfig {
 
   subscribe(): void {
     this.deps.podManager.api?.subscribe({
-      add: (pod) => this.markSeen(pod),
+      add: (pod) => this.addOrUpdate(pod),
       update: (pod, old) => {
         this.deps.onReconcile((isMirrorPod(pod) ? pod.metadata.annotations?.[HASH_ANNOTATION] : undefined) ?? pod.metadata.uid, pod);
         if (pod.metadata.uid !== old.metadata.uid) {
           this.deps.workers.remove(old.metadata.uid);
-          this.markSeen(pod);
-        } else if (podChanged(pod, old)) this.markSeen(pod);
+          this.addOrUpdate(pod);
+        } else if (podChanged(pod, old)) this.addOrUpdate(pod);
       },
       delete: (pod) => {
         if (isMirrorPod(pod)) this.deps.mirrorChanged();
@@ -68,7 +68,7 @@ export class PodConfig {
     });
   }
 
-  private markSeen(pod: Pod): void {
+  private addOrUpdate(pod: Pod): void {
     if (isMirrorPod(pod)) {
       this.deps.mirrorChanged();
       return;

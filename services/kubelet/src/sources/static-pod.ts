@@ -26,11 +26,11 @@ export function parseManifest(text: string, file: string, nodeName: string, now_
     }
     const reference = referencesOfStaticPod(pod);
     if (reference) throw new Error(`static pods may not reference ${reference}`);
-    return complete(pod, file, nodeName, now_ms);
+    return withDefaults(pod, file, nodeName, now_ms);
   });
 }
 
-function complete(pod: Pod, file: string, nodeName: string, now_ms: number): Pod {
+function withDefaults(pod: Pod, file: string, nodeName: string, now_ms: number): Pod {
   const hash = createHash("md5").update(JSON.stringify(pod)).update(`host:${nodeName}`).update(`file:${file}`).digest("hex");
   applyAppArmorAnnotations(pod.spec, pod.metadata.annotations ?? {});
   return {
@@ -51,11 +51,11 @@ function complete(pod: Pod, file: string, nodeName: string, now_ms: number): Pod
         [SOURCE_ANNOTATION]: "file",
       },
     },
-    spec: completeSpec(pod.spec, nodeName),
+    spec: defaultSpec(pod.spec, nodeName),
   };
 }
 
-function completeSpec(spec: NonNullable<Pod["spec"]>, nodeName: string): NonNullable<Pod["spec"]> {
+function defaultSpec(spec: NonNullable<Pod["spec"]>, nodeName: string): NonNullable<Pod["spec"]> {
   return {
     restartPolicy: "Always",
     dnsPolicy: "ClusterFirst",
@@ -67,12 +67,12 @@ function completeSpec(spec: NonNullable<Pod["spec"]>, nodeName: string): NonNull
     nodeName,
     // Static pods tolerate all taints with the effect NoExecute, so they are never evicted from their node.
     tolerations: [...(spec.tolerations ?? []), { effect: "NoExecute", operator: "Exists" }],
-    containers: spec.containers.map(completeContainer),
-    ...(spec.initContainers ? { initContainers: spec.initContainers.map(completeContainer) } : {}),
+    containers: spec.containers.map(defaultContainer),
+    ...(spec.initContainers ? { initContainers: spec.initContainers.map(defaultContainer) } : {}),
   };
 }
 
-function completeContainer(container: Container): Container {
+function defaultContainer(container: Container): Container {
   return {
     terminationMessagePath: "/dev/termination-log",
     terminationMessagePolicy: "File",
@@ -82,12 +82,12 @@ function completeContainer(container: Container): Container {
     ports: container.ports?.map((p) => ({ protocol: "TCP", ...p })),
     ...Object.fromEntries(
       (["livenessProbe", "readinessProbe", "startupProbe"] as const).flatMap((k) =>
-        container[k] ? [[k, completeProbe(container[k])]] : [],
+        container[k] ? [[k, defaultProbe(container[k])]] : [],
       ),
     ),
   };
 }
 
-function completeProbe(probe: NonNullable<Container["livenessProbe"]>): NonNullable<Container["livenessProbe"]> {
+function defaultProbe(probe: NonNullable<Container["livenessProbe"]>): NonNullable<Container["livenessProbe"]> {
   return { timeoutSeconds: 1, periodSeconds: 10, successThreshold: 1, failureThreshold: 3, ...probe };
 }

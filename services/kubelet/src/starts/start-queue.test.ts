@@ -13,7 +13,7 @@ function setUp(slotCount: number) {
   const slots = localSlots(slotCount);
   const started: string[] = [];
   const ends = new Map<string, () => void>();
-  const pass = async (ms: number) => {
+  const advance = async (ms: number) => {
     for (let left = ms; left > 0; left -= 25) {
       clock.advance(25);
       await turn();
@@ -31,13 +31,13 @@ function setUp(slotCount: number) {
   };
   const end = async (name: string) => {
     ends.get(name)!();
-    await pass(50);
+    await advance(50);
   };
-  return { clock, queue, started, kubelet, end, pass };
+  return { clock, queue, started, kubelet, end, advance };
 }
 
 test("kubelets share their host's slots, and pods that are already starting finish first", async () => {
-  const { started, kubelet, end, pass } = setUp(2);
+  const { started, kubelet, end, advance } = setUp(2);
   const one = kubelet();
   const other = kubelet();
   void one("a");
@@ -46,7 +46,7 @@ test("kubelets share their host's slots, and pods that are already starting fini
   void one("c");
   void one("d", "finish");
   void other("static", "critical");
-  await pass(100);
+  await advance(100);
   assert.deepEqual(started, ["static", "a", "b"]);
   await end("b");
   await end("a");
@@ -56,11 +56,11 @@ test("kubelets share their host's slots, and pods that are already starting fini
 });
 
 test("a kubelet with a large backlog leaves one slot free until it has shrunk", async () => {
-  const { started, kubelet, end, pass } = setUp(2);
+  const { started, kubelet, end, advance } = setUp(2);
   const start = kubelet();
   const names = Array.from({ length: 14 }, (_, i) => `p${i}`);
   for (const name of names) void start(name);
-  await pass(100);
+  await advance(100);
   assert.deepEqual(started, ["p0", "p1"], "the first two started before the others came");
   await end("p0");
   assert.deepEqual(started, ["p0", "p1"]);
@@ -71,7 +71,7 @@ test("a kubelet with a large backlog leaves one slot free until it has shrunk", 
 });
 
 test("a critical pod is cleaned up immediately, and others when a slot is free", async () => {
-  const { queue, started, kubelet, end, pass } = setUp(1);
+  const { queue, started, kubelet, end, advance } = setUp(1);
   void kubelet()("a");
   const pod = (priority: number): Pod => ({
     apiVersion: "v1",
@@ -81,42 +81,42 @@ test("a critical pod is cleaned up immediately, and others when a slot is free",
   });
   void queue().remove(pod(0), async () => void started.push("ordinary"));
   void queue().remove(pod(2_000_001_000), async () => void started.push("critical"));
-  await pass(100);
+  await advance(100);
   assert.deepEqual(started, ["critical", "a"]);
   await end("a");
   assert.deepEqual(started, ["critical", "a", "ordinary"]);
 });
 
 test("a start that hangs holds its slot only for a limited time", async () => {
-  const { started, kubelet, pass } = setUp(1);
+  const { started, kubelet, advance } = setUp(1);
   const start = kubelet();
   void start("hangs");
   void start("next");
-  await pass(29_000);
+  await advance(29_000);
   assert.deepEqual(started, ["hangs"]);
-  await pass(2_000);
+  await advance(2_000);
   assert.deepEqual(started, ["hangs", "next"]);
 });
 
 test("a kubelet still makes slow progress if others never release their slots", async () => {
-  const { started, kubelet, pass } = setUp(0);
+  const { started, kubelet, advance } = setUp(0);
   const start = kubelet();
   for (const name of ["a", "b"]) void start(name);
-  await pass(29_000);
+  await advance(29_000);
   assert.deepEqual(started, []);
-  await pass(2_000);
+  await advance(2_000);
   assert.deepEqual(started, ["a"]);
-  await pass(30_000);
+  await advance(30_000);
   assert.deepEqual(started, ["a", "b"]);
 });
 
 test("a pod that is deleted while it waits never starts", async () => {
-  const { started, kubelet, end, pass } = setUp(1);
+  const { started, kubelet, end, advance } = setUp(1);
   const start = kubelet();
   void start("a");
   const deleted = new AbortController();
   const waiting = start("b", "begin", deleted.signal);
-  await pass(100);
+  await advance(100);
   deleted.abort(new Error("deleted"));
   await assert.rejects(waiting, /deleted/);
   await end("a");

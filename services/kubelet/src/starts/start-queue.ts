@@ -39,7 +39,7 @@ export interface StartSettings {
   limit_ms: number;
 }
 
-interface Waiting {
+interface Waiter {
   urgency: Urgency;
   begin(release: () => void): void;
 }
@@ -50,7 +50,7 @@ interface Waiting {
  */
 export class StartQueue {
   private readonly deps: { clock: Clock; random: Random; slots: Slots };
-  private readonly waiting = new Set<Waiting>();
+  private readonly waiting = new Set<Waiter>();
   private polling = false;
   private served_ms = 0;
   /** How long the kubelet waits until a container has started. A sandbox may take twice as long. */
@@ -62,19 +62,19 @@ export class StartQueue {
   }
 
   /** Waits for a slot, then runs a cleanup step for a terminated pod. Critical pods don't wait. */
-  remove<T>(pod: Pod, work: () => Promise<T>): Promise<T> {
-    return this.run(isCritical(pod) ? "critical" : "remove", NEVER, work);
+  remove<T>(pod: Pod, step: () => Promise<T>): Promise<T> {
+    return this.run(isCritical(pod) ? "critical" : "remove", NEVER, step);
   }
 
   /** Waits for a slot, then runs a start step. Rejects with the signal's reason if it aborts first. */
   async run<T>(urgency: Urgency, signal: AbortSignal, start: () => Promise<T>): Promise<T> {
     if (urgency === "critical") return start();
     const release = await this.acquire(urgency, signal);
-    const limit = this.deps.clock.setTimeout(release, HOLD_MS_MAX[urgency]);
+    const timer = this.deps.clock.setTimeout(release, HOLD_MS_MAX[urgency]);
     try {
       return await start();
     } finally {
-      limit.cancel();
+      timer.cancel();
       release();
     }
   }
@@ -82,18 +82,18 @@ export class StartQueue {
   private acquire(urgency: Urgency, signal: AbortSignal): Promise<() => void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(signal.reason);
-      const leave = () => {
+      const onAbort = () => {
         this.waiting.delete(each);
         reject(signal.reason);
       };
-      const each: Waiting = {
+      const each: Waiter = {
         urgency,
         begin(release) {
-          signal.removeEventListener("abort", leave);
+          signal.removeEventListener("abort", onAbort);
           resolve(release);
         },
       };
-      signal.addEventListener("abort", leave, { once: true });
+      signal.addEventListener("abort", onAbort, { once: true });
       if (this.waiting.size === 0) this.served_ms = this.deps.clock.monotonic();
       this.waiting.add(each);
       if (!this.polling) this.dispatch();
@@ -118,7 +118,7 @@ export class StartQueue {
     }
   }
 
-  private next(): Waiting | undefined {
+  private next(): Waiter | undefined {
     for (const urgency of ORDER) for (const each of this.waiting) if (each.urgency === urgency) return each;
     return undefined;
   }

@@ -74,12 +74,12 @@ export class StatusManager {
     } else {
       this.entries.set(pod.metadata.uid, { pod, status, corrected_ms: Number.NEGATIVE_INFINITY });
     }
-    this.kick(pod.metadata.uid);
+    this.scheduleWrite(pod.metadata.uid);
   }
 
   /** Writes all statuses that the API doesn't have yet. It is called when the API or a mirror pod becomes available. */
   resync(): void {
-    for (const uid of this.entries.keys()) this.kick(uid);
+    for (const uid of this.entries.keys()) this.scheduleWrite(uid);
   }
 
   /**
@@ -101,7 +101,7 @@ export class StatusManager {
     }
     entry.corrected_ms = clock.monotonic();
     entry.written = observed.status ?? {};
-    this.kick(uid);
+    this.scheduleWrite(uid);
   }
 
   private correct(uid: string, entry: Entry): void {
@@ -124,7 +124,7 @@ export class StatusManager {
     return [...this.entries.values()];
   }
 
-  private kick(uid: string): void {
+  private scheduleWrite(uid: string): void {
     const entry = this.entries.get(uid);
     if (!entry || !this.deps.client) return;
     // The current write may have read the status already, so another one follows.
@@ -137,7 +137,7 @@ export class StatusManager {
         if (observed) this.reconcile(uid, observed);
         if (!entry.again) return;
         entry.again = false;
-        this.kick(uid);
+        this.scheduleWrite(uid);
       });
     }
   }
@@ -170,7 +170,7 @@ export class StatusManager {
   private async patch(target: Pod, base: PodStatus, status: PodStatus): Promise<Pod> {
     const removed = Object.fromEntries(
       Object.keys(base)
-        .filter((key) => !(key in status) && !FOREIGN_FIELDS.has(key))
+        .filter((key) => !(key in status) && !UNOWNED_FIELDS.has(key))
         .map((key) => [key, null]),
     );
     const conditions = kubeletConditions(status, status).map((condition) => ({ reason: null, message: null, ...condition }));
@@ -195,7 +195,7 @@ const isOfAnotherPod = (error: unknown): boolean =>
   (isApiError(error, "Invalid") && !!error.status.details?.causes?.some(({ field }) => field === "metadata.uid"));
 
 /** Fields of a pod's status that other clients write. */
-const FOREIGN_FIELDS = new Set(["nominatedNodeName", "resize", "resourceClaimStatuses", "extendedResourceClaimStatus"]);
+const UNOWNED_FIELDS = new Set(["nominatedNodeName", "resize", "resourceClaimStatuses", "extendedResourceClaimStatus"]);
 
 /** Returns the kubelet-owned conditions of a status. DISRUPTION_TARGET counts only if the kubelet's `local` status has it. */
 function kubeletConditions({ conditions = [] }: PodStatus, local: PodStatus) {

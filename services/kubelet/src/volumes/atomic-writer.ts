@@ -11,12 +11,12 @@ export interface FileEntry {
 const DATA = "..data";
 
 /** Returns the name of the directory with the present files, or undefined if none were written yet. */
-const currentIn = (directory: string): Promise<string | undefined> => readlink(join(directory, DATA)).catch(undefinedIfMissing);
+const currentDataDir = (directory: string): Promise<string | undefined> => readlink(join(directory, DATA)).catch(undefinedIfMissing);
 
 /** Whether a symlink target is a directory that `writeAtomically` has created. Nothing else may be deleted. */
 const isVersion = (name: string): boolean => /^\.\.[^/]+$/.test(name);
 
-export const hasFiles = async (directory: string): Promise<boolean> => (await currentIn(directory)) !== undefined;
+export const hasFiles = async (directory: string): Promise<boolean> => (await currentDataDir(directory)) !== undefined;
 
 /**
  * Writes a set of files so that readers see either all old or all new ones. The files are in a timestamped directory, and a single rename
@@ -35,14 +35,14 @@ export async function writeAtomically(
   gid?: number,
   mode = 0o755,
 ): Promise<boolean> {
-  const current = await currentIn(directory);
+  const current = await currentDataDir(directory);
   if (current === undefined) {
     await mkdir(directory, { recursive: true });
     if (gid !== undefined) await chown(directory, 0, gid);
     // With the set-group-ID bit, the directories inside get the group and that bit, too.
     await chmod(directory, mode | (gid === undefined ? 0 : 0o2000));
   }
-  if (current !== undefined && (await same(join(directory, current), files))) return false;
+  if (current !== undefined && (await hasSameFiles(join(directory, current), files))) return false;
   const newDataDir = `..${version}`;
   await rm(join(directory, newDataDir), { recursive: true, force: true });
   await mkdir(join(directory, newDataDir), { mode: 0o755 });
@@ -78,7 +78,7 @@ async function linkNames(directory: string, names: Set<string>, gid: number | un
   for (const entry of entries) if (entry.isSymbolicLink() && !names.has(entry.name)) await unlink(join(directory, entry.name));
 }
 
-async function same(directory: string, files: ReadonlyMap<string, FileEntry>): Promise<boolean> {
+async function hasSameFiles(directory: string, files: ReadonlyMap<string, FileEntry>): Promise<boolean> {
   const existing = (await readdir(directory, { recursive: true, withFileTypes: true }).catch(undefinedIfMissing)) ?? [];
   if (existing.filter((e) => e.isFile()).length !== files.size) return false;
   for (const [path, entry] of files) {

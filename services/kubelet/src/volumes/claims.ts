@@ -43,8 +43,8 @@ export async function resolveVolume(pod: Pod, volume: Volume, source: ClaimSourc
     throw failed(`PV ${claim.spec?.volumeName} is not bound to the claim`);
   checkMode(pod, name, persistent);
   const block = persistent.spec?.volumeMode === "Block";
-  const behind = { name, ...sourceOf(persistent) } as Volume;
-  return { volume: behind, persistent, claim, block, readOnly: persistentVolumeClaim?.readOnly === true || isReadOnly(behind) };
+  const backing = { name, ...sourceOf(persistent) } as Volume;
+  return { volume: backing, persistent, claim, block, readOnly: persistentVolumeClaim?.readOnly === true || isReadOnly(backing) };
 }
 
 /** Returns the group that pods need to use a volume's files, if its annotation names one. A value that isn't a number is ignored. */

@@ -6,9 +6,9 @@ import { ignoreErrorCodes } from "@flotilla/base";
 /** Returns the node path of the innermost mount that contains a path on this node. */
 export function mountOf(mounts: Readonly<Record<string, string>>, path: string): string | undefined {
   const clean = normalize(path);
-  const holds = (mount: string) => clean === mount || clean.startsWith(`${mount}/`);
+  const containsPath = (mount: string) => clean === mount || clean.startsWith(`${mount}/`);
   const [innermost] = Object.keys(mounts)
-    .filter(holds)
+    .filter(containsPath)
     .sort((a, b) => b.length - a.length);
   return innermost;
 }

@@ -11,7 +11,7 @@ export interface NfsShare {
 }
 
 /** The messages of mount(8) and of its helper for NFS if the kernel doesn't support the file system. */
-const UNKNOWN = /unknown filesystem type|No such device/;
+const UNSUPPORTED_FS = /unknown filesystem type|No such device/;
 
 /** Mounts an NFS share, unless it is already mounted. @throws Error, with a hint if the kernel doesn't support NFS */
 export async function mountNfs(exec: Exec, share: NfsShare, target: string): Promise<void> {
@@ -24,7 +24,7 @@ export async function mountNfs(exec: Exec, share: NfsShare, target: string): Pro
     await exec("mount", args);
   } catch (error) {
     const message = messageOf(error);
-    throw new Error(`mount failed: ${message}${UNKNOWN.test(message) ? " (this node's kernel has no NFS client)" : ""}`, {
+    throw new Error(`mount failed: ${message}${UNSUPPORTED_FS.test(message) ? " (this node's kernel has no NFS client)" : ""}`, {
       cause: error,
     });
   }

@@ -1,11 +1,11 @@
 import { chmod, lchown, lstat, readdir } from "node:fs/promises";
 import { join } from "node:path";
 
-const SET_GROUP = 0o2000;
-const GROUP_WRITES = 0o660;
-const GROUP_ENTERS = 0o110;
+const SETGID = 0o2000;
+const RW_MASK = 0o660;
+const EXEC_MASK = 0o110;
 
-const maskOf = (isDirectory: boolean): number => GROUP_WRITES | (isDirectory ? SET_GROUP | GROUP_ENTERS : 0);
+const maskOf = (isDirectory: boolean): number => RW_MASK | (isDirectory ? SETGID | EXEC_MASK : 0);
 
 /**
  * Sets the group of a volume and of everything in it to the pod's fsGroup.
@@ -16,17 +16,17 @@ export async function setOwnership(path: string, gid: number, policy: string | u
   const root = await lstat(path);
   const mask = maskOf(true);
   if (policy === "OnRootMismatch" && root.gid === gid && (root.mode & mask) === mask) return;
-  await setOne(path, gid);
+  await chownRecursive(path, gid);
 }
 
 /**
  * Sets the group of a file, or of a directory recursively. The directory itself comes last, so its group indicates that everything else is
  * done.
  */
-async function setOne(path: string, gid: number): Promise<void> {
+async function chownRecursive(path: string, gid: number): Promise<void> {
   const found = await lstat(path);
   if (found.isSymbolicLink()) return;
-  if (found.isDirectory()) for (const name of await readdir(path)) await setOne(join(path, name), gid);
+  if (found.isDirectory()) for (const name of await readdir(path)) await chownRecursive(join(path, name), gid);
   // Some files can't be changed, such as snapshots or those on a server with root squashing. The pod still starts.
   await lchown(path, found.uid, gid).catch(() => {});
   await chmod(path, (found.mode & 0o7777) | maskOf(found.isDirectory())).catch(() => {});

@@ -99,7 +99,7 @@ test("fsGroup isn't applied to a read-only local volume", async () => {
   assert.deepEqual([await modeAfter(true), await modeAfter(false)], ["700", "2770"]);
 });
 
-test("a volume of files has directories for the volumes that are mounted in it, and an update leaves them", async () => {
+test("a downwardAPI volume has directories for the volumes that are mounted in it, and an update leaves them", async () => {
   const pod = usesClaim();
   const items = [{ path: "labels", fieldRef: { fieldPath: "metadata.labels" } }];
   pod.spec!.volumes = [{ name: "d", downwardAPI: { items } }, { name: "e" }];
@@ -140,7 +140,7 @@ test("any user can write to a provisioned directory, and a missing local directo
   });
 });
 
-test("a raw volume is a device of the node, and a missing one leads to an event", async () => {
+test("a raw block volume is a device of the node, and a missing one leads to an event", async () => {
   const pod: Pod = {
     ...usesClaim(),
     spec: { ...usesClaim().spec!, containers: [{ name: "c", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }] },
@@ -177,7 +177,7 @@ test("an emptyDir in a medium that this node doesn't have is rejected, such as t
   await assert.rejects(mounting(undefined, {}).mount(pod), /unknown storage medium "memory"/);
 });
 
-test("an emptyDir in memory is mounted again after a reboot, but not at each sync", async () => {
+test("a memory-backed emptyDir is mounted again after a reboot, but not at each sync", async () => {
   const pod = usesClaim();
   pod.spec!.volumes = [{ name: "d", emptyDir: { medium: "Memory" } }];
   // Nothing is really mounted here, so the second kubelet finds a plain directory.
@@ -252,7 +252,7 @@ test("the files of a volume get the fsGroup, but not the targets of its symlinks
   assert.deepEqual([mode(volume), mode(join(volume, "sub/file")), mode(outside)], ["2775", "660", "600"]);
   chmodSync(join(volume, "sub/file"), 0o600);
   await setOwnership(volume, gid, "OnRootMismatch");
-  assert.equal(mode(join(volume, "sub/file")), "600", "the volume itself is right: the walk is spared");
+  assert.equal(mode(join(volume, "sub/file")), "600", "the root already matches, so the recursive walk is skipped");
 });
 
 test("a subPath can't escape its volume, and nothing is created outside of it", async () => {

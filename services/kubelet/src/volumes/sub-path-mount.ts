@@ -9,7 +9,7 @@ import { systemExec } from "../exec.ts";
 export type BindMount = (from: FileHandle, to: string) => Promise<void>;
 
 /**
- * Mounts a volume's subPath at a path that only the kubelet can change, and keeps one of the same file. The runtime gets this path.
+ * Mounts a volume's subPath at a path that only the kubelet can change, reusing a mount of the same file. The runtime gets this path.
  * If it got the path in the volume, a container could exchange that for a symlink before the runtime mounts it (CVE-2021-25741).
  */
 export async function mountSubPath(bind: BindMount, from: FileHandle, to: string): Promise<void> {

@@ -38,7 +38,7 @@ export async function prepareSubPath(
   const { mode } = await stat(base);
   let path = base;
   for (const segment of segments) {
-    path = await step(base, path, segment, mayCreate ? mode & 0o7777 : undefined).catch((error) => {
+    path = await resolveSegment(base, path, segment, mayCreate ? mode & 0o7777 : undefined).catch((error) => {
       throw notPrepared(container, mount, error);
     });
     if (path !== base && !path.startsWith(`${base}/`)) {
@@ -57,7 +57,7 @@ export async function openSubPath(container: Container, mount: VolumeMount, volu
     const base = await realpath(volume);
     if (path === base) return await openDirectory(base, base);
     const dir = await openDirectory(base, dirname(path));
-    const target = await open(below(dir, basename(path)), O_PATH | O_NOFOLLOW).finally(() => dir.close());
+    const target = await open(pathAt(dir, basename(path)), O_PATH | O_NOFOLLOW).finally(() => dir.close());
     if (!(await target.stat()).isSymbolicLink()) return target;
     await target.close();
   } catch (error) {
@@ -67,10 +67,10 @@ export async function openSubPath(container: Container, mount: VolumeMount, volu
 }
 
 /** Returns where `name` in a directory of the volume leads to. If it is missing, it becomes a directory with `mode`, if that is given. */
-async function step(base: string, path: string, name: string, mode: number | undefined): Promise<string> {
+async function resolveSegment(base: string, path: string, name: string, mode: number | undefined): Promise<string> {
   const dir = await openDirectory(base, path);
   try {
-    const next = below(dir, name);
+    const next = pathAt(dir, name);
     if (mode !== undefined && !(await lstat(next).catch(undefinedIfMissing))) {
       await mkdir(next);
       const created = await open(next, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
@@ -88,10 +88,10 @@ async function openDirectory(base: string, path: string): Promise<FileHandle> {
   let dir = await open(base, flags);
   for (const segment of relative(base, path).split("/").filter(Boolean)) {
     const parent = dir;
-    dir = await open(below(parent, segment), flags).finally(() => parent.close());
+    dir = await open(pathAt(parent, segment), flags).finally(() => parent.close());
   }
   return dir;
 }
 
 /** A path that begins at an open directory, wherever that directory is by now. */
-const below = (dir: FileHandle, name: string): string => `/proc/self/fd/${dir.fd}/${name}`;
+const pathAt = (dir: FileHandle, name: string): string => `/proc/self/fd/${dir.fd}/${name}`;

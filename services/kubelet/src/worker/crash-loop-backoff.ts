@@ -10,8 +10,8 @@ import { describePod, type Pod } from "../pods/pod.ts";
 /** A container with another image or other resources gets a new key. So it doesn't wait, since the change may be what it needs to run. */
 export function backoffKey(pod: Pod, container: Container): string {
   const { requests = {}, limits = {} } = container.resources ?? {};
-  const amounts = [requests, limits].map((list) => Object.entries(list).sort().join());
-  return [pod.metadata.uid, container.name, containerHash(container), ...amounts].join("_");
+  const resourceKeys = [requests, limits].map((list) => Object.entries(list).sort().join());
+  return [pod.metadata.uid, container.name, containerHash(container), ...resourceKeys].join("_");
 }
 
 /**

@@ -150,8 +150,8 @@ export class PodWorker {
 
   private async sync(): Promise<number> {
     this.current = new AbortController();
-    const overdue_ms = this.deadlineIn_ms();
-    if (overdue_ms <= 0) {
+    const untilDeadline_ms = this.deadlineIn_ms();
+    if (untilDeadline_ms <= 0) {
       const message = "Pod was active on the node longer than the specified deadline";
       this.deps.events.emit(this.pod, "Normal", "DeadlineExceeded", message);
       this.terminate(gracePeriodOf(this.pod), { reason: "DeadlineExceeded", message });
@@ -162,7 +162,7 @@ export class PodWorker {
     if (this.state.resources.decide(this.deps, this.pod, () => this.callbacks.otherActivePods(this.pod))) this.callbacks.freed();
     const result = await syncPod(this.deps, this.allocated, this.state, this.current.signal);
     if (result.kind === "again") return 0;
-    if (result.kind === "wait") return Math.min(result.delay_ms, overdue_ms);
+    if (result.kind === "wait") return Math.min(result.delay_ms, untilDeadline_ms);
     this.terminate(gracePeriodOf(this.pod));
     return 0;
   }

@@ -73,7 +73,7 @@ export async function syncPod(deps: WorkerDeps, pod: Pod, state: PodSyncState, s
   }
 
   const prepared = { volumes, services, secrets, signal, restartedAll_ms: state.restartedAll_ms };
-  const { now, changed } = await act(deps, pod, observed, state, actions, prepared).catch((error) => {
+  const { now, changed } = await executeActions(deps, pod, observed, state, actions, prepared).catch((error) => {
     state.acted_ms = deps.clock.monotonic(); // it isn't known how much was changed before the error
     throw error;
   });
@@ -102,7 +102,7 @@ function isNoop(actions: PodActions): boolean {
 
 type Prepared = Pick<StartContext, "volumes" | "services" | "secrets" | "signal" | "restartedAll_ms">;
 
-async function act(
+async function executeActions(
   deps: WorkerDeps,
   pod: Pod,
   observed: ObservedPod,

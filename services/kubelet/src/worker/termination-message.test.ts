@@ -10,14 +10,14 @@ import { linuxFiles } from "../host/linux-files.ts";
 import type { Pod } from "../pods/pod.ts";
 import { terminationMessage } from "./termination-message.ts";
 
-const dir = mkdtempSync(join(tmpdir(), "last-words-"));
+const dir = mkdtempSync(join(tmpdir(), "termination-message-"));
 after(() => rmSync(dir, { recursive: true, force: true }));
 
 const TIME = "2026-01-01T00:00:00.000000000Z";
 const docker = (line: string) => `${JSON.stringify({ log: `${line}\n`, stream: "stdout", time: TIME })}\n`;
 const cri = (line: string) => `${TIME} stdout F ${line}\n`;
 
-async function words(file: string, log: string, exitCode = 1, policy = "FallbackToLogsOnError", others = 0): Promise<string> {
+async function messageOf(file: string, log: string, exitCode = 1, policy = "FallbackToLogsOnError", others = 0): Promise<string> {
   const message = join(dir, "message");
   const logPath = join(dir, "log");
   writeFileSync(message, file);
@@ -29,23 +29,23 @@ async function words(file: string, log: string, exitCode = 1, policy = "Fallback
 }
 
 test("the message is the tail of the file, even if there is a log", async () => {
-  assert.equal(await words("done", cri("noise")), "done");
-  assert.equal(await words(`${"x".repeat(5000)}end`, ""), `${"x".repeat(4093)}end`);
+  assert.equal(await messageOf("done", cri("noise")), "done");
+  assert.equal(await messageOf(`${"x".repeat(5000)}end`, ""), `${"x".repeat(4093)}end`);
 });
 
 test("the log in either format explains the failure of a container that has left no message", async () => {
-  for (const format of [docker, cri]) assert.equal(await words("", format("first") + format("why")), "first\nwhy\n");
-  assert.equal(await words("", cri("why"), 0), "");
-  assert.equal(await words("", cri("why"), 1, "File"), "");
+  for (const format of [docker, cri]) assert.equal(await messageOf("", format("first") + format("why")), "first\nwhy\n");
+  assert.equal(await messageOf("", cri("why"), 0), "");
+  assert.equal(await messageOf("", cri("why"), 1, "File"), "");
 });
 
 test("the message contains at most 80 lines and 2048 bytes of the log", async () => {
   const lines = Array.from({ length: 100 }, (_, i) => `line ${i}`);
-  assert.equal(await words("", lines.map(docker).join("")), `${lines.slice(20).join("\n")}\n`);
-  assert.equal((await words("", Array(50).fill("y".repeat(99)).map(cri).join(""))).length, 2048);
+  assert.equal(await messageOf("", lines.map(docker).join("")), `${lines.slice(20).join("\n")}\n`);
+  assert.equal((await messageOf("", Array(50).fill("y".repeat(99)).map(cri).join(""))).length, 2048);
 });
 
 test("all containers of a pod together have 12 KiB for their messages", async () => {
-  assert.equal((await words("x".repeat(5000), "", 0, "File", 2)).length, 4096);
-  assert.equal((await words("x".repeat(5000), "", 0, "File", 11)).length, 1024);
+  assert.equal((await messageOf("x".repeat(5000), "", 0, "File", 2)).length, 4096);
+  assert.equal((await messageOf("x".repeat(5000), "", 0, "File", 11)).length, 1024);
 });

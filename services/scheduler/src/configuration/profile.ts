@@ -32,20 +32,20 @@ export function profileOf(document: ProfileDocument, path: string, defaults: Wei
   const { plugins = {}, pluginConfig = [], schedulerName } = document;
   const known = [...defaults.map(({ plugin }) => plugin.name), PREEMPTION, ...FIXED_PLUGINS];
   checkNames(plugins, path, known, errors);
-  const everywhere = plugins["multiPoint"] ?? {};
+  const multiPoint = plugins["multiPoint"] ?? {};
   const filter = plugins["filter"] ?? {};
   const score = plugins["score"] ?? {};
-  const after = plugins["postFilter"] ?? {};
+  const postFilterSet = plugins["postFilter"] ?? {};
   const isOn = (set: PluginSet, name: string, before: boolean) => find(set, name) !== undefined || (before && !has(set.disabled, name));
   const configured = defaults.flatMap(({ plugin, weight }) => {
     const { name } = plugin;
-    const general = isOn(everywhere, name, true);
+    const general = isOn(multiPoint, name, true);
     const filters = isOn(filter, name, general);
     const scores = isOn(score, name, general);
     if (!filters && !scores) return [];
-    const given = find(score, name)?.weight || find(everywhere, name)?.weight || weight;
+    const given = find(score, name)?.weight || find(multiPoint, name)?.weight || weight;
     const configuredPlugin = withArgs(plugin, pluginConfig, `${path}.pluginConfig`);
-    const filtering = isOn(after, name, true) ? configuredPlugin : withoutPostFilter(configuredPlugin);
+    const filtering = isOn(postFilterSet, name, true) ? configuredPlugin : withoutPostFilter(configuredPlugin);
     return [{ plugin: filters ? filtering : scoringOnly(configuredPlugin), weight: scores ? given : 0 }];
   });
   for (const [i, { name }] of pluginConfig.entries()) {
@@ -57,7 +57,7 @@ export function profileOf(document: ProfileDocument, path: string, defaults: Wei
   return {
     schedulerName,
     plugins: configured,
-    preempts: isOn(after, PREEMPTION, isOn(everywhere, PREEMPTION, true)),
+    preempts: isOn(postFilterSet, PREEMPTION, isOn(multiPoint, PREEMPTION, true)),
     nodesToScore_percent: document.percentageOfNodesToScore ?? nodesToScore_percent,
   };
 }

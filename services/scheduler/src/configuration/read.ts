@@ -37,7 +37,7 @@ export function readConfiguration(text: string, plugins: WeightedPlugins): Confi
   if (!errors.empty) throw new ConfigFileError("the scheduler's configuration", errors);
   const ignored = (document.extenders ?? []).flatMap(({ managedResources = [] }) => managedResources.filter((r) => r.ignoredByScheduler));
   const profiles = document.profiles.map((profile, i) => {
-    const complete = ignoring(
+    const complete = withIgnoredResources(
       profile,
       ignored.map(({ name }) => name),
     );
@@ -47,7 +47,7 @@ export function readConfiguration(text: string, plugins: WeightedPlugins): Confi
 }
 
 /** Makes the NodeResourcesFit plugin ignore resources that are managed only by an extender. */
-function ignoring(profile: ProfileDocument, resources: readonly string[]): ProfileDocument {
+function withIgnoredResources(profile: ProfileDocument, resources: readonly string[]): ProfileDocument {
   if (resources.length === 0) return profile;
   const FIT = "NodeResourcesFit";
   const config = profile.pluginConfig ?? [];

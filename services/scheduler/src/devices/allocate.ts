@@ -179,7 +179,7 @@ function configOf(claim: ResourceClaim, taken: readonly Taken[]) {
     const requests = [...used].filter(([, option]) => option.deviceClass === deviceClass).map(([name]) => name);
     return (deviceClass.spec.config ?? []).map((config) => ({ source: "FromClass", requests, ...config }));
   });
-  const concerns = (name: string) => used.has(name) || [...used.keys()].some((one) => one.startsWith(`${name}/`));
-  const claimConfig = (claim.spec.devices?.config ?? []).filter(({ requests = [] }) => requests.length === 0 || requests.some(concerns));
+  const isUsed = (name: string) => used.has(name) || [...used.keys()].some((one) => one.startsWith(`${name}/`));
+  const claimConfig = (claim.spec.devices?.config ?? []).filter(({ requests = [] }) => requests.length === 0 || requests.some(isUsed));
   return [...fromClasses, ...claimConfig.map((config) => ({ source: "FromClaim", ...config }))];
 }

@@ -15,14 +15,14 @@ export interface Chosen {
  * same bus, and `distinctAttribute` different ones. A device without the attribute satisfies neither.
  */
 export function allows({ requests = [], matchAttribute, distinctAttribute }: Constraint, chosen: readonly Chosen[], next: Chosen): boolean {
-  const concerns = ({ request }: Chosen) =>
+  const appliesTo = ({ request }: Chosen) =>
     requests.length === 0 || requests.includes(request) || requests.includes(beforeFirst(request, "/"));
-  if (!concerns(next)) return true;
+  if (!appliesTo(next)) return true;
   const name = matchAttribute ?? distinctAttribute;
   assert(name !== undefined, "validation requires matchAttribute or distinctAttribute");
   const value = attributeOf(next.pooled, name);
   if (value === undefined) return false;
-  return chosen.filter(concerns).every(({ pooled }) => (attributeOf(pooled, name) === value) === (matchAttribute !== undefined));
+  return chosen.filter(appliesTo).every(({ pooled }) => (attributeOf(pooled, name) === value) === (matchAttribute !== undefined));
 }
 
 /** Returns a text that is equal for equal values. A name without a domain belongs to the domain of the driver. */

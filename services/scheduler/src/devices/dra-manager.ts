@@ -21,7 +21,7 @@ import { isUsedBy, type PreparationDeps, prepareDevices } from "./preparation.ts
 import { type Allocation, DeviceUsage } from "./usage.ts";
 
 /** The most pods that can share a claim (ResourceClaimReservedForMaxSize). */
-const USERS_MAX = 256;
+const RESERVED_FOR_MAX = 256;
 const CONFLICTS_MAX = 5;
 /** How long after its creation a claim may be missing in the cache. */
 const UNSEEN_MAX_MS = 60_000;
@@ -86,7 +86,7 @@ export class DraManager {
   /** Whether a pod can use the claim, alone or together with others. */
   canReserve({ status }: Stored<ResourceClaim>, pod: Pod): boolean {
     const users = status?.reservedFor ?? [];
-    return users.length < USERS_MAX || users.some(({ uid }) => uid === pod.metadata.uid);
+    return users.length < RESERVED_FOR_MAX || users.some(({ uid }) => uid === pod.metadata.uid);
   }
 
   /** Whether the claim has devices that no other pod uses. An allocation that is only assumed is about to be reserved for a pod. */

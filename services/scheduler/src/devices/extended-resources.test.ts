@@ -125,7 +125,7 @@ test("a claim that was left by a failed attempt is deleted if the pod goes to a 
   assert.equal(s.api.all(Pods)[0]!.status?.extendedResourceClaimStatus, undefined);
 });
 
-test("a strategy for scores counts the devices that provide an extended resource", async (t) => {
+test("a scoring strategy counts the devices that provide an extended resource", async (t) => {
   const args = { scoringStrategy: { type: "MostAllocated", resources: [{ name: GPU }] } };
   const profiles = [{ pluginConfig: [{ name: "NodeResourcesFit", args }] }];
   const text = JSON.stringify({ apiVersion: "kubescheduler.config.k8s.io/v1", kind: "KubeSchedulerConfiguration", profiles });

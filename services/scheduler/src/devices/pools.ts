@@ -66,21 +66,21 @@ function poolOf(slices: NonEmpty<ResourceSlice>): Pool {
 
 const areDistinct = (names: readonly string[]): boolean => new Set(names).size === names.length;
 
-const hasToWait = ({ devices }: Pool): boolean => devices.some(({ device }) => device.bindingConditions?.length);
+const hasBindingConditions = ({ devices }: Pool): boolean => devices.some(({ device }) => device.bindingConditions?.length);
 
 /**
  * Returns the pools with only those devices that a node can use. A pool in which two of them have the same name is invalid. A pod has to
  * wait for devices with binding conditions, so their pools come last.
  */
 export function poolsOn(pools: readonly Pool[], node: Node): Pool[] {
-  const reached = pools.flatMap((pool) => {
-    const devices = pool.devices.filter((device) => reaches(device, node));
+  const accessible = pools.flatMap((pool) => {
+    const devices = pool.devices.filter((device) => isAccessibleFrom(device, node));
     return devices.length === 0 ? [] : [{ ...pool, devices, valid: pool.valid && areDistinct(devices.map(({ id }) => id)) }];
   });
-  return reached.sort((a, b) => Number(hasToWait(a)) - Number(hasToWait(b)));
+  return accessible.sort((a, b) => Number(hasBindingConditions(a)) - Number(hasBindingConditions(b)));
 }
 
-function reaches({ nodeSelection }: Pick<PooledDevice, "nodeSelection">, node: Node): boolean {
+function isAccessibleFrom({ nodeSelection }: Pick<PooledDevice, "nodeSelection">, node: Node): boolean {
   if (nodeSelection.allNodes) return true;
   if (nodeSelection.nodeName) return nodeSelection.nodeName === node.metadata.name;
   return selects(nodeSelection.nodeSelector, node);

@@ -57,13 +57,13 @@ export class DeviceUsage {
 
   /** Whether these amounts of the device's capacity are free. */
   hasCapacity({ id, device: { capacity = {} } }: PooledDevice, consumed: Amounts | undefined): boolean {
-    return Object.entries(consumed ?? {}).every(([name, expected]) => this.isLeft(`${id} ${name}`, capacity[name]?.value, expected));
+    return Object.entries(consumed ?? {}).every(([name, wanted]) => this.isAvailable(`${id} ${name}`, capacity[name]?.value, wanted));
   }
 
   /** Whether the device has its shared counters already, or can get them. */
   hasCounters(pooled: PooledDevice): boolean {
     if (this.isInUse(pooled)) return true;
-    return this.countersOf(pooled).every(([key, total, expected]) => total !== undefined && this.isLeft(key, total, expected));
+    return this.countersOf(pooled).every(([key, total, wanted]) => total !== undefined && this.isAvailable(key, total, wanted));
   }
 
   take(pooled: PooledDevice, consumed: Amounts | undefined): void {
@@ -76,8 +76,8 @@ export class DeviceUsage {
     if (!consumed) this.exclusive.delete(pooled.id);
   }
 
-  private isLeft(key: string, total: unknown, expected: unknown): boolean {
-    return compareQuantity(addQuantity(this.used.get(key) ?? quantity("0"), quantity(expected)), quantity(total)) <= 0;
+  private isAvailable(key: string, total: unknown, wanted: unknown): boolean {
+    return compareQuantity(addQuantity(this.used.get(key) ?? quantity("0"), quantity(wanted)), quantity(total)) <= 0;
   }
 
   private change(pooled: PooledDevice, consumed: Amounts | undefined, users: 1 | -1): void {
@@ -115,8 +115,8 @@ export function consumptionOf(device: Device, requested: Amounts = {}): Amounts 
   if (!allowMultipleAllocations) return undefined;
   const consumed: Amounts = {};
   for (const [name, { value, requestPolicy }] of Object.entries(capacity)) {
-    const expected = requested[name];
-    const allowed = expected === undefined ? quantity(requestPolicy?.default ?? value) : roundUp(quantity(expected), requestPolicy);
+    const wanted = requested[name];
+    const allowed = wanted === undefined ? quantity(requestPolicy?.default ?? value) : roundUp(quantity(wanted), requestPolicy);
     if (!allowed) return "refused";
     consumed[name] = formatQuantity(allowed);
   }
@@ -125,15 +125,15 @@ export function consumptionOf(device: Device, requested: Amounts = {}): Amounts 
 
 type Policy = NonNullable<NonNullable<Device["capacity"]>[string]["requestPolicy"]>;
 
-function roundUp(expected: Quantity, policy: Policy | undefined): Quantity | undefined {
-  if (policy?.validValues?.length) return policy.validValues.map(quantity).find((value) => compareQuantity(value, expected) >= 0);
+function roundUp(wanted: Quantity, policy: Policy | undefined): Quantity | undefined {
+  if (policy?.validValues?.length) return policy.validValues.map(quantity).find((value) => compareQuantity(value, wanted) >= 0);
   const { min, max, step } = policy?.validRange ?? {};
-  if (min === undefined) return expected;
-  if (compareQuantity(expected, quantity(min)) < 0) return quantity(min);
-  let amount = expected;
+  if (min === undefined) return wanted;
+  if (compareQuantity(wanted, quantity(min)) < 0) return quantity(min);
+  let amount = wanted;
   if (step !== undefined) {
     const size = quantity(step).nanos;
-    const above = expected.nanos - quantity(min).nanos;
+    const above = wanted.nanos - quantity(min).nanos;
     // Upstream writes such amounts with binary units, whichever units the claim and the device have.
     amount = { format: "BinarySI", nanos: quantity(min).nanos + ((above + size - 1n) / size) * size };
   }

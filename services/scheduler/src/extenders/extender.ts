@@ -108,9 +108,9 @@ function rejectionsOf(nodes: readonly NodeInfo[], result: FilterResult): Map<str
   const kept = new Set(result.NodeNames ?? (result.Nodes?.items ?? []).map(({ metadata }) => metadata.name));
   const refused = new Map<string, Rejection>();
   for (const { name } of nodes) {
-    const final = result.FailedAndUnresolvableNodes?.[name];
-    const reason = final ?? result.FailedNodes?.[name];
-    if (reason !== undefined) refused.set(name, { reasons: [reason], unresolvable: final !== undefined });
+    const unresolvable = result.FailedAndUnresolvableNodes?.[name];
+    const reason = unresolvable ?? result.FailedNodes?.[name];
+    if (reason !== undefined) refused.set(name, { reasons: [reason], unresolvable: unresolvable !== undefined });
     else if (!kept.has(name)) refused.set(name, { reasons: ["node(s) didn't pass an extender"], unresolvable: false });
   }
   return refused;

@@ -97,7 +97,7 @@ export const dynamicResources: Plugin = {
     if (typeof claims === "string") return { preFilterRejection: claims };
     const offered = dra.offered(amounts.requested);
     if (claims.length === 0 && offered.size === 0 && !pod.status?.extendedResourceClaimStatus) return {};
-    /** Claims whose present allocation has kept the pod from a node that would fit otherwise. */
+    /** Claims whose current allocation has kept the pod from a node that would fit otherwise. */
     const unavailableClaims = new Set<Stored<ResourceClaim>>();
     const waiting = claims.filter((claim) => !dra.allocationOf(claim));
     const snapshot = waiting.length > 0 || offered.size > 0 ? dra.snapshot(pod) : undefined;

@@ -16,22 +16,22 @@ export const imageLocality: Plugin = {
     const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
     const uses = [...containers.map((c) => c.image ?? ""), ...mounted].map(normalized);
     const requested = new Set(uses);
-    const holders = new Map<string, number>();
-    const held = new Map<string, Map<string, number>>();
+    const nodeCounts = new Map<string, number>();
+    const sizesByNode = new Map<string, Map<string, number>>();
     for (const { name, node } of nodes) {
       const imageSizes = new Map<string, number>();
       for (const image of node.status?.images ?? []) {
         for (const text of image.names ?? []) if (requested.has(text)) imageSizes.set(text, Number(image.sizeBytes ?? 0));
       }
-      for (const text of imageSizes.keys()) holders.set(text, (holders.get(text) ?? 0) + 1);
-      held.set(name, imageSizes);
+      for (const text of imageSizes.keys()) nodeCounts.set(text, (nodeCounts.get(text) ?? 0) + 1);
+      sizesByNode.set(name, imageSizes);
     }
-    if (holders.size === 0) return {};
+    if (nodeCounts.size === 0) return {};
     const max = MAX_BYTES_PER_CONTAINER * containers.length;
     return {
       score({ name }) {
         let sum = 0;
-        for (const text of uses) sum += ((held.get(name)?.get(text) ?? 0) * (holders.get(text) ?? 0)) / nodes.length;
+        for (const text of uses) sum += ((sizesByNode.get(name)?.get(text) ?? 0) * (nodeCounts.get(text) ?? 0)) / nodes.length;
         return Math.floor((MAX_SCORE * (Math.min(Math.max(sum, MIN_BYTES), max) - MIN_BYTES)) / (max - MIN_BYTES));
       },
     };

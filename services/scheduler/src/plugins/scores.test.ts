@@ -50,14 +50,14 @@ test("an image counts for each container and each volume that uses it", () => {
 
 test("the preferences of running pods are only ignored for a pod that has none itself", () => {
   const podAffinityTerm = { topologyKey: "zone", labelSelector: { matchLabels: { app: "a" } } };
-  const social = podWith(
+  const withAffinity = podWith(
     {},
     { affinity: { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 5, podAffinityTerm }] } } },
   );
-  const node = nodeWith(social);
+  const node = nodeWith(withAffinity);
   const begin = interPodAffinity.settings!.apply({ hardPodAffinityWeight: 1, ignorePreferredTermsOfExistingPods: true });
   const score = (pod: Pod) => begin(cycleOf(pod, node)).score?.(node);
-  assert.deepEqual([score(podWith({})), score(social)], [undefined, 10]);
+  assert.deepEqual([score(podWith({})), score(withAffinity)], [undefined, 10]);
 });
 
 test("init containers without requests are scored with the assumed minimum, too", () => {

@@ -10,7 +10,7 @@ const iscsi = (name: string, readOnly = false) => ({
 const rbd = (monitors: string[], more = {}) => ({ rbd: { monitors, pool: "rbd", image: "a", ...more } });
 const using = (source: object) => ({ volumes: [{ name: "v", ...source }] });
 
-test("two pods of a node only share a disk if both just read it, and a volume of EBS never", async (t) => {
+test("two pods of a node only share a disk if both just read it, and never an EBS volume", async (t) => {
   const cases: [first: object, second: object, together: boolean][] = [
     [gce("a"), gce("a", true), false],
     [gce("a", true), gce("a"), false],

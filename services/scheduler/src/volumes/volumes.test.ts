@@ -67,7 +67,7 @@ async function cluster(t: TestContext, volumes: PersistentVolume[] = []) {
           volumes: claims.map((claimName, i) => ({ name: `v${i}`, persistentVolumeClaim: { claimName } })),
         },
       } as Pod),
-    where: () => Object.fromEntries(api.all(Pods).map((p) => [p.metadata.name!, p.spec!.nodeName ?? ""])),
+    placements: () => Object.fromEntries(api.all(Pods).map((p) => [p.metadata.name!, p.spec!.nodeName ?? ""])),
     events: () => api.all(Events).map((e) => e.message),
     /** Binds a claim to a volume, as the volume controller does. */
     async bind(name: string, volumeName: string) {
@@ -109,10 +109,10 @@ test("a pod whose claim is missing or must be bound first waits, and the event h
   await c.api.create(PersistentVolumes, on("v", "w2"));
   await c.bind("none", "v");
   await c.clock.advanceAsync(10_000);
-  assert.deepEqual(c.where(), { a: "w2" }, "the pod follows its volume");
+  assert.deepEqual(c.placements(), { a: "w2" }, "the pod follows its volume");
 });
 
-test("each manually created volume is reserved once, and the pod is placed where its volumes are", async (t) => {
+test("each statically provisioned volume is reserved once, and the pod is placed where its volumes are", async (t) => {
   const c = await cluster(t, [on("on-w2", "w2")]);
   for (const name of ["a", "b"]) {
     await c.claim(name, "by-hand");
@@ -120,13 +120,13 @@ test("each manually created volume is reserved once, and the pod is placed where
   }
   await c.clock.advanceAsync(500);
   assert.equal(c.api.all(PersistentVolumes)[0]!.spec?.claimRef?.name, "a");
-  assert.deepEqual(c.where(), { a: "", b: "" }, "no pod is bound before its claim");
+  assert.deepEqual(c.placements(), { a: "", b: "" }, "no pod is bound before its claim");
   assert.deepEqual(c.events(), [`0/2 nodes are available: 2 node(s) didn't find available persistent volumes to bind. ${NOT_HELPFUL}`]);
   await c.bind("a", "on-w2");
-  assert.deepEqual(c.where(), { a: "w2", b: "" });
+  assert.deepEqual(c.placements(), { a: "w2", b: "" });
 });
 
-test("a volume is created for the chosen node, and if that fails the pod gets a new decision", async (t) => {
+test("a volume is provisioned for the chosen node, and if that fails the pod is rescheduled", async (t) => {
   const c = await cluster(t);
   await c.claim("a", "made");
   await c.pod("a", "a");
@@ -147,7 +147,7 @@ test("a volume is created for the chosen node, and if that fails the pod gets a 
   const node = (await selected())!;
   await c.api.create(PersistentVolumes, on("v", node, "made"));
   await c.bind("a", "v");
-  assert.deepEqual(c.where(), { a: node });
+  assert.deepEqual(c.placements(), { a: node });
 });
 
 test("a driver's volume limit and its free storage are respected", async (t) => {
@@ -183,12 +183,12 @@ test("volumes are only used in their zone, and a ReadWriteOncePod claim by only 
   await c.clock.advanceAsync(100);
   await c.pod("second", "a");
   await c.clock.advanceAsync(100);
-  assert.deepEqual(c.where(), { first: "w2", second: "" });
+  assert.deepEqual(c.placements(), { first: "w2", second: "" });
   const inUse = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
   assert.ok(c.events().at(-1)!.startsWith(`0/2 nodes are available: 2 ${inUse}.`), c.events().at(-1));
 });
 
-test("a volume with the beta label of a zone fits nodes that only have today's label", async (t) => {
+test("a volume with the beta label of a zone fits nodes that only have the GA label", async (t) => {
   const old = on("old", "w1", "by-hand", { "failure-domain.beta.kubernetes.io/zone": "zone-of-w2" });
   delete old.spec!.nodeAffinity;
   const c = await cluster(t, [old]);
@@ -196,7 +196,7 @@ test("a volume with the beta label of a zone fits nodes that only have today's l
   await c.bind("a", "old");
   await c.pod("a", "a");
   await c.clock.advanceAsync(100);
-  assert.deepEqual(c.where(), { a: "w2" });
+  assert.deepEqual(c.placements(), { a: "w2" });
 });
 
 test("a volume limit of 0 is enforced, and an unreachable volume is reported with upstream's text", async (t) => {
@@ -229,10 +229,10 @@ test("a volume that is still attached counts towards the limit until it is detac
   await c.clock.advanceAsync(2_000);
   await c.pod("b", "a");
   await c.clock.advanceAsync(100);
-  assert.deepEqual(c.where(), { a: "w1", b: "w1" });
+  assert.deepEqual(c.placements(), { a: "w1", b: "w1" });
 });
 
-test("a node gets a reason for the bound claims and one for those that wait", async (t) => {
+test("a node gets separate reasons for bound and unbound claims", async (t) => {
   const c = await cluster(t, [on("disk", "w1", "other")]);
   for (const name of ["bound", "waiting"]) await c.claim(name, "by-hand");
   await c.bind("bound", "disk");
@@ -243,20 +243,20 @@ test("a node gets a reason for the bound claims and one for those that wait", as
 });
 
 type Cluster = Awaited<ReturnType<typeof cluster>>;
-const MISHAPS: Record<string, (c: Cluster) => Promise<unknown>> = {
+const DISRUPTIONS: Record<string, (c: Cluster) => Promise<unknown>> = {
   'failed to get node "w2": node "w2" not found': (c) => c.api.delete(Nodes, "w2"),
   'pod does not exist any more: pod "a" not found': (c) => c.api.delete(Pods, "a", { namespace: "n" }),
   'failed to check binding: persistentvolumes "v" not found': (c) => c.api.delete(PersistentVolumes, "v"),
   'ClaimRef got reset for pv "v"': (c) => c.api.patch(PersistentVolumes, "v", { type: "merge", body: { spec: { claimRef: null } } }),
 };
 
-for (const [why, mishap] of Object.entries(MISHAPS)) {
+for (const [why, disrupt] of Object.entries(DISRUPTIONS)) {
   test(`the wait for a volume ends early: ${why}`, async (t) => {
     const c = await cluster(t, [on("v", "w2")]);
     await c.claim("a", "by-hand");
     await c.pod("a", "a");
     await c.clock.advanceAsync(500);
-    await mishap(c);
+    await disrupt(c);
     await c.clock.advanceAsync(1_000);
     assert.equal(c.events()[0], `running PreBind plugin "VolumeBinding": binding volumes: ${why}`);
   });
@@ -273,7 +273,7 @@ test("two pods that share a claim reserve only one volume for it", async (t) => 
   assert.equal(reserved.length, 1);
   await c.bind("shared", reserved[0]!.metadata.name!);
   const node = reserved[0]!.metadata.name === "v1" ? "w1" : "w2";
-  assert.deepEqual(c.where(), { a: node, b: node });
+  assert.deepEqual(c.placements(), { a: node, b: node });
 });
 
 test("the event of a pod whose claim is bound to a missing volume names the volume, and the pod is scheduled when it appears", async (t) => {
@@ -285,5 +285,5 @@ test("the event of a pod whose claim is bound to a missing volume names the volu
   assert.match(c.events().at(-1)!, /^0\/2 nodes are available: persistentvolume "lost" not found\./);
   c.api.seed(PersistentVolumes, { metadata: { name: "lost" }, spec: {} });
   await c.clock.advanceAsync(2_000);
-  assert.notEqual(c.where()["a"], "");
+  assert.notEqual(c.placements()["a"], "");
 });

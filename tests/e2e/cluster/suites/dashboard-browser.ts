@@ -30,9 +30,9 @@ async function visit(cluster: DashboardCluster, run: (page: Page) => Promise<voi
     await browser.close();
   }
 }
-const reads = async (page: Page, what: string) => (await page.locator(what).first().textContent()) ?? "";
+const textOf = async (page: Page, what: string) => (await page.locator(what).first().textContent()) ?? "";
 const shows = (page: Page, what: string, text: RegExp, limit_ms?: number) =>
-  eventually(`${what} shows ${text}`, async () => assert.match(await reads(page, what), text) ?? true, limit_ms);
+  eventually(`${what} shows ${text}`, async () => assert.match(await textOf(page, what), text) ?? true, limit_ms);
 const LEADS = /^etcd leader: (cp\d)/;
 
 export function dashboardBrowserSuite(cluster: DashboardCluster): void {
@@ -54,7 +54,7 @@ export function killLeaderFromDashboard(cluster: DashboardCluster): void {
       await eventually("the page names the leader that the command names", async () => {
         const { components } = JSON.parse(await cluster.flotilla(["status", "-o", "json"])) as StatusReply;
         const leader = components.find(({ name, leader }) => leader && name.startsWith("etcd"));
-        return leader !== undefined && (await reads(page, "h1")).startsWith(`etcd leader: ${leader.node}.`);
+        return leader !== undefined && (await textOf(page, "h1")).startsWith(`etcd leader: ${leader.node}.`);
       });
 
       const saved = page.waitForEvent("download");
@@ -81,11 +81,11 @@ export function labInDashboard(cluster: DashboardCluster): void {
       };
       await page.getByRole("button", { name: "Labs", exact: true }).click();
       await page.getByRole("button", { name: "Start: etcd leader election" }).click();
-      assert.match(await reads(page, "[role=status][data-ok]"), /flotilla lab start leader-election/); // or why it didn't start
+      assert.match(await textOf(page, "[role=status][data-ok]"), /flotilla lab start leader-election/); // or why it didn't start
       await shows(page, ".current-step", /^Step 1 of 4: Find the leader/, PREPARED_MS);
       await typeCommand(/container-runtime@worker\d/); // the last line, since the terminal is only a few rows high
       await shows(page, "h1", LEADS); // on a busy host, an etcd election may be in progress
-      const leader = LEADS.exec(await reads(page, "h1"))![1]!;
+      const leader = LEADS.exec(await textOf(page, "h1"))![1]!;
       await answer({ "On which node is the leader?": leader });
       await shows(page, ".current-step", /^Step 2 of 4/);
       await answer({ "Which node will lead next?": leader, "For how many seconds": "99" });

@@ -24,7 +24,7 @@ export function dashboardSuite(cluster: TestCluster): void {
   let socket: WebSocket;
   let table: Table = new Map();
   /** The table after each frame. */
-  const moments: { at: number; table: Table }[] = [];
+  const snapshots: { at: number; table: Table }[] = [];
   const events: ClusterEvent[] = [];
 
   before(async () => {
@@ -34,9 +34,9 @@ export function dashboardSuite(cluster: TestCluster): void {
       const frame = JSON.parse(String(data)) as Frame;
       table = applyFrame(table, frame);
       events.push(...frame.events);
-      moments.push({ at: frame.at, table });
+      snapshots.push({ at: frame.at, table });
     });
-    await eventually("the first frame arrives", () => moments.length > 0);
+    await eventually("the first frame arrives", () => snapshots.length > 0);
   });
   after(() => socket?.close());
 
@@ -61,7 +61,7 @@ export function dashboardSuite(cluster: TestCluster): void {
     process.kill(server.pid, "SIGKILL");
     const seen = (type: string, key: string) => events.some((event) => event.type === type && Object.values(event).includes(key));
     await eventually(
-      "both ends are seen",
+      "both exits are seen",
       () => seen("process-exited", `process/${leader.node}/etcd`) && seen("process-exited", `process/${server.node}/kube-apiserver`),
     );
     await eventually("another member leads", () =>
@@ -140,7 +140,7 @@ export function dashboardSuite(cluster: TestCluster): void {
 
   test("replayed history matches what was streamed live", async () => {
     for (const fraction of [0.1, 0.4, 0.7, 0.95]) {
-      const { at, table } = moments[Math.floor(moments.length * fraction)]!;
+      const { at, table } = snapshots[Math.floor(snapshots.length * fraction)]!;
       const { entries } = await get<Frame>(`table?at=${at}`);
       assert.deepEqual(entries, Object.fromEntries(table), `the table at ${at}`);
     }

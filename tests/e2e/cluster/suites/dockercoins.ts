@@ -30,7 +30,7 @@ export async function hashes(url: string): Promise<number> {
 /** Waits until the hash count increases. */
 export async function expectHashesToIncrease(url: string): Promise<void> {
   const before = await hashes(url);
-  await eventually("the page counts on", async () => (await hashes(url)) > before);
+  await eventually("the hash count increases", async () => (await hashes(url)) > before);
 }
 
 /** Returns the hashes per second, measured over `seconds`. */
@@ -60,7 +60,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
       const shown = async () => Number(/([\d.,]+)/.exec((await page.textContent("body")) ?? "")?.[1]?.replace(/,/g, "") ?? Number.NaN);
       await eventually("a speed is shown", async () => (await shown()) > 0);
       const before = await page.screenshot();
-      await eventually("the picture moves", async () => !before.equals(await page.screenshot()));
+      await eventually("the graph changes", async () => !before.equals(await page.screenshot()));
     } finally {
       await browser.close();
     }

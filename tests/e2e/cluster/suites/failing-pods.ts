@@ -23,7 +23,7 @@ spec:
     const pod = await cluster.json("get", "pod", "crash");
     assert.equal(pod.status.containerStatuses[0].lastState.terminated.exitCode, 3);
     assert.match(await cluster.kubectl("logs", "crash", "--previous"), /dying/);
-    await eventually("an event tells it", async () =>
+    await eventually("an event reports it", async () =>
       /Back-off restarting failed container/.test(await cluster.kubectl("describe", "pod", "crash")),
     );
     await eventually("the probe has killed it at least once", async () => {
@@ -53,8 +53,8 @@ spec:
 
   test("deleting a namespace deletes everything in it", async () => {
     await cluster.kubectl("create", "namespace", "doomed");
-    const resting = ["sh", "-c", "trap exit TERM; sleep 3600 & wait"];
-    await cluster.kubectl("create", "deployment", "web", "-n", "doomed", `--image=${image}`, "--replicas=2", "--", ...resting);
+    const idleCommand = ["sh", "-c", "trap exit TERM; sleep 3600 & wait"];
+    await cluster.kubectl("create", "deployment", "web", "-n", "doomed", `--image=${image}`, "--replicas=2", "--", ...idleCommand);
     await cluster.kubectl("create", "configmap", "x", "-n", "doomed");
     await cluster.quick("wait", "-n", "doomed", "--for=condition=Available", "deploy/web", "--timeout=5m");
     await cluster.kubectl("delete", "namespace", "doomed", "--timeout=5m");

@@ -25,7 +25,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     const metadata = { name: "fault" };
     await cluster.apply(JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind, metadata, spec: { mode: "all", ...spec } }));
     await cluster.quick("wait", "--for=condition=AllInjected", `${kind}/fault`, "--timeout=5m");
-    await eventually("the fault strikes", isActive);
+    await eventually("the fault takes effect", isActive);
     await cluster.quick("delete", kind, "fault");
     assert.match(await cluster.flotilla(["chaos", "ls"]), /No faults/);
     assert.equal(await isActive(), false, "nothing fails after the fault");
@@ -95,7 +95,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     const spec = { mode: "all", selector: asker, stressors: { memory: { workers: 1, size: "40MB" } } };
     await cluster.apply(JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind: "StressChaos", metadata: { name: "fault" }, spec }));
     const expected = cluster.uid === undefined ? /holds 4\d MB of memory/ : /has no cgroup of its own/;
-    await eventually("the fault tells what it did", async () => {
+    await eventually("the fault reports its effect", async () => {
       const { message } = (await cluster.json("get", "stresschaos", "fault")).status?.experiment.containerRecords?.[0].events.at(-1) ?? {};
       return expected.test(`${message} ${await cluster.flotilla(["chaos", "ls"])}`);
     });

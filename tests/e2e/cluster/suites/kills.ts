@@ -45,7 +45,7 @@ export function killsSuite(cluster: TestCluster): void {
         if (result.code === 0 || /AlreadyExists/.test(result.stderr)) acknowledged.push(marker);
         return acknowledged.length > 0;
       });
-      await eventually("the page counts on", async () => (await hashes(url)) > before + 2);
+      await eventually("the hash count increases", async () => (await hashes(url)) > before + 2);
       await eventually(`${target.name} is back`, async () => {
         const now = (await cluster.status()).components.find((c) => c.name === target.name && c.node === target.node);
         return now !== undefined && now.pid !== target.pid && now.state === "running";
@@ -134,7 +134,7 @@ export function killsSuite(cluster: TestCluster): void {
     await cluster.kubectl("rollout", "status", "deploy/webui", "--timeout=5m");
     await cluster.kubectl("rollout", "status", "deploy/worker", "--timeout=5m");
     url = (await cluster.flotilla(["service", "webui", "--namespace", cluster.namespace, "--url"])).trim();
-    await eventually("the page counts again", async () => (await hashes(url)) > 0, 300_000);
+    await eventually("the hash count is positive again", async () => (await hashes(url)) > 0, 300_000);
   });
 }
 

@@ -10,13 +10,13 @@ import { ROOT } from "../../../support/run.ts";
 const env = { ...FAST_STARTUP_ENV, PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
 
 /** Runs lab solutions with `flotilla lab test`. */
-const play = (cluster: TestCluster, ...args: string[]) => cluster.tryFlotilla(["lab", "test", ...args], { env });
+const runLabTest = (cluster: TestCluster, ...args: string[]) => cluster.tryFlotilla(["lab", "test", ...args], { env });
 
 /** Runs lab solutions: every step must be incomplete before its solution, and complete after it. `npm test -- --labs` runs all labs. */
 export function labSolutions(cluster: TestCluster, labs: string[]): void {
   for (const lab of labs) {
     test(`lab ${lab}: each step is completed by its solution, and not before`, async () => {
-      const { code, stdout, stderr } = await play(cluster, lab, "--timeout", "300");
+      const { code, stdout, stderr } = await runLabTest(cluster, lab, "--timeout", "300");
       assert.equal(code, 0, stdout + stderr);
     });
   }
@@ -42,7 +42,7 @@ export function labsSuite(cluster: TestCluster): void {
         return text.replace(pattern, replacement);
       }, source);
       writeFileSync(file, idle);
-      const { code, stdout } = await play(cluster, join(dir, "idle"), "--timeout", "3");
+      const { code, stdout } = await runLabTest(cluster, join(dir, "idle"), "--timeout", "3");
       assert.equal(code, 1);
       assert.match(stdout, /✗ labels .*step "remove" was not done after its solution/);
     } finally {

@@ -33,7 +33,7 @@ export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"):
   });
 
   test("the control plane's components are static pods with logs", async () => {
-    const pods = await eventually("all pods of the system run", async () => {
+    const pods = await eventually("all kube-system pods run", async () => {
       const found = await cluster.json("get", "pods", "-n", "kube-system");
       return found.items.every((pod: any) => pod.status.phase === "Running") && found;
     });

@@ -48,8 +48,8 @@ export function processesSuite(cluster: TestCluster, image: string): void {
     await cluster.quick("wait", "--for=condition=Ready", "pod/busy", "--timeout=5m");
     await eventually("the log has a last line", async () => (await cluster.kubectl("logs", "busy", "--tail=1")) === "again\n");
     const { spec } = await cluster.json("get", "pod", "busy");
-    const figures = await cluster.kubectl("get", "--raw", `/api/v1/nodes/${spec.nodeName}/proxy/metrics/cadvisor`);
-    assert.match(figures, /^container_cpu_usage_seconds_total\{container="busy",.*pod="busy",cpu="total"\} \d/m);
+    const metrics = await cluster.kubectl("get", "--raw", `/api/v1/nodes/${spec.nodeName}/proxy/metrics/cadvisor`);
+    assert.match(metrics, /^container_cpu_usage_seconds_total\{container="busy",.*pod="busy",cpu="total"\} \d/m);
     await cluster.quick("delete", "pod", "busy", "talk", "--now");
     await cluster.quick("delete", "deployment", "web");
     await eventually("the pods are gone", async () => (await cluster.json("get", "pods")).items.length === 0);

@@ -40,7 +40,7 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
     const { clusterIP, ports } = (await cluster.json("get", "service", "source")).spec;
     /** Returns the source IP that the server sees. It retries, since the server and the Service may not be ready yet. */
     const seenFrom = (name: string, address: string) =>
-      eventually(`${address} responds ${name}`, () => cluster.quick("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`));
+      eventually(`${address} responds to ${name}`, () => cluster.quick("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`));
     for (const name of ["near", "far"]) {
       assert.equal(
         await seenFrom(name, clusterIP),
@@ -53,14 +53,14 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
     assert.equal(
       await seenFrom("far", `${far.hostIP}:${ports[0].nodePort}`),
       far.podIP,
-      "the address of a pod that asks its own node's port",
+      "the address of a pod that calls its own node's NodePort",
     );
     // Hairpin traffic must be masqueraded.
     const { podIP, hostIP } = (await cluster.json("get", "pod", "source")).status;
     assert.notEqual(await seenFrom("source", clusterIP), podIP);
     if (cluster.uid === undefined) {
       const address = `${hostIP}:${ports[0].nodePort}`;
-      const seen = await eventually(`${address} responds the host`, async () => (await fetch(`http://${address}/cgi-bin/ip`)).text());
+      const seen = await eventually(`${address} responds to the host`, async () => (await fetch(`http://${address}/cgi-bin/ip`)).text());
       assert.equal(seen, hostIP.replace(/\d+$/, "254"), "the address of this host");
     }
     await cluster.quick("delete", "service/source", "pod/source", "pod/near", "pod/far", "--now");

@@ -9,7 +9,7 @@ export interface NodeNames {
 /** A step of an experiment that breaks something. Its fields are those of Chaos Mesh. */
 export interface FaultStep {
   templateType: string;
-  /** How long the fault lasts, unless it strikes only once. */
+  /** How long the fault lasts, unless it is a one-shot fault. */
   deadline?: string;
   [field: string]: unknown;
 }

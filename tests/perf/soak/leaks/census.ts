@@ -24,7 +24,7 @@ export interface Census {
  */
 export async function takeCensus(home: string, dirs: Set<string>, withCollections: boolean): Promise<Census> {
   const readings: Reading[] = [];
-  const note = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
+  const record = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
   const heaps = await heapsOf(processesOf(home), withCollections);
   // Processes that have exited in the meantime, such as CLI commands, are skipped.
   const all = processesOf(home).map((one) => (heaps.has(one.pid) ? one : { ...one, name: undefined }));
@@ -33,29 +33,29 @@ export async function takeCensus(home: string, dirs: Set<string>, withCollection
   for (const one of all) {
     const heap = heaps.get(one.pid);
     if (!heap) continue;
-    note(nameOf(one), "heap", heap.heap_bytes);
-    note(nameOf(one), "buffers", heap.buffer_bytes);
-    note(nameOf(one), "resident memory", one.resident_bytes);
-    if (!isApiServer(one)) note(nameOf(one), "descriptors", one.descriptors);
-    note(nameOf(one), "threads", one.threads);
+    record(nameOf(one), "heap", heap.heap_bytes);
+    record(nameOf(one), "buffers", heap.buffer_bytes);
+    record(nameOf(one), "resident memory", one.resident_bytes);
+    if (!isApiServer(one)) record(nameOf(one), "descriptors", one.descriptors);
+    record(nameOf(one), "threads", one.threads);
   }
   // A client that reconnects may reach another API server, so only their sum says whether connections are left behind.
   const ofApiServers = all.filter(isApiServer).map(({ descriptors }) => descriptors);
-  note(
+  record(
     "all API servers",
     "descriptors",
     ofApiServers.reduce((sum, count) => sum + count, 0),
   );
-  note("cluster", "processes", all.length);
-  note("cluster", "network namespaces", new Set(all.map(({ network }) => network)).size);
+  record("cluster", "processes", all.length);
+  record("cluster", "network namespaces", new Set(all.map(({ network }) => network)).size);
   for (const [node, one] of byNamespace(all, "network")) {
-    for (const [unit, count] of await kernelObjects(one.pid)) note(node, unit, count);
+    for (const [unit, count] of await kernelObjects(one.pid)) record(node, unit, count);
   }
-  for (const [node, one] of byNamespace(all, "mounts")) note(node, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
-  note("cluster", "cgroups", countDirs("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
+  for (const [node, one] of byNamespace(all, "mounts")) record(node, "mounts", linesOf(`/proc/${one.pid}/mountinfo`));
+  record("cluster", "cgroups", countDirs("/sys/fs/cgroup", `flotilla-${basename(home)}-`));
   for (const [dir, { files, bytes }] of filesOf(home, dirs)) {
-    note(dir, "files", files);
-    note(dir, "disk space", bytes);
+    record(dir, "files", files);
+    record(dir, "disk space", bytes);
   }
   const named = all.filter(({ pid }) => heaps.has(pid)).map((one) => [nameOf(one), heaps.get(one.pid)!] as const);
   return { readings, heaps: new Map(named) };
@@ -76,7 +76,7 @@ async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean)
     }),
   );
   const lines = responses.join("").split("\n").filter(Boolean);
-  return new Map(lines.map((line) => JSON.parse(line) as HeapFigures).map((figures) => [figures.pid, figures]));
+  return new Map(lines.map((line) => JSON.parse(line) as HeapFigures).map((stats) => [stats.pid, stats]));
 }
 
 /** Returns one component per namespace, labeled with its node. Pod namespaces are ephemeral. */
@@ -107,10 +107,10 @@ async function kernelObjects(pid: number): Promise<[Unit, number][]> {
 const linesOf = (file: string): number => readFileSync(file, "utf8").split("\n").length - 1;
 
 /** Recursively counts the directories with this name prefix and their subdirectories. */
-const countDirs = (path: string, beginning: string): number =>
+const countDirs = (path: string, namePrefix: string): number =>
   entriesOf(path)
     .filter((entry) => entry.isDirectory())
-    .map(({ name }) => (name.startsWith(beginning) ? 1 + countDirs(join(path, name), "") : countDirs(join(path, name), beginning)))
+    .map(({ name }) => (name.startsWith(namePrefix) ? 1 + countDirs(join(path, name), "") : countDirs(join(path, name), namePrefix)))
     .reduce((sum, count) => sum + count, 0);
 
 /** Counts the entries in the cluster's state directory and their disk usage, grouped by directory. */

@@ -10,9 +10,9 @@ export interface Collection {
 
 export interface HeapFigures {
   pid: number;
-  /** What live objects need on V8's heap. */
+  /** The size of live objects on the V8 heap. */
   heap_bytes: number;
-  /** What buffers need outside of it. */
+  /** The size of off-heap buffers. */
   buffer_bytes: number;
   collections: Collection[];
 }

@@ -67,7 +67,7 @@ test("a collection that grows between snapshots is reported with its newest entr
   assert.deepEqual(found, [{ process: "kubelet", kind: "Map", sizes: [100, 1100, 2100], sample: "pod-0" }]);
 });
 
-test("large collections are listed with their newest entry, also beside the prototype of a class that extends Map", () => {
+test("large collections are listed with their newest entry, even if the input includes the prototype of a Map subclass", () => {
   class Special extends Map {}
   const pods = new Map(Array.from({ length: 30 }, (_, i) => [`pod-${i}`, { uid: i }]));
   const find = () => collectionsOf.call([Special.prototype, pods, new Map()]);

@@ -35,7 +35,7 @@ const CACHES: readonly { component: RegExp; unit: string; bytes: number; what: s
 export type Unit = keyof typeof LIMITS;
 
 export interface Reading {
-  /** Whose figure it is, such as "kubelet@worker1 (123)". */
+  /** What the metric belongs to, such as "kubelet@worker1 (123)". */
   what: string;
   unit: Unit;
   value: number;

@@ -52,8 +52,8 @@ export class SimulatedNodes {
     const list = async (): Promise<any[]> => (await send(this.api, "GET", `${pods}?labelSelector=app%3D${name}`)).items;
     const started = async () => {
       const all = await list();
-      const placed = all.filter(({ spec, status }) => spec.nodeName && status.phase === "Pending");
-      await Promise.all(placed.map((pod) => this.start(pod, eventsPerPod)));
+      const scheduled = all.filter(({ spec, status }) => spec.nodeName && status.phase === "Pending");
+      await Promise.all(scheduled.map((pod) => this.start(pod, eventsPerPod)));
       return all.length === count && all.every(({ status }) => status.phase === "Running");
     };
     await eventually(`${count} simulated pods run`, started, TIMEOUT_MS, POLL_INTERVAL_MS);

@@ -13,7 +13,7 @@ const FAULTS = [
 const EVERY_S = 12;
 
 const containers = [{ name: "one", image: "busybox", command: ["sh", "-c", "echo begins; sleep 20"] }];
-/** Three new pods every minute, which are removed a minute after they have ended. */
+/** Three new pods every minute, which are deleted a minute after they finish. */
 const VISITORS = {
   apiVersion: "batch/v1",
   kind: "CronJob",

@@ -12,9 +12,9 @@ export interface Growth {
   isFlat: boolean;
 }
 
-/** The first part of the time only fills caches, logs and the recorded past, which have limits. */
-const FILLING = 0.5;
-/** Memory counts as flat if it grows by less than this share in the rest of the time. */
+/** The first part of the time only fills caches, logs and the recording, which have limits. */
+const WARM_UP_FRACTION = 0.5;
+/** Memory counts as flat if it grows by less than this fraction in the rest of the time. */
 const GROWTH_MAX = 0.1;
 /** Growth below this is treated as noise. */
 const NOISE_BYTES = 3e6;
@@ -22,7 +22,7 @@ const NOISE_BYTES = 3e6;
 /** Judges whether memory stays flat in the second half of the time. */
 export function growthOf(snapshots: readonly Snapshot[]): Growth[] {
   const end = snapshots.at(-1)?.minutes ?? 0;
-  const late = snapshots.filter(({ minutes }) => minutes >= end * FILLING);
+  const late = snapshots.filter(({ minutes }) => minutes >= end * WARM_UP_FRACTION);
   const quarter = Math.ceil(late.length / 4);
   return Object.keys(snapshots[0]?.memory ?? {}).map((what) => {
     const sizes = late.map(({ memory }) => memory[what]!);

@@ -3,7 +3,7 @@ import type { Json } from "../api.ts";
 import { flat } from "../state.ts";
 
 /** Texts that differ between two kubelets, or between two runs of the same one. */
-const CHANGING: [text: RegExp, same: string][] = [
+const VOLATILE: [text: RegExp, placeholder: string][] = [
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>"],
   [/\b[0-9a-f]{64}\b/g, "<id>"],
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
@@ -12,7 +12,7 @@ const CHANGING: [text: RegExp, same: string][] = [
   [/\/[\w./-]+(?=\/pods\/<uid>\/)/g, "<kubelet root>"],
   [/\bworker[12]\b/g, "<node>"],
   [/(?<![a-mo-z])(ours|upstream)(?![a-z])/g, "<namespace>"],
-  // Whether the token's volume was mounted by then is chance.
+  // Whether the token's volume was mounted by then is nondeterministic.
   [/<token volume> (?=v\b)|(?<=\bv) <token volume>/g, ""],
   // If the whole pod ends with a container, upstream doesn't say why it stops the container. Ours does.
   [/^(Container \S+ failed \w+ probe|Stopping container \S+|killing|The container is removed .*)$/g, "<why it is stopped>"],
@@ -51,7 +51,7 @@ export function statusLines({ metadata, status }: Json): string[] {
       if (each.restartCount > 1) each.restartCount = "several";
     }
   }
-  return flat(JSON.parse(same(JSON.stringify(status))), "").map((line) => `${metadata.name}: ${line}`);
+  return flat(JSON.parse(normalize(JSON.stringify(status))), "").map((line) => `${metadata.name}: ${line}`);
 }
 
 /** Returns the different events about each pod. How often they were repeated depends on the time. */
@@ -62,9 +62,9 @@ export function eventLines(events: readonly Json[]): string[] {
     })
     .filter(({ message }) => !TOO_LATE.test(message))
     .map(({ involvedObject: { name, fieldPath = "" }, type, reason, message }) => {
-      return `${name}: event ${type} ${reason} ${fieldPath}: ${same(message.replace("(combined from similar events): ", ""))}`;
+      return `${name}: event ${type} ${reason} ${fieldPath}: ${normalize(message.replace("(combined from similar events): ", ""))}`;
     });
   return [...new Set(lines)];
 }
 
-const same = (text: string): string => CHANGING.reduce((so_far, [pattern, word]) => so_far.replace(pattern, word), text);
+const normalize = (text: string): string => VOLATILE.reduce((so_far, [pattern, word]) => so_far.replace(pattern, word), text);

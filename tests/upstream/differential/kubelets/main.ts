@@ -11,7 +11,7 @@ type Side = keyof typeof NODE_OF;
 const IMPLEMENTATIONS: readonly Side[] = ["upstream", "ours"];
 
 /** Number of pods that exist at the same time on each node. */
-const AT_ONCE = 50;
+const CONCURRENCY = 50;
 /** The same when pods that seemed to differ are compared again. */
 const RECHECK_CONCURRENCY = 15;
 /** The status of a crashing pod keeps changing, so a difference counts only if it persists for this many polls. */
@@ -47,7 +47,7 @@ class Comparison {
     }
   }
 
-  /** Creates these pods on both nodes. Returns the differences between them, and between their ends. */
+  /** Creates these pods on both nodes. Returns the differences between them, and between their final states. */
   private async run(names: readonly string[]): Promise<string[]> {
     // Upstream's kubelet starts all pods at once, which would starve ours of CPU, so they take turns.
     for (const namespace of IMPLEMENTATIONS.toReversed()) {
@@ -60,14 +60,14 @@ class Comparison {
       await this.nodes.cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
       if (namespace === "ours") await this.waitUntilStable();
     }
-    const lasting = await this.lasting();
-    if (await this.change(names)) lasting.push(...(await this.lasting()).filter((line) => !lasting.includes(line)));
+    const persistent = await this.persistentDifferences();
+    if (await this.change(names)) persistent.push(...(await this.persistentDifferences()).filter((line) => !persistent.includes(line)));
     // What a kubelet says last about a pod is only seen in its last state, which a finalizer keeps.
     await this.onAll(names, "patch", "--type=merge", `-p={"metadata":{"finalizers":["example.com/look"]}}`);
     await this.onAll(names, "delete", "--wait=false");
-    const last = await this.lasting();
+    const last = await this.persistentDifferences();
     await this.onAll(names, "patch", "--type=merge", `-p={"metadata":{"finalizers":null}}`);
-    return [...lasting, ...last.filter((line) => !lasting.includes(line)).map((line) => `${line} (after its deletion)`)];
+    return [...persistent, ...last.filter((line) => !persistent.includes(line)).map((line) => `${line} (after its deletion)`)];
   }
 
   /** Makes the changes that belong to these pods. Returns whether there were any. */
@@ -96,7 +96,7 @@ class Comparison {
   }
 
   /** Waits until both kubelets are stable. Returns the differences that persist over several polls. */
-  private async lasting(): Promise<string[]> {
+  private async persistentDifferences(): Promise<string[]> {
     await this.waitUntilStable();
     let found: string[] | undefined;
     for (let i = 0; i < POLLS && found?.length !== 0; i++) {
@@ -135,7 +135,7 @@ export async function compareKubelets(words: readonly string[]): Promise<number>
     const comparison = new Comparison(nodes);
     await comparison.prepare();
     const suspected: string[] = [];
-    for await (const [name, lines] of comparison.inBatches(names, AT_ONCE)) {
+    for await (const [name, lines] of comparison.inBatches(names, CONCURRENCY)) {
       if (lines.length === 0) console.log(`same      ${name}`);
       else suspected.push(name);
     }

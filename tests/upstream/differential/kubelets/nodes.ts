@@ -26,10 +26,10 @@ export class Nodes {
     this.cluster = cluster;
   }
 
-  static async start(program: string): Promise<Nodes> {
+  static async start(binary: string): Promise<Nodes> {
     const nodes = new Nodes(new TestCluster("kubelets"));
     try {
-      await nodes.boot(program);
+      await nodes.boot(binary);
       return nodes;
     } catch (error) {
       await nodes.stop();
@@ -37,7 +37,7 @@ export class Nodes {
     }
   }
 
-  private async boot(program: string): Promise<void> {
+  private async boot(binary: string): Promise<void> {
     const { cluster } = this;
     await buildBusybox();
     const archive = join(cluster.home, "busybox.tar");
@@ -45,15 +45,15 @@ export class Nodes {
     await cluster.flotilla(["up", "--runtime", "containerd", "--control-planes", "1", "--workers", "2"]);
     await cluster.flotilla(["image", "load", archive]);
     rmSync(archive);
-    await this.replace(NODE_OF.upstream, program);
+    await this.replace(NODE_OF.upstream, binary);
   }
 
   /** Pauses a node's kubelet and starts upstream's instead, with the same settings and credentials. */
-  private async replace(node: string, program: string): Promise<void> {
+  private async replace(node: string, binary: string): Promise<void> {
     const { cluster } = this;
     const pidOf = async (name: string) => (await cluster.status()).components.find((each) => each.name === `${name}-${node}`)!.pid;
-    const words = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
-    const flag = (name: string) => words.find((word) => word.startsWith(`--${name}=`))!.slice(name.length + 3);
+    const argv = readFileSync(`/proc/${await pidOf("kubelet")}/cmdline`, "utf8").split("\0");
+    const flag = (name: string) => argv.find((arg) => arg.startsWith(`--${name}=`))!.slice(name.length + 3);
     const dir = join(cluster.home, "upstream-kubelet");
     mkdirSync(dir);
     const config = join(dir, "config.json");
@@ -66,13 +66,13 @@ export class Nodes {
     const flags = ["kubeconfig", "hostname-override", "node-ip"].map((name) => `--${name}=${flag(name)}`);
     // What the kubelet mounts must be visible to containerd, so both are in the same namespaces.
     const inside = ["--target", String(containerd), "--net", "--uts", "--mount", "--"];
-    const args = [...inside, program, `--config=${config}`, `--root-dir=${join(dir, "root")}`, `--cert-dir=${dir}`, ...flags];
+    const args = [...inside, binary, `--config=${config}`, `--root-dir=${join(dir, "root")}`, `--cert-dir=${dir}`, ...flags];
     this.kubelet = spawn("nsenter", args, { stdio: ["ignore", log, log] });
     await eventually(
       "upstream's kubelet has registered its node",
       async () => {
         if (this.kubelet!.exitCode !== null)
-          throw new Error(`upstream's kubelet ended:\n${readFileSync(join(dir, "log"), "utf8").slice(-3_000)}`);
+          throw new Error(`upstream's kubelet exited:\n${readFileSync(join(dir, "log"), "utf8").slice(-3_000)}`);
         const { status } = await cluster.json("get", "node", node);
         const ready = status.conditions.find(({ type }: { type: string }) => type === "Ready");
         return status.daemonEndpoints.kubeletEndpoint.Port === PORT && ready.status === "True";
@@ -83,9 +83,9 @@ export class Nodes {
 
   async stop(): Promise<void> {
     if (this.kubelet?.exitCode === null) {
-      const ended = new Promise((resolve) => this.kubelet!.once("exit", resolve));
+      const exited = new Promise((resolve) => this.kubelet!.once("exit", resolve));
       this.kubelet.kill("SIGKILL");
-      await ended;
+      await exited;
     }
     await this.cluster.flotilla(["down"]).catch((error: Error) => console.error(error.message));
     // The volumes of upstream's pods are still mounted.

@@ -11,10 +11,10 @@ const usage = (ctx: ScenarioContext, each: Record<string, string>) => {
   servers.get(ctx.side)!.usage = each;
 };
 
-const shows = (ctx: ScenarioContext, name: string, fraction: number) =>
-  ctx.until(`${name} shows ${fraction} %`, async () => {
+const waitForUtilization = (ctx: ScenarioContext, name: string, percent: number) =>
+  ctx.until(`${name} shows ${percent} %`, async () => {
     const [metric] = (await ctx.get(HPA, name)).status?.currentMetrics ?? [];
-    return (metric?.containerResource ?? metric?.resource)?.current.averageUtilization === fraction;
+    return (metric?.containerResource ?? metric?.resource)?.current.averageUtilization === percent;
   });
 
 export const AUTOSCALING: Scenario[] = [
@@ -56,7 +56,7 @@ export const AUTOSCALING: Scenario[] = [
             behavior: { scaleUp: { tolerance: "300m", stabilizationWindowSeconds: 0 }, scaleDown: { stabilizationWindowSeconds: 0 } },
           },
         });
-        await shows(ctx, "h", 60);
+        await waitForUtilization(ctx, "h", 60);
       },
       async "high usage"(ctx) {
         usage(ctx, { c: "100m", other: "0" });

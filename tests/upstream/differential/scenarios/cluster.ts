@@ -29,18 +29,18 @@ export const CLUSTER: Scenario[] = [
       },
       async "evicted until the budget is used up"(ctx) {
         const pods = await ctx.api.list(`${ctx.path("pods")}?labelSelector=app%3Dd`);
-        const answers: number[] = [];
+        const statusCodes: number[] = [];
         for (const { metadata } of pods.slice(0, 3)) {
           const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: metadata.name } };
           const evicted = ctx.api.post(ctx.path("pods/eviction", metadata.name), eviction);
-          answers.push(await evicted.then(() => 201).catch((error) => error.status));
+          statusCodes.push(await evicted.then(() => 201).catch((error) => error.status));
         }
         await waitForStatus(ctx, D, "d", { readyReplicas: 4 });
         await ctx.untilStatus(PDB, "most", { disruptionsAllowed: 2 });
-        await ctx.create("configmaps", "answers", { data: { codes: answers.join(" ") } });
+        await ctx.create("configmaps", "answers", { data: { codes: statusCodes.join(" ") } });
       },
       async "unhealthy pod eviction policies"(ctx) {
-        const answers: string[] = [];
+        const statusCodes: string[] = [];
         for (const unhealthyPodEvictionPolicy of ["AlwaysAllow", "IfHealthyBudget"]) {
           const name = unhealthyPodEvictionPolicy.toLowerCase();
           await ctx.create(D, name, replicated(name, 1, "unready"));
@@ -54,9 +54,9 @@ export const CLUSTER: Scenario[] = [
           await ctx.untilStatus("pods", pod.metadata.name, { phase: "Running" });
           const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: pod.metadata.name } };
           const evicted = ctx.api.post(ctx.path("pods/eviction", pod.metadata.name), eviction);
-          answers.push(await evicted.then(() => "201").catch((error) => String(error.status)));
+          statusCodes.push(await evicted.then(() => "201").catch((error) => String(error.status)));
         }
-        await ctx.create("configmaps", "unhealthy", { data: { codes: answers.join(" ") } });
+        await ctx.create("configmaps", "unhealthy", { data: { codes: statusCodes.join(" ") } });
       },
     },
   },

@@ -75,7 +75,7 @@ const CASES: Record<string, Case> = {
   admin: { slices: [{ devices: named("a", "b") }], claims: [{ requests: [{ adminAccess: true }, {}] }] },
 };
 
-async function offer(ctx: ScenarioContext, name: string, { node = "n1", slices }: Case): Promise<void> {
+async function publishDevices(ctx: ScenarioContext, name: string, { node = "n1", slices }: Case): Promise<void> {
   const driver = `${name}.example.com`;
   await ctx.create("deviceclasses", name, { spec: { selectors: [{ cel: { expression: `device.driver == "${driver}"` } }] } });
   for (const [index, spec] of slices.entries()) {
@@ -86,10 +86,10 @@ async function offer(ctx: ScenarioContext, name: string, { node = "n1", slices }
 const create = (ctx: ScenarioContext, name: string, claim: string, node = "n1") =>
   ctx.create("pods", name, podOf({ ...on(node), resourceClaims: [{ name: "d", resourceClaimName: claim }] }));
 
-/** Creates a pod, and waits until the scheduler has placed or refused it. */
-async function decided(ctx: ScenarioContext, name: string, claim: string, node?: string): Promise<void> {
+/** Creates a pod, and waits until the scheduler has scheduled it or marked it unschedulable. */
+async function createAndAwaitScheduling(ctx: ScenarioContext, name: string, claim: string, node?: string): Promise<void> {
   await create(ctx, name, claim, node);
-  await ctx.until(`${name} is decided`, async () => (await ctx.get("pods", name)).status.conditions !== undefined);
+  await ctx.until(`${name} has a scheduling result`, async () => (await ctx.get("pods", name)).status.conditions !== undefined);
 }
 
 const CLAIMS = Object.entries(CASES).flatMap(([deviceClassName, { node, claims }]) =>
@@ -109,21 +109,21 @@ export const DEVICE_CHOICE: Scenario[] = [
     steps: {
       async "drivers and claims"(ctx) {
         await ctx.patch("namespaces", ctx.namespace, { metadata: { labels: { "resource.kubernetes.io/admin-access": "true" } } });
-        for (const [name, each] of Object.entries({ ...CASES, failing: FAILING })) await offer(ctx, name, each);
+        for (const [name, each] of Object.entries({ ...CASES, failing: FAILING })) await publishDevices(ctx, name, each);
         for (const { name, devices } of CLAIMS) await ctx.create("resourceclaims", name, { spec: { devices } });
         const spec = (request: Json) => ({ spec: { devices: { requests: [{ name: "r", ...request }] } } });
         await ctx.create("resourceclaims", "classless", spec({ firstAvailable: [{ name: "s", deviceClassName: "nowhere" }] }));
         await ctx.create("resourceclaims", "failing", spec({ exactly: { deviceClassName: "failing" } }));
       },
       async "a pod for each claim"(ctx) {
-        for (const { name, node } of CLAIMS) await decided(ctx, name, name, node);
-        await decided(ctx, "classless", "classless");
+        for (const { name, node } of CLAIMS) await createAndAwaitScheduling(ctx, name, name, node);
+        await createAndAwaitScheduling(ctx, "classless", "classless");
       },
       async "the class of an allocated claim is deleted"(ctx) {
         await ctx.remove("deviceclasses", "near");
       },
       async "another pod uses that claim"(ctx) {
-        await decided(ctx, "latecomer", "near-0");
+        await createAndAwaitScheduling(ctx, "latecomer", "near-0");
       },
       async "a driver can't prepare its device"(ctx) {
         await create(ctx, "failing", "failing");

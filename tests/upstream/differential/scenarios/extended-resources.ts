@@ -5,7 +5,7 @@ import { podOf, waitUntilRunning, waitUntilUnschedulable } from "./pods.ts";
 const CARD = "example.com/card";
 const IMPLICIT = "deviceclass.resource.kubernetes.io/card";
 
-const wanting = (name: string, limits: Record<string, number>, more: object = {}) => ({
+const containerWith = (name: string, limits: Record<string, number>, more: object = {}) => ({
   name,
   image: "run",
   resources: { limits },
@@ -29,13 +29,13 @@ export const EXTENDED_RESOURCES: Scenario[] = [
         await ctx.until("the quota is counted", async () => (await ctx.get("resourcequotas", "cards")).status?.used !== undefined);
       },
       async "init containers share devices with later containers"(ctx) {
-        const initContainers = [wanting("three", { [CARD]: 3 }), wanting("one", { [CARD]: 1 })];
-        const containers = [wanting("named", { [CARD]: 2 }), wanting("implicit", { [IMPLICIT]: 1 })];
+        const initContainers = [containerWith("three", { [CARD]: 3 }), containerWith("one", { [CARD]: 1 })];
+        const containers = [containerWith("named", { [CARD]: 2 }), containerWith("implicit", { [IMPLICIT]: 1 })];
         await ctx.create("pods", "many", podOf({ initContainers, containers }));
         await waitUntilRunning(ctx, "many");
       },
       async "too few devices are left"(ctx) {
-        await ctx.create("pods", "late", podOf({ containers: [wanting("c", { [CARD]: 3 })] }));
+        await ctx.create("pods", "late", podOf({ containers: [containerWith("c", { [CARD]: 3 })] }));
         await waitUntilUnschedulable(ctx, "late");
       },
       async "the first pod is deleted"(ctx) {

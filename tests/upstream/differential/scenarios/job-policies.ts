@@ -13,8 +13,8 @@ const indexed = (completions: number, more: object = {}) => ({
   ...more,
 });
 
-/** Ends the pod with this index. */
-async function endIndex(ctx: ScenarioContext, index: number, phase: "Succeeded" | "Failed"): Promise<void> {
+/** Terminates the pod with this index. */
+async function terminateIndex(ctx: ScenarioContext, index: number, phase: "Succeeded" | "Failed"): Promise<void> {
   const selector = `labelSelector=batch.kubernetes.io%2Fjob-completion-index%3D${index}`;
   const pods = async () => (await ctx.api.list(`${ctx.path("pods")}?${selector}`)).filter(({ status }: Json) => status.phase === "Running");
   await ctx.until(`a pod with index ${index} runs`, async () => (await pods()).length > 0);
@@ -28,11 +28,11 @@ export const JOB_POLICIES: Scenario[] = [
       async "one of some indexes"(ctx) {
         const successPolicy = { rules: [{ succeededIndexes: "0,2", succeededCount: 1 }] };
         await ctx.create(J, "leader", job("leader", "run", indexed(3, { successPolicy })));
-        await endIndex(ctx, 1, "Succeeded");
+        await terminateIndex(ctx, 1, "Succeeded");
         await ctx.untilStatus(J, "leader", { succeeded: 1 });
       },
       async "it succeeds"(ctx) {
-        await endIndex(ctx, 2, "Succeeded");
+        await terminateIndex(ctx, 2, "Succeeded");
         await ctx.untilCondition(J, "leader", "Complete");
       },
     },
@@ -60,10 +60,10 @@ export const JOB_POLICIES: Scenario[] = [
       },
       async "a limit for each index"(ctx) {
         await ctx.create(J, "each", job("each", "run", indexed(3, { backoffLimitPerIndex: 0, maxFailedIndexes: 2 })));
-        await endIndex(ctx, 1, "Failed");
+        await terminateIndex(ctx, 1, "Failed");
         await ctx.untilStatus(J, "each", { failedIndexes: "1" });
-        await endIndex(ctx, 0, "Succeeded");
-        await endIndex(ctx, 2, "Succeeded");
+        await terminateIndex(ctx, 0, "Succeeded");
+        await terminateIndex(ctx, 2, "Succeeded");
         await ctx.untilCondition(J, "each", "Failed");
       },
       async "an exit code that fails an index"(ctx) {

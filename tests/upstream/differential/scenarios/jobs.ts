@@ -47,7 +47,7 @@ export const JOBS: Scenario[] = [
       },
       async activeDeadlineSeconds(ctx) {
         await ctx.create(J, "slow", job("slow", "run", { activeDeadlineSeconds: 2, parallelism: 2, completions: 2 }));
-        // Upstream checks the Job again after its deadline, but not if its first write of the status was refused. The patch
+        // Upstream checks the Job again after its deadline, but not if its first write of the status was rejected. The patch
         // triggers that check.
         await ctx.until(
           "its deadline has passed",

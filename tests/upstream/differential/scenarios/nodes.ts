@@ -2,8 +2,8 @@ import type { Scenario } from "../scenario.ts";
 import { nodeObject } from "../side.ts";
 import { replicated, waitForStatus } from "./templates.ts";
 
-/** Tolerations with a short time limit for the two taints that silent and unready nodes get. */
-const brief = ["not-ready", "unreachable"].map((name) => ({
+/** Tolerations with a short time limit for the two taints that unreachable and NotReady nodes get. */
+const shortTolerations = ["not-ready", "unreachable"].map((name) => ({
   key: `node.kubernetes.io/${name}`,
   operator: "Exists",
   effect: "NoExecute",
@@ -18,7 +18,7 @@ export const NODES_THAT_FAIL: Scenario[] = [
       async "pods on a node of their own"(ctx) {
         const labels = { scenario: ctx.namespace, own: "yes" };
         await ctx.api.post("api/v1/nodes", nodeObject("n9", { labels }));
-        const spec = { nodeSelector: { own: "yes" }, tolerations: brief };
+        const spec = { nodeSelector: { own: "yes" }, tolerations: shortTolerations };
         const body = replicated("d", 2);
         Object.assign(body.spec.template.spec, spec);
         await ctx.create("replicasets", "d", body);

@@ -18,5 +18,5 @@ export const waitUntilRunning = (ctx: ScenarioContext, name: string) => ctx.unti
 export async function waitUntilUnschedulable(ctx: ScenarioContext, name: string): Promise<void> {
   const hasEvent = async () =>
     (await ctx.list("events")).some(({ reason, involvedObject }) => reason === "FailedScheduling" && involvedObject.name === name);
-  await ctx.until(`${name} is refused`, hasEvent);
+  await ctx.until(`${name} is unschedulable`, hasEvent);
 }

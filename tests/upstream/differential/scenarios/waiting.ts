@@ -12,8 +12,8 @@ const spareNode = (ctx: ScenarioContext, name: string) =>
     status: { allocatable: { cpu: "1", memory: "1Gi", pods: "10" } },
   });
 
-const waitForEventMessage = (ctx: ScenarioContext, words: string) =>
-  ctx.until(`an event says ${words}`, async () => (await ctx.list("events")).some(({ message }) => message.includes(words)));
+const waitForEventMessage = (ctx: ScenarioContext, text: string) =>
+  ctx.until(`an event says ${text}`, async () => (await ctx.list("events")).some(({ message }) => message.includes(text)));
 
 /** Creates a pod that waits on this node for a volume that nobody creates. */
 async function awaitingVolume(ctx: ScenarioContext, name: string, node: string): Promise<void> {

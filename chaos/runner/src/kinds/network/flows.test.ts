@@ -24,7 +24,7 @@ const component = (name: string, node: string) => ({
 });
 const never = () => Promise.reject(new Error("not expected"));
 
-const WORLD: FaultContext = {
+const CONTEXT: FaultContext = {
   random: seededRandom(1),
   namespace: "default",
   api: {} as ApiClient,
@@ -83,7 +83,7 @@ function flows(
     ...(to ? { target: named(to) } : {}),
     ...(externalTargets ? { externalTargets } : {}),
   };
-  return networkChaos.injections(spec, WORLD).flatMap((injection) => {
+  return networkChaos.injections(spec, CONTEXT).flatMap((injection) => {
     assert.ok(injection.kind === "sustained" && injection.fault.kind?.$case === "network");
     const { flows, podFlows } = injection.fault.kind.value;
     return [
@@ -134,17 +134,17 @@ test("externalTargets can name Services and the pods of headless ones", () => {
   assert.equal(to("db.example.com"), "uid-web: pod > db.example.com:");
 });
 
-test("packets between a component and a pod are hit at the pod, whichever was selected first", () => {
+test("packets between a component and a pod are matched at the pod, whichever was selected first", () => {
   assert.deepEqual(flows("web", "etcd-cp1", "to"), ["uid-web: pod > 172.30.0.11:2379,2380"]);
   assert.deepEqual(flows("etcd-cp1", "web", "to"), ["uid-web: 172.30.0.11:2379,2380 > pod"]);
 });
 
-test("packets between components are hit between their nodes", () => {
+test("packets between components are matched between their nodes", () => {
   assert.deepEqual(flows("etcd-cp1", "etcd-cp2", "both"), ["cp1:2379,2380 > cp2:2379,2380", "cp2:2379,2380 > cp1:2379,2380"]);
   assert.throws(() => flows("etcd-cp1", "kube-scheduler-cp1", "both"), NoTargetError);
 });
 
-test("without a target all traffic is hit, and external targets may have a port", () => {
+test("without a target all traffic is affected, and external targets may have a port", () => {
   assert.deepEqual(flows("web", undefined, "both"), ["uid-web: pod > all:", "uid-web: all: > pod"]);
   assert.deepEqual(flows("web", undefined, "to", ["1.1.1.1", "example.com:443"]), [
     "uid-web: pod > 1.1.1.1:",

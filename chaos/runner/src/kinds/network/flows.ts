@@ -9,8 +9,8 @@ type PodPeer = Extract<Peer, { kind: "pod" }>;
 type ComponentPeer = Extract<Peer, { kind: "component" }>;
 
 /**
- * The flows between one source and its peers. A pod's packets are hit at its own network interface. Packets between two components are hit
- * on the link between their nodes, and never if they share a node.
+ * The flows between one source and its peers. A pod's packets are matched at its own network interface. Packets between two components are
+ * matched on the link between their nodes, and never if they share a node.
  * @param others undefined for all traffic
  */
 export function flowsBetween(source: Peer, others: readonly Peer[] | undefined, direction: Direction): Flows {

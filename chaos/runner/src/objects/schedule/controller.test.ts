@@ -31,7 +31,7 @@ async function setUp(spec: object) {
   });
   const abortController = new AbortController();
   const started: string[] = [];
-  const note = () => {
+  const recordStarts = () => {
     for (const { metadata } of api.all(PodChaos)) {
       const time = metadata.creationTimestamp!.slice(11, 19);
       if (!started.includes(time)) started.push(time);
@@ -49,10 +49,10 @@ async function setUp(spec: object) {
       informers.start(abortController.signal);
     },
     /** Advances time, and marks expired faults as finished, as their controller would. */
-    async pass(minutes: number) {
+    async advance(minutes: number) {
       for (let seconds = 0; seconds < minutes * 60; seconds++) {
         await clock.advanceAsync(1000);
-        note();
+        recordStarts();
         for (const fault of api.all(PodChaos)) {
           const age_ms = clock.now() - Date.parse(fault.metadata.creationTimestamp!);
           if (fault.status) continue;
@@ -71,33 +71,33 @@ async function setUp(spec: object) {
 }
 
 test("a run that misses startingDeadlineSeconds is skipped with an event, and the next one is on time", async () => {
-  const { run, pass, started, events, end } = await setUp({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
-  await pass(65);
+  const { run, advance, started, events, end } = await setUp({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
+  await advance(65);
   run();
-  await pass(1);
+  await advance(1);
   assert.deepEqual(started, []);
   assert.deepEqual(events(), [
     "MissSchedule: the start of 2026-01-01T01:00:00Z is skipped, because it would be late by more than 120 s, the startingDeadlineSeconds",
   ]);
-  await pass(60);
+  await advance(60);
   assert.deepEqual(started, ["02:00:00"]);
   end();
 });
 
 test("a run within its starting deadline starts immediately", async () => {
-  const { run, pass, started, events, end } = await setUp({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
-  await pass(61);
+  const { run, advance, started, events, end } = await setUp({ schedule: "0 * * * *", startingDeadlineSeconds: 120 });
+  await advance(61);
   run();
-  await pass(1);
+  await advance(1);
   assert.deepEqual(started, ["01:01:00"]);
   assert.match(events().join(), /^Spawned: [^,]*$/);
   end();
 });
 
 test("runs at a fixed interval are on time, despite other updates to the Schedule", async () => {
-  const { run, pass, started, events, end } = await setUp({ schedule: "@every 5m", startingDeadlineSeconds: 10 });
+  const { run, advance, started, events, end } = await setUp({ schedule: "@every 5m", startingDeadlineSeconds: 10 });
   run();
-  await pass(21);
+  await advance(21);
   assert.deepEqual(started, ["00:05:00", "00:10:00", "00:15:00", "00:20:00"]);
   assert.deepEqual(
     events().filter((text) => !text.startsWith("Spawned")),
@@ -108,19 +108,19 @@ test("runs at a fixed interval are on time, despite other updates to the Schedul
 
 test("a run that waits for the previous fault is skipped after its starting deadline", async () => {
   const podChaos = { action: "pod-failure", mode: "one", selector: {}, duration: "90s" };
-  const { run, pass, started, events, end } = await setUp({ schedule: "* * * * *", startingDeadlineSeconds: 10, podChaos });
+  const { run, advance, started, events, end } = await setUp({ schedule: "* * * * *", startingDeadlineSeconds: 10, podChaos });
   run();
-  await pass(5);
+  await advance(5);
   assert.deepEqual(started, ["00:01:00", "00:03:00", "00:05:00"]);
   assert.match(events().join(), /Forbid: often-\w+ is still running.*MissSchedule: the start of 2026-01-01T00:02:00Z is skipped/);
   end();
 });
 
 test("runs past their starting deadline don't trigger the clock skew warning", async () => {
-  const { run, pass, events, end } = await setUp({ schedule: "* * * * *", startingDeadlineSeconds: 90 });
-  await pass(200);
+  const { run, advance, events, end } = await setUp({ schedule: "* * * * *", startingDeadlineSeconds: 90 });
+  await advance(200);
   run();
-  await pass(1);
+  await advance(1);
   assert.doesNotMatch(events().join(), /more than 100/);
   end();
 });

@@ -20,7 +20,7 @@ import {
   Workflows,
 } from "../types.ts";
 
-/** How often to check whether the time of a fault is over. No event reports this, because the fault's object doesn't change. */
+/** How often to check whether a fault's duration has expired. No event reports this, because the fault's object doesn't change. */
 const POLL_INTERVAL_MS = 1000;
 /** Label with the name of the Schedule that created the object. */
 const MANAGED_BY = "managed-by";

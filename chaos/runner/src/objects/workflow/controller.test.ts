@@ -24,13 +24,13 @@ async function setUp(templates: Template[], requests: Partial<RequestDeps> = {})
   new WorkflowController({ ...deps, informers, events }).start(abortController.signal);
   informers.start(abortController.signal);
   await api.create(Workflows, { metadata: { name: "w", namespace: NAMESPACE }, spec: { entry: templates[0]!.name, templates } });
-  const pass = async (seconds: number) => {
+  const advance = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) await clock.advanceAsync(1000);
   };
-  await pass(1);
+  await advance(1);
   return {
     api,
-    pass,
+    advance,
     /** The templates of the faults that exist now. */
     faults: () => api.all(PodChaos).map(({ metadata }) => metadata.name!.replace(/-\w+$/, "")),
     conditions: (template: string) =>
@@ -52,17 +52,17 @@ const fault = (name: string, deadline?: string): Template => ({
 });
 
 test("a Workflow creates the faults of its steps one after another, and deletes each at its deadline", async () => {
-  const { faults, pass, conditions, workflow, end } = await setUp([
+  const { faults, advance, conditions, workflow, end } = await setUp([
     { name: "all", templateType: "Serial", children: ["a", "b"] },
     fault("a", "10s"),
     fault("b", "10s"),
   ]);
   assert.deepEqual(faults(), ["a"]);
   assert.deepEqual(conditions("all"), ["Accomplished False"]);
-  await pass(10);
+  await advance(10);
   assert.deepEqual(faults(), ["b"]);
   assert.deepEqual(conditions("a"), ["ChaosInjected False", "DeadlineExceed True NodeDeadlineExceed"]);
-  await pass(11);
+  await advance(11);
   assert.deepEqual([faults(), conditions("all")], [[], ["Accomplished True"]]);
   const { startTime, endTime, conditions: all } = await workflow();
   assert.equal(startTime, "2026-01-01T00:00:00Z");
@@ -78,26 +78,26 @@ test("a Workflow creates the faults of its steps one after another, and deletes 
 });
 
 test("a node reports whether its fault took effect, even after it has ended", async () => {
-  const { api, pass, conditions, end } = await setUp([{ name: "all", templateType: "Serial", children: ["a"] }, fault("a", "5s")]);
+  const { api, advance, conditions, end } = await setUp([{ name: "all", templateType: "Serial", children: ["a"] }, fault("a", "5s")]);
   const [{ metadata }] = api.all(PodChaos) as [ChaosObject];
   const body = { status: { conditions: [{ type: "AllInjected", status: "True" }] } };
   await api.patch(PodChaos, metadata.name!, { type: "merge", body }, { namespace: NAMESPACE, subresource: "status" });
-  await pass(1);
+  await advance(1);
   assert.deepEqual(conditions("a"), ["ChaosInjected True ChaosCRCreated"]);
-  await pass(6);
+  await advance(6);
   assert.deepEqual(conditions("a"), ["ChaosInjected True ChaosCRCreated", "DeadlineExceed True NodeDeadlineExceed"]);
   end();
 });
 
 test("the abort annotation aborts a Workflow", async () => {
-  const { api, faults, pass, conditions, end } = await setUp([
+  const { api, faults, advance, conditions, end } = await setUp([
     { name: "all", templateType: "Parallel", children: ["a"] },
     fault("a", "1h"),
   ]);
   assert.deepEqual(faults(), ["a"]);
   const body = { metadata: { annotations: { [ABORT]: "true" } } };
   await api.patch(Workflows, "w", { type: "merge", body }, { namespace: NAMESPACE });
-  await pass(2);
+  await advance(2);
   assert.deepEqual(faults(), []);
   assert.deepEqual(conditions("all"), ["Accomplished False", "Aborted True WorkflowAborted"]);
   end();
@@ -107,7 +107,7 @@ test("a status check that fails aborts its Workflow if the template requests it"
   const http = { url: "http://web", method: "GET", criteria: { statusCode: "200" } } as const;
   const thresholds = { timeoutSeconds: 1, intervalSeconds: 1, failureThreshold: 1, successThreshold: 1, recordsHistoryLimit: 1 };
   const statusCheck = { mode: "Synchronous", type: "HTTP", http, ...thresholds } as const;
-  const { api, faults, pass, conditions, end } = await setUp([
+  const { api, faults, advance, conditions, end } = await setUp([
     { name: "all", templateType: "Parallel", children: ["a", "check"] },
     fault("a", "1h"),
     { name: "check", templateType: "StatusCheck", statusCheck, abortWithStatusCheck: true },
@@ -115,7 +115,7 @@ test("a status check that fails aborts its Workflow if the template requests it"
   const [check] = api.all(StatusChecks);
   const body = { status: { conditions: [{ type: "Completed", status: "True" }] } };
   await api.patch(StatusChecks, check!.metadata.name!, { type: "merge", body }, { namespace: NAMESPACE, subresource: "status" });
-  await pass(2);
+  await advance(2);
   assert.deepEqual(faults(), []);
   assert.deepEqual(conditions("check"), ["Accomplished True StatusCheckCompleted", "Aborted True StatusCheckNotExceedSuccessThreshold"]);
   assert.equal(api.all(Workflows)[0]!.metadata.annotations?.[ABORT], "true");
@@ -136,20 +136,20 @@ test("a fault ends at its deadline although it keeps the log of a task from bein
   let isReachable = false;
   const readLog = async () => (isReachable ? "" : assert.fail("the node is unreachable"));
   const all = { name: "all", templateType: "Parallel", children: ["a", "check"] };
-  const { api, faults, pass, end } = await setUp([all, fault("a", "5s"), task, fault("b", "1h")], { readLog });
+  const { api, faults, advance, end } = await setUp([all, fault("a", "5s"), task, fault("b", "1h")], { readLog });
   await endTask(api, { containerStatuses: [{ name: "check", state: { terminated: { exitCode: 1 } } }] });
-  await pass(8);
+  await advance(8);
   assert.deepEqual(faults(), []);
   isReachable = true;
-  await pass(4);
+  await advance(4);
   assert.deepEqual(faults(), ["b"]);
   end();
 });
 
 test("a task whose pod fails before its container runs has failed", async () => {
-  const { api, faults, pass, end } = await setUp([task, fault("b", "1h")]);
+  const { api, faults, advance, end } = await setUp([task, fault("b", "1h")]);
   await endTask(api, { phase: "Failed", reason: "OutOfcpu" });
-  await pass(2);
+  await advance(2);
   assert.deepEqual(faults(), ["b"]);
   end();
 });

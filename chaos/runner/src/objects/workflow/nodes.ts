@@ -77,10 +77,10 @@ export function nodeStatus(
   };
 }
 
-const condition = (type: NodeCondition["type"], holds: boolean, reason = ""): NodeCondition => ({
+const condition = (type: NodeCondition["type"], isMet: boolean, reason = ""): NodeCondition => ({
   type,
-  status: holds ? "True" : "False",
-  reason: holds ? reason : "",
+  status: isMet ? "True" : "False",
+  reason: isMet ? reason : "",
 });
 
 function conditionsOf(

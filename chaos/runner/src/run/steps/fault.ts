@@ -11,18 +11,18 @@ import type { StepDeps } from "./deps.ts";
 const SEARCH_MS = 5000;
 const SEARCH_INTERVAL_MS = 200;
 
-/** Hits the targets of a fault, waits for its deadline, and heals it. Resolves to the proofs that it took effect. */
+/** Injects a fault into its targets, waits for its deadline, and heals it. Resolves to the proofs that it took effect. */
 export async function runFault(template: Template, deps: StepDeps): Promise<RunResult["proofs"]> {
   const kind = faultKind(template.templateType);
   const start_ms = deps.clock.monotonic();
   const injections = await findTargets(kind, template[kind.field], deps);
   // Wait for all injections even if some fail, so that the successful ones are healed.
   const results = await Promise.allSettled(injections.map((injection) => inject(injection, start_ms, deps)));
-  const held = results.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  const injected = results.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const failure = results.find((each) => each.status === "rejected");
-  const stopped = AbortSignal.any(held.flatMap((fault) => fault.stopped ?? []));
+  const stopped = AbortSignal.any(injected.flatMap((fault) => fault.stopped ?? []));
   if (template.deadline && !failure) await sleep(deps.clock, durationToMs(template.deadline), AbortSignal.any([deps.signal, stopped]));
-  const proofs = await Promise.all(held.map(({ end }) => end()));
+  const proofs = await Promise.all(injected.map(({ end }) => end()));
   if (failure) throw failure.reason;
   if (stopped.aborted) throw new Error("the fault was healed manually before it expired");
   return proofs;
@@ -47,7 +47,7 @@ interface InjectedFault {
   stopped?: AbortSignal;
 }
 
-/** Hits one target. @param start_ms when the step began */
+/** Injects the fault into one target. @param start_ms when the step began */
 async function inject(injection: Injection, start_ms: number, deps: StepDeps): Promise<InjectedFault> {
   const { control, clock, owner, progress } = deps;
   const { what } = injection;

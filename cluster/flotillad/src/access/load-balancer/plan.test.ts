@@ -3,8 +3,8 @@ import { test } from "node:test";
 import type { Node, Service } from "@flotilla/api";
 import { planLoadBalancers } from "./plan.ts";
 
-const node = (name: string, address: string, over: Partial<Node["metadata"]> = {}, spec: Node["spec"] = {}): Node => ({
-  metadata: { name, ...over },
+const node = (name: string, address: string, overrides: Partial<Node["metadata"]> = {}, spec: Node["spec"] = {}): Node => ({
+  metadata: { name, ...overrides },
   spec,
   status: { addresses: [{ type: "InternalIP", address }] },
 });

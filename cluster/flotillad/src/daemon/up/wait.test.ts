@@ -42,12 +42,12 @@ test("waiting for nodes is canceled when the cluster is removed", async () => {
   const checkAbort = async () => {
     if (isRemoved) throw new StartupAbortedError();
   };
-  const given = assert.rejects(
+  const aborted = assert.rejects(
     nodesReady(client, clock, ["cp1"], 120_000, () => {}, checkAbort),
     StartupAbortedError,
   );
   await clock.advanceAsync(1000);
   isRemoved = true;
   await clock.advanceAsync(1000);
-  await given;
+  await aborted;
 });

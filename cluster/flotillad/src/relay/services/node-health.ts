@@ -2,7 +2,7 @@ import { Agent, request } from "node:http";
 import type { Clock, Timer } from "@flotilla/base";
 
 /** Health check interval. It is shorter after a node's first failure, so that the node is removed soon. */
-const PERIOD_MS = { decided: 5_000, suspicious: 1_000 };
+const PERIOD_MS = { stable: 5_000, suspicious: 1_000 };
 const TIMEOUT_MS = 1_000;
 /** A node is removed after this many consecutive failures, so that one slow response has no effect. */
 const FAILURES_MAX = 2;
@@ -48,7 +48,7 @@ export class NodeHealth {
 
   private arm(): void {
     const suspicious = [...this.failures.values()].some((count) => count > 0 && count < FAILURES_MAX);
-    this.timer = this.clock.setTimeout(() => void this.check(), PERIOD_MS[suspicious ? "suspicious" : "decided"]);
+    this.timer = this.clock.setTimeout(() => void this.check(), PERIOD_MS[suspicious ? "suspicious" : "stable"]);
   }
 
   private async check(): Promise<void> {

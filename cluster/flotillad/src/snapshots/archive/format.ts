@@ -13,7 +13,7 @@ export const KEYS = "etcd.jsonl";
 const CLAIM_VOLUMES = "var/lib/volumes/*";
 export const EMPTY_DIR_VOLUMES = "var/lib/kubelet/pods/*/volumes/kubernetes.io~empty-dir/*";
 
-/** The directories that only containers look into. */
+/** The directories that only containers access. */
 const CONTENT_ROOTS = ["images/*", `nodes/*/${CLAIM_VOLUMES}`, `nodes/*/${EMPTY_DIR_VOLUMES}`].map((pattern) => pattern.split("/"));
 
 /**

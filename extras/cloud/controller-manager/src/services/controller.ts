@@ -89,10 +89,10 @@ class Balancers {
     this.recorder.event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
   }
 
-  /** Runs `work`. On failure, records a warning event and rethrows, so that the Service is requeued. */
-  private async withFailureEvent(service: Service, verb: "ensure" | "delete", work: () => Promise<void>): Promise<void> {
+  /** Runs `fn`. On failure, records a warning event and rethrows, so that the Service is requeued. */
+  private async withFailureEvent(service: Service, verb: "ensure" | "delete", fn: () => Promise<void>): Promise<void> {
     try {
-      await work();
+      await fn();
     } catch (error) {
       const message = `Error syncing load balancer: failed to ${verb} load balancer: ${(error as Error).message}`;
       this.recorder.event(service, "Warning", "SyncLoadBalancerFailed", message);

@@ -50,11 +50,11 @@ export class FakeCloud implements Cloud {
     });
   act = async (resource: ResourceName, id: string, _action: string, _body: object = {}): Promise<any> => this.find(resource, id);
 
-  private handle<T>(work: () => T): T {
+  private handle<T>(operation: () => T): T {
     if (this.refuse > 0) {
       this.refuse -= 1;
       throw new CloudError("Throttled", "Rate exceeded");
     }
-    return work();
+    return operation();
   }
 }

@@ -64,11 +64,11 @@ test("a disk is attached for a VolumeAttachment, which keeps its finalizer until
   const requested: string[] = [];
   const disk = { id: "vol-1", state: "available", instance: "" };
   c.cloud.objects.volumes = [disk];
-  let sticks = true;
+  let isStuck = true;
   c.cloud.act = async (_resource, _id, action, body: { instance?: string } = {}) => {
     requested.push(`${action} ${body.instance ?? ""}`);
     if (action === "attach") Object.assign(disk, { state: "attached", instance: body.instance });
-    else Object.assign(disk, sticks ? { state: "detaching" } : { state: "available", instance: "" });
+    else Object.assign(disk, isStuck ? { state: "detaching" } : { state: "available", instance: "" });
     return { ...disk } as never;
   };
   c.api.seed(PersistentVolumes, {
@@ -86,7 +86,7 @@ test("a disk is attached for a VolumeAttachment, which keeps its finalizer until
   await c.api.delete(VolumeAttachments, "csi-1");
   await c.run(3_000);
   assert.match(attachment()!.status!.detachError!.message!, /vol-1 is still detaching from i-a/);
-  sticks = false;
+  isStuck = false;
   await c.run(3_000);
   assert.equal(attachment(), undefined);
   c.stop.abort();

@@ -42,9 +42,9 @@ export function startClusterController(context: FederationContext): Reconciler {
     const streak = withHealthResult(streaks.get(name), health, now_ms);
     streaks.set(name, streak);
     const ready = readyCondition(findCondition(cluster.status?.conditions, "Ready"), health, streak, now_ms, config);
-    const known = member && health.kind === "ready" ? await collectInventory(member).catch(tolerateOutage) : undefined;
+    const observed = member && health.kind === "ready" ? await collectInventory(member).catch(tolerateOutage) : undefined;
     const conditions = replaceCondition(cluster.status?.conditions, ready, clock.now());
-    const status: ClusterStatus = { ...cluster.status, ...known, conditions };
+    const status: ClusterStatus = { ...cluster.status, ...observed, conditions };
     const stored = jsonEqual(cluster.status, status) ? cluster : await client.updateStatus(Clusters, { ...cluster, status });
     await taint(stored);
     return { requeueAfter_ms: config.clusterStatusUpdateFrequency_ms };

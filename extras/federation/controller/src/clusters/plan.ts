@@ -59,10 +59,10 @@ export function inventory(
   pods: readonly Pod[],
 ): Omit<ClusterStatus, "conditions"> {
   const sum = (lists: readonly ResourceList[]) => lists.reduce<ResourceList>((all, one) => addResourceLists(all, one), {});
-  const takesPods = nodes.filter(
+  const schedulable = nodes.filter(
     ({ spec }) => !spec?.unschedulable && !(spec?.taints ?? []).some(({ effect }) => effect !== "PreferNoSchedule"),
   );
-  const usable = new Set(takesPods.map(({ metadata }) => metadata.name));
+  const usable = new Set(schedulable.map(({ metadata }) => metadata.name));
   const running = pods.filter(({ status }) => status?.phase !== "Succeeded" && status?.phase !== "Failed");
   const requestsOf = (list: readonly Pod[]) => sum(list.map(({ spec }) => ({ ...podRequests(spec), pods: "1" })));
   return {
@@ -72,7 +72,7 @@ export function inventory(
       .sort((a, b) => (a.groupVersion < b.groupVersion ? -1 : 1)),
     nodeSummary: { totalNum: nodes.length, readyNum: nodes.filter(({ status }) => isConditionTrue(status?.conditions, "Ready")).length },
     resourceSummary: {
-      allocatable: sum(takesPods.map(({ status }) => (status?.allocatable ?? {}) as ResourceList)),
+      allocatable: sum(schedulable.map(({ status }) => (status?.allocatable ?? {}) as ResourceList)),
       allocating: requestsOf(running.filter(({ spec }) => !spec?.nodeName)),
       allocated: requestsOf(running.filter(({ spec }) => usable.has(spec?.nodeName))),
     },

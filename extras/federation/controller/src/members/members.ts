@@ -59,8 +59,8 @@ export class Member {
       sleep(this.clock, CACHE_SYNC_TIMEOUT_MS, done.signal, this.stop.signal),
     ]);
     done.abort();
-    const empty = caches.find((cache) => !cache.hasSynced());
-    if (empty) throw apiError("ServiceUnavailable", `cluster ${this.name} has not listed its ${empty.type.resource} yet`);
+    const unsynced = caches.find((cache) => !cache.hasSynced());
+    if (unsynced) throw apiError("ServiceUnavailable", `cluster ${this.name} has not listed its ${unsynced.type.resource} yet`);
   }
 
   close(): void {

@@ -15,9 +15,9 @@ export function evictionTime({ spec }: Cluster, placement: Spec["placement"]): n
   const times = (spec.taints ?? [])
     .filter(({ effect }) => effect === "NoExecute")
     .map((taint) => {
-      const fitting = (placement?.clusterTolerations ?? []).filter((toleration) => toleratesTaint(toleration, taint));
-      if (fitting.length === 0) return 0;
-      const limits = fitting.flatMap(({ tolerationSeconds }) => (tolerationSeconds === undefined ? [] : [Number(tolerationSeconds)]));
+      const matching = (placement?.clusterTolerations ?? []).filter((toleration) => toleratesTaint(toleration, taint));
+      if (matching.length === 0) return 0;
+      const limits = matching.flatMap(({ tolerationSeconds }) => (tolerationSeconds === undefined ? [] : [Number(tolerationSeconds)]));
       return limits.length === 0 ? Infinity : Date.parse(taint.timeAdded ?? "") + Math.min(...limits) * 1000;
     });
   return Math.min(Infinity, ...times);

@@ -52,23 +52,23 @@ export function schedule(spec: Spec, clusters: readonly Stored<Cluster>[], fromS
   const filtered = clusters
     .filter(({ metadata }) => !metadata.deletionTimestamp)
     .map((cluster) => ({ cluster, why: filterReason(cluster, spec) }));
-  const fitting = filtered.filter(({ why }) => why === undefined).map(({ cluster }) => cluster);
-  if (fitting.length === 0) return { kind: "no-fit", message: fitError(filtered.flatMap(({ why }) => why ?? [])) };
+  const feasible = filtered.filter(({ why }) => why === undefined).map(({ cluster }) => cluster);
+  if (feasible.length === 0) return { kind: "no-fit", message: fitError(filtered.flatMap(({ why }) => why ?? [])) };
   const { replicas = 0, placement } = spec;
   const strategy = placement?.replicaScheduling;
-  const named = (extra: { replicas?: number }) => fitting.map(({ metadata }) => ({ name: metadata.name, ...extra }));
+  const named = (extra: { replicas?: number }) => feasible.map(({ metadata }) => ({ name: metadata.name, ...extra }));
   if (replicas === 0) return { kind: "scheduled", clusters: named({}) };
   if (!isDivided(spec)) return { kind: "scheduled", clusters: named({ replicas }) };
   if (strategy?.replicaDivisionPreference !== "Aggregated" && !strategy?.weightPreference?.dynamicWeight) {
     const list = strategy?.weightPreference?.staticWeightList ?? [];
-    const weights = fitting.map((cluster) => ({
+    const weights = feasible.map((cluster) => ({
       name: cluster.metadata.name,
       weight: Math.max(0, ...list.filter(({ targetCluster }) => matchesCluster(cluster, targetCluster)).map(({ weight }) => weight)),
     }));
     const equal = weights.every(({ weight }) => weight === 0);
     return scheduled(divideByWeight(replicas, equal ? weights.map((one) => ({ ...one, weight: 1 })) : weights));
   }
-  return divideByCapacity(spec, fitting, fromScratch);
+  return divideByCapacity(spec, feasible, fromScratch);
 }
 
 const scheduled = (clusters: TargetCluster[]): Decision => ({
@@ -81,9 +81,9 @@ export const isDivided = ({ placement, replicas = 0 }: Spec): boolean =>
   replicas > 0 && placement?.replicaScheduling !== undefined && placement.replicaScheduling.replicaSchedulingType !== "Duplicated";
 
 /** Divides replicas by the clusters' available capacity. Only the difference from the current replica count is assigned. */
-function divideByCapacity(spec: Spec, fitting: readonly Stored<Cluster>[], fromScratch: boolean): Decision {
+function divideByCapacity(spec: Spec, feasible: readonly Stored<Cluster>[], fromScratch: boolean): Decision {
   const { replicas = 0, placement, replicaRequirements } = spec;
-  const names = new Set(fitting.map(({ metadata }) => metadata.name));
+  const names = new Set(feasible.map(({ metadata }) => metadata.name));
   const before = (spec.clusters ?? []).filter(({ name }) => names.has(name));
   const existing = fromScratch ? [] : before;
   const placed = existing.reduce((sum, target) => sum + (target.replicas ?? 0), 0);
@@ -97,7 +97,7 @@ function divideByCapacity(spec: Spec, fitting: readonly Stored<Cluster>[], fromS
     );
   const missing = replicas - placed;
   const countIn = (list: readonly TargetCluster[], name: string) => list.find((target) => target.name === name)?.replicas ?? 0;
-  let capacities = fitting
+  let capacities = feasible
     .map((cluster) => {
       const name = cluster.metadata.name;
       // When rescheduling from scratch, the capacity used by the current replicas is available, too.

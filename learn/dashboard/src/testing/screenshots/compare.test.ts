@@ -46,5 +46,5 @@ const DEFECTS: [string, PNG][] = [
   ["a column has moved", changed({ x: 200, y: 240, width: 140, height: 240 }, (x, y) => at(x - 8, y))],
 ];
 for (const [what, defect] of DEFECTS) {
-  test(`seen: ${what}`, () => assert.ok(differenceOf(image, defect) > LIMIT, `${differenceOf(image, defect)}`));
+  test(`detects that ${what}`, () => assert.ok(differenceOf(image, defect) > LIMIT, `${differenceOf(image, defect)}`));
 }

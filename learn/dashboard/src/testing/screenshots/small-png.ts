@@ -47,11 +47,11 @@ function nearest(color: number, palette: readonly number[]): number {
 /** Picks frequent colors and very distinct ones, since a few red pixels may be the point of a screenshot. */
 function choose(counts: ReadonlyMap<number, number>): number[] {
   const chosen: number[] = [];
-  const worth = new Map([...counts].map(([color, count]) => [color, Math.sqrt(count)]));
+  const scores = new Map([...counts].map(([color, count]) => [color, Math.sqrt(count)]));
   while (chosen.length < Math.min(COLORS, counts.size)) {
-    const [best] = [...worth].reduce((a, b) => (b[1] > a[1] ? b : a));
+    const [best] = [...scores].reduce((a, b) => (b[1] > a[1] ? b : a));
     chosen.push(best);
-    for (const [color, count] of counts) worth.set(color, Math.sqrt(count) * Math.min(...chosen.map((other) => distance(color, other))));
+    for (const [color, count] of counts) scores.set(color, Math.sqrt(count) * Math.min(...chosen.map((other) => distance(color, other))));
   }
   return chosen;
 }
@@ -59,8 +59,8 @@ function choose(counts: ReadonlyMap<number, number>): number[] {
 function chunk(type: string, content: Buffer): Buffer {
   const body = Buffer.concat([Buffer.from(type), content]);
   const length = Buffer.alloc(4);
-  const check = Buffer.alloc(4);
+  const checksum = Buffer.alloc(4);
   length.writeUInt32BE(content.length);
-  check.writeUInt32BE(crc32(body));
-  return Buffer.concat([length, body, check]);
+  checksum.writeUInt32BE(crc32(body));
+  return Buffer.concat([length, body, checksum]);
 }

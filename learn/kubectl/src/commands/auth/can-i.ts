@@ -9,7 +9,7 @@ const REVIEWS = "/apis/authorization.k8s.io/v1";
 const RESOURCE_VERBS = "get list watch create update patch delete deletecollection use bind impersonate escalate *".split(" ");
 const PATH_VERBS = "get put post head options delete patch *".split(" ");
 /** RBAC rules can name these, but they aren't API resources. */
-const NO_KINDS = ["users", "groups"];
+const NON_STANDARD_RESOURCES = ["users", "groups"];
 
 const FLAGS = {
   "all-namespaces": bool("In all namespaces.", "A"),
@@ -42,13 +42,13 @@ async function checkAccess(call: CanICall): Promise<void> {
   const [verb, subject] = args;
   const isPath = subject.startsWith("/");
   if (isPath && flags.subresource !== "") throw new CommandError("--subresource can not be used with NonResourceURL");
-  const about = isPath
+  const attributes = isPath
     ? { nonResourceAttributes: { verb, path: subject } }
     : { resourceAttributes: { ...(flags["all-namespaces"] ? {} : { namespace }), verb, ...(await resourceOf(call, subject)) } };
   if (!(isPath ? PATH_VERBS : RESOURCE_VERBS).includes(verb) && !flags["all-namespaces"])
     printErr(`Warning: verb '${verb}' is not a known verb\n\n`);
   if (flags["no-headers"]) throw new CommandError("--no-headers cannot be set without --list specified");
-  const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec: about };
+  const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec: attributes };
   const { status } = await server.request(`${REVIEWS}/selfsubjectaccessreviews`, { method: "POST", body: review });
   const reasons = [status.reason, status.evaluationError].filter(Boolean).map((reason) => ` - ${reason}`);
   if (!flags.quiet) print(status.allowed ? "yes\n" : `no${reasons.join("")}\n`);
@@ -64,7 +64,7 @@ async function resourceOf({ kinds, flags, printErr }: CanICall, subject: string)
   if (!kind) {
     const [resource, ...group] = type.toLowerCase().split(".");
     const where = group.length === 0 ? "" : ` in group '${group.join(".")}'`;
-    if (!NO_KINDS.includes(type)) printErr(`Warning: the server doesn't have a resource type '${resource}'${where}\n\n`);
+    if (!NON_STANDARD_RESOURCES.includes(type)) printErr(`Warning: the server doesn't have a resource type '${resource}'${where}\n\n`);
     return { resource: type, ...more };
   }
   const where = kind.group === "" ? "" : ` in group '${kind.group}'`;

@@ -62,8 +62,8 @@ function entries<K extends Key>(list: readonly { name: string }[] | null | undef
 }
 
 /** Prints the command's help before the error, since the error doesn't name the expected arguments. */
-export function checkCount({ args, printErr, help }: Call, fits: boolean): void {
-  if (fits) return;
+export function checkCount({ args, printErr, help }: Call, isValid: boolean): void {
+  if (isValid) return;
   printErr(help());
   throw new PlainError(`error: Unexpected args: [${args.join(" ")}]`);
 }

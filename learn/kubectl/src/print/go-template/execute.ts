@@ -70,8 +70,8 @@ class Run {
   /** @returns "break" or "continue" to propagate to the enclosing loop */
   nodes(nodes: readonly Node[], dot: Value, variables: Variable[]): "break" | "continue" | undefined {
     for (const node of nodes) {
-      const leap = this.node(node, dot, variables);
-      if (leap) return leap;
+      const jump = this.node(node, dot, variables);
+      if (jump) return jump;
     }
     return undefined;
   }

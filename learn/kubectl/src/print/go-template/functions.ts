@@ -50,7 +50,7 @@ const FUNCTIONS: Readonly<Record<string, GoFunction>> = {
   println: { parameters: [], more: "any", run: (...values) => `${values.map((value) => printed([value])).join(" ")}\n` },
   printf: { parameters: ["string"], more: "any", run: printf },
   html: { parameters: [], more: "any", run: (...values) => escapedHtml(textOfAll(values)) },
-  js: { parameters: [], more: "any", run: (...values) => escapedScript(textOfAll(values)) },
+  js: { parameters: [], more: "any", run: (...values) => escapedJs(textOfAll(values)) },
   urlquery: { parameters: [], more: "any", run: (...values) => escapedQuery(textOfAll(values)) },
   eq: { parameters: ["value"], more: "value", run: equal },
   ne: { parameters: ["value", "value"], run: (a, b) => !equal(a, b) },
@@ -113,10 +113,10 @@ function converted({ data }: Value, type: Parameter, errors: CallErrors): unknow
 }
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
-const NOTHING = "on zero Value";
+const ON_ZERO_VALUE = "on zero Value";
 
 function length(value: unknown): GoNumber {
-  if (value === undefined) throw new FunctionError(`reflect: call of reflect.Value.Type ${NOTHING}`);
+  if (value === undefined) throw new FunctionError(`reflect: call of reflect.Value.Type ${ON_ZERO_VALUE}`);
   if (value === null) throw new FunctionError("len of nil pointer");
   if (typeof value === "string") return new GoNumber(bytesOf(value).length, "int");
   if (Array.isArray(value)) return new GoNumber(value.length, "int");
@@ -183,8 +183,8 @@ function equal(value: unknown, ...others: unknown[]): boolean {
   const kind = comparableKind(value);
   return others.some((other) => {
     const otherKind = comparableKind(other);
-    const isNothing = (one: unknown) => one === undefined || one === null;
-    if (isNothing(value) || isNothing(other)) return isNothing(value) && isNothing(other);
+    const isNullish = (one: unknown) => one === undefined || one === null;
+    if (isNullish(value) || isNullish(other)) return isNullish(value) && isNullish(other);
     if (kind !== otherKind && !(isInteger(kind) && isInteger(otherKind)))
       throw new FunctionError(`incompatible types for comparison: ${typeOf(value)} and ${typeOf(other)}`);
     if (kind === undefined) {
@@ -241,7 +241,7 @@ const HTML: Record<string, string> = { "\0": "\ufffd", '"': "&#34;", "'": "&#39;
 const escapedHtml = (text: string): string => text.replace(/[\0"'&<>]/g, (char) => HTML[char] ?? char);
 
 const hex = (code: number): string => code.toString(16).toUpperCase().padStart(4, "0");
-const escapedScript = (text: string): string =>
+const escapedJs = (text: string): string =>
   text.replace(/[\\'"]/g, "\\$&").replace(/[<>&=\x00-\x1f\x7f-\xa0\u2028\u2029]/g, (char) => `\\u${hex(char.charCodeAt(0))}`);
 
 const escapedQuery = (text: string): string =>

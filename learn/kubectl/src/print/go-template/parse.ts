@@ -54,7 +54,7 @@ class Parser {
 
   private define(): void {
     this.take();
-    this.takeWord();
+    this.nextNonSpace();
     const name = this.templateName("define clause");
     this.expectClose("define clause");
     this.body(name, "define clause");
@@ -94,7 +94,7 @@ class Parser {
   }
 
   private action(): Node | End {
-    const token = this.takeWord();
+    const token = this.nextNonSpace();
     const { text } = token;
     if (token.type !== "keyword" || text === "nil") {
       this.back();
@@ -110,11 +110,11 @@ class Parser {
         return text;
       case "else":
         // The parser of the control structure reads the word after it: {{else if …}}.
-        if (!this.isKeyword("if", this.peekWord()) && !this.isKeyword("with", this.peekWord())) this.expectClose("else");
+        if (!this.isKeyword("if", this.peekNonSpace()) && !this.isKeyword("with", this.peekNonSpace())) this.expectClose("else");
         return text;
       case "break":
       case "continue": {
-        const after = this.takeWord();
+        const after = this.nextNonSpace();
         if (after.type !== "close") throw this.unexpected(after, `{{${text}}}`);
         if (this.ranges === 0) throw this.error(`{{${text}}} outside {{range}}`);
         return { type: text };
@@ -136,8 +136,8 @@ class Parser {
     const { nodes: list, end } = this.list();
     this.ranges -= inside;
     let fallback: readonly Node[] = [];
-    if (end === "else" && type !== "range" && this.isKeyword(type, this.peekWord())) {
-      this.takeWord();
+    if (end === "else" && type !== "range" && this.isKeyword(type, this.peekNonSpace())) {
+      this.nextNonSpace();
       fallback = [this.control(type)];
     } else if (end === "else") {
       const rest = this.list();
@@ -149,17 +149,17 @@ class Parser {
   }
 
   private call(): Node {
-    const { at } = this.peekWord();
+    const { at } = this.peekNonSpace();
     const name = this.templateName("template clause");
-    if (this.peekWord().type === "close") {
-      this.takeWord();
+    if (this.peekNonSpace().type === "close") {
+      this.nextNonSpace();
       return { type: "template", at, name, pipe: undefined };
     }
     return { type: "template", at, name, pipe: this.pipe("template clause") };
   }
 
   private block(): Node {
-    const { at } = this.peekWord();
+    const { at } = this.peekNonSpace();
     const name = this.templateName("block clause");
     const pipe = this.pipe("block clause");
     this.body(name, "block clause");
@@ -167,17 +167,17 @@ class Parser {
   }
 
   private templateName(context: string): string {
-    const token = this.takeWord();
+    const token = this.nextNonSpace();
     if (token.type !== "string") throw this.unexpected(token, context);
     return this.unquote(token.text);
   }
 
   private pipe(context: string, end: "close" | ")" = "close"): Pipe {
-    const { at } = this.peekWord();
+    const { at } = this.peekNonSpace();
     const { variables, assigns } = this.declarations(context);
     const commands: Command[] = [];
     for (;;) {
-      const token = this.takeWord();
+      const token = this.nextNonSpace();
       if (token.type === end || (end === ")" && token.text === end)) break;
       if (!OPERANDS.includes(token.type) && token.text !== "(" && token.text !== "nil") throw this.unexpected(token, context);
       this.back();
@@ -194,29 +194,29 @@ class Parser {
     const variables: string[] = [];
     for (;;) {
       const start = this.next;
-      const { type, text } = this.peekWord();
+      const { type, text } = this.peekNonSpace();
       if (type !== "variable") return { variables, assigns: false };
-      this.takeWord();
-      const after = this.peekWord().text;
+      this.nextNonSpace();
+      const after = this.peekNonSpace().text;
       if (after !== "=" && after !== ":=" && after !== ",") {
         this.next = start;
         return { variables, assigns: false };
       }
-      this.takeWord();
+      this.nextNonSpace();
       variables.push(text);
       this.variables.push(text);
       if (after !== ",") return { variables, assigns: after === "=" };
       if (context !== "range" || variables.length > 1) throw this.error(`too many declarations in ${context}`);
-      const next = this.peekWord();
+      const next = this.peekNonSpace();
       if (next.type !== "variable" && next.type !== "close" && next.text !== ")") throw this.error("range can only initialize variables");
     }
   }
 
   private command(): Command {
-    const { at } = this.peekWord();
+    const { at } = this.peekNonSpace();
     const words: Operand[] = [];
     for (;;) {
-      this.peekWord();
+      this.peekNonSpace();
       const operand = this.operand();
       if (operand) words.push(operand);
       const token = this.take();
@@ -241,7 +241,7 @@ class Parser {
   }
 
   private term(): Operand | undefined {
-    const token = this.takeWord();
+    const token = this.nextNonSpace();
     const { type, text, at } = token;
     switch (type) {
       case "identifier":
@@ -288,7 +288,7 @@ class Parser {
   }
 
   private expectClose(context: string): void {
-    const token = this.takeWord();
+    const token = this.nextNonSpace();
     if (token.type !== "close") throw this.unexpected(token, context);
   }
 
@@ -316,12 +316,12 @@ class Parser {
     return this.token(at).type === "space" ? at + 1 : at;
   }
 
-  private takeWord(): Token {
+  private nextNonSpace(): Token {
     this.next = this.afterSpace(this.next);
     return this.take();
   }
 
-  private peekWord(): Token {
+  private peekNonSpace(): Token {
     this.next = this.afterSpace(this.next);
     return this.peek();
   }

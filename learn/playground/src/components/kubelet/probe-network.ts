@@ -13,9 +13,9 @@ export const NO_PROBE_CLIENT: ProbeClient = { httpGet: unsupported, tcpConnect: 
 
 /** The kubelet's client for probes and lifecycle hooks. */
 export function createProbeClient(clock: Clock, source: PodEndpoint, network: PodNetwork): ProbeClient {
-  const within = async <T>(what: string, limit: number | AbortSignal, work: Promise<T>): Promise<T> => {
+  const withDeadline = async <T>(what: string, limit: number | AbortSignal, task: Promise<T>): Promise<T> => {
     try {
-      return await (typeof limit === "number" ? withTimeout(clock, limit, (signal) => raceAbort(signal, work)) : raceAbort(limit, work));
+      return await (typeof limit === "number" ? withTimeout(clock, limit, (signal) => raceAbort(signal, task)) : raceAbort(limit, task));
     } catch (error) {
       throw (error as Error).name === "TimeoutError" ? new Error(`${what}: context deadline exceeded`) : error;
     }
@@ -35,10 +35,10 @@ export function createProbeClient(clock: Clock, source: PodEndpoint, network: Po
         return server.http(request, client);
       });
       const failed = (error: Error) => Promise.reject(new Error(`Get "${url}": ${error.message}`));
-      return within(`Get "${url}"`, limit, pending.catch(failed));
+      return withDeadline(`Get "${url}"`, limit, pending.catch(failed));
     },
     tcpConnect: (host, port, timeout_ms) =>
-      within(
+      withDeadline(
         `dial tcp ${host}:${port}`,
         timeout_ms,
         connect(host, port, () => {}),

@@ -86,7 +86,7 @@ const worker: ContainerProgram = {
 const webui: ContainerProgram = {
   names: ["webui"],
   run(process, api) {
-    const count = async (...words: string[]) => Number(/\d+/.exec(await api.command("redis", 6379, words))?.[0] ?? 0);
+    const count = async (...argv: string[]) => Number(/\d+/.exec(await api.command("redis", 6379, argv))?.[0] ?? 0);
     api.listen(process, 80, {
       async http({ path }) {
         const coins = await count("HLEN", "wallet");

@@ -10,7 +10,7 @@ import { FakeRequest, FakeResponse } from "../../virtual/http.ts";
 import type { ContainerProgram, Image } from "../image.ts";
 import { untilStopped } from "./servers.ts";
 
-const CLIENTS = 2379;
+const CLIENT_PORT = 2379;
 /** The real binary's limits, so that snapshots and WAL rotation are rare. */
 const LIMITS = { snapshotCount: 10_000, logEntries_max: 5000, segment_bytes_max: 8 << 20 };
 const POLL_INTERVAL_MS = 20;
@@ -19,8 +19,8 @@ const flagsOf = ({ args }: Process): Record<string, string> =>
   Object.fromEntries(args.map((arg) => arg.replace(/^--?/, "").split(/=(.*)/s) as [string, string]));
 
 /** Serves /health and the other HTTP endpoints. */
-function web(member: SimMember): (request: HttpRequest) => Promise<HttpResponse> {
-  const after = (work: () => void, ms: number) => member.clock!.setTimeout(work, ms);
+function httpHandler(member: SimMember): (request: HttpRequest) => Promise<HttpResponse> {
+  const after = (callback: () => void, ms: number) => member.clock!.setTimeout(callback, ms);
   return ({ path, method }) =>
     new Promise((resolve) => {
       const { running } = member;
@@ -69,7 +69,7 @@ const server: ContainerProgram = {
     });
     member.start();
     while (!member.running) await process.sleep(POLL_INTERVAL_MS);
-    listen(process, CLIENTS, { grpc: member.url, http: web(member) });
+    listen(process, CLIENT_PORT, { grpc: member.url, http: httpHandler(member) });
     process.output.write(`${new Date(clock.now()).toISOString()} ready to serve client requests\n`);
     return untilStopped(process);
   },
@@ -94,7 +94,7 @@ export function etcdctl(process: Process, dial: Dial, args = process.args): Prom
     print: (text) => output.write(text.toString()),
     printErr: (text) => errors.write(text),
     input: async () => Buffer.from(await input.all()),
-    run: (words, more) => shellOf(process, "sh").runProgram(words, { input, output, errors }, new Map(Object.entries(more))),
+    run: (argv, env) => shellOf(process, "sh").runProgram(argv, { input, output, errors }, new Map(Object.entries(env))),
     async save(file, chunks) {
       let text = "";
       for await (const chunk of chunks) text += chunk.toString("latin1");

@@ -6,10 +6,10 @@ import { accessTime, untilStopped } from "./servers.ts";
 
 const page = (title: string, text: string) =>
   `<!DOCTYPE html>\n<html>\n<head>\n<title>${title}</title>\n</head>\n<body>\n<h1>${title}</h1>\n${text}\n</body>\n</html>\n`;
-const PROBLEM = (status: number, why: string): HttpResponse => ({
+const errorPage = (status: number, reason: string): HttpResponse => ({
   status,
   headers: { "content-type": "text/html" },
-  body: `<html>\n<head><title>${status} ${why}</title></head>\n<body>\n<center><h1>${status} ${why}</h1></center>\n<hr><center>nginx</center>\n</body>\n</html>\n`,
+  body: `<html>\n<head><title>${status} ${reason}</title></head>\n<body>\n<center><h1>${status} ${reason}</h1></center>\n<hr><center>nginx</center>\n</body>\n</html>\n`,
 });
 
 /** The startup time of a worker process. */
@@ -25,7 +25,7 @@ const nginx: ContainerProgram = {
     };
     const config = files.find("/etc/nginx/conf.d/default.conf");
     const text = config instanceof File ? config.text : "";
-    const setting = (name: string, other: string) => new RegExp(`^\\s*${name}\\s+([^;\\s]+)`, "m").exec(text)?.[1] ?? other;
+    const setting = (name: string, fallback: string) => new RegExp(`^\\s*${name}\\s+([^;\\s]+)`, "m").exec(text)?.[1] ?? fallback;
     const root = setting("root", "/usr/share/nginx/html");
     await process.sleep(START_MS);
     api.listen(process, Number(setting("listen", "80")), {
@@ -34,7 +34,7 @@ const nginx: ContainerProgram = {
         const found = files.find(root + name);
         const file = found instanceof Directory ? files.find(`${root}${name}/index.html`) : found;
         const response =
-          file instanceof File ? { status: 200, body: file.text } : PROBLEM(found ? 403 : 404, found ? "Forbidden" : "Not Found");
+          file instanceof File ? { status: 200, body: file.text } : errorPage(found ? 403 : 404, found ? "Forbidden" : "Not Found");
         const agent = headers["user-agent"] ?? "-";
         const line = `${client} - - [${accessTime(clock.now())}] "${method} ${path} HTTP/1.1" ${response.status} ${response.body.length} "-" "${agent}" "-"`;
         process.output.write(`${line}\n`);

@@ -4,7 +4,7 @@ import type { ContainerProgram, Image } from "../image.ts";
 import { timeParts, untilStopped } from "./servers.ts";
 
 const PORT = 6379;
-const SAVED = "/data/dump.rdb";
+const DUMP_FILE = "/data/dump.rdb";
 
 type Value = string | string[] | Record<string, string>;
 type Reply = string | number | null | readonly string[];
@@ -98,7 +98,7 @@ const server: ContainerProgram = {
       const { day, month, year, time, ms } = timeParts(clock.now());
       process.output.write(`${process.pid}:M ${day} ${month} ${year} ${time}.${ms} * ${text}\n`);
     };
-    const saved = files.find(SAVED);
+    const saved = files.find(DUMP_FILE);
     const data = new Map<string, Value>(saved instanceof File && saved.text !== "" ? JSON.parse(saved.text) : []);
     const port = Number(/--port (\d+)/.exec(process.args.join(" "))?.[1] ?? PORT);
     await process.sleep(100);
@@ -112,7 +112,7 @@ const server: ContainerProgram = {
     log("Ready to accept connections tcp");
     return untilStopped(process, () => {
       log("User requested shutdown...");
-      files.write(SAVED, JSON.stringify([...data]));
+      files.write(DUMP_FILE, JSON.stringify([...data]));
       log("DB saved on disk");
     });
   },
@@ -122,9 +122,9 @@ const client: ContainerProgram = {
   names: ["redis-cli"],
   async run(process, api) {
     const args = [...process.args];
-    const option = (name: string, other: string) => {
+    const option = (name: string, fallback: string) => {
       const at = args.indexOf(name);
-      return at < 0 ? other : (args.splice(at, 2)[1] ?? other);
+      return at < 0 ? fallback : (args.splice(at, 2)[1] ?? fallback);
     };
     const host = option("-h", "127.0.0.1");
     const port = Number(option("-p", String(PORT)));

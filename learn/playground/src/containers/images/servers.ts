@@ -1,19 +1,19 @@
 import type { Process } from "@flotilla/shell";
 
 /** Resolves with exit code 0 shortly after SIGTERM, SIGINT or SIGQUIT, like a server that shuts down gracefully. */
-export function untilStopped(process: Process, last = () => {}): Promise<number> {
+export function untilStopped(process: Process, onStop = () => {}): Promise<number> {
   return process.unlessKilled(
     new Promise((resolve) => {
       for (const signal of ["TERM", "INT", "QUIT"] as const)
         process.traps.set(signal, () => {
-          last();
-          process.system.clock.setTimeout(() => resolve(0), STOPS_MS);
+          onStop();
+          process.system.clock.setTimeout(() => resolve(0), SHUTDOWN_MS);
         });
     }),
   );
 }
 
-const STOPS_MS = 50;
+const SHUTDOWN_MS = 50;
 
 /** The parts of a time in UTC, as servers write them into their logs: "21", "Dec", "2026", "18:00:05" and "042". */
 export function timeParts(now_ms: number): Record<"day" | "month" | "year" | "time" | "ms", string> {

@@ -29,7 +29,7 @@ function targetOf(text: string): Target {
 class RequestTimeoutError extends NetworkError {}
 
 /** Waits for a response, with an optional timeout. @throws NetworkError */
-async function within(process: Process, seconds: string | undefined, response: Promise<HttpResponse>): Promise<HttpResponse> {
+async function awaitResponse(process: Process, seconds: string | undefined, response: Promise<HttpResponse>): Promise<HttpResponse> {
   response.catch(() => {}); // it may be rejected after the timeout
   if (seconds === undefined) return process.unlessKilled(response);
   try {
@@ -74,7 +74,7 @@ export const wget: ContainerProgram = {
         headers: { host, "user-agent": "Wget" },
         ...(body ? { method: "POST", body } : {}),
       });
-      response = await within(process, flags.get("T"), pending);
+      response = await awaitResponse(process, flags.get("T"), pending);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       return fail(
@@ -135,7 +135,7 @@ export const curl: ContainerProgram = {
       const headers = { host, "user-agent": "curl/8.17.0", ...(name ? { [name.toLowerCase()]: value.join(":").trim() } : {}) };
       const body = flags.get("d");
       const method = flags.get("X") ?? (flags.has("I") ? "HEAD" : body === undefined ? "GET" : "POST");
-      response = await within(process, flags.get("m"), api.http(host, port, { method, path, headers, body: body ?? "" }));
+      response = await awaitResponse(process, flags.get("m"), api.http(host, port, { method, path, headers, body: body ?? "" }));
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       if (error instanceof RequestTimeoutError) return fail(28, `Connection timed out after ${took().replace("ms", "milliseconds")}`);

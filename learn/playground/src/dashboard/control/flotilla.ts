@@ -21,7 +21,7 @@ import { explainDeps, sessionOf } from "./session.ts";
 /** Commands that need real nodes, files or external binaries. */
 const UNSUPPORTED_COMMANDS = ["up", "down", "image", "open", "kubeconfig", "timeline", "lab"];
 
-const NOTHING = { stopped: async () => "this tab", started: async () => {} };
+const POWER_HOOKS = { stopped: async () => "this tab", started: async () => {} };
 
 const endpointsOf = ({ cluster }: Playground): string => [...cluster.members.values()].map(({ url }) => url).join(",");
 const dialEtcd =
@@ -49,7 +49,7 @@ export const flotillaProgram = (playground: Playground): Program => ({
     const add = (program: Command) => {
       statusCommands(program, context);
       actCommands(program, context);
-      powerCommands(program, context, NOTHING);
+      powerCommands(program, context, POWER_HOOKS);
       serviceCommand(program, context);
       whyCommand(program, context, { locale: undefined, withApi: (_, work) => work(explainDeps(playground)) });
       faultCommands(program.command("chaos").summary("Inject a fault for a limited time"), context);

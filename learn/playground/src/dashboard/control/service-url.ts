@@ -22,13 +22,13 @@ export async function urlOfService(playground: Playground, namespace: string, na
 export const getFromOutside = ({ clock, cluster }: Playground, url: string): Promise<string> =>
   withTimeout(clock, TIMEOUT_MS, async (signal) => {
     const { hostname, port, pathname, search } = new URL(url);
-    const late = new Promise<never>((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+    const timeout = new Promise<never>((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
     const request = { method: "GET", path: `${pathname}${search}`, headers: {}, body: "" };
     const send = async ({ http }: Server, client: string) => {
       if (!http) throw new NetworkError("this server doesn't understand HTTP");
       return http(request, client);
     };
-    const { status, body } = await Promise.race([cluster.pods.reach(OUTSIDE, hostname, Number(port || 80), send), late]);
+    const { status, body } = await Promise.race([cluster.pods.reach(OUTSIDE, hostname, Number(port || 80), send), timeout]);
     if (status !== 200) throw new Error(`HTTP ${status}`);
     return body.trim();
   });

@@ -12,7 +12,7 @@ const VALUES_MAX = 10;
 const NANOS = 1_000_000_000n;
 
 const quantity = (text: unknown): Quantity => parseQuantity(String(text));
-const isMore = (a: unknown, b: unknown): boolean => compareQuantity(quantity(a), quantity(b)) > 0;
+const isGreater = (a: unknown, b: unknown): boolean => compareQuantity(quantity(a), quantity(b)) > 0;
 
 /** Upstream compares values and steps as integers, rounded away from zero. */
 function roundedInteger(text: string): bigint {
@@ -24,8 +24,8 @@ function roundedInteger(text: string): bigint {
 export function validateRequestPolicy(policy: Policy, total: string, field: string, errors: FieldErrors): void {
   const { validValues = [], validRange, default: defaultValue } = policy;
   if (validValues.length > 0 && validRange) {
-    const rule = 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time';
-    errors.forbidden(field, rule);
+    const message = 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time';
+    errors.forbidden(field, message);
   } else if (validValues.length > 0) {
     if (defaultValue === undefined) errors.required(`${field}.default`, "required when validValues is defined");
     else validateValues(validValues, defaultValue, total, `${field}.validValues`, errors);
@@ -37,11 +37,11 @@ export function validateRequestPolicy(policy: Policy, total: string, field: stri
 
 function validateValues(values: readonly string[], defaultValue: string, total: string, field: string, errors: FieldErrors): void {
   values.forEach((value, index) => {
-    if (index > 0 && isMore(values[index - 1], value))
+    if (index > 0 && isGreater(values[index - 1], value))
       errors.invalid(`${field}[${index}]`, value, "values must be sorted in ascending order");
   });
   const check = (value: string, at: string) => {
-    if (isMore(value, total)) errors.invalid(at, value, `option is larger than capacity value: ${total}`);
+    if (isGreater(value, total)) errors.invalid(at, value, `option is larger than capacity value: ${total}`);
   };
   validateList(values, field, VALUES_MAX, errors, check, (value) => String(roundedInteger(value)));
   if (!values.some((value) => compareQuantity(quantity(value), quantity(defaultValue)) === 0))
@@ -50,12 +50,12 @@ function validateValues(values: readonly string[], defaultValue: string, total: 
 
 function validateRange({ min, max, step }: Range, defaultValue: string, total: string, field: string, errors: FieldErrors): void {
   if (min === undefined) return errors.required(`${field}.min`, "required when validRange is defined");
-  if (isMore(min, total)) errors.invalid(`${field}.min`, min, `min is larger than capacity value: ${total}`);
-  if (isMore(min, defaultValue)) errors.invalid(`${field}.min`, defaultValue, `default is less than min: ${min}`);
+  if (isGreater(min, total)) errors.invalid(`${field}.min`, min, `min is larger than capacity value: ${total}`);
+  if (isGreater(min, defaultValue)) errors.invalid(`${field}.min`, defaultValue, `default is less than min: ${min}`);
   if (max !== undefined) {
-    if (isMore(min, max)) errors.invalid(`${field}.max`, min, `min is larger than max: ${max}`);
-    if (isMore(max, total)) errors.invalid(`${field}.max`, max, `max is larger than capacity value: ${total}`);
-    if (isMore(defaultValue, max)) errors.invalid(`${field}.max`, defaultValue, `default is more than max: ${max}`);
+    if (isGreater(min, max)) errors.invalid(`${field}.max`, min, `min is larger than max: ${max}`);
+    if (isGreater(max, total)) errors.invalid(`${field}.max`, max, `max is larger than capacity value: ${total}`);
+    if (isGreater(defaultValue, max)) errors.invalid(`${field}.max`, defaultValue, `default is more than max: ${max}`);
   }
   if (step === undefined) return;
   const first = addQuantity(quantity(min), quantity(step));
@@ -64,7 +64,7 @@ function validateRange({ min, max, step }: Range, defaultValue: string, total: s
   for (const value of max === undefined ? [defaultValue] : [defaultValue, max]) {
     const size = roundedInteger(step);
     const above = roundedInteger(value) - roundedInteger(min);
-    const rule = `value is not a multiple of a given step (${step}) from (${min})`;
-    if (size === 0n || above % size !== 0n) errors.invalid(`${field}.step`, value, rule);
+    const message = `value is not a multiple of a given step (${step}) from (${min})`;
+    if (size === 0n || above % size !== 0n) errors.invalid(`${field}.step`, value, message);
   }
 }

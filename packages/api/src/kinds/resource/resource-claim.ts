@@ -29,7 +29,7 @@ function state({ metadata, status }: ResourceClaim): string {
   return states.length === 0 ? "pending" : states.join(",");
 }
 
-/** If an update releases devices, this also removes their entries in status.devices, in which drivers report about them. */
+/** If an update releases devices, this also removes their entries in status.devices. */
 function dropReleased(claim: ResourceClaim, old: ResourceClaim): void {
   const { status } = claim;
   if (!status?.devices) return;

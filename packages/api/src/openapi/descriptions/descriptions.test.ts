@@ -6,13 +6,13 @@ import { describeType } from "./index.ts";
 
 test("every type and field that explain can show has a description", () => {
   const seen = new Set<string>();
-  const silent: string[] = [];
+  const undocumented: string[] = [];
   const visit = (full: string): void => {
     if (seen.has(full)) return;
     seen.add(full);
-    if (!describeType(full)) silent.push(full);
+    if (!describeType(full)) undocumented.push(full);
     for (const field of structOf(full).fields.values()) {
-      if (!describeType(full, field.json)) silent.push(`${full}.${field.json}`);
+      if (!describeType(full, field.json)) undocumented.push(`${full}.${field.json}`);
       if (field.ref !== undefined) visit(field.ref);
     }
   };
@@ -22,7 +22,7 @@ test("every type and field that explain can show has a description", () => {
   }
   for (const type of ["meta/v1.DeleteOptions", "meta/v1.Status", "autoscaling/v1.Scale", "policy/v1.Eviction"]) visit(type);
   visit("authentication/v1.TokenRequest");
-  assert.deepEqual(silent, []);
+  assert.deepEqual(undocumented, []);
   assert.ok(seen.size > 400, `only ${seen.size} types`);
 });
 

@@ -22,8 +22,8 @@ export const nodeVolumeLimits: Plugin = {
         if (limits.length === 0) return undefined;
         const existing = volumesByDriver(podsOn(node), catalog);
         const over = limits.some(({ name, volumes, limit }) => {
-          const held = (attached.get(node.name) ?? []).filter(({ driver }) => driver === name).map(({ handle }) => handle);
-          const before = new Set([...(existing.get(name) ?? []), ...held]);
+          const attachedHandles = (attached.get(node.name) ?? []).filter(({ driver }) => driver === name).map(({ handle }) => handle);
+          const before = new Set([...(existing.get(name) ?? []), ...attachedHandles]);
           const after = new Set([...before, ...volumes]);
           return after.size > before.size && after.size > limit;
         });

@@ -166,10 +166,10 @@ function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullab
     }
     const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
     const self = constraint.matcher.matches(pod.metadata.labels) ? 1 : 0;
-    return { constraint, domains, least: minCount, self };
+    return { constraint, domains, minCount, self };
   });
   return (node) => {
-    for (const { constraint, domains, least: minCount, self } of states) {
+    for (const { constraint, domains, minCount, self } of states) {
       const domain = node.labels[constraint.key];
       if (domain === undefined) return reject("node(s) didn't match pod topology spread constraints (missing required label)", true);
       const skew = (domains.get(domain) ?? 0) + self - (Number.isFinite(minCount) ? minCount : 0);
@@ -182,14 +182,14 @@ function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullab
 /** Gives domains with fewer matching pods a higher score. */
 function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "beforeScores" | "score" | "normalize"> {
   const ignored = (node: NodeInfo) => constraints.some((c) => !c.system && !(c.key in node.labels));
-  let crowdings: DomainScore[] = [];
+  let scorers: DomainScore[] = [];
   return {
     beforeScores(feasible) {
       const counted = cycle.nodes.filter((node) => !ignored(node));
       const scored = feasible.filter((node) => !ignored(node));
-      crowdings = constraints.map((constraint) => domainScorer(constraint, cycle.pod, counted, scored));
+      scorers = constraints.map((constraint) => domainScorer(constraint, cycle.pod, counted, scored));
     },
-    score: (node) => Math.round(crowdings.reduce((sum, crowding) => sum + crowding(node), 0)),
+    score: (node) => Math.round(scorers.reduce((sum, scorer) => sum + scorer(node), 0)),
     normalize(scores) {
       const valid = [...scores].filter(([node]) => !ignored(node)).map(([, score]) => score);
       const max = Math.max(...valid);
@@ -212,8 +212,8 @@ type DomainScore = (node: NodeInfo) => number;
  */
 function domainScorer(constraint: Constraint, pod: Pod, counted: readonly NodeInfo[], scored: readonly NodeInfo[]): DomainScore {
   const { key, matcher, maxSkew } = constraint;
-  const crowding = (count: number, domains: number) => count * Math.log(domains + 2) + (maxSkew - 1);
-  if (key === HOSTNAME) return (node) => (key in node.labels ? crowding(countOn(node, pod, matcher), scored.length) : 0);
+  const scoreForCount = (count: number, domains: number) => count * Math.log(domains + 2) + (maxSkew - 1);
+  if (key === HOSTNAME) return (node) => (key in node.labels ? scoreForCount(countOn(node, pod, matcher), scored.length) : 0);
   // As in upstream, the nodes without the label add one to the number of domains.
   const counts = new Map<string | undefined, number>(scored.map(({ labels }) => [labels[key], 0]));
   for (const node of counted) {
@@ -221,5 +221,5 @@ function domainScorer(constraint: Constraint, pod: Pod, counted: readonly NodeIn
     if (domain === undefined || !counts.has(domain) || !matchesInclusionPolicies(node, constraint, pod)) continue;
     counts.set(domain, (counts.get(domain) ?? 0) + countOn(node, pod, matcher));
   }
-  return ({ labels }) => (key in labels ? crowding(counts.get(labels[key]) ?? 0, counts.size) : 0);
+  return ({ labels }) => (key in labels ? scoreForCount(counts.get(labels[key]) ?? 0, counts.size) : 0);
 }

@@ -15,21 +15,21 @@ const { protocol, flowControl, frameSize, compression, enhanceYourCalm } = ERROR
 const PART_BYTES = 16_384;
 const times = (count: number, bytes: Buffer) => Buffer.alloc(count * bytes.length, bytes);
 const headers = (block: Buffer, flags: number = FLAG.endHeaders) => frameOf(FRAME.headers, flags, 1, block);
-const more = (bytes: number) => frameOf(FRAME.continuation, 0, 1, Buffer.alloc(bytes));
+const continuation = (bytes: number) => frameOf(FRAME.continuation, 0, 1, Buffer.alloc(bytes));
 const forbidden = (what: string, code: number, ...frames: Buffer[]): Forbidden => ({ what, code, bytes: Buffer.concat(frames) });
 
 export const FORBIDDEN: readonly Forbidden[] = [
   forbidden("a frame of 16 MiB", frameSize, frameHeader(FRAME.data, 0, 1, 2 ** 24 - 1)),
   forbidden("an unknown frame of 16 MiB", frameSize, frameHeader(99, 0, 0, 2 ** 24 - 1)),
-  forbidden("DATA of the connection", protocol, frameOf(FRAME.data, 0, 0, Buffer.from("x"))),
+  forbidden("DATA on stream 0", protocol, frameOf(FRAME.data, 0, 0, Buffer.from("x"))),
   forbidden("DATA of an idle stream", protocol, frameOf(FRAME.data, 0, 99, Buffer.from("x"))),
   forbidden("DATA with more padding than bytes", protocol, frameOf(FRAME.data, FLAG.padded, 1, Buffer.of(3, 0, 0))),
   forbidden("padded DATA without a padding's length", protocol, frameOf(FRAME.data, FLAG.padded, 1, Buffer.alloc(0))),
-  forbidden("HEADERS of the connection", protocol, frameOf(FRAME.headers, FLAG.endHeaders, 0, Buffer.of(0x82))),
+  forbidden("HEADERS on stream 0", protocol, frameOf(FRAME.headers, FLAG.endHeaders, 0, Buffer.of(0x82))),
   forbidden("HEADERS of a stream no client opens", protocol, frameOf(FRAME.headers, FLAG.endHeaders, 2, Buffer.of(0x82))),
   forbidden("HEADERS with more padding than bytes", protocol, headers(Buffer.of(9, 0x82), FLAG.endHeaders | FLAG.padded)),
   forbidden("HEADERS too short for their priority", frameSize, headers(Buffer.alloc(4), FLAG.endHeaders | FLAG.priority)),
-  forbidden("CONTINUATION without HEADERS", protocol, more(1)),
+  forbidden("CONTINUATION without HEADERS", protocol, continuation(1)),
   forbidden("a PING within a header block", protocol, headers(Buffer.of(0x82), 0), frameOf(FRAME.ping, 0, 0, Buffer.alloc(8))),
   forbidden("DATA within a header block", protocol, headers(Buffer.of(0x82), 0), frameOf(FRAME.data, 0, 1, Buffer.from("x"))),
   forbidden("a header block within another", protocol, headers(Buffer.of(0x82), 0), headers(Buffer.of(0x82))),
@@ -39,8 +39,8 @@ export const FORBIDDEN: readonly Forbidden[] = [
     headers(Buffer.of(0x82), 0),
     frameOf(FRAME.continuation, FLAG.endHeaders, 3, Buffer.alloc(1)),
   ),
-  forbidden("CONTINUATIONs without end", enhanceYourCalm, headers(Buffer.of(0x82), 0), times(40, more(PART_BYTES))),
-  forbidden("empty CONTINUATIONs without end", enhanceYourCalm, headers(Buffer.of(0x82), 0), times(300_000, more(0))),
+  forbidden("a CONTINUATION flood", enhanceYourCalm, headers(Buffer.of(0x82), 0), times(40, continuation(PART_BYTES))),
+  forbidden("an empty CONTINUATION flood", enhanceYourCalm, headers(Buffer.of(0x82), 0), times(300_000, continuation(0))),
   forbidden("an invalid header block", compression, headers(Buffer.of(0x80))),
   forbidden("an invalid Huffman code", compression, headers(Buffer.from("0001618400000000", "hex"))),
   forbidden("a header table beyond what was allowed", compression, headers(tableSize(4097))),
@@ -62,6 +62,6 @@ export const FORBIDDEN: readonly Forbidden[] = [
   forbidden("GOAWAY that is truncated", frameSize, frameOf(FRAME.goaway, 0, 0, Buffer.alloc(7))),
   forbidden("GOAWAY of a stream", protocol, frameOf(FRAME.goaway, 0, 1, Buffer.alloc(8))),
   forbidden("RST_STREAM that is truncated", frameSize, frameOf(FRAME.reset, 0, 1, Buffer.alloc(3))),
-  forbidden("RST_STREAM of the connection", frameSize, numberFrame(FRAME.reset, 0, 0)),
+  forbidden("RST_STREAM on stream 0", frameSize, numberFrame(FRAME.reset, 0, 0)),
   forbidden("PUSH_PROMISE", protocol, frameOf(FRAME.pushPromise, FLAG.endHeaders, 1, Buffer.from("0000000282", "hex"))),
 ];

@@ -14,8 +14,8 @@ export async function changeAs(
   const before = JSON.stringify(object);
   const changed = change(cloneJson(await objectAs(object, requestDefinition, view)));
   applyDefaults(view, changed);
-  const back = await objectAs(changed, view, requestDefinition);
+  const converted = await objectAs(changed, view, requestDefinition);
   for (const key of Object.keys(object)) delete object[key];
-  Object.assign(object, back);
+  Object.assign(object, converted);
   return JSON.stringify(object) !== before;
 }

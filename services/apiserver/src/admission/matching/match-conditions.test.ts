@@ -25,8 +25,8 @@ test("all conditions must be true; a false one decides even if others fail", () 
 
 test("conditions share a cost budget", () => {
   assert.match((check(EXPENSIVE) as { error: string }).error, /actual cost limit exceeded$/, "one alone may cost a million");
-  const fair = "object.list.all(a, object.list.exists(b, b == 60))";
-  assert.equal(check(fair), "match");
-  const verdict = check(...Array.from({ length: 20 }, () => fair));
+  const affordable = "object.list.all(a, object.list.exists(b, b == 60))";
+  assert.equal(check(affordable), "match");
+  const verdict = check(...Array.from({ length: 20 }, () => affordable));
   assert.match((verdict as { error: string }).error, /actual cost limit exceeded/);
 });

@@ -18,6 +18,6 @@ export async function toVersionedObjects(
 ): Promise<VersionedObjects> {
   if (subresource !== "" || view === definition) return { view, object, old };
   const convert = (one: KubeObject | undefined) => one && objectAs(one, definition, view);
-  const [now, before] = await Promise.all([convert(object), convert(old)]);
-  return { view, object: now, old: before };
+  const [newObject, oldObject] = await Promise.all([convert(object), convert(old)]);
+  return { view, object: newObject, old: oldObject };
 }

@@ -14,8 +14,8 @@ export function certificateApproval({ authorizer }: { authorizer: Authorizer }):
   return {
     name: "CertificateApproval",
     validate(attributes, object, old) {
-      if (!isRequest(attributes) || attributes.operation !== "UPDATE" || attributes.subresource !== "approval") return;
-      if (object && old) mayUse(authorizer, attributes, "approve", requestOf(old).spec.signerName);
+      if (!isCsr(attributes) || attributes.operation !== "UPDATE" || attributes.subresource !== "approval") return;
+      if (object && old) authorizeSigner(authorizer, attributes, "approve", asCsr(old).spec.signerName);
     },
   };
 }
@@ -26,11 +26,11 @@ export function certificateSigning({ authorizer }: { authorizer: Authorizer }): 
   return {
     name: "CertificateSigning",
     validate(attributes, object, old) {
-      if (!isRequest(attributes) || attributes.operation !== "UPDATE" || attributes.subresource !== "status" || !object || !old) return;
-      const now = requestOf(object);
-      const before = requestOf(old);
-      if (now.status?.certificate === before.status?.certificate && jsonEqual(conditions(now), conditions(before))) return;
-      mayUse(authorizer, attributes, "sign", before.spec.signerName);
+      if (!isCsr(attributes) || attributes.operation !== "UPDATE" || attributes.subresource !== "status" || !object || !old) return;
+      const updated = asCsr(object);
+      const before = asCsr(old);
+      if (updated.status?.certificate === before.status?.certificate && jsonEqual(conditions(updated), conditions(before))) return;
+      authorizeSigner(authorizer, attributes, "sign", before.spec.signerName);
     },
   };
 }
@@ -40,20 +40,20 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
   return {
     name: "CertificateSubjectRestriction",
     validate(attributes, object) {
-      if (!isRequest(attributes) || attributes.operation !== "CREATE" || attributes.subresource !== "" || !object) return;
-      const { signerName, request } = requestOf(object).spec;
+      if (!isCsr(attributes) || attributes.operation !== "CREATE" || attributes.subresource !== "" || !object) return;
+      const { signerName, request } = asCsr(object).spec;
       if (signerName !== CLIENT_SIGNER || !requestsMastersGroup(request)) return;
       throw forbidden(attributes.definition, attributes.name, `use of ${CLIENT_SIGNER} signer with system:masters group is not allowed`);
     },
   };
 }
 
-const isRequest = ({ definition }: AdmissionAttributes): boolean =>
+const isCsr = ({ definition }: AdmissionAttributes): boolean =>
   definition.group === GROUP && definition.resource === "certificatesigningrequests";
 
-const requestOf = (object: KubeObject): CertificateSigningRequest => object as CertificateSigningRequest;
+const asCsr = (object: KubeObject): CertificateSigningRequest => object as CertificateSigningRequest;
 
-function mayUse(authorizer: Authorizer, { user, definition, name }: AdmissionAttributes, verb: string, signer: string): void {
+function authorizeSigner(authorizer: Authorizer, { user, definition, name }: AdmissionAttributes, verb: string, signer: string): void {
   const domain = signer.split("/")[0];
   const allowed = [signer, `${domain}/*`].some(
     (signerName) => authorizer.authorize(checkOf(user, verb, { group: GROUP, resource: "signers", name: signerName })).allowed,

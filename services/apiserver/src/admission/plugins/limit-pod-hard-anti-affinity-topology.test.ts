@@ -4,9 +4,9 @@ import { admit, PODS, podOf } from "../testing/fixture.ts";
 import { limitPodHardAntiAffinityTopology } from "./limit-pod-hard-anti-affinity-topology.ts";
 
 test("required anti-affinity may only use the hostname topology key", async () => {
-  const away = (topologyKey: string) =>
+  const antiAffinePod = (topologyKey: string) =>
     podOf({ affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: {} }] } } });
   const plugin = limitPodHardAntiAffinityTopology();
-  assert.equal(await admit(plugin, PODS, away("kubernetes.io/hostname")), "");
-  assert.match(await admit(plugin, PODS, away("zone")), /has TopologyKey zone but only key kubernetes.io\/hostname is allowed/);
+  assert.equal(await admit(plugin, PODS, antiAffinePod("kubernetes.io/hostname")), "");
+  assert.match(await admit(plugin, PODS, antiAffinePod("zone")), /has TopologyKey zone but only key kubernetes.io\/hostname is allowed/);
 });

@@ -12,7 +12,7 @@ export function mergeTolerations(first: readonly Toleration[], second: readonly 
   if (all.length > COMPARED_MAX) return all;
   const kept: Toleration[] = [];
   for (const [index, one] of all.entries()) {
-    if (![...kept, ...all.slice(index + 1)].some((other) => includes(other, one))) kept.push(one);
+    if (![...kept, ...all.slice(index + 1)].some((other) => isSuperset(other, one))) kept.push(one);
   }
   return kept;
 }
@@ -21,7 +21,7 @@ const textOf = ({ key = "", operator = "", value = "", effect = "", tolerationSe
   JSON.stringify([key, operator, value, effect, String(tolerationSeconds)]);
 
 /** Whether `wide` tolerates every taint that `narrow` does, and for at least as long. */
-function includes(wide: Toleration, narrow: Toleration): boolean {
+function isSuperset(wide: Toleration, narrow: Toleration): boolean {
   const anyValue = wide.operator === "Exists";
   if ((wide.key ?? "") !== (narrow.key ?? "") && !(anyValue && !wide.key)) return false;
   if (wide.effect && wide.effect !== narrow.effect) return false;

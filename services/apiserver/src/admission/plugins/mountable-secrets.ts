@@ -20,8 +20,8 @@ export function unlistedSecret(account: ServiceAccount, spec: PodSpec, ephemeral
   const uses = ephemeral ? usesIn("ephemeral container", spec.ephemeralContainers) : usesAtStart(spec);
   const use = uses.find(({ secret }) => !lists(account.secrets, secret));
   if (use) return `${use.location} secret.secretName="${use.secret ?? ""}" ${because} secret`;
-  const pulling = ephemeral ? [] : (spec.imagePullSecrets ?? []);
-  const index = pulling.findIndex(({ name }) => !lists(account.imagePullSecrets, name));
+  const pullSecrets = ephemeral ? [] : (spec.imagePullSecrets ?? []);
+  const index = pullSecrets.findIndex(({ name }) => !lists(account.imagePullSecrets, name));
   return index < 0 ? undefined : `imagePullSecrets[${index}].name="${pulling[index]?.name ?? ""}" ${because} imagePullSecret`;
 }
 

@@ -27,11 +27,11 @@ export function ownerReferencesPermission({
       const owners = ownersOf(object);
       if (!object?.metadata || jsonEqual(owners, ownersOf(old))) return;
       const reject = (why: string) => forbidden(attributes.definition, attributes.name, why);
-      const may = (requested: Attributes, why: string) => {
+      const checkAccess = (requested: Attributes, why: string) => {
         const decision = authorizer.authorize(requested);
         if (!decision.allowed) throw reject(`${why}: ${decision.reason}, <nil>`);
       };
-      if (attributes.operation !== "CREATE") may(deletion(attributes), "cannot set an ownerRef on a resource you can't delete");
+      if (attributes.operation !== "CREATE") checkAccess(deleteCheck(attributes), "cannot set an ownerRef on a resource you can't delete");
       const blocking = newlyBlocking(owners, ownersOf(old));
       // A user who may update all finalizers can also reference an owner of an unknown kind, such as an extension server's.
       if (blocking.length === 0 || authorizer.authorize(checkOf(attributes.user, "update", ALL_FINALIZERS)).allowed) return;
@@ -42,8 +42,8 @@ export function ownerReferencesPermission({
           throw reject(`cannot set blockOwnerDeletion in this case because cannot find RESTMapping for ${what}: no matches for kind`);
         }
         for (const kind of kinds)
-          may(
-            finalizing(attributes, kind, owner),
+          checkAccess(
+            finalizersCheck(attributes, kind, owner),
             "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on",
           );
       }
@@ -59,13 +59,13 @@ const newlyBlocking = (owners: readonly Owner[], before: readonly Owner[]): Owne
 const kindsOf = (definitions: Definitions, { apiVersion, kind }: Owner): ResourceDefinition[] =>
   definitions.all().filter((one) => one.kind === kind && groupVersion(one.group, one.version) === apiVersion && one.storage !== undefined);
 
-function deletion({ user, definition, namespace, name, subresource }: AdmissionAttributes): Attributes {
+function deleteCheck({ user, definition, namespace, name, subresource }: AdmissionAttributes): Attributes {
   const { group, resource } = definition;
   return checkOf(user, "delete", { group, resource, subresource, namespace, name });
 }
 
 /** Returns the check whether the user may update the owner's finalizers. A namespaced owner is in the object's own namespace. */
-function finalizing(
+function finalizersCheck(
   { user, namespace }: AdmissionAttributes,
   { group, resource, namespaced }: ResourceDefinition,
   { name }: Owner,

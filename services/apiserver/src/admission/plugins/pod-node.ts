@@ -25,14 +25,14 @@ interface Change {
 function boundPodPlugin(
   name: string,
   store: CacheReader,
-  concerns: (subresource: string) => boolean,
+  appliesTo: (subresource: string) => boolean,
   check: (change: Change) => void,
 ): AdmissionPlugin {
   return {
     name,
     validate(attributes: AdmissionAttributes, object: KubeObject | undefined, before: KubeObject | undefined) {
       const { operation, definition, subresource } = attributes;
-      if (operation !== "UPDATE" || definition.group !== "" || definition.resource !== "pods" || !concerns(subresource)) return;
+      if (operation !== "UPDATE" || definition.group !== "" || definition.resource !== "pods" || !appliesTo(subresource)) return;
       const pod = object as Pod;
       const old = before as Pod;
       const nodeName = pod.spec?.nodeName;
@@ -76,11 +76,11 @@ export const podResizeValidator = ({ store }: { store: CacheReader }): Admission
       const why = `pod resize is only supported on linux nodes, node ${JSON.stringify(metadata.name)} is ${JSON.stringify(os)}`;
       if (os !== "linux") reject(why, "UnsupportedPlatform");
       const requests = podRequests(pod.spec);
-      const short = [["cpu", quantityMilliValue] as const, ["memory", quantityValue] as const].flatMap(([name, amount]) => {
+      const insufficient = [["cpu", quantityMilliValue] as const, ["memory", quantityValue] as const].flatMap(([name, amount]) => {
         const requested = amount(requests[name]);
         const allocatable = amount(status?.allocatable?.[name]);
         return requested > allocatable ? [`${name}, requested: ${requested}, allocatable: ${allocatable}`] : [];
       });
-      if (short.length > 0) reject(`node didn't have enough allocatable resources: ${short.join("; ")}`, "NodeCapacity");
+      if (insufficient.length > 0) reject(`node didn't have enough allocatable resources: ${insufficient.join("; ")}`, "NodeCapacity");
     },
   );

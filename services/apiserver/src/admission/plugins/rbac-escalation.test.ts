@@ -34,18 +34,18 @@ const UPDATE: What = { ...CREATE, operation: "UPDATE" };
 const BIND: What = { resource: "clusterrolebindings", name: "b" };
 const binding = (name: string) => ({ metadata: { name: "b" }, roleRef: { apiGroup: GROUP, kind: "ClusterRole", name }, subjects: [] });
 
-const MORE =
+const ESCALATION =
   /attempting to grant RBAC permissions not currently held:\n\{APIGroups:\[""\], Resources:\["secrets"\], Verbs:\["get" "list"\]\}$/;
 const ADMIN = /must have cluster-admin privileges to use the aggregationRule/;
 const TABLE: [string, Promise<string>, RegExp | ""][] = [
   ["a role with permissions that the user has", write([GET_PODS], CREATE, role("new", GET_PODS)), ""],
-  ["a role with more permissions", write([GET_PODS], CREATE, role("new", GET_PODS, GET_SECRETS)), MORE],
+  ["a role with more permissions", write([GET_PODS], CREATE, role("new", GET_PODS, GET_SECRETS)), ESCALATION],
   ["more permissions by a member of system:masters", write([], CREATE, role("new", GET_SECRETS), undefined, ["system:masters"]), ""],
-  ["more permissions by who may escalate", write([rbac("escalate", "clusterroles")], CREATE, role("new", GET_SECRETS)), ""],
+  ["more permissions with the escalate verb", write([rbac("escalate", "clusterroles")], CREATE, role("new", GET_SECRETS)), ""],
   [
-    "a new role by who may escalate only one by name",
+    "a new role with escalate restricted by resourceNames",
     write([rbac("escalate", "clusterroles", "new")], CREATE, role("new", GET_SECRETS)),
-    MORE,
+    ESCALATION,
   ],
   [
     "the same role by a server-side apply, which names it",
@@ -62,17 +62,17 @@ const TABLE: [string, Promise<string>, RegExp | ""][] = [
   [
     "a new label for a role with more permissions",
     write([], UPDATE, { ...role("new", GET_SECRETS), metadata: { name: "new", labels: { a: "b" } } }, role("new", GET_SECRETS)),
-    MORE,
+    ESCALATION,
   ],
   ["an aggregated role", write([GET_PODS], CREATE, aggregated), ADMIN],
-  ["the end of an aggregation", write([GET_PODS], UPDATE, role("all"), aggregated), ADMIN],
-  ["a binding to a role with more permissions", write([GET_PODS], BIND, binding("spy")), MORE],
-  ["a binding by who may bind that role", write([rbac("bind", "clusterroles", "spy")], BIND, binding("spy")), ""],
-  ["a binding by who may bind another role", write([rbac("bind", "clusterroles", "own")], BIND, binding("spy")), MORE],
+  ["the removal of an aggregationRule", write([GET_PODS], UPDATE, role("all"), aggregated), ADMIN],
+  ["a binding to a role with more permissions", write([GET_PODS], BIND, binding("spy")), ESCALATION],
+  ["a binding with bind on that role", write([rbac("bind", "clusterroles", "spy")], BIND, binding("spy")), ""],
+  ["a binding with bind on another role", write([rbac("bind", "clusterroles", "own")], BIND, binding("spy")), ESCALATION],
   ["a binding to a role that doesn't exist", write([GET_PODS], BIND, binding("gone")), /"gone" not found/],
   ["a binding that names no role", write([GET_PODS], BIND, binding("")), /^Name parameter required\.$/],
   [
-    "a binding for the whole cluster to a role of a namespace",
+    "a ClusterRoleBinding to a Role",
     write([GET_PODS], BIND, { ...binding("spy"), roleRef: { apiGroup: GROUP, kind: "Role", name: "spy" } }),
     /^Namespace parameter required\.$/,
   ],

@@ -47,7 +47,7 @@ function isOnlyMutatingGcFields(object: KubeObject, old: KubeObject): boolean {
 function checkRole(authorizer: Authorizer, attributes: AdmissionAttributes, object: KubeObject, old: KubeObject | undefined): void {
   const { definition, name, requestedName } = attributes;
   // A request to create a role has no name in its path, so permissions for certain names don't apply to it.
-  if (may(authorizer, attributes, "escalate", definition.resource, old ? name : requestedName)) return;
+  if (allows(authorizer, attributes, "escalate", definition.resource, old ? name : requestedName)) return;
   checkCovered(authorizer, attributes, rulesOf(object));
   if (!isAggregated(object) && !(old && isAggregated(old))) return;
   // An aggregated role can get any permission later, so its author must have them all.
@@ -67,7 +67,7 @@ async function checkBinding(
   // Such a reference grants nothing, and validation rejects it. Upstream returns an internal error.
   if (kind !== "ClusterRole" && kind !== "Role") return;
   const resource = kind === "ClusterRole" ? "clusterroles" : "roles";
-  if (may(authorizer, attributes, "bind", resource, name)) return;
+  if (allows(authorizer, attributes, "bind", resource, name)) return;
   if (kind === "Role" && !attributes.definition.namespaced) throw apiError("BadRequest", "Namespace parameter required.");
   if (name === "") throw apiError("BadRequest", "Name parameter required.");
   const find = () => cachedObject(store, resource, kind === "ClusterRole" ? "" : attributes.namespace, name);
@@ -84,7 +84,7 @@ async function checkBinding(
 
 const rulesOf = (role: KubeObject): PolicyRule[] => (role["rules"] ?? []) as PolicyRule[];
 
-function may(authorizer: Authorizer, { user, namespace }: AdmissionAttributes, verb: string, resource: string, name: string): boolean {
+function allows(authorizer: Authorizer, { user, namespace }: AdmissionAttributes, verb: string, resource: string, name: string): boolean {
   return authorizer.authorize(checkOf(user, verb, { group: GROUP, resource, namespace, name })).allowed;
 }
 

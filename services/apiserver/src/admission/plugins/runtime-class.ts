@@ -40,7 +40,7 @@ export function runtimeClass({ store }: { store: CacheReader }): AdmissionPlugin
       if (!isPod(attributes) || attributes.operation !== "CREATE") return;
       const spec = (object as Pod).spec;
       const overhead = spec.runtimeClassName ? find(spec.runtimeClassName)?.overhead : undefined;
-      if (overhead && !sameAmounts(spec.overhead, overhead.podFixed)) throw forbiddenError(attributes, object, OTHER_OVERHEAD);
+      if (overhead && !sameResources(spec.overhead, overhead.podFixed)) throw forbiddenError(attributes, object, OTHER_OVERHEAD);
       if (!overhead && isSent(spec, "overhead")) throw forbiddenError(attributes, object, NO_OVERHEAD);
     },
   };
@@ -51,7 +51,7 @@ function conflictOf(
   { overhead: podOverhead = {}, nodeSelector = {} }: PodSpec,
   { overhead, scheduling }: RuntimeClass,
 ): string | undefined {
-  if (overhead && Object.keys(podOverhead).length > 0 && !sameAmounts(podOverhead, overhead.podFixed)) return OTHER_OVERHEAD;
+  if (overhead && Object.keys(podOverhead).length > 0 && !sameResources(podOverhead, overhead.podFixed)) return OTHER_OVERHEAD;
   for (const [key, value] of Object.entries(scheduling?.nodeSelector ?? {})) {
     if (!Object.hasOwn(nodeSelector, key) || nodeSelector[key] === value) continue;
     return `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${nodeSelector[key]}`;
@@ -68,7 +68,7 @@ function copyClass(spec: PodSpec, { overhead, scheduling }: RuntimeClass): void 
 }
 
 /** Compares parsed quantities, so that "1Ki" equals "1024". */
-const sameAmounts = (a: ResourceList = {}, b: ResourceList = {}): boolean =>
+const sameResources = (a: ResourceList = {}, b: ResourceList = {}): boolean =>
   Object.keys(a).length === Object.keys(b).length &&
   Object.entries(a).every(
     ([name, amount]) => Object.hasOwn(b, name) && b[name] !== undefined && parseQuantity(amount).nanos === parseQuantity(b[name]).nanos,

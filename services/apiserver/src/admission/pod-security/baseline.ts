@@ -68,10 +68,10 @@ export const BASELINE: Check[] = [
     id: "capabilities_baseline",
     since: 0,
     find({ spec }) {
-      const beyond = (add: string[] | undefined) => (add ?? []).filter((capability) => !CAPABILITIES.has(capability));
-      const bad = containersWhere(spec, (context) => beyond(context?.capabilities?.add).length > 0);
+      const disallowed = (add: string[] | undefined) => (add ?? []).filter((capability) => !CAPABILITIES.has(capability));
+      const bad = containersWhere(spec, (context) => disallowed(context?.capabilities?.add).length > 0);
       if (bad.length === 0) return undefined;
-      const added = sorted(bad.flatMap(({ securityContext }) => beyond(securityContext?.capabilities?.add)));
+      const added = sorted(bad.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)));
       return {
         reason: "non-default capabilities",
         detail: `${naming(bad)} must not include ${quoted(added)} in securityContext.capabilities.add`,

@@ -44,11 +44,11 @@ check(
 );
 
 const unmasked = 'procMount (container "c" must not set securityContext.procMount to "Unmasked")';
-const ownUsers = { ...one({ ...SAFE, procMount: "Unmasked", runAsNonRoot: false, runAsUser: 0 }), hostUsers: false };
-check("baseline", ownUsers, unmasked, "v1.34");
-check("baseline", ownUsers, "", "v1.35");
-check("baseline", { ...ownUsers, hostUsers: true }, unmasked, "v1.35");
-check("restricted", ownUsers, unmasked, "v1.35");
+const userNamespaced = { ...one({ ...SAFE, procMount: "Unmasked", runAsNonRoot: false, runAsUser: 0 }), hostUsers: false };
+check("baseline", userNamespaced, unmasked, "v1.34");
+check("baseline", userNamespaced, "", "v1.35");
+check("baseline", { ...userNamespaced, hostUsers: true }, unmasked, "v1.35");
+check("restricted", userNamespaced, unmasked, "v1.35");
 check("restricted", { ...one(SAFE), volumes: [{ name: "v", image: { reference: "data" } }] }, "", "v1.30");
 
 check("privileged", one({ privileged: true }), "");
@@ -117,7 +117,7 @@ test("warn and audit only report violations; workloads are never rejected", asyn
   assert.deepEqual(annotations, { "pod-security.kubernetes.io/audit-violations": expected });
 });
 
-test("without a level for warn, workloads are warned about by the level of enforce", async () => {
+test("without a warn level, warnings for workloads use the enforce level", async () => {
   const warned = async (labels: Record<string, string>) => {
     const warnings: string[] = [];
     const deployment = { metadata: { name: "x" }, spec: { template: pod(one({ privileged: true })) } };

@@ -39,7 +39,7 @@ export function podSecurity({
       const isPodWrite = core && definition.resource === "pods" && !IGNORED_SUBRESOURCES.has(subresource);
       if (!isPodWrite && (subresource !== "" || templatePath(definition) === undefined)) return;
       const subject = isPodWrite ? (object as Pod as Subject) : templateOf(definition, object);
-      if (!subject || (isPodWrite && old && !significant(object as Pod, old as Pod))) return;
+      if (!subject || (isPodWrite && old && !isSignificantUpdate(object as Pod, old as Pod))) return;
       const exemption = exemptionOf(config, attributes, subject);
       if (exemption) {
         attributes.annotations[`${AUDIT}exempt`] = exemption;
@@ -60,11 +60,11 @@ function evaluatePod(attributes: AdmissionAttributes, policy: Policy, subject: S
   const { annotations } = attributes;
   if (enforced) annotations[`${AUDIT}enforce-policy`] = formatLevel(enforce);
   if ([enforce, audit, warn].every(({ level }) => level === "privileged")) return;
-  const known = new Map<string, Finding[]>();
+  const cache = new Map<string, Finding[]>();
   const findings = (levelVersion: LevelVersion): Finding[] => {
     const key = formatLevel(levelVersion);
-    let found = known.get(key);
-    if (!found) known.set(key, (found = findViolations(levelVersion, subject)));
+    let found = cache.get(key);
+    if (!found) cache.set(key, (found = findViolations(levelVersion, subject)));
     return found;
   };
   const violates = (levelVersion: LevelVersion) =>
@@ -75,7 +75,7 @@ function evaluatePod(attributes: AdmissionAttributes, policy: Policy, subject: S
 }
 
 /** Whether an update changes an image or adds a container. Other updates of a running pod are allowed under any level. */
-function significant(pod: Pod, old: Pod): boolean {
+function isSignificantUpdate(pod: Pod, old: Pod): boolean {
   const images = ({ spec }: Pod) => (spec ? containersOf(spec).map(({ image }) => image) : []);
   return !jsonEqual(images(pod), images(old));
 }
@@ -99,8 +99,8 @@ function checkNamespace(
   else if (before) warnings.push(...existingViolations(store, settings, name, policy.enforce));
 }
 
-const mayRejectMore = (now: LevelVersion, then: LevelVersion): boolean =>
-  now.level !== "privileged" && (now.minor !== then.minor || LEVELS.indexOf(now.level) > LEVELS.indexOf(then.level));
+const mayRejectMore = (next: LevelVersion, old: LevelVersion): boolean =>
+  next.level !== "privileged" && (next.minor !== old.minor || LEVELS.indexOf(next.level) > LEVELS.indexOf(old.level));
 
 /** Returns warnings about existing pods that violate the new level. Pods with the same violations share a line. */
 function existingViolations(store: CacheReader, { exemptions }: PodSecuritySettings, namespace: string, level: LevelVersion): string[] {

@@ -38,12 +38,12 @@ export const RESTRICTED: Check[] = [
     overrides: ["capabilities_baseline"],
     find({ spec }, minor) {
       if (isWindows(spec, minor)) return undefined;
-      const beyond = (add: string[] | undefined) => (add ?? []).filter((capability) => capability !== "NET_BIND_SERVICE");
-      const keeping = containersWhere(spec, (context) => !(context?.capabilities?.drop ?? []).includes("ALL"));
-      const adding = containersWhere(spec, (context) => beyond(context?.capabilities?.add).length > 0);
-      const added = sorted(adding.flatMap(({ securityContext }) => beyond(securityContext?.capabilities?.add)));
+      const disallowed = (add: string[] | undefined) => (add ?? []).filter((capability) => capability !== "NET_BIND_SERVICE");
+      const missingDropAll = containersWhere(spec, (context) => !(context?.capabilities?.drop ?? []).includes("ALL"));
+      const adding = containersWhere(spec, (context) => disallowed(context?.capabilities?.add).length > 0);
+      const added = sorted(adding.flatMap(({ securityContext }) => disallowed(securityContext?.capabilities?.add)));
       const details = [
-        ...(keeping.length > 0 ? [`${naming(keeping)} must set securityContext.capabilities.drop=["ALL"]`] : []),
+        ...(missingDropAll.length > 0 ? [`${naming(missingDropAll)} must set securityContext.capabilities.drop=["ALL"]`] : []),
         ...(adding.length > 0 ? [`${naming(adding)} must not include ${quoted(added)} in securityContext.capabilities.add`] : []),
       ];
       return details.length > 0 ? { reason: "unrestricted capabilities", detail: details.join("; ") } : undefined;

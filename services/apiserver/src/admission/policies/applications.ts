@@ -53,10 +53,10 @@ export interface Misconfigured<P extends Policy, B extends Binding> {
 
 /** Wraps `compile` so that it runs only once for each version of a policy. */
 export function compiledOnce<P extends object, C>(compile: (policy: P) => C): (policy: P) => C {
-  const known = new WeakMap<P, C>();
+  const cache = new WeakMap<P, C>();
   return (policy) => {
-    let compiled = known.get(policy);
-    if (!compiled) known.set(policy, (compiled = compile(policy)));
+    let compiled = cache.get(policy);
+    if (!compiled) cache.set(policy, (compiled = compile(policy)));
     return compiled;
   };
 }

@@ -24,9 +24,9 @@ export interface Findings {
 }
 
 /** Evaluates all validations of a policy for one object and one parameter. */
-export function evaluatePolicy(policy: CompiledValidation, names: Record<string, unknown>): Findings {
+export function evaluatePolicy(policy: CompiledValidation, activation: Record<string, unknown>): Findings {
   try {
-    return findingsOf(policy, names, { left: POLICY_COST_MAX });
+    return findingsOf(policy, activation, { left: POLICY_COST_MAX });
   } catch (error) {
     if (!(error instanceof CostBudgetError)) throw error;
     return { failures: [{ index: -1, message: error.message, reason: undefined, errored: true }], annotations: [] };
@@ -37,11 +37,11 @@ export function evaluatePolicy(policy: CompiledValidation, names: Record<string,
  * Evaluates one mutation of a policy. Each mutation has a separate cost budget.
  * @throws Error with upstream's message if the expression fails.
  */
-export function evaluatePatch(policy: CompiledMatch, patch: Compiled, names: Record<string, unknown>): Value {
+export function evaluatePatch(policy: CompiledMatch, patch: Compiled, activation: Record<string, unknown>): Value {
   if ("error" in patch) throw new Error(patch.error);
   const budget: Budget = { left: POLICY_COST_MAX };
   try {
-    return run(patch, withVariables(policy, names, budget), budget);
+    return run(patch, withVariables(policy, activation, budget), budget);
   } catch (error) {
     throw error instanceof CostBudgetError ? error : new Error(failed(patch, error));
   }
@@ -55,8 +55,8 @@ class CostBudgetError extends Error {
   }
 }
 
-function findingsOf(policy: CompiledValidation, names: Record<string, unknown>, budget: Budget): Findings {
-  const bindings = withVariables(policy, names, budget);
+function findingsOf(policy: CompiledValidation, activation: Record<string, unknown>, budget: Budget): Findings {
+  const bindings = withVariables(policy, activation, budget);
   const failures = policy.validations
     .map((validation, index) => validate(validation, index, bindings, budget))
     .filter((failure) => failure !== undefined);
@@ -74,8 +74,8 @@ function findingsOf(policy: CompiledValidation, names: Record<string, unknown>, 
 }
 
 /** Adds the policy's variables. Each is only evaluated when it is first used, and its cost counts towards the policy's budget. */
-function withVariables({ variables }: CompiledMatch, names: Record<string, unknown>, budget: Budget): Record<string, unknown> {
-  const bindings: Record<string, unknown> = { ...names };
+function withVariables({ variables }: CompiledMatch, activation: Record<string, unknown>, budget: Budget): Record<string, unknown> {
+  const bindings: Record<string, unknown> = { ...activation };
   const compute = ({ name, value }: CompiledMatch["variables"][number]): Value => {
     try {
       return run(value, bindings, budget);
@@ -112,7 +112,7 @@ const failed = ({ expression }: Compiled, error: unknown): string =>
   `expression '${expression}' resulted in error: ${(error as Error).message}`;
 
 /**
- * Returns the result of messageExpression if it is a short single line, or else `message`, or else a text with the expression.
+ * Returns the result of messageExpression if it is a short single line, or else `message`, or else a default that quotes the expression.
  */
 function messageOf({ check, message, messageExpression }: Validation, bindings: Record<string, unknown>, budget: Budget): string {
   if (messageExpression) {

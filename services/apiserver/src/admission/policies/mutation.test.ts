@@ -55,7 +55,7 @@ test("a policy adds a sidecar, which gets its defaults, and copies a label of th
   assert.equal(await admit(plugin, PODS, object), "");
   assert.deepEqual(object.metadata.labels, { team: "blue", proxies: "1" });
   const [sidecar] = object.spec.initContainers;
-  assert.deepEqual([sidecar.name, sidecar.imagePullPolicy], ["proxy", "IfNotPresent"], "defaults are there");
+  assert.deepEqual([sidecar.name, sidecar.imagePullPolicy], ["proxy", "IfNotPresent"], "defaults are applied");
   const other = pod({ annotations: {} });
   assert.equal(await admit(plugin, PODS, other), "");
   assert.equal(other.spec.initContainers, undefined);

@@ -4,19 +4,19 @@ import { type PatchType, typeNameErrors } from "@flotilla/kube-cel";
 
 /**
  * Applies the result of a mutation's expression to an object, and returns the changed object.
- * @throws Error with upstream's message if the patch doesn't fit, and ApiError if the result isn't a valid object of the kind.
+ * @throws Error with upstream's message if the patch can't be applied, and ApiError if the result isn't a valid object of the kind.
  */
 export function patched(patchType: PatchType, definition: ResourceDefinition, object: KubeObject, value: Value): KubeObject {
   // This comes first, because it rejects values that are too large to visit.
   const json = toJson(value);
-  const wrong = typeNameErrors(value);
-  if (wrong.length > 0) throw new Error(`type mismatch: ${wrong.join("\n")}`);
+  const mismatches = typeNameErrors(value);
+  if (mismatches.length > 0) throw new Error(`type mismatch: ${mismatches.join("\n")}`);
   // The patch may alias values of the request's object. Clone it, so that they aren't mutated along with the object.
   const patch = cloneJson(json) as object;
-  return patchType === "JSONPatch" ? operated(definition, object, patch) : configured(definition, object, patch);
+  return patchType === "JSONPatch" ? applyJsonPatch(definition, object, patch) : applyConfiguration(definition, object, patch);
 }
 
-function configured(definition: ResourceDefinition, object: KubeObject, configuration: object): KubeObject {
+function applyConfiguration(definition: ResourceDefinition, object: KubeObject, configuration: object): KubeObject {
   try {
     return mergeConfiguration(definition, object, configuration);
   } catch (error) {
@@ -24,7 +24,7 @@ function configured(definition: ResourceDefinition, object: KubeObject, configur
   }
 }
 
-function operated(definition: ResourceDefinition, object: KubeObject, operations: object): KubeObject {
+function applyJsonPatch(definition: ResourceDefinition, object: KubeObject, operations: object): KubeObject {
   try {
     return applyOperations(definition, object, operations, "Strict");
   } catch (error) {

@@ -26,11 +26,11 @@ function fixture(spec: Spec, binding: object = {}, store = new MemoryStore()) {
   return validatingAdmissionPolicies({ store: store as unknown as EtcdStore, definitions: builtinDefinitions(), authorizer });
 }
 
-const BY = "deployments.apps \"x\" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: ";
+const DENIED_PREFIX = "deployments.apps \"x\" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: ";
 
 function check(name: string, spec: Spec, object: object, expected: string, what: What = DEPLOYMENTS): void {
   test(name, async () => {
-    assert.equal(await admit(fixture(spec), what, object), expected && BY + expected);
+    assert.equal(await admit(fixture(spec), what, object), expected && DENIED_PREFIX + expected);
   });
 }
 
@@ -45,7 +45,7 @@ check(
   "too many",
 );
 check(
-  "messageExpression goes before message",
+  "messageExpression takes precedence over message",
   {
     variables: [{ name: "max", expression: "namespaceObject.metadata.labels.env == 'prod' ? 3 : 9" }],
     validations: [
@@ -129,7 +129,7 @@ test("parameters are found by name or by selector; parameterNotFoundAction decid
     validations: [{ expression: "object.spec.replicas <= int(params.data.max)" }],
   };
   const send = (paramRef: object) => admit(fixture(spec, { paramRef }, store()), DEPLOYMENTS, deployment(4));
-  const no = `${BY}failed expression: object.spec.replicas <= int(params.data.max)`;
+  const no = `${DENIED_PREFIX}failed expression: object.spec.replicas <= int(params.data.max)`;
   assert.equal(await send({ name: "limits", parameterNotFoundAction: "Deny" }), no);
   assert.equal(await send({ selector: { matchLabels: { for: "p" } }, parameterNotFoundAction: "Deny" }), no);
   assert.equal(await send({ name: "other", parameterNotFoundAction: "Allow" }), "");

@@ -23,7 +23,7 @@ interface Decision extends Failure {
 }
 
 /** The values of each audit annotation. A policy can produce several, one per binding and parameter. */
-type Notes = Map<string, Set<string>>;
+type AuditAnnotations = Map<string, Set<string>>;
 
 /** Runs ValidatingAdmissionPolicies (KEP-3488). */
 export function validatingAdmissionPolicies(deps: PolicyDeps): AdmissionPlugin {
@@ -45,10 +45,10 @@ async function validateAll(
   request: PolicyRequest,
 ): Promise<void> {
   const decisions: Decision[] = [];
-  const notes: Notes = new Map();
+  const collected: AuditAnnotations = new Map();
   for (const application of await applicationsOf(deps, configured, request)) {
     const { policy, binding } = application;
-    const counted = (await failuresOf(deps, application, request, notes)).filter(
+    const counted = (await failuresOf(deps, application, request, collected)).filter(
       ({ errored }) => !errored || policy.spec?.failurePolicy !== "Ignore",
     );
     for (const failure of counted) {
@@ -56,7 +56,7 @@ async function validateAll(
       decisions.push({ ...failure, policy: policy.metadata.name!, binding: binding?.metadata.name, actions });
     }
   }
-  for (const [key, values] of notes) request.attributes.annotations[key] = [...values].join(", ");
+  for (const [key, values] of collected) request.attributes.annotations[key] = [...values].join(", ");
   publish(request.attributes, decisions);
 }
 
@@ -64,7 +64,7 @@ type Applied = Awaited<
   ReturnType<typeof applicationsOf<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, CompiledValidation>>
 >[number];
 
-async function failuresOf(deps: PolicyDeps, application: Applied, request: PolicyRequest, notes: Notes): Promise<Failure[]> {
+async function failuresOf(deps: PolicyDeps, application: Applied, request: PolicyRequest, collected: AuditAnnotations): Promise<Failure[]> {
   const errored = (message: string): Failure => ({ index: -1, message, reason: undefined, errored: true });
   if ("error" in application) return [{ ...errored(application.error), denies: true }];
   const { policy, compiled } = application;
@@ -75,7 +75,7 @@ async function failuresOf(deps: PolicyDeps, application: Applied, request: Polic
   const { failures, annotations } = evaluatePolicy(compiled, names);
   for (const { key, value } of annotations) {
     const name = `${policy.metadata.name}/${key}`;
-    notes.set(name, (notes.get(name) ?? new Set<string>()).add(value));
+    collected.set(name, (collected.get(name) ?? new Set<string>()).add(value));
   }
   return failures;
 }
@@ -92,22 +92,22 @@ function publish(attributes: AdmissionAttributes, decisions: readonly Decision[]
     }
   }
   if (audited.length > 0) {
-    const notes = audited.map(({ message, policy, binding, index, actions }) => ({
+    const entries = audited.map(({ message, policy, binding, index, actions }) => ({
       message,
       policy,
       binding,
       expressionIndex: Math.max(index, 0),
       validationActions: actions,
     }));
-    attributes.annotations[AUDIT_KEY] = JSON.stringify(notes);
+    attributes.annotations[AUDIT_KEY] = JSON.stringify(entries);
   }
   const denied = decisions.find(({ actions }) => actions.includes("Deny"));
   if (denied) throw rejection(attributes, denied);
 }
 
 function rejection({ definition, name }: AdmissionAttributes, { policy, binding, message, reason = "Invalid" }: Decision): ApiError {
-  const through = binding === undefined ? "" : ` with binding '${binding}'`;
-  const why = `ValidatingAdmissionPolicy '${policy}'${through} denied request: ${message}`;
+  const withBinding = binding === undefined ? "" : ` with binding '${binding}'`;
+  const why = `ValidatingAdmissionPolicy '${policy}'${withBinding} denied request: ${message}`;
   const { status } = forbidden(definition, name, why);
   return new ApiError({
     ...status,

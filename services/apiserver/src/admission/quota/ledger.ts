@@ -28,19 +28,19 @@ export class QuotaLedger {
   }
 
   charge(key: string, delta: ResourceList): Promise<Rejection> {
-    return this.post(key, delta, "charge");
+    return this.enqueue(key, delta, "charge");
   }
 
   /** Charges the quota even if that exceeds its limit. */
   overdraw(key: string, delta: ResourceList): Promise<Rejection> {
-    return this.post(key, delta, "overdraft");
+    return this.enqueue(key, delta, "overdraft");
   }
 
   async refund(key: string, delta: ResourceList): Promise<void> {
-    await this.post(key, delta, "refund");
+    await this.enqueue(key, delta, "refund");
   }
 
-  private post(key: string, delta: ResourceList, kind: QuotaChange["kind"]): Promise<Rejection> {
+  private enqueue(key: string, delta: ResourceList, kind: QuotaChange["kind"]): Promise<Rejection> {
     return new Promise((resolve, reject) => {
       const change = { delta, kind, resolve, reject };
       const queue = this.waiting.get(key);

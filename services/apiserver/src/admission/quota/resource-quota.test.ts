@@ -101,13 +101,13 @@ test("a pod that gets a deadline is charged to the quota for terminating pods", 
     spec: { hard: { pods: "1" }, scopes: [scope] },
   });
   const { plugin, usedOf } = fixture(scoped("ending", "Terminating", "0"), scoped("staying", "NotTerminating", "1"));
-  const ending = { ...pod(), spec: { ...pod().spec, activeDeadlineSeconds: 60 } };
+  const terminating = { ...pod(), spec: { ...pod().spec, activeDeadlineSeconds: 60 } };
   const UPDATE: What = { ...PODS, operation: "UPDATE" };
   assert.equal(await admit(plugin, UPDATE, pod(), pod()), "");
   assert.deepEqual(usedOf("ending"), { pods: "0" });
-  assert.equal(await admit(plugin, UPDATE, ending, pod()), "");
+  assert.equal(await admit(plugin, UPDATE, terminating, pod()), "");
   assert.deepEqual(usedOf("ending"), { pods: "1" });
-  assert.match(await admit(plugin, PODS, ending), /exceeded quota: ending/);
+  assert.match(await admit(plugin, PODS, terminating), /exceeded quota: ending/);
 });
 
 test("a claim that changes its class is charged to the quota of the new class", async () => {

@@ -23,7 +23,7 @@ import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { QuotaLedger } from "./ledger.ts";
 
 /** Kinds of the core group whose updates can use more quota. All others are only counted when they are created. */
-const GROWING = new Set(["services", "persistentvolumeclaims"]);
+const CHARGED_ON_UPDATE = new Set(["services", "persistentvolumeclaims"]);
 /** Kinds that quotas don't count, as in upstream. */
 const UNCOUNTED = new Set(["events", "bindings"]);
 
@@ -34,7 +34,7 @@ const changesScope = ({ operation, definition }: AdmissionAttributes, object: Ku
   definition.resource === "pods" &&
   isTerminating(object as Pod) !== isTerminating(old as Pod);
 
-interface Due {
+interface Charge {
   quota: Stored<ResourceQuota>;
   delta: ResourceList;
 }
@@ -45,7 +45,7 @@ export function resourceQuota({ store, clock }: { store: Pick<EtcdStore, "cache"
   return {
     name: "ResourceQuota",
     validate(attributes, object, old) {
-      if (!object || !(concerns(attributes) || (attributes.subresource === "" && changesScope(attributes, object, old)))) return;
+      if (!object || !(affectsQuota(attributes) || (attributes.subresource === "" && changesScope(attributes, object, old)))) return;
       const quotas = cachedObjects(store, "resourcequotas", attributes.namespace);
       if (quotas.length === 0) return;
       const devices: DeviceObjects = {
@@ -53,10 +53,10 @@ export function resourceQuota({ store, clock }: { store: Pick<EtcdStore, "cache"
         pod: (name) => cachedObject(store, "pods", attributes.namespace, name),
         claims: () => cachedObjects(store, "resourceclaims", attributes.namespace),
       };
-      const due = dueOf(attributes, quotas, object, old, clock.now(), devices);
-      if (due.length === 0) return;
-      if (!attributes.dryRun) return reserve(ledger, attributes, due);
-      if (!isClaimStatus(attributes)) checkDryRun(attributes, due);
+      const charges = chargesOf(attributes, quotas, object, old, clock.now(), devices);
+      if (charges.length === 0) return;
+      if (!attributes.dryRun) return reserve(ledger, attributes, charges);
+      if (!isClaimStatus(attributes)) checkDryRun(attributes, charges);
     },
   };
 }
@@ -65,27 +65,27 @@ export function resourceQuota({ store, clock }: { store: Pick<EtcdStore, "cache"
 const isClaimStatus = ({ definition, subresource }: AdmissionAttributes): boolean =>
   subresource === "status" && definition.group === "" && definition.resource === "persistentvolumeclaims";
 
-function concerns(attributes: AdmissionAttributes): boolean {
+function affectsQuota(attributes: AdmissionAttributes): boolean {
   const { operation, definition, namespace, subresource } = attributes;
   if (isClaimStatus(attributes)) return true;
   if (definition.group === "" && definition.resource === "pods" && subresource === "resize") return true;
   if (namespace === "" || subresource !== "" || !definition.storage) return false;
   if (!definition.custom && UNCOUNTED.has(definition.resource)) return false;
-  return operation === "CREATE" || (operation === "UPDATE" && definition.group === "" && GROWING.has(definition.resource));
+  return operation === "CREATE" || (operation === "UPDATE" && definition.group === "" && CHARGED_ON_UPDATE.has(definition.resource));
 }
 
 /**
  * Returns what the write adds to each quota.
  * @throws ApiError Forbidden if a quota can't count the object, for example because a container lacks a required request.
  */
-function dueOf(
+function chargesOf(
   attributes: AdmissionAttributes,
   quotas: readonly Stored<ResourceQuota>[],
   object: KubeObject,
   old: KubeObject | undefined,
   now_ms: number,
   devices: DeviceObjects,
-): Due[] {
+): Charge[] {
   const { definition, name } = attributes;
   const target: QuotaTarget = { group: definition.group, resource: definition.resource };
   const matching: { quota: Stored<ResourceQuota>; names: string[] }[] = [];
@@ -114,16 +114,16 @@ function dueOf(
 }
 
 /** Checks the request of a dry run against the quotas without charging them. */
-function checkDryRun({ definition, name }: AdmissionAttributes, due: readonly Due[]): void {
-  for (const { quota, delta } of due) {
+function checkDryRun({ definition, name }: AdmissionAttributes, charges: readonly Charge[]): void {
+  for (const { quota, delta } of charges) {
     const result = chargeQuota(quota.metadata.name, quota.status?.hard ?? {}, quota.status?.used ?? {}, delta);
     if (!result.ok) throw forbidden(definition, name, result.message);
   }
 }
 
 /** Charges all quotas. If one rejects, the caller rolls back the other charges (see reservation.ts). */
-async function reserve(ledger: QuotaLedger, attributes: AdmissionAttributes, due: readonly Due[]): Promise<void> {
-  for (const { quota, delta } of due) {
+async function reserve(ledger: QuotaLedger, attributes: AdmissionAttributes, charges: readonly Charge[]): Promise<void> {
+  for (const { quota, delta } of charges) {
     const key = resourcePrefix("resourcequotas", attributes.namespace) + quota.metadata.name;
     const rejection = await (isClaimStatus(attributes) ? ledger.overdraw(key, delta) : ledger.charge(key, delta));
     if (rejection !== undefined) throw forbidden(attributes.definition, attributes.name, rejection);

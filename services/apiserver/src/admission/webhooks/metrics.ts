@@ -6,7 +6,7 @@ export type HookType = "admit" | "validating";
 export class WebhookMetrics {
   private readonly duration: Histogram;
   private readonly rejections: Counter;
-  private readonly open: Counter;
+  private readonly failOpens: Counter;
 
   constructor(registry: Registry) {
     const registers = [registry];
@@ -23,7 +23,7 @@ export class WebhookMetrics {
       labelNames: ["name", "type", "operation", "error_type", "rejection_code"],
       registers,
     });
-    this.open = new Counter({
+    this.failOpens = new Counter({
       name: "apiserver_admission_webhook_fail_open_count",
       help: "Calls of admission webhooks that failed and were ignored.",
       labelNames: ["name", "type"],
@@ -40,6 +40,6 @@ export class WebhookMetrics {
   }
 
   failOpen(name: string, type: HookType): void {
-    this.open.inc({ name, type });
+    this.failOpens.inc({ name, type });
   }
 }

@@ -8,7 +8,7 @@ import type { Claims } from "./mapping.ts";
 export const ALGORITHMS = ["ES256", "ES384", "ES512", "PS256", "PS384", "PS512", "RS256", "RS384", "RS512"] as const;
 
 /** Tolerated clock skew of issuers. */
-const EARLY_SECONDS = 300;
+const CLOCK_SKEW_SECONDS = 300;
 
 /** Gets a JSON document. @throws Error if there is none */
 export type GetJson = (url: string, certificateAuthority: string | undefined) => Promise<unknown>;
@@ -55,7 +55,7 @@ export class Issuer {
     const { exp = 0, nbf = 0, aud = [] } = claims as { exp?: number; nbf?: number; aud?: string | string[] };
     if (issuerOf(claims) !== this.document.url) throw new Error("the token has another issuer");
     if (exp <= now) throw new Error("token is expired");
-    if (nbf > now + EARLY_SECONDS) throw new Error("the token is not valid yet");
+    if (nbf > now + CLOCK_SKEW_SECONDS) throw new Error("the token is not valid yet");
     if (![aud].flat().some((audience) => this.document.audiences.includes(audience)))
       throw new Error(`expected audience in ${JSON.stringify(this.document.audiences)} got ${JSON.stringify(aud)}`);
     return claims;

@@ -45,7 +45,7 @@ async function startIssuer(t: TestContext) {
   return { url, ca: signer.cert, rotate, sign };
 }
 
-function accepting(text: string, anonymous?: boolean) {
+function createAuthenticator(text: string, anonymous?: boolean) {
   const rejections: string[] = [];
   const log = { ...silentLogger, warn: (_: string, keys = {}) => void rejections.push(String((keys as { error?: string }).error)) };
   const file = { path: "", text: HEAD + text };
@@ -55,7 +55,7 @@ function accepting(text: string, anonymous?: boolean) {
 
 test("a token of a known issuer maps to a user by claims and expressions", async (t) => {
   const issuer = await startIssuer(t);
-  const { tokens, rejections } = accepting(
+  const { tokens, rejections } = createAuthenticator(
     `jwt: ${JSON.stringify([
       {
         issuer: { url: issuer.url, certificateAuthority: issuer.ca, audiences: ["kubernetes"] },
@@ -98,15 +98,15 @@ test("a token of a known issuer maps to a user by claims and expressions", async
 });
 
 test("anonymous requests can be limited to some paths", () => {
-  const { tokens } = accepting("anonymous: {enabled: true, conditions: [{path: /livez}]}");
+  const { tokens } = createAuthenticator("anonymous: {enabled: true, conditions: [{path: /livez}]}");
   assert.deepEqual(
     ["/livez", "/livez/etcd", "/api"].map((path) => tokens.allowsAnonymous(path)),
     [true, false, false],
   );
-  assert.equal(accepting("anonymous: {enabled: false}").tokens.allowsAnonymous("/livez"), false);
-  assert.equal(accepting("jwt: []", false).tokens.allowsAnonymous("/livez"), false);
+  assert.equal(createAuthenticator("anonymous: {enabled: false}").tokens.allowsAnonymous("/livez"), false);
+  assert.equal(createAuthenticator("jwt: []", false).tokens.allowsAnonymous("/livez"), false);
   assert.throws(
-    () => accepting("anonymous: {enabled: true}", true),
+    () => createAuthenticator("anonymous: {enabled: true}", true),
     /--anonymous-auth flag cannot be set when anonymous field is configured/,
   );
 });
@@ -126,8 +126,8 @@ test("an invalid configuration is rejected, listing every invalid field", () => 
     [jwt("url: https://a", sub, ", userValidationRules: [{expression: user.username}]"), /must evaluate to bool/],
     [jwt("url: https://a, certificateAuthority: x", sub), /certificateAuthority: Invalid value: "<omitted>"/],
   ];
-  for (const [text, message] of cases) assert.throws(() => accepting(text), message, text);
-  accepting(jwt("url: https://a", "username: {expression: 'claims.email_verified ? claims.email : claims.sub'}"));
+  for (const [text, message] of cases) assert.throws(() => createAuthenticator(text), message, text);
+  createAuthenticator(jwt("url: https://a", "username: {expression: 'claims.email_verified ? claims.email : claims.sub'}"));
 });
 
 test("the --oidc flags describe one issuer", async () => {

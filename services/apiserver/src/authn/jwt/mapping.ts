@@ -12,11 +12,15 @@ export type Claims = Readonly<Record<string, unknown>>;
  */
 export function userMapper({ claimMappings, claimValidationRules = [], userValidationRules = [] }: JwtDocument): (claims: Claims) => User {
   const { username, groups = {}, uid = {}, extra = [] } = claimMappings;
-  const nameOf = username.claim ? claimedName(username.claim) : textOf("username", username.expression!);
+  const nameOf = username.claim ? claimedName(username.claim) : stringExpression("username", username.expression!);
   const uidClaim = uid.claim;
-  const uidOf = uidClaim ? (claims: Claims) => textClaim(claims, uidClaim) : uid.expression ? textOf("uid", uid.expression) : undefined;
+  const uidOf = uidClaim
+    ? (claims: Claims) => stringClaim(claims, uidClaim)
+    : uid.expression
+      ? stringExpression("uid", uid.expression)
+      : undefined;
   const groupsOf = groupReader(groups);
-  const extras = extra.map(({ key, valueExpression }) => ({ key, valuesOf: textsOf("extra", valueExpression) }));
+  const extras = extra.map(({ key, valueExpression }) => ({ key, valuesOf: stringListExpression("extra", valueExpression) }));
   const checks = claimValidationRules.map(({ claim, requiredValue = "", expression, message }) =>
     claim ? requiredClaim(claim, requiredValue) : condition(compileForClaims(expression!), "claims", message),
   );
@@ -39,7 +43,7 @@ export function userMapper({ claimMappings, claimValidationRules = [], userValid
   };
 }
 
-function textClaim(claims: Claims, claim: string): string {
+function stringClaim(claims: Claims, claim: string): string {
   const value = claims[claim];
   if (value === undefined) throw new Error(`claim ${claim} not present`);
   if (typeof value !== "string") throw new Error(`claim ${claim} is not a string`);
@@ -50,12 +54,12 @@ function claimedName(claim: string): (claims: Claims) => string {
   return (claims) => {
     const verified = claims["email_verified"];
     if (claim === "email" && verified !== undefined && verified !== true) throw new Error("email not verified");
-    return textClaim(claims, claim);
+    return stringClaim(claims, claim);
   };
 }
 
 function groupReader({ claim, prefix = "", expression }: PrefixedClaimOrExpression): (claims: Claims) => string[] {
-  if (expression) return textsOf("groups", expression);
+  if (expression) return stringListExpression("groups", expression);
   return (claims) => {
     const groups = claim ? claims[claim] : undefined;
     if (claim && groups === undefined && claim in ((claims["_claim_names"] as object | undefined) ?? {}))
@@ -68,7 +72,7 @@ function groupReader({ claim, prefix = "", expression }: PrefixedClaimOrExpressi
 
 function requiredClaim(claim: string, expected: string): (claims: Claims) => void {
   return (claims) => {
-    const value = textClaim(claims, claim);
+    const value = stringClaim(claims, claim);
     if (value !== expected) throw new Error(`required claim ${claim} value does not match. Got = ${value}, want = ${expected}`);
   };
 }
@@ -79,7 +83,7 @@ function condition(compiled: Compiled, variable: "claims" | "user", message = ""
   };
 }
 
-function textOf(what: string, expression: string): (claims: Claims) => string {
+function stringExpression(what: string, expression: string): (claims: Claims) => string {
   const compiled = compileForClaims(expression);
   return (claims) => {
     const value = run(compiled, "claims", claims);
@@ -89,7 +93,7 @@ function textOf(what: string, expression: string): (claims: Claims) => string {
 }
 
 /** An empty string means no value. */
-function textsOf(what: string, expression: string): (claims: Claims) => string[] {
+function stringListExpression(what: string, expression: string): (claims: Claims) => string[] {
   const compiled = compileForClaims(expression);
   return (claims) => {
     const values = [run(compiled, "claims", claims) ?? []].flat();

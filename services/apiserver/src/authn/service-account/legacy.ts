@@ -22,12 +22,12 @@ export function findLegacy(store: Pick<CacheReader, "cache">, claims: Claims, to
   const name = claim("service-account.name");
   const secret = cachedObject(store, "secrets", namespace, claim("secret.name"));
   const account = cachedObject(store, "serviceaccounts", namespace, name);
-  if (!secret || secret.metadata.deletionTimestamp || !sameText(secret.data?.["token"] ?? "", token)) return undefined;
+  if (!secret || secret.metadata.deletionTimestamp || !constantTimeEqual(secret.data?.["token"] ?? "", token)) return undefined;
   if (!account || account.metadata.deletionTimestamp || account.metadata.uid !== claim("service-account.uid")) return undefined;
   return claims.sub === `system:serviceaccount:${namespace}:${name}` ? { secret, account } : undefined;
 }
 
-function sameText(base64: string, text: string): boolean {
+function constantTimeEqual(base64: string, text: string): boolean {
   const one = Buffer.from(base64, "base64");
   const other = Buffer.from(text);
   return one.length === other.length && timingSafeEqual(one, other);

@@ -13,11 +13,11 @@ const nameOf = (user: User | undefined) => user?.name;
 test("tokens of a former issuer are accepted while it is still configured; new tokens name the first issuer", async () => {
   const { make } = tokenFixture();
   const { token } = await make("https://old").issue(SPEC);
-  const knows = async (...issuers: string[]) =>
+  const authenticatedName = async (...issuers: string[]) =>
     nameOf((await make(...issuers).authenticate(token, ["api"], { annotations: {}, warnings: [] }))?.user);
-  assert.equal(await knows("https://new", "https://old"), "system:serviceaccount:ns:default");
+  assert.equal(await authenticatedName("https://new", "https://old"), "system:serviceaccount:ns:default");
   assert.equal(make("https://new", "https://old").issuer, "https://new");
-  assert.equal(await knows("https://new"), undefined);
+  assert.equal(await authenticatedName("https://new"), undefined);
 });
 
 test("a token is rejected as soon as a bound object is deleted or replaced", async () => {

@@ -8,7 +8,7 @@ export interface ApiResponse {
 }
 
 /** Patterns of server-generated values, and their placeholders. */
-const CHOSEN: readonly [RegExp, string][] = [
+const GENERATED: readonly [RegExp, string][] = [
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>"],
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
   [/X509SHA256=[0-9a-f]{64}/g, "<certificate>"],
@@ -20,8 +20,8 @@ const CHOSEN: readonly [RegExp, string][] = [
   [/(nodePort\\*"?:|Duplicate value: |nodePort: \{[A-Z]+ )3[012]\d{3}\b/g, "$1<port>"],
   [/\b10\.(9[6-9]|10\d|11[01])\.\d+\.\d+\b/g, "<service address>"],
 ];
-const CHOSEN_PORTS = new Set(["nodePort", "healthCheckNodePort"]);
-const isChosenPort = (value: unknown) => typeof value === "number" && value >= 30_000 && value <= 32_767;
+const ALLOCATED_PORT_FIELDS = new Set(["nodePort", "healthCheckNodePort"]);
+const isNodePort = (value: unknown) => typeof value === "number" && value >= 30_000 && value <= 32_767;
 
 type Item = Record<string, unknown>;
 
@@ -48,9 +48,9 @@ const LISTS: Record<string, (items: Item[]) => Item[]> = {
 export function normal(value: unknown, key = ""): unknown {
   if (typeof value === "string") {
     if ((key === "resourceVersion" || key === "continue") && value !== "") return `<${key === "continue" ? key : "version"}>`;
-    return CHOSEN.reduce((text, [pattern, name]) => text.replace(pattern, name), value);
+    return GENERATED.reduce((text, [pattern, name]) => text.replace(pattern, name), value);
   }
-  if (CHOSEN_PORTS.has(key) && isChosenPort(value)) return "<port>";
+  if (ALLOCATED_PORT_FIELDS.has(key) && isNodePort(value)) return "<port>";
   if (Array.isArray(value)) {
     const items = value.map((item) => normal(item));
     return LISTS[key]?.(items as Item[]) ?? items;

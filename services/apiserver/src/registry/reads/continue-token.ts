@@ -26,8 +26,8 @@ export function decodeContinue(text: string): ContinueToken {
     throw invalid(`incorrect encoded start resourceVersion (version ${VERSION})`);
   if (typeof start !== "string" || start === "") throw invalid(`encoded start key empty (version ${VERSION})`);
   // A name, such as a role's, may contain two dots, so only entire path segments are rejected.
-  const steps = start.replace(/^\//, "").split("/");
-  if (steps.some((step) => step === "" || step === "." || step === "..")) throw invalid(start);
+  const segments = start.replace(/^\//, "").split("/");
+  if (segments.some((segment) => segment === "" || segment === "." || segment === "..")) throw invalid(start);
   return { revision: rv as number, after: start };
 }
 

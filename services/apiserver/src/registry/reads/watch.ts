@@ -111,7 +111,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     if (plan.bookmarks && views.idle) sink.bookmark(Math.max(from, ctx.store.revision), false);
   };
   const deliver = (change: Change, entry: Entry, previous: Entry | undefined) => {
-    const event = stopped ? undefined : visible(plan.filter, change, entry, previous);
+    const event = stopped ? undefined : eventFor(plan.filter, change, entry, previous);
     if (!event) return;
     sink.event(event.type, event.entry);
     dirty = true;
@@ -180,7 +180,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
  * Returns the event that a watch with a selector sends. If a change makes an
  * object match, that is ADDED. If the object no longer matches, it is DELETED.
  */
-function visible(
+function eventFor(
   filter: Filter,
   { type, revision }: Change,
   entry: Entry,

@@ -135,17 +135,17 @@ async function createOnce(
   );
   await pace();
   if (options.dryRun) {
-    if (cacheOf(ctx, def).get(keyOf(def, object.metadata.namespace ?? "", object.metadata.name!))) throw taken(ctx, def, object);
+    if (cacheOf(ctx, def).get(keyOf(def, object.metadata.namespace ?? "", object.metadata.name!))) throw existsError(ctx, def, object);
     await hookOf(ctx.hooks, def)?.beforeDryRun?.(object, undefined);
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
   requireNoVersion(object.metadata);
   const result = await writeObject(ctx, def, object, { reservation, mayDropManagers: !options.applied, draft });
-  if (!result.ok) throw taken(ctx, def, object);
+  if (!result.ok) throw existsError(ctx, def, object);
   return entryReply(201, def, await viewOf(def, result.entry));
 }
 
-function taken(ctx: ServerContext, def: ResourceDefinition, { metadata }: KubeObject): ApiError {
+function existsError(ctx: ServerContext, def: ResourceDefinition, { metadata }: KubeObject): ApiError {
   const name = metadata.name!;
   const error = alreadyExists(def, name);
   if (cacheOf(ctx, def).get(keyOf(def, metadata.namespace ?? "", name))?.object.metadata.deletionTimestamp)

@@ -53,7 +53,7 @@ const notWritten = (w: Setup) => {
   w.store.faults = (key) => (isService(key) ? "not written" : undefined);
 };
 /** Another API server always wins the race for one of the chosen ports. */
-const alwaysSlower = ({ store }: Setup) => {
+const alwaysConflicts = ({ store }: Setup) => {
   const { swap } = store;
   store.swap = async (key, revision, ...rest) =>
     isService(key) ? { ok: false, current: store.cache("services").get(key) } : swap.call(store, key, revision, ...rest);
@@ -67,7 +67,7 @@ const THREE = service("three");
 const LARGE = service("three", { ports: portsOf(150) });
 const TAKEN = service("three", { ports: [{ port: 1, nodePort: 30_001 }] });
 const GROWN = service("two", { ports: portsOf(3) });
-const GREEDY = service("two", { ports: [...portsOf(1), { name: "x", port: 9, nodePort: 30_001 }] });
+const CLASHING = service("two", { ports: [...portsOf(1), { name: "x", port: 9, nodePort: 30_001 }] });
 const RIVAL = { ...service("three", { clusterIP: "None", type: "ClusterIP" }) };
 
 const FAILURES: [what: string, method: string, uri: string, body: object, type: string, arrange: (w: Setup) => void, error: RegExp][] = [
@@ -86,12 +86,12 @@ const FAILURES: [what: string, method: string, uri: string, body: object, type: 
   ],
   ["create: etcd fails", "POST", SERVICES, THREE, "", notWritten, /etcd is unavailable/],
   ["create: etcd fails after some of very many ports were recorded", "POST", SERVICES, LARGE, "", notWritten, /etcd is unavailable/],
-  ["create: others are faster until the server gives up", "POST", SERVICES, THREE, "", alwaysSlower, /^ServerTimeout/],
+  ["create: conflicts exhaust the retries", "POST", SERVICES, THREE, "", alwaysConflicts, /^ServerTimeout/],
   ["update: a plugin rejects it after it was charged", "PUT", `${SERVICES}/two`, GROWN, "", lateRejection, /^Forbidden/],
-  ["update: its port belongs to another Service", "PUT", `${SERVICES}/two`, GREEDY, "", nothing, /already allocated/],
+  ["update: its port belongs to another Service", "PUT", `${SERVICES}/two`, CLASHING, "", nothing, /already allocated/],
   ["update: etcd fails", "PUT", `${SERVICES}/two`, GROWN, "", notWritten, /etcd is unavailable/],
-  ["update: others are faster until the server gives up", "PUT", `${SERVICES}/two`, GROWN, "", alwaysSlower, /^ServerTimeout/],
-  ["patch: its port belongs to another Service", "PATCH", `${SERVICES}/two`, { spec: GREEDY.spec }, MERGE, nothing, /already allocated/],
+  ["update: conflicts exhaust the retries", "PUT", `${SERVICES}/two`, GROWN, "", alwaysConflicts, /^ServerTimeout/],
+  ["patch: its port belongs to another Service", "PATCH", `${SERVICES}/two`, { spec: CLASHING.spec }, MERGE, nothing, /already allocated/],
   ["patch: etcd fails", "PATCH", `${SERVICES}/two`, { spec: GROWN.spec }, MERGE, notWritten, /etcd is unavailable/],
   ["apply: its port belongs to another Service", "PATCH", `${SERVICES}/three?fieldManager=m`, TAKEN, APPLY, nothing, /already allocated/],
   ["apply: etcd fails", "PATCH", `${SERVICES}/two?fieldManager=m&force=true`, GROWN, APPLY, notWritten, /etcd is unavailable/],

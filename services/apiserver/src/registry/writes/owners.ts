@@ -6,7 +6,7 @@ export function dedupOwners(object: KubeObject, warnings: string[], afterAdmissi
   if (owners === undefined || owners.length < 2) return;
   const repeated = new Set<string>();
   const seen = new Set<string>();
-  const once = owners.filter(({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }) => {
+  const unique = owners.filter(({ apiVersion, kind, name, uid, controller, blockOwnerDeletion }) => {
     const text = JSON.stringify([apiVersion, kind, name, uid, controller, blockOwnerDeletion]);
     const before = seen.has(text);
     if (before) repeated.add(uid);
@@ -14,7 +14,7 @@ export function dedupOwners(object: KubeObject, warnings: string[], afterAdmissi
     return !before;
   });
   if (repeated.size === 0) return;
-  object.metadata.ownerReferences = once;
+  object.metadata.ownerReferences = unique;
   const when = afterAdmission ? " after mutating admission happens" : "";
   warnings.push(
     `.metadata.ownerReferences contains duplicate entries${when}; API server dedups owner references in 1.20+, and may reject such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: ${[...repeated].join(", ")}`,

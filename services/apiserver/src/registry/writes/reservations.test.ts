@@ -38,8 +38,8 @@ function setup(seed: number) {
   const released = { services: 0, ports: 0 };
   store.cache("services").subscribe(store.revision, ({ type, entry, previous }) => {
     if (type === "DELETED") released.services++;
-    const now = type === "DELETED" ? 0 : exposed(entry.object);
-    if (previous) released.ports += Math.max(0, exposed(previous.object) - now);
+    const now = type === "DELETED" ? 0 : nodePortCount(entry.object);
+    if (previous) released.ports += Math.max(0, nodePortCount(previous.object) - now);
   });
   // Writes of quota don't fail, since only the quota controller could then correct it.
   store.faults = (key) => (!key.includes("/resourcequotas/") && happens(0.1) ? "not written" : undefined);
@@ -50,7 +50,7 @@ function setup(seed: number) {
 type Setup = ReturnType<typeof setup>;
 
 /** How many node ports quota counts for a Service. */
-const exposed = (object: KubeObject): number => {
+const nodePortCount = (object: KubeObject): number => {
   const { type, ports = [] } = (object as Service).spec!;
   return type === "NodePort" ? ports.length : 0;
 };
@@ -94,7 +94,7 @@ function check({ store, released, reserved }: Setup, seed: number): void {
   assert.equal(new Set(ports).size, ports.length, `seed ${seed}: no port belongs to two Services`);
   assert.deepEqual(records.ports, ports, `seed ${seed}: node ports`);
   assert.deepEqual(records.addresses, services.flatMap(addressesOf).sort(), `seed ${seed}: addresses`);
-  const counted = services.reduce((sum, one) => sum + exposed(one), 0);
+  const counted = services.reduce((sum, one) => sum + nodePortCount(one), 0);
   assert.equal(Number(quota["services"]), services.length + released.services, `seed ${seed}: quota of Services`);
   assert.equal(Number(quota["services.nodeports"]), counted + released.ports, `seed ${seed}: quota of node ports`);
 }

@@ -85,7 +85,7 @@ async function retryOnRecordConflict<T extends Outcome>(
   revision: number,
   write: () => Promise<T | undefined>,
 ): Promise<T> {
-  for (let race = 0; race < CONFLICT_RETRIES_MAX; race++) {
+  for (let retries = 0; retries < CONFLICT_RETRIES_MAX; retries++) {
     const result = await write();
     if (result && (result.ok || (result.current?.revision ?? 0) !== revision)) return result;
     // The cache was stale.

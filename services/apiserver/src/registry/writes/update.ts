@@ -154,7 +154,7 @@ async function attemptUpdate(
     const metadata = { ...object.metadata, resourceVersion: entry.object.metadata.resourceVersion };
     return { result: reply(withNulls(def, { ...object, metadata }, !removes)), unchanged: false };
   }
-  if (removes) return removeReleased(ctx, def, stored, old, draft?.object ?? object, reply);
+  if (removes) return removeFinalized(ctx, def, stored, old, draft?.object ?? object, reply);
   // An update that changes nothing is not written, unless the stored value is encrypted with an old key and so needs a new one, or
   // upstream would fill in defaults now.
   const isSame =
@@ -204,7 +204,7 @@ function checkPreconditions(
   }
 }
 
-async function removeReleased(
+async function removeFinalized(
   ctx: ServerContext,
   def: ResourceDefinition,
   stored: Entry,

@@ -5,7 +5,7 @@ const CONFLICT_RETRIES_MAX = 10;
 
 /** Updates an object, or creates it if it doesn't exist. After losing a race in one of them, it tries the other. */
 export async function upsert<T>(update: () => Promise<T>, create: () => Promise<T>): Promise<T> {
-  for (let race = 1; ; race++) {
+  for (let attempt = 1; ; attempt++) {
     try {
       return await update();
     } catch (error) {
@@ -14,7 +14,7 @@ export async function upsert<T>(update: () => Promise<T>, create: () => Promise<
     try {
       return await create();
     } catch (error) {
-      if (!isAlreadyExists(error) || race >= CONFLICT_RETRIES_MAX) throw error;
+      if (!isAlreadyExists(error) || attempt >= CONFLICT_RETRIES_MAX) throw error;
     }
   }
 }

@@ -33,9 +33,9 @@ export async function validated(
   if (hook && reserve) {
     const { namespace = "", name = "" } = object.metadata;
     // Creating an existing object must fail with AlreadyExists, not with an error about its own address being allocated.
-    const isThere = !old && cacheOf(ctx, def).get(keyOf(def, namespace, name)) !== undefined;
+    const alreadyExists = !old && cacheOf(ctx, def).get(keyOf(def, namespace, name)) !== undefined;
     draft = await draftOf(hook, object, old, dryRun).catch((error) => {
-      if (!isThere) throw error;
+      if (!alreadyExists) throw error;
       return undefined;
     });
   }
@@ -45,7 +45,7 @@ export async function validated(
 
 /**
  * Runs a validation with a limit on its regular expressions: schema patterns and those of CEL, compiled and matched.
- * @throws ApiError RequestEntityTooLarge if the limit is exceeded, whatever the validation has made of that
+ * @throws ApiError RequestEntityTooLarge if the limit is exceeded, regardless of the validation's result
  */
 export function withLimitedRegexes<T>(validate: () => T): T {
   const budget = new RegexBudget();

@@ -42,7 +42,7 @@ export function parseEncryptionConfig(text: string, random: Random): Rule[] {
       providers: providers.flatMap((one, j) => providersOf(`${field}.providers[${j}]`, one ?? {}, random)),
     };
   });
-  checkNoRepetition(rules);
+  checkNoDuplicates(rules);
   return rules;
 }
 
@@ -61,7 +61,7 @@ function checkResources(field: string, resources: readonly unknown[]): void {
   });
 }
 
-function checkNoRepetition(rules: readonly Rule[]): void {
+function checkNoDuplicates(rules: readonly Rule[]): void {
   const seen = new Set<string>();
   for (const resource of rules.flatMap((rule) => rule.resources)) {
     if (seen.has(resource))

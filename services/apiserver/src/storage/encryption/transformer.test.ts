@@ -7,12 +7,12 @@ import { Transformer } from "./transformer.ts";
 
 const random = seededRandom(1);
 const key = (fill: number, bytes = 32) => Buffer.alloc(bytes, fill).toString("base64");
-const homes: Record<string, { group: string; resource: string }> = {
+const groupResources: Record<string, { group: string; resource: string }> = {
   secrets: { group: "", resource: "secrets" },
   deployments: { group: "apps", resource: "deployments" },
   "example.com.widgets": { group: "example.com", resource: "widgets" },
 };
-const groupResourceOf = (storageResource: string) => homes[storageResource]!;
+const groupResourceOf = (storageResource: string) => groupResources[storageResource]!;
 const config = (resources: string[], ...providers: unknown[]) =>
   JSON.stringify({ kind: "EncryptionConfiguration", apiVersion: "apiserver.config.k8s.io/v1", resources: [{ resources, providers }] });
 const aesgcm = (...keys: [string, number][]) => ({ aesgcm: { keys: keys.map(([name, fill]) => ({ name, secret: key(fill) })) } });
@@ -54,13 +54,13 @@ test("a value can only be decrypted under its own etcd key, unmodified, and with
 
 test("a rule can name single resources, all resources of a group, or all resources", () => {
   const sealedBy = (resources: string[]) =>
-    Object.keys(homes).filter(
+    Object.keys(groupResources).filter(
       (storageResource) => transformer(config(resources, aesgcm(["k", 1]))).seal(storageResource, KEY, VALUE) !== VALUE,
     );
   assert.deepEqual(sealedBy(["secrets"]), ["secrets"]);
   assert.deepEqual(sealedBy(["*."]), ["secrets"]);
   assert.deepEqual(sealedBy(["*.apps", "widgets.example.com"]), ["deployments", "example.com.widgets"]);
-  assert.deepEqual(sealedBy(["*.*"]), Object.keys(homes));
+  assert.deepEqual(sealedBy(["*.*"]), Object.keys(groupResources));
 });
 
 test("a key's name may have non-ASCII letters", () => {

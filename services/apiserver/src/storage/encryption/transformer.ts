@@ -69,8 +69,8 @@ export class Transformer {
   private providersOf(storageResource: string): readonly Provider[] {
     let found = this.known.get(storageResource);
     if (!found) {
-      const home = this.groupResourceOf(storageResource);
-      found = this.rules.find(({ resources }) => resources.some((pattern) => matches(pattern, home)))?.providers ?? [IDENTITY];
+      const groupResource = this.groupResourceOf(storageResource);
+      found = this.rules.find(({ resources }) => resources.some((pattern) => matches(pattern, groupResource)))?.providers ?? [IDENTITY];
       this.known.set(storageResource, found);
     }
     return found;
@@ -80,8 +80,8 @@ export class Transformer {
 function matches(pattern: string, { group, resource }: GroupResource): boolean {
   if (pattern === "*.*") return true;
   const dot = pattern.indexOf(".");
-  const [name, home] = dot < 0 ? [pattern, ""] : [pattern.slice(0, dot), pattern.slice(dot + 1)];
-  return home === group && (name === "*" || name === resource);
+  const [name, patternGroup] = dot < 0 ? [pattern, ""] : [pattern.slice(0, dot), pattern.slice(dot + 1)];
+  return patternGroup === group && (name === "*" || name === resource);
 }
 
 const unreadable = (key: string, error: Error): Error =>

@@ -33,7 +33,7 @@ const ATTEMPT_MS_MAX = 5_000;
 const CALL_MS_MAX = 15_000;
 const WARN_PERIOD_MS = 5_000;
 const ROUND_DELAY_MS = 25;
-const ROUND_PAUSE_MS_MAX = 250;
+const ROUND_DELAY_MS_MAX = 250;
 
 /** Retryable errors: another member may succeed, or the same one shortly after. */
 const RETRIABLE = new Set<Code>([Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED, Code.UNKNOWN, Code.ABORTED, Code.INTERNAL]);
@@ -185,7 +185,7 @@ export class EtcdClient {
         if (!RETRIABLE.has(code) || this.clock.monotonic() >= deadline) throw error;
         this.failOver(endpoint.address);
         this.report(attempts, endpoint.address, message);
-        if (attempts % this.endpoints.length === 0) await sleep(this.clock, Math.min(ROUND_DELAY_MS * 2 ** round, ROUND_PAUSE_MS_MAX));
+        if (attempts % this.endpoints.length === 0) await sleep(this.clock, Math.min(ROUND_DELAY_MS * 2 ** round, ROUND_DELAY_MS_MAX));
       }
     }
   }

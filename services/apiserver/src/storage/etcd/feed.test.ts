@@ -119,7 +119,7 @@ for (const [what, state] of [
 }
 
 for (const write of [WRITE, "compacted"] as const) {
-  test(`an ordinary restart of etcd is no restore, if the last write is ${write === WRITE ? "there" : write}`, async (t) => {
+  test(`an ordinary restart of etcd is not a restore, if the last write is ${write === WRITE ? "present" : write}`, async (t) => {
     assert.deepEqual(await (await startedWithWrite(t)).restart({ revision: 11, write }), { reasons: [], watches: 2 });
   });
 }

@@ -27,7 +27,7 @@ type Used = Pick<
 /** A write fault: the write fails, or it succeeds but the response is lost. */
 export type Fault = "not written" | "no response";
 
-/** A store in memory for tests. Its caches are always up to date. */
+/** An in-memory store for tests. Its caches are always up to date. */
 export class MemoryStore implements Used {
   private readonly caches = new Map<string, WatchCache>();
   private readonly listeners = new Set<() => void>();
@@ -60,7 +60,7 @@ export class MemoryStore implements Used {
     return () => {};
   }
 
-  /** This store keeps no history beside that of its caches. */
+  /** This store keeps no history other than that of its caches. */
   async backfillHistory(_resource: string, revision: number): Promise<void> {
     throw apiError("Expired", `revision ${revision} has been compacted`);
   }

@@ -39,8 +39,8 @@ function volumeMount({ at, readonly, nodev, inherited, propagation }: Volume, in
 
 function procMount({ security, node }: SpecInput): SpecMount {
   // A user namespace may only mount /proc for a PID namespace of its own.
-  const isHosts = security?.namespaceOptions?.pid === NamespaceMode.NODE && !node.hasPidNamespace && node.inUserNamespace;
-  return isHosts ? bind("/proc", "/proc", ["rbind"]) : fileSystem("/proc", "proc", RESTRICTED);
+  const usesHostProc = security?.namespaceOptions?.pid === NamespaceMode.NODE && !node.hasPidNamespace && node.inUserNamespace;
+  return usesHostProc ? bind("/proc", "/proc", ["rbind"]) : fileSystem("/proc", "proc", RESTRICTED);
 }
 
 function devMounts(input: SpecInput): SpecMount[] {

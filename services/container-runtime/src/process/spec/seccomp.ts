@@ -3,7 +3,7 @@ import { ALLOWED_SYSCALLS } from "./allowed-syscalls.ts";
 import type { Seccomp, SeccompRule } from "./types.ts";
 
 /** System calls that a container may only use with one of these capabilities. */
-const NEEDS: Record<string, string> = {
+const SYSCALLS_BY_CAPABILITY: Record<string, string> = {
   sys_admin:
     "bpf clone clone3 fanotify_init fsconfig fsmount fsopen fspick lookup_dcookie mount mount_setattr move_mount open_tree perf_event_open quotactl quotactl_fd setdomainname sethostname setns syslog umount umount2 unshare",
   bpf: "bpf",
@@ -41,7 +41,7 @@ const AF_VSOCK = 40;
  * @param capabilities the container's, in lower case and without "CAP_"
  */
 export function defaultProfile(arch: string, capabilities: readonly string[]): Seccomp {
-  const granted = capabilities.flatMap((name) => NEEDS[name]?.split(" ") ?? []);
+  const granted = capabilities.flatMap((name) => SYSCALLS_BY_CAPABILITY[name]?.split(" ") ?? []);
   const allowIf = (name: string, op: string, value: number): SeccompRule => ({
     names: [name],
     action: ALLOW,

@@ -116,11 +116,15 @@ test("volumes are mounted before /proc, and a volume at /dev replaces the defaul
   assert.deepEqual(mounts[3]?.options, ["rbind", "rprivate", "ro", "nodev"]);
 });
 
-test("the root propagates mounts as far as its volumes do", () => {
+test("rootfsPropagation follows the mount propagation of the volumes", () => {
   const of = (...all: MountPropagation[]) => specOf({}, { volumes: all.map((propagation) => volume("/a", { propagation })) });
-  const { PROPAGATION_PRIVATE: none, PROPAGATION_HOST_TO_CONTAINER: inward, PROPAGATION_BIDIRECTIONAL: both } = MountPropagation;
+  const {
+    PROPAGATION_PRIVATE: none,
+    PROPAGATION_HOST_TO_CONTAINER: hostToContainer,
+    PROPAGATION_BIDIRECTIONAL: bidirectional,
+  } = MountPropagation;
   assert.deepEqual(
-    [of(), of(none, inward), of(inward, both)].map(({ linux }) => linux.rootfsPropagation),
+    [of(), of(none, hostToContainer), of(hostToContainer, bidirectional)].map(({ linux }) => linux.rootfsPropagation),
     ["rprivate", "rslave", "rshared"],
   );
 });
@@ -132,7 +136,7 @@ test("a pod's user namespace is joined with its ID mapping", () => {
   assert.deepEqual(spec.linux.gidMappings, spec.linux.uidMappings);
 });
 
-test("a rootless node binds what it may not mount, and names no group that it lacks", () => {
+test("a rootless node bind-mounts file systems that it can't mount, and omits unmapped GIDs", () => {
   const node = { ...NODE, inUserNamespace: true, hasOtherUsers: false };
   const spec = specOf({ namespaceOptions: { pid: NamespaceMode.NODE } }, { node, joins: [] });
   assert.deepEqual(
@@ -142,7 +146,7 @@ test("a rootless node binds what it may not mount, and names no group that it la
   assert.ok(!mountAt(spec, "/dev/pts")?.options.includes("gid=5"));
 });
 
-test("the default seccomp profile allows ordinary calls, and others only with their capability", () => {
+test("the default seccomp profile allows common syscalls, and others only with their capability", () => {
   const allowed = (...capabilities: string[]) => {
     const { syscalls } = defaultProfile("x64", capabilities);
     return syscalls.filter(({ action, args }) => action === "SCMP_ACT_ALLOW" && !args).flatMap(({ names }) => names);

@@ -75,12 +75,12 @@ export function boltSize(buckets: readonly Bucket[]): number {
 }
 
 function planOf(bucket: Bucket, first: number): Plan {
-  const leaves = cut(bucket.count, first, (i) => LEAF_ELEMENT_BYTES + bucket.size(i));
+  const leaves = splitIntoPages(bucket.count, first, (i) => LEAF_ELEMENT_BYTES + bucket.size(i));
   const branches: Run[][] = [];
   for (let below = leaves; below.length > 1; below = branches.at(-1)!) {
     const children = below;
     const keySize = (i: number) => BRANCH_ELEMENT_BYTES + firstKey(bucket, leaves, branches, branches.length, i).length;
-    branches.push(cut(children.length, after(children), keySize, CHILDREN_MIN));
+    branches.push(splitIntoPages(children.length, after(children), keySize, CHILDREN_MIN));
   }
   return { bucket, leaves, branches, root: (branches.at(-1) ?? leaves)[0]!.page };
 }
@@ -93,7 +93,7 @@ function firstKey(bucket: Bucket, leaves: Run[], branches: Run[][], level: numbe
 }
 
 /** Distributes `count` elements over pages. There is at least one page, and all except the last have at least `min` elements. */
-function cut(count: number, first: number, size: (i: number) => number, min = 1): Run[] {
+function splitIntoPages(count: number, first: number, size: (i: number) => number, min = 1): Run[] {
   const runs: Run[] = [];
   let page = first;
   let from = 0;

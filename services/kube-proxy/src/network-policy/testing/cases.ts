@@ -184,10 +184,10 @@ export const CASES: Record<string, Step[]> = {
     { policies: { "x/deny": deny("Ingress", "Egress") }, port: 80, expect: ["* > x/* no", "x/* > * no"] },
     { policies: {}, port: 80, expect: [] },
   ],
-  "egress to an address range": [
+  "egress to an ipBlock": [
     { policies: { "x/p": egress(pod("a"), [{ ipBlock: { cidr: "IP(y/b)/32" } }]) }, port: 80, expect: ["x/a > * no", "x/a > y/b yes"] },
   ],
-  "an exception from an address range, and an update that allows it": [
+  "an exception from an ipBlock, and an update that allows it": [
     {
       policies: { "x/p": egress(pod("a"), [{ ipBlock: { cidr: "0.0.0.0/4", except: ["IP(x/b)/32"] } }]) },
       port: 80,
@@ -230,8 +230,8 @@ export function expected({ expect }: Step, from: string, to: string): boolean {
   let allowed = true;
   const matches = (pattern: string, pod: string) => pattern === "*" || pattern === pod || pattern === `${pod.split("/")[0]}/*`;
   for (const line of expect) {
-    const [client, , server, answer] = line.split(" ") as [string, string, string, string];
-    if (matches(client, from) && matches(server, to)) allowed = answer === "yes";
+    const [client, , server, verdict] = line.split(" ") as [string, string, string, string];
+    if (matches(client, from) && matches(server, to)) allowed = verdict === "yes";
   }
   return allowed;
 }

@@ -87,7 +87,7 @@ async function patternOf(params: URLSearchParams, errors: FieldErrors): Promise<
  * Services without a file are named in `missing`.
  */
 export function findLogs(dir: string, { services, file }: LogQuery): { files: string[]; missing: string[] } {
-  // The path is first joined to "/", so that ".." can't lead out of the directory.
+  // The path is first joined to "/", so that ".." can't escape the directory.
   const find = (names: string[]) =>
     names.map((name) => join(dir, posix.join("/", name))).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
   const requested = file === undefined ? services.map((name) => [name, `${name}.log`, `${name}/${name}.log`]) : [[file]];

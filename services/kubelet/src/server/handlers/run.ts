@@ -1,7 +1,7 @@
 import { findRunning, type RuntimeHandlerDeps } from "../find.ts";
 import { type Handler, HttpError, TEXT } from "../http.ts";
 
-/** POST /run: runs a command and returns its output. The parameter `cmd` contains the command's words, separated by spaces. */
+/** POST /run: runs a command and returns its output. The parameter `cmd` contains the command's arguments, separated by spaces. */
 export const runHandler =
   (components: RuntimeHandlerDeps): Handler =>
   async ({ params, query }, response) => {

@@ -7,7 +7,7 @@ import { ignoreErrorCodes } from "@flotilla/base";
 import { type Handler, HttpError, respond, TEXT } from "../http.ts";
 import { findLogs, type LogQuery, logLines, parseLogQuery } from "./log-query.ts";
 
-const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
+const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (char) => `&#${char.charCodeAt(0)};`);
 
 async function serveLogQuery(dir: string, query: LogQuery, response: ServerResponse): Promise<void> {
   const { files, missing } = findLogs(dir, query);
@@ -22,7 +22,7 @@ export const systemLogsHandler =
   async ({ path, query }, response) => {
     const logQuery = enableQueries && path === "/logs/" ? await parseLogQuery(query) : undefined;
     if (logQuery) return serveLogQuery(dirname(podLogsDirectory), logQuery, response);
-    // The path is first joined to "/", so that ".." can't lead out of the directory.
+    // The path is first joined to "/", so that ".." can't escape the directory.
     const requested = posix.join("/", decodeURIComponent(path.slice("/logs".length)));
     const file = join(dirname(podLogsDirectory), requested);
     const found = await stat(file).catch(ignoreErrorCodes("ENOENT", "ENOTDIR", "ENAMETOOLONG", "ERR_INVALID_ARG_VALUE"));

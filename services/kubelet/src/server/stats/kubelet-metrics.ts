@@ -81,12 +81,12 @@ export class KubeletMetrics {
   );
   private readonly pods = this.counter("kubelet_started_pods_total", "Cumulative number of pods started", []);
   private readonly podErrors = this.counter("kubelet_started_pods_errors_total", "Cumulative number of errors when starting pods", []);
-  private readonly podsWithUsers = this.counter(
+  private readonly userNamespacedPods = this.counter(
     "kubelet_started_user_namespaced_pods_total",
     "Cumulative number of pods with user namespaces started.",
     [],
   );
-  private readonly podErrorsWithUsers = this.counter(
+  private readonly userNamespacedPodErrors = this.counter(
     "kubelet_started_user_namespaced_pods_errors_total",
     "Cumulative number of errors when starting pods with user namespaces.",
     [],
@@ -164,12 +164,12 @@ export class KubeletMetrics {
   timed(runtime: Runtime): Runtime {
     const wrapped: Record<string, unknown> = {};
     for (const [method, operation_type] of Object.entries(OPERATIONS)) {
-      const call = (runtime[method as keyof Runtime] as (...given: unknown[]) => Promise<unknown>).bind(runtime);
-      wrapped[method] = async (...given: unknown[]) => {
+      const call = (runtime[method as keyof Runtime] as (...args: unknown[]) => Promise<unknown>).bind(runtime);
+      wrapped[method] = async (...args: unknown[]) => {
         const started_ms = this.clock.monotonic();
         this.operations.inc({ operation_type });
         try {
-          return await call(...given);
+          return await call(...args);
         } catch (error) {
           this.errors.inc({ operation_type });
           throw error;
@@ -197,14 +197,14 @@ export class KubeletMetrics {
   sandboxCreated(hasUserNamespace: boolean, failed: boolean): void {
     this.pods.inc();
     if (failed) this.podErrors.inc();
-    if (hasUserNamespace) this.podsWithUsers.inc();
-    if (hasUserNamespace && failed) this.podErrorsWithUsers.inc();
+    if (hasUserNamespace) this.userNamespacedPods.inc();
+    if (hasUserNamespace && failed) this.userNamespacedPodErrors.inc();
   }
 
   containerStarted(container_type: ContainerType, code?: string, hasUserNamespace = false): void {
     this.containers.inc({ container_type });
     // Most user namespace errors only surface when the containers start.
-    if (code !== undefined && hasUserNamespace) this.podErrorsWithUsers.inc();
+    if (code !== undefined && hasUserNamespace) this.userNamespacedPodErrors.inc();
     if (code !== undefined) this.containerErrors.inc({ container_type, code });
   }
 

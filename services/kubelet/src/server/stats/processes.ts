@@ -28,11 +28,11 @@ export class ProcessMeter {
   }
 
   async read(): Promise<ProcessUsage[]> {
-    const named = await this.runtime.daemonProcess().catch(() => undefined); // the kubelet is still reported
+    const daemon = await this.runtime.daemonProcess().catch(() => undefined); // the kubelet is still reported
     const kubelet = readStat("self");
-    const runtime = named && readStat(named.pid);
+    const runtime = daemon && readStat(daemon.pid);
     // If the runtime is in another PID namespace than the kubelet, its PID refers to another process here.
-    const isRuntime = runtime !== undefined && runtime.start_ticks === named?.start_ticks;
+    const isRuntime = runtime !== undefined && runtime.start_ticks === daemon?.start_ticks;
     return [...(kubelet ? [this.sample("kubelet", kubelet)] : []), ...(isRuntime ? [this.sample("runtime", runtime)] : [])];
   }
 

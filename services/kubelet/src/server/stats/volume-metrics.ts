@@ -7,7 +7,7 @@ import type { Family } from "./exposition.ts";
 /** The timeout for a volume's statfs. A network volume whose server doesn't respond is omitted. */
 const TIMEOUT_MS = 1_000;
 
-const FIGURES: [name: string, help: string, of: (stats: StatsFs) => number][] = [
+const METRICS: [name: string, help: string, of: (stats: StatsFs) => number][] = [
   ["available_bytes", "Number of available bytes in the volume", (fs) => fs.bavail * fs.bsize],
   ["capacity_bytes", "Capacity in bytes of the volume", (fs) => fs.blocks * fs.bsize],
   ["inodes", "Maximum number of inodes in the volume", (fs) => fs.files],
@@ -29,7 +29,7 @@ export class VolumeMetrics {
     // Pods that use the same claim share its values.
     const unique = [...new Map(claims.map((claim) => [`${claim.namespace}/${claim.name}`, claim])).values()];
     const stats = await Promise.all(unique.map(({ path }) => this.statVolume(path)));
-    return FIGURES.map(([name, help, of]) => ({
+    return METRICS.map(([name, help, of]) => ({
       name: `kubelet_volume_stats_${name}`,
       help,
       type: "gauge",

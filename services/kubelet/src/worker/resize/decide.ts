@@ -9,13 +9,13 @@ import type { ResizeRejection } from "./allocation.ts";
  */
 export function checkResize(pod: Pod, others: readonly Pod[], allocatable: ResourceList): ResizeRejection | undefined {
   const expected = podRequests(pod.spec);
-  for (const [name, amount] of [["memory", quantityValue] as const, ["cpu", quantityMilliValue] as const]) {
-    const requested = amount(expected[name]);
-    const capacity = amount(allocatable[name]);
+  for (const [name, parse] of [["memory", quantityValue] as const, ["cpu", quantityMilliValue] as const]) {
+    const requested = parse(expected[name]);
+    const capacity = parse(allocatable[name]);
     if (requested <= capacity) continue;
     const message = `Node didn't have enough capacity: ${name}, requested: ${requested}, capacity: ${capacity}`;
     return { reason: "Infeasible", message };
   }
-  const short = resources(pod, others, { allocatable });
-  return short && { reason: "Deferred", message: short.message };
+  const insufficient = resources(pod, others, { allocatable });
+  return insufficient && { reason: "Deferred", message: insufficient.message };
 }

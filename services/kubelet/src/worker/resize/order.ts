@@ -16,8 +16,8 @@ const QOS = ["Guaranteed", "Burstable", "BestEffort"];
 /** Whether the resize needs no additional resources. */
 function needsNoMoreResources({ desired, allocated }: PendingResize): boolean {
   const requested = podRequests(desired.spec);
-  const has = podRequests(allocated.spec);
-  return ["cpu", "memory"].every((name) => amountOf(name, requested) <= amountOf(name, has));
+  const current = podRequests(allocated.spec);
+  return ["cpu", "memory"].every((name) => amountOf(name, requested) <= amountOf(name, current));
 }
 
 /**

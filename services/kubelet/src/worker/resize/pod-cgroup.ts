@@ -23,7 +23,7 @@ interface Target {
  */
 export class PodCgroup {
   /** The cgroup's resources during a resize. Otherwise undefined, and the cgroup has the allocated resources. */
-  private has: CgroupAmounts | undefined;
+  private actual: CgroupAmounts | undefined;
   private isKnown = true;
 
   /** Records that the cgroup may differ from the allocated resources, so that `finalize` sets them once. */
@@ -33,27 +33,27 @@ export class PodCgroup {
 
   /** Begins a resize. `before` is the pod with the resources that it has had so far. */
   begin(before: Pod): void {
-    this.has ??= podAmounts(before.spec);
+    this.actual ??= podAmounts(before.spec);
   }
 
   async widen(target: Target, pod: Pod): Promise<void> {
-    if (!this.has) return;
-    const larger = largerOf(this.has, podAmounts(pod.spec));
-    if (!jsonEqual(larger, this.has)) await update(target, larger);
-    this.has = larger;
+    if (!this.actual) return;
+    const larger = largerOf(this.actual, podAmounts(pod.spec));
+    if (!jsonEqual(larger, this.actual)) await update(target, larger);
+    this.actual = larger;
   }
 
   async finalize(target: Target, pod: Pod): Promise<void> {
-    if (this.has || !this.isKnown) await update(target, podAmounts(pod.spec));
-    this.has = undefined;
+    if (this.actual || !this.isKnown) await update(target, podAmounts(pod.spec));
+    this.actual = undefined;
     this.isKnown = true;
   }
 }
 
 /** A resource that has had no limit gets none yet, because a container's old limit may be above the pod's first one. */
-function largerOf(has: CgroupAmounts, requested: CgroupAmounts): CgroupAmounts {
-  const limits = Object.entries(maxResourceLists(has.limits, requested.limits)).filter(([name]) => name in has.limits);
-  return { requests: maxResourceLists(has.requests, requested.requests), limits: Object.fromEntries(limits) };
+function largerOf(actual: CgroupAmounts, requested: CgroupAmounts): CgroupAmounts {
+  const limits = Object.entries(maxResourceLists(actual.limits, requested.limits)).filter(([name]) => name in actual.limits);
+  return { requests: maxResourceLists(actual.requests, requested.requests), limits: Object.fromEntries(limits) };
 }
 
 async function update({ runtime, sandboxId, isNeeded }: Target, { requests, limits }: CgroupAmounts): Promise<void> {

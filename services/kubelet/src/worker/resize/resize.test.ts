@@ -75,9 +75,9 @@ test("a resize is infeasible if the node is too small, and deferred if other pod
     condition("wants", "PodResizePending")!.message!,
     /^Node didn't have enough resource: cpu, requested: 1500, used: \d+, capacity: 2000$/,
   );
-  assert.deepEqual(status("wants")!.containerStatuses![0]!.resources, both("100m"), "it keeps what it has");
+  assert.deepEqual(status("wants")!.containerStatuses![0]!.resources, both("100m"), "it keeps its current resources");
   for (const name of ["neighbor", "stubborn", "grows"]) await h.api.delete(Pods, name, { namespace: "default", gracePeriodSeconds: 0 });
-  await eventually("its turn", () => h.runtime.calls.includes("update wants 150000 67108864"));
+  await eventually("the deferred resize", () => h.runtime.calls.includes("update wants 150000 67108864"));
   await eventually("no condition", () => !condition("wants", "PodResizePending"));
 });
 

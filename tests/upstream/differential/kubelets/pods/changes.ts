@@ -9,9 +9,9 @@ export interface Change {
   patch: object;
 }
 
-const amounts = (cpu: string, memory: string) => ({ resources: { requests: { cpu: "5m", memory: "20Mi" }, limits: { cpu, memory } } });
+const withLimits = (cpu: string, memory: string) => ({ resources: { requests: { cpu: "5m", memory: "20Mi" }, limits: { cpu, memory } } });
 const onlyCpu = (cpu: string) => ({ resources: { requests: { cpu: "5m" }, limits: { cpu } } });
-const sized = (more: object = {}) => pod(FOREVER, {}, { ...amounts("200m", "40Mi"), ...more });
+const sized = (more: object = {}) => pod(FOREVER, {}, { ...withLimits("200m", "40Mi"), ...more });
 const inSpec = (spec: object): Change => ({ patch: { spec } });
 const resize = (spec: object): Change => ({ subresource: "resize", patch: { spec } });
 const resizeTo = (more: object) => resize({ containers: [{ name: "c", ...more }] });
@@ -51,17 +51,17 @@ const CASES: Record<string, [Json, Change]> = {
   "debugger-with-a-target": [pod(FOREVER), debug("cat /proc/1/comm > /dev/termination-log", { targetContainerName: "c" })],
   "debugger-without-an-image": [pod(FOREVER), debug(FOREVER, absent)],
   "debugger-during-init": [pod(FOREVER, { initContainers: [init(FOREVER)] }), debug(FOREVER)],
-  larger: [sized(), resizeTo(amounts("300m", "50Mi"))],
-  smaller: [sized(), resizeTo(amounts("100m", "30Mi"))],
-  "larger-with-a-restart": [sized(restartsForMemory), resizeTo(amounts("200m", "50Mi"))],
-  "larger-without-a-restart": [sized(restartsForMemory), resizeTo(amounts("300m", "40Mi"))],
+  larger: [sized(), resizeTo(withLimits("300m", "50Mi"))],
+  smaller: [sized(), resizeTo(withLimits("100m", "30Mi"))],
+  "larger-with-a-restart": [sized(restartsForMemory), resizeTo(withLimits("200m", "50Mi"))],
+  "larger-without-a-restart": [sized(restartsForMemory), resizeTo(withLimits("300m", "40Mi"))],
   "larger-sidecar": [
-    pod(FOREVER, { initContainers: [sidecar(FOREVER, amounts("200m", "40Mi"))] }),
-    resize({ initContainers: [{ name: "side", ...amounts("300m", "50Mi") }] }),
+    pod(FOREVER, { initContainers: [sidecar(FOREVER, withLimits("200m", "40Mi"))] }),
+    resize({ initContainers: [{ name: "side", ...withLimits("300m", "50Mi") }] }),
   ],
   "larger-after-init": [pod(FOREVER, { initContainers: [init("exit 0")] }, onlyCpu("200m")), resizeTo(onlyCpu("300m"))],
-  "larger-before-its-start": [sized(absent), resizeTo(amounts("300m", "50Mi"))],
-  "larger-as-a-whole": [pod(FOREVER, amounts("200m", "40Mi")), resize(amounts("300m", "50Mi"))],
+  "larger-before-its-start": [sized(absent), resizeTo(withLimits("300m", "50Mi"))],
+  "larger-as-a-whole": [pod(FOREVER, withLimits("200m", "40Mi")), resize(withLimits("300m", "50Mi"))],
 };
 
 const named = Object.entries(CASES).map(([name, [spec, change]]) => ({ name: `changed-${name}`, spec, change }));

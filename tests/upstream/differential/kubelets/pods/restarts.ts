@@ -9,7 +9,7 @@ const rule = (action: string, operator: string, ...values: number[]) => ({
 });
 const shared = { volumes: [{ name: "v", emptyDir: {} }] };
 const mount = { volumeMounts: [{ name: "v", mountPath: "/v" }] };
-/** Returns a script that ends with this code at its first start, and does something else at the second. */
+/** Returns a script that exits with this code at its first start, and does something else at the second. */
 const first = (code: number, then: string) => `test -e /v/x || { touch /v/x; sleep 1; exit ${code}; }; ${then}`;
 
 /** What is tried with each policy of the pod. */

@@ -1,7 +1,7 @@
 // Pods that print their privileges and limits, or that the kubelet rejects.
 import { container, each, FOREVER, init, type Pods, pod, printing } from "./build.ts";
 
-const RIGHTS = "id; grep -e ^Cap[EB] -e ^NoNewPrivs -e ^Seccomp: /proc/self/status";
+const PRINT_PRIVILEGES = "id; grep -e ^Cap[EB] -e ^NoNewPrivs -e ^Seccomp: /proc/self/status";
 
 /** The security contexts of a pod and of its container. */
 const CONTEXTS: Record<string, [pod: object, container: object]> = {
@@ -37,13 +37,13 @@ const RESOURCES: Record<string, [pod: object | undefined, container: object]> = 
 };
 
 const sysctl = (name: string, value: string) => ({ securityContext: { sysctls: [{ name, value }] } });
-const wants = (requests: object) => ({ resources: { requests, limits: requests } });
+const requesting = (requests: object) => ({ resources: { requests, limits: requests } });
 const required = (matchExpressions: object[]) => ({
   affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] } } },
 });
 
 export const SECURITY: Pods = {
-  ...each("rights", CONTEXTS, ([ofPod, securityContext]) => printing(RIGHTS, { securityContext: ofPod }, { securityContext })),
+  ...each("rights", CONTEXTS, ([ofPod, securityContext]) => printing(PRINT_PRIVILEGES, { securityContext: ofPod }, { securityContext })),
   "read-only-root": printing("touch /x", {}, { securityContext: { readOnlyRootFilesystem: true } }),
   "hidden-parts-of-proc": printing(
     "grep -e ' /proc/' -e ' /sys/[a-e]' -e ' /sys/firm' /proc/mounts | busybox cut -d ' ' -f 2 | busybox sort",
@@ -54,9 +54,9 @@ export const SECURITY: Pods = {
   "unknown-setting": pod(FOREVER, sysctl("vm.swappiness", "1")),
 
   ...each("limits", RESOURCES, ([ofPod, resources]) => printing(LIMITS, { resources: ofPod }, { resources })),
-  "too-much-memory-wanted": pod(FOREVER, {}, wants({ memory: "1000Ti" })),
-  "no-such-device": pod(FOREVER, {}, wants({ "example.com/nothing": "1" })),
-  "init-too-large": pod(FOREVER, { initContainers: [init("exit 0", wants({ cpu: "1000" }))] }),
+  "too-much-memory-wanted": pod(FOREVER, {}, requesting({ memory: "1000Ti" })),
+  "no-such-device": pod(FOREVER, {}, requesting({ "example.com/nothing": "1" })),
+  "init-too-large": pod(FOREVER, { initContainers: [init("exit 0", requesting({ cpu: "1000" }))] }),
   "wrong-system": pod(FOREVER, { os: { name: "windows" } }),
   "wrong-system-label": pod(FOREVER, { nodeSelector: { "kubernetes.io/os": "windows" } }),
   "wrong-affinity": pod(FOREVER, required([{ key: "disk", operator: "Exists" }])),

@@ -82,16 +82,16 @@ const isAfterSpec = ({ field, message }: FieldError): boolean =>
   (field === "spec.preserveUnknownFields" && message.includes("cannot set"));
 
 /** The keywords that hold subschemas, including unsupported ones. */
-const INNER = ["items", "additionalItems", "additionalProperties", "not", "allOf", "anyOf", "oneOf"];
-const INNER_BY_NAME = ["properties", "patternProperties", "definitions", "dependencies"];
+const SUBSCHEMA_KEYS = ["items", "additionalItems", "additionalProperties", "not", "allOf", "anyOf", "oneOf"];
+const SUBSCHEMA_MAP_KEYS = ["properties", "patternProperties", "definitions", "dependencies"];
 
 function hasDefaults(schema: unknown): boolean {
   if (Array.isArray(schema)) return schema.some(hasDefaults);
   if (!isObject(schema)) return false;
   return (
     schema["default"] !== undefined ||
-    INNER.some((key) => hasDefaults(schema[key])) ||
-    INNER_BY_NAME.some((key) => Object.values(schema[key] ?? {}).some(hasDefaults))
+    SUBSCHEMA_KEYS.some((key) => hasDefaults(schema[key])) ||
+    SUBSCHEMA_MAP_KEYS.some((key) => Object.values(schema[key] ?? {}).some(hasDefaults))
   );
 }
 
@@ -134,7 +134,7 @@ const PARTS = ["schema", "subresources", "additionalPrinterColumns", "selectable
 
 /** @param given the versions as the client sent them */
 function validateVersions(versions: Spec["versions"], given: Spec["versions"] | undefined, errors: FieldErrors): void {
-  // What all versions have in common belongs to the definition itself in its internal form.
+  // What all versions have in common belongs to the CRD itself in its internal form.
   const perVersion = PARTS.filter((name) => given?.some((version) => !jsonEqual(version[name], given[0]?.[name])));
   const badValue = given?.map(({ name, served, storage, deprecated, deprecationWarning, ...parts }) => {
     const different = Object.fromEntries(perVersion.map((part) => [part, parts[part]]));
@@ -205,7 +205,7 @@ export function validateCrdUpdate(crd: CustomResourceDefinition, old: CustomReso
 
 function validateChanges(spec: Spec, old: CustomResourceDefinition, errors: FieldErrors): void {
   const before = old.spec;
-  // Names, scope and certificates may be anything until the definition is established.
+  // Names, scope and certificates may be anything until the CRD is established.
   if (isConditionTrue(old.status?.conditions, "Established")) {
     const bundle = caBundleOf(spec);
     const problem = bundleProblem(bundle);

@@ -55,7 +55,7 @@ export function toV2(autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutosc
   }
   if (status) {
     const { currentCPUUtilizationPercentage: percent, currentReplicas, ...rest } = status;
-    // Version v2 leaves out a number of zero.
+    // Version v2 omits currentReplicas if it is zero.
     const same = currentReplicas ? { ...rest, currentReplicas } : rest;
     const cpu = percent === undefined ? [] : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: percent } } }];
     const all = currentMetrics ?? cpu;
@@ -189,7 +189,7 @@ function metricToV2(metric: Json): Json {
   });
 }
 
-/** Version v1 always has a target value. Beside an average, a value of zero stands for none. */
+/** Version v1 always has a target value. If averageValue is set, a value of zero means unset. */
 function objectTarget({ targetValue: value = "0", averageValue }: Json): Json {
   if (averageValue === undefined) return { type: "Value", value };
   return { type: "AverageValue", ...(parseQuantity(String(value)).nanos === 0n ? {} : { value }), averageValue };

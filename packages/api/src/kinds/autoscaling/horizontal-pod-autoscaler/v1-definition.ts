@@ -12,8 +12,8 @@ import { validateAutoscaler, validateAutoscalerStatus } from "./validation.ts";
 
 const v2 = (autoscaler: HorizontalPodAutoscalerV1): HorizontalPodAutoscaler => toV2(autoscaler);
 
-const OF_SPEC = [ANNOTATIONS.metrics, ANNOTATIONS.behavior];
-const OF_STATUS = [ANNOTATIONS.currentMetrics, ANNOTATIONS.conditions];
+const SPEC_ANNOTATIONS = [ANNOTATIONS.metrics, ANNOTATIONS.behavior];
+const STATUS_ANNOTATIONS = [ANNOTATIONS.currentMetrics, ANNOTATIONS.conditions];
 
 /** Some annotations are parts of the spec or of the status. A request that can't change such a part keeps them as they are in `old`. */
 function keepAnnotations(keys: readonly string[], { metadata }: HorizontalPodAutoscalerV1, old?: HorizontalPodAutoscalerV1): void {
@@ -47,7 +47,7 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
   },
   subresources: [
     statusSubresource<HorizontalPodAutoscalerV1>("HorizontalPodAutoscaler", {
-      prepareForUpdate: (autoscaler, old) => keepAnnotations(OF_SPEC, autoscaler, old),
+      prepareForUpdate: (autoscaler, old) => keepAnnotations(SPEC_ANNOTATIONS, autoscaler, old),
       validateUpdate: (autoscaler, old, errors) => validateAutoscalerStatus(v2(autoscaler), v2(old), errors),
     }),
   ],
@@ -66,9 +66,9 @@ export const horizontalPodAutoscalersV1 = defineResource(HorizontalPodAutoscaler
   strategy: {
     prepareForCreate(autoscaler) {
       autoscaler.status = { currentReplicas: 0, desiredReplicas: 0 };
-      keepAnnotations(OF_STATUS, autoscaler);
+      keepAnnotations(STATUS_ANNOTATIONS, autoscaler);
     },
-    prepareForUpdate: (autoscaler, old) => keepAnnotations(OF_STATUS, autoscaler, old),
+    prepareForUpdate: (autoscaler, old) => keepAnnotations(STATUS_ANNOTATIONS, autoscaler, old),
     validateCreate: (autoscaler, errors) => validateAutoscaler(v2(autoscaler), undefined, errors),
     validateUpdate: (autoscaler, old, errors) => validateAutoscaler(v2(autoscaler), v2(old), errors),
   },

@@ -3,13 +3,13 @@ import { test } from "node:test";
 import { CronError, type CronSchedule, isTimeZone, parseCron } from "./schedule.ts";
 
 /** Each schedule with the minutes, hours, days of the month, months and days of the week that it stands for. */
-const READ: [string, string][] = [
+const VALID: [string, string][] = [
   ["*/20 1-3 1,15 * 0", "0,20,40 1,2,3 1,15 * 0"],
   ["5/25 0 * jan-mar mon-fri", "5,30,55 0 * 1,2,3 1,2,3,4,5"],
   ["@daily", "0 0 * * *"],
   ["TZ=Europe/Berlin 0 0 ? * 6", "0 0 * * 6"],
 ];
-for (const [text, expected] of READ) test(`cron ${text}`, () => assert.equal(show(parseCron(text) as CronSchedule), expected));
+for (const [text, expected] of VALID) test(`cron ${text}`, () => assert.equal(show(parseCron(text) as CronSchedule), expected));
 
 const BAD: [string, string][] = [
   ["", "empty spec string"],

@@ -27,7 +27,7 @@ export interface CronSchedule {
   readonly anyDayOfWeek: boolean;
 }
 
-/** A schedule such as "@every 1h30m". It gives the time from one start to the next, which is at least a second. */
+/** A schedule such as "@every 1h30m". It gives the interval between runs, which is at least a second. */
 export interface CronInterval {
   readonly every_ms: number;
 }

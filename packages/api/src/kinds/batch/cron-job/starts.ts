@@ -5,10 +5,10 @@ const SECOND_MS = 1000;
 const MINUTE_MS = 60_000;
 /** Some schedules never fire, such as "30 February". The search stops after this many years, as in robfig/cron. */
 const YEARS_MAX = 5;
-/** If more starts than this were missed, an event warns the user. */
+/** If more runs than this were missed, an event warns the user. */
 const MISSED_MAX = 100;
 
-/** Computes the starts of a schedule in cron's format, with the rules of github.com/robfig/cron (v3). */
+/** Computes the scheduled times of a cron expression, with the rules of github.com/robfig/cron (v3). */
 export class Schedule {
   private readonly rule: CronSchedule | CronInterval;
   readonly zone: Zone;
@@ -22,7 +22,7 @@ export class Schedule {
     this.zone = new Zone(/^(?:CRON_)?TZ=(\S+)/.exec(text)?.[1] ?? timeZone ?? "UTC");
   }
 
-  /** Returns the first start after `after_ms`, or undefined if there is none. */
+  /** Returns the first scheduled time after `after_ms`, or undefined if there is none. */
   next_ms(after_ms: number): number | undefined {
     const rule = this.rule;
     if ("every_ms" in rule) return Math.floor(after_ms / 1000) * 1000 + rule.every_ms;
@@ -44,14 +44,14 @@ export class Schedule {
     return undefined;
   }
 
-  /** Returns the latest start after `after_ms` and not after `now_ms`. `tooMany` is true if there were more than MISSED_MAX. */
+  /** Returns the latest scheduled time after `after_ms` and not after `now_ms`. `tooMany` is true if there were more than MISSED_MAX. */
   latest(after_ms: number, now_ms: number): { due_ms?: number; tooMany: boolean } {
     const { last, count } = this.scan(after_ms, now_ms, MISSED_MAX + 1);
     const tooMany = count > MISSED_MAX;
     if (!tooMany || last === undefined) return { ...(last === undefined ? {} : { due_ms: last }), tooMany };
     const rule = this.rule;
     if ("every_ms" in rule) return { due_ms: last + Math.floor((now_ms - last) / rule.every_ms) * rule.every_ms, tooMany };
-    // Only the last start counts, so search backwards from now with a window that doubles each time.
+    // Only the last one counts, so search backwards from now with a window that doubles each time.
     for (let back_ms = MINUTE_MS; now_ms - back_ms > last; back_ms *= 2) {
       const near = this.scan(now_ms - back_ms, now_ms, Number.POSITIVE_INFINITY);
       if (near.count > 0 && near.last !== undefined) return { due_ms: near.last, tooMany };

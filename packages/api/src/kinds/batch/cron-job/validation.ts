@@ -8,7 +8,7 @@ import { jobSpecWarnings, validateJobSpec } from "../job/validation.ts";
 import type { CronJob } from "../types.ts";
 import { CronError, isTimeZone, parseCron } from "./schedule.ts";
 
-/** A Job's name consists of its CronJob's name and eleven characters for the time, and must have at most 63 characters. */
+/** A Job's name consists of its CronJob's name and an 11-character timestamp suffix, and must have at most 63 characters. */
 const NAME_BYTES_MAX = 52;
 const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
 const ZONE_IN_SCHEDULE = "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";

@@ -8,7 +8,7 @@ const INT32_MAX = 2 ** 31 - 1;
 
 export function defaultJob({ metadata, spec }: Job): void {
   if (!spec) return;
-  // Without both numbers the job runs one pod. With parallelism alone it is a work queue, which has no number of completions.
+  // If completions and parallelism are both unset, the job runs one pod. With parallelism alone it is a work queue.
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
   spec.parallelism ??= 1;
   spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? BACKOFF_LIMIT : INT32_MAX;

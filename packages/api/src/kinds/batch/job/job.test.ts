@@ -9,9 +9,9 @@ const job = (spec: Tree) => ({ spec: { template, ...spec } });
 test("some template fields are mutable, and only while the job is suspended and has no pods", () => {
   const changed = (spec: Tree, change: (container: any) => void) =>
     update("Job", job(spec), (each) => change(each.spec.template.spec.containers[0])).causes.map((cause) => cause.split(":")[0]);
-  const more = (container: any) => void (container.resources = { requests: { cpu: "2" } });
-  assert.deepEqual(changed({ suspend: true }, more), []);
-  assert.deepEqual(changed({}, more), ["spec.template"]);
+  const raiseRequests = (container: any) => void (container.resources = { requests: { cpu: "2" } });
+  assert.deepEqual(changed({ suspend: true }, raiseRequests), []);
+  assert.deepEqual(changed({}, raiseRequests), ["spec.template"]);
   assert.deepEqual(
     changed({ suspend: true }, (container) => void (container.image = "other")),
     ["spec.template.spec"],

@@ -54,14 +54,14 @@ export function validateJobStatus(job: Job, old: Job, errors: FieldErrors): void
 
 function conditionsOf({ status }: Job): Conditions {
   // A type may be in the list more than once, and then one true entry is enough.
-  const holds = (type: string) => (status?.conditions ?? []).some((each) => each.type === type && each.status === "True");
-  const Complete = holds("Complete");
-  const Failed = holds("Failed");
+  const isTrue = (type: string) => (status?.conditions ?? []).some((each) => each.type === type && each.status === "True");
+  const Complete = isTrue("Complete");
+  const Failed = isTrue("Failed");
   return {
     Complete,
     Failed,
-    FailureTarget: holds("FailureTarget"),
-    SuccessCriteriaMet: holds("SuccessCriteriaMet"),
+    FailureTarget: isTrue("FailureTarget"),
+    SuccessCriteriaMet: isTrue("SuccessCriteriaMet"),
     finished: Complete || Failed,
   };
 }
@@ -158,7 +158,7 @@ function validateProgress({ spec, status }: Transition, before: Status, errors: 
   if (completionTime && before.completionTime && completionTime !== before.completionTime)
     errors.invalid("status.completionTime", completionTime, FIELD_IMMUTABLE);
   const wasSuspended = isConditionTrue(before.conditions, "Suspended");
-  const isResuming = wasSuspended && status.conditions?.some(({ type, status: holds }) => type === "Suspended" && holds === "False");
+  const isResuming = wasSuspended && status.conditions?.some(({ type, status: value }) => type === "Suspended" && value === "False");
   if (before.startTime && startTime !== before.startTime && spec.suspend !== true && !isResuming)
     errors.invalid("status.startTime", startTime ?? null, "field is immutable for unsuspended job once set");
 }

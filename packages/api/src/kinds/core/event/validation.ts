@@ -54,7 +54,7 @@ function validateSeries({ series }: Event, errors: FieldErrors): void {
 }
 
 /** Immutable fields, each with the value that errors show if it is unset, or with its type. */
-const FIXED = {
+const IMMUTABLE_FIELDS = {
   involvedObject: { type: "core/v1.ObjectReference" },
   reason: "",
   message: "",
@@ -71,7 +71,7 @@ const FIXED = {
 /** An update through events.k8s.io can only change the series of an event. */
 export function validateNewEventUpdate(event: Event, old: Event, errors: FieldErrors): void {
   if (!jsonEqual(event.series, old.series)) validateSeries(event, errors);
-  for (const [name, shown] of Object.entries(FIXED)) {
+  for (const [name, shown] of Object.entries(IMMUTABLE_FIELDS)) {
     const value = event[name as keyof Event];
     const before = old[name as keyof Event];
     if (typeof shown === "object" && shown !== null) immutableStruct(shown.type, name, value as object | undefined, before, errors);

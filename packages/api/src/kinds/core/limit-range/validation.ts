@@ -74,9 +74,9 @@ function validateOrder(limit: Limit, name: string, field: string, errors: FieldE
     report("default", max, `default value ${text(limited)} is greater than max value ${text(max)}`);
   if (ratio && ratio.nanos < ONE) report("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is less than 1`);
   if (ratio && min && max && min.nanos !== 0n) {
-    const widest = Number(max.nanos) / Number(min.nanos);
-    if (Number(ratio.nanos) / Number(ONE) > widest) {
-      report("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is greater than max/min = ${widest.toFixed(6)}`);
+    const maxRatio = Number(max.nanos) / Number(min.nanos);
+    if (Number(ratio.nanos) / Number(ONE) > maxRatio) {
+      report("maxLimitRequestRatio", ratio, `ratio ${text(ratio)} is greater than max/min = ${maxRatio.toFixed(6)}`);
     }
   }
   if (limited && requested && !mayOvercommit(name) && compareQuantity(limited, requested) !== 0) {

@@ -51,7 +51,7 @@ test("dataSource and dataSourceRef must refer to the same source", () => {
   assert.deepEqual(stored({ dataSource: other }), [other, other]);
   assert.deepEqual(stored({ dataSourceRef: custom }), [custom, custom]);
   assert.deepEqual(stored({ dataSource: custom }), [undefined, undefined], "only dataSourceRef may name other kinds");
-  assert.deepEqual(stored({ dataSourceRef: { ...other, namespace: "far" } }), [undefined, undefined], "not the claim of that name here");
+  assert.deepEqual(stored({ dataSourceRef: { ...other, namespace: "far" } }), [undefined, undefined], "cross-namespace refs are dropped");
   const causes = createCauses("PersistentVolumeClaim", body({ dataSource: other, dataSourceRef: { ...other, name: "third" } }));
   assert.deepEqual(causes, ["spec: Invalid value: {}: must match dataSourceRef"]);
 });

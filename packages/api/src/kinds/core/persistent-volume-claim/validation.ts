@@ -82,7 +82,7 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
   // The class may move from the old annotation to the field, if it stays the same.
   const moved = setsClass && newClass === undefined;
   if (!moved) immutable(`metadata.annotations.${OLD_CLASS}`, newClass ?? "", oldClass ?? "", errors);
-  if (!jsonEqual(withAmounts(restored), withAmounts(expected)))
+  if (!jsonEqual(withParsedQuantities(restored), withParsedQuantities(expected)))
     errors.forbidden("spec", `${CLAIM_MUTABLE}\n${internalDifference("core/v1.PersistentVolumeClaimSpec", expected, restored)}`);
   const capacity = old.status?.capacity?.["storage"] ?? "0";
   const smaller = (a: string, b: string) => compareQuantity(parseQuantity(a), parseQuantity(b)) < 0;
@@ -101,13 +101,13 @@ export function validateClaimUpdate(claim: PersistentVolumeClaim, old: Persisten
 }
 
 /** Returns a spec for comparisons, in which "1Gi" and "1073741824" are the same. */
-function withAmounts({ resources, ...spec }: ClaimSpec): object {
-  const amounts = (list: ResourceList = {}) =>
+function withParsedQuantities({ resources, ...spec }: ClaimSpec): object {
+  const parseAll = (list: ResourceList = {}) =>
     Object.fromEntries(Object.entries(list).map(([name, text]) => [name, parseQuantity(text).nanos]));
-  return { ...spec, requests: amounts(resources?.requests), limits: amounts(resources?.limits) };
+  return { ...spec, requests: parseAll(resources?.requests), limits: parseAll(resources?.limits) };
 }
 
-const RESIZING = [
+const RESIZE_STATUSES = [
   "ControllerResizeInProgress",
   "ControllerResizeInfeasible",
   "NodeResizeInProgress",
@@ -116,24 +116,24 @@ const RESIZING = [
 ];
 
 export function validateClaimStatus({ status }: PersistentVolumeClaim, _old: PersistentVolumeClaim, errors: FieldErrors): void {
-  const checkAmount = (text: string, field: string) => {
+  const checkQuantity = (text: string, field: string) => {
     const amount = quantityValue(text);
     if (amount < 0) errors.invalid(field, Number(amount), "must be a valid resource quantity");
   };
-  for (const [name, text] of Object.entries(status?.capacity ?? {})) checkAmount(text, `status.capacity[${name}]`);
+  for (const [name, text] of Object.entries(status?.capacity ?? {})) checkQuantity(text, `status.capacity[${name}]`);
   for (const [name, state] of Object.entries(status?.allocatedResourceStatuses ?? {})) {
     const field = "status.allocatedResourceStatuses";
-    isClaimed(name, field, errors);
-    if (!RESIZING.includes(state)) errors.notSupported(field, name, RESIZING);
+    validateResourceName(name, field, errors);
+    if (!RESIZE_STATUSES.includes(state)) errors.notSupported(field, name, RESIZE_STATUSES);
   }
   for (const [name, text] of Object.entries(status?.allocatedResources ?? {})) {
     const field = "status.allocatedResources";
-    if (isClaimed(name, field, errors)) checkAmount(text, `${field}[${name}]`);
+    if (validateResourceName(name, field, errors)) checkQuantity(text, `${field}[${name}]`);
   }
 }
 
 /** Checks that the resource is storage or a non-native resource, the only ones that claims can have, and returns whether it is. */
-function isClaimed(name: string, field: string, errors: FieldErrors): boolean {
+function validateResourceName(name: string, field: string, errors: FieldErrors): boolean {
   const problems = qualifiedNameErrors(name);
   errors.invalidEach(field, name, problems);
   if (problems.length > 0) return false;

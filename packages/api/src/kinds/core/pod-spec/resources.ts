@@ -2,7 +2,7 @@
 import { addResourceLists, maxResourceLists, parseQuantity, type ResourceList } from "../../../quantity.ts";
 import type { Container, PodSpec } from "../types.ts";
 
-/** Returns whether an init container is a sidecar, which keeps running beside the main containers (KEP-753). */
+/** Returns whether an init container is a sidecar, which keeps running alongside the main containers (KEP-753). */
 export const isSidecar = (container: Container): boolean => container.restartPolicy === "Always";
 
 export const podRequests = (spec: PodSpec): ResourceList => podResources(spec, "requests");

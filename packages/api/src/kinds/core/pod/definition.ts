@@ -135,7 +135,7 @@ export const pods = defineResource(Pods, {
   },
 });
 
-/** podIP is the first of podIPs. If they differ, podIP counts, since old kubelets only know that one. */
+/** podIP is the first of podIPs. If they differ, podIP wins, since old kubelets only know that one. */
 function syncAddresses({ status }: Pod): void {
   if (status?.podIP && status.podIPs?.[0]?.ip !== status.podIP) status.podIPs = [{ ip: status.podIP }];
   else if (status?.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip;

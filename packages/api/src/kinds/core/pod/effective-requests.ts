@@ -47,12 +47,12 @@ const effectiveLimits: Rule = (resources, reported, isInfeasible) => {
   return { ...resources, limits: maxResourceLists(isInfeasible ? {} : (resources?.limits ?? {}), reported.resources.limits ?? {}) };
 };
 
-function withContainers(pod: Pod, held: Rule): PodSpec {
+function withContainers(pod: Pod, effective: Rule): PodSpec {
   const { spec, status } = pod;
   const isInfeasible = isResizeInfeasible(pod);
   const of = (container: Container, statuses: readonly ContainerStatus[] = []): Container => {
     const reported = statuses.find(({ name }) => name === container.name);
-    const resources = held(container.resources, reported, isInfeasible);
+    const resources = effective(container.resources, reported, isInfeasible);
     return resources === container.resources ? container : { ...container, resources };
   };
   return {

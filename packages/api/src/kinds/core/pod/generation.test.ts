@@ -11,7 +11,7 @@ const extra = { name: "debug", image: "i", terminationMessagePolicy: "File", ima
 const CHANGES: [what: string, generation: number, change: (pod: any) => void, subresource?: string][] = [
   ["nothing", 1, () => undefined],
   ["a label", 1, (p) => (p.metadata.labels = { a: "b" })],
-  ["a number of the client's own", 1, (p) => (p.metadata.generation = 7)],
+  ["the generation by the client", 1, (p) => (p.metadata.generation = 7)],
   ["an image", 2, (p) => (p.spec.containers[0].image = "i:2")],
   ["a toleration", 2, (p) => (p.spec.tolerations = [{ key: "k", operator: "Exists" }])],
   ["an ephemeral container", 2, (p) => (p.spec.ephemeralContainers = [extra]), "ephemeralcontainers"],

@@ -7,7 +7,7 @@ import { causesOf, context, createCauses, defOf, make, rejects, type Tree, updat
 const pod = (spec: Tree = {}, container: Tree = {}): Tree => ({ spec: { containers: [{ name: "c", image: "i", ...container }], ...spec } });
 const mounted = (mount: Tree): Tree =>
   pod({ volumes: [{ name: "v", emptyDir: {} }] }, { volumeMounts: [{ name: "v", mountPath: "/v", ...mount }] });
-const near = (term: Tree): Tree =>
+const withPodAffinity = (term: Tree): Tree =>
   pod({ affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "zone", ...term }] } } });
 const TERM = "spec.affinity.podAffinity.requiredDuringSchedulingIgnoredDuringExecution[0]";
 const sysctl = (name: string, spec: Tree): Tree => pod({ ...spec, securityContext: { sysctls: [{ name, value: "1" }] } });
@@ -64,9 +64,9 @@ rejects("Pod", [
     sysctl("kernel.shmmax", { hostIPC: true }),
     ["spec.securityContext.sysctls[0].name: Invalid value: \"kernel.shmmax\": may not be specified when 'hostIPC' is true"],
   ],
-  [near({ matchLabelKeys: ["a"] }), [`${TERM}.matchLabelKeys: Forbidden: must not be specified when labelSelector is not set`]],
+  [withPodAffinity({ matchLabelKeys: ["a"] }), [`${TERM}.matchLabelKeys: Forbidden: must not be specified when labelSelector is not set`]],
   [
-    near({
+    withPodAffinity({
       labelSelector: { matchLabels: { a: "b" }, matchExpressions: [{ key: "a", operator: "In", values: ["c"] }] },
       matchLabelKeys: ["a", "c"],
       mismatchLabelKeys: ["c"],

@@ -8,11 +8,11 @@ const ended = (exitCode: number) => ({ terminated: { exitCode } });
 const REJECTED = ["status.containerStatuses[0].state: Forbidden: may not be transitioned to non-terminated state"];
 
 const CASES: [what: string, spec: object, container: object, exitCode: number, causes: string[]][] = [
-  ["a pod that starts its containers again", { restartPolicy: "Always" }, {}, 0, []],
-  ["a failed container that is started again", { restartPolicy: "OnFailure" }, {}, 1, []],
+  ["a container with restartPolicy Always", { restartPolicy: "Always" }, {}, 0, []],
+  ["a failed container with restartPolicy OnFailure", { restartPolicy: "OnFailure" }, {}, 1, []],
   ["a container that has succeeded", { restartPolicy: "OnFailure" }, {}, 0, REJECTED],
   ["a container that is never restarted", { restartPolicy: "Never" }, {}, 1, REJECTED],
-  ["a container with a policy of its own", { restartPolicy: "Never" }, { restartPolicy: "Always" }, 1, []],
+  ["a container with its own restartPolicy", { restartPolicy: "Never" }, { restartPolicy: "Always" }, 1, []],
 ];
 for (const [what, spec, container, exitCode, causes] of CASES) {
   test(`${what} ${causes.length > 0 ? "can't run" : "may run"} again after it has terminated`, () => {

@@ -13,11 +13,11 @@ export function validateStateTransitions(pod: Pod, old: Pod, errors: FieldErrors
   const spec = old.spec ?? ({} as PodSpec);
   const containers = new Map((spec.containers ?? []).map((container) => [container.name, container]));
   if ([...(spec.initContainers ?? []), ...containers.values()].some(restartsAll)) return;
-  const mayLeave = (name: string, exitCode: number) => {
+  const mayRestart = (name: string, exitCode: number) => {
     const container = containers.get(name);
     return container !== undefined && restartsAfter(spec, container, exitCode);
   };
-  compare(pod.status?.containerStatuses, old.status?.containerStatuses, "status.containerStatuses", mayLeave, errors);
+  compare(pod.status?.containerStatuses, old.status?.containerStatuses, "status.containerStatuses", mayRestart, errors);
   const { ephemeralContainerStatuses: now } = pod.status ?? {};
   compare(now, old.status?.ephemeralContainerStatuses, "status.ephemeralContainerStatuses", () => false, errors);
 }
@@ -26,13 +26,13 @@ function compare(
   now: Statuses | undefined,
   before: Statuses | undefined,
   field: string,
-  mayLeave: (name: string, exitCode: number) => boolean,
+  mayRestart: (name: string, exitCode: number) => boolean,
   errors: FieldErrors,
 ): void {
   const byName = firstByName(now);
   (before ?? []).forEach(({ name, state }, index) => {
     const same = byName.get(name);
-    if (!state?.terminated || !same || same.state?.terminated || mayLeave(name, state.terminated.exitCode ?? 0)) return;
+    if (!state?.terminated || !same || same.state?.terminated || mayRestart(name, state.terminated.exitCode ?? 0)) return;
     errors.forbidden(`${field}[${index}].state`, "may not be transitioned to non-terminated state");
   });
 }

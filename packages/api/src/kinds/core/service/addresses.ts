@@ -56,8 +56,8 @@ function validateEach(ips: readonly string[], errors: FieldErrors): boolean {
 }
 
 function validatePair(spec: ServiceSpec, ips: readonly string[], families: readonly string[], errors: FieldErrors): void {
-  const held = new Set(ips.map(familyOf));
-  if (ips.length > 1 && held.size < 2) {
+  const usedFamilies = new Set(ips.map(familyOf));
+  if (ips.length > 1 && usedFamilies.size < 2) {
     errors.invalid("spec.clusterIPs", ips, "may specify no more than one IP for each IP family");
   }
   if (isHeadless(spec)) return;

@@ -34,9 +34,9 @@ const hasNodePorts = ({ type }: Spec): boolean => type === "NodePort" || type ==
 /** A port that has kept its name keeps its node port, too, even if its number has changed. */
 function keepNodePorts(spec: Spec, before: Spec): void {
   const now = new Set(nodePortsOf(spec));
-  const held = new Map((before.ports ?? []).map(({ name = "", nodePort }) => [name, nodePort]));
+  const allocated = new Map((before.ports ?? []).map(({ name = "", nodePort }) => [name, nodePort]));
   for (const port of spec.ports ?? []) {
-    const nodePort = held.get(port.name ?? "");
+    const nodePort = allocated.get(port.name ?? "");
     if (!port.nodePort && nodePort && !now.has(nodePort)) port.nodePort = nodePort;
   }
 }
@@ -64,8 +64,9 @@ export function dropTypeDependentFields(spec: Spec, before: Spec): void {
   }
   if (lost(needsClusterIp) && jsonEqual(spec.ipFamilies, before.ipFamilies)) delete spec.ipFamilies;
   if (lost(needsClusterIp) && spec.ipFamilyPolicy === before.ipFamilyPolicy) delete spec.ipFamilyPolicy;
-  const held = new Set(nodePortsOf(before));
-  if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => held.has(port))) for (const port of spec.ports ?? []) delete port.nodePort;
+  const allocated = new Set(nodePortsOf(before));
+  if (lost(hasNodePorts) && nodePortsOf(spec).every((port) => allocated.has(port)))
+    for (const port of spec.ports ?? []) delete port.nodePort;
   if (lost(needsHealthCheck) && spec.healthCheckNodePort === before.healthCheckNodePort) delete spec.healthCheckNodePort;
   if (lost(isLoadBalancer)) {
     if (spec.allocateLoadBalancerNodePorts === before.allocateLoadBalancerNodePorts) delete spec.allocateLoadBalancerNodePorts;

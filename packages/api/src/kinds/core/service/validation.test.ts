@@ -5,7 +5,7 @@ import { createCauses, type Tree, update } from "../../testing/causes.ts";
 
 const service = (spec: Tree = {}): Tree => ({ spec: { ports: [{ port: 80 }], ...spec } });
 const subset = (address: Tree): Tree => ({ subsets: [{ addresses: [address], ports: [{ port: 80 }] }] });
-const ONLY_BALANCED = "may only be used when `type` is 'LoadBalancer'";
+const LOAD_BALANCER_ONLY = "may only be used when `type` is 'LoadBalancer'";
 
 const INVALID: [kind: string, body: Tree, causes: string[]][] = [
   ["Service", service({ ports: [] }), ["spec.ports: Required value"]],
@@ -29,8 +29,8 @@ const INVALID: [kind: string, body: Tree, causes: string[]][] = [
     service({ externalTrafficPolicy: "Local" }),
     ['spec.externalTrafficPolicy: Invalid value: "Local": may only be set for externally-accessible services'],
   ],
-  ["Service", service({ loadBalancerSourceRanges: ["10.0.0.0/8"] }), [`spec.LoadBalancerSourceRanges: Forbidden: ${ONLY_BALANCED}`]],
-  ["Service", service({ loadBalancerClass: "a/b" }), [`spec.loadBalancerClass: Forbidden: ${ONLY_BALANCED}`]],
+  ["Service", service({ loadBalancerSourceRanges: ["10.0.0.0/8"] }), [`spec.LoadBalancerSourceRanges: Forbidden: ${LOAD_BALANCER_ONLY}`]],
+  ["Service", service({ loadBalancerClass: "a/b" }), [`spec.loadBalancerClass: Forbidden: ${LOAD_BALANCER_ONLY}`]],
   [
     "Service",
     service({ ports: [{ port: 80 }, { port: 80, name: "b" }] }),
@@ -58,10 +58,10 @@ const INVALID: [kind: string, body: Tree, causes: string[]][] = [
 
 for (const [kind, body, expected] of INVALID) test(`${kind}: ${expected[0]}`, () => assert.deepEqual(createCauses(kind, body), expected));
 
-const isLoadBalancer = service({ type: "LoadBalancer", clusterIP: "10.0.0.1", ports: [{ port: 80, nodePort: 30080 }] });
+const loadBalancerService = service({ type: "LoadBalancer", clusterIP: "10.0.0.1", ports: [{ port: 80, nodePort: 30080 }] });
 
 test("node ports are removed when the new type has none", () => {
-  const { object, causes } = update("Service", isLoadBalancer, ({ spec }) => {
+  const { object, causes } = update("Service", loadBalancerService, ({ spec }) => {
     spec.type = "ClusterIP";
   });
   assert.deepEqual(causes, []);

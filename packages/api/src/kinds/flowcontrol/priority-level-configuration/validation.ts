@@ -10,10 +10,11 @@ type Limited = NonNullable<NonNullable<PriorityLevelConfiguration["spec"]>["limi
 const QUEUES_MAX = 10_000_000;
 const ENTROPY_BITS_MAX = 60;
 /** Only version v1beta3 had a use for this annotation. */
-const KEEPS_ZERO = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
+const PRESERVE_ZERO = "flowcontrol.k8s.io/v1beta3-preserve-zero-concurrency-shares";
 
 export function validatePriorityLevel({ metadata, spec, status }: PriorityLevelConfiguration, errors: FieldErrors): void {
-  if (metadata.annotations?.[KEEPS_ZERO] !== undefined) errors.forbidden("metadata.annotations", `annotation '${KEEPS_ZERO}' is forbidden`);
+  if (metadata.annotations?.[PRESERVE_ZERO] !== undefined)
+    errors.forbidden("metadata.annotations", `annotation '${PRESERVE_ZERO}' is forbidden`);
   if ((metadata.name === "exempt") !== (spec?.type === "Exempt"))
     errors.invalid("spec.type", spec?.type ?? "", "must be 'Exempt' if and only if `name` is 'exempt'");
   if (spec?.type === "Exempt") {

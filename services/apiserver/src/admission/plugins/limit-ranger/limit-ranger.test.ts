@@ -34,7 +34,7 @@ check(
   "maximum memory usage per Container is 1Gi.  No limit is specified",
 );
 check(
-  "two findings stand in brackets",
+  "multiple violations are listed in brackets",
   { type: "Container", min: { cpu: "100m", memory: "64Mi" } },
   [{ requests: { cpu: "50m" } }],
   "[minimum cpu usage per Container is 100m, but request is 50m, minimum memory usage per Container is 64Mi.  No request is specified]",
@@ -86,7 +86,7 @@ test("updates of a pod are not checked, since they can't change its resources", 
   assert.equal(await admit(strict, { resource: "pods", operation: "UPDATE" }, pod({}), pod({})), "");
 });
 
-test("the overhead of a pod's runtime doesn't count for the bounds of the pod", async () => {
+test("pod overhead doesn't count toward the pod's min and max", async () => {
   const { metadata, spec } = pod({ requests: { cpu: "1" }, limits: { cpu: "1" } });
   const heavy = { metadata, spec: { ...spec, overhead: { cpu: "250m" } } };
   assert.equal(await admit(plugin({ type: "Pod", max: { cpu: "1" } }), { resource: "pods" }, heavy), "");

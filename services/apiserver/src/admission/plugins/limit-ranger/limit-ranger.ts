@@ -12,11 +12,11 @@ export function limitRanger({ store }: { store: CacheReader }): AdmissionPlugin 
   return {
     name: "LimitRanger",
     mutate(attributes, object, old) {
-      if (attributes.definition.resource !== "pods" || !concerns(attributes, old)) return;
+      if (attributes.definition.resource !== "pods" || !appliesTo(attributes, old)) return;
       for (const range of rangesOf(attributes.namespace)) applyContainerDefaults(range, object as Pod);
     },
     validate(attributes, object, old) {
-      if (!object || !concerns(attributes, old)) return;
+      if (!object || !appliesTo(attributes, old)) return;
       for (const range of rangesOf(attributes.namespace)) {
         const found =
           attributes.definition.resource === "pods"
@@ -29,7 +29,7 @@ export function limitRanger({ store }: { store: CacheReader }): AdmissionPlugin 
 }
 
 /** Whether the request can change resources. An existing pod's resources only change through the subresource `resize`. */
-function concerns({ definition, operation, subresource }: AdmissionAttributes, old: KubeObject | undefined): boolean {
+function appliesTo({ definition, operation, subresource }: AdmissionAttributes, old: KubeObject | undefined): boolean {
   if (definition.group !== "" || old?.metadata.deletionTimestamp) return false;
   if (definition.resource === "pods") return operation === "CREATE" ? subresource === "" : subresource === "resize";
   return subresource === "" && definition.resource === "persistentvolumeclaims" && (operation === "CREATE" || operation === "UPDATE");
@@ -45,12 +45,12 @@ function applyContainerDefaults(range: LimitRange, pod: Pod): void {
     Object.assign(limits, (item as { default?: Record<string, string> }).default);
     Object.assign(requests, item.defaultRequest);
   }
-  const done = [
+  const applied = [
     ...(pod.spec.containers ?? []).flatMap((container) => fill(container, "container", requests, limits)),
     ...(pod.spec.initContainers ?? []).flatMap((container) => fill(container, "init container", requests, limits)),
   ];
-  if (done.length === 0) return;
-  pod.metadata.annotations = { ...pod.metadata.annotations, [ANNOTATION]: `LimitRanger plugin set: ${done.join("; ")}` };
+  if (applied.length === 0) return;
+  pod.metadata.annotations = { ...pod.metadata.annotations, [ANNOTATION]: `LimitRanger plugin set: ${applied.join("; ")}` };
 }
 
 /** Fills in missing requests and limits. Returns a description of them for the annotation. */

@@ -49,14 +49,14 @@ check("its own mirror pod", PODS, pod("w1"), undefined, "");
 check("a mirror pod without an owner", PODS, pod("w1", { ownerReferences: [] }), undefined, /with an owner reference set to itself/);
 check("a mirror pod whose owner has another UID", PODS, pod("w1", owned("node-9")), undefined, /UID mismatch: expected node-9 got node-1/);
 check("a pod for another node", PODS, pod("w2"), undefined, /can only create pods with spec.nodeName set to itself/);
-check("a pod that is no mirror", PODS, pod("w1", { annotations: {} }), undefined, /can only create mirror pods/);
+check("a non-mirror pod", PODS, pod("w1", { annotations: {} }), undefined, /can only create mirror pods/);
 check("a mirror pod with a secret", PODS, pod("w1", {}, { volumes: [{ name: "v", secret: {} }] }), undefined, /that reference secrets/);
-check("a mirror pod with an account", PODS, pod("w1", {}, { serviceAccountName: "a" }), undefined, /that reference serviceaccounts/);
+check("a mirror pod with a service account", PODS, pod("w1", {}, { serviceAccountName: "a" }), undefined, /that reference serviceaccounts/);
 check("status of its pod", { ...PODS, operation: "UPDATE", subresource: "status" }, pod("w1"), pod("w1"), "");
 const STATUS: What = { ...PODS, operation: "UPDATE", subresource: "status" };
 const statusOf = (status: object) => ({ ...pod("w1"), status });
 const claimed = { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "theirs" }] };
-check("a device claim in the status of its pod", STATUS, statusOf(claimed), statusOf({}), /cannot update resource claim statues/);
+check("a resource claim in the status of its pod", STATUS, statusOf(claimed), statusOf({}), /cannot update resource claim statues/);
 check("status of its pod with a claim", STATUS, statusOf({ ...claimed, phase: "Running" }), statusOf(claimed), "");
 const extended = { extendedResourceClaimStatus: { resourceClaimName: "theirs", requestMappings: [] } };
 check(
@@ -67,7 +67,7 @@ check(
   /cannot update extended resource claim status/,
 );
 check(
-  "runs a command",
+  "execs into a pod",
   { ...PODS, operation: "CONNECT", subresource: "exec" },
   { metadata: {} },
   undefined,
@@ -146,26 +146,26 @@ check("a token that isn't bound to a pod", TOKEN, { metadata: {}, spec: {} }, un
 
 const SLICES: What = { group: "resource.k8s.io", resource: "resourceslices" };
 const slice = (nodeName: string) => ({ metadata: {}, spec: { nodeName } });
-check("its devices", SLICES, slice("w1"), undefined, "");
-check("another's devices", SLICES, slice("w2"), undefined, /can only create ResourceSlice with the same NodeName/);
-check("deletes another's devices", { ...SLICES, operation: "DELETE" }, undefined, slice("w2"), /can only delete ResourceSlice/);
+check("its ResourceSlice", SLICES, slice("w1"), undefined, "");
+check("another node's ResourceSlice", SLICES, slice("w2"), undefined, /can only create ResourceSlice with the same NodeName/);
+check("deletes another node's ResourceSlice", { ...SLICES, operation: "DELETE" }, undefined, slice("w2"), /can only delete ResourceSlice/);
 
 const CERTIFICATES: What = { group: "certificates.k8s.io", resource: "certificatesigningrequests" };
 const request = (node: string, signer = "kube-apiserver-client-kubelet") => {
   const { csr } = createCsr({ commonName: `system:node:${node}`, organizations: ["system:nodes"] });
   return { metadata: {}, spec: { signerName: `kubernetes.io/${signer}`, request: Buffer.from(csr).toString("base64") } };
 };
-check("its certificate", CERTIFICATES, request("w1"), undefined, "");
-check("another's certificate", CERTIFICATES, request("w2"), undefined, /can only create a node CSR with CN=system:node:w1/);
-check("another's certificate for serving", CERTIFICATES, request("w2", "kubelet-serving"), undefined, /can only create a node CSR/);
+check("its CSR", CERTIFICATES, request("w1"), undefined, "");
+check("another node's CSR", CERTIFICATES, request("w2"), undefined, /can only create a node CSR with CN=system:node:w1/);
+check("another node's serving CSR", CERTIFICATES, request("w2", "kubelet-serving"), undefined, /can only create a node CSR/);
 check(
-  "a request that can't be read",
+  "an unparsable CSR",
   CERTIFICATES,
   { metadata: {}, spec: { ...request("w1").spec, request: "x" } },
   undefined,
   /unable to parse csr/,
 );
-check("a certificate of another signer", CERTIFICATES, request("w2", "x"), undefined, "");
+check("a CSR for another signer", CERTIFICATES, request("w2", "x"), undefined, "");
 
 const LEASES: What = { group: "coordination.k8s.io", resource: "leases", namespace: "kube-node-lease" };
 check("its lease", { ...LEASES, name: "w1" }, { metadata: {} }, undefined, "");

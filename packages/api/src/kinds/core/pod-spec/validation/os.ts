@@ -23,7 +23,7 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
     const isSet = (each: string) =>
       each.startsWith("host") && each !== "hostUsers" ? settings[each] === true : settings[each] !== undefined;
     for (const each of names)
-      if (isSet(each) || (each === "supplementalGroups" && isSent(context, each))) errors.forbidden(`${at}.${each}`, WHY[name]);
+      if (isSet(each) || (each === "supplementalGroups" && isSent(context, each))) errors.forbidden(`${at}.${each}`, MESSAGES[name]);
   };
   const isLinux = name === "linux";
   if (!isLinux) reject(spec, NOT_IN_WINDOWS.spec, field);
@@ -33,7 +33,7 @@ export function validateOs(spec: PodSpec, field: string, errors: FieldErrors): v
       reject(securityContext, isLinux ? ["windowsOptions"] : NOT_IN_WINDOWS.container, `${field}.${list}[${index}].securityContext`);
 }
 
-const WHY = {
+const MESSAGES = {
   linux: "windows options cannot be set for a linux pod",
   windows: "cannot be set for a windows pod",
 };

@@ -58,7 +58,7 @@ export function validateHostNetwork(containers: readonly Container[], field: str
   });
 }
 
-/** A pod in its own user namespace can't use hostnamespaces or volume devices. The field names are upstream's. */
+/** A pod in its own user namespace can't use host namespaces or volume devices. The field names are upstream's. */
 export function validateHostUsers(spec: PodSpec, field: string, errors: FieldErrors): void {
   const why = "when `hostUsers` is false";
   if (spec.hostNetwork) errors.forbidden(`${field}.hostNetwork`, why);
@@ -85,7 +85,7 @@ function validateSysctls(
       errors.invalid(at, name, `must have at most ${SYSCTL_BYTES_MAX} characters and match regex ${SYSCTL}`);
     } else if (names.has(name)) errors.duplicate(at, name);
     names.add(name);
-    // In a hostnamespace, these sysctls would affect the entire node.
+    // In a host namespace, these sysctls would affect the entire node.
     if (hostNetwork && normal.startsWith("net.")) errors.invalidIfNew(at, name, ["may not be specified when 'hostNetwork' is true"]);
     if (hostIPC && IPC_SYSCTL.test(normal)) errors.invalidIfNew(at, name, ["may not be specified when 'hostIPC' is true"]);
   });
