@@ -18,9 +18,7 @@ test(`no function of the controllers, the kubelet and the scheduler is longer th
   assert.ok(all.length > checked.length, "the functions are found");
   const isLong = ({ at, lines }: Measured) =>
     lines > (STRICT_WORKSPACES.some((workspace) => at.startsWith(`${workspace}/`)) ? LIMIT_LINES : OTHERS_LINES);
-  const long = all
-    .filter(isLong)
-    .map(({ at, lines }) => `${at}: ${lines} lines; consider splitting it`);
+  const long = all.filter(isLong).map(({ at, lines }) => `${at}: ${lines} lines; consider splitting it`);
   assert.deepEqual(long, []);
 });
 

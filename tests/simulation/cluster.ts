@@ -15,7 +15,7 @@ import type { InjectedBug } from "./injected-bugs.ts";
 export interface ClusterOptions {
   readonly observer: ContainerObserver;
   /** Called when a component has done something that no fault explains. */
-  readonly onWrong: (what: string) => void;
+  readonly onViolation: (what: string) => void;
   readonly bug: InjectedBug | undefined;
   /** Whether etcd takes its failover shortcuts. */
   readonly fastFailover: boolean;
@@ -32,7 +32,7 @@ export class Cluster {
   readonly supervisors: readonly Supervisor[];
   readonly runtimes = new Map<string, SimulatedRuntime>();
 
-  constructor(simulator: Simulator, { observer, onWrong, bug, fastFailover }: ClusterOptions) {
+  constructor(simulator: Simulator, { observer, onViolation, bug, fastFailover }: ClusterOptions) {
     const network = new SimNetwork(simulator);
     this.network = network;
     const names = numbered("m", simulator.pick([1, 3, 3]));
@@ -45,7 +45,7 @@ export class Cluster {
           state: "new",
           rules: {},
           injectBug() {},
-          onViolation: onWrong,
+          onViolation: onViolation,
           limits: LIMITS,
           fastFailover,
         }),
@@ -54,7 +54,7 @@ export class Cluster {
     const nodes = numbered("n", simulator.pick([2, 3]));
     const tamper = (call: Call) => bug?.request?.(call, simulator);
     this.apiServers = numbered("api", simulator.pick([1, 2, 2])).map((name, at) => {
-      const program = apiServer({ address: `10.0.0.${at + 1}`, etcdServers: rotated(etcdServers, at), nodes, tamper, onWrong });
+      const program = apiServer({ address: `10.0.0.${at + 1}`, etcdServers: rotated(etcdServers, at), nodes, tamper, onViolation });
       return new Supervisor(simulator, network, name, program);
     });
     const servers = this.apiServers.map(({ url }) => url);

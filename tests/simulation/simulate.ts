@@ -70,10 +70,10 @@ class ClusterSimulation {
     const simulator = new Simulator(seed, print, flushAllMicrotasks);
     this.simulator = simulator;
     this.written = new ObjectHistory(simulator);
-    const onWrong = (what: string) => (this.violation ??= what);
-    this.running = new Running(onWrong);
+    const onViolation = (what: string) => (this.violation ??= what);
+    this.running = new Running(onViolation);
     const fastFailover = bug !== undefined || seed % 2 === 1;
-    this.cluster = new Cluster(simulator, { observer: this.running, onWrong, bug: bug && INJECTED_BUGS[bug], fastFailover });
+    this.cluster = new Cluster(simulator, { observer: this.running, onViolation, bug: bug && INJECTED_BUGS[bug], fastFailover });
     const { network, members, supervisors, runtimes } = this.cluster;
     const nodes = [...runtimes.keys()];
     this.users = Array.from({ length: USERS }, (_, at) => `u${at + 1}`).map(

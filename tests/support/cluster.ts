@@ -9,8 +9,8 @@ import { ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { NodeDisk } from "@flotilla/supervisor";
 import { eventually } from "@flotilla/testing";
 import { FAST_STARTUP_ENV, kubectl } from "@flotilla/testing/clients.ts";
+import { fastKubectl } from "./fast-kubectl.ts";
 import { keepLogs } from "./logs.ts";
-import { quickKubectl } from "./quick-kubectl.ts";
 import { FLOTILLA, failure, ok, type Result, type RunOptions, run } from "./run.ts";
 
 const FOLLOW_MS_MAX = 300_000;
@@ -98,24 +98,24 @@ export class TestCluster {
     return run(kubectl(), args, { ...options, env: { ...this.forKubectl, ...options.env } });
   }
 
-  /** Like `kubectl`, for setup and assertions. It takes a hundredth of the CPU time; see `quickKubectl`. */
-  async quick(...args: string[]): Promise<string> {
-    const result = await this.tryQuick(args);
+  /** Like `kubectl`, for setup and assertions. It takes a hundredth of the CPU time; see `fastKubectl`. */
+  async fastKubectl(...args: string[]): Promise<string> {
+    const result = await this.tryFastKubectl(args);
     if (result.code !== 0) throw failure("kubectl", args, result);
     return result.stdout;
   }
 
-  tryQuick(args: string[], stdin?: string): Promise<Result> {
-    return quickKubectl(args, this.kubeconfig, this.discoveryCache, stdin);
+  tryFastKubectl(args: string[], stdin?: string): Promise<Result> {
+    return fastKubectl(args, this.kubeconfig, this.discoveryCache, stdin);
   }
 
   /** Runs a command in a pod with our own kubectl, for tests of the pod rather than of kubectl. */
   exec(pod: string, ...command: string[]): Promise<Result> {
-    return this.tryQuick(["exec", pod, "--", ...command]);
+    return this.tryFastKubectl(["exec", pod, "--", ...command]);
   }
 
   async json<T = any>(...args: string[]): Promise<T> {
-    return JSON.parse(await this.quick(...args, "-o", "json")) as T;
+    return JSON.parse(await this.fastKubectl(...args, "-o", "json")) as T;
   }
 
   /**
@@ -124,12 +124,12 @@ export class TestCluster {
    */
   becomes(object: string, field: string, value?: string | number): Promise<string> {
     const expected = value === undefined ? "" : `=${value}`;
-    return this.quick("wait", object, `--for=jsonpath={${field}}${expected}`, "--timeout=5m");
+    return this.fastKubectl("wait", object, `--for=jsonpath={${field}}${expected}`, "--timeout=5m");
   }
 
   async apply(manifest: string): Promise<string> {
     const args = ["apply", "-f", "-"];
-    const result = await this.tryQuick(args, manifest);
+    const result = await this.tryFastKubectl(args, manifest);
     if (result.code !== 0) throw failure("kubectl", args, result);
     return result.stdout;
   }
@@ -152,10 +152,10 @@ export class TestCluster {
   async createNamespace(): Promise<void> {
     copyFileSync(join(this.home, "kubeconfig"), this.kubeconfig);
     if (this.uid !== undefined) chownSync(this.kubeconfig, this.uid, this.uid);
-    await this.quick("create", "namespace", this.namespace);
-    await this.quick("config", "set-context", "--current", `--namespace=${this.namespace}`);
+    await this.fastKubectl("create", "namespace", this.namespace);
+    await this.fastKubectl("config", "set-context", "--current", `--namespace=${this.namespace}`);
     // Without it no pod can be created.
-    await this.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+    await this.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
   }
 
   /**

@@ -15,7 +15,7 @@ export function inNamespace(cluster: TestCluster, namespace: string, image: stri
   describe(namespace, { concurrency: 1 }, () => {
     const scoped = cluster.within(namespace);
     before(() => scoped.createNamespace());
-    after(() => scoped.quick("delete", "namespace", namespace, "--wait=false"));
+    after(() => scoped.fastKubectl("delete", "namespace", namespace, "--wait=false"));
     for (const suite of suites) suite(scoped, image);
   });
 }

@@ -13,7 +13,7 @@ export async function pinnedPod(cluster: TestCluster, pod: { name: string; node:
     volumes: claim ? [{ name: "data", persistentVolumeClaim: { claimName: claim } }] : [],
   };
   await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec }));
-  await cluster.quick("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=5m");
+  await cluster.fastKubectl("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=5m");
 }
 
 export function createClaim(cluster: TestCluster, name: string, storage: string): Promise<string> {

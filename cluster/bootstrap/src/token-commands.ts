@@ -11,11 +11,7 @@ import { ID_PATTERN, listTokens, PATTERN, secretName, type TokenOptions, tokenRo
 const readFile = (path: string): string => readFileSync(path, "utf8");
 
 /** Runs `fn` with a client for a kubeconfig. */
-async function withApi(
-  deps: HostDeps,
-  kubeconfig: string,
-  fn: (client: ApiClient, access: ClientConfig) => Promise<void>,
-): Promise<void> {
+async function withApi(deps: HostDeps, kubeconfig: string, fn: (client: ApiClient, access: ClientConfig) => Promise<void>): Promise<void> {
   const access = loadKubeconfig(kubeconfig, readFile);
   const client = deps.connect(access);
   await fn(client, access).finally(() => client.close());

@@ -23,7 +23,7 @@ export interface FieldError {
   readonly type: FieldErrorType;
   readonly field: string;
   /** On update, the error is tolerated if the stored object has one of these values at this path. The errors in `instead` then apply. */
-  readonly mayStay?: { path: readonly string[]; values: readonly unknown[]; instead?: readonly FieldError[] };
+  readonly ratchetedValues?: { path: readonly string[]; values: readonly unknown[]; instead?: readonly FieldError[] };
   /** The message without the field, such as `Invalid value: "x": must be …`. */
   readonly message: string;
 }
@@ -111,9 +111,9 @@ export class FieldErrors {
     this.ratchetLast({ path: namesIn(field), values: all, instead: ifUsed.list });
   }
 
-  private ratchetLast(mayStay: NonNullable<FieldError["mayStay"]>): void {
+  private ratchetLast(ratchetedValues: NonNullable<FieldError["ratchetedValues"]>): void {
     const last = this.list.pop();
-    if (last) this.list.push({ ...last, mayStay });
+    if (last) this.list.push({ ...last, ratchetedValues });
   }
 
   /** Returns the errors that apply to an update of `old`. Invalid values that it already had are tolerated (ratcheting). */
@@ -125,8 +125,9 @@ export class FieldErrors {
       return getOrInsert(stored, key, () => new Set(valuesAt(old, path)));
     };
     for (const error of this.list) {
-      const { mayStay } = error;
-      if (mayStay?.values.some((value) => storedAt(mayStay.path).has(value))) kept.list.push(...(mayStay.instead ?? []));
+      const { ratchetedValues } = error;
+      if (ratchetedValues?.values.some((value) => storedAt(ratchetedValues.path).has(value)))
+        kept.list.push(...(ratchetedValues.instead ?? []));
       else kept.list.push(error);
     }
     return kept;

@@ -11,7 +11,7 @@ import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
 import { fromKindFile, isKindFile } from "./kind-file.ts";
 import { DEFAULT_NETWORK, ipv6NodeSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
-import { amountProblem, RESOURCE_NAMES, type ResourceName } from "./resources.ts";
+import { quantityProblem, RESOURCE_NAMES, type ResourceName } from "./resources.ts";
 import { CLUSTER_SCHEMA } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
 import { type CloudSpec, type NodeResources, type NodeSpec, type PortMapping, type Runtime, SpecError, withNode } from "./spec.ts";
@@ -226,7 +226,7 @@ function resourcesFrom({ resources, role }: NodeDoc, path: string, errors: Field
     const value = resources?.[name];
     if (value === undefined) continue;
     const amount = typeof value === "string" ? value : JSON.stringify(value);
-    const problem = amountProblem(name, amount, role);
+    const problem = quantityProblem(name, amount, role);
     if (problem) errors.invalid(`${path}.${name}`, value, problem);
     quantities[name] = amount;
   }

@@ -23,7 +23,7 @@ export {
   rangesText,
 } from "./network.ts";
 export { hostPathOf, isWithin, KUBERNETES_DIRECTORIES, NODE_PATHS, STAGING } from "./node-paths.ts";
-export { amountProblem, changeResources, RESOURCE_FLAGS, RESOURCE_NAMES, type ResourceName, resourcesOf } from "./resources.ts";
+export { changeResources, quantityProblem, RESOURCE_FLAGS, RESOURCE_NAMES, type ResourceName, resourcesOf } from "./resources.ts";
 export {
   apiServiceAddress,
   type ClusterSpec,

@@ -26,7 +26,7 @@ export function changeResources(before: NodeResources | undefined, flags: NodeRe
 }
 
 /** Returns why a node with this role can't have an amount of a resource, or undefined if it can. */
-export function amountProblem(name: ResourceName, amount: string, role: Role): string | undefined {
+export function quantityProblem(name: ResourceName, amount: string, role: Role): string | undefined {
   try {
     parseQuantity(amount);
   } catch (error) {

@@ -32,7 +32,7 @@ export interface KubeletConfig {
   registerTaints: Taint[];
   registerNode: boolean;
   /** Whether the initial pod list is a consistent read instead of a possibly stale one (the WatchListClient feature gate). */
-  newestPods: boolean;
+  consistentPodList: boolean;
   providerID?: string;
   /** The pod CIDRs in standalone mode. */
   podCIDRs: readonly string[];

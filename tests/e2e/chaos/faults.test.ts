@@ -35,7 +35,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
 
   const inject = async (kind: string, name: string, spec: object) => {
     await cluster.apply(JSON.stringify({ apiVersion: API_VERSION, kind, metadata: { name }, spec }));
-    await cluster.quick("wait", "--for=condition=AllInjected", `${kind}/${name}`, "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=AllInjected", `${kind}/${name}`, "--timeout=5m");
   };
   const get = async (url: string) => {
     const { code, stdout } = await cluster.exec("client", "busybox", "timeout", "5", "wget", "-qO-", `http://${url}`);
@@ -50,10 +50,10 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
     await cluster.flotilla(["up", "--runtime", "process", ...size, "--kubelet-flag", "max-container-restart-period=1s"]);
     await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs]);
     await cluster.flotilla(["chaos", "install"]);
-    await cluster.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
     for (const each of [pod("client", "client"), pod("near", "web"), pod("far", "web")]) await cluster.apply(JSON.stringify(each));
     await cluster.kubectl("create", "service", "clusterip", "web", "--tcp=80:8080");
-    await cluster.quick("wait", "--for=condition=Ready", "pod/client", "pod/near", "pod/far", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/client", "pod/near", "pod/far", "--timeout=5m");
   });
   after(async () => {
     await cluster.destroy();
@@ -72,7 +72,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
       return code === 0 ? "admitted" : stderr;
     };
     const create = (kind: string, spec: object) => write(["create", "--dry-run=server"], kind, spec);
-    await cluster.quick("create", "namespace", "team");
+    await cluster.fastKubectl("create", "namespace", "team");
     const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", metadata: { name: "chaos", namespace: "team" } };
     await cluster.apply(
       JSON.stringify({ ...rbac, kind: "Role", rules: [{ apiGroups: ["chaos-mesh.org"], resources: ["*"], verbs: ["*"] }] }),
@@ -107,7 +107,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
   test("a user can't make the controller repeat the faults of another user's Workflow", async () => {
     const metadata = { name: "w", namespace: "shared" };
     const rules = [{ apiGroups: ["chaos-mesh.org"], resources: ["*"], verbs: ["*"] }];
-    await cluster.quick("create", "namespace", "shared");
+    await cluster.fastKubectl("create", "namespace", "shared");
     await cluster.apply(JSON.stringify({ apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", metadata, rules }));
     await cluster.kubectl("create", "rolebinding", "w", "-n", "shared", "--role=w", "--user=student");
     const templates = [
@@ -115,7 +115,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
       { name: "kill", templateType: "PodChaos", deadline: "1s", podChaos: { action: "pod-kill", ...pods("nobody") } },
     ];
     await cluster.apply(JSON.stringify({ apiVersion: API_VERSION, kind: "Workflow", metadata, spec: { entry: "all", templates } }));
-    await cluster.quick("wait", "--for=condition=Accomplished", "workflow/w", "-n", "shared", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Accomplished", "workflow/w", "-n", "shared", "--timeout=5m");
     const root = `workflownode/${(await cluster.json("get", "workflow/w", "-n", "shared")).status.entryNode}`;
     const asStudent = async (args: string[], stdin = "") => {
       const { code, stderr } = await cluster.tryKubectl([...args, "-n", "shared", "--as=student"], { stdin });
@@ -137,18 +137,18 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
     assert.match(await asStudent([...patch("workflow/w", reset), "--subresource=status"]), /"podchaos" in the namespace "default"/);
 
     assert.equal(await asStudent(["delete", "workflow/w"]), "admitted");
-    await cluster.quick("wait", "--for=delete", root, "-n", "shared", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=delete", root, "-n", "shared", "--timeout=5m");
   });
 
   test("pod-failure keeps containers stopped until the last such fault ends", async () => {
     const address = await addressOf("far");
     await inject("PodChaos", "first", { action: "pod-failure", ...pods("far") });
     await inject("PodChaos", "second", { action: "pod-failure", ...pods("far") });
-    await cluster.quick("delete", "podchaos", "first");
+    await cluster.fastKubectl("delete", "podchaos", "first");
     await cluster.becomes("pod/far", ".status.containerStatuses[0].state.waiting.reason", "RunContainerError");
-    await cluster.quick("wait", "--for=condition=Ready=false", "pod/far", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready=false", "pod/far", "--timeout=5m");
     assert.match((await cluster.exec("client", "wget", "-qO-", `http://${address}/name`)).stderr, /Connection refused/);
-    await cluster.quick("delete", "podchaos", "second");
+    await cluster.fastKubectl("delete", "podchaos", "second");
     await responds(`${address}/name`, "far");
     await cluster.becomes("pod/far", ".status.containerStatuses[0].restartCount", 1);
   });
@@ -162,7 +162,7 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
       return /pod-failure keeps/.test(status.containerStatuses[0].state.waiting?.message ?? "");
     });
     assert.equal(await pid(), 0);
-    await cluster.quick("delete", "podchaos", "scheduler");
+    await cluster.fastKubectl("delete", "podchaos", "scheduler");
     await eventually("it runs again", async () => (await pid()) > 0);
   });
 
@@ -177,9 +177,9 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
     });
     assert.equal(record.phase, "Not Injected");
     assert.match(record.events[0].message, /already has the fault \w+ of PodChaos default\/first/);
-    await cluster.quick("delete", "podchaos", "first");
-    await cluster.quick("wait", "--for=condition=AllInjected", "podchaos/second", "--timeout=5m");
-    await cluster.quick("delete", "podchaos", "second");
+    await cluster.fastKubectl("delete", "podchaos", "first");
+    await cluster.fastKubectl("wait", "--for=condition=AllInjected", "podchaos/second", "--timeout=5m");
+    await cluster.fastKubectl("delete", "podchaos", "second");
     await responds(`${await addressOf("near")}/name`, "near");
   });
 
@@ -189,14 +189,14 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
     await inject("NetworkChaos", "cut", { action: "partition", direction: "both", ...pods("client"), target: pods("far") });
     const { stdout } = await cluster.exec("client", "sh", "-c", "for i in $(seq 16); do busybox timeout 5 wget -qO- http://web/name; done");
     assert.deepEqual([...new Set(stdout.trim().split("\n"))], ["near"]);
-    await cluster.quick("delete", "networkchaos", "cut");
+    await cluster.fastKubectl("delete", "networkchaos", "cut");
     await responds("web/name", "far");
   });
 
   test("externalTargets can name a Service", async () => {
     await inject("NetworkChaos", "cut", { action: "partition", ...pods("client"), externalTargets: ["web.default.svc.cluster.local"] });
     assert.equal(await get("web/name"), "no response");
-    await cluster.quick("delete", "networkchaos", "cut");
+    await cluster.fastKubectl("delete", "networkchaos", "cut");
     await responds("web/name", "near");
   });
 
@@ -207,10 +207,10 @@ describe("Chaos Mesh faults", { skip: process.getuid?.() !== 0 && "not root" }, 
     await inject("HTTPChaos", "abort", { ...pods("near"), port: 8080, target: "Request", path: "/name", abort: true });
     await responds(`${address}/data`, '{"a":1,"b":2}');
     assert.equal(await get(`${address}/name`), "no response");
-    await cluster.quick("delete", "httpchaos", "patch");
+    await cluster.fastKubectl("delete", "httpchaos", "patch");
     await responds(`${address}/data`, '{"a":1}');
     assert.equal(await get(`${address}/name`), "no response");
-    await cluster.quick("delete", "httpchaos", "abort");
+    await cluster.fastKubectl("delete", "httpchaos", "abort");
     await responds(`${address}/name`, "near");
   });
 });

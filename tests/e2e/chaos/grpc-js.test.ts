@@ -50,11 +50,11 @@ describe("a cluster on grpc-js", () => {
     await cluster.flotilla(["kill", "etcd-leader"]);
     await eventually("another process is the leader", async () => (await cluster.leaderOf("etcd")).pid !== leader.pid);
     const manifest = JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: "after" } });
-    await eventually("a write succeeds", async () => (await cluster.tryQuick(["apply", "-f", "-"], manifest)).code === 0);
+    await eventually("a write succeeds", async () => (await cluster.tryFastKubectl(["apply", "-f", "-"], manifest)).code === 0);
     // The controller manager learns of the namespace by a watch, and creates its service account.
     await eventually(
       "the controller acts",
-      async () => (await cluster.tryQuick(["-n", "after", "get", "serviceaccount", "default"])).code === 0,
+      async () => (await cluster.tryFastKubectl(["-n", "after", "get", "serviceaccount", "default"])).code === 0,
     );
     assert.deepEqual((await cluster.json("get", "configmap", "before")).data, { a: "1" });
   });

@@ -89,8 +89,8 @@ async function replaySession(cluster: TestCluster, version: string, steps: reado
       outputs.push(normalize(code === 0 ? printed : `${printed.trimEnd()}\n(exit ${code})`));
     }
     // The pods are deleted at once, to save their grace period.
-    await cluster.quick("delete", "deployments,replicasets,pods", "--all", "--force", "--grace-period=0");
-    await cluster.quick("delete", "namespace", cluster.namespace, "--timeout=5m");
+    await cluster.fastKubectl("delete", "deployments,replicasets,pods", "--all", "--force", "--grace-period=0");
+    await cluster.fastKubectl("delete", "namespace", cluster.namespace, "--timeout=5m");
     return outputs;
   } finally {
     rmSync(dir, { recursive: true, force: true });

@@ -84,7 +84,7 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
   const apply = (...items: object[]) =>
     fleet.tryKubectl(["apply", "-f", "-"], { stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items }) });
   const replicas = async (cluster: TestCluster) => {
-    const { stdout } = await cluster.tryQuick(["get", "deployment", "web", "-o", "jsonpath={.status.readyReplicas}"]);
+    const { stdout } = await cluster.tryFastKubectl(["get", "deployment", "web", "-o", "jsonpath={.status.readyReplicas}"]);
     return Number(stdout);
   };
 
@@ -119,7 +119,7 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
     assert.match(await fleet.kubectl("get", "deployment", "web"), /web +4\/4 +4 +4 /);
     assert.deepEqual([await replicas(madrid), await replicas(berlin)], [3, 1]);
     const value = "jsonpath={.spec.template.spec.containers[0].env[0].value}";
-    assert.equal(await madrid.quick("get", "deployment", "web", "-o", value), "madrid");
+    assert.equal(await madrid.fastKubectl("get", "deployment", "web", "-o", value), "madrid");
     assert.match(await fleet.kubectl("get", "resourcebindings"), /web-deployment +True +True /);
   });
 
@@ -130,7 +130,7 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
   });
 
   test("a pod reaches the pods of both clusters by one name", async () => {
-    const pod = (await berlin.quick("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].metadata.name}")).trim();
+    const pod = (await berlin.fastKubectl("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].metadata.name}")).trim();
     const sendRequest = () => berlin.kubectl("exec", pod, "--", "wget", "-qO-", "http://web.default.svc.clusterset.local");
     const seen = new Set<string>();
     await eventually("both clusters respond", async () => {
@@ -147,7 +147,7 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
     await eventually("the Deployment is complete", async () => /web +4\/4/.test(await fleet.kubectl("get", "deployment", "web")));
     await madrid.flotilla(["start", "cp1"]);
     await eventually("madrid gives back its replicas", async () => {
-      const found = await madrid.tryQuick(["get", "deployment", "web"]);
+      const found = await madrid.tryFastKubectl(["get", "deployment", "web"]);
       return /not found/.test(found.stderr);
     });
     assert.equal(await replicas(berlin), 4, "they don't return by themselves");
@@ -160,7 +160,9 @@ describe("a federation", { concurrency: 1, skip: process.getuid?.() !== 0 && "no
       ["service", "derived-web"],
       ["namespace", "karmada-cluster"],
     ]) {
-      await eventually(`${object.join("/")} is gone`, async () => /not found/i.test((await berlin.tryQuick(["get", ...object])).stderr));
+      await eventually(`${object.join("/")} is gone`, async () =>
+        /not found/i.test((await berlin.tryFastKubectl(["get", ...object])).stderr),
+      );
     }
   });
 });

@@ -22,14 +22,14 @@ test("a federation propagates an object to a member, and unjoin only removes tha
   });
   await upSingleNode(member);
   await fleet.flotilla(["up", "--federation", "--runtime", "process"]);
-  await member.quick("create", "configmap", "local");
+  await member.fastKubectl("create", "configmap", "local");
   await fleet.flotilla(["federation", "join", member.name]);
-  await fleet.quick("create", "configmap", "settings", "--from-literal=color=green");
+  await fleet.fastKubectl("create", "configmap", "settings", "--from-literal=color=green");
   await fleet.apply(POLICY);
-  await member.quick("wait", "--for=create", "configmap/settings", "--timeout=5m");
+  await member.fastKubectl("wait", "--for=create", "configmap/settings", "--timeout=5m");
   assert.deepEqual((await member.json("get", "configmap", "settings")).data, { color: "green" });
 
   await fleet.flotilla(["federation", "unjoin", member.name]);
-  await member.quick("wait", "--for=delete", "configmap/settings", "--timeout=5m");
-  await member.quick("get", "configmap", "local");
+  await member.fastKubectl("wait", "--for=delete", "configmap/settings", "--timeout=5m");
+  await member.fastKubectl("get", "configmap", "local");
 });

@@ -9,12 +9,12 @@ import { kubectl } from "@flotilla/testing/clients.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 import { ok } from "../../support/run.ts";
 import { type Host, Lan } from "./lan.ts";
-import { importImages, kubeadm, missingPrograms, prepareUpstreamNode, rootfsWith, success, UPSTREAM } from "./upstream-node.ts";
+import { importImages, kubeadm, missingBinaries, prepareUpstreamNode, rootfsWith, success, UPSTREAM } from "./upstream-node.ts";
 import { webPod } from "./web-pod.ts";
 
 const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"];
 
-describe("flotilla join adds a host to a kubeadm cluster", { concurrency: 1, skip: missingPrograms(...CONTROL_PLANE) }, () => {
+describe("flotilla join adds a host to a kubeadm cluster", { concurrency: 1, skip: missingBinaries(...CONTROL_PLANE) }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();
   let control: Host;

@@ -8,10 +8,10 @@ import { eventually } from "@flotilla/testing";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { busyboxRootfs } from "../../support/images.ts";
 import { type Host, Lan } from "./lan.ts";
-import { importImages, kubeadm, missingPrograms, prepareUpstreamNode, success } from "./upstream-node.ts";
+import { importImages, kubeadm, missingBinaries, prepareUpstreamNode, success } from "./upstream-node.ts";
 import { webPod } from "./web-pod.ts";
 
-describe("kubeadm join adds a host to a Flotilla cluster", { concurrency: 1, skip: missingPrograms() }, () => {
+describe("kubeadm join adds a host to a Flotilla cluster", { concurrency: 1, skip: missingBinaries() }, () => {
   const lan = new Lan();
   const rootfs = busyboxRootfs();
   let control: Host;

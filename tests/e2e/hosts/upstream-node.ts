@@ -16,7 +16,7 @@ export const UPSTREAM = process.env["KUBERNETES_BIN"] ?? "";
 const CNI_BIN = process.env["CNI_BIN"] ?? "/opt/cni/bin";
 
 /** Why the tests with upstream's binaries are skipped, or false. */
-export function missingPrograms(...binaries: string[]): string | false {
+export function missingBinaries(...binaries: string[]): string | false {
   if (process.getuid?.() !== 0) return "not root";
   if (!UPSTREAM) return "KUBERNETES_BIN doesn't name a directory with kubeadm and kubelet";
   const files = [

@@ -19,7 +19,7 @@ for (const { who, uid, skip } of USERS) {
       controlPlane: "cp1",
       flotilla: (args, stdin) => run(...cluster.command(args), { stdin, env }),
       inTerminal: (args, stdin) => run("script", terminalCommand(cluster.command(args).flat()), { stdin, env }),
-      kubectl: (...args) => cluster.quick(...args),
+      kubectl: (...args) => cluster.fastKubectl(...args),
     };
     const { flotilla, component } = commandsOf(contract);
     before(() => cluster.flotilla(["up", "--control-planes", "1", "--workers", "1", "--runtime", "process"]));

@@ -45,15 +45,15 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     const rootfs = busyboxRootfs(cluster.home);
     chmodSync(rootfs, 0o755);
     await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs, "--env", "PATH=/bin"]);
-    await cluster.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
   });
   after(() => cluster.destroy());
 
   test("a new cluster survives a power failure of all nodes, with every acknowledged write", async () => {
-    await cluster.quick("create", "configmap", "acknowledged");
+    await cluster.fastKubectl("create", "configmap", "acknowledged");
     for (const node of ["cp1", "worker1", "worker2"]) assert.doesNotMatch(await cluster.flotilla(["kill", node]), /not lost/);
     await cluster.flotilla(["start"]);
-    await cluster.quick("get", "configmap", "acknowledged");
+    await cluster.fastKubectl("get", "configmap", "acknowledged");
   });
 
   test("in a power failure, peers hear nothing and unsynced writes are lost", async () => {
@@ -71,7 +71,7 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     await shell(cluster, "server", "echo kept > /data/unsynced");
     for (const command of ["stop", "start", "kill", "start"]) await cluster.flotilla([command, "worker1"]);
     assert.equal(await shell(cluster, "server", "cat /data/unsynced"), "kept");
-    await cluster.quick("delete", "pod", "server", "client");
+    await cluster.fastKubectl("delete", "pod", "server", "client");
   });
 
   test("a claim has its size, and can be expanded", async () => {
@@ -87,7 +87,7 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     const events = () => cluster.kubectl("get", "events", "--field-selector=involvedObject.name=writer");
     await eventually("the kubelet has tried to expand it", async () => /FileSystemResizeSuccessful|CAP_SYS_RESOURCE/.test(await events()));
     if (/CAP_SYS_RESOURCE/.test(await events())) {
-      await cluster.quick("delete", "pod", "writer");
+      await cluster.fastKubectl("delete", "pod", "writer");
       await eventually(
         "the volume is unmounted",
         () => !ownMountPoints().some((point) => /worker2.*~local-path/.test(point) && point.startsWith(state)),
@@ -115,7 +115,7 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     const { memory } = await statsOf("worker1");
     assert.equal(memory.availableBytes + memory.workingSetBytes, 512 * MIB);
     assert.equal(await condition("worker1", "MemoryPressure"), "False");
-    await cluster.quick("delete", "pod", "hog");
+    await cluster.fastKubectl("delete", "pod", "hog");
   });
 
   test("a pod without limits is OOM-killed when it outgrows its node", async () => {
@@ -133,7 +133,7 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
       await run(name, "worker1", `sleep 2; ${script}; sleep 9999`);
       await cluster.becomes(`pod/${name}`, ".status.reason", "Evicted");
       assert.match((await cluster.json("get", "pod", name)).status.message, new RegExp(`low on resource: ${resource}`));
-      await cluster.quick("delete", "pod", name);
+      await cluster.fastKubectl("delete", "pod", name);
     };
     const spare_mib = Math.floor((await statsOf("worker1")).memory.availableBytes / MIB) - 50;
     await evicts("memory", `dd if=/dev/zero bs=${spare_mib}M count=1 | sleep 9999`, "memory");
@@ -162,7 +162,7 @@ describe("nodes with their own resources", { skip: process.getuid?.() !== 0 && "
     rmSync(ballast);
     await shell(cluster, "writer", "rm -f /data/big; echo a | dd of=/data/other conv=fsync");
     assert.equal(await shell(cluster, "writer", "cat /data/file"), "synced");
-    await cluster.quick("get", "configmap", "acknowledged");
+    await cluster.fastKubectl("get", "configmap", "acknowledged");
   });
 
   test("start mounts the disks after a reboot of the host", async () => {

@@ -58,7 +58,7 @@ describe("a cluster behind a symbolic link, at a path with special characters", 
     await cluster.flotilla(["down", "--state-dir", backup]);
     assert.deepEqual(readdirSync(backup), []);
     assert.ok(processes.every(isAlive));
-    await cluster.quick("get", "nodes");
+    await cluster.fastKubectl("get", "nodes");
   });
 
   test("stop doesn't wait for a node that can't become Ready", async () => {

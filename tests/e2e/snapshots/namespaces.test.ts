@@ -90,12 +90,12 @@ for (const { who, uid, skip } of USERS) {
       const archive = join(cluster.home, "rootfs.tar");
       await ok("tar", ["-C", await loadImage("first"), "-cf", archive, "."]);
       await cluster.flotilla(["image", "add", ADDED, "--path", archive, "--env", "PATH=/bin"]);
-      await cluster.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+      await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
       for (const name of ["db", "writer"]) await createClaim(cluster, name, "16Mi");
       await pinnedPod(cluster, { name: "db", node: "cp1", image: ADDED, script: "sleep 9999", claim: "db" });
       await shell(cluster, "db", "echo saved >/data/marker; chmod 640 /data/marker; busybox ln -s /etc/passwd /data/link");
       await cluster.apply(JSON.stringify(WRITER));
-      await cluster.quick("wait", "--for=condition=Ready", "pod/writer", "--timeout=5m");
+      await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/writer", "--timeout=5m");
     });
     after(() => cluster.destroy());
 
@@ -124,7 +124,7 @@ for (const { who, uid, skip } of USERS) {
       await shell(cluster, "db", "echo later >/data/marker; touch /data/new");
       await createClaim(cluster, "later", "16Mi");
       await pinnedPod(cluster, { name: "later", node: "worker1", image: ADDED, script: "sleep 987654", claim: "later" });
-      await cluster.quick("delete", "pod", "writer");
+      await cluster.fastKubectl("delete", "pod", "writer");
       await loadImage("second");
       await cluster.flotilla(["image", "rm", ADDED]);
       await cluster.flotilla(["up", "--workers", "2"]);
@@ -144,7 +144,7 @@ for (const { who, uid, skip } of USERS) {
       assert.equal(await shell(cluster, "writer", "cat /version"), "first");
       assert.equal(readFileSync(kubeletConfig, "utf8"), original);
       assert.deepEqual([claims("worker1"), pidOf("sleep", "987654"), existsSync(onNode("worker2", ""))], [1, Number.NaN, false]);
-      assert.equal(await cluster.quick("get", "nodes", "-o", "name"), "node/cp1\nnode/worker1\n");
+      assert.equal(await cluster.fastKubectl("get", "nodes", "-o", "name"), "node/cp1\nnode/worker1\n");
       const maps = (await cluster.json("get", "configmaps")).items;
       assert.deepEqual(
         maps.map((map: any) => [map.metadata.name, Number(map.metadata.resourceVersion) > Number(revision)]),
@@ -204,7 +204,7 @@ for (const { who, uid, skip } of USERS) {
 
     test("the next flotillad finishes a restore, which also brings back a removed node", async () => {
       await shell(cluster, "db", "echo discarded >/data/marker");
-      await cluster.quick("delete", "pod", "writer");
+      await cluster.fastKubectl("delete", "pod", "writer");
       await cluster.flotilla(["up", "--workers", "0"]);
       const readRestoredRevision = () => JSON.parse(readFileSync(join(state, "cluster.json"), "utf8")).restoredRevision;
       const earlier = readRestoredRevision();

@@ -22,11 +22,11 @@ export function podLimitTests(started: () => VmCluster): void {
     assert.equal(await shell(cluster, "limited", "cat /proc/1/cgroup /proc/self/cgroup"), "0::/\n0::/");
     const files = await shell(cluster, "limited", "cd /sys/fs/cgroup; cat memory.max memory.swap.max memory.oom.group cpu.max");
     assert.deepEqual(files.split("\n"), [String(32 * MIB), "0", "1", "50000 100000"]);
-    assert.doesNotMatch(await cluster.quick("get", "events"), /LimitsNotEnforced/);
+    assert.doesNotMatch(await cluster.fastKubectl("get", "events"), /LimitsNotEnforced/);
   });
 
   test("the kubelet reports the container's usage", async () => {
-    const metrics = () => started().quick("get", "--raw", "/api/v1/nodes/worker1/proxy/metrics/cadvisor");
+    const metrics = () => started().fastKubectl("get", "--raw", "/api/v1/nodes/worker1/proxy/metrics/cadvisor");
     await eventually("it has read the cgroup", async () =>
       /^container_memory_usage_bytes\{.*pod="limited".*\} [1-9]/m.test(await metrics()),
     );
@@ -63,7 +63,7 @@ export function nodeLimitTest(started: () => VmCluster): void {
 export function faultTests(started: () => VmCluster, { hasDisks }: { hasDisks: boolean }): void {
   test("no packet crosses a partition, until it is healed", async () => {
     const cluster = started();
-    const address = await cluster.quick("get", "node", "worker1", "-o", "jsonpath={.status.addresses[0].address}");
+    const address = await cluster.fastKubectl("get", "node", "worker1", "-o", "jsonpath={.status.addresses[0].address}");
     // curl exits with 28 if nothing answers.
     const reach = async (timeout_s: number) => {
       const curl = `curl --insecure --silent --max-time ${timeout_s} https://${address}:10250`;

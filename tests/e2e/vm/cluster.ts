@@ -3,7 +3,7 @@ import { shellQuote } from "@flotilla/base";
 import { TestCluster } from "../../support/cluster.ts";
 import { keepLogs } from "../../support/logs.ts";
 import { type Result, type RunOptions, run } from "../../support/run.ts";
-import { type Vm, TIMEOUT_MS } from "./vm.ts";
+import { TIMEOUT_MS, type Vm } from "./vm.ts";
 
 /** How a cluster's commands are run in the VM. */
 export interface Access {
@@ -44,8 +44,8 @@ export class VmCluster extends TestCluster {
   /** Lets kubectl reach the running cluster, and pods run on both of its nodes. */
   async connect(): Promise<void> {
     writeFileSync(this.kubeconfig, await this.flotilla(["kubeconfig"]));
-    await this.quick("taint", "node", "cp1", "node-role.kubernetes.io/control-plane-");
-    await this.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+    await this.fastKubectl("taint", "node", "cp1", "node-role.kubernetes.io/control-plane-");
+    await this.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
   }
 
   override keepLogs(): Promise<void> {

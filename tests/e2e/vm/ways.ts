@@ -59,7 +59,7 @@ export function rootless(vm: () => Vm): void {
     test("the cluster outlives the user's last login", async () => {
       // logind stops the user's systemd instance ten seconds after the last session has ended.
       await vm().run("root", `sleep 15; systemctl is-active user@$(id -u ${USER}).service`);
-      await cluster.quick("get", "nodes");
+      await cluster.fastKubectl("get", "nodes");
     });
 
     // The tests that follow thereby check that a restarted agent still enforces limits.
@@ -139,10 +139,7 @@ export function compose(vm: () => Vm): void {
 async function down(cluster: VmCluster): Promise<void> {
   await cluster.keepLogs();
   await cluster.flotilla(["down"]);
-  const left = await cluster.vm.run(
-    "root",
-    "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true",
-  );
+  const left = await cluster.vm.run("root", "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true");
   assert.equal(left, "");
 }
 

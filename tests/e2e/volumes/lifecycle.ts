@@ -89,7 +89,7 @@ class VolumePod {
       volumes: volumes.map(([name, source]) => ({ name, ...source })),
     };
     const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "app", labels: { value } }, spec };
-    await this.cluster.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+    await this.cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
     await this.apply([...storageObjects(this.host, NODE), ...valueObjects(value), pod]);
     await this.runsAfter(undefined);
   }
@@ -117,12 +117,12 @@ class VolumePod {
   /** Changes all API objects, and waits until the container sees this. */
   async update(value: string): Promise<void> {
     await this.apply(valueObjects(value));
-    await this.cluster.quick("label", "pod", "app", `value=${value}`, "--overwrite");
+    await this.cluster.fastKubectl("label", "pod", "app", `value=${value}`, "--overwrite");
     const expected = filesOf(API, (name) => `/whole/${name}/value`, value);
     let attempt = 0;
     await eventually("the volumes are updated", async () => {
       // A change of the pod makes the kubelet update its volumes before the next periodic sync.
-      await this.cluster.quick("annotate", "pod", "app", `sync=${attempt++}`, "--overwrite");
+      await this.cluster.fastKubectl("annotate", "pod", "app", `sync=${attempt++}`, "--overwrite");
       return isDeepStrictEqual(await this.read(Object.keys(expected)), expected);
     });
   }
@@ -228,7 +228,7 @@ export function volumeLifecycleSuite(runtime: Runtime): void {
       const claim = await pod.cluster.json("get", "pvc", "provisioned");
       const provisioned = (await pod.cluster.json("get", "pv", claim.spec.volumeName)).spec.hostPath.path;
       assert.ok(existsSync(directory));
-      await pod.cluster.quick("delete", "pod", "app");
+      await pod.cluster.fastKubectl("delete", "pod", "app");
       await eventually("the pod's directory is removed", () => !existsSync(directory));
       assert.deepEqual(mountsIn(directory), []);
       assert.equal(await ok("debugfs", ["-R", "cat dir/value", join(provisioned, "disk.img")]), "w4");

@@ -35,11 +35,11 @@ test("only the classroom's proxy reaches a student's pod", { skip: process.getui
   chmodSync(rootfs, 0o755);
   await cluster.flotilla(["up", "--runtime", "process", "--control-planes", "1", "--workers", "1"]);
   await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs]);
-  await cluster.quick("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
+  await cluster.fastKubectl("wait", "--for=create", "serviceaccount/default", "--timeout=5m");
   // Even a student's pod that had all labels of the proxy must be kept out.
   const student = (name: string) => pod(name, { ...proxyLabels, "flotilla.dev/student": name });
   for (const each of [student("ana"), student("ben"), pod("proxy", proxyLabels), pod("stranger", {})]) await cluster.apply(each);
-  await cluster.quick("wait", "--for=condition=Ready", "pod", "--all", "--timeout=5m");
+  await cluster.fastKubectl("wait", "--for=condition=Ready", "pod", "--all", "--timeout=5m");
 
   const { podIP } = (await cluster.json("get", "pod", "ana")).status;
   const all = ["ben", "proxy", "stranger"].flatMap((from) => [API_PORT, DASHBOARD_PORT].map((port) => ({ from, port })));

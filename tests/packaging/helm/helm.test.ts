@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { eventually } from "@flotilla/testing";
 import { kubectl } from "@flotilla/testing/clients.ts";
-import { missingPrograms } from "../../e2e/hosts/upstream-node.ts";
+import { missingBinaries } from "../../e2e/hosts/upstream-node.ts";
 import { ok, ROOT, run } from "../../support/run.ts";
 import { classroomSuite } from "./classroom-suite.ts";
 import { CURL, whileForwarded } from "./forward.ts";
-import { FlotillaHost, type HostCluster, UPSTREAM_PROGRAMS, UpstreamHost } from "./host-cluster.ts";
+import { FlotillaHost, type HostCluster, UPSTREAM_BINARIES, UpstreamHost } from "./host-cluster.ts";
 import { podPerNodeSuite } from "./pod-per-node-suite.ts";
 
 const IMAGE = "flotilla/node:test-helm";
@@ -95,6 +95,6 @@ kubectl wait -n lab pod/flotilla-0 --for=${replicas ? "condition=Ready" : "delet
 
 describe("the chart in a Flotilla cluster", { concurrency: 1, skip: !isRoot && "not root" }, () => chartSuite(new FlotillaHost()));
 
-describe("the chart in upstream Kubernetes", { concurrency: 1, skip: missingPrograms(...UPSTREAM_PROGRAMS) }, () =>
+describe("the chart in upstream Kubernetes", { concurrency: 1, skip: missingBinaries(...UPSTREAM_BINARIES) }, () =>
   chartSuite(new UpstreamHost()),
 );

@@ -54,7 +54,7 @@ export class FlotillaHost implements HostCluster {
 
 const CONTROL_PLANE = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"];
 /** What has to be in KUBERNETES_BIN besides kubeadm and kubelet. */
-export const UPSTREAM_PROGRAMS = [...CONTROL_PLANE, "kube-proxy"];
+export const UPSTREAM_BINARIES = [...CONTROL_PLANE, "kube-proxy"];
 const ADMIN = "/etc/kubernetes/admin.conf";
 
 /** The CNI configuration of a single-node cluster, using the reference plugins. */

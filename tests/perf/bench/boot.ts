@@ -7,7 +7,7 @@ import { TestCluster } from "../../support/cluster.ts";
 import { ROOT } from "../../support/run.ts";
 import { median, round, timed_s } from "./measure.ts";
 import { bootUpstream, missingForNode } from "./upstream-cluster.ts";
-import { hasClusterPrograms, makeClusterPrograms } from "./upstream-programs.ts";
+import { buildClusterBinaries, hasClusterBinaries } from "./upstream-programs.ts";
 import { clusterUsage, total } from "./usage.ts";
 
 /** By this time, components have written their V8 compile cache. */
@@ -61,7 +61,7 @@ async function start(name: string, settle_ms: number): Promise<Start> {
 async function realNode(build: boolean): Promise<number | string> {
   const missing = await missingForNode();
   if (missing.length > 0) return `not measured, because there is no ${missing.join(", ")}`;
-  if (build) await makeClusterPrograms(BINARIES_DIR, console.error);
-  if (!hasClusterPrograms(BINARIES_DIR)) return "not measured, because its programs are not built: npm run bench -- boot 3 upstream";
+  if (build) await buildClusterBinaries(BINARIES_DIR, console.error);
+  if (!hasClusterBinaries(BINARIES_DIR)) return "not measured, because its programs are not built: npm run bench -- boot 3 upstream";
   return bootUpstream(BINARIES_DIR);
 }

@@ -19,7 +19,7 @@ export interface Rate {
   readonly failed?: number;
 }
 
-export interface LoadFigures {
+export interface LoadMetrics {
   readonly writes: Rate;
   readonly reads: Rate;
   readonly serializableReads: Rate;
@@ -31,7 +31,7 @@ export interface LoadFigures {
 }
 
 /** Runs all kinds of load against one member's URL, each for `seconds`. */
-export async function clientLoad(leaderUrl: string, seconds: number): Promise<LoadFigures> {
+export async function clientLoad(leaderUrl: string, seconds: number): Promise<LoadMetrics> {
   const clients = Array.from({ length: 4 }, () => new EtcdClient(leaderUrl));
   const of = (n: number) => clients[n % clients.length]!;
   try {

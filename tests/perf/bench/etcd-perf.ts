@@ -8,7 +8,7 @@ import { median, round } from "./measure.ts";
 
 export type PerfLoad = "m" | "l" | "xl";
 
-export interface PerfFigures {
+export interface PerfMetrics {
   readonly writes_per_s: number;
   readonly slowest_s: number;
   readonly stddev_s: number;
@@ -21,7 +21,7 @@ export interface PerfFigures {
   readonly elections: number;
 }
 
-export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfFigures> {
+export async function checkPerf(kind: Kind, load: PerfLoad): Promise<PerfMetrics> {
   const cluster = await EtcdCluster.start(kind);
   const clients = cluster.members.map((m) => new EtcdClient(m.clientUrl));
   try {

@@ -6,8 +6,8 @@ import { fileURLToPath } from "node:url";
 import { EtcdClient, waitForLeader } from "../../../services/etcd/src/testing/client.ts";
 import { EtcdCluster, hasRealEtcd, type Kind, realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
 import { killLeader_ms, restart_s, restartWithSameData_s, transfer_ms } from "./etcd-failover.ts";
-import { clientLoad, type LoadFigures } from "./etcd-load.ts";
-import { checkPerf, type PerfFigures, type PerfLoad } from "./etcd-perf.ts";
+import { clientLoad, type LoadMetrics } from "./etcd-load.ts";
+import { checkPerf, type PerfLoad, type PerfMetrics } from "./etcd-perf.ts";
 import { median, medians, round } from "./measure.ts";
 
 const ROOT = join(dirname(fileURLToPath(import.meta.url)), "../../..");
@@ -16,14 +16,14 @@ const LOAD_S = 2;
 const RUNS = 3;
 const LOADS: PerfLoad[] = ["m", "l", "xl"];
 
-interface Metrics extends LoadFigures {
+interface Metrics extends LoadMetrics {
   firstLeader_ms: number;
   killLeader_ms: number;
   killLeader_all_ms: number[];
   transfer_ms: number;
   restart200k_s: number;
   restartSameData_s: number;
-  checkPerf: Partial<Record<PerfLoad, PerfFigures>>;
+  checkPerf: Partial<Record<PerfLoad, PerfMetrics>>;
 }
 
 export default async function bench(args: string[] = []): Promise<Record<string, unknown>> {

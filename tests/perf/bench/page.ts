@@ -6,7 +6,7 @@ import { launchBrowser } from "@flotilla/testing/browser.ts";
 import type { Page } from "playwright-core";
 import { serveFake } from "../../../learn/dashboard/src/testing/fake-server.ts";
 import { median, round } from "./measure.ts";
-import { firstRender_ms, smoothness } from "./rendering.ts";
+import { firstRender_ms, measureFrameRate } from "./rendering.ts";
 
 const PAGE_LOADS = 7;
 const ROOT = join(import.meta.dirname, "../../..");
@@ -26,7 +26,7 @@ export default async function bench([workers = "1000", pods = "10", seconds = "1
     }
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
     await firstRender_ms(page, server.url);
-    const measure = () => smoothness(page, Number(seconds));
+    const measure = () => measureFrameRate(page, Number(seconds));
     return { first_paint_ms: round(median(firsts_ms)), live: await measure(), dragged: await whileDragging(page, measure) };
   } finally {
     await browser.close();

@@ -8,7 +8,7 @@ import { buildPlayground } from "@flotilla/testing/programs.ts";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { serveDirectory } from "../../../learn/playground/src/testing/serve.ts";
 import { median, round } from "./measure.ts";
-import { firstRender_ms, marked_ms, smoothness } from "./rendering.ts";
+import { firstRender_ms, marked_ms, measureFrameRate } from "./rendering.ts";
 
 const NODES = 6;
 /** Thirty pods can take a long time on a busy host. */
@@ -131,13 +131,13 @@ async function movingPods(browser: Browser, address: string) {
   await firstRender_ms(page, address);
   await marked_ms(page, "ready");
   await apply(page, "first");
-  const starting = await smoothness(page, MOVING_S);
+  const starting = await measureFrameRate(page, MOVING_S);
   await page
     .locator(".pod[data-state=ready]")
     .nth(PODS - 1)
     .waitFor();
   await apply(page, "second");
-  const replaced = await smoothness(page, MOVING_S);
+  const replaced = await measureFrameRate(page, MOVING_S);
   await page.close();
   return { starting, replaced, frames_per_second: round(Math.min(starting.frames_per_second, replaced.frames_per_second), 1) };
 }

@@ -42,7 +42,7 @@ export async function firstRender_ms(page: Page, url: string): Promise<number> {
   return marked_ms(page, "drawn");
 }
 
-export async function smoothness(page: Page, seconds: number) {
+export async function measureFrameRate(page: Page, seconds: number) {
   const session = await page.context().newCDPSession(page);
   const used_s = async () => {
     const { metrics } = await session.send("Performance.getMetrics");

@@ -18,10 +18,10 @@ const GO = "/usr/lib/go-1.19/bin";
 
 type Log = (text: string) => void;
 
-export const hasClusterPrograms = (dir: string): boolean => Object.keys(PACKAGES).every((name) => existsSync(join(dir, name)));
+export const hasClusterBinaries = (dir: string): boolean => Object.keys(PACKAGES).every((name) => existsSync(join(dir, name)));
 
 /** Builds the binaries that are missing from the directory. This takes ten minutes or more on a small host. */
-export async function makeClusterPrograms(dir: string, log: Log): Promise<void> {
+export async function buildClusterBinaries(dir: string, log: Log): Promise<void> {
   const missing = Object.keys(PACKAGES).filter((name) => !existsSync(join(dir, name)));
   if (missing.length === 0) return;
   const path = [GO, process.env["PATH"]].join(delimiter);

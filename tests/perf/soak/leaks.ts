@@ -7,7 +7,7 @@ import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { BUSYBOX, busyboxRootfs } from "../../support/images.ts";
 import { ApiAccess } from "../bench/api-access.ts";
-import { takeCensus } from "./leaks/census.ts";
+import { sampleResources } from "./leaks/census.ts";
 import { growingCollections, type Snapshot } from "./leaks/collection-growth.ts";
 import { makeConnections } from "./leaks/connections.ts";
 import { runContainers } from "./leaks/containers.ts";
@@ -73,7 +73,7 @@ export default async function soak(argv: string[]): Promise<number> {
       const work_s = (performance.now() - began_ms) / 1000;
       await new Promise((done) => setTimeout(done, CLEANUP_WAIT_MS));
       const takesSnapshot = [1, Math.ceil((rounds + 1) / 2), rounds].includes(round);
-      const census = await takeCensus(join(cluster.stateDir, "leaks"), dirs, takesSnapshot);
+      const census = await sampleResources(join(cluster.stateDir, "leaks"), dirs, takesSnapshot);
       const etcd = { what: "etcd", unit: "disk space", value: await testbed.leaders.size_bytes() } as const;
       const pods = round * (simulated + containers);
       if (takesSnapshot) snapshots.push({ pods, heaps: census.heaps });

@@ -35,7 +35,7 @@ const TOOLS = [
 ];
 
 /** The binaries from which images are made. If one is missing, the nodes pull all images. */
-export const IMAGE_PROGRAMS = ["agnhost", "nonewprivs", "sample-apiserver"];
+export const IMAGE_BINARIES = ["agnhost", "nonewprivs", "sample-apiserver"];
 
 /** The suite's drivers for storage and devices. Their images are only made if the binaries are there. */
 const DRIVER_BINARIES = [
@@ -61,7 +61,7 @@ const PACKET_BINARY = "regression-issue-74839";
  */
 export async function makeImages(programs: string, cache: string, named: readonly string[], log: (text: string) => void): Promise<string> {
   const source = readFileSync(fileURLToPath(import.meta.url));
-  const versions = [...IMAGE_PROGRAMS, ...DRIVER_BINARIES, ...CONSUMER_BINARIES, PACKET_BINARY].map(
+  const versions = [...IMAGE_BINARIES, ...DRIVER_BINARIES, ...CONSUMER_BINARIES, PACKET_BINARY].map(
     (name) => statSync(join(programs, name), { throwIfNoEntry: false })?.mtimeMs,
   );
   const key = createHash("sha256").update([source, named, versions].join("\n")).digest("hex").slice(0, 12);

@@ -6,7 +6,7 @@ import { parseArgs } from "node:util";
 import { TestCluster } from "../../support/cluster.ts";
 import { makeImages, registryList } from "./images.ts";
 import { serveLayout } from "./layout.ts";
-import { findPrograms, imagesOf, type Programs } from "./programs.ts";
+import { findBinaries, imagesOf, type Programs } from "./programs.ts";
 import { intoPage, summary } from "./report.ts";
 import { publish, ResultFile, type Results, readPublished } from "./results.ts";
 import { runAll } from "./run-all.ts";
@@ -70,7 +70,7 @@ export default async function conformance(argv: string[]): Promise<number> {
   const forNew = (["runtime", "workers"] as const).find((option) => values[option] !== undefined);
   if (forNew && values.kubeconfig !== undefined)
     throw new Error(`--${forNew} is for a new cluster, and --kubeconfig names one that already runs: give only one of them`);
-  const programs = await findPrograms(resolve(values.programs));
+  const programs = await findBinaries(resolve(values.programs));
   const dir = resolve(values.results);
   const all = await listSpecs(programs, CACHE);
   const resultFile: ResultFileOf = (name, published) => new ResultFile(join(dir, `${name}.json`), programs.version, name, published);

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { ok } from "../../support/run.ts";
-import { IMAGE_PROGRAMS } from "./images.ts";
+import { IMAGE_BINARIES } from "./images.ts";
 
 export interface Programs {
   e2e: string;
@@ -15,7 +15,7 @@ export interface Programs {
 }
 
 /** @throws Error with download instructions if the directory doesn't contain the suite */
-export async function findPrograms(dir: string): Promise<Programs> {
+export async function findBinaries(dir: string): Promise<Programs> {
   const e2e = join(dir, "e2e.test");
   if (!existsSync(e2e)) {
     const archive = `https://dl.k8s.io/v1.36.2/kubernetes-test-linux-${process.arch === "x64" ? "amd64" : process.arch}.tar.gz`;
@@ -31,7 +31,7 @@ If you have it in another directory, set --programs or CONFORMANCE_PROGRAMS.`,
     e2e,
     kubectl: existsSync(bundled) ? bundled : kubectl(),
     version,
-    hasImages: IMAGE_PROGRAMS.every((name) => existsSync(join(dir, name))),
+    hasImages: IMAGE_BINARIES.every((name) => existsSync(join(dir, name))),
   };
 }
 

@@ -47,7 +47,7 @@ export class MemoryCluster {
       etcdServers: [member.url],
       nodes,
       tamper() {},
-      onWrong() {},
+      onViolation() {},
       started: ({ metrics, handle }) => {
         const { clock } = this;
         const deps = { clock, random: simulator.random, log: silent, metrics };

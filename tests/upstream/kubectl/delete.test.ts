@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { quickKubectl } from "../../support/quick-kubectl.ts";
+import { fastKubectl } from "../../support/fast-kubectl.ts";
 
 const POD = { apiVersion: "v1", kind: "Pod", metadata: { name: "web", namespace: "default", uid: "1" } };
 const PODS = { resource: "pods", singularResource: "pod", scope: "Namespaced", responseKind: { kind: "Pod" }, verbs: ["delete", "list"] };
@@ -34,7 +34,7 @@ test("delete --all ignores objects that others have deleted since they were list
     kubeconfig,
     JSON.stringify({ clusters: [{ name: "a", cluster }], contexts, users: [{ name: "a", user: {} }], "current-context": "a" }),
   );
-  const codeOf = async (...args: string[]) => (await quickKubectl(["delete", "pods", ...args], kubeconfig, new Map())).code;
+  const codeOf = async (...args: string[]) => (await fastKubectl(["delete", "pods", ...args], kubeconfig, new Map())).code;
   assert.equal(await codeOf("--all"), 0);
   assert.equal(await codeOf("--all", "--ignore-not-found=false"), 1);
   assert.equal(await codeOf("web"), 1);

@@ -112,13 +112,7 @@ test("a fault that is created paused is injected when it is resumed", async () =
 });
 
 test("a resumed fault hits the same pod, even if the selector doesn't find it any more", async () => {
-  const {
-    api,
-    active,
-    abortController,
-    pause,
-    status,
-  } = await failTwoPods({ mode: "one", selector: { labelSelectors: { app: "web" } } });
+  const { api, active, abortController, pause, status } = await failTwoPods({ mode: "one", selector: { labelSelectors: { app: "web" } } });
   const before = [...active.values()].map(({ fault }) => fault);
   await pause("true");
   const name = (await status()).records[0]!.id.split("/")[1]!;

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { quantityMilliValue, quantityValue } from "@flotilla/api";
 import {
-  amountProblem,
   type ClusterSpec,
   type Layout,
   type NodeSpec,
+  quantityProblem,
   RESOURCE_FLAGS,
   RESOURCE_NAMES,
   type ResourceName,
@@ -81,7 +81,7 @@ export function checkResources(spec: ClusterSpec, host: ResourceHost): void {
     for (const name of RESOURCE_NAMES) {
       const amount = resourcesOf(spec, node)[name];
       if (amount === undefined) continue;
-      const problem = amountProblem(name, amount, node.role) ?? enforcementProblem(spec, host, name, amount);
+      const problem = quantityProblem(name, amount, node.role) ?? enforcementProblem(spec, host, name, amount);
       const source = node.resources?.[name] === undefined ? RESOURCE_FLAGS[name] : `${node.name}: resources.${name}`;
       if (problem) throw new SpecError(`${source} ${amount}: ${problem}`);
     }

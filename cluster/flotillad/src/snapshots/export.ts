@@ -9,7 +9,7 @@ import type { SnapshotDeps } from "./deps.ts";
 import { clusterFileOf, type ExportFile, imageSettings } from "./export-file.ts";
 import { generatedFiles } from "./generated-files.ts";
 import { runPack } from "./run-archive.ts";
-import { whileSpaceLasts } from "./space.ts";
+import { withDiskSpaceGuard } from "./space.ts";
 
 /** Writes a snapshot to a new file. It appears when it is complete. @throws UsageError */
 export async function exportSnapshot(deps: SnapshotDeps, name: string, file: string, steps: Steps, canceled: AbortSignal): Promise<void> {
@@ -51,7 +51,7 @@ export async function exportSnapshot(deps: SnapshotDeps, name: string, file: str
   try {
     rmSync(output, { force: true });
     const { devices } = await steps.step("export", `Writing ${file}`, () =>
-      whileSpaceLasts(clock, dirname(file), canceled, (signal) => runPack(install, job, signal)),
+      withDiskSpaceGuard(clock, dirname(file), canceled, (signal) => runPack(install, job, signal)),
     );
     if (devices.length > 0) steps.info(`Warning: ${devices.length} device file(s) were left out, such as ${devices[0]}`);
     renameSync(output, file);

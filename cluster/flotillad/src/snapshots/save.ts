@@ -14,7 +14,7 @@ import { readKeys } from "./etcd.ts";
 import { imageNames, saveImages } from "./images.ts";
 import { savedFiles } from "./node-files.ts";
 import { requireReadable } from "./objects.ts";
-import { whileSpaceLasts } from "./space.ts";
+import { withDiskSpaceGuard } from "./space.ts";
 import type { SnapshotPaths } from "./store.ts";
 import { externalVolumes, volumeImages } from "./volumes.ts";
 
@@ -47,7 +47,7 @@ export async function saveSnapshot(
     const etcd = await deps.etcdClient(await findLeader(clock, cluster));
     const created_ms = clock.now();
     const keys = await steps.step("save", "Pausing the nodes to copy etcd and the volumes", () =>
-      whileSpaceLasts(clock, layout.state, canceled, (signal) =>
+      withDiskSpaceGuard(clock, layout.state, canceled, (signal) =>
         whileFrozen(clock, cluster.all(), signal, (frozen) => copyState(cluster, etcd, request, paths, frozen)),
       ),
     );

@@ -19,7 +19,7 @@ export function requireSpace(path: string, size_bytes: number): void {
 }
 
 /** Runs `task` with a signal that also aborts when the disk with `path` is about to be full. */
-export async function whileSpaceLasts<T>(
+export async function withDiskSpaceGuard<T>(
   clock: Clock,
   path: string,
   canceled: AbortSignal,

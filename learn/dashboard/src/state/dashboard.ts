@@ -13,7 +13,7 @@ import { createEditor, type Editor } from "./editor.ts";
 import { EventLog } from "./event-log.ts";
 import { type Fleet, fleetOf } from "./fleet.ts";
 import { createGuide, type Guide } from "./guide.ts";
-import { createPast } from "./history-view.ts";
+import { createHistory } from "./history-view.ts";
 import { createLabs, type Labs } from "./labs.ts";
 import { recordedRequests } from "./recorded.ts";
 import { createRequests, type Requests } from "./requests.ts";
@@ -77,7 +77,7 @@ export function createDashboard(deps: DashboardDeps): Dashboard {
   const selectedTime = signal(viewState.at ?? recorded?.to);
   const comparedTime = signal(viewState.with);
   const selected = signal<Selected | undefined>(viewState.on);
-  const past = createPast({ deps, requests, events, changed: () => eventsVersion.value++ });
+  const past = createHistory({ deps, requests, events, changed: () => eventsVersion.value++ });
   const pastTable = past.tableAt(selectedTime);
   const table = computed(() => (selectedTime.value === undefined ? latest.value : (pastTable.value ?? latest.value)));
   const event = signal<ClusterEvent | undefined>();

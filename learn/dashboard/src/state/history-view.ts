@@ -19,7 +19,7 @@ export interface Past {
   tableAt(selectedTime: ReadonlySignal<number | undefined>): ReadonlySignal<Table | undefined>;
 }
 
-export function createPast(options: { deps: DashboardDeps; requests: Requests; events: EventLog; changed(): void }): Past {
+export function createHistory(options: { deps: DashboardDeps; requests: Requests; events: EventLog; changed(): void }): Past {
   const { deps, requests, events, changed } = options;
   const start: Signal<number> = signal(0);
   const thinned = signal(false);

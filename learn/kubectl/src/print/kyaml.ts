@@ -5,7 +5,7 @@
 import { isObject } from "@flotilla/api";
 import { afterLast } from "@flotilla/base";
 import { escapedCode } from "./go-text.ts";
-import { readsAsOther } from "./yaml.ts";
+import { parsesAsNonString } from "./yaml.ts";
 
 /** Returns a document with a leading "---". Key order is preserved. */
 export const kyamlText = (value: unknown): string => `---\n${node(value, 0)}\n`;
@@ -34,7 +34,7 @@ const PLAIN = /^[\p{L}\p{N}_](?:[\p{L}\p{N}_./-]*[\p{L}\p{N}_])?$/u;
 const RESERVED_WORDS = /^(?:null|true|t|y|yes|on|false|f|n|no|off|nan|inf|infinity)$/i;
 
 const keyText = (key: string): string =>
-  PLAIN.test(key) && !RESERVED_WORDS.test(key) && !readsAsOther(key)
+  PLAIN.test(key) && !RESERVED_WORDS.test(key) && !parsesAsNonString(key)
     ? key
     : `"${[...key].map((char) => SHORT[char] ?? escaped(char)).join("")}"`;
 

@@ -54,7 +54,7 @@ function scalar(value: unknown, indent: number, column: number): string {
   if (typeof value === "number") return numberText(value);
   if (typeof value !== "string") return String(value);
   if (value.includes("\n")) return isPlainBlock(value) ? literal(value, indent) : doubleQuoted(value, indent, column);
-  if (readsAsOther(value)) return doubleQuoted(value, indent, column);
+  if (parsesAsNonString(value)) return doubleQuoted(value, indent, column);
   if (hasSpecial(value)) return doubleQuoted(value, indent, column);
   return needsQuotes(value) ? singleQuoted(value, indent, column) : folded(value, indent, column);
 }
@@ -66,7 +66,7 @@ function numberText(value: number): string {
 }
 
 function keyText(key: string): string {
-  if (key === "" || readsAsOther(key) || key.includes("\n") || hasSpecial(key)) return doubleQuoted(key, 0, -Infinity);
+  if (key === "" || parsesAsNonString(key) || key.includes("\n") || hasSpecial(key)) return doubleQuoted(key, 0, -Infinity);
   return needsQuotes(key) ? `'${key.replaceAll("'", "''")}'` : key;
 }
 
@@ -79,7 +79,7 @@ const TIMESTAMP =
   /^\d{4}-\d{1,2}-\d{1,2}(?:(?:[Tt]\d{1,2}:\d{1,2}:\d{1,2}(?:\.\d+)?(?:Z|[-+]\d\d:\d\d))|(?: \d{1,2}:\d{1,2}:\d{1,2}(?:\.\d+)?))?$/;
 
 /** Whether the text without quotes would be a boolean, a number, a time or null. */
-export function readsAsOther(text: string): boolean {
+export function parsesAsNonString(text: string): boolean {
   if (RESERVED_WORDS.test(text)) return true;
   if (!/^[-+.\d]/.test(text)) return false;
   const digits = /^[-+\d]/.test(text) ? text.replaceAll("_", "") : text;

@@ -19,7 +19,7 @@ const COMMAND_TIMEOUT_MS = 20_000;
 function open(labEnv: HostLabEnvironment): { found: FoundLab; journal: Journal } {
   const { dir, journal, preparing } = currentOf(labEnv);
   if (labEnv.isAlive(preparing)) throw new LabError((messages) => messages.stillPreparing);
-  if (preparing) throw new LabError((messages) => messages.notPrepared);
+  if (preparing) throw new LabError((messages) => messages.subPathError);
   return { found: labEnv.load(dir), journal: journalAt(labEnv, journal) };
 }
 

@@ -33,7 +33,7 @@ export interface Messages {
   noLab: (query: string) => string;
   noneRunning: string;
   stillPreparing: string;
-  notPrepared: string;
+  subPathError: string;
   needsNodes: (controlPlanes: number, workers: number) => string;
   needsRealNodes: string;
   namespaceTaken: (name: string) => string;
@@ -88,7 +88,7 @@ export const MESSAGES: Record<Language, Messages> = {
     noLab: (query) => `lab "${query}" not found; list labs with: flotilla lab ls`,
     noneRunning: "no lab is running; choose one with: flotilla lab ls",
     stillPreparing: "the lab is still being prepared",
-    notPrepared: "lab setup didn't complete; restart the lab with: flotilla lab reset",
+    subPathError: "lab setup didn't complete; restart the lab with: flotilla lab reset",
     needsNodes: (controlPlanes, workers) =>
       `this lab needs ${controlPlanes} control plane nodes and ${workers} worker nodes; create a cluster with: ${upWith(controlPlanes, workers)}`,
     needsRealNodes: "this lab needs real nodes; start a local cluster with: npm start",
@@ -142,7 +142,7 @@ export const MESSAGES: Record<Language, Messages> = {
     noLab: (query) => `no existe la práctica "${query}"; míralas con: flotilla lab ls`,
     noneRunning: "no hay ninguna práctica en curso; elige una con: flotilla lab ls",
     stillPreparing: "la práctica aún se está preparando",
-    notPrepared: "la práctica no se preparó del todo; reiníciala con: flotilla lab reset",
+    subPathError: "la práctica no se preparó del todo; reiníciala con: flotilla lab reset",
     needsNodes: (controlPlanes, workers) =>
       `esta práctica necesita ${controlPlanes} nodos del plano de control y ${workers} workers; crea un clúster con: ${upWith(controlPlanes, workers)}`,
     needsRealNodes: "esta práctica necesita nodos reales; arranca un clúster local con: npm start",

@@ -32,7 +32,7 @@ export interface ApiServerOptions {
   /** Intercepts each request before the server handles it. Injected bugs use this to modify it. */
   readonly tamper: (call: Call) => void;
   /** Called when a component's request is denied by the authorizer. */
-  readonly onWrong: (what: string) => void;
+  readonly onViolation: (what: string) => void;
   /** Looks up kubelets for logs, exec and attach. If unset, these requests fail. */
   readonly kubelets?: KubeletLookup;
   /** Called when the server starts, so that the caller can also serve it over other transports than gRPC. */
@@ -68,7 +68,7 @@ export function apiServer(options: ApiServerOptions): Program {
       return core.handle(call).finally(() => {
         if (call.annotations["authorization.k8s.io/decision"] !== "forbid") return;
         const { verb, group, resource, subresource } = call.info;
-        options.onWrong(`${call.user.name} may not ${verb} ${resource}${subresource && `/${subresource}`} of group "${group}"`);
+        options.onViolation(`${call.user.name} may not ${verb} ${resource}${subresource && `/${subresource}`} of group "${group}"`);
       });
     };
     options.started?.({ process, metrics: core.metrics, handle });

@@ -222,7 +222,7 @@ export class BrowserCluster {
         etcdServers,
         nodes,
         tamper() {},
-        onWrong: onViolation,
+        onViolation: onViolation,
         started,
         kubelets: (one) => this.kubelets.get(one),
         retention: RETENTION,

@@ -25,7 +25,7 @@ export async function serveDirectory(dir: string, prefix = "/"): Promise<{ addre
     response.writeHead(200, { "content-type": TYPES[extname(path)] ?? "text/plain" }).end(readFileSync(path));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}${below}`;
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}${prefix}`;
   return {
     address,
     close() {

@@ -40,8 +40,7 @@ export function validateSelectableFields(
     }
     if (resolved.names[0] === "metadata") errors.invalid(at, jsonPath, "must not point to fields in metadata");
     if (!TYPES.has(resolved.found.type)) {
-      const message =
-        "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
+      const message = "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
       errors.invalid(at, jsonPath, message);
     }
     if (seen.has(jsonPath)) errors.duplicate(at, jsonPath);

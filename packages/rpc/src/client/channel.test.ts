@@ -200,7 +200,7 @@ test("closing a grpc-js channel closes its socket, even if the server never resp
   const accepted = Promise.withResolvers<Socket>();
   const silentServer = createServer((socket) => socket.on("error", () => {}).once("data", () => accepted.resolve(socket)));
   await once(silentServer.listen(0, "127.0.0.1"), "listening");
-  const channel = new Channel(`http://127.0.0.1:${(mute.address() as AddressInfo).port}`, { clock: realClock });
+  const channel = new Channel(`http://127.0.0.1:${(silentServer.address() as AddressInfo).port}`, { clock: realClock });
   const call = channel.call(KVService.range, request("a"));
   const socket = await accepted.promise;
   channel.close();

@@ -63,7 +63,7 @@ function restoreManagers({ warnings }: AdmissionAttributes, object: KubeObject, 
 }
 
 /** Adapts admission to a subresource such as `scale`. Mutations of the Scale are written back to the parent object. */
-export function throughView(admission: Admission, view: ScaleView, objectDefinition: ResourceDefinition): Admission {
+export function scaleAdmission(admission: Admission, view: ScaleView, objectDefinition: ResourceDefinition): Admission {
   return {
     async mutate(attributes, object, old) {
       const scale = view.get(object);

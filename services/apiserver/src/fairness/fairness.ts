@@ -9,7 +9,7 @@ import { distinguisherOf, matchesSchema } from "./classify.ts";
 import { SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "./defaults.ts";
 import type { FlowSchema, PriorityLevelConfiguration } from "./objects.ts";
 import { type Done, type LevelLimits, PriorityLevel, type Queue, type Rejection, type Waiting } from "./priority-level.ts";
-import { byNeed, mayRun } from "./seats.ts";
+import { byUtilization, mayRun } from "./seats.ts";
 import { seatsOf } from "./work-estimator.ts";
 
 export interface FlowControllerDeps {
@@ -137,7 +137,7 @@ export class FlowController {
   }
 
   private nextLevel(): PriorityLevel | undefined {
-    return byNeed(this.levels.values()).find((level) => {
+    return byUtilization(this.levels.values()).find((level) => {
       const { next } = level;
       return next !== undefined && mayRun(level, next.seats, this.levels.values(), this.config.seats);
     });

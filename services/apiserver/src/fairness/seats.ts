@@ -22,7 +22,7 @@ export function mayRun(level: PriorityLevel, seats: number, levels: Iterable<Pri
 }
 
 /** Returns the levels with waiting requests, sorted by seat utilization, lowest first. */
-export function byNeed(levels: Iterable<PriorityLevel>): PriorityLevel[] {
+export function byUtilization(levels: Iterable<PriorityLevel>): PriorityLevel[] {
   const used = (level: PriorityLevel) => level.seatsRunning / Math.max(1, level.limits.nominal);
   return [...levels].filter(({ waitingCount }) => waitingCount > 0).sort((a, b) => used(a) - used(b));
 }

@@ -133,8 +133,8 @@ const ROUTES: Record<string, (count: bigint) => Promise<unknown>> = {
 };
 const live = async (): Promise<any> => readJson((await admin.request(meters("/m"))).text);
 const int64 = fc.oneof(
-  fc.constantFrom(MAX, -MOST - 1n, 2n ** 53n, 2n ** 53n + 1n, -(2n ** 53n) - 1n, 0n),
-  fc.bigInt({ min: -MOST - 1n, max: MAX }),
+  fc.constantFrom(MAX, -MAX - 1n, 2n ** 53n, 2n ** 53n + 1n, -(2n ** 53n) - 1n, 0n),
+  fc.bigInt({ min: -MAX - 1n, max: MAX }),
 );
 
 test("a custom resource keeps its numbers by every route, through webhooks, rules and conversion", async () => {

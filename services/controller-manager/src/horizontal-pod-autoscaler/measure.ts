@@ -6,9 +6,9 @@ import {
   averageOf,
   groupPods,
   proposeFromPods,
-  proposeFromShare,
   proposeFromTotal,
   type ReadinessDelays,
+  replicasForAverageValue,
   requestsOf,
   type Tolerance,
   utilizationOf,
@@ -209,7 +209,7 @@ async function externalMetric(spec: NonNullable<MetricSpec["external"]>, target:
 function fromTotal(total: number, { value, averageValue }: MetricTarget, target: Measured) {
   const { specReplicas, statusReplicas, pods, tolerance } = target;
   if (averageValue !== undefined) {
-    const { replicas, average } = proposeFromShare(statusReplicas, total, quantityMilliValue(averageValue), tolerance);
+    const { replicas, average } = replicasForAverageValue(statusReplicas, total, quantityMilliValue(averageValue), tolerance);
     return { replicas, current: { averageValue: quantity(average) } };
   }
   return {

@@ -43,7 +43,7 @@ export interface AutoscalerPlan {
 export const sizeOf = ({ scale }: Target): number => scale.spec.replicas ?? 0;
 
 /** Decides by the target's replica count alone, if possible: 0 disables autoscaling, and a count outside the min/max range is clamped. */
-export function planBySize(
+export function planByReplicaCount(
   { spec }: HorizontalPodAutoscaler,
   current: number,
 ): { kind: "disabled" } | { kind: "resize"; replicas: number; reason: string } | undefined {
@@ -68,7 +68,7 @@ export function planAutoscaler(view: AutoscalerView): AutoscalerPlan {
   draft.setCondition("AbleToScale", true, { reason: "SucceededGetScale", message });
   const current = sizeOf(target);
   const history = view.history ?? { proposals: [{ at_ms: now_ms, replicas: current }], added: [], removed: [] };
-  const bySize = planBySize(autoscaler, current);
+  const bySize = planByReplicaCount(autoscaler, current);
   if (bySize?.kind === "disabled") {
     const why = "scaling is disabled since the replica count of the target is zero";
     draft.setCondition("ScalingActive", false, { reason: "ScalingDisabled", message: why });

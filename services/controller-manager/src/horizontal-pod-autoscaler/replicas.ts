@@ -168,7 +168,7 @@ export function proposeFromTotal(current: number, pods: Pod[], total: number, ta
 }
 
 /** Computes the replica count for a metric whose `total` is divided among the pods, so that each pod gets `targetPerPod`. */
-export function proposeFromShare(
+export function replicasForAverageValue(
   running: number,
   total: number,
   targetPerPod: number,

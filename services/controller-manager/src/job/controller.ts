@@ -10,7 +10,7 @@ import { isFinished, isManagedElsewhere } from "./conditions.ts";
 import { startOrphanRelease } from "./orphans.ts";
 import { deadlineLeft_ms } from "./outcome.ts";
 import { changePods } from "./pod-changes.ts";
-import { PodWork } from "./pod-work.ts";
+import { JobPodControl } from "./pod-work.ts";
 import { TRACKING_FINALIZER } from "./pods.ts";
 import { JobProgress } from "./progress.ts";
 import { JobView } from "./view.ts";
@@ -26,7 +26,7 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
   const jobs = informers.informer(Jobs, { indexers: controllerIndex });
   const pods = informers.informer(Pods, { indexers: controllerIndex });
   const podControl = new PodControl({ client, clock, recorder }, Jobs, pods);
-  const work = new PodWork(client, podControl, new MutationCache(pods));
+  const work = new JobPodControl(client, podControl, new MutationCache(pods));
   const progress = new JobProgress({ client, recorder }, jobs);
 
   const controller = startReconciler(context, [jobs, pods], {

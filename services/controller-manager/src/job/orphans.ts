@@ -2,7 +2,7 @@ import { controllerOf, ignoreNotFound, isOfType, type Job, Jobs, type Pod, type 
 import { type Informer, objectKey, splitKey } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
 import { isFinished, isManagedElsewhere } from "./conditions.ts";
-import type { PodWork } from "./pod-work.ts";
+import type { JobPodControl } from "./pod-work.ts";
 import { isTracked } from "./pods.ts";
 
 /**
@@ -13,7 +13,7 @@ export function startOrphanRelease(
   context: Needs<"client", "concurrentSyncs">,
   jobs: Informer<Job>,
   pods: Informer<Pod>,
-  work: Pick<PodWork, "release">,
+  work: Pick<JobPodControl, "release">,
 ): void {
   const { client } = context;
   const controller = startReconciler(context, [jobs, pods], {

@@ -2,7 +2,7 @@ import { isPodReady, type Pod } from "@flotilla/api";
 import { withSuspension } from "./conditions.ts";
 import { earlyOutcome, isDone, type Outcome } from "./outcome.ts";
 import { planPods } from "./plan.ts";
-import type { PodWork } from "./pod-work.ts";
+import type { JobPodControl } from "./pod-work.ts";
 import type { JobStatus } from "./tracking.ts";
 import type { JobView } from "./view.ts";
 
@@ -21,7 +21,7 @@ export interface PodChanges {
  * Creates and deletes the pods of a Job.
  * @param current whether the cache shows all pods that were created and deleted before
  */
-export async function changePods(work: PodWork, key: string, view: JobView, current: boolean): Promise<PodChanges> {
+export async function changePods(work: JobPodControl, key: string, view: JobView, current: boolean): Promise<PodChanges> {
   const { job, now_ms } = view;
   const status = job.status ?? {};
   const counts = { active: view.active.length, ready: view.ready, terminating: view.terminating };

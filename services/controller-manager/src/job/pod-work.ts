@@ -7,7 +7,7 @@ import { podOf } from "./template.ts";
 import type { JobView } from "./view.ts";
 
 /** Creates, deletes and releases the pods of Jobs, and remembers the last written state of each pod. */
-export class PodWork {
+export class JobPodControl {
   private readonly client: ApiClient;
   private readonly control: PodControl;
   private readonly mutationCache: MutationCache<Pod>;

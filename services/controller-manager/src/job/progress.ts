@@ -5,7 +5,7 @@ import { type FailureStreak, NO_FAILURES } from "./backoff.ts";
 import { withFinishedCondition, withInterimCondition } from "./conditions.ts";
 import type { Outcome } from "./outcome.ts";
 import type { PodChanges } from "./pod-changes.ts";
-import type { PodWork } from "./pod-work.ts";
+import type { JobPodControl } from "./pod-work.ts";
 import { isTracked } from "./pods.ts";
 import { cleanUncountedPods, countPods, type JobStatus } from "./tracking.ts";
 import type { JobView } from "./view.ts";
@@ -41,7 +41,7 @@ export class JobProgress {
    * Counts the finished pods, in the steps that `countPods` explains, and finishes the Job when nothing is left to count. Returns whether
    * all pods were counted.
    */
-  async record(key: string, view: JobView, work: PodWork, changes: PodChanges): Promise<boolean> {
+  async record(key: string, view: JobView, work: JobPodControl, changes: PodChanges): Promise<boolean> {
     const { active, ready, terminating, outcome } = changes;
     const count = countPods(view, { ...changes.status, active, ready, terminating }, outcome);
     const decided = outcome ? withInterimCondition(count.status, outcome, view.now_ms) : count.status;

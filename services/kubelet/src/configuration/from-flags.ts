@@ -93,7 +93,7 @@ const nodeSettings = (flags: KubeletFlags) => ({
 });
 
 const podSettings = (flags: KubeletFlags) => ({
-  newestPods: isOn(flags["feature-gates"]["WatchListClient"]),
+  consistentPodList: isOn(flags["feature-gates"]["WatchListClient"]),
   clusterDNS: flags["cluster-dns"],
   clusterDomain: flags["cluster-domain"],
   allowedUnsafeSysctls: flags["allowed-unsafe-sysctls"],

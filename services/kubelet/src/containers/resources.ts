@@ -45,10 +45,10 @@ export function podResources(pod: Pod): cri.LinuxContainerResources | undefined 
   return cgroupSettings(requests, limits);
 }
 
-export type CgroupAmounts = { requests: Quantities; limits: Quantities };
+export type PodCgroupResources = { requests: Quantities; limits: Quantities };
 
 /** Returns the requests and limits of a pod's cgroup. The sum of the containers' limits only counts if each of them has one. */
-export function podAmounts(spec: PodSpec): CgroupAmounts {
+export function podAmounts(spec: PodSpec): PodCgroupResources {
   const containers = [...(spec.initContainers ?? []), ...spec.containers];
   const isLimited = (name: string) => hasLimit(spec, name) || containers.every((container) => hasLimit(container, name));
   return { requests: podRequests(spec), limits: Object.fromEntries(Object.entries(podLimits(spec)).filter(([name]) => isLimited(name))) };

@@ -10,7 +10,7 @@ import { variableInFile } from "../env/file.ts";
 import type { HostFiles } from "../files/host-files.ts";
 import { userNamespaceOf } from "../pods/user-ids.ts";
 import { podDirectory } from "../volumes/plan.ts";
-import { notPrepared, openSubPath, prepareSubPath } from "../volumes/sub-path.ts";
+import { openSubPath, prepareSubPath, subPathError } from "../volumes/sub-path.ts";
 import { type BindMount, mountSubPath } from "../volumes/sub-path-mount.ts";
 
 /**
@@ -48,7 +48,7 @@ export const linuxFiles = (root: string, bindMount?: BindMount): HostFiles => ({
     try {
       await mountSubPath(bindMount, target, to);
     } catch (error) {
-      throw notPrepared(container, mount, error);
+      throw subPathError(container, mount, error);
     } finally {
       await target.close();
     }

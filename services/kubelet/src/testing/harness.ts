@@ -80,7 +80,7 @@ function config(root: string): KubeletConfig {
     nodeLabels: { role: "worker" },
     registerTaints: [],
     registerNode: true,
-    newestPods: true,
+    consistentPodList: true,
     podCIDRs: [],
     podRoutes: true,
     maxPods: 110,

@@ -34,7 +34,7 @@ export function tmpfsMounter(exec: Exec): MountTmpfs {
  * A volume that has files on the disk stays there. Running containers would keep seeing the covered files, and so their tokens
  * would expire.
  */
-export async function moveToMemory(mountTmpfs: MountTmpfs, path: string, size_bytes: () => number): Promise<void> {
+export async function ensureTmpfs(mountTmpfs: MountTmpfs, path: string, size_bytes: () => number): Promise<void> {
   if (await hasFiles(path)) return;
   await mkdir(path, { recursive: true });
   if (!(await isMountPoint(path))) await mountTmpfs(path, size_bytes());

@@ -15,7 +15,7 @@ import type { ResolvedVolume } from "./claims.ts";
 import { volumeFiles } from "./files.ts";
 import { blockDevice, mountOf, onHost, prepareHostPath } from "./host-path.ts";
 import { expandImageBacked, mountImageBacked } from "./image-backed.ts";
-import { type MountTmpfs, moveToMemory, tmpfsMounter } from "./in-memory.ts";
+import { ensureTmpfs, type MountTmpfs, tmpfsMounter } from "./in-memory.ts";
 import { expandLocal, mountLocal } from "./local.ts";
 import type { VolumeMounter, VolumeSources } from "./manager.ts";
 import { memoryDir_bytes } from "./memory-size.ts";
@@ -149,7 +149,7 @@ export class LinuxMounter implements VolumeMounter {
   private async files(pod: Pod, { path, volume }: Extract<VolumePlan, { kind: "files" }>, sources: VolumeSources): Promise<void> {
     const files = await volumeFiles(pod, volume, sources);
     if (!volume.configMap && this.deps.keepsSecretsInMemory?.(pod)) {
-      await moveToMemory(this.mountTmpfs, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
+      await ensureTmpfs(this.mountTmpfs, path, () => memoryDir_bytes(pod, undefined, sources.allocatable));
     }
     // These are upstream's permissions. Containers still can't write there, because the mount is read-only.
     const mode = volume.configMap ? 0o777 : 0o1777;

@@ -7,7 +7,7 @@ import { StartError } from "../errors.ts";
 import type { VolumeMount } from "../files/host-files.ts";
 
 /** The error for an unusable subPath. It omits the reason, which could reveal files on the node. */
-export const notPrepared = (container: Container, mount: VolumeMount, cause?: unknown): StartError =>
+export const subPathError = (container: Container, mount: VolumeMount, cause?: unknown): StartError =>
   configError(`failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`, cause);
 
 const configError = (why: string, cause?: unknown) => new StartError("CreateContainerConfigError", why, { cause });
@@ -39,10 +39,10 @@ export async function prepareSubPath(
   let path = base;
   for (const segment of segments) {
     path = await resolveSegment(base, path, segment, mayCreate ? mode & 0o7777 : undefined).catch((error) => {
-      throw notPrepared(container, mount, error);
+      throw subPathError(container, mount, error);
     });
     if (path !== base && !path.startsWith(`${base}/`)) {
-      throw notPrepared(container, mount);
+      throw subPathError(container, mount);
     }
   }
   return path;
@@ -61,9 +61,9 @@ export async function openSubPath(container: Container, mount: VolumeMount, volu
     if (!(await target.stat()).isSymbolicLink()) return target;
     await target.close();
   } catch (error) {
-    throw notPrepared(container, mount, error);
+    throw subPathError(container, mount, error);
   }
-  throw notPrepared(container, mount);
+  throw subPathError(container, mount);
 }
 
 /** Returns where `name` in a directory of the volume leads to. If it is missing, it becomes a directory with `mode`, if that is given. */

@@ -32,13 +32,13 @@ spec:
   jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [${CONTAINER}'date']}]}}}}
 `);
     await cluster.kubectl("create", "job", "now", "--from=cronjob/yearly");
-    await cluster.quick("wait", "--for=condition=Complete", "job/parts", "job/now", "--timeout=5m");
-    await cluster.quick("wait", "--for=condition=Failed", "job/bad", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Complete", "job/parts", "job/now", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Failed", "job/bad", "--timeout=5m");
     const logs = await cluster.kubectl("logs", "-l", "job-name=parts");
     assert.deepEqual(logs.trim().split("\n").sort(), ["part 0 of parts-0", "part 1 of parts-1"]);
     const { status } = await cluster.json("get", "job", "bad");
     assert.deepEqual([status.failed, status.conditions.at(-1).reason], [1, "BackoffLimitExceeded"]);
-    await cluster.quick("delete", "cronjob/yearly", "job/parts", "job/bad", "--ignore-not-found");
+    await cluster.fastKubectl("delete", "cronjob/yearly", "job/parts", "job/bad", "--ignore-not-found");
   });
 
   test("an HPA scales a Deployment to its minimum, and a PDB blocks evictions", async () => {
@@ -65,6 +65,6 @@ spec:
     await cluster.kubectl("patch", "pdb", "kept", "--type=merge", "-p", '{"spec":{"minAvailable":1}}');
     await cluster.becomes("pdb/kept", ".status.disruptionsAllowed", 1);
     assert.equal((await evict()).code, 0);
-    await cluster.quick("delete", "hpa/kept", "pdb/kept", "deployment/kept");
+    await cluster.fastKubectl("delete", "hpa/kept", "pdb/kept", "deployment/kept");
   });
 }

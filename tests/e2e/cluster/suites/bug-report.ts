@@ -9,7 +9,7 @@ export function bugReportSuite(cluster: TestCluster): void {
   test("export logs has the doctor's report, the logs and the API's state, but no credentials", async () => {
     const password = "correct-horse-battery";
     await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "db" }, stringData: { password } }));
-    await cluster.quick("annotate", "node", "cp1", `leaked=${password}`);
+    await cluster.fastKubectl("annotate", "node", "cp1", `leaked=${password}`);
     const { dir } = JSON.parse(await cluster.flotilla(["export", "logs", join(cluster.home, "bundle"), "-o", "json"]));
     const files = readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
     const all = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), "utf8")).join("\n");

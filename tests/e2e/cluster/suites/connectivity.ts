@@ -41,7 +41,7 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
 
   test("pods reach the host by its name", { skip }, async () => {
     await cluster.apply(POD(image));
-    await cluster.quick("wait", "--for=condition=Ready", "pod/reach", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/reach", "--timeout=5m");
     const server = createServer((_request, response) => response.end("from the host"));
     await new Promise<void>((resolve) => server.listen(0, resolve));
     try {
@@ -50,7 +50,7 @@ export function connectivitySuite(cluster: TestCluster, image: string): () => Pr
         return /Name:\s+host\.flotilla\.internal\s+Address: (\S+)/.exec(stdout)?.[1];
       });
       const url = `http://${joinHostPort(address, (server.address() as AddressInfo).port)}/`;
-      const reply = await eventually("the host responds", () => cluster.quick("exec", "reach", "--", "wget", "-qO-", url));
+      const reply = await eventually("the host responds", () => cluster.fastKubectl("exec", "reach", "--", "wget", "-qO-", url));
       assert.equal(reply, "from the host");
     } finally {
       server.close();

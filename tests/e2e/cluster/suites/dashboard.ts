@@ -122,7 +122,7 @@ export function dashboardSuite(cluster: TestCluster): void {
     const found = await get<Explanation[]>("why?type=v1/configmaps&namespace=default&name=page");
     const writers = found.flatMap(({ evidence }) => evidence.filter(({ kind }) => kind === "manager").map(({ name }) => name));
     assert.ok(writers.includes("kubectl-label"), `the page explains who has written the object, not ${writers}`);
-    await cluster.quick("delete", "configmap/page", "secret/page");
+    await cluster.fastKubectl("delete", "configmap/page", "secret/page");
   });
 
   test("an experiment started in the dashboard gets a verdict and a report", async () => {

@@ -26,7 +26,7 @@ export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "do
       "-h",
       "/etc",
     );
-    await cluster.quick("wait", "--for=condition=Ready", "pod/looked-into", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/looked-into", "--timeout=5m");
   });
 
   test("debug adds an ephemeral container that sees the target's processes", async () => {
@@ -72,6 +72,6 @@ export function diagnoseSuite(cluster: TestCluster, image: string, runtime = "do
         assert.equal(await cluster.kubectl("get", "--raw", `/api/v1/nodes/${name}/proxy/healthz`), "ok");
       }
     }
-    await cluster.quick("delete", "pod,service", "looked-into", "--now");
+    await cluster.fastKubectl("delete", "pod,service", "looked-into", "--now");
   });
 }

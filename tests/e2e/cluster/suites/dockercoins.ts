@@ -80,7 +80,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
         .filter((p: any) => !p.metadata.deletionTimestamp)
         .map((p: any) => p.metadata.name as string);
     const [victim] = await names();
-    await cluster.quick("delete", "pod", victim!, "--wait=false");
+    await cluster.fastKubectl("delete", "pod", victim!, "--wait=false");
     await eventually("ten again, without it", async () => {
       const now = await names();
       return now.length === 10 && !now.includes(victim!);
@@ -98,7 +98,7 @@ export function dockercoinsSuite(cluster: TestCluster): void {
   test("a bad image stalls the rollout, and undo repairs it", async () => {
     await cluster.kubectl("set", "image", "deploy/worker", `worker=dockercoins/worker:v0.9-broken`);
     await eventually("the new pods cannot pull", async () =>
-      /ErrImagePull|ImagePullBackOff/.test(await cluster.quick("get", "pods", "-l", "app=worker")),
+      /ErrImagePull|ImagePullBackOff/.test(await cluster.fastKubectl("get", "pods", "-l", "app=worker")),
     );
     const stalled = await cluster.tryKubectl(["rollout", "status", "deploy/worker", "--timeout=3s"]);
     assert.equal(stalled.code, 1);

@@ -21,7 +21,7 @@ spec: {ipFamilyPolicy: RequireDualStack, selector: {app: both}, ports: [{port: 8
 export function dualStackSuite(cluster: TestCluster, image: string): void {
   test("pods and Services are reachable over IPv4 and IPv6", async () => {
     await cluster.apply(MANIFEST(image));
-    await cluster.quick("wait", "--for=condition=Ready", "pod/both", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/both", "--timeout=5m");
     const { podIPs } = (await cluster.json("get", "pod", "both")).status;
     const { clusterIPs } = (await cluster.json("get", "service", "both")).spec;
     assert.deepEqual([podIPs.length, clusterIPs.length], [2, 2]);
@@ -29,6 +29,6 @@ export function dualStackSuite(cluster: TestCluster, image: string): void {
       ip.includes(":") ? `http://[${ip}]:${port}/` : `http://${ip}:${port}/`,
     );
     for (const url of urls) await eventually(url, async () => (await (await fetch(url)).text()) === "hello\n");
-    await cluster.quick("delete", "pod/both", "service/both", "--now");
+    await cluster.fastKubectl("delete", "pod/both", "service/both", "--now");
   });
 }

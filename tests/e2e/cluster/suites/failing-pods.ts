@@ -18,7 +18,7 @@ spec:
 `);
     await cluster.becomes("pod/crash", ".status.containerStatuses[0].state.waiting.reason", "CrashLoopBackOff");
     await eventually("CrashLoopBackOff shows", async () =>
-      /crash\s+0\/1\s+CrashLoopBackOff\s+[1-9]/.test(await cluster.quick("get", "pods")),
+      /crash\s+0\/1\s+CrashLoopBackOff\s+[1-9]/.test(await cluster.fastKubectl("get", "pods")),
     );
     const pod = await cluster.json("get", "pod", "crash");
     assert.equal(pod.status.containerStatuses[0].lastState.terminated.exitCode, 3);
@@ -30,13 +30,15 @@ spec:
       const { status } = await cluster.json("get", "pod", "unwell");
       return status.containerStatuses[0].restartCount > 0;
     });
-    await cluster.quick("delete", "pod", "crash", "unwell", "--wait=false");
+    await cluster.fastKubectl("delete", "pod", "crash", "unwell", "--wait=false");
   });
 
   test("a missing image leads to ErrImagePull, then ImagePullBackOff", async () => {
     await cluster.kubectl("run", "noimage", "--image=localhost:1/no/such:1");
-    await eventually("it says so", async () => /noimage\s+0\/1\s+(ErrImagePull|ImagePullBackOff)/.test(await cluster.quick("get", "pods")));
-    await cluster.quick("delete", "pod", "noimage", "--now");
+    await eventually("it says so", async () =>
+      /noimage\s+0\/1\s+(ErrImagePull|ImagePullBackOff)/.test(await cluster.fastKubectl("get", "pods")),
+    );
+    await cluster.fastKubectl("delete", "pod", "noimage", "--now");
   });
 
   test("an unschedulable pod gets a FailedScheduling event", async () => {
@@ -45,10 +47,10 @@ spec:
     );
     await eventually("FailedScheduling shows", async () =>
       /FailedScheduling.*0\/\d+ nodes are available: .*\d+ Insufficient cpu/.test(
-        await cluster.quick("get", "events", "--field-selector", "involvedObject.name=huge"),
+        await cluster.fastKubectl("get", "events", "--field-selector", "involvedObject.name=huge"),
       ),
     );
-    await cluster.quick("delete", "pod", "huge", "--now");
+    await cluster.fastKubectl("delete", "pod", "huge", "--now");
   });
 
   test("deleting a namespace deletes everything in it", async () => {
@@ -56,7 +58,7 @@ spec:
     const idleCommand = ["sh", "-c", "trap exit TERM; sleep 3600 & wait"];
     await cluster.kubectl("create", "deployment", "web", "-n", "doomed", `--image=${image}`, "--replicas=2", "--", ...idleCommand);
     await cluster.kubectl("create", "configmap", "x", "-n", "doomed");
-    await cluster.quick("wait", "-n", "doomed", "--for=condition=Available", "deploy/web", "--timeout=5m");
+    await cluster.fastKubectl("wait", "-n", "doomed", "--for=condition=Available", "deploy/web", "--timeout=5m");
     await cluster.kubectl("delete", "namespace", "doomed", "--timeout=5m");
     const gone = await cluster.tryKubectl(["get", "namespace", "doomed"]);
     assert.match(gone.stderr, /NotFound/);

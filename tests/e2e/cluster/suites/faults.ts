@@ -24,9 +24,9 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     assert.equal(await isActive(), false, "nothing fails before the fault");
     const metadata = { name: "fault" };
     await cluster.apply(JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind, metadata, spec: { mode: "all", ...spec } }));
-    await cluster.quick("wait", "--for=condition=AllInjected", `${kind}/fault`, "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=AllInjected", `${kind}/fault`, "--timeout=5m");
     await eventually("the fault takes effect", isActive);
-    await cluster.quick("delete", kind, "fault");
+    await cluster.fastKubectl("delete", kind, "fault");
     assert.match(await cluster.flotilla(["chaos", "ls"]), /No faults/);
     assert.equal(await isActive(), false, "nothing fails after the fault");
   };
@@ -37,7 +37,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
     await cluster.flotilla(["chaos", "install"]);
     await cluster.apply(pod("server", image, 'httpd, -f, -p, "8080", -h, /etc') + pod("asker", image, 'sleep, "3600"'));
     await cluster.kubectl("expose", "pod", "server", "--port=80", "--target-port=8080");
-    await cluster.quick("wait", "--for=condition=Ready", "pod/server", "pod/asker", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/server", "pod/asker", "--timeout=5m");
     await eventually("the kinds are served", async () => {
       const { stdout } = await cluster.tryKubectl(["api-resources", "--api-group=chaos-mesh.org", "-o", "name"]);
       return ["networkchaos", "httpchaos", "dnschaos", "stresschaos"].every((name) => stdout.includes(name));
@@ -99,7 +99,7 @@ export function faultsSuite(cluster: TestCluster, image: string): void {
       const { message } = (await cluster.json("get", "stresschaos", "fault")).status?.experiment.containerRecords?.[0].events.at(-1) ?? {};
       return expected.test(`${message} ${await cluster.flotilla(["chaos", "ls"])}`);
     });
-    await cluster.quick("delete", "stresschaos", "fault");
-    await cluster.quick("delete", "service/server", "pod/server", "pod/asker", "--now");
+    await cluster.fastKubectl("delete", "stresschaos", "fault");
+    await cluster.fastKubectl("delete", "service/server", "pod/server", "pod/asker", "--now");
   });
 }

@@ -31,8 +31,8 @@ export function fullDiskSuite(cluster: TestCluster): void {
     await eventually("kubectl writes again", () => write(`room-${writes++}`), 300_000);
     // The test hasn't run the CLI so far, because that would itself have restarted flotillad.
     assert.ok((await flotilladPid(cluster)) > 0);
-    if (acknowledged.length > 0) await cluster.quick("get", "configmap", ...acknowledged);
-    await cluster.quick("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=5m");
+    if (acknowledged.length > 0) await cluster.fastKubectl("get", "configmap", ...acknowledged);
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=5m");
   });
 }
 

@@ -22,7 +22,7 @@ export function ingressSuite(cluster: TestCluster, image: string): void {
     const urls = await cluster.flotilla(["service", "ingress", "-n", "kube-system", "--url"]);
     const [url] = urls.trim().split("\n");
     assert.equal(await eventually("the site responds", () => sendRequest(url!, "site.test")), "hello\n");
-    await cluster.quick("delete", "ingress/site", "service/site", "deployment/site", "--wait=false");
+    await cluster.fastKubectl("delete", "ingress/site", "service/site", "deployment/site", "--wait=false");
   });
 }
 

@@ -86,7 +86,7 @@ export function wrongInputSuite(cluster: TestCluster): void {
         /Error from server \(Conflict\): .*Operation cannot be fulfilled on deployments\.apps "fixed": the object has been modified; please apply your changes to the latest version and try again/,
       );
     } finally {
-      await cluster.quick("delete", "deployment", "fixed");
+      await cluster.fastKubectl("delete", "deployment", "fixed");
     }
   });
 }

@@ -50,7 +50,7 @@ export function killsSuite(cluster: TestCluster): void {
         const now = (await cluster.status()).components.find((c) => c.name === target.name && c.node === target.node);
         return now !== undefined && now.pid !== target.pid && now.state === "running";
       });
-      if (acknowledged.length > 0) await cluster.quick("get", "configmap", ...acknowledged);
+      if (acknowledged.length > 0) await cluster.fastKubectl("get", "configmap", ...acknowledged);
     });
   }
 
@@ -89,7 +89,7 @@ export function killsSuite(cluster: TestCluster): void {
     const checks = await observePowerFailure(cluster, BUSYBOX, victim, victim === "worker1" ? "worker2" : "worker1");
     await shortenTolerations(cluster, victim);
     await cluster.flotilla(["kill", victim]);
-    await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready=Unknown", "--timeout=5m");
+    await cluster.fastKubectl("wait", `node/${victim}`, "--for=condition=Ready=Unknown", "--timeout=5m");
     assert.match(await cluster.kubectl("get", "nodes"), new RegExp(`${victim}\\s+NotReady`));
     await eventually(
       "as many workers run elsewhere",
@@ -103,9 +103,9 @@ export function killsSuite(cluster: TestCluster): void {
     await expectHashesToIncrease(url);
     await checks.expectSilence();
     await cluster.flotilla(["start", victim]);
-    await cluster.quick("wait", `node/${victim}`, "--for=condition=Ready", "--timeout=5m");
+    await cluster.fastKubectl("wait", `node/${victim}`, "--for=condition=Ready", "--timeout=5m");
     await checks.expectSyncedData();
-    await cluster.quick("delete", "pod", "server", "client", "--wait=false");
+    await cluster.fastKubectl("delete", "pod", "server", "client", "--wait=false");
   });
 
   test("pause and resume of the etcd leader", async () => {
@@ -145,7 +145,7 @@ async function shortenTolerations(cluster: TestCluster, node: string): Promise<v
     if (metadata.deletionTimestamp || !spec.tolerations?.some((each) => each.tolerationSeconds)) continue;
     const tolerations = spec.tolerations.map((each) => (each.tolerationSeconds ? { ...each, tolerationSeconds: 10 } : each));
     const patch = JSON.stringify({ spec: { tolerations } });
-    const { code, stderr } = await cluster.tryQuick([
+    const { code, stderr } = await cluster.tryFastKubectl([
       "patch",
       "pod",
       metadata.name,

@@ -30,7 +30,7 @@ spec:
       ].join(""),
     );
     await cluster.kubectl("expose", "pod", "near", "--name=guarded", "--port=80", "--target-port=8080", "--selector=app=guarded");
-    await cluster.quick("wait", "--for=condition=Ready", "pod/near", "pod/far", "pod/visitor", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/near", "pod/far", "pod/visitor", "--timeout=5m");
     const ips = await Promise.all(["near", "far"].map(async (name) => (await cluster.json("get", "pod", name)).status.podIP));
     const addresses = [...ips.map((ip) => `${ip} 8080`), `${(await cluster.json("get", "service", "guarded")).spec.clusterIP} 80`];
     /**
@@ -42,7 +42,7 @@ spec:
         (address, i) =>
           `(printf 'GET /hosts HTTP/1.0\\r\\n\\r\\n' | timeout 3 nc -w 1 ${address} 2>/dev/null | grep -q HTTP && echo ${i}) &`,
       );
-      const response = await cluster.quick("exec", "visitor", "--", "sh", "-c", `${tries.join(" ")} wait`);
+      const response = await cluster.fastKubectl("exec", "visitor", "--", "sh", "-c", `${tries.join(" ")} wait`);
       return response.trim().split(/\s+/).filter(Boolean).sort().join("");
     };
     const becomes = (expected: string) =>
@@ -54,7 +54,7 @@ spec:
     await becomes("012");
     const { items } = await cluster.json("get", "events", "--field-selector=reason=NotEnforced");
     assert.deepEqual(items, []);
-    await cluster.quick("delete", "networkpolicy/web", "service/guarded", "pod/near", "pod/far", "--now");
+    await cluster.fastKubectl("delete", "networkpolicy/web", "service/guarded", "pod/near", "pod/far", "--now");
   });
 
   test("a change of the ConfigMap coredns takes effect without a restart", async () => {
@@ -70,8 +70,8 @@ spec:
     assert.match(response, /Address:\s+(10\.\d+\.0\.10\b|\[fd00:10:\d+::a\])/); // another cluster on this host may have the default CIDR
     await write(before);
     await eventually("other names still resolve", () =>
-      cluster.quick("exec", "visitor", "--", "nslookup", "kubernetes.default.svc.cluster.local"),
+      cluster.fastKubectl("exec", "visitor", "--", "nslookup", "kubernetes.default.svc.cluster.local"),
     );
-    await cluster.quick("delete", "pod/visitor", "--now");
+    await cluster.fastKubectl("delete", "pod/visitor", "--now");
   });
 }

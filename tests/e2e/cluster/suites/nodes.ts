@@ -8,7 +8,7 @@ import type { TestCluster } from "../../../support/cluster.ts";
 export function nodesSuite(cluster: TestCluster, runtime: "docker" | "process"): void {
   test("six nodes are Ready, with roles, versions, addresses and runtime", async () => {
     // With --failover fast, nodes are briefly NotReady when the host is overloaded.
-    await cluster.quick("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=5m");
     const text = await cluster.kubectl("get", "nodes", "-o", "wide");
     const rows = text.trim().split("\n");
     assert.match(

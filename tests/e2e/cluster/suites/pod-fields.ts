@@ -39,7 +39,7 @@ export function podFieldsSuite(cluster: TestCluster, image: string): void {
     await cluster.becomes("pod/words", message, "done");
     await cluster.becomes("pod/why", message);
     assert.equal((await pod("why")).status.containerStatuses[0].state.terminated.message, "why\n");
-    await cluster.quick("wait", "--for=condition=Ready", "pod/player", "pod/holder", "pod/grows", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/player", "pod/holder", "pod/grows", "--timeout=5m");
     await cluster.apply(one("rival", `${sleeping}, ${port}`, `nodeName: ${node},`));
     const limits = JSON.stringify({ spec: { containers: [{ name: "c", resources: { limits: { cpu: "200m" } } }] } });
     await cluster.kubectl("patch", "pod", "grows", "--subresource=resize", "-p", limits);
@@ -48,6 +48,6 @@ export function podFieldsSuite(cluster: TestCluster, image: string): void {
     assert.equal((await pod("grows")).status.containerStatuses[0].restartCount, 0);
     await cluster.becomes("pod/greedy", ".status.reason", "Evicted");
     assert.equal((await pod("greedy")).status.message.trim(), 'Usage of EmptyDir volume "d" exceeds the limit "1Mi".');
-    await cluster.quick("delete", "pods", "-l", "suite=fields", "--wait=false");
+    await cluster.fastKubectl("delete", "pods", "-l", "suite=fields", "--wait=false");
   });
 }

@@ -33,7 +33,7 @@ spec:
   - {name: shared, emptyDir: {}}
   - {name: conf, configMap: {name: conf}}
 `);
-    await cluster.quick("wait", "--for=condition=Ready", "pod/multi", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/multi", "--timeout=5m");
     const pod = await cluster.json("get", "pod", "multi");
     assert.equal(pod.status.qosClass, "Burstable");
     const log = await cluster.kubectl("logs", "multi", "-c", "web");
@@ -52,17 +52,19 @@ spec:
   test("a Service's name resolves, and its cluster IP is reachable from another pod", async () => {
     await cluster.kubectl("expose", "pod", "multi", "--port=80", "--target-port=8080", "--name=multi-svc");
     await cluster.kubectl("run", "probe", `--image=${image}`, "--restart=Never", "--command", "--", "sleep", "3600");
-    await cluster.quick("wait", "--for=condition=Ready", "pod/probe", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/probe", "--timeout=5m");
     const ip = (await cluster.json("get", "svc", "multi-svc")).spec.clusterIP;
     const lookup = await eventually("the name resolves", async () => {
       const result = await cluster.exec("probe", "nslookup", `multi-svc.${cluster.namespace}.svc.cluster.local`);
       return result.stdout.includes(ip) ? result.stdout : undefined;
     });
     assert.match(lookup, /10\.\d+\.0\.10\b/); // another cluster on this host may have the default CIDR
-    const body = await eventually("the service responds", () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${ip}/`));
+    const body = await eventually("the service responds", () =>
+      cluster.fastKubectl("exec", "probe", "--", "wget", "-qO-", `http://${ip}/`),
+    );
     assert.equal(body.trim(), "from-init");
     const { clusterIP } = (await cluster.json("get", "service", "kubernetes", "--namespace=default")).spec;
-    await until(() => cluster.quick("exec", "probe", "--", "sh", "-c", `nc -w 2 ${clusterIP} 443 </dev/null`));
+    await until(() => cluster.fastKubectl("exec", "probe", "--", "sh", "-c", `nc -w 2 ${clusterIP} 443 </dev/null`));
   });
 
   test("a LoadBalancer's external IP is reachable, and a hostNetwork pod can listen on the same port", async () => {
@@ -82,7 +84,7 @@ spec:
     const external = (await cluster.json("get", "service", "multi-svc")).status.loadBalancer.ingress[0].ip;
     const host = (await cluster.json("get", "pod", "on-host")).status.hostIP;
     const sendRequest = (address: string) =>
-      eventually(`${address} responds`, () => cluster.quick("exec", "probe", "--", "wget", "-qO-", `http://${address}/`));
+      eventually(`${address} responds`, () => cluster.fastKubectl("exec", "probe", "--", "wget", "-qO-", `http://${address}/`));
     assert.equal((await sendRequest(external)).trim(), "from-init");
     assert.equal((await sendRequest(host)).trim(), "from-host");
   });
@@ -96,7 +98,7 @@ spec:
     assert.equal(readFileSync(`${cluster.home}/here`, "utf8"), text);
     const body = await cluster.portForward("pod/multi", 8080, async (port) => (await fetch(`http://127.0.0.1:${port}/`)).text());
     assert.equal(body.trim(), "from-init");
-    await cluster.quick("delete", "pod", "multi", "probe", "--now");
-    await cluster.quick("delete", "svc/multi-svc", "cm/conf", "secret/sec");
+    await cluster.fastKubectl("delete", "pod", "multi", "probe", "--now");
+    await cluster.fastKubectl("delete", "svc/multi-svc", "cm/conf", "secret/sec");
   });
 }

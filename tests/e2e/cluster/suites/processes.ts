@@ -41,19 +41,19 @@ export function processesSuite(cluster: TestCluster, image: string): void {
       "-c",
       "for i in 1 2 3; do echo line $i; done; sleep 3600",
     );
-    await cluster.quick("wait", "--for=condition=Ready", "pod/talk", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/talk", "--timeout=5m");
     await eventually("the log has three lines", async () => (await cluster.kubectl("logs", "talk")) === "line 1\nline 2\nline 3\n");
     // If a container logs continuously, `logs --tail` must still terminate, and the runtime must stay responsive.
     await cluster.kubectl("run", "busy", `--image=${image}`, "--command", "--", "sh", "-c", "while true; do echo again; done");
-    await cluster.quick("wait", "--for=condition=Ready", "pod/busy", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/busy", "--timeout=5m");
     await eventually("the log has a last line", async () => (await cluster.kubectl("logs", "busy", "--tail=1")) === "again\n");
     const { spec } = await cluster.json("get", "pod", "busy");
     const metrics = await cluster.kubectl("get", "--raw", `/api/v1/nodes/${spec.nodeName}/proxy/metrics/cadvisor`);
     assert.match(metrics, /^container_cpu_usage_seconds_total\{container="busy",.*pod="busy",cpu="total"\} \d/m);
-    await cluster.quick("delete", "pod", "busy", "talk", "--now");
-    await cluster.quick("delete", "deployment", "web");
+    await cluster.fastKubectl("delete", "pod", "busy", "talk", "--now");
+    await cluster.fastKubectl("delete", "deployment", "web");
     await eventually("the pods are gone", async () => (await cluster.json("get", "pods")).items.length === 0);
     await cluster.kubectl("run", "last", `--image=${image}`, "--command", "--", "sleep", "3600");
-    await cluster.quick("wait", "--for=condition=Ready", "pod/last", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/last", "--timeout=5m");
   });
 }

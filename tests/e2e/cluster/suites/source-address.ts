@@ -36,11 +36,13 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
   test("a pod behind a Service sees the addresses of its clients", async () => {
     const clients = ["near", "far"].map((name, i) => pod(name, `worker${i + 1}`, image, "exec sleep 3600"));
     await cluster.apply([pod("source", "worker1", image, SERVER), ...clients, SERVICE].join(""));
-    await cluster.quick("wait", "--for=condition=Ready", "pod/source", "pod/near", "pod/far", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=condition=Ready", "pod/source", "pod/near", "pod/far", "--timeout=5m");
     const { clusterIP, ports } = (await cluster.json("get", "service", "source")).spec;
     /** Returns the source IP that the server sees. It retries, since the server and the Service may not be ready yet. */
     const seenFrom = (name: string, address: string) =>
-      eventually(`${address} responds to ${name}`, () => cluster.quick("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`));
+      eventually(`${address} responds to ${name}`, () =>
+        cluster.fastKubectl("exec", name, "--", "wget", "-qO-", `http://${address}/cgi-bin/ip`),
+      );
     for (const name of ["near", "far"]) {
       assert.equal(
         await seenFrom(name, clusterIP),
@@ -63,6 +65,6 @@ export function sourceAddressSuite(cluster: TestCluster, image: string): void {
       const seen = await eventually(`${address} responds to the host`, async () => (await fetch(`http://${address}/cgi-bin/ip`)).text());
       assert.equal(seen, hostIP.replace(/\d+$/, "254"), "the address of this host");
     }
-    await cluster.quick("delete", "service/source", "pod/source", "pod/near", "pod/far", "--now");
+    await cluster.fastKubectl("delete", "service/source", "pod/source", "pod/near", "pod/far", "--now");
   });
 }

@@ -24,9 +24,9 @@ spec:
 
   test("a claim keeps data between pods, has its size if nodes have disks, and its directory is deleted with it", async () => {
     await useClaim("first", "echo dear diary > /d/page");
-    await cluster.quick("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/first", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/first", "--timeout=5m");
     await useClaim("second", "cat /d/page; dd if=/dev/zero of=/d/big bs=1M count=5 2>&1; true");
-    await cluster.quick("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/second", "--timeout=5m");
+    await cluster.fastKubectl("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/second", "--timeout=5m");
     const log = await cluster.kubectl("logs", "second");
     assert.match(log, /^dear diary\n/);
     const isSized = (await cluster.json("get", "storageclass", "standard")).parameters.fsType === "ext4";
@@ -34,8 +34,8 @@ spec:
     const { spec } = await cluster.json("get", "pvc", "diary");
     const { path } = (await cluster.json("get", "pv", spec.volumeName)).spec.hostPath;
     assert.ok(existsSync(path), path);
-    await cluster.quick("delete", "pod/first", "pod/second", "pvc/diary");
-    await cluster.quick("wait", "--for=delete", `pv/${spec.volumeName}`, "--timeout=5m");
+    await cluster.fastKubectl("delete", "pod/first", "pod/second", "pvc/diary");
+    await cluster.fastKubectl("wait", "--for=delete", `pv/${spec.volumeName}`, "--timeout=5m");
     assert.equal(existsSync(path), false, path);
   });
 }

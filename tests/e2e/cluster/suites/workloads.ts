@@ -22,13 +22,13 @@ spec:
   volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}]
 `);
     await cluster.kubectl("rollout", "status", "statefulset/db", "--timeout=5m");
-    await cluster.quick("delete", "pod", "db-1");
+    await cluster.fastKubectl("delete", "pod", "db-1");
     await eventually("the next pod adds its name to the same file", async () => {
       const { stdout } = await cluster.exec("db-1", "cat", "/d/log");
       return stdout === "db-1\ndb-1\n";
     });
     await cluster.kubectl("rollout", "status", "statefulset/db", "--timeout=5m");
-    await cluster.quick("delete", "statefulset/db", "pvc/data-db-0", "pvc/data-db-1", "--wait=false");
+    await cluster.fastKubectl("delete", "statefulset/db", "pvc/data-db-0", "pvc/data-db-1", "--wait=false");
   });
 
   test("objects in an ownerReference cycle are deleted, and the controllers keep working", async () => {
@@ -44,12 +44,15 @@ spec:
       await cluster.kubectl("patch", "configmap", name, "--type=merge", "-p", JSON.stringify({ metadata: { ownerReferences: [ref] } }));
     }
     await cluster.kubectl("delete", "configmap", "circle1", "--cascade=foreground", "--timeout=5m");
-    await eventually("all three are gone", async () => (await cluster.tryQuick(["get", "configmap", ...names])).stdout === "" || undefined);
+    await eventually(
+      "all three are gone",
+      async () => (await cluster.tryFastKubectl(["get", "configmap", ...names])).stdout === "" || undefined,
+    );
     await cluster.kubectl("create", "namespace", "after-circle");
     await eventually(
       "a new namespace gets its service account",
-      async () => (await cluster.tryQuick(["get", "serviceaccount", "default", "-n", "after-circle"])).code === 0 || undefined,
+      async () => (await cluster.tryFastKubectl(["get", "serviceaccount", "default", "-n", "after-circle"])).code === 0 || undefined,
     );
-    await cluster.quick("delete", "namespace", "after-circle", "--wait=false");
+    await cluster.fastKubectl("delete", "namespace", "after-circle", "--wait=false");
   });
 }

@@ -2,7 +2,7 @@ import { type Dirent, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ok, run } from "../../../support/run.ts";
-import type { HeapFigures } from "./collections.ts";
+import type { HeapStats } from "./collections.ts";
 import type { Reading, Unit } from "./growth.ts";
 import { type ClusterProcess, processesOf } from "./processes.ts";
 
@@ -14,7 +14,7 @@ const BLOCK_BYTES = 512;
 export interface Census {
   readings: Reading[];
   /** The objects of each component. */
-  heaps: Map<string, HeapFigures>;
+  heaps: Map<string, HeapStats>;
 }
 
 /**
@@ -22,7 +22,7 @@ export interface Census {
  * @param dirs the directories whose files are counted, filled by the first call. Directories created later count toward their parent.
  * @param withCollections whether to also list the large in-memory collections of each process
  */
-export async function takeCensus(home: string, dirs: Set<string>, withCollections: boolean): Promise<Census> {
+export async function sampleResources(home: string, dirs: Set<string>, withCollections: boolean): Promise<Census> {
   const readings: Reading[] = [];
   const record = (what: string, unit: Unit, value: number) => readings.push({ what, unit, value });
   const heaps = await heapsOf(processesOf(home), withCollections);
@@ -64,7 +64,7 @@ export async function takeCensus(home: string, dirs: Set<string>, withCollection
 const isApiServer = ({ name }: ClusterProcess): boolean => name?.startsWith("apiserver@") ?? false;
 
 /** Queries all Node.js processes of the cluster. One helper per network namespace queries them sequentially. */
-async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean): Promise<Map<number, HeapFigures>> {
+async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean): Promise<Map<number, HeapStats>> {
   const components = all.filter(({ name }) => name);
   const groups = [...Map.groupBy(components, ({ network }) => network).values()];
   const options = withCollections ? ["--collections"] : [];
@@ -76,7 +76,7 @@ async function heapsOf(all: readonly ClusterProcess[], withCollections: boolean)
     }),
   );
   const lines = responses.join("").split("\n").filter(Boolean);
-  return new Map(lines.map((line) => JSON.parse(line) as HeapFigures).map((stats) => [stats.pid, stats]));
+  return new Map(lines.map((line) => JSON.parse(line) as HeapStats).map((stats) => [stats.pid, stats]));
 }
 
 /** Returns one component per namespace, labeled with its node. Pod namespaces are ephemeral. */

@@ -1,10 +1,10 @@
-import type { HeapFigures } from "./collections.ts";
+import type { HeapStats } from "./collections.ts";
 
 /** The collections of each component at one moment. */
 export interface Snapshot {
   /** How many pods the cluster has had until then. */
   pods: number;
-  heaps: ReadonlyMap<string, HeapFigures>;
+  heaps: ReadonlyMap<string, HeapStats>;
 }
 
 export interface CollectionGrowth {

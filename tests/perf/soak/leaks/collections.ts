@@ -8,7 +8,7 @@ export interface Collection {
   sample: string;
 }
 
-export interface HeapFigures {
+export interface HeapStats {
   pid: number;
   /** The size of live objects on the V8 heap. */
   heap_bytes: number;

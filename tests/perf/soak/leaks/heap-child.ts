@@ -2,7 +2,7 @@
 // network namespace as this one, since it talks to their inspectors, which listen on 127.0.0.1.
 //   node heap-child.ts [--collections] PID…
 // With --collections it also lists their large Maps, Sets and arrays, which takes a second for each process.
-import { type Collection, collectionsOf, type HeapFigures } from "./collections.ts";
+import { type Collection, collectionsOf, type HeapStats } from "./collections.ts";
 
 const INSPECTOR = "http://127.0.0.1:9229";
 const TIMEOUT_MS = 60_000;
@@ -36,7 +36,7 @@ async function closed(): Promise<void> {
   }
 }
 
-async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapFigures> {
+async function inspectHeap(pid: number, withCollections: boolean): Promise<HeapStats> {
   const socket = new WebSocket(await open(pid));
   await new Promise((resolve, reject) => {
     socket.onopen = resolve;

@@ -76,7 +76,7 @@ const defaultConfig = (nodeName: string, address: string): KubeletConfig => ({
   nodeLabels: {},
   registerTaints: [],
   registerNode: true,
-  newestPods: true,
+  consistentPodList: true,
   podCIDRs: [],
   podRoutes: false,
   maxPods: PODS_MAX,

@@ -5,7 +5,7 @@ import { objectAs } from "../../storage/views.ts";
  * Lets a webhook or policy change the object in the version of `view`, and then fills in defaults. The caller's object is changed
  * in place. Returns whether it has changed.
  */
-export async function changeAs(
+export async function mutateInVersion(
   requestDefinition: ResourceDefinition,
   view: ResourceDefinition,
   object: KubeObject,

@@ -22,7 +22,7 @@ export function unlistedSecret(account: ServiceAccount, spec: PodSpec, ephemeral
   if (use) return `${use.location} secret.secretName="${use.secret ?? ""}" ${because} secret`;
   const pullSecrets = ephemeral ? [] : (spec.imagePullSecrets ?? []);
   const index = pullSecrets.findIndex(({ name }) => !lists(account.imagePullSecrets, name));
-  return index < 0 ? undefined : `imagePullSecrets[${index}].name="${pulling[index]?.name ?? ""}" ${because} imagePullSecret`;
+  return index < 0 ? undefined : `imagePullSecrets[${index}].name="${pullSecrets[index]?.name ?? ""}" ${because} imagePullSecret`;
 }
 
 const lists = (references: readonly { name?: string }[] = [], secret = ""): boolean => references.some(({ name = "" }) => name === secret);

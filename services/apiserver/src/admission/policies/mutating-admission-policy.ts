@@ -1,6 +1,6 @@
 import { ApiError, type KubeObject, type MutatingAdmissionPolicy, type MutatingAdmissionPolicyBinding } from "@flotilla/api";
 import { cachedObjects } from "../../storage/cached.ts";
-import { changeAs } from "../matching/change.ts";
+import { mutateInVersion } from "../matching/change.ts";
 import { isExemptFromPolicies } from "../matching/rules.ts";
 import { type AdmissionPlugin, forbiddenError } from "../plugin.ts";
 import { MutationRounds, type Reinvocation } from "../reinvocation.ts";
@@ -102,7 +102,7 @@ async function applyMutation(
   const { objectDefinition, definition } = attributes;
   const value = evaluatePatch(application.compiled, patch, await namesFor(deps, request, application));
   const view = objectDefinition ?? application.view;
-  return changeAs(objectDefinition ?? definition, view, object, (versioned) => patched(patchType, view, versioned, value));
+  return mutateInVersion(objectDefinition ?? definition, view, object, (versioned) => patched(patchType, view, versioned, value));
 }
 
 /** Creates an error with the message of the first problem and all problems as causes. Its code is always 403, as in upstream. */

@@ -1,5 +1,5 @@
 import { applyOperations, JsonPatchError, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
-import { changeAs } from "../matching/change.ts";
+import { mutateInVersion } from "../matching/change.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { MutationRounds } from "../reinvocation.ts";
 import { annotateMutation, annotatePatch, type Invocation } from "./annotations.ts";
@@ -78,7 +78,7 @@ async function patchInPlace(
   patch: unknown[],
 ): Promise<boolean> {
   try {
-    return await changeAs(objectDefinition ?? definition, objectDefinition ?? view, object, (versioned) =>
+    return await mutateInVersion(objectDefinition ?? definition, objectDefinition ?? view, object, (versioned) =>
       applyOperations(objectDefinition ?? view, withNulls(view, versioned, false), patch),
     );
   } catch (error) {

@@ -18,7 +18,7 @@ import {
 } from "@flotilla/api";
 import { scales } from "@flotilla/api/kinds/core/workload/scale.ts";
 import { nonNegative } from "@flotilla/api/validation/common.ts";
-import { throughView } from "../../admission/admission.ts";
+import { scaleAdmission } from "../../admission/admission.ts";
 import type { Call } from "../../request/call.ts";
 import { conflict, methodNotAllowed, notFound, unexpected } from "../../request/errors.ts";
 import type { Reply } from "../../request/reply.ts";
@@ -53,7 +53,7 @@ export async function scale(ctx: ServerContext, call: Call, def: ResourceDefinit
   const options = writeOptions(call, isApply);
   const change = await changeOf(ctx, call, def, options);
   // Admission plugins and webhooks read and change the Scale that the client sent, not the object to which it belongs.
-  const admitting: ServerContext = { ...ctx, admission: throughView(ctx.admission, view, scales) };
+  const admitting: ServerContext = { ...ctx, admission: scaleAdmission(ctx.admission, view, scales) };
   const reply = await modify(admitting, call, def, options, (current) => {
     const currentScale = scaleWithManagers(def, current);
     // An apply would conflict with this placeholder.

@@ -56,7 +56,7 @@ export const configzHandler =
       systemReserved: config.systemReserved,
       registerWithTaints: config.registerTaints,
       registerNode: config.registerNode,
-      featureGates: { WatchListClient: config.newestPods },
+      featureGates: { WatchListClient: config.consistentPodList },
       enableDebuggingHandlers: true,
       enableSystemLogHandler: true,
       enableSystemLogQuery: config.enableSystemLogQuery,

@@ -1,6 +1,6 @@
 import { jsonEqual, maxResourceLists } from "@flotilla/api";
 import { Code, RpcError } from "@flotilla/rpc";
-import { type CgroupAmounts, cgroupSettings, podAmounts } from "../../containers/resources.ts";
+import { cgroupSettings, type PodCgroupResources, podAmounts } from "../../containers/resources.ts";
 import type { Pod } from "../../pods/pod.ts";
 import type { WorkerDeps } from "../deps.ts";
 
@@ -23,7 +23,7 @@ interface Target {
  */
 export class PodCgroup {
   /** The cgroup's resources during a resize. Otherwise undefined, and the cgroup has the allocated resources. */
-  private actual: CgroupAmounts | undefined;
+  private actual: PodCgroupResources | undefined;
   private isKnown = true;
 
   /** Records that the cgroup may differ from the allocated resources, so that `finalize` sets them once. */
@@ -51,12 +51,12 @@ export class PodCgroup {
 }
 
 /** A resource that has had no limit gets none yet, because a container's old limit may be above the pod's first one. */
-function largerOf(actual: CgroupAmounts, requested: CgroupAmounts): CgroupAmounts {
+function largerOf(actual: PodCgroupResources, requested: PodCgroupResources): PodCgroupResources {
   const limits = Object.entries(maxResourceLists(actual.limits, requested.limits)).filter(([name]) => name in actual.limits);
   return { requests: maxResourceLists(actual.requests, requested.requests), limits: Object.fromEntries(limits) };
 }
 
-async function update({ runtime, sandboxId, isNeeded }: Target, { requests, limits }: CgroupAmounts): Promise<void> {
+async function update({ runtime, sandboxId, isNeeded }: Target, { requests, limits }: PodCgroupResources): Promise<void> {
   if (sandboxId === undefined) return;
   try {
     await runtime.updatePodSandboxResources(sandboxId, cgroupSettings(requests, limits));

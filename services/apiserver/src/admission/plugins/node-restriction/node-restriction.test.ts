@@ -158,13 +158,7 @@ const request = (node: string, signer = "kube-apiserver-client-kubelet") => {
 check("its CSR", CERTIFICATES, request("w1"), undefined, "");
 check("another node's CSR", CERTIFICATES, request("w2"), undefined, /can only create a node CSR with CN=system:node:w1/);
 check("another node's serving CSR", CERTIFICATES, request("w2", "kubelet-serving"), undefined, /can only create a node CSR/);
-check(
-  "an unparsable CSR",
-  CERTIFICATES,
-  { metadata: {}, spec: { ...request("w1").spec, request: "x" } },
-  undefined,
-  /unable to parse csr/,
-);
+check("an unparsable CSR", CERTIFICATES, { metadata: {}, spec: { ...request("w1").spec, request: "x" } }, undefined, /unable to parse csr/);
 check("a CSR for another signer", CERTIFICATES, request("w2", "x"), undefined, "");
 
 const LEASES: What = { group: "coordination.k8s.io", resource: "leases", namespace: "kube-node-lease" };

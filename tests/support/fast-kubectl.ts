@@ -13,7 +13,7 @@ type DiscoveryCache = Map<string, unknown>;
  * for setup and assertions, and the real one for the behavior under test.
  * @param cache of the same cluster
  */
-export async function quickKubectl(args: string[], kubeconfig: string, cache: DiscoveryCache, stdin = ""): Promise<Result> {
+export async function fastKubectl(args: string[], kubeconfig: string, cache: DiscoveryCache, stdin = ""): Promise<Result> {
   let stdout = "";
   let stderr = "";
   const decoder = new TextDecoder();
