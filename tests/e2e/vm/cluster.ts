@@ -3,7 +3,7 @@ import { shellQuote } from "@flotilla/base";
 import { TestCluster } from "../../support/cluster.ts";
 import { keepLogs } from "../../support/logs.ts";
 import { type Result, type RunOptions, run } from "../../support/run.ts";
-import { type Vm, TIMEOUT_MS } from "./vm.ts";
+import { TIMEOUT_MS, type Vm } from "./vm.ts";
 
 /** How a cluster's commands are run in the VM. */
 export interface Access {

@@ -68,14 +68,11 @@ export async function boot(architecture: Architecture): Promise<{ vm: Vm; stop()
     writeFileSync(sshConfig, sshSettings(sshPort, join(debian, "key")));
     const vm = new Vm(sshConfig, apiPort);
     const qemu = start(`qemu-system-${architecture.qemu}`, await qemuArguments(architecture, debian, dir, sshPort));
-    await eventually(
-      "the VM has booted",
-      async () => qemu.exitCode !== null || vm.run("root", "echo up"),
-      TIMEOUT_MS,
-      5000,
-    ).catch((error) => {
-      throw new Error(`the VM's console:\n${readFileSync(join(dir, "console"), "utf8")}`, { cause: error });
-    });
+    await eventually("the VM has booted", async () => qemu.exitCode !== null || vm.run("root", "echo up"), TIMEOUT_MS, 5000).catch(
+      (error) => {
+        throw new Error(`the VM's console:\n${readFileSync(join(dir, "console"), "utf8")}`, { cause: error });
+      },
+    );
     await vm.run("root", `tar --extract --no-overwrite-dir --file=${FILES_DEVICE} --directory=/`);
     start("ssh", ["-F", sshConfig, "-N", "-L", `127.0.0.1:${apiPort}:127.0.0.1:${apiPort}`, "root@vm"]);
     return { vm, stop };

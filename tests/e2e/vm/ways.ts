@@ -139,10 +139,7 @@ export function compose(vm: () => Vm): void {
 async function down(cluster: VmCluster): Promise<void> {
   await cluster.keepLogs();
   await cluster.flotilla(["down"]);
-  const left = await cluster.vm.run(
-    "root",
-    "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true",
-  );
+  const left = await cluster.vm.run("root", "find /sys/fs/cgroup -name 'flotilla*'; pgrep --list-full --full '[.]mjs|slirp[4]' || true");
   assert.equal(left, "");
 }
 
