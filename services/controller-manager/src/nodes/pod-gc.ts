@@ -6,6 +6,7 @@ import { planPodGc } from "./pod-gc-plan.ts";
 
 /** Upstream's interval between two runs, and how long a node must be missing before its pods are deleted. */
 const PERIOD_MS = 20_000;
+const NODE_LOST = { reason: "DeletionByPodGC", message: "PodGC: node no longer exists", phase: "Failed" } as const;
 const QUARANTINE_MS = 40_000;
 const KEY = "all";
 
@@ -23,12 +24,11 @@ export function startPodGarbageCollector(context: Needs<"client" | "informers", 
       const byName = new Map(nodes.lister.list().map((n) => [n.metadata.name, n]));
       const plan = planPodGc(pods.lister.list(), byName, config.terminatedPodGcThreshold);
       const deleted = await confirmedDeleted(plan.orphaned);
-      const lost = { reason: "DeletionByPodGC", message: "PodGC: node no longer exists", phase: "Failed" as const };
       // A pod whose deletion is rejected, for example by a webhook, must not block the collection of the others.
       const errors: unknown[] = [];
       const collectError = (error: unknown) => errors.push(error);
       for (const pod of plan.orphaned.filter((p) => p.spec.nodeName && deleted.has(p.spec.nodeName)))
-        await remove(pod, lost).catch(collectError);
+        await remove(pod, NODE_LOST).catch(collectError);
       for (const pod of [...plan.terminated, ...plan.unscheduledTerminating, ...plan.outOfService]) await remove(pod).catch(collectError);
       if (errors.length === 0) return { requeueAfter_ms: PERIOD_MS };
       // The backoff after repeated errors grows beyond the period.
