@@ -87,7 +87,7 @@ describe("nodes as containers", { concurrency: 1 }, () => {
     await compose("rm", "--stop", "--force", "worker");
     await becomes("worker1", undefined);
     await compose("up", "-d", "--no-recreate");
-    await kubectl("delete", "pod", "database", "--force", "--ignore-not-found");
+    await kubectl("delete", "pod", "database", "--force", "--ignore-not-found", "--wait=false");
     await kubectl("apply", "-f", join(dir, "database.yaml"));
     assert.equal(await inPod("cat /data/synced"), "kept\n.");
     await kubectl("delete", "-f", join(dir, "database.yaml"));
