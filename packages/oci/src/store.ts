@@ -23,7 +23,7 @@ import type { ImageConfig } from "./manifest.ts";
 import { canonicalName } from "./reference.ts";
 import { maskDirectories } from "./stack.ts";
 
-/** Names this process's temporary files. Its pid wouldn't do, because processes in other containers share the store. */
+/** Names this process's temporary files. Its pid wouldn't do, because processes in other containers share the image store. */
 const WRITER = randomUUID();
 
 /** An image in the store. An image with several names has several records. */

@@ -29,7 +29,7 @@ const specOf = (file: string, more = {}): ClusterSpec =>
   initialSpec({ name: "a", dockerEndpoint: "" }, { flags: [], file: parseClusterFile(file, "/"), ...more }, "process");
 const HEADER = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
-test("a snapshot that failed or was interrupted doesn't exist, and names can't leave the store", async (t) => {
+test("a snapshot that failed or was interrupted doesn't exist, and names can't escape their directory", async (t) => {
   const dir = scratch(t);
   const store = new SnapshotStore(dir);
   await assert.rejects(
