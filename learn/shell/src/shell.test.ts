@@ -58,6 +58,8 @@ const CASES: [script: string, output: string][] = [
   [`case web-1 in db*) echo no;; web-?|x) echo yes;; esac`, "yes\n"],
   [`f() { echo "$1!"; return 3; }; f hi; echo $?`, "hi!\n3\n"],
   [`set -e; false || true; echo on; false; echo never`, "on\n(1)"],
+  [`set -e; f() { false; echo in; false; }; if f; then :; fi; ! f; f || echo on; f; echo never`, "in\nin\nin\non\n(1)"],
+  [`set -e; for i in 1 2; do false; echo $i; done && { false; echo never; } | cat; echo on`, "1\n2\non\n"],
   [`(x=1; exit 4); echo $? $x`, "4\n"],
   [`exit 7; echo never`, "(7)"],
   // Options

@@ -165,7 +165,7 @@ export class Shell implements Session, Values {
       const stop = new AbortController();
       const stageStreams = { ...streams, input, output };
       const stopBefore = stopWriter;
-      const result = this.fork(stageStreams, (shell) => shell.runCommand(command, stageStreams, true), true, stop.signal);
+      const result = this.fork(stageStreams, (shell) => shell.runCommand(command, stageStreams, isTested), true, stop.signal);
       results.push(
         result.finally(() => {
           pipe.end();
@@ -241,7 +241,7 @@ export class Shell implements Session, Values {
     this.streams = streams;
     switch (command.kind) {
       case "simple":
-        return this.runSimple(command, streams);
+        return this.runSimple(command, streams, isTested);
       case "group":
         if (command.subshell) return this.fork(streams, (shell) => shell.run(command.body, streams, isTested));
         return this.run(command.body, streams, isTested);
@@ -252,8 +252,10 @@ export class Shell implements Session, Values {
         for (const { test, body } of command.cases)
           if ((await this.run(test, streams, true)) === 0) return this.body(body, streams, isTested);
         return this.body(command.otherwise, streams, isTested);
-      case "while":
-        return this.loop(() => this.run(command.test, streams, true).then((code) => (code === 0) !== command.until), command.body, streams);
+      case "while": {
+        const next = async () => ((await this.run(command.test, streams, true)) === 0) !== command.until;
+        return this.loop(next, command.body, streams, isTested);
+      }
       case "for": {
         const words = command.words ? await expandAll(command.words, this) : [...this.args];
         const next = async () => {
@@ -261,7 +263,7 @@ export class Shell implements Session, Values {
           if (word !== undefined) this.set(command.name, word);
           return word !== undefined;
         };
-        return this.loop(next, command.body, streams);
+        return this.loop(next, command.body, streams, isTested);
       }
       case "case": {
         const word = await expandOne(command.word, this);
@@ -278,11 +280,11 @@ export class Shell implements Session, Values {
     return this.run(script, streams, isTested);
   }
 
-  private async loop(next: () => Promise<boolean>, body: Script, streams: Streams): Promise<number> {
+  private async loop(next: () => Promise<boolean>, body: Script, streams: Streams, isTested: boolean): Promise<number> {
     let status = 0;
     while (await next()) {
       try {
-        status = await this.run(body, streams);
+        status = await this.run(body, streams, isTested);
       } catch (error) {
         if (!(error instanceof JumpError) || error.kind === "return") throw error;
         if (error.levels > 1) throw new JumpError(error.kind, error.levels - 1); // control flow, which has no cause
@@ -294,7 +296,7 @@ export class Shell implements Session, Values {
     return (this.status = status);
   }
 
-  private async runSimple(command: Extract<Command, { kind: "simple" }>, streams: Streams): Promise<number> {
+  private async runSimple(command: Extract<Command, { kind: "simple" }>, streams: Streams, isTested: boolean): Promise<number> {
     this.substitutionStatus = 0;
     const words = await expandAll(command.words, this);
     const assigned = new Map<string, string>();
@@ -306,7 +308,7 @@ export class Shell implements Session, Values {
     }
     if (this.options.has("xtrace")) streams.errors.write(`+ ${words.join(" ")}\n`);
     const body = this.functions.get(name);
-    if (body) return this.call(body, args, streams);
+    if (body) return this.call(body, args, streams, isTested);
     const builtin = Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined;
     if (builtin) {
       for (const [variable, value] of assigned) this.set(variable, value);
@@ -316,11 +318,11 @@ export class Shell implements Session, Values {
     return this.runProgram(words, streams, assigned);
   }
 
-  private async call(body: Command, args: readonly string[], streams: Streams): Promise<number> {
+  private async call(body: Command, args: readonly string[], streams: Streams, isTested: boolean): Promise<number> {
     const before = this.args;
     this.args = args;
     try {
-      return await this.runCommand(body, streams, false);
+      return await this.runCommand(body, streams, isTested);
     } catch (error) {
       if (error instanceof JumpError && error.kind === "return") return error.levels;
       throw error;
