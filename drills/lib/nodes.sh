@@ -24,17 +24,22 @@ on_any() {
 # in_manifest COMPONENT REGEX: whether a line of the component's manifest, other than a comment, matches on any control plane node.
 in_manifest() { on_any "$controlPlanes" "grep -v '^ *#' /etc/kubernetes/manifests/$1.yaml | grep -qE -- '$2'"; }
 
+# until_exited IDS: prints a script that waits for containers to exit. Polling would start a process each time.
+until_exited() { echo "for id in $1; do crictl -r unix:///run/cri.sock logs -f --tail 0 \$id >/dev/null 2>&1 || :; done"; }
+
 # edit_manifest COMPONENT SED_SCRIPT: edits /etc/kubernetes/manifests/COMPONENT.yaml with sed on each control plane node.
 edit_manifest() {
   on_control_planes "
     old=\$(crictl -r unix:///run/cri.sock ps -q --name '^$1\$')
     sed -i '$2' /etc/kubernetes/manifests/$1.yaml
-    while [ -n \"\$old\" ] && crictl -r unix:///run/cri.sock ps -q | grep -q \"\$old\"; do sleep 0.5; done"
+    $(until_exited '$old')"
 }
 
 # wait_until_stopped COMPONENT [NODES]: waits until a static pod has no running container, by default on any control plane node.
 wait_until_stopped() {
-  on_nodes "${2:-$controlPlanes}" "while crictl -r unix:///run/cri.sock ps -q --name '^$1\$' | grep -q .; do sleep 0.5; done"
+  on_nodes "${2:-$controlPlanes}" "
+    old=\$(crictl -r unix:///run/cri.sock ps -q --name '^$1\$')
+    $(until_exited '$old')"
 }
 
 # restart_static_pod COMPONENT: runs `crictl stop` on its container on each control plane node, and restarts the kubelet to skip the backoff.
@@ -133,7 +138,8 @@ restore_node_files() {
     [ -d $saved ] || exit 0
     cd "$NODE_ROOT"
     find etc/kubernetes etc/cni/net.d -depth | while read -r file; do [ -e "$saved/$file" ] || rm -rf "$file"; done
-    stale=
+    # The controller manager exits at each outage of the API. Restarting the kubelet keeps its backoff from growing from drill to drill.
+    if [ -e $saved/etc/kubernetes/manifests/kube-controller-manager.yaml ]; then stale="|kubelet"; else stale=; fi
     for file in $(cd $saved && find * -type f); do
       if cmp -s $saved/$file $file; then continue; fi
       mkdir -p ${file%/*}
@@ -158,9 +164,11 @@ restore_node_files() {
   wait_for_api
 }
 
-# on_etcd_data SCRIPT: runs a script on each control plane node, with the hostPath of etcd's data volume in $data.
+# on_etcd_data SCRIPT: runs a script on each control plane node, with etcd's data directory in $data.
 on_etcd_data() {
-  on_control_planes 'data=$(cat /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests/etcd.yaml 2>/dev/null | sed -n "/^  volumes:/,\$s|^ *path: \(/var/lib/[^ ]*\)|\1|p")
-    [ -d "$data" ]
-    '"$1"
+  on_control_planes '
+    paths=$(cat /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests/etcd.yaml 2>/dev/null | sed -nE "s/.*(--data-dir=| path: )//p")
+    for data in $paths; do
+      if [ -d "$data/member" ]; then '"$1"'; fi
+    done'
 }

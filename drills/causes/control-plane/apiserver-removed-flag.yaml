@@ -13,8 +13,10 @@ spec:
   break: edit_manifest kube-apiserver "s/^\( *\)- --secure-port=.*/&\n\1- --$removedFlag/"
   detect: in_manifest kube-apiserver "--$removedFlag"
   solution: |
-    edit_manifest kube-apiserver "/--$removedFlag/d"
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i '/--$removedFlag/d' /etc/kubernetes/manifests/kube-apiserver.yaml"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

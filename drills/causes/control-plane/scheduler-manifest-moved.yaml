@@ -14,7 +14,10 @@ spec:
     kubectl delete pod $(api_pod) --wait=false
   detect: |
     on_any "$controlPlanes" '! grep -q "name: kube-scheduler" /etc/kubernetes/manifests/*'
-  solution: on_control_planes 'mv /etc/kubernetes/kube-scheduler.yaml /etc/kubernetes/manifests'
+  solution: |
+    for node in $controlPlanes; do
+      flotilla ssh $node 'mv /etc/kubernetes/kube-scheduler.yaml /etc/kubernetes/manifests'
+    done
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

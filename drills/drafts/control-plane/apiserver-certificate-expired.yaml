@@ -13,9 +13,13 @@ spec:
     restart_static_pod kube-apiserver
   detect: is_expired apiserver
   solution: |
-    on_control_planes 'kubeadm certs renew apiserver'
-    restart_static_pod kube-apiserver
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node '
+        kubeadm certs renew apiserver
+        export CONTAINER_RUNTIME_ENDPOINT=unix:///run/cri.sock
+        crictl ps -q --name kube-apiserver | xargs -r crictl stop'
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   restart: |
     restart_static_pod kube-apiserver
     wait_for_api

@@ -11,8 +11,10 @@ spec:
   break: edit_manifest kube-apiserver '/--etcd-cafile=/s|pki/etcd/ca.crt|pki/ca.crt|'
   detect: in_manifest kube-apiserver '--etcd-cafile=/etc/kubernetes/pki/ca.crt'
   solution: |
-    edit_manifest kube-apiserver '/--etcd-cafile=/s|pki/ca.crt|pki/etcd/ca.crt|'
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i '/--etcd-cafile=/s|pki/ca.crt|pki/etcd/ca.crt|' /etc/kubernetes/manifests/kube-apiserver.yaml"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: control_plane_runs && ! in_manifest kube-apiserver '--etcd-cafile=/etc/kubernetes/pki/ca.crt'
       en: Every control plane node is repaired, and runs all its components

@@ -13,8 +13,10 @@ spec:
   break: edit_manifest kube-apiserver "/--etcd-servers=/s/:2379/:$wrongEtcdPort/g"
   detect: in_manifest kube-apiserver "--etcd-servers=.*:$wrongEtcdPort"
   solution: |
-    edit_manifest kube-apiserver "/--etcd-servers=/s/:$wrongEtcdPort/:2379/g"
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i '/--etcd-servers=/s/:$wrongEtcdPort/:2379/g' /etc/kubernetes/manifests/kube-apiserver.yaml"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: control_plane_runs && ! in_manifest kube-apiserver "--etcd-servers=.*:$wrongEtcdPort"
       en: Every control plane node is repaired, and runs all its components

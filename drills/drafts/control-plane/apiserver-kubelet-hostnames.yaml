@@ -13,8 +13,10 @@ spec:
     wait_for_api
   detect: in_manifest kube-apiserver --kubelet-preferred-address-types=Hostname
   solution: |
-    edit_manifest kube-apiserver 's/=Hostname,InternalIP/=InternalIP,ExternalIP,Hostname/'
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i 's/=Hostname,InternalIP/=InternalIP,ExternalIP,Hostname/' /etc/kubernetes/manifests/kube-apiserver.yaml"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: control_plane_runs && ! in_manifest kube-apiserver --kubelet-preferred-address-types=Hostname
       en: Every control plane node is repaired, and runs all its components

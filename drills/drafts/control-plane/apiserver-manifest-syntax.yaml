@@ -15,8 +15,10 @@ spec:
     wait_until_stopped kube-apiserver
   detect: in_manifest kube-apiserver "^ (  )+$misalignedKey:"
   solution: |
-    edit_manifest kube-apiserver "s/^ \( *$misalignedKey:\)/\1/"
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i '/$misalignedKey:/s/^ //' /etc/kubernetes/manifests/kube-apiserver.yaml"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

@@ -16,8 +16,10 @@ spec:
   break: edit_manifest kube-apiserver "s|pki/$rightFile|pki/$wrongFile|"
   detect: in_manifest kube-apiserver "pki/$wrongFile" && on_any "$controlPlanes" "test ! -e /etc/kubernetes/pki/$wrongFile"
   solution: |
-    edit_manifest kube-apiserver "s|pki/$wrongFile|pki/$rightFile|"
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i 's|pki/$wrongFile|pki/$rightFile|' /etc/kubernetes/manifests/kube-apiserver.yaml"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

@@ -15,8 +15,12 @@ spec:
   detect: |
     ! has_identity "$controlPlanes" /etc/kubernetes/controller-manager.conf system:kube-controller-manager
   solution: |
-    on_control_planes 'kubeadm kubeconfig user --client-name system:kube-controller-manager > /etc/kubernetes/controller-manager.conf'
-    restart_static_pod kube-controller-manager
+    for node in $controlPlanes; do
+      flotilla ssh $node '
+        kubeadm kubeconfig user --client-name system:kube-controller-manager > /etc/kubernetes/controller-manager.conf
+        export CONTAINER_RUNTIME_ENDPOINT=unix:///run/cri.sock
+        crictl ps -q --name kube-controller-manager | xargs -r crictl stop'
+    done
   restart: restart_static_pod kube-controller-manager
   safeguards:
     - run: control_plane_runs

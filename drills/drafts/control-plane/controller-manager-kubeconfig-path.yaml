@@ -14,7 +14,10 @@ spec:
     edit_manifest kube-controller-manager "s|- --kubeconfig=.*|- --kubeconfig=/etc/kubernetes/$wrongKubeconfig|"
     release
   detect: in_manifest kube-controller-manager "/$wrongKubeconfig"
-  solution: edit_manifest kube-controller-manager "s|/$wrongKubeconfig|/controller-manager.conf|"
+  solution: |
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i 's|/$wrongKubeconfig|/controller-manager.conf|' /etc/kubernetes/manifests/kube-controller-manager.yaml"
+    done
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

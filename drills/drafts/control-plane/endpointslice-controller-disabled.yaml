@@ -12,7 +12,10 @@ spec:
     edit_manifest kube-controller-manager 's/--controllers=.*/&,-endpointslice-controller/'
     replace_pods $api
   detect: in_manifest kube-controller-manager ,-endpointslice-controller
-  solution: edit_manifest kube-controller-manager 's/,-endpointslice-controller//'
+  solution: |
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i 's/,-endpointslice-controller//' /etc/kubernetes/manifests/kube-controller-manager.yaml"
+    done
   safeguards:
     - run: control_plane_runs && ! in_manifest kube-controller-manager ,-endpointslice-controller
       en: Every control plane node is repaired, and runs all its components

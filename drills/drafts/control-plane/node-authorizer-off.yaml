@@ -14,8 +14,10 @@ spec:
     replace_pinned_pod
   detect: in_manifest kube-apiserver '--authorization-mode=RBAC$'
   solution: |
-    edit_manifest kube-apiserver 's/--authorization-mode=RBAC/--authorization-mode=Node,RBAC/'
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i 's/--authorization-mode=RBAC/--authorization-mode=Node,RBAC/' /etc/kubernetes/manifests/kube-apiserver.yaml"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   restart: |
     restart_static_pod kube-apiserver
     wait_for_api

@@ -12,7 +12,10 @@ spec:
     edit_manifest kube-controller-manager 's/--controllers=.*/&,-replicaset-controller/'
     release
   detect: in_manifest kube-controller-manager ,-replicaset-controller
-  solution: edit_manifest kube-controller-manager 's/,-replicaset-controller//'
+  solution: |
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i 's/,-replicaset-controller//' /etc/kubernetes/manifests/kube-controller-manager.yaml"
+    done
   safeguards:
     - run: control_plane_runs && ! in_manifest kube-controller-manager ,-replicaset-controller
       en: Every control plane node is repaired, and runs all its components

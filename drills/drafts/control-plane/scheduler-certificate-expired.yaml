@@ -14,8 +14,12 @@ spec:
     kubectl delete pod $(api_pod) --wait=false
   detect: is_expired scheduler.conf
   solution: |
-    on_control_planes 'kubeadm certs renew scheduler.conf'
-    restart_static_pod kube-scheduler
+    for node in $controlPlanes; do
+      flotilla ssh $node '
+        kubeadm certs renew scheduler.conf
+        export CONTAINER_RUNTIME_ENDPOINT=unix:///run/cri.sock
+        crictl ps -q --name kube-scheduler | xargs -r crictl stop'
+    done
   restart: restart_static_pod kube-scheduler
   safeguards:
     - run: control_plane_runs && ! is_expired scheduler.conf

@@ -16,7 +16,9 @@ spec:
   detect: |
     in_manifest kube-scheduler "image: .*$tagSuffix"
   solution: |
-    edit_manifest kube-scheduler "/image: /s/$tagSuffix//"
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i '/image: /s/$tagSuffix//' /etc/kubernetes/manifests/kube-scheduler.yaml"
+    done
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

@@ -16,8 +16,12 @@ spec:
   detect: |
     on_any "$controlPlanes" "grep -qx 'staticPodPath: /etc/kubernetes/$wrongManifests' /var/lib/kubelet/config.yaml && test ! -e /etc/kubernetes/$wrongManifests/etcd.yaml"
   solution: |
-    on_control_planes "sed -i 's|^staticPodPath: .*|staticPodPath: /etc/kubernetes/manifests|' /var/lib/kubelet/config.yaml; systemctl restart kubelet"
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "
+        sed -i 's|^staticPodPath: .*|staticPodPath: /etc/kubernetes/manifests|' /var/lib/kubelet/config.yaml
+        systemctl restart kubelet"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: |
         control_plane_runs && on_control_planes "grep -qE '^staticPodPath: .?/etc/kubernetes/manifests/?.?\$' /var/lib/kubelet/config.yaml"

@@ -15,8 +15,10 @@ spec:
   detect: |
     in_manifest etcd "path: /etc/kubernetes/pki/$wrongCerts"
   solution: |
-    edit_manifest etcd "s|path: /etc/kubernetes/pki/$wrongCerts|path: /etc/kubernetes/pki/etcd|"
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i 's|pki/$wrongCerts|pki/etcd|' /etc/kubernetes/manifests/etcd.yaml"
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

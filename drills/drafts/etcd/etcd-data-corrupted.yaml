@@ -16,14 +16,15 @@ spec:
   detect: |
     ! flotilla ssh $controlPlane 'etcdctl --command-timeout=8s alarm list'
   solution: |
-    on_control_planes 'mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes'
-    wait_until_stopped etcd
-    on_etcd_data '
-      rm -r $data
-      member=$(grep -oE -- "--(name|initial-cluster|initial-cluster-token|initial-advertise-peer-urls)=.*" /etc/kubernetes/etcd.yaml)
-      etcdutl snapshot restore /var/lib/etcd-backup/snapshot.db --data-dir $data $member --bump-revision 1000000 --mark-compacted'
-    on_control_planes 'mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests'
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node '
+        manifest=/etc/kubernetes/manifests/etcd.yaml
+        member=$(grep -oE -- "--(name|initial-cluster|initial-cluster-token|initial-advertise-peer-urls)=.*" $manifest)
+        restored=/var/lib/etcd-$(date +%s)
+        etcdutl snapshot restore /var/lib/etcd-backup/snapshot.db --data-dir $restored $member --bump-revision 1000000 --mark-compacted
+        sed -i "s|path: /var/lib/etcd.*|path: $restored|" $manifest'
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   restart: |
     restart_static_pod etcd
     wait_for_api

@@ -17,8 +17,10 @@ spec:
   detect: |
     on_any "$controlPlanes" '! grep -q "component: etcd" /etc/kubernetes/manifests/*'
   solution: |
-    on_control_planes '[ ! -e /etc/kubernetes/etcd.yaml ] || mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests'
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node '[ ! -e /etc/kubernetes/etcd.yaml ] || mv /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests'
+    done
+    until timeout 10 kubectl get --raw /readyz; do sleep 1; done
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

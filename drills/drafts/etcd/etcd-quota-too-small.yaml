@@ -18,10 +18,11 @@ spec:
     done
   detect: in_manifest etcd "--quota-backend-bytes=$tinyQuota\$"
   solution: |
-    edit_manifest etcd "s/--quota-backend-bytes=.*/--quota-backend-bytes=$((tinyQuota * 1024 * 1024))/"
-    wait_for_etcd
-    flotilla ssh $controlPlane 'etcdctl alarm disarm'
-    wait_for_api
+    for node in $controlPlanes; do
+      flotilla ssh $node "sed -i '/--quota-backend-bytes=/d' /etc/kubernetes/manifests/etcd.yaml"
+    done
+    # The alarm comes back as long as a member runs with the old quota.
+    until flotilla ssh $controlPlane 'etcdctl alarm disarm' && timeout 10 kubectl annotate namespace $namespace writable=yes --overwrite; do sleep 2; done
   safeguards:
     - run: control_plane_runs && ! in_manifest etcd "--quota-backend-bytes=$tinyQuota\$"
       en: Every control plane node is repaired, and runs all its components
