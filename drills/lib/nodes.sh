@@ -122,20 +122,22 @@ wait_for_kubelets() {
   done
 }
 
-# save_node_files NODES: copies their configuration and credentials, for restore_node_files. Snapshots don't include /run.
+# save_node_files NODES: archives their configuration and credentials, for restore_node_files. The archive is compressed, so that a
+# learner's grep or find doesn't turn up the healthy files. Snapshots don't include /run.
 save_node_files() {
   on_nodes "$1" '
-    rm -rf /run/.flotilla
-    mkdir -m 700 /run/.flotilla
-    cd "$NODE_ROOT"
-    cp -a --parents etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml /run/.flotilla'
+    umask 077
+    tar -czf /run/.flotilla-state -C "$NODE_ROOT" etc/kubernetes etc/cni/net.d etc/default/kubelet var/lib/kubelet/config.yaml'
 }
 
 # restore_node_files NODES: reverts what a cause and the learner have changed in those files, and restarts the components that read them.
 restore_node_files() {
   on_nodes "$1" '
+    [ -f /run/.flotilla-state ] || exit 0
     saved=/run/.flotilla
-    [ -d $saved ] || exit 0
+    rm -rf $saved
+    mkdir -m 700 $saved
+    tar -xzpf /run/.flotilla-state -C $saved
     cd "$NODE_ROOT"
     find etc/kubernetes etc/cni/net.d -depth | while read -r file; do [ -e "$saved/$file" ] || rm -rf "$file"; done
     # The controller manager exits at each outage of the API. Restarting the kubelet keeps its backoff from growing from drill to drill.
@@ -160,7 +162,7 @@ restore_node_files() {
       crictl -r unix:///run/cri.sock ps -q --name "^(${stale#|})\$" | xargs -r crictl -r unix:///run/cri.sock stop --timeout 2 || :
     fi
     systemctl enable --now kubelet
-    rm -r $saved'
+    rm -r $saved /run/.flotilla-state'
   wait_for_api
 }
 
