@@ -32,14 +32,14 @@ spec:
   en:
     title: The kubelet was stopped and disabled
     hints:
-      - The pod is assigned to {{worker}}, but nothing happens there. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
+      - No new pod starts on {{worker}}. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
       - Read both the `Loaded` and the `Active` line of `systemctl status kubelet`.
     explanation: |
       The kubelet on {{worker}} had been stopped and disabled. Its containers kept running, but nothing started new ones or renewed the node's Lease, so after about a minute the node became NotReady. `systemctl start` only lasts until the next reboot. `systemctl enable --now kubelet` also makes it start with the node.
   es:
     title: El kubelet estaba detenido y deshabilitado
     hints:
-      - El pod está asignado a {{worker}}, pero allí no ocurre nada. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
+      - En {{worker}} no arranca ningún pod nuevo. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
       - Lee tanto la línea `Loaded` como la línea `Active` de `systemctl status kubelet`.
     explanation: |
       El kubelet de {{worker}} estaba detenido y deshabilitado. Sus contenedores seguían en ejecución, pero nada arrancaba otros nuevos ni renovaba el Lease del nodo, así que al cabo de un minuto el nodo pasó a NotReady. `systemctl start` solo dura hasta el siguiente reinicio. `systemctl enable --now kubelet` hace además que arranque con el nodo.

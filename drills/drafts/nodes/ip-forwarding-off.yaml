@@ -7,9 +7,9 @@ spec:
   needs: {realNodes: true}
   symptom: site-down
   touches: ["*"]
-  break: on_workers 'sysctl -w net.ipv4.ip_forward=0'
+  break: for node in $workers; do flotilla ssh $node 'sysctl -w net.ipv4.ip_forward=0'; done
   detect: on_any "$workers" 'grep -qx 0 /proc/sys/net/ipv4/ip_forward'
-  solution: on_workers 'sysctl -w net.ipv4.ip_forward=1'
+  solution: for node in $workers; do flotilla ssh $node 'sysctl -w net.ipv4.ip_forward=1'; done
   safeguards:
     - run: |
         ! on_any "$workers" 'grep -qx 0 /proc/sys/net/ipv4/ip_forward'

@@ -36,14 +36,14 @@ spec:
   en:
     title: The kubelet's kubeconfig has the wrong port for the API server
     hints:
-      - The pod is assigned to {{worker}}, but nothing happens there. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
+      - No new pod starts on {{worker}}. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
       - The kubelet runs, but can't connect. Compare `server` in `/etc/kubernetes/kubelet.conf` with another node's, or with the ConfigMap `kubeadm-config`.
     explanation: |
       `server` in `/etc/kubernetes/kubelet.conf` had port {{wrongApiPort}} instead of 6443. The kubelet stays active without an API server, but it doesn't learn about new pods, and can't renew its node's Lease. So `systemctl status` looks fine, and only the journal shows the failed connections.
   es:
     title: El kubeconfig del kubelet tiene un puerto equivocado para el servidor de la API
     hints:
-      - El pod está asignado a {{worker}}, pero allí no ocurre nada. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
+      - En {{worker}} no arranca ningún pod nuevo. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
       - El kubelet se ejecuta, pero no puede conectarse. Compara `server` en `/etc/kubernetes/kubelet.conf` con el de otro nodo, o con el ConfigMap `kubeadm-config`.
     explanation: |
       `server` en `/etc/kubernetes/kubelet.conf` tenía el puerto {{wrongApiPort}} en lugar del 6443. El kubelet sigue activo sin servidor de la API, pero no se entera de los pods nuevos ni puede renovar el Lease de su nodo. Por eso `systemctl status` parece correcto, y solo el journal muestra las conexiones fallidas.

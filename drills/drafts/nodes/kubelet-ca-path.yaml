@@ -29,14 +29,14 @@ spec:
   en:
     title: The kubelet's configuration names a CA file that doesn't exist
     hints:
-      - The pod is assigned to {{worker}}, but nothing happens there. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
+      - No new pod starts on {{worker}}. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
       - The kubelet keeps exiting, and `journalctl -u kubelet` names a file. Its configuration is in `/var/lib/kubelet/config.yaml`.
     explanation: |
       `authentication.x509.clientCAFile` named `{{wrongCa}}` instead of `ca.crt`. The kubelet needs this CA to verify the API server's requests for logs and exec, and exits if it can't read it. `activating (auto-restart)` in `systemctl status` means a crash loop, and the journal has the reason.
   es:
     title: La configuración del kubelet nombra un archivo de CA que no existe
     hints:
-      - El pod está asignado a {{worker}}, pero allí no ocurre nada. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
+      - En {{worker}} no arranca ningún pod nuevo. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
       - El kubelet termina una y otra vez, y `journalctl -u kubelet` nombra un archivo. Su configuración está en `/var/lib/kubelet/config.yaml`.
     explanation: |
       `authentication.x509.clientCAFile` nombraba `{{wrongCa}}` en lugar de `ca.crt`. El kubelet necesita esta CA para verificar las peticiones de logs y exec del servidor de la API, y termina si no puede leerla. `activating (auto-restart)` en `systemctl status` indica un bucle de fallos, y el motivo está en el journal.

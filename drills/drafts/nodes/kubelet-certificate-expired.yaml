@@ -37,7 +37,7 @@ spec:
   en:
     title: The kubelet's client certificate has expired
     hints:
-      - The pod is assigned to {{worker}}, but nothing happens there. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
+      - No new pod starts on {{worker}}. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
       - The API server doesn't accept the kubelet's credentials. Decode `client-certificate-data` in `/etc/kubernetes/kubelet.conf`, and pipe it into `openssl x509 -noout -subject -dates`.
       - On a control plane node, `kubeadm kubeconfig user --org system:nodes --client-name system:node:{{worker}}` prints a new kubeconfig.
     explanation: |
@@ -45,7 +45,7 @@ spec:
   es:
     title: El certificado de cliente del kubelet ha caducado
     hints:
-      - El pod está asignado a {{worker}}, pero allí no ocurre nada. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
+      - En {{worker}} no arranca ningún pod nuevo. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
       - El servidor de la API no acepta las credenciales del kubelet. Decodifica `client-certificate-data` de `/etc/kubernetes/kubelet.conf` y pásalo a `openssl x509 -noout -subject -dates`.
       - En un nodo del plano de control, `kubeadm kubeconfig user --org system:nodes --client-name system:node:{{worker}}` imprime un kubeconfig nuevo.
     explanation: |

@@ -10,17 +10,19 @@ spec:
   setUp: save_node_files "$workers"
   break: |
     dns=$(kubectl get service kube-dns -n kube-system -o 'jsonpath={.spec.clusterIP}')
-    on_workers "sed -i 's/- $dns\$/- ${dns}0/' /var/lib/kubelet/config.yaml"
-    restart_kubelets "$workers"
+    for node in $workers; do
+      flotilla ssh $node "sed -i 's/- $dns\$/- ${dns}0/' /var/lib/kubelet/config.yaml && systemctl restart kubelet"
+    done
     kubectl delete pods -l app=$web
   detect: |
     dns=$(kubectl get service kube-dns -n kube-system -o 'jsonpath={.spec.clusterIP}')
     on_any "$workers" "grep -q -- '- ${dns}0' /var/lib/kubelet/config.yaml" || kubectl exec deployment/$web -- grep -q "${dns}0" /etc/resolv.conf
   solution: |
     dns=$(kubectl get service kube-dns -n kube-system -o 'jsonpath={.spec.clusterIP}')
-    on_workers "sed -i 's/- ${dns}0\$/- $dns/' /var/lib/kubelet/config.yaml"
-    restart_kubelets "$workers"
-    kubectl delete pods --all
+    for node in $workers; do
+      flotilla ssh $node "sed -i 's/- ${dns}0\$/- $dns/' /var/lib/kubelet/config.yaml && systemctl restart kubelet"
+    done
+    kubectl delete pods --all --wait=false
   restart: restart_kubelets "$workers"
   safeguards:
     - run: |

@@ -14,7 +14,7 @@ spec:
     flotilla ssh $worker "grep -qx 'address: 127.0.0.1' /var/lib/kubelet/config.yaml"
   solution: |
     flotilla ssh $worker "sed -i /^address:/d /var/lib/kubelet/config.yaml && systemctl restart kubelet"
-    wait_for_kubelets $worker
+    until kubectl get --raw /api/v1/nodes/$worker/proxy/healthz; do sleep 1; done
   restart: restart_kubelets $worker
   shortcuts:
     - name: restart-kubelet

@@ -29,14 +29,14 @@ spec:
   en:
     title: The kubelet is started with a flag that no longer exists
     hints:
-      - The pod is assigned to {{worker}}, but nothing happens there. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
+      - No new pod starts on {{worker}}. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
       - The journal names a flag, but it isn't in `config.yaml`. `systemctl cat kubelet` says where else flags come from.
     explanation: |
       `KUBELET_EXTRA_ARGS` in `/etc/default/kubelet` had `--{{removedKubeletFlag}}`, a flag from the days of dockershim that Kubernetes has removed. The kubelet exits on an unknown flag. Upgrades don't touch this file, so a flag can sit there for years and then break the node with the release that drops it.
   es:
     title: El kubelet se arranca con una opción que ya no existe
     hints:
-      - El pod está asignado a {{worker}}, pero allí no ocurre nada. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
+      - En {{worker}} no arranca ningún pod nuevo. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
       - El journal nombra una opción, pero no está en `config.yaml`. `systemctl cat kubelet` dice de dónde más vienen las opciones.
     explanation: |
       `KUBELET_EXTRA_ARGS` en `/etc/default/kubelet` tenía `--{{removedKubeletFlag}}`, una opción de la época de dockershim que Kubernetes ha eliminado. El kubelet termina ante una opción desconocida. Las actualizaciones no tocan este archivo, así que una opción puede pasar años ahí y romper el nodo con la versión que la elimina.

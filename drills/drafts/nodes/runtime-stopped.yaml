@@ -29,14 +29,14 @@ spec:
   en:
     title: The node's container runtime is stopped
     hints:
-      - The pod is assigned to {{worker}}, but nothing happens there. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
+      - No new pod starts on {{worker}}. Log in with `flotilla ssh {{worker}}`, and look at the node's services.
       - The kubelet runs, but `crictl ps` fails. See `systemctl list-units --all`.
     explanation: |
       The container runtime on {{worker}} had been stopped. The kubelet doesn't run containers itself: it calls the runtime over CRI, on the same socket as `crictl`. After 30 seconds without it, the kubelet reports the node as NotReady. Running containers aren't affected, since they outlive the runtime's daemon.
   es:
     title: El runtime de contenedores del nodo está detenido
     hints:
-      - El pod está asignado a {{worker}}, pero allí no ocurre nada. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
+      - En {{worker}} no arranca ningún pod nuevo. Entra con `flotilla ssh {{worker}}` y examina los servicios del nodo.
       - El kubelet se ejecuta, pero `crictl ps` falla. Mira `systemctl list-units --all`.
     explanation: |
       El runtime de contenedores de {{worker}} estaba detenido. El kubelet no ejecuta los contenedores: llama al runtime mediante CRI, por el mismo socket que `crictl`. Tras 30 segundos sin él, el kubelet informa de que el nodo está en NotReady. Los contenedores en ejecución no se ven afectados, porque sobreviven al demonio del runtime.
