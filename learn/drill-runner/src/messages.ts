@@ -90,6 +90,8 @@ const EN = {
     `this cluster has objects of your own (${example}), which a drill may disrupt. Accept that with --force, or create a cluster for drills with: flotilla up --name drills`,
   restoreDiscards: (example: string) =>
     `only the snapshot from before the drill can repair this cluster, and restoring it discards all changes since then, also to your own objects (${example}); to accept that, repeat the command with --force`,
+  restoreMayDiscard:
+    "the API is down, and only the snapshot from before the drill can repair this cluster; restoring it discards any objects that you have created since then; to accept that, repeat the command with --force",
 };
 
 export type Messages = typeof EN;
@@ -175,6 +177,8 @@ const ES: Messages = {
     `este clúster tiene objetos tuyos (${example}), a los que un simulacro puede afectar. Acéptalo con --force, o crea un clúster para simulacros con: flotilla up --name drills`,
   restoreDiscards: (example) =>
     `solo el snapshot anterior al simulacro puede reparar este clúster, y restaurarlo descarta todos los cambios posteriores, también en tus objetos (${example}); para aceptarlo, repite el comando con --force`,
+  restoreMayDiscard:
+    "la API no responde, y solo el snapshot anterior al simulacro puede reparar este clúster; restaurarlo descarta los objetos que hayas creado desde entonces; para aceptarlo, repite el comando con --force",
 };
 
 export const MESSAGES: Record<Language, Messages> = { en: EN, es: ES };

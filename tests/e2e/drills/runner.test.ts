@@ -144,6 +144,19 @@ describe("a learner", () => {
     assert.equal(restores, 1);
     await learner("kubectl delete configmap mine -n default");
   });
+
+  test("isn't reset from a snapshot without --force while the API can't show their objects", async () => {
+    let restores = 0;
+    const snapshots = { save: async () => true, restore: async () => void restores++, remove: async () => {} };
+    const catalog = toyCatalog({ layer: "cluster", cleanUp: "false" });
+    assert.equal((await drill({ action: "start" }, { env: envWith({ snapshots, catalog }) })).code, 0);
+    const api = { list: () => Promise.reject(new Error("connection refused")) };
+    const env = envWith({ snapshots, catalog, lab: Object.create(cluster.env.lab, { api: { value: api } }) });
+    assert.match((await drill({ action: "stop" }, { env })).text, /the API is down.*--force/);
+    assert.equal(restores, 0);
+    assert.equal((await drill({ action: "stop" }, { env: envWith({ snapshots, catalog }) })).code, 0);
+    assert.equal(restores, 1);
+  });
 });
 
 describe("the proof", () => {

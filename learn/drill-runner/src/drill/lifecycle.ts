@@ -117,18 +117,20 @@ export interface TearDown {
 /**
  * Reverts the active drill. It is idempotent.
  * @param isRepaired whether a repair has passed grading
- * @throws DrillError if the cluster is broken, and only a restore that would discard the user's objects can repair it
+ * @throws DrillError if the cluster is broken, and only a restore that might discard the user's objects can repair it
  */
 export async function tearDown(env: DrillEnvironment, active: ActiveDrill, isRepaired: boolean, force: boolean): Promise<TearDown> {
   const { lab, snapshots } = env;
   const { before } = active;
   const drill = drillFor(env, active);
   const damage = await revert(env, drill, isRepaired);
-  // If the API is down, the inventory from before the drill is the best that is known.
-  const inventory = await takeInventory(lab).catch(() => before.inventory);
-  const problems = damage === undefined ? changedSince(before.inventory, inventory) : [damage];
-  const [own] = force ? [] : userObjectsOf(inventory, drill.namespace);
+  const inventory = await takeInventory(lab).catch((error: Error) => error);
+  const isApiDown = inventory instanceof Error;
+  const problems = damage !== undefined ? [damage] : isApiDown ? [inventory.message] : changedSince(before.inventory, inventory);
   const needsRestore = problems.length > 0 && before.hasSnapshot;
+  // Without the API, nobody can tell whether the user has created objects during the drill.
+  if (needsRestore && isApiDown && !force) throw new ConsentError((messages) => messages.restoreMayDiscard);
+  const [own] = force || isApiDown ? [] : userObjectsOf(inventory, drill.namespace);
   if (needsRestore && own !== undefined && damage !== undefined) throw new ConsentError((messages) => messages.restoreDiscards(own));
   const wasRestored = needsRestore && own === undefined;
   if (wasRestored) await snapshots?.restore();
