@@ -1,6 +1,7 @@
 # Functions for the causes on nodes and in the control plane. What `flotilla ssh` runs is a script for the node's own shell.
 # crictl needs the endpoint, because with containerd the control plane has a runtime of its own.
 # A cause in a static pod's manifest needs no `restart`: its repair only takes effect when the kubelet restarts the pod from that file.
+# Neither does one in a certificate, if a safeguard checks the file.
 
 # on_nodes NODES SCRIPT: runs a script on each node with `flotilla ssh`, and fails if it fails on one.
 on_nodes() {
@@ -42,12 +43,9 @@ wait_until_stopped() {
     $(until_exited '$old')"
 }
 
-# restart_static_pod COMPONENT: runs `crictl stop` on its container on each control plane node, and restarts the kubelet to skip the backoff.
+# restart_static_pod COMPONENT: runs `crictl stop` on its container on each control plane node. The kubelet starts a new one.
 restart_static_pod() {
-  on_control_planes "
-    systemctl stop kubelet
-    crictl -r unix:///run/cri.sock ps -q --name '^$1\$' | xargs -r crictl -r unix:///run/cri.sock stop --timeout 2 || :
-    systemctl start kubelet"
+  on_control_planes "crictl -r unix:///run/cri.sock ps -q --name '^$1\$' | xargs -r crictl -r unix:///run/cri.sock stop --timeout 2 || :"
 }
 
 # api_is_up [SECONDS]: whether the API server is ready, and reads from etcd.

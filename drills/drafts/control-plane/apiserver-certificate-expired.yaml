@@ -8,21 +8,13 @@ spec:
   symptom: api-down
   touches: [control-plane]
   setUp: save_node_files "$controlPlanes"
-  break: |
-    expire_certificate apiserver
-    restart_static_pod kube-apiserver
+  break: expire_certificate apiserver
   detect: is_expired apiserver
   solution: |
     for node in $controlPlanes; do
-      flotilla ssh $node '
-        kubeadm certs renew apiserver
-        export CONTAINER_RUNTIME_ENDPOINT=unix:///run/cri.sock
-        crictl ps -q --name kube-apiserver | xargs -r crictl stop'
+      flotilla ssh $node 'kubeadm certs renew apiserver'
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
-  restart: |
-    restart_static_pod kube-apiserver
-    wait_for_api
   safeguards:
     - run: control_plane_runs && ! is_expired apiserver
       en: Every control plane node is repaired, and runs all its components
@@ -41,11 +33,11 @@ spec:
       - Read kubectl's error closely. Is the API server down, or does kubectl refuse to talk to it?
       - On a control plane node, run `kubeadm certs check-expiration`.
     explanation: |
-      `apiserver.crt` had expired, so every client that verifies it gave up during the TLS handshake. kubeadm's certificates last a year, and `kubeadm upgrade` renews them, so this hits clusters that are never upgraded. `kubeadm certs renew apiserver` signs a new one with the CA on the node and needs no API. Run it on every control plane node, and restart the component.
+      `apiserver.crt` had expired, so every client that verifies it gave up during the TLS handshake. kubeadm's certificates last a year, and `kubeadm upgrade` renews them, so this hits clusters that are never upgraded. `kubeadm certs renew apiserver` signs a new one with the CA on the node and needs no API. Run it on every control plane node. The API server reloads this certificate by itself, whereas most others need a restart of their component.
   es:
     title: El certificado de servidor del servidor de la API ha caducado
     hints:
       - Lee con atención el error de kubectl. ¿Está caído el servidor de la API, o es kubectl el que se niega a hablar con él?
       - En un nodo del plano de control, ejecuta `kubeadm certs check-expiration`.
     explanation: |
-      `apiserver.crt` había caducado, así que todo cliente que lo verifica abandonaba durante la negociación TLS. Los certificados de kubeadm duran un año y `kubeadm upgrade` los renueva, de modo que esto afecta a los clústeres que nunca se actualizan. `kubeadm certs renew apiserver` firma uno nuevo con la CA del nodo y no necesita la API. Ejecútalo en cada nodo del plano de control y reinicia el componente.
+      `apiserver.crt` había caducado, así que todo cliente que lo verifica abandonaba durante la negociación TLS. Los certificados de kubeadm duran un año y `kubeadm upgrade` los renueva, de modo que esto afecta a los clústeres que nunca se actualizan. `kubeadm certs renew apiserver` firma uno nuevo con la CA del nodo y no necesita la API. Ejecútalo en cada nodo del plano de control. El servidor de la API recarga este certificado por sí solo, mientras que casi todos los demás requieren reiniciar su componente.

@@ -14,7 +14,7 @@ spec:
       - {rightFile: sa.key, wrongFile: service-account.key}
   setUp: save_node_files "$controlPlanes"
   break: edit_manifest kube-apiserver "s|pki/$rightFile|pki/$wrongFile|"
-  detect: in_manifest kube-apiserver "pki/$wrongFile" && on_any "$controlPlanes" "test ! -e /etc/kubernetes/pki/$wrongFile"
+  detect: in_manifest kube-apiserver "pki/$wrongFile" && on_any "$controlPlanes" "test ! -s /etc/kubernetes/pki/$wrongFile"
   solution: |
     for node in $controlPlanes; do
       flotilla ssh $node "sed -i 's|pki/$wrongFile|pki/$rightFile|' /etc/kubernetes/manifests/kube-apiserver.yaml"

@@ -21,7 +21,6 @@ spec:
         export CONTAINER_RUNTIME_ENDPOINT=unix:///run/cri.sock
         crictl ps -q --name kube-controller-manager | xargs -r crictl stop'
     done
-  restart: restart_static_pod kube-controller-manager
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

@@ -23,9 +23,9 @@ spec:
       en: Every control plane node is repaired, and runs all its components
       es: Todos los nodos del plano de control están reparados, y ejecutan todos sus componentes
   shortcuts:
-    - name: roll-back
+    - name: restart-rollout
       fails: symptoms
-      run: kubectl set image deployment/$api api=lab/shop:v1
+      run: kubectl rollout restart deployment/$api
   cleanUp: restore_node_files "$controlPlanes"
   source:
     title: "CKA curriculum: Troubleshoot cluster components"

@@ -18,10 +18,7 @@ spec:
       flotilla ssh $node "sed -i 's/--authorization-mode=RBAC/--authorization-mode=Node,RBAC/' /etc/kubernetes/manifests/kube-apiserver.yaml"
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
-  restart: |
-    restart_static_pod kube-apiserver
-    wait_for_api
-    replace_pinned_pod
+  restart: replace_pinned_pod
   safeguards:
     - run: is_denied list secrets --all-namespaces --as=system:node:$worker --as-group=system:nodes
       en: A node can't read all Secrets

@@ -20,7 +20,6 @@ spec:
         export CONTAINER_RUNTIME_ENDPOINT=unix:///run/cri.sock
         crictl ps -q --name kube-scheduler | xargs -r crictl stop'
     done
-  restart: restart_static_pod kube-scheduler
   safeguards:
     - run: control_plane_runs && ! is_expired scheduler.conf
       en: Every control plane node is repaired, and runs all its components

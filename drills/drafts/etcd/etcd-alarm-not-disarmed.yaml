@@ -18,9 +18,6 @@ spec:
     wait_for_etcd
   detect: flotilla ssh $controlPlane 'etcdctl alarm list' | grep -q NOSPACE
   solution: flotilla ssh $controlPlane 'etcdctl alarm disarm'
-  restart: |
-    restart_static_pod etcd
-    wait_for_api
   safeguards:
     - run: control_plane_runs
       en: Every control plane node is repaired, and runs all its components

@@ -20,9 +20,6 @@ spec:
         crictl ps -q --name kube-apiserver | xargs -r crictl stop'
     done
     until timeout 10 kubectl get --raw /readyz; do sleep 1; done
-  restart: |
-    restart_static_pod kube-apiserver
-    wait_for_api
   safeguards:
     - run: control_plane_runs && ! is_expired apiserver-etcd-client
       en: Every control plane node is repaired, and runs all its components
