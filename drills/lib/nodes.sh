@@ -146,7 +146,7 @@ restore_node_files() {
       cp -p $saved/$file .restored
       mv .restored $file
       case $file in
-        */manifests/*) ;;
+        */manifests/* | */pki/apiserver.*) ;;
         */scheduler.conf) stale="$stale|kube-scheduler" ;;
         */controller-manager.conf) stale="$stale|kube-controller-manager" ;;
         */pki/apiserver*) stale="$stale|kube-apiserver" ;;
