@@ -20,11 +20,7 @@ spec:
   detect: |
     [ $(flotilla ssh $worker 'ls /var/lib/kubelet/cni/flotilla | wc -l') -gt 200 ]
   solution: |
-    flotilla ssh $worker '
-      sandboxes=$(crictl pods -q)
-      for file in /var/lib/kubelet/cni/flotilla/[0-9]*; do
-        echo "$sandboxes" | grep -qF "$(head -n 1 $file | tr -d "\r")" || rm $file
-      done'
+    flotilla ssh $worker 'cd /var/lib/kubelet/cni/flotilla && crictl pods -q | grep --files-without-match -Ff - [0-9]* | xargs -r rm'
   restart: |
     restart_kubelets $worker
     replace_pinned_pod
@@ -41,11 +37,7 @@ spec:
       fails: symptoms
       run: flotilla ssh $worker 'systemctl restart kubelet'
   cleanUp: |
-    flotilla ssh $worker '
-      sandboxes=$(crictl pods -q)
-      for file in /var/lib/kubelet/cni/flotilla/[0-9]*; do
-        echo "$sandboxes" | grep -qF "$(head -n 1 $file | tr -d "\r")" || rm $file
-      done'
+    flotilla ssh $worker 'cd /var/lib/kubelet/cni/flotilla && crictl pods -q | grep --files-without-match -Ff - [0-9]* | xargs -r rm'
   source:
     title: "CNI plugins documentation: host-local IP address management plugin"
     url: https://www.cni.dev/plugins/current/ipam/host-local/
