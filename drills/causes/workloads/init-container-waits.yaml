@@ -4,7 +4,7 @@ metadata: {name: init-container-waits}
 spec:
   level: 2
   symptom: rollout-stuck
-  touches: [api]
+  touches: [api, service/db]
   break: |
     release '{"initContainers":[{"name":"wait-for-db","image":"lab/shop:v2",
       "command":["sh","-c","until timeout 2 wget -qO- $HEALTH_URL; do echo waiting for $HEALTH_URL; sleep 2; done"],
