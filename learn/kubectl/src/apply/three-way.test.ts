@@ -24,3 +24,13 @@ test("containers are merged by name", () => {
   const without: any = threeWayPatch(pod, withContainers(web, log), withContainers(web), withContainers(web, log));
   assert.deepEqual(without.spec.containers, [{ $patch: "delete", name: "log" }]);
 });
+
+test("unchanged items that share a merge key aren't in the patch", () => {
+  const service = findStruct(schemaOf({ group: "", version: "v1", kind: "Service" }));
+  const ports = [
+    { name: "dns", port: 53, protocol: "UDP" },
+    { name: "dns-tcp", port: 53, protocol: "TCP" },
+  ];
+  const live = { spec: { ports, selector: { app: "a" } } };
+  assert.deepEqual(threeWayPatch(service, live, { spec: { ports, selector: { app: "b" } } }, live), { spec: { selector: { app: "b" } } });
+});

@@ -48,14 +48,18 @@ function compareLists(patch: Obj, field: Field, key: string, [last, modified, li
   const { patchMergeKey } = field;
   if (patchMergeKey === undefined) return compareScalars(patch, key, [last, modified, live]);
   const idOf = (item: unknown) => (isObject(item) ? item[patchMergeKey] : undefined);
-  const findItem = (list: readonly unknown[], item: unknown) => list.find((other) => jsonEqual(idOf(other), idOf(item))) as Obj | undefined;
-  const changed = (modified as Obj[]).flatMap((item) => {
-    const known = findItem(live, item);
+  const withSameKey = (list: readonly unknown[], item: unknown) => list.filter((other) => jsonEqual(idOf(other), idOf(item))) as Obj[];
+  const changed = (modified as Obj[]).flatMap((item, at) => {
+    // Merge keys aren't always unique: a Service may have port 53 for UDP and for TCP. Such items are compared in their order.
+    const occurrence = withSameKey(modified.slice(0, at), item).length;
+    const known = withSameKey(live, item)[occurrence];
     if (!known) return [item];
-    const inner = compareObjects(field, [findItem(last, item) ?? {}, item, known]);
+    const inner = compareObjects(field, [withSameKey(last, item)[occurrence] ?? {}, item, known]);
     return Object.keys(inner).length > 0 ? [{ ...inner, [patchMergeKey]: idOf(item) }] : [];
   });
-  const removed = last.filter((item) => !findItem(modified, item)).map((item) => ({ $patch: "delete", [patchMergeKey]: idOf(item) }));
+  const removed = last
+    .filter((item) => withSameKey(modified, item).length === 0)
+    .map((item) => ({ $patch: "delete", [patchMergeKey]: idOf(item) }));
   const items = [...changed, ...removed];
   const sameOrder = modified.length === live.length && modified.every((item, at) => jsonEqual(idOf(item), idOf(live[at])));
   if (items.length > 0) patch[key] = items;
