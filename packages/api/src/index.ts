@@ -30,6 +30,7 @@ export * from "./kinds/core/pod-spec/resources.ts";
 export { checkClusterIps } from "./kinds/core/service/addresses.ts";
 export { isExternallyAccessible, KUBE_PROXY_HEALTH_PORT, sourceRangesOf } from "./kinds/core/service/load-balancer.ts";
 export { isHeadless, needsClusterIp, needsHealthCheck, needsNodePorts } from "./kinds/core/service/traits.ts";
+export { LAST_CHANGE_TRIGGER_TIME } from "./kinds/discovery/annotations.ts";
 export { MANDATORY_LEVELS, MANDATORY_SCHEMAS, matchAllRule } from "./kinds/flowcontrol/mandatory.ts";
 export { BUILTIN_RESOURCES } from "./kinds/index.ts";
 export { OPTIONAL_RESOURCES } from "./kinds/optional.ts";

@@ -6,6 +6,7 @@ import type { TokenSource } from "./credentials.ts";
 import { createGrpcClient } from "./grpc/api-client.ts";
 import type { ServerPool } from "./grpc/servers.ts";
 import type { ClientConfig, ReadFile } from "./kubeconfig.ts";
+import type { ClientMetrics } from "./metrics.ts";
 import { createRestClient } from "./rest/api-client.ts";
 import type { HttpTransport } from "./rest/http-transport.ts";
 import { createNodeHttp } from "./rest/node-http.ts";
@@ -23,6 +24,8 @@ export interface ClientDeps {
   servers?: ServerPool | undefined;
   /** Replaces the token of the kubeconfig. */
   tokens?: TokenSource;
+  /** Records the requests. By default nothing does. */
+  clientMetrics?: ClientMetrics;
 }
 
 /**

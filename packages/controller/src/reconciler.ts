@@ -2,7 +2,7 @@ import { isApiError } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { CacheSyncWaiter, type InformerSync } from "@flotilla/client";
 import { type EventSource, type KeysOf, keyEvents, type WatchOptions } from "./event-keys.ts";
-import { type QueueOptions, WorkQueue } from "./work-queue.ts";
+import { type QueueMetrics, type QueueOptions, WorkQueue } from "./work-queue.ts";
 
 /** When to reconcile the key again even if nothing changes. Undefined means only after a change. */
 export type Result = { requeueAfter_ms: number } | undefined;
@@ -20,10 +20,11 @@ export interface ReconcilerDeps {
 }
 
 export interface ReconcilerMetrics {
-  reconciled(controller: string, outcome: "success" | "error" | "requeue" | "terminal", seconds: number): void;
-  depth(controller: string, length: number): void;
+  /** Returns the recorder for a controller's work queue. */
+  queue(controller: string): QueueMetrics;
+  reconciled?(controller: string, outcome: "success" | "error" | "requeue" | "terminal"): void;
   /** Called each time a key is throttled because it is in a hot loop. */
-  slowed(controller: string): void;
+  slowed?(controller: string): void;
 }
 
 /** A key is logged after this many consecutive immediate requeues (about 20 s), then each time that the number doubles. */
@@ -57,6 +58,7 @@ export class Reconciler {
   private readonly deps: ReconcilerDeps;
   private readonly options: ReconcilerOptions;
   private readonly cacheSync: CacheSyncWaiter;
+  private readonly queueMetrics: QueueMetrics | undefined;
   private finished: Promise<void> = Promise.resolve();
   /** Keys being reconciled, with the time at which that began. */
   private readonly startedAt_ms = new Map<string, number>();
@@ -65,7 +67,12 @@ export class Reconciler {
     this.deps = deps;
     this.options = options;
     this.cacheSync = new CacheSyncWaiter(deps, options.reads ?? []);
-    this.queue = new WorkQueue(deps, { slowed: (key, times) => this.onThrottled(key, times), ...options.queue });
+    this.queueMetrics = deps.metrics?.queue(options.name);
+    this.queue = new WorkQueue(deps, {
+      slowed: (key, times) => this.onThrottled(key, times),
+      metrics: this.queueMetrics,
+      ...options.queue,
+    });
   }
 
   /** Enqueues the keys that each event of `source` maps to. @returns a function that unsubscribes */
@@ -112,7 +119,7 @@ export class Reconciler {
 
   private onThrottled(key: string, times: number): void {
     const { name } = this.options;
-    this.deps.metrics?.slowed(name);
+    this.deps.metrics?.slowed?.(name);
     if (times < REQUEUES_BEFORE_WARNING || !Number.isInteger(Math.log2(times / REQUEUES_BEFORE_WARNING))) return;
     this.deps.log.warn(
       "hot loop: the key keeps being requeued, because another actor reverts this controller's changes or it triggers itself",
@@ -129,8 +136,8 @@ export class Reconciler {
     const { name } = this.options;
     const started_ms = clock.monotonic();
     const finish = (outcome: "success" | "error" | "requeue" | "terminal") => {
-      metrics?.reconciled(name, outcome, (clock.monotonic() - started_ms) / 1000);
-      metrics?.depth(name, this.queue.length);
+      metrics?.reconciled?.(name, outcome);
+      this.queueMetrics?.processed((clock.monotonic() - started_ms) / 1000);
     };
     try {
       const result = await this.options.reconcile(key, signal);

@@ -74,7 +74,8 @@ test("keys that keep requeueing themselves do not block the event loop and are s
   const processed: Record<string, number[]> = { self: [], ping: [], pong: [], soon: [], calm: [] };
   const slowed: string[] = [];
   const warned: string[] = [];
-  const metrics = { reconciled() {}, depth() {}, slowed: (name: string) => slowed.push(name) };
+  const queue = () => ({ added() {}, taken() {}, dropped() {}, retried() {}, processed() {} });
+  const metrics = { queue, slowed: (name: string) => slowed.push(name) };
   const log = { ...silentLogger, warn: (_: string, keys?: object) => warned.push((keys as { key: string }).key) };
   const r: Reconciler = new Reconciler(
     { clock, random: seededRandom(1), log, metrics },
@@ -178,4 +179,31 @@ test("a cache that never syncs is reported as a fault", async () => {
   assert.equal(r.fault(), undefined);
   assert.deepEqual(processed, ["a"]);
   stop.abort();
+});
+
+test("metrics count each waiting key once, and its wait includes the time until its worker has finished", async () => {
+  const clock = new FakeClock();
+  const calls: string[] = [];
+  const record = (name: string) => (value?: number) => void calls.push(`${name} ${value ?? ""}`.trim());
+  const metrics = {
+    added: record("added"),
+    taken: record("taken"),
+    dropped: record("dropped"),
+    retried: record("retried"),
+    processed() {},
+  };
+  const queue = new WorkQueue({ clock, random: seededRandom(1) }, { metrics });
+  queue.add("a");
+  queue.add("a");
+  clock.advance(2000);
+  await queue.take();
+  queue.add("a");
+  queue.add("a");
+  clock.advance(3000);
+  queue.done("a");
+  await queue.take();
+  queue.addRateLimited("a");
+  queue.add("b");
+  queue.close();
+  assert.deepEqual(calls, ["added", "taken 2", "added", "taken 3", "retried", "added", "dropped 1"]);
 });

@@ -1,12 +1,27 @@
 import { Backoff, type Clock, type Random, type Timer } from "@flotilla/base";
 import { HotLoopDetector } from "./hot-loop-detector.ts";
 
+/** Records the metrics of one queue. */
+export interface QueueMetrics {
+  /** Called when a key is added that wasn't waiting yet. */
+  added(): void;
+  /** Called when a worker gets a key. */
+  taken(waited_seconds: number): void;
+  /** Called when the queue is closed, with the number of keys that were still waiting. */
+  dropped(count: number): void;
+  /** Called when a key has failed and is added again with backoff. */
+  retried(): void;
+  /** Called when a worker has finished a key. */
+  processed(seconds: number): void;
+}
+
 export interface QueueOptions {
   /** Initial and maximum backoff of `addRateLimited`. */
   initial_ms?: number;
   max_ms?: number;
   /** Called if a key is throttled after `times` consecutive immediate requeues. */
   slowed?(key: string, times: number): void;
+  metrics?: QueueMetrics | undefined;
 }
 
 /** Upstream waits up to 1000 s. A shorter limit lets users see a cluster recover soon after its repair. */
@@ -29,6 +44,9 @@ export class WorkQueue {
   private readonly backoff: Backoff;
   private readonly hotLoops = new HotLoopDetector();
   private readonly slowed: QueueOptions["slowed"];
+  private readonly metrics: QueueOptions["metrics"];
+  /** When each waiting key was added, including dirty and throttled keys. It is only filled if there are metrics. */
+  private readonly addedAt_ms = new Map<string, number>();
   private readonly queued = new Set<string>();
   private readonly processing = new Set<string>();
   private readonly dirty = new Set<string>();
@@ -40,7 +58,8 @@ export class WorkQueue {
 
   constructor(deps: { clock: Clock; random: Random }, options: QueueOptions = {}) {
     this.clock = deps.clock;
-    const { slowed, ...delays } = options;
+    const { slowed, metrics, ...delays } = options;
+    this.metrics = metrics;
     this.slowed = slowed;
     this.backoff = new Backoff({ ...DEFAULTS, ...delays }, deps.random);
   }
@@ -51,6 +70,7 @@ export class WorkQueue {
 
   add(key: string): void {
     if (this.closed || this.queued.has(key)) return;
+    this.recordAdded(key);
     if (this.processing.has(key)) {
       this.dirty.add(key);
       return;
@@ -68,6 +88,7 @@ export class WorkQueue {
 
   /** Adds a key that failed. Each failure doubles the delay until `forget` is called. */
   addRateLimited(key: string): void {
+    this.metrics?.retried();
     this.addAfter(key, this.backoff.next(key));
   }
 
@@ -98,6 +119,8 @@ export class WorkQueue {
     this.closed = true;
     for (const { timer } of this.delayed.values()) timer.cancel();
     this.delayed.clear();
+    this.metrics?.dropped(this.addedAt_ms.size);
+    this.addedAt_ms.clear();
     for (const waiter of this.waiters.splice(0)) waiter(undefined);
   }
 
@@ -128,8 +151,22 @@ export class WorkQueue {
       if (this.burst++ === 0) this.clock.setTimeout(() => this.nextBurst(), 0);
       this.queued.delete(key);
       this.processing.add(key);
+      this.recordTaken(key);
       waiter(key);
     }
+  }
+
+  private recordAdded(key: string): void {
+    if (!this.metrics || this.addedAt_ms.has(key)) return;
+    this.addedAt_ms.set(key, this.clock.monotonic());
+    this.metrics.added();
+  }
+
+  private recordTaken(key: string): void {
+    const added_ms = this.addedAt_ms.get(key);
+    if (added_ms === undefined) return;
+    this.addedAt_ms.delete(key);
+    this.metrics?.taken((this.clock.monotonic() - added_ms) / 1000);
   }
 
   private nextBurst(): void {

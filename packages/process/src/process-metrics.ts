@@ -1,4 +1,5 @@
 import { readdirSync } from "node:fs";
+import { BUILD, GIT_VERSION, KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
 import { Counter, Gauge, type Registry } from "prom-client";
 
 /**
@@ -35,4 +36,18 @@ export function registerProcessMetrics(registry: Registry): void {
   gauge("nodejs_heap_size_total_bytes", "Process heap size from Node.js in bytes.", () => process.memoryUsage().heapTotal);
   gauge("nodejs_heap_size_used_bytes", "Process heap size used from Node.js in bytes.", () => process.memoryUsage().heapUsed);
   gauge("nodejs_external_memory_bytes", "Node.js external memory size in bytes.", () => process.memoryUsage().external);
+}
+
+/** Registers `kubernetes_build_info`, whose labels have the version of a Kubernetes component. Those about the Go toolchain are omitted. */
+export function registerBuildInfo(registry: Registry): void {
+  const labels = {
+    major: KUBERNETES_MAJOR,
+    minor: KUBERNETES_MINOR,
+    git_version: GIT_VERSION,
+    git_commit: BUILD.commit,
+    git_tree_state: BUILD.clean ? "clean" : "dirty",
+    build_date: BUILD.date,
+  };
+  const help = "The version that this component is compatible with. The value is always 1.";
+  new Gauge({ name: "kubernetes_build_info", help, labelNames: Object.keys(labels), registers: [registry] }).set(labels, 1);
 }

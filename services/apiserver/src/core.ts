@@ -1,9 +1,11 @@
 import { joinHostPort, sleep } from "@flotilla/base";
 import type { MainDeps } from "@flotilla/process";
-import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
+import { registerBuildInfo, registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
+import { registerWorkQueueMetrics } from "@flotilla/process/work-queue-metrics.ts";
 import type { Dial } from "@flotilla/rpc";
 import { buildAdmission } from "./admission/create.ts";
 import { Aggregator } from "./aggregation/aggregator.ts";
+import { registerAggregatorMetrics } from "./aggregation/metrics.ts";
 import { createAudit } from "./audit/create.ts";
 import { createAuthentication } from "./authn/create.ts";
 import { createAuthorizer } from "./authz/modes.ts";
@@ -28,7 +30,7 @@ import { controlPlane, type Healthz } from "./special/component-status.ts";
 import { specialOperations } from "./special/operations.ts";
 import { createStorage } from "./storage/create.ts";
 import type { EtcdStore } from "./storage/etcd-store.ts";
-import { registerStorageMetrics } from "./storage/metrics.ts";
+import { registerEtcdMetrics, registerStorageMetrics } from "./storage/metrics.ts";
 import { type Forward, forward } from "./streams/forward.ts";
 import { KubeletClient, type KubeletConfig } from "./streams/kubelet-client.ts";
 import type { Certificates } from "./tls/certificates.ts";
@@ -84,7 +86,9 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const requestMetrics = new RequestMetrics(clock, servedBy(definitions));
   const metrics = requestMetrics.registry;
   registerProcessMetrics(metrics);
+  registerBuildInfo(metrics);
   registerStorageMetrics(metrics, store);
+  registerEtcdMetrics(metrics, store, definitions);
 
   // Admission and the registry.
   const admission = buildAdmission(deps, config, { store, definitions, authorizer, metrics });
@@ -94,7 +98,18 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     ["events", eventHook(store, clock, config.eventTtl_seconds, log)],
   ]);
   const { minRequestTimeout_seconds } = config;
-  const ctx: ServerContext = { clock, random, log, definitions, store, authorizer, admission, hooks, minRequestTimeout_seconds };
+  const ctx: ServerContext = {
+    clock,
+    random,
+    log,
+    definitions,
+    store,
+    authorizer,
+    admission,
+    hooks,
+    minRequestTimeout_seconds,
+    metrics: { queue: registerWorkQueueMetrics(metrics) },
+  };
 
   // The remaining filters and the handlers.
   const legacyTokens = new LegacyTokenUse(ctx);
@@ -103,6 +118,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const limits = createLimits(clock, definitions, store, metrics, config);
   const audit = createAudit(deps, config.audit, { definitions, metrics });
   const aggregator = new Aggregator(ctx, config.aggregation.proxy);
+  registerAggregatorMetrics(metrics, aggregator);
   const kubelets = deps.kubelets?.(store, config.kubelet) ?? new KubeletClient(store, config.kubelet);
   const special = specialOperations({
     authorizer,

@@ -1,6 +1,7 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiAccess } from "@flotilla/client";
 import { Manager, type Reconciler } from "@flotilla/controller";
+import type { Registry } from "prom-client";
 import type { ManagerConfig } from "./config.ts";
 import { selectControllers } from "./controllers.ts";
 import { createMetrics } from "./metrics.ts";
@@ -18,8 +19,7 @@ export interface ControllerManagerDeps extends ApiAccess {
 
 export interface ControllerManager {
   manager: Manager;
-  /** Returns the metrics in Prometheus text format. */
-  metrics(): Promise<string>;
+  registry: Registry;
 }
 
 /** Creates the manager with the selected controllers. @throws Error if `controllers` contains an unknown name */
@@ -36,5 +36,5 @@ export function createControllerManager(deps: ControllerManagerDeps, config: Man
       return reconcilers;
     });
   }
-  return { manager, metrics: () => metrics.registry.metrics() };
+  return { manager, registry: metrics.registry };
 }

@@ -11,6 +11,8 @@ import {
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { type BaseDeps, eventLoopCheck, runMain, serveSecure } from "@flotilla/process";
+import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
+import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
 import { createControllerManager } from "./app.ts";
 import { configOf, FLAGS } from "./flags.ts";
 
@@ -22,19 +24,23 @@ await runMain(
   FLAGS,
   async (flags, deps) => {
     const access = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-controller-manager" };
-    const client = createClient({ ...deps, readFile }, access);
-    const reader = createPathReader({ ...deps, readFile }, access);
+    const clientMetrics = new RestClientMetrics();
+    const clientDeps = { ...deps, readFile, clientMetrics };
+    const client = createClient(clientDeps, access);
+    const reader = createPathReader(clientDeps, access);
     const separate = flags["use-service-account-credentials"];
-    const accounts = separate ? createAccountClients({ ...deps, readFile }, access, "kube-system", client) : undefined;
-    const { manager, metrics } = createControllerManager(
+    const accounts = separate ? createAccountClients(clientDeps, access, "kube-system", client) : undefined;
+    const { manager, registry } = createControllerManager(
       { ...deps, client, readPath: reader.read, accessOf: accounts?.of },
       configOf(flags, readFile),
     );
+    clientMetrics.register(registry);
+    registerBuildInfo(registry);
     const port = flags["secure-port"];
     const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
     const eventLoop = eventLoopCheck(deps.clock);
     const checks = () => [eventLoop, ...manager.checks()];
-    const auth = connectDelegatedAuth({ ...deps, readFile }, flags, "kube-controller-manager");
+    const auth = connectDelegatedAuth(clientDeps, flags, "kube-controller-manager");
     const server =
       pair &&
       (await serveSecure({
@@ -43,7 +49,7 @@ await runMain(
         zPages: deps.zPages,
         address: flags["bind-address"],
         port,
-        metrics,
+        metrics: () => registry.metrics(),
         checks,
       }));
     const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));

@@ -69,6 +69,7 @@ export function createDns(deps: DnsDeps, config: DnsConfig): Dns {
     return unsupported;
   };
   configure(undefined);
+  deps.metrics.observe(() => blocks.map((block) => block.state()));
   return {
     handle: createHandler({ ...deps, blocks: () => blocks }),
     ready: () => all.every((i) => i.hasSynced()),

@@ -8,6 +8,15 @@ interface Entry {
   until_ms: number;
 }
 
+/** The number of positive and negative replies in a cache. */
+export interface CacheSizes {
+  success: number;
+  denial: number;
+}
+
+/** Whether a reply is negative: the name doesn't exist, or has no records of the type. */
+export const isDenial = (reply: Buffer): boolean => (reply.readUInt8(3) & 15) === 3 || reply.readUInt16BE(6) === 0;
+
 /** Caches upstream replies. When it is full, the oldest entry is evicted. */
 export class ReplyCache {
   private readonly entries = new Map<string, Entry>();
@@ -19,8 +28,10 @@ export class ReplyCache {
     this.limit = limit;
   }
 
-  get size(): number {
-    return this.entries.size;
+  sizes(): CacheSizes {
+    const sizes = { success: 0, denial: 0 };
+    for (const { reply } of this.entries.values()) sizes[isDenial(reply) ? "denial" : "success"]++;
+    return sizes;
   }
 
   /** Returns a copy of the reply with its TTLs reduced by its age. */

@@ -1,6 +1,6 @@
 import { type Clock, type Logger, type Random, randomInt } from "@flotilla/base";
 import packet from "dns-packet";
-import { ReplyCache } from "./cache.ts";
+import { type CacheSizes, isDenial, ReplyCache } from "./cache.ts";
 import type { DnsMetrics } from "./metrics.ts";
 import type { Exchange, Transport } from "./upstream.ts";
 
@@ -17,7 +17,12 @@ export interface ForwarderDeps {
   random: Random;
   log: Logger;
   exchange: Exchange;
-  metrics: Pick<DnsMetrics, "cache" | "forwarded">;
+  metrics: Pick<DnsMetrics, "cache" | "forwarded" | "allUnhealthy">;
+}
+
+/** Receives the name of the plugin that answers a query, for the metrics. */
+export interface AnsweredBy {
+  plugin: string;
 }
 
 export interface ForwarderOptions {
@@ -48,15 +53,21 @@ export class Forwarder {
     this.cache = new ReplyCache(deps.clock, CACHE_ENTRIES);
   }
 
+  cacheSizes(): CacheSizes {
+    return this.cache.sizes();
+  }
+
   /** Resolves to the upstream's reply, unchanged except for its ID, or to undefined if no upstream responded. */
-  async forward(query: Buffer, transport: Transport): Promise<Buffer | undefined> {
+  async forward(query: Buffer, transport: Transport, answeredBy: AnsweredBy = { plugin: "" }): Promise<Buffer | undefined> {
     const key = `${transport} ${query.toString("latin1", 2)}`;
     const cached = this.cache.get(key);
     const { cache } = this.deps.metrics;
     if (cached) {
-      cache.hit((cached.readUInt8(3) & 15) === 3);
+      answeredBy.plugin = "cache";
+      cache.hit(isDenial(cached));
       return withId(cached, query);
     }
+    answeredBy.plugin = "forward";
     cache.miss();
     if (this.options.servers.length === 0 || this.pending >= this.options.concurrent_max) return undefined;
     this.pending++;
@@ -65,7 +76,6 @@ export class Forwarder {
       if (reply && query.length + reply.length <= CACHE_ENTRY_BYTES_MAX) {
         this.cache.put(key, reply, Math.min(this.maxTtl_seconds(reply) * 1000, ttlOf_ms(reply)));
       }
-      cache.entries.set(this.cache.size);
       return reply && withId(reply, query);
     } finally {
       this.pending--;
@@ -83,6 +93,7 @@ export class Forwarder {
     // A random ID per query makes replies hard to spoof.
     const sent = Buffer.from(query);
     sent.writeUInt16BE(randomInt(this.deps.random, 65_536), 0);
+    if (this.options.servers.every((server) => this.isUnhealthy(server))) this.deps.metrics.allUnhealthy.inc();
     for (let round = 0; round < 2; round++) {
       for (const server of this.order()) {
         const left_ms = deadline_ms - this.deps.clock.monotonic();
@@ -102,9 +113,12 @@ export class Forwarder {
     return undefined;
   }
 
+  private isUnhealthy(server: string): boolean {
+    return (this.unhealthyUntil.get(server) ?? 0) > this.deps.clock.monotonic();
+  }
+
   private order(): string[] {
-    const now = this.deps.clock.monotonic();
-    const unhealthy = (server: string) => Number((this.unhealthyUntil.get(server) ?? 0) > now);
+    const unhealthy = (server: string) => Number(this.isUnhealthy(server));
     const { servers, policy } = this.options;
     const first =
       policy === "sequential" ? 0 : policy === "random" ? randomInt(this.deps.random, servers.length) : this.nextIndex++ % servers.length;

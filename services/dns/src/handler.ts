@@ -2,6 +2,7 @@ import { type Clock, type Logger, type Random, randomInt } from "@flotilla/base"
 import packet from "dns-packet";
 import { normalize } from "./corefile/names.ts";
 import { restoreNames, rewriteName } from "./corefile/rewrite.ts";
+import type { AnsweredBy } from "./forwarder.ts";
 import type { DnsMetrics } from "./metrics.ts";
 import type { Answer, Question, Record } from "./records.ts";
 import { blockFor, type ServerBlock } from "./server-block.ts";
@@ -31,11 +32,21 @@ export function createHandler(deps: HandlerDeps): Handler {
     if ("malformed" in query) return encodeError(query.malformed, "FORMERR");
     const start_ms = clock.monotonic();
     const block = blockFor(deps.blocks(), query.question.name);
-    const reply = await answer(deps, block, query, message, transport);
+    const answeredBy = { plugin: "" };
+    let reply: Buffer;
+    try {
+      reply = await answer(deps, block, query, message, transport, answeredBy);
+    } catch (error) {
+      metrics.panics.inc();
+      throw error;
+    }
     const seconds = (clock.monotonic() - start_ms) / 1000;
     const { type, name } = query.question;
-    metrics.handled({ transport, family, type, zone: `${block?.zones[0] ?? "dropped"}.`, rcode: reply.readUInt8(3) & 15, seconds });
-    if (block?.settings.log) log.info("query", { name, type, transport, rcode: reply.readUInt8(3) & 15, bytes: reply.length, seconds });
+    const rcode = reply.readUInt8(3) & 15;
+    const zone = `${block?.zones[0] ?? "dropped"}.`;
+    const { plugin } = answeredBy;
+    metrics.handled({ transport, family, type, zone, plugin, rcode, query_bytes: message.length, reply_bytes: reply.length, seconds });
+    if (block?.settings.log) log.info("query", { name, type, transport, rcode, bytes: reply.length, seconds });
     return reply;
   };
 }
@@ -46,6 +57,7 @@ async function answer(
   query: Query,
   message: Buffer,
   transport: Transport,
+  answeredBy: AnsweredBy,
 ): Promise<Buffer> {
   if (query.opcode !== 0) return encodeError(query.id, "NOTIMP", query);
   if (!block) return encodeError(query.id, "REFUSED", query);
@@ -53,9 +65,9 @@ async function answer(
   const name = block.settings.rewrites.length > 0 ? rewriteName(block.settings.rewrites, original) : original;
   const renamed = normalize(name) !== normalize(original);
   const question = renamed ? { ...query.question, name } : query.question;
-  const local = block.answer(question);
+  const local = block.answer(question, answeredBy);
   if (!local) {
-    const reply = await block.forwarder(name)?.forward(renamed ? encodeQuestion(question, query) : message, transport);
+    const reply = await block.forwarder(name)?.forward(renamed ? encodeQuestion(question, query) : message, transport, answeredBy);
     if (!reply) return encodeError(query.id, failureRcode(name), query);
     const restored = renamed ? renameReply(reply, query, normalize(name)) : reply;
     // A reply received over TCP or TLS may exceed the client's UDP payload size.

@@ -5,7 +5,8 @@ import { isWithin, normalize } from "./corefile/names.ts";
 import { type ForwardSettings, type ServerSettings, serverFor } from "./corefile/settings.ts";
 import { answerTemplate } from "./corefile/template.ts";
 import { answerZoneFile } from "./corefile/zone-file.ts";
-import { Forwarder, type ForwarderDeps } from "./forwarder.ts";
+import { type AnsweredBy, Forwarder, type ForwarderDeps } from "./forwarder.ts";
+import type { ServerState } from "./metrics.ts";
 import type { Answer, Question } from "./records.ts";
 import { answerZone, type ZoneConfig } from "./zone.ts";
 
@@ -26,17 +27,28 @@ export class ServerBlock {
   }
 
   /** Answers from local data. Returns undefined if the query must be forwarded. */
-  answer(question: Question): Answer | undefined {
+  answer(question: Question, answeredBy: AnsweredBy = { plugin: "" }): Answer | undefined {
     if (question.class !== "IN" && question.class !== undefined) return undefined;
+    const from = (plugin: string, answer: Answer | undefined) => {
+      if (answer) answeredBy.plugin = plugin;
+      return answer;
+    };
     for (const template of this.settings.templates) {
       const answer = answerTemplate(template, question);
-      if (answer) return answer;
+      if (answer) return from("template", answer);
     }
-    const answer = this.settings.hosts && answerHosts(this.settings.hosts, question);
-    const inCluster = () =>
-      this.zone && (answerClusterSet(question, this.cluster, this.zone) ?? answerZone(question, this.cluster, this.zone));
-    const localAnswer = answer ?? inCluster();
-    return localAnswer ?? this.settings.files.map((file) => answerZoneFile(file, question)).find(Boolean);
+    const { hosts, files } = this.settings;
+    const { cluster, zone } = this;
+    return (
+      from("hosts", hosts && answerHosts(hosts, question)) ??
+      from("kubernetes", zone && (answerClusterSet(question, cluster, zone) ?? answerZone(question, cluster, zone))) ??
+      from("file", files.map((file) => answerZoneFile(file, question)).find(Boolean))
+    );
+  }
+
+  /** Returns what the metrics show of this block. */
+  state(): ServerState {
+    return { zones: this.zones, plugins: this.settings.plugins, caches: this.forwards.map(({ forwarder }) => forwarder.cacheSizes()) };
   }
 
   /** Returns the forwarder for a name. */

@@ -66,8 +66,9 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
   const deps = { clock: systemClock, random: seededRandom(1), log: silentLogger };
   const factory = createInformerFactory({ ...deps, client: api });
   const informers = clusterInformers(factory);
+  const metrics = createMetrics();
   const dns = createDns(
-    { ...deps, informers, exchange: createExchange(systemClock), metrics: createMetrics(), readFile: () => "" },
+    { ...deps, informers, exchange: createExchange(systemClock), metrics, readFile: () => "" },
     { domain: "cluster.local", ttl_seconds: 30, upstreams },
   );
   const stop = new AbortController();
@@ -80,7 +81,7 @@ async function setUp(t: TestContext, upstreams: string[] = []) {
     stop.abort();
     return close();
   });
-  return { api, dns, port: server.port, server: { close } };
+  return { api, dns, metrics, port: server.port, server: { close } };
 }
 
 async function lookup(port: number, type: packet.RecordType, name: string, size_bytes?: number): Promise<Reply> {
@@ -150,7 +151,7 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
   await once(dead, "listening");
   const deadPort = dead.address().port;
   dead.close();
-  const { port } = await setUp(t, [`127.0.0.1:${deadPort}`, `127.0.0.1:${upstream.address().port}`]);
+  const { port, metrics } = await setUp(t, [`127.0.0.1:${deadPort}`, `127.0.0.1:${upstream.address().port}`]);
   assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
   assert.deepEqual(addresses(await lookup(port, "A", "www.example")), ["192.0.2.1"]);
   assert.deepEqual(queried, ["www.example"]);
@@ -159,6 +160,13 @@ test("external names fail over past a dead upstream, are cached, and resolve Ext
     away.answers!.map((a) => `${a.type} ${(a as { data: string }).data}`),
     ["CNAME far.example", "A 192.0.2.1"],
   );
+  const text = await metrics.registry.metrics();
+  for (const plugin of ["forward", "cache", "kubernetes"]) {
+    assert.match(text, new RegExp(`^coredns_dns_responses_total\\{.*rcode="NOERROR",plugin="${plugin}"\\} 1$`, "m"));
+    assert.match(text, new RegExp(`^coredns_plugin_enabled\\{.*name="${plugin}"\\} 1$`, "m"));
+  }
+  assert.match(text, /^coredns_cache_entries\{.*type="success"\} 2$/m);
+  assert.match(text, /^coredns_dns_response_size_bytes_count\{.*proto="udp"\} 3$/m);
 });
 
 test("a new Corefile takes effect immediately, and an invalid one is ignored", async (t) => {

@@ -65,6 +65,7 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
   );
   const { replica } = member;
   injection.serve(member.peers);
+  if (config.extensiveMetrics) metrics.timeCalls(member.clients.stats, clock);
 
   const measured = {
     replica,

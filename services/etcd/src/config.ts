@@ -32,6 +32,7 @@ export function configOf(f: Flags<typeof FLAGS>): EtcdConfig {
     listenPeerUrls: f["listen-peer-urls"],
     advertisePeerUrls,
     listenMetricsUrls: f["listen-metrics-urls"],
+    extensiveMetrics: f.metrics === "extensive",
     initialCluster: f["initial-cluster"] || advertisePeerUrls.map((url) => `${f.name}=${url}`).join(","),
     initialClusterState: state,
     initialClusterToken: f["initial-cluster-token"],

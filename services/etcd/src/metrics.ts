@@ -1,4 +1,5 @@
 import { readdirSync } from "node:fs";
+import type { Clock } from "@flotilla/base";
 import type { CallStats } from "@flotilla/rpc/transport";
 import { callMetrics } from "./metrics/calls.ts";
 import { peerMetrics } from "./metrics/peers.ts";
@@ -9,6 +10,8 @@ import { CLUSTER_VERSION, SERVER_VERSION } from "./version.ts";
 
 /** etcd's buckets: 1 ms, doubled 13 times. */
 const DISK_BUCKETS_S = exponential(0.001, 2, 14);
+/** The default buckets of Prometheus' client libraries, which etcd uses for gRPC calls. */
+const CALL_BUCKETS_S = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 export interface MetricsOptions {
   readonly replica: Replica;
@@ -29,6 +32,20 @@ export class Metrics {
   healthSuccess = 0;
   healthFailures = 0;
   private readonly received = new Map<number, number>();
+  /** The latency of calls, by the method's path. It is empty unless `timeCalls` was called. */
+  private readonly handling = new Map<string, Histogram>();
+
+  /** Measures the latency of all calls from now on, for `--metrics=extensive`. */
+  timeCalls(calls: ReadonlyMap<string, CallStats>, clock: Clock): void {
+    for (const [path, stats] of calls) {
+      const histogram = new Histogram(CALL_BUCKETS_S);
+      this.handling.set(path, histogram);
+      stats.startTimer = () => {
+        const started_ms = clock.monotonic();
+        return () => histogram.observe((clock.monotonic() - started_ms) / 1000);
+      };
+    }
+  }
 
   receivedFrom(member: number, bytes: number): void {
     this.received.set(member, (this.received.get(member) ?? 0) + bytes);
@@ -45,7 +62,7 @@ export class Metrics {
       // There is no bbolt backend, so this metric measures how long it takes to apply committed entries in memory.
       this.apply.text("etcd_disk_backend_commit_duration_seconds", "The latency distributions of applying committed entries."),
       ...peerMetrics(options.peers(), this.received),
-      ...callMetrics(options.calls),
+      ...callMetrics(options.calls, this.handling),
       ...processMetrics(options.started_s),
     ].join("\n")}\n`;
   }

@@ -14,7 +14,6 @@ const ACCEPTED = {
   "experimental-compaction-batch-limit": accepted("compaction is spread over time as the load allows."),
   "experimental-warning-apply-duration": accepted("see etcd_disk_backend_commit_duration_seconds."),
   "enable-v2": { type: "bool", default: false, fixed: "there is no v2 API", help: "Accept etcd V2 client requests: only false." },
-  metrics: { type: "string", default: "basic", help: "Accepted for compatibility: 'basic' and 'extensive' show the same." },
   "log-outputs": accepted("logs are written to stderr."),
 } as const satisfies FlagSpecs;
 
@@ -30,6 +29,12 @@ export const FLAGS = {
     type: "list",
     default: [],
     help: "List of this member's peer URLs to advertise to the rest of the cluster.",
+  },
+  metrics: {
+    type: "string",
+    default: "basic",
+    oneOf: ["basic", "extensive"],
+    help: "Level of detail of the metrics. 'extensive' adds a histogram of the latency of gRPC calls.",
   },
   "listen-metrics-urls": { type: "list", default: [], help: "List of URLs to listen on for the metrics and health endpoints." },
   "initial-cluster": { type: "string", default: "", help: "Initial cluster configuration for bootstrapping." },
@@ -121,6 +126,8 @@ export interface EtcdConfig {
   readonly listenPeerUrls: readonly string[];
   readonly advertisePeerUrls: readonly string[];
   readonly listenMetricsUrls: readonly string[];
+  /** Whether the latency of gRPC calls is measured. */
+  readonly extensiveMetrics: boolean;
   readonly initialCluster: string;
   readonly initialClusterState: "new" | "existing";
   readonly initialClusterToken: string;

@@ -2,6 +2,7 @@ import type { EndpointSlice, Node, Service } from "@flotilla/api";
 import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 import type { Rule } from "@flotilla/forwarding";
+import { EndpointChanges } from "./endpoint-changes.ts";
 import { type ProxyHealth, proxyHealth } from "./health.ts";
 import { type HealthCheckServers, planHealthChecks } from "./health-checks.ts";
 import type { ProxyMetrics } from "./metrics.ts";
@@ -53,6 +54,7 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
   let periodic: Timer | undefined;
   let last_ms = 0;
   let unsubscribe: (() => void)[] = [];
+  const changes = new EndpointChanges(clock.now());
 
   const sync = () => {
     pending?.cancel();
@@ -68,14 +70,20 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
       ...(zone ? { zone } : {}),
     };
     const rules = planRules(services.lister.list(), slices.lister.list(), nodeInfo);
-    forwarder.sync(rules);
+    const appliedChanges = changes.beginSync();
+    const onApplied = () => {
+      const now_ms = clock.now();
+      metrics.synced((clock.monotonic() - start_ms) / 1000, now_ms / 1000);
+      // The node's clock may be behind the one that has set the time.
+      for (const { family, triggered_ms } of appliedChanges()) metrics.programmed(family, Math.max(0, now_ms - triggered_ms) / 1000);
+    };
+    forwarder.sync(rules, onApplied);
     deps.onRules?.(rules);
     const checks = planHealthChecks(services.lister.list(), slices.lister.list(), config.nodeName);
     deps.healthChecks.sync(checks, nodeInfo.nodePortAddresses);
     last_ms = clock.now();
     metrics.rules.set(rules.size);
-    metrics.lastSync.set(last_ms / 1000);
-    metrics.syncDuration.observe((clock.monotonic() - start_ms) / 1000);
+    if (!forwarder.progress) onApplied();
   };
   const scheduleSync = () => {
     if (periodic) pending ??= clock.setTimeout(sync, config.minSyncPeriod_ms);
@@ -88,6 +96,13 @@ export function createProxy(deps: ProxyDeps, config: ProxyConfig): Proxy {
       periodic = clock.setInterval(sync, config.syncPeriod_ms);
       unsubscribe = [services, slices].map((i) =>
         (i as Informer<unknown>).subscribe({ add: scheduleSync, update: scheduleSync, delete: scheduleSync }),
+      );
+      unsubscribe.push(
+        slices.subscribe({
+          add: (slice) => changes.changed(slice),
+          update: (slice, old) => changes.changed(slice, old),
+          delete: (slice) => changes.deleted(slice),
+        }),
       );
       // The node's status changes all the time, but only its zone matters here.
       unsubscribe.push(node.subscribe({ add: scheduleSync, update: (next, old) => zoneOf(next) !== zoneOf(old) && scheduleSync() }));

@@ -4,6 +4,8 @@ import { EndpointSlices, NetworkPolicies, Nodes, ServiceCIDRs, Services } from "
 import { raceTimeout } from "@flotilla/base";
 import { createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
 import { type FlagSpecs, runMain } from "@flotilla/process";
+import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
+import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
 import { createProxy } from "./app.ts";
 import { setConntrackTimeouts } from "./conntrack.ts";
 import { healthResponder, isEligible, metricsResponder, serve } from "./health.ts";
@@ -65,13 +67,16 @@ const SUMMARY = "Serves the cluster's Services on this node: forwards connection
 await runMain("kube-proxy", SUMMARY, FLAGS, async (flags, deps) => {
   const readFile = (path: string) => readFileSync(path, "utf8");
   const config = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-proxy" };
-  const client = createClient({ ...deps, readFile }, config);
+  const clientMetrics = new RestClientMetrics();
+  const client = createClient({ ...deps, readFile, clientMetrics }, config);
   const informers = createInformerFactory({ ...deps, client });
   const serviceCIDRs = flags["service-cluster-ip-range"].filter((range) => range !== "");
   const nodeInterfaces = () => ({ ...os.networkInterfaces(), [SERVICE_LINK]: undefined });
   const nodeName = flags["hostname-override"] || os.hostname();
   const podRanges = flags["cluster-cidr"].filter((range) => range !== "");
-  const metrics = createMetrics();
+  const metrics = createMetrics(nodeFamilies());
+  clientMetrics.register(metrics.registry);
+  registerBuildInfo(metrics.registry);
   const policies = createEnforcer({ ...deps, client, policies: informers.informer(NetworkPolicies) }, nodeName);
   setConntrackTimeouts(
     { established_ms: flags["conntrack-tcp-timeout-established"], closeWait_ms: flags["conntrack-tcp-timeout-close-wait"] },

@@ -1,18 +1,26 @@
+import type { IpFamily } from "@flotilla/base";
 import { type Counts, newCounts } from "@flotilla/forwarding";
 import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
-import { Counter, Gauge, Histogram, Registry } from "prom-client";
+import { Counter, exponentialBuckets, Gauge, Histogram, linearBuckets, Registry } from "prom-client";
 import type { Forwarder } from "./mode.ts";
 
 export interface ProxyMetrics {
   registry: Registry;
   counts: Counts;
   rules: Gauge;
-  syncDuration: Histogram;
-  lastSync: Gauge;
+  /** Records a sync whose rules are in effect, with its duration and the Unix time. */
+  synced(seconds: number, at_seconds: number): void;
+  /** Records how long it took from a change of a pod or Service until its rules were in effect. */
+  programmed(family: string, seconds: number): void;
 }
 
-/** Metrics that upstream also has carry upstream's names. */
-export function createMetrics(): ProxyMetrics {
+const PROGRAMMING_SECONDS = [0.25, 0.5, ...linearBuckets(1, 1, 59), ...linearBuckets(60, 5, 12), ...linearBuckets(120, 30, 7)];
+
+/**
+ * Metrics that upstream also has carry upstream's names, labels and buckets.
+ * @param families the node's IP families. Upstream syncs each separately, while here one sync counts for all of them
+ */
+export function createMetrics(families: readonly IpFamily[]): ProxyMetrics {
   const registry = new Registry();
   registerProcessMetrics(registry);
   const registers = [registry];
@@ -30,17 +38,38 @@ export function createMetrics(): ProxyMetrics {
   total("connections", "TCP connections accepted", "connections");
   total("connections_refused", "TCP connections that no endpoint accepted", "refused");
   total("udp_flows", "UDP flows opened", "flows");
+  const labelNames = ["ip_family"];
+  const syncDuration = new Histogram({
+    name: "kubeproxy_sync_proxy_rules_duration_seconds",
+    help: "time to compute and apply the proxy rules",
+    buckets: exponentialBuckets(0.001, 2, 15),
+    labelNames,
+    registers,
+  });
+  const lastSync = new Gauge({
+    name: "kubeproxy_sync_proxy_rules_last_timestamp_seconds",
+    help: "when rules were last synced",
+    labelNames,
+    registers,
+  });
+  const programming = new Histogram({
+    name: "kubeproxy_network_programming_duration_seconds",
+    help: "time from a change of a pod or Service until its rules are in effect on this node",
+    buckets: PROGRAMMING_SECONDS,
+    labelNames,
+    registers,
+  });
   return {
     registry,
     counts,
     rules: new Gauge({ name: "flotilla_kubeproxy_rules", help: "addresses and ports to listen on", registers }),
-    syncDuration: new Histogram({
-      name: "kubeproxy_sync_proxy_rules_duration_seconds",
-      help: "time to compute and apply the proxy rules",
-      buckets: [0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024],
-      registers,
-    }),
-    lastSync: new Gauge({ name: "kubeproxy_sync_proxy_rules_last_timestamp_seconds", help: "when rules were last synced", registers }),
+    synced(seconds, at_seconds) {
+      for (const ip_family of families) {
+        syncDuration.observe({ ip_family }, seconds);
+        lastSync.set({ ip_family }, at_seconds);
+      }
+    },
+    programmed: (ip_family, seconds) => programming.observe({ ip_family }, seconds),
   };
 }
 

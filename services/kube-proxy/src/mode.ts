@@ -14,8 +14,11 @@ export interface Progress {
 
 /** Applies the rules that the proxy computes (upstream: proxy.Provider). */
 export interface Forwarder {
-  /** Replaces all rules. */
-  sync(rules: ReadonlyMap<string, Rule>): void;
+  /**
+   * Replaces all rules.
+   * @param onApplied a forwarder with `progress` calls it when these rules are in effect, unless newer ones have replaced them before
+   */
+  sync(rules: ReadonlyMap<string, Rule>, onApplied?: () => void): void;
   /** Not needed by a forwarder that applies rules synchronously. */
   progress?(): Progress;
   /** Returns the keys of the active rules. */

@@ -24,7 +24,7 @@ const ALL_CIDRS = ["0.0.0.0/0", "::/0"];
 
 const DEFAULT_AFFINITY_SECONDS = 10_800; // core/v1 ClientIPConfig.timeoutSeconds
 const PROXY_NAME_LABEL = "service.kubernetes.io/service-proxy-name";
-const HEADLESS_LABEL = "service.kubernetes.io/headless";
+export const HEADLESS_LABEL = "service.kubernetes.io/headless";
 
 /**
  * Computes the rules for all services, by key. If several rules have the same key, the first one counts. This function is pure.

@@ -3,6 +3,7 @@ import type { KubeletConfig } from "./config.ts";
 import type { ObservedPod } from "./cri/observed.ts";
 import type { KubeletDeps } from "./deps.ts";
 import { messageOf } from "./errors.ts";
+import type { Host } from "./host/host.ts";
 import { createLinuxHost, type LinuxDeps } from "./host/linux.ts";
 import { Kubelet } from "./kubelet.ts";
 import { createRoutes } from "./server/handlers/index.ts";
@@ -11,6 +12,7 @@ import { startHealthz } from "./server/healthz.ts";
 import { startNodeServer } from "./server/node-server.ts";
 import { startPodResources } from "./server/pod-resources.ts";
 import { KubeletMetrics } from "./server/stats/kubelet-metrics.ts";
+import { measuredMounter } from "./server/stats/mount-metrics.ts";
 
 export type { KubeletConfig } from "./config.ts";
 export type { KubeletDeps } from "./deps.ts";
@@ -19,10 +21,15 @@ export type { KubeletDeps } from "./deps.ts";
 export async function createKubelet(
   baseDeps: Omit<KubeletDeps, "host"> & LinuxDeps & Pick<MainDeps, "zPages">,
   config: KubeletConfig,
-): Promise<Component & { kubelet: Kubelet; port: number }> {
+): Promise<Component & { kubelet: Kubelet; port: number; metrics: KubeletMetrics }> {
   const metrics = new KubeletMetrics(baseDeps.clock, config.nodeName);
   const runtime = metrics.timed(baseDeps.runtime);
-  const deps = { ...baseDeps, metrics, runtime, host: createLinuxHost({ ...baseDeps, runtime }, config) };
+  const linux = createLinuxHost({ ...baseDeps, runtime }, config);
+  const host: Host = {
+    ...linux,
+    createMounter: (plugins) => measuredMounter(linux.createMounter(plugins), baseDeps.clock, metrics.registry),
+  };
+  const deps = { ...baseDeps, metrics, runtime, host };
   const kubelet = new Kubelet(deps, config);
   metrics.observe(() => running(kubelet.components.workerDeps.podCache.known()));
   const { server } = config;
@@ -42,6 +49,7 @@ export async function createKubelet(
   });
   return {
     kubelet,
+    metrics,
     port: node?.port ?? 0,
     async stop() {
       await (await podResources)?.stop();

@@ -1,9 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type ClientConfig, createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
 import { type Component, type MainDeps, runMain } from "@flotilla/process";
+import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { createKubelet } from "./app.ts";
 import { bootstrap } from "./bootstrap/bootstrap.ts";
-import { renewCertificate } from "./bootstrap/renew.ts";
+import { expiryOf, renewCertificate } from "./bootstrap/renew.ts";
 import { readNodeLimits } from "./cgroups/node-cgroup.ts";
 import { configOf, type KubeletFlags } from "./configuration/from-flags.ts";
 import { withConfigFile } from "./configuration/read.ts";
@@ -29,7 +30,8 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const runtimes = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
   const cpus = config.nodeCgroup ? readNodeLimits(config.nodeCgroup).cpus : undefined;
   const runtime = cpus ? withCpuQuotaCap(runtimes, cpus) : runtimes;
-  const connect = (client: ClientConfig) => createClient({ ...deps, readFile }, { ...client, userAgent: "kubelet" });
+  const clientMetrics = new RestClientMetrics();
+  const connect = (client: ClientConfig) => createClient({ ...deps, readFile, clientMetrics }, { ...client, userAgent: "kubelet" });
   const wantsApi = flags.kubeconfig !== "";
   if (wantsApi && !existsSync(flags.kubeconfig) && flags["bootstrap-kubeconfig"]) {
     const shutdown = new AbortController();
@@ -38,17 +40,20 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
     const access = loadKubeconfig(flags["bootstrap-kubeconfig"], readFile);
     await bootstrap({ ...deps, connect }, access, paths, config.nodeName, shutdown.signal);
   }
-  const client = wantsApi ? connect(loadKubeconfig(flags.kubeconfig, readFile)) : undefined;
+  const kubeconfig = wantsApi ? loadKubeconfig(flags.kubeconfig, readFile) : undefined;
+  const client = kubeconfig && connect(kubeconfig);
   const api = client && { client, informers: createInformerFactory({ ...deps, client }) };
   const bindMount = flags["mount-subpaths"] ? systemBindMount : undefined;
   const kubelet = await createKubelet({ ...deps, runtime, exec: systemExec, bindMount, faultfs: flags.faultfs, api }, config);
+  clientMetrics.register(kubelet.metrics.registry);
   // Init systems send this signal when the node is shutting down.
   process.on("SIGPWR", () => void kubelet.kubelet.shutdownNode().finally(() => process.kill(process.pid, "SIGTERM")));
   const stopped = new AbortController();
   if (client && flags["rotate-certificates"]) {
     const certificateConfig = { directory: flags["cert-dir"], nodeName: config.nodeName };
+    const onFailure = kubelet.metrics.observeClientCertificate(expiryOf(kubeconfig?.tls.cert, deps.log));
     // The supervisor restarts the kubelet. Pods keep running in the meantime.
-    void renewCertificate(deps, client, certificateConfig, stopped.signal).then(
+    void renewCertificate({ ...deps, onFailure }, client, certificateConfig, stopped.signal).then(
       (renewed) => renewed && process.kill(process.pid, "SIGTERM"),
     );
   }

@@ -15,6 +15,8 @@ import {
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
 import { type BaseDeps, eventLoopCheck, type FlagSpecs, runMain, serveSecure } from "@flotilla/process";
+import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
+import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
 import { createScheduler } from "./app.ts";
 import { backoffOf, withElection } from "./configuration/process-settings.ts";
 import { plainProfile, readConfiguration } from "./configuration/read.ts";
@@ -51,7 +53,9 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
   const configuration = flags.config === "" ? undefined : readConfiguration(readFile(flags.config), plugins);
   const document = configuration?.document;
   const kubeconfig = flags.kubeconfig || document?.clientConnection?.kubeconfig || "";
-  const client = createClient({ ...deps, readFile }, { ...loadKubeconfig(kubeconfig, readFile), userAgent: "kube-scheduler" });
+  const clientMetrics = new RestClientMetrics();
+  const clientDeps = { ...deps, readFile, clientMetrics };
+  const client = createClient(clientDeps, { ...loadKubeconfig(kubeconfig, readFile), userAgent: "kube-scheduler" });
   const informers = createInformerFactory({ ...deps, client });
   const recorders: EventRecorder[] = [];
   const recorder = (component: string) => {
@@ -70,13 +74,15 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
   );
   const stopped = new AbortController();
   const pair = servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
+  clientMetrics.register(scheduler.registry);
+  registerBuildInfo(scheduler.registry);
   const metrics = () => scheduler.registry.metrics();
   const election = electionConfig(withElection(flags, FLAGS, document?.leaderElection ?? {}), `${os.hostname()}_${uuid(deps.random)}`);
   const elector = election && new LeaderElector({ ...deps, client }, election);
   const eventLoop = eventLoopCheck(deps.clock);
   const leaderElection = elector ? [{ name: "leaderElection", check: () => elector.fault() }] : [];
   const checks = () => [eventLoop, ...leaderElection, { name: "scheduling", check: () => scheduler.fault() }];
-  const auth = connectDelegatedAuth({ ...deps, readFile }, flags, "kube-scheduler");
+  const auth = connectDelegatedAuth(clientDeps, flags, "kube-scheduler");
   const port = flags["secure-port"];
   const server =
     port === 0

@@ -1,16 +1,20 @@
 import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
-import { Counter, Gauge, Histogram, Registry } from "prom-client";
+import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from "prom-client";
 
 export interface SchedulerMetrics {
   registry: Registry;
-  attempts: Counter<"result">;
   algorithm: Histogram;
-  attemptDuration: Histogram;
+  /** Records one scheduling attempt. A successful one includes the binding. */
+  attempted(profile: string, result: "scheduled" | "unschedulable" | "error", seconds: number): void;
+  /** Records a bound pod, with the time since it entered the queue. */
+  podScheduled(attempts: number, seconds: number): void;
 }
 
-const SECONDS = [0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 2.048, 4.096];
+const ATTEMPT_SECONDS = exponentialBuckets(0.001, 2, 15);
+/** From this number of attempts on, pods share one label value. */
+const ATTEMPTS_MAX = 15;
 
-/** The metrics have the same names as upstream's. */
+/** The metrics have the same names, labels and buckets as upstream's. */
 export function createMetrics(pending: () => Record<string, number>): SchedulerMetrics {
   const registry = new Registry();
   registerProcessMetrics(registry);
@@ -24,25 +28,39 @@ export function createMetrics(pending: () => Record<string, number>): SchedulerM
       for (const [queue, count] of Object.entries(pending())) this.set({ queue }, count);
     },
   });
+  const attemptsTotal = new Counter({
+    name: "scheduler_schedule_attempts_total",
+    help: "number of scheduling attempts, by result",
+    labelNames: ["profile", "result"],
+    registers,
+  });
+  const attemptDuration = new Histogram({
+    name: "scheduler_scheduling_attempt_duration_seconds",
+    help: "scheduling attempt latency (algorithm and binding)",
+    labelNames: ["profile", "result"],
+    buckets: ATTEMPT_SECONDS,
+    registers,
+  });
+  const podDuration = new Histogram({
+    name: "scheduler_pod_scheduling_sli_duration_seconds",
+    help: "time from when a pod enters the queue until it is bound, over all attempts",
+    labelNames: ["attempts"],
+    buckets: exponentialBuckets(0.01, 2, 20),
+    registers,
+  });
   return {
     registry,
-    attempts: new Counter({
-      name: "scheduler_schedule_attempts_total",
-      help: "number of scheduling attempts, by result",
-      labelNames: ["result"],
-      registers,
-    }),
     algorithm: new Histogram({
       name: "scheduler_scheduling_algorithm_duration_seconds",
       help: "scheduling algorithm latency",
-      buckets: SECONDS,
+      buckets: ATTEMPT_SECONDS,
       registers,
     }),
-    attemptDuration: new Histogram({
-      name: "scheduler_scheduling_attempt_duration_seconds",
-      help: "scheduling attempt latency (algorithm and binding)",
-      buckets: SECONDS,
-      registers,
-    }),
+    attempted(profile, result, seconds) {
+      attemptsTotal.inc({ profile, result });
+      attemptDuration.observe({ profile, result }, seconds);
+    },
+    podScheduled: (attempts, seconds) =>
+      podDuration.observe({ attempts: attempts < ATTEMPTS_MAX ? attempts : `${ATTEMPTS_MAX}+` }, seconds),
   };
 }

@@ -310,3 +310,20 @@ test("many early attempts with the same result don't hide the event of a later o
   await s.pass(200);
   assert.match(s.events().at(-1)!, /2 Insufficient cpu/);
 });
+
+test("the scheduling latency of a pod covers all its attempts", async (t) => {
+  const s = setUp(t);
+  await s.start();
+  await s.pod("a");
+  await s.pass(30_000);
+  s.node("w1");
+  await s.pass(2_000);
+  const lines = (await s.metrics()).split("\n");
+  for (const line of [
+    'scheduler_pod_scheduling_sli_duration_seconds_bucket{le="20.48",attempts="2"} 0',
+    'scheduler_pod_scheduling_sli_duration_seconds_bucket{le="40.96",attempts="2"} 1',
+    'scheduler_scheduling_attempt_duration_seconds_count{profile="default-scheduler",result="unschedulable"} 1',
+    'scheduler_scheduling_attempt_duration_seconds_count{profile="default-scheduler",result="scheduled"} 1',
+  ])
+    assert.ok(lines.includes(line), line);
+});

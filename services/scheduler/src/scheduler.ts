@@ -108,7 +108,7 @@ export class Scheduler {
       const pod = this.components.queue.pop();
       if (!pod) break;
       if (isPodTerminating(pod)) this.skip(pod);
-      else this.scheduleOne(pod);
+      else this.scheduleOne(pod, this.deps.clock.monotonic());
     }
     // notify() is called when a bind or an extender call completes
     if (!this.running || this.extenderCallSince_ms !== undefined || this.binds.size >= BINDS_LIMIT) return;
@@ -122,11 +122,14 @@ export class Scheduler {
     reportSkipped(this.profileOf(pod).deps, pod);
   }
 
-  /** @param extenderPlugin the extenders' responses for this pod, if they have been called */
-  private scheduleOne(pod: Pod, extenderPlugin?: Plugin): void {
+  /**
+   * @param started_ms when the pod was popped
+   * @param extenderPlugin the extenders' responses for this pod, if they have been called
+   */
+  private scheduleOne(pod: Pod, started_ms: number, extenderPlugin?: Plugin): void {
     const { cache, extenders, listers, metrics } = this.components;
     const profile = this.profileOf(pod);
-    const started_ms = this.deps.clock.monotonic();
+    const deciding_ms = this.deps.clock.monotonic();
     const nodes = this.components.nominations.apply(cache.nodes(), pod);
     const cycle: Cycle = { pod, amounts: podAmounts(pod), nodes, listers };
     const { plugins } = profile.framework;
@@ -134,18 +137,19 @@ export class Scheduler {
       ? { ...profile.framework, plugins: [...plugins, { plugin: extenderPlugin, weight: 1 }] }
       : profile.framework;
     const decision = decide(cycle, framework, this.rotation);
-    metrics.algorithm.observe((this.deps.clock.monotonic() - started_ms) / 1000);
+    metrics.algorithm.observe(this.secondsSince(deciding_ms));
     if (decision.kind === "failed") {
-      void this.failed(pod, decision.why);
+      void this.failed(pod, decision.why, started_ms);
       return;
     }
     if (decision.kind === "none") {
+      metrics.attempted(schedulerOf(pod), "unschedulable", this.secondsSince(started_ms));
       this.unschedulable(cycle, { ...profile, framework }, decision);
       return;
     }
     const interested = extenders.filter((extender) => extender.concerns(cycle.amounts.requested));
     if (interested.length > 0 && !extenderPlugin) {
-      void this.runExtenders(interested, cycle, decision.feasible);
+      void this.runExtenders(interested, cycle, decision.feasible, started_ms);
       return;
     }
     this.rotation = cycle.nodes.length > 0 ? (this.rotation + decision.evaluated) % cycle.nodes.length : 0;
@@ -159,23 +163,32 @@ export class Scheduler {
     else void this.commit(pod, decision.node.name, reservations, started_ms);
   }
 
+  private secondsSince(start_ms: number): number {
+    return (this.deps.clock.monotonic() - start_ms) / 1000;
+  }
+
   private profileOf(pod: Pod): RunningProfile {
     const profile = this.components.profiles.get(schedulerOf(pod));
     assert(profile, "only pods with a profile are queued");
     return profile;
   }
 
-  private async runExtenders(extenders: readonly Extender[], cycle: Cycle, feasible: readonly NodeInfo[]): Promise<void> {
+  private async runExtenders(
+    extenders: readonly Extender[],
+    cycle: Cycle,
+    feasible: readonly NodeInfo[],
+    started_ms: number,
+  ): Promise<void> {
     const { queue } = this.components;
     const { pod } = cycle;
     this.extenderCallSince_ms = this.deps.clock.monotonic();
     try {
       const extenderPlugin = await filterAndScoreWithExtenders(extenders, cycle, feasible, this.deps.log);
       if (!this.running) queue.retry(pod);
-      else if (queue.wantsNode(pod)) this.scheduleOne(pod, extenderPlugin);
+      else if (queue.wantsNode(pod)) this.scheduleOne(pod, started_ms, extenderPlugin);
       else queue.retry(pod);
     } catch (error) {
-      await this.failed(pod, (error as Error).message);
+      await this.failed(pod, (error as Error).message, started_ms);
     } finally {
       this.extenderCallSince_ms = undefined;
       this.notify();
@@ -187,10 +200,9 @@ export class Scheduler {
     profile: RunningProfile,
     { rejections, plugins, preFilterMessage, postFilter }: Extract<Decision, { kind: "none" }>,
   ): void {
-    const { queue, metrics } = this.components;
+    const { queue } = this.components;
     const { framework, preempts, deps } = profile;
     const { pod } = cycle;
-    metrics.attempts.inc({ result: "unschedulable" });
     const early = queue.isBackingOff(pod);
     queue.failed(pod, plugins);
     const count = cycle.nodes.length;
@@ -279,7 +291,7 @@ export class Scheduler {
       await this.preBinds.run(pod, reservations, nominationWrite);
     } catch (error) {
       this.forget(pod);
-      await this.failed(pod, (error as Error).message);
+      await this.failed(pod, (error as Error).message, started_ms);
       this.notify();
       return;
     }
@@ -289,17 +301,19 @@ export class Scheduler {
   private async bind(pod: Pod, nodeName: string, started_ms: number): Promise<void> {
     const { queue, metrics } = this.components;
     this.binds.set(podKey(pod), this.deps.clock.monotonic());
+    // The informer may see the binding, and remove the pod from the queue, before the response arrives.
+    const history = queue.history(pod);
     try {
       const resources = podAmounts(pod).requested;
       const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(resources));
       await bind(this.profileOf(pod).deps, pod, nodeName, binders);
-      metrics.attempts.inc({ result: "scheduled" });
-      metrics.attemptDuration.observe((this.deps.clock.monotonic() - started_ms) / 1000);
+      metrics.attempted(schedulerOf(pod), "scheduled", this.secondsSince(started_ms));
+      if (history) metrics.podScheduled(history.attempts, this.secondsSince(history.queued_ms));
       queue.remove(pod);
     } catch (error) {
       this.forget(pod);
       if (isNotFound(error)) queue.remove(pod);
-      else await this.failed(pod, (error as Error).message);
+      else await this.failed(pod, (error as Error).message, started_ms);
     } finally {
       this.binds.delete(podKey(pod));
       this.notify();
@@ -313,8 +327,8 @@ export class Scheduler {
   }
 
   /** Requeues the pod with backoff after an error that is unrelated to the nodes. */
-  private async failed(pod: Pod, why: string): Promise<void> {
-    this.components.metrics.attempts.inc({ result: "error" });
+  private async failed(pod: Pod, why: string, started_ms: number): Promise<void> {
+    this.components.metrics.attempted(schedulerOf(pod), "error", this.secondsSince(started_ms));
     this.deps.log.warn("a pod could not be scheduled", { pod: podKey(pod), why });
     this.components.queue.retry(pod);
     void this.clearNomination(pod);

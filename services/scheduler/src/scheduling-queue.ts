@@ -40,6 +40,10 @@ interface Entry {
   errored: boolean;
   /** Whether the pod has changed since it was last popped. */
   changed: boolean;
+  /** When the pod entered the queue, on the monotonic clock. */
+  readonly queued_ms: number;
+  /** How often the pod has been popped. */
+  attempts: number;
 }
 
 /**
@@ -83,6 +87,8 @@ export class SchedulingQueue {
         early: false,
         errored: false,
         changed: false,
+        queued_ms: this.clock.monotonic(),
+        attempts: 0,
       };
       this.entries.set(key, fresh);
       this.move(fresh, { at: "active" });
@@ -117,6 +123,11 @@ export class SchedulingQueue {
     return entry !== undefined && !isPodTerminating(entry.pod);
   }
 
+  /** Returns when a pending pod entered the queue and how often it has been popped, or undefined if it is no longer pending. */
+  history(pod: Pod): Readonly<Pick<Entry, "queued_ms" | "attempts">> | undefined {
+    return this.entries.get(podKey(pod));
+  }
+
   /** Whether the backoff after the pod's last failure is still running. For an in-flight pod this means that it was popped early. */
   isBackingOff(pod: Pod): boolean {
     return this.clock.monotonic() < (this.entries.get(podKey(pod))?.until_ms ?? 0);
@@ -130,6 +141,7 @@ export class SchedulingQueue {
     if (!best) return undefined;
     best.early = false;
     best.changed = false;
+    best.attempts++;
     this.recent.clear();
     this.move(best, { at: "inFlight" });
     return best.pod;

@@ -6,6 +6,7 @@ import { ApiService } from "@flotilla/rpc/api";
 import { realClock } from "@flotilla/testing/real-clock.ts";
 import { Metadata, Server, ServerCredentials, status, type UntypedServiceImplementation } from "@grpc/grpc-js";
 import { encode } from "../codec.ts";
+import type { ClientMetrics } from "../metrics.ts";
 import { createGrpcClient } from "./api-client.ts";
 
 /** Starts a server that handles calls with `respond` and records their verbs. */
@@ -44,8 +45,8 @@ async function serve(t: TestContext, respond: (verb: string, request: any) => un
   return { address: `127.0.0.1:${port}`, seen, server };
 }
 
-function connect(t: TestContext, grpcServers: string[]) {
-  const deps = { clock: realClock, random: seededRandom(1), log: silentLogger, readFile: () => "" };
+function connect(t: TestContext, grpcServers: string[], clientMetrics?: ClientMetrics) {
+  const deps = { clock: realClock, random: seededRandom(1), log: silentLogger, readFile: () => "", clientMetrics };
   const client = createGrpcClient(deps, { server: "http://x", grpcServers, tls: {}, credentials: { kind: "none" } });
   t.after(() => client.close());
   return client;
@@ -112,4 +113,32 @@ test("the client fails over if a server cannot reach etcd, but not if the reques
   await client.get(Pods, "a");
   await assert.rejects(client.delete(Pods, "a"), (e: any) => e.reason === "Forbidden");
   assert.deepEqual([withoutEtcd.seen, b.seen], [["get"], ["get", "delete"]]);
+});
+
+test("metrics report each attempt as the equivalent REST request, and each call's duration once", async (t) => {
+  const dead = await serve(t, () => ({}));
+  dead.server.forceShutdown();
+  const live = await serve(t, (verb) => {
+    if (verb === "get") throw Object.assign(apiError("NotFound", "no such pod"), { grpc: status.NOT_FOUND });
+    return {};
+  });
+  const seen: string[] = [];
+  const nameOf = (host: string) => (host === live.address ? "live" : "dead");
+  const client = connect(t, [dead.address, live.address], {
+    attempted: (method, host, code) => seen.push(`${method} ${nameOf(host)} ${code}`),
+    finished: (method, host) => seen.push(`${method} ${nameOf(host)} finished`),
+  });
+  await client.create(Pods, { metadata: { name: "a", namespace: "default" } } as Pod);
+  await assert.rejects(client.get(Pods, "b", { namespace: "default" }), /no such pod/);
+  await assert.rejects(async () => {
+    for await (const event of client.watch(Pods)) assert.ok(event.type);
+  }, /too old/);
+  assert.deepEqual(seen, [
+    "POST dead undefined",
+    "POST live 201",
+    "POST live finished",
+    "GET live 404",
+    "GET live finished",
+    "GET live 200",
+  ]);
 });

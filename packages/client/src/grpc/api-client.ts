@@ -6,6 +6,7 @@ import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } 
 import { decode, deleteBody, encode, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
 import { bearerToken, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
+import type { ClientMetrics } from "../metrics.ts";
 import { type CallDeps, callUnary } from "./call.ts";
 import { ServerPool } from "./servers.ts";
 import { grpcWatch } from "./watch.ts";
@@ -18,6 +19,7 @@ export interface GrpcDeps {
   dial?: Dial;
   servers?: ServerPool | undefined;
   tokens?: TokenSource;
+  clientMetrics?: ClientMetrics;
 }
 
 /** Creates an ApiClient that uses gRPC (flotilla.api.v1) and switches between `config.grpcServers` if one fails. */
@@ -30,6 +32,7 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
     servers,
     backoff: () => new Backoff({ initial_ms: 100, max_ms: 1_000, jitter: 0.5 }, deps.random),
     userAgent,
+    metrics: deps.clientMetrics,
     tokens: deps.tokens ?? { current: bearerToken(config.credentials, deps), invalidate() {} },
   };
   const one = async <T>(reply: Promise<ObjectReply>) => decode<T>((await reply).object);

@@ -1,8 +1,10 @@
 import { type ApiError, apiError } from "@flotilla/api";
 import { type Backoff, type Clock, sleep } from "@flotilla/base";
 import { isUnsent, type RpcError, type UnaryMethod } from "@flotilla/rpc";
+import { ApiService } from "@flotilla/rpc/api";
 import type { TokenSource } from "../credentials.ts";
-import { fromRpcError, shouldFailOver } from "./errors.ts";
+import type { ClientMetrics } from "../metrics.ts";
+import { fromRpcError, shouldFailOver, statusCodeOf } from "./errors.ts";
 import type { ServerPool } from "./servers.ts";
 
 export interface CallDeps {
@@ -11,9 +13,19 @@ export interface CallDeps {
   backoff: () => Backoff<"call">;
   tokens: TokenSource;
   userAgent: string;
+  metrics?: ClientMetrics | undefined;
 }
 
 const TIMEOUT_MS = 10_000;
+
+/** The HTTP method of the equivalent REST request, for the calls where it isn't GET. */
+const HTTP_METHODS = new Map<unknown, string>([
+  [ApiService.create, "POST"],
+  [ApiService.update, "PUT"],
+  [ApiService.patch, "PATCH"],
+  [ApiService.delete, "DELETE"],
+  [ApiService.deleteCollection, "DELETE"],
+]);
 
 /**
  * Sends a unary call, and fails over to the next server if one does not respond. A call that is not idempotent is retried only if it was
@@ -27,29 +39,40 @@ export async function callUnary<Q, R>(
   request: Q,
   signal?: AbortSignal,
 ): Promise<R> {
-  const { clock, servers } = deps;
+  const { clock, servers, metrics } = deps;
   const backoff = deps.backoff();
   const attempts = servers.size * 2;
   const caller = await callerOf(deps);
+  const httpMethod = HTTP_METHODS.get(method) ?? "GET";
+  const started_ms = clock.monotonic();
+  let host = servers.address(servers.index);
   let last = "";
-  for (let attempt = 1; attempt <= attempts; attempt++) {
-    const index = servers.index;
-    if (signal?.aborted) throw apiError("Timeout", "the request was cancelled");
-    try {
-      const channel = await servers.ready();
-      return await channel.call(method, request, { timeout_ms: TIMEOUT_MS, ...caller, signal });
-    } catch (error) {
+  try {
+    for (let attempt = 1; attempt <= attempts; attempt++) {
+      const index = servers.index;
+      host = servers.address(index);
       if (signal?.aborted) throw apiError("Timeout", "the request was cancelled");
-      last = (error as Error).message;
-      const unsent = isUnsent(error);
-      if (!unsent && !shouldFailOver(error as RpcError)) throw rejection(deps, error as RpcError);
-      servers.failed(index, last);
-      if (!unsent && (!idempotent || attempt === attempts)) throw fromRpcError(error as RpcError);
+      try {
+        const channel = await servers.ready();
+        const reply = await channel.call(method, request, { timeout_ms: TIMEOUT_MS, ...caller, signal });
+        metrics?.attempted(httpMethod, host, httpMethod === "POST" ? 201 : 200);
+        return reply;
+      } catch (error) {
+        metrics?.attempted(httpMethod, host, statusCodeOf(error));
+        if (signal?.aborted) throw apiError("Timeout", "the request was cancelled");
+        last = (error as Error).message;
+        const unsent = isUnsent(error);
+        if (!unsent && !shouldFailOver(error as RpcError)) throw rejection(deps, error as RpcError);
+        servers.failed(index, last);
+        if (!unsent && (!idempotent || attempt === attempts)) throw fromRpcError(error as RpcError);
+      }
+      // The next server is tried at once. Only after a full round over all servers do we wait.
+      if (attempt % servers.size === 0 && attempt < attempts) await sleep(clock, backoff.next("call"), signal);
     }
-    // The next server is tried at once. Only after a full round over all servers do we wait.
-    if (attempt % servers.size === 0 && attempt < attempts) await sleep(clock, backoff.next("call"), signal);
+    throw apiError("ServiceUnavailable", `no API server is available: ${last}`);
+  } finally {
+    metrics?.finished(httpMethod, host, (clock.monotonic() - started_ms) / 1000);
   }
-  throw apiError("ServiceUnavailable", `no API server is available: ${last}`);
 }
 
 /** Returns the metadata that identifies the caller. */

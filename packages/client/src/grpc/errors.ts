@@ -1,5 +1,5 @@
 import { ApiError, apiError, type Status, type StatusReason } from "@flotilla/api";
-import { Code, grpcToApiStatus, type RpcError } from "@flotilla/rpc";
+import { Code, grpcToApiStatus, RpcError } from "@flotilla/rpc";
 
 /** Reasons for errors without a Status, which happen if a server dies before it can send one. */
 const REASON_OF_CODE: Partial<Record<Code, StatusReason>> = {
@@ -28,6 +28,12 @@ export function fromRpcError(error: RpcError): ApiError {
 }
 
 const NO_RESPONSE_CODES: readonly Code[] = [Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED, Code.CANCELLED];
+
+/** Returns the HTTP status code that is equivalent to the error of a call, or undefined if the server did not respond. */
+export function statusCodeOf(error: unknown): number | undefined {
+  if (!(error instanceof RpcError)) return undefined;
+  return !grpcToApiStatus(error) && NO_RESPONSE_CODES.includes(error.code) ? undefined : fromRpcError(error).code;
+}
 
 /** Whether another server may succeed, because this one did not respond, is overloaded or cannot reach etcd. */
 export function shouldFailOver(error: RpcError): boolean {

@@ -40,6 +40,11 @@ export class ServerPool {
         : new Channel(`https://${address}`, { ...options, tls: tlsOptions(tls, address) });
   }
 
+  /** Returns the "host:port" of server `index`. */
+  address(index: number): string {
+    return this.addresses[index] ?? "";
+  }
+
   get size(): number {
     return this.addresses.length;
   }

@@ -4,6 +4,7 @@ import type { ApiClient, DeleteOptions, ListOptions, WriteOptions } from "../cli
 import { deleteBody, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
 import type { TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
+import type { ClientMetrics } from "../metrics.ts";
 import { callRest, restDeps } from "./call.ts";
 import type { HttpTransport } from "./http-transport.ts";
 import { query, resourcePath } from "./paths.ts";
@@ -16,7 +17,7 @@ interface WireList<T> {
 
 /** Creates an ApiClient that uses the Kubernetes REST API, for third-party API servers and those behind a load balancer. */
 export function createRestClient(
-  deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource },
+  deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource; clientMetrics?: ClientMetrics },
   config: ClientConfig,
 ): ApiClient {
   const rest = restDeps(deps, config);

@@ -3,21 +3,25 @@ import type { Clock } from "@flotilla/base";
 import { decode, encode } from "../codec.ts";
 import { bearerToken, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
+import type { ClientMetrics } from "../metrics.ts";
 import type { HttpResponse, HttpTransport } from "./http-transport.ts";
 
 export interface RestDeps {
   http: HttpTransport;
   tokens: TokenSource;
   userAgent: string;
+  /** Undefined if requests are not recorded. */
+  metrics?: { recorder: ClientMetrics; clock: Clock; host: string } | undefined;
 }
 
 /** Returns what all REST calls of a client have in common. */
 export function restDeps(
-  deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource },
-  { credentials, userAgent = "flotilla" }: ClientConfig,
+  deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource; clientMetrics?: ClientMetrics },
+  { server, credentials, userAgent = "flotilla" }: ClientConfig,
 ): RestDeps {
   const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), invalidate() {} };
-  return { http: deps.http, tokens, userAgent };
+  const metrics = deps.clientMetrics && { recorder: deps.clientMetrics, clock: deps.clock, host: URL.parse(server)?.host ?? server };
+  return { http: deps.http, tokens, userAgent, metrics };
 }
 
 const TIMEOUT_MS = 10_000;
@@ -34,8 +38,14 @@ export interface RestCall {
 
 /** Sends one request and decodes the JSON response. @throws ApiError */
 export async function callRest<R>(deps: RestDeps, call: RestCall): Promise<R> {
-  const response = await open(deps, call, TIMEOUT_MS);
-  return decode<R>(await readAll(response));
+  const { metrics } = deps;
+  const started_ms = metrics?.clock.monotonic() ?? 0;
+  try {
+    const response = await open(deps, call, TIMEOUT_MS);
+    return decode<R>(await readAll(response));
+  } finally {
+    metrics?.recorder.finished(call.method, metrics.host, (metrics.clock.monotonic() - started_ms) / 1000);
+  }
 }
 
 /** Sends a request and checks the status code. The caller reads the body. @throws ApiError */
@@ -48,12 +58,15 @@ export async function open(deps: RestDeps, call: RestCall, timeout_ms: number): 
     "user-agent": deps.userAgent,
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   };
+  const { metrics } = deps;
   let response: HttpResponse;
   try {
     response = await deps.http.request({ method: call.method, path: call.path, headers, body, timeout_ms, signal: call.signal });
   } catch (error) {
+    metrics?.recorder.attempted(call.method, metrics.host, undefined);
     throw apiError("ServiceUnavailable", (error as Error).message);
   }
+  metrics?.recorder.attempted(call.method, metrics.host, response.status);
   if (response.status >= 200 && response.status < 300) return response;
   if (response.status === 401) deps.tokens.invalidate();
   // If the connection breaks during the body, the status code still tells what went wrong.

@@ -1,6 +1,7 @@
 import type { Clock } from "@flotilla/base";
 import type { TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
+import type { ClientMetrics } from "../metrics.ts";
 import { callRest, restDeps } from "./call.ts";
 import type { HttpTransport } from "./http-transport.ts";
 import { createNodeHttp } from "./node-http.ts";
@@ -13,7 +14,7 @@ export type PathReader = <R>(path: string) => Promise<R>;
  * over REST.
  */
 export function createPathReader(
-  deps: { clock: Clock; readFile: ReadFile; http?: HttpTransport; tokens?: TokenSource },
+  deps: { clock: Clock; readFile: ReadFile; http?: HttpTransport; tokens?: TokenSource; clientMetrics?: ClientMetrics },
   config: ClientConfig,
 ): { read: PathReader; close(): void } {
   const http = deps.http ?? createNodeHttp(config.server, config.tls);

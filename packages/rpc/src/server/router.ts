@@ -13,10 +13,18 @@ const PATH_CHARS_SHOWN = 256;
 class Call {
   protected readonly stream: CallStream;
   protected readonly stats: CallStats;
+  private readonly stopTimer: (() => void) | undefined;
 
   constructor(stream: CallStream, stats: CallStats) {
     this.stream = stream;
     this.stats = stats;
+    this.stopTimer = stats.startTimer?.();
+  }
+
+  /** Records the end of the call in its method's statistics. */
+  recordEnd(code: number): void {
+    this.stats.finish(code);
+    this.stopTimer?.();
   }
 
   get headers(): Headers {
@@ -56,7 +64,7 @@ export class UnaryCall extends Call {
   replyFramed(framed: Buffer): void {
     if (!this.stream.ended) {
       this.stats.send(framed);
-      this.stats.finish(Code.OK);
+      this.recordEnd(Code.OK);
     }
     this.stream.respond(framed);
   }
@@ -67,7 +75,7 @@ export class UnaryCall extends Call {
 
   fail(error: unknown): void {
     if (this.stream.ended) return;
-    this.stats.finish(codeOf(error));
+    this.recordEnd(codeOf(error));
     this.stream.reject(statusOf(error));
   }
 }
@@ -108,13 +116,13 @@ export class StreamCall extends Call {
   }
 
   end(): void {
-    if (!this.stream.ended) this.stats.finish(Code.OK);
+    if (!this.stream.ended) this.recordEnd(Code.OK);
     this.stream.end();
   }
 
   fail(error: unknown): void {
     const { stream } = this;
-    if (!stream.ended) this.stats.finish(codeOf(error));
+    if (!stream.ended) this.recordEnd(codeOf(error));
     if (stream.opened) stream.end(statusOf(error));
     else stream.reject(statusOf(error));
   }
@@ -202,7 +210,7 @@ export class Router {
     stream.onDrain = () => guarded(() => call.onDrain());
     stream.onClose = () => {
       reader.close();
-      if (!stream.ended) stats.finish(Code.CANCELLED);
+      if (!stream.ended) call.recordEnd(Code.CANCELLED);
       call.onClose();
     };
     guarded(() => handler(call));

@@ -6,8 +6,22 @@ type RequestDetails = Pick<AdmissionAttributes, "operation" | "definition" | "na
 
 /** Builds the admission attributes of a request, in the same form for every operation. */
 export function admissionAttributes(
-  { user, query, warnings, annotations }: Pick<Call, "user" | "warnings" | "annotations"> & Partial<Pick<Call, "query">>,
+  { user, query, warnings, annotations, stats }: Pick<Call, "user" | "warnings" | "annotations" | "stats"> & Partial<Pick<Call, "query">>,
   { operation, definition, namespace, name, requestedName = "", subresource = "", dryRun, reservation }: RequestDetails,
 ): AdmissionAttributes {
-  return { operation, definition, namespace, name, requestedName, subresource, query, user, dryRun, warnings, reservation, annotations };
+  return {
+    operation,
+    definition,
+    namespace,
+    name,
+    requestedName,
+    subresource,
+    query,
+    user,
+    dryRun,
+    warnings,
+    reservation,
+    annotations,
+    stats,
+  };
 }

@@ -1,5 +1,5 @@
 import type { ApiError, DeleteOptionsBody, KubeObject, ResourceDefinition } from "@flotilla/api";
-import type { User } from "../request/call.ts";
+import type { RequestStats, User } from "../request/call.ts";
 import { forbidden } from "../request/errors.ts";
 import type { MutationRounds } from "./reinvocation.ts";
 import type { Reservation } from "./reservation.ts";
@@ -27,6 +27,8 @@ export interface AdmissionAttributes {
   readonly reservation: Reservation;
   /** Audit annotations, with keys such as "pod-security.kubernetes.io/enforce-policy". */
   readonly annotations: Record<string, string>;
+  /** Webhooks add their time to it. */
+  readonly stats?: RequestStats | undefined;
   /** Tracks which plugins must be reinvoked. Only set during the mutating phase. */
   readonly rounds?: MutationRounds;
 }

@@ -34,6 +34,8 @@ const WORKERS = 10;
 
 interface Remote extends RemoteVersion {
   api: APIService;
+  /** How often it has become unavailable, by the reason of its condition. */
+  outages: Map<string, number>;
 }
 
 /**
@@ -55,6 +57,15 @@ export class Aggregator {
 
   get remotes(): readonly RemoteVersion[] {
     return [...this.byName.values()];
+  }
+
+  /** Returns the state of all APIServices, including the local ones, as this server sees it. */
+  availability(): { name: string; available: boolean; outages: ReadonlyMap<string, number> }[] {
+    return cachedObjects(this.ctx.store, "apiservices").map((api) => {
+      const { name } = api.metadata;
+      const { available = hasAvailableCondition(api), outages = new Map() } = this.byName.get(name) ?? {};
+      return { name, available, outages };
+    });
   }
 
   /** Watches APIServices until the signal aborts. */
@@ -153,7 +164,14 @@ export class Aggregator {
       return;
     }
     const { group = "", version = "" } = api.spec;
-    this.byName.set(name, { group, version, available: hasAvailableCondition(api), resources: undefined, api });
+    this.byName.set(name, {
+      group,
+      version,
+      available: hasAvailableCondition(api),
+      resources: undefined,
+      api,
+      outages: known?.outages ?? new Map(),
+    });
   }
 
   private forget(name: string): void {
@@ -175,6 +193,7 @@ export class Aggregator {
     if (this.byName.get(name) !== remote) return undefined;
     const available = verdict.status === "True";
     if (available !== remote.available) this.revision++;
+    if (remote.available && !available) remote.outages.set(verdict.reason, (remote.outages.get(verdict.reason) ?? 0) + 1);
     remote.available = available;
     await this.writeCondition(name, verdict);
     return { requeueAfter_ms: available ? PROBE_MS : RETRY_MS };

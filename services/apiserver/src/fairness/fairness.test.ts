@@ -283,3 +283,17 @@ test("the debug endpoints list levels, queues and waiting requests", async () =>
   assert.deepEqual([first![0], first![1], first![4], first![7], first![8]], ["mine", "all", "jane", "jane", "get"]);
   assert.equal(page("dump_nothing"), undefined);
 });
+
+test("a request's statistics have its time in the queue, and whether it was rejected", async () => {
+  const { clock, fairness } = setup(10);
+  const blocking = new BlockingRequests(fairness);
+  const calls = Array.from({ length: 20 }, () => ({ ...callOf("a"), stats: { waited_ms: 0, isThrottled: false } }));
+  for (const call of calls) blocking.send("a", call);
+  await nextTick();
+  clock.advance(300);
+  await blocking.finish(1);
+  clock.advance(700);
+  await nextTick();
+  const outcomes = new Set(calls.map(({ stats }) => `${stats.waited_ms} ${stats.isThrottled}`));
+  assert.deepEqual([...outcomes].sort(), ["0 false", "1000 true", "300 false"]);
+});

@@ -93,8 +93,8 @@ export class FlowController {
   /** Resolves when the request has its seats. The result must be called when the request finishes. */
   private admit(call: Call, level: PriorityLevel, queue: Queue | undefined, seats: number, flow: Flow): Done | Promise<Done> {
     if (this.fits(level, seats)) return level.begin(seats, queue);
-    if (!queue) throw tooManyRequests(level, "concurrency-limit");
-    if (level.isFull(queue)) throw tooManyRequests(level, "queue-full");
+    if (!queue) throw tooManyRequests(call, level, "concurrency-limit");
+    if (level.isFull(queue)) throw tooManyRequests(call, level, "queue-full");
     return this.enqueue(call, level, queue, seats, flow);
   }
 
@@ -104,19 +104,23 @@ export class FlowController {
   }
 
   private enqueue(call: Call, level: PriorityLevel, queue: Queue, seats: number, flow: Flow): Promise<Done> {
-    const { signal } = call;
+    const { signal, stats } = call;
+    const queued_ms = this.deps.clock.monotonic();
     return new Promise((resolve, reject) => {
-      const rejectWaiting = (reason: Rejection) => {
-        if (!level.leave(waiting)) return;
+      const stopWaiting = () => {
         timer.cancel();
         signal.removeEventListener("abort", onAbort);
-        reject(tooManyRequests(level, reason));
+        if (stats) stats.waited_ms += this.deps.clock.monotonic() - queued_ms;
+      };
+      const rejectWaiting = (reason: Rejection) => {
+        if (!level.leave(waiting)) return;
+        stopWaiting();
+        reject(tooManyRequests(call, level, reason));
       };
       const onAbort = () => rejectWaiting("cancelled");
       const timer = this.deps.clock.setTimeout(() => rejectWaiting("time-out"), this.config.waitMax_ms);
       const start = (done: Done) => {
-        timer.cancel();
-        signal.removeEventListener("abort", onAbort);
+        stopWaiting();
         resolve(done);
       };
       const waiting: Waiting = { seats, queue, start, call, ...flow, arrived_ms: this.deps.clock.now() };
@@ -237,7 +241,8 @@ function limitsOf({ limited }: PriorityLevelConfiguration["spec"], nominal: numb
   };
 }
 
-function tooManyRequests(level: PriorityLevel, reason: Rejection) {
+function tooManyRequests({ stats }: Call, level: PriorityLevel, reason: Rejection) {
+  if (stats) stats.isThrottled = true;
   level.reject(reason);
   return apiError("TooManyRequests", "Too many requests, please try again later.", { retryAfterSeconds: 1 });
 }

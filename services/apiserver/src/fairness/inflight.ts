@@ -21,6 +21,7 @@ export class Inflight {
     if (isLongRunning(call) || call.user.groups.includes("system:masters")) return handler();
     const kind = isMutating(call.info) ? "mutating" : "reading";
     if (this.limits[kind] > 0 && this.running[kind] >= this.limits[kind]) {
+      if (call.stats) call.stats.isThrottled = true;
       throw apiError("TooManyRequests", "The server is busy, please try again later.", { retryAfterSeconds: 1 });
     }
     this.running[kind]++;

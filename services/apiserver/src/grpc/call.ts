@@ -49,6 +49,7 @@ export function callOf(
     responseHeaders: {},
     auditId: uuid(random),
     annotations: {},
+    stats: { waited_ms: 0, isThrottled: false },
     get uri() {
       return restPath(info);
     },

@@ -34,7 +34,7 @@ export function createHandlers(
     return (request: Q, grpc: UnaryCall): Promise<R> => {
       const { call, ended } = callOf(deps, grpc, request.ref, toRest(request));
       grpc.onClose(ended);
-      const done = metrics.begin(call.info);
+      const done = metrics.begin(call.info, call);
       return handler(call).then(
         (reply) => {
           done(reply.type === "object" ? reply.code : 200);
@@ -74,7 +74,7 @@ export function createHandlers(
     watch: (request, replies) => {
       const { call, ended } = callOf(deps, replies.call, request.ref, { verb: "watch", query: watchQuery(request) });
       replies.call.onClose = ended;
-      const done = metrics.begin(call.info);
+      const done = metrics.begin(call.info, call);
       return handler(call).then(
         (reply) => {
           if (reply.type === "watch") writeWatch(replies, reply.definition, reply.source, call.signal, () => done(200));

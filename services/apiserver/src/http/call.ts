@@ -39,6 +39,7 @@ class HttpCall implements Call {
   readonly auditId: string;
   readonly annotations: Record<string, string> = {};
   readonly uri: string;
+  readonly stats = { waited_ms: 0, isThrottled: false };
   private readonly request: IncomingMessage;
   private readonly disconnection: Disconnection;
   private readonly connections: CallDeps["connections"];

@@ -44,7 +44,10 @@ function readCertificate(socket: TLSSocket): CertificateCredentials {
   const peer = socket.getPeerCertificate?.();
   if (!peer || Object.keys(peer).length === 0) return {};
   if (!socket.authorized) return { badCertificate: true };
-  return subjectOf(peer.subject as Subject, peer.fingerprint256);
+  const credentials = subjectOf(peer.subject as Subject, peer.fingerprint256);
+  const notAfter_ms = Date.parse(peer.valid_to);
+  if (credentials.certificate && !Number.isNaN(notAfter_ms)) credentials.certificate.notAfter_ms = notAfter_ms;
+  return credentials;
 }
 
 type Subject = Record<string, string | string[] | undefined>;

@@ -75,13 +75,13 @@ export class HttpHandler {
     const call = callOf(request, disconnection, this.deps);
     if (!call) return badRequest(request, response);
     this.maybeGoAway(request, response);
-    const done = metrics.begin(call.info);
+    const done = metrics.begin(call.info, call);
     const requested_ms = parseDuration(call.query.get("timeout") ?? "");
     const limit_ms =
       requested_ms !== undefined && requested_ms > 0
         ? Math.min(requested_ms, this.config.requestTimeout_ms)
         : this.config.requestTimeout_ms;
-    const timer = isLongRunning(call) ? undefined : clock.setTimeout(() => this.timeOut(request, response, disconnection), limit_ms);
+    const timer = isLongRunning(call) ? undefined : clock.setTimeout(() => this.timeOut(request, response, call, disconnection), limit_ms);
     if (timer) this.running++;
     try {
       if (timer && requested_ms === undefined) rejectInvalidTimeout(call);
@@ -156,9 +156,10 @@ export class HttpHandler {
     }
   }
 
-  private timeOut(request: IncomingMessage, response: ServerResponse, disconnection: Disconnection): void {
+  private timeOut(request: IncomingMessage, response: ServerResponse, call: Call, disconnection: Disconnection): void {
     if (response.headersSent) return;
     const { status } = apiError("Timeout", "Timeout: request did not complete within the allotted timeout", {});
+    this.deps.metrics.terminated(call.info, status.code);
     this.discardBody(request, response);
     void send(request, response, status.code, "application/json", JSON.stringify(status)).finally(() => disconnection.signalDisconnect());
   }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ResourceDefinition } from "@flotilla/api";
 import { FakeClock } from "@flotilla/testing";
+import type { RequestStats } from "../request/call.ts";
 import { parseRequestInfo } from "../request/request-info.ts";
 import { RequestMetrics, servedBy } from "./metrics.ts";
 
@@ -68,4 +69,29 @@ test("requests that arrive before their CRD is loaded are counted for their reso
   watch(200);
   assert.deepEqual(await valuesOf("apiserver_longrunning_requests"), []);
   assert.deepEqual(await valuesOf("apiserver_request_total"), ["LIST sheep 1", "WATCH sheep 1"]);
+});
+
+test("the SLI excludes waits, dry runs and throttled requests, and certificates are observed with each request", async () => {
+  const clock = new FakeClock();
+  const metrics = new RequestMetrics(clock, () => true);
+  const certificate = { commonName: "jane", organizations: [], fingerprint: "", notAfter_ms: 5_000_000 };
+  const send = (search: string, code: number, stats: RequestStats) => {
+    const query = new URLSearchParams(search);
+    const done = metrics.begin(parseRequestInfo("POST", "/api/v1/nodes", query), { query, stats, now_ms: 0, credentials: { certificate } });
+    clock.advance(3000);
+    done(code);
+  };
+  send("", 201, { waited_ms: 2500, isThrottled: false });
+  send("dryRun=All", 201, { waited_ms: 0, isThrottled: false });
+  send("", 429, { waited_ms: 3000, isThrottled: true });
+  const lines = (await metrics.registry.metrics()).split("\n");
+  const labels = 'verb="POST",group="",version="v1",resource="nodes",subresource="",scope="cluster",component="apiserver"';
+  for (const line of [
+    `apiserver_request_sli_duration_seconds_sum{${labels}} 0.5`,
+    `apiserver_request_sli_duration_seconds_count{${labels}} 1`,
+    `apiserver_request_terminations_total{${labels},code="429"} 1`,
+    'apiserver_client_certificate_expiration_seconds_bucket{le="3600"} 0',
+    'apiserver_client_certificate_expiration_seconds_bucket{le="7200"} 3',
+  ])
+    assert.ok(lines.includes(line), line);
 });

@@ -1,11 +1,26 @@
 import type { ResourceDefinition } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
-import { type Metric, Registry } from "prom-client";
+import { Histogram, type Metric, Registry } from "prom-client";
+import type { Call } from "../request/call.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 import { isMutating } from "../request/request-info.ts";
 import { type Labels, RequestSeries } from "./request-series.ts";
 
-const VERBS: Record<string, string> = { create: "POST", update: "PUT" };
+/** The label for each verb. All others share one, since HTTP/2 clients can send any method. */
+const VERBS = new Map([
+  ["create", "POST"],
+  ["update", "PUT"],
+  ...["get", "list", "watch", "patch", "delete", "deletecollection", "post", "put", "head", "options"].map(
+    (verb) => [verb, verb.toUpperCase()] as const,
+  ),
+]);
+const DURATION = "apiserver_request_duration_seconds";
+const SLI_DURATION = "apiserver_request_sli_duration_seconds";
+const HOUR_SECONDS = 3600;
+/** Upstream's buckets for the remaining lifetime of client certificates, up to 360 days. */
+const EXPIRATION_SECONDS = [0, 0.5, 1, 2, 6, 12, 24, 48, 96, 168, 720, 2160, 4320, 8640].map((hours) => hours * HOUR_SECONDS);
+
+type MeasuredCall = Pick<Call, "credentials" | "now_ms" | "query" | "stats">;
 
 /** Returns a function that reports whether a request names a resource and a subresource that exist. */
 export const servedBy =
@@ -31,6 +46,12 @@ export class RequestMetrics {
   private readonly inflight = { mutating: 0, readOnly: 0 };
   /** Open watches whose resource wasn't served when they arrived. During startup, requests wait until the CRDs are loaded. */
   private readonly unlabeledWatches = new Set<OpenWatch>();
+  private readonly certificateLifetimes = new Histogram({
+    name: "apiserver_client_certificate_expiration_seconds",
+    help: "Remaining lifetime in seconds of the client certificates that requests were sent with.",
+    buckets: EXPIRATION_SECONDS,
+    registers: [this.registry],
+  });
 
   /** @param isServed reports whether a resource exists. Others aren't used as labels, since clients could invent any number of them */
   constructor(clock: Clock, isServed: (info: RequestInfo) => boolean) {
@@ -42,8 +63,14 @@ export class RequestMetrics {
       "Counter of apiserver requests broken out for each verb, resource and HTTP response code.",
       () => this.all((one) => one.totals()),
     );
-    this.expose("apiserver_request_duration_seconds", "histogram", "Response latency distribution in seconds, watches left out.", () =>
-      this.all((one) => one.durations()),
+    this.expose(DURATION, "histogram", "Response latency distribution in seconds, watches left out.", () =>
+      this.all((one) => one.duration.values(DURATION, one.labels)),
+    );
+    this.expose(SLI_DURATION, "histogram", "Response latency in seconds, without the time in webhooks and fairness queues.", () =>
+      this.all((one) => one.sliDuration.values(SLI_DURATION, one.labelsWithoutDryRun)),
+    );
+    this.expose("apiserver_request_terminations_total", "counter", "Requests that the server has ended to protect itself.", () =>
+      this.all((one) => one.terminations()),
     );
     this.expose("apiserver_longrunning_requests", "gauge", "Watches and streams that are open.", () => {
       for (const watch of this.unlabeledWatches) this.relabel(watch);
@@ -55,20 +82,32 @@ export class RequestMetrics {
   }
 
   /** Records the start of a request. Call the returned function with the status code when the request completes. */
-  begin(info: RequestInfo, dryRun = false): (code: number) => void {
-    if (info.verb === "watch") return this.beginWatch(info);
+  begin(info: RequestInfo, call?: MeasuredCall): (code: number) => void {
+    const notAfter_ms = call?.credentials.certificate?.notAfter_ms;
+    if (call && notAfter_ms !== undefined) this.certificateLifetimes.observe((notAfter_ms - call.now_ms) / 1000);
+    if (info.verb === "watch") return this.beginWatch(info, call);
     const started_ms = this.clock.monotonic();
     const kind = isMutating(info) ? "mutating" : "readOnly";
+    const dryRun = kind === "mutating" && call?.query.has("dryRun") === true;
     this.inflight[kind]++;
     return (code) => {
       this.inflight[kind]--;
       const series = this.seriesOf(info, dryRun);
       series.count(code);
-      series.observe((this.clock.monotonic() - started_ms) / 1000);
+      const took_ms = this.clock.monotonic() - started_ms;
+      series.duration.observe(took_ms / 1000);
+      // As upstream, the SLI only covers requests that the server has tried to carry out.
+      if (call?.stats?.isThrottled) this.terminated(info, code);
+      else if (!dryRun) series.sliDuration.observe((took_ms - (call?.stats?.waited_ms ?? 0)) / 1000);
     };
   }
 
-  private beginWatch(info: RequestInfo): (code: number) => void {
+  /** Records that the server has ended a request early, because it is overloaded (429) or the request has timed out (504). */
+  terminated(info: RequestInfo, code: number): void {
+    this.seriesOf(info, false).countTermination(code);
+  }
+
+  private beginWatch(info: RequestInfo, call: MeasuredCall | undefined): (code: number) => void {
     const watch = { info, series: this.seriesOf(info, false) };
     watch.series.running++;
     if (!this.isServed(info)) this.unlabeledWatches.add(watch);
@@ -76,6 +115,7 @@ export class RequestMetrics {
       if (this.unlabeledWatches.delete(watch)) this.relabel(watch);
       watch.series.running--;
       watch.series.count(code);
+      if (call?.stats?.isThrottled) this.terminated(info, code);
     };
   }
 
@@ -87,7 +127,7 @@ export class RequestMetrics {
 
   private seriesOf(info: RequestInfo, dryRun: boolean): RequestSeries {
     const scope = scopeOf(info);
-    const key = `${info.verb} ${info.group} ${info.version} ${info.resource} ${info.subresource} ${scope} ${dryRun}`;
+    const key = `${verbOf(info)} ${info.group} ${info.version} ${info.resource} ${info.subresource} ${scope} ${dryRun}`;
     let found = this.series.get(key);
     if (found) return found;
     const labels = this.labelsOf(info, scope, dryRun);
@@ -102,7 +142,7 @@ export class RequestMetrics {
   private labelsOf(info: RequestInfo, scope: string, dryRun: boolean): Labels {
     const served = info.isResource && this.isServed(info);
     return {
-      verb: VERBS[info.verb] ?? info.verb.toUpperCase(),
+      verb: verbOf(info),
       dry_run: dryRun ? "All" : "",
       group: served ? info.group : "",
       version: served ? info.version : "",
@@ -133,6 +173,8 @@ export class RequestMetrics {
     this.registry.registerMetric(metric as unknown as Metric);
   }
 }
+
+const verbOf = ({ verb }: RequestInfo): string => VERBS.get(verb) ?? "other";
 
 function scopeOf(info: RequestInfo): string {
   if (!info.isResource) return "";

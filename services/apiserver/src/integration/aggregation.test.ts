@@ -177,6 +177,16 @@ test("an extension server that fails becomes unavailable, and available again wh
   await available("False FailedDiscoveryCheck");
   const { status } = await admin.request("/apis/apps/v1/deployments");
   assert.equal(status, 200);
+  const samples = [
+    `aggregator_unavailable_apiservice{name="${NAME}"} 1`,
+    `aggregator_unavailable_apiservice_total{name="${NAME}",reason="FailedDiscoveryCheck"} `,
+  ];
+  await until(async () => {
+    const { text } = await admin.request(
+      "/metrics?name[]=aggregator_unavailable_apiservice&name[]=aggregator_unavailable_apiservice_total",
+    );
+    return samples.every((sample) => text.includes(sample));
+  });
   server.healthy = true;
   await available("True Passed");
 });

@@ -1,5 +1,6 @@
 import type { Definitions, WriteContext } from "@flotilla/api";
 import { type Clock, type Logger, type Random, randomName, uuid } from "@flotilla/base";
+import type { ReconcilerMetrics } from "@flotilla/controller";
 import type { Admission } from "../admission/admission.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
 import type { Call } from "../request/call.ts";
@@ -17,6 +18,8 @@ export interface ServerContext {
   /** For permissions that a request needs beyond the one for its verb, such as whether an update may create the object. */
   readonly authorizer: Pick<Authorizer, "authorize">;
   readonly hooks: StoreHooks;
+  /** For the work queues of the server's controllers. */
+  readonly metrics?: ReconcilerMetrics;
   /**
    * The value of --min-request-timeout. A watch without timeoutSeconds times out after a random time between this and twice this, so that
    * clients don't all reconnect at once.

@@ -14,6 +14,8 @@ export interface ClientCertificate {
   uid?: string;
   /** SHA-256 of the certificate, as hexadecimal digits. */
   fingerprint: string;
+  /** When it expires, in milliseconds since the epoch. The certificates of simulated connections don't. */
+  notAfter_ms?: number;
 }
 
 /** The credentials that a request contains. Authentication decides whether they are valid. */
@@ -33,6 +35,14 @@ export interface Credentials {
 
 /** The keys of the audit annotations with the patches of webhooks begin with this. */
 export const PATCH_ANNOTATION = "patch.webhook.admission.k8s.io/";
+
+/** What the handlers of a request report to its metrics. */
+export interface RequestStats {
+  /** The time spent in admission webhooks and in the queues of API Priority and Fairness, which the latency SLI excludes. */
+  waited_ms: number;
+  /** Whether the server has rejected the request to protect itself from overload. */
+  isThrottled: boolean;
+}
 
 /** A request, whether it came over HTTP or gRPC. */
 export interface Call {
@@ -65,4 +75,6 @@ export interface Call {
   /** Path and query exactly as the client sent them. */
   readonly uri: string;
   readonly sourceIps: readonly string[];
+  /** Undefined for requests that are not measured. */
+  readonly stats?: RequestStats;
 }

@@ -50,6 +50,8 @@ export class EtcdStore {
   private readonly restoredListeners = new Set<(error: ApiError) => void>();
   /** Number of full lists from etcd. Client lists are served from the caches. */
   loads = 0;
+  /** Called after each request to etcd for objects, with upstream's name for the operation. */
+  onRequest: ((operation: string, resource: string, seconds: number, failed: boolean) => void) | undefined;
   /**
    * The revision of the first load. A cache that is created later begins
    * here, since its resource had neither objects nor changes before.
@@ -176,7 +178,7 @@ export class EtcdStore {
 
   /** Reads the latest version of a key from etcd itself, not from the cache. */
   async read(key: string): Promise<Entry | undefined> {
-    const { kvs } = await this.client.range(RangeRequest.create({ key: Buffer.from(key) }));
+    const { kvs } = await this.measured("get", key, this.client.range(RangeRequest.create({ key: Buffer.from(key) })));
     return kvs[0] && this.entryOf(kvs[0]);
   }
 
@@ -214,7 +216,7 @@ export class EtcdStore {
     const key = Buffer.from(after > prefix ? `${after}\0` : prefix);
     const rangeEnd = prefixEnd(prefix);
     try {
-      const page = await this.client.range(RangeRequest.create({ key, rangeEnd, limit, revision }));
+      const page = await this.measured("list", prefix, this.client.range(RangeRequest.create({ key, rangeEnd, limit, revision })));
       return { entries: page.kvs.map((kv) => this.entryOf(kv)), more: page.more, count: page.count };
     } catch (error) {
       throw asExpired(error, revision);
@@ -249,9 +251,8 @@ export class EtcdStore {
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<WriteResult> {
     const sealed = this.seal(key, value);
-    const { response, attempts } = await this.client.txn(
-      guarded([{ key, revision, value: sealed, lease }, ...auxiliaryWrites.map((one) => this.sealed(one))]),
-    );
+    const request = guarded([{ key, revision, value: sealed, lease }, ...auxiliaryWrites.map((one) => this.sealed(one))]);
+    const { response, attempts } = await this.measured(revision === 0 ? "create" : "update", key, this.client.txn(request));
     if (response.succeeded) return { ok: true, entry: this.writtenEntry(key, value, revisionOf(response), lease, revision === 0) };
     const kv = currentOf(response);
     const current = kv && this.entryOf(kv);
@@ -274,9 +275,8 @@ export class EtcdStore {
     revision: number,
     auxiliaryWrites: readonly AuxiliaryWrite[] = [],
   ): Promise<{ ok: true; revision: number } | { ok: false; current: Entry | undefined }> {
-    const { response, attempts } = await this.client.txn(
-      guarded([{ key, revision, value: undefined }, ...auxiliaryWrites.map((one) => this.sealed(one))]),
-    );
+    const request = guarded([{ key, revision, value: undefined }, ...auxiliaryWrites.map((one) => this.sealed(one))]);
+    const { response, attempts } = await this.measured("delete", key, this.client.txn(request));
     if (response.succeeded) return { ok: true, revision: revisionOf(response) };
     const current = currentOf(response);
     if (attempts > 1 && !current) return { ok: true, revision: revisionOf(response) };
@@ -293,6 +293,18 @@ export class EtcdStore {
 
   keepAlive(lease: string): Promise<number> {
     return this.client.keepAlive(lease);
+  }
+
+  /** Reports a request that has just been sent to `onRequest` when it ends. */
+  private measured<T>(operation: string, key: string, request: Promise<T>): Promise<T> {
+    const started_ms = this.clock.monotonic();
+    const report = (failed: boolean) =>
+      this.onRequest?.(operation, resourceOfKey(key), (this.clock.monotonic() - started_ms) / 1000, failed);
+    request.then(
+      () => report(false),
+      () => report(true),
+    );
+    return request;
   }
 
   private load(revision: number, values: KeyValue[]): void {

@@ -1,4 +1,12 @@
-import { type EndpointSlice, EndpointSlices, type Endpoints, EndpointsResource, type Service, Services } from "@flotilla/api";
+import {
+  type EndpointSlice,
+  EndpointSlices,
+  type Endpoints,
+  EndpointsResource,
+  LAST_CHANGE_TRIGGER_TIME,
+  type Service,
+  Services,
+} from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { ControllerExpectations, controllerRef, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
@@ -6,7 +14,6 @@ import { limitSubsets, MIRRORED_PER_SUBSET } from "./mirroring-limit.ts";
 import { allowedFor, sliceOwner, writeSlices } from "./slice-controller.ts";
 import { groupsOfEndpoints, MANAGED_BY, MIRROR_MANAGER, SERVICE_NAME } from "./slice-groups.ts";
 import { planSlices } from "./slice-plan.ts";
-import { LAST_CHANGE } from "./trigger-times.ts";
 
 const SKIP_MIRROR = "endpointslice.kubernetes.io/skip-mirror";
 const LEADER = "control-plane.alpha.kubernetes.io/leader";
@@ -39,7 +46,7 @@ export function startMirroringController(context: Needs<"client" | "informers" |
       const groups = mirrored ? groupsWithinLimit(object) : [];
       const labels = { ...object?.metadata.labels, [SERVICE_NAME]: name, [MANAGED_BY]: MIRROR_MANAGER };
       const ownerReferences = object ? [controllerRef(EndpointsResource, object)] : [];
-      const { [LAST_CHANGE]: _changed, [LAST_APPLIED]: _applied, ...annotations } = object?.metadata.annotations ?? {};
+      const { [LAST_CHANGE_TRIGGER_TIME]: _changed, [LAST_APPLIED]: _applied, ...annotations } = object?.metadata.annotations ?? {};
       const writes = planSlices(groups, existing, { generateName: `${name}-`, namespace, labels, annotations, ownerReferences });
       await writeSlices(client, allowedFor(object, writes), key, expectations);
     },

@@ -1,10 +1,4 @@
-import { findCondition, type Pod, type Service, type Stored } from "@flotilla/api";
-
-/**
- * Annotation on Endpoints and slices with the time of the change that led to them. Proxies use it to measure how long a change
- * takes to reach them.
- */
-export const LAST_CHANGE = "endpoints.kubernetes.io/last-change-trigger-time";
+import { findCondition, LAST_CHANGE_TRIGGER_TIME, type Pod, type Service, type Stored } from "@flotilla/api";
 
 interface ServiceState {
   created: string;
@@ -46,6 +40,6 @@ function timesOf(service: Service, pods: readonly Stored<Pod>[]): ServiceState {
 
 /** Returns the annotations with the time of the last change replaced. */
 export function withLastChange(annotations: Record<string, string> | undefined, time: string | undefined): Record<string, string> {
-  const { [LAST_CHANGE]: _before, ...rest } = annotations ?? {};
-  return time ? { ...rest, [LAST_CHANGE]: time } : rest;
+  const { [LAST_CHANGE_TRIGGER_TIME]: _before, ...rest } = annotations ?? {};
+  return time ? { ...rest, [LAST_CHANGE_TRIGGER_TIME]: time } : rest;
 }

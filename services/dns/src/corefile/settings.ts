@@ -9,6 +9,8 @@ import { readZoneFile, type ZoneFile } from "./zone-file.ts";
 /** The configuration of a server block. Plugins run in the order of these fields, as in CoreDNS. */
 export interface ServerSettings {
   zones: string[];
+  /** The names of the supported plugins that the block enables. */
+  plugins: string[];
   log: boolean;
   shuffle: boolean;
   rewrites: Rewrite[];
@@ -81,6 +83,7 @@ function readServer(
   for (const { name } of directives) if (!known.includes(name)) reportUnsupported(`plugin ${name}`);
   return {
     zones,
+    plugins: known.filter((name) => named(name).length > 0),
     log: named("log").length > 0,
     shuffle: named("loadbalance").length > 0,
     rewrites: named("rewrite").flatMap((directive) => {

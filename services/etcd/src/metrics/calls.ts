@@ -1,13 +1,17 @@
 import { CODE_NAMES } from "@flotilla/rpc";
 import type { CallStats } from "@flotilla/rpc/transport";
-import { counter, type Sample } from "./text.ts";
+import { counter, type Histogram, histograms, type Sample } from "./text.ts";
 
-/** Returns the metrics of go-grpc-prometheus for a server's calls, by method. */
-export function callMetrics(methods: ReadonlyMap<string, CallStats>): string[] {
+/**
+ * Returns the metrics of go-grpc-prometheus for a server's calls, by method.
+ * @param handling the latency of those methods for which it is measured
+ */
+export function callMetrics(methods: ReadonlyMap<string, CallStats>, handling: ReadonlyMap<string, Histogram>): string[] {
   const started: Sample[] = [];
   const received: Sample[] = [];
   const sent: Sample[] = [];
   const handled: Sample[] = [];
+  const latencies: [Sample[0], Histogram][] = [];
   let receivedBytes = 0;
   let sentBytes = 0;
   for (const [path, stats] of methods) {
@@ -16,6 +20,8 @@ export function callMetrics(methods: ReadonlyMap<string, CallStats>): string[] {
     started.push([labels, stats.started]);
     received.push([labels, stats.received]);
     sent.push([labels, stats.sent]);
+    const latency = handling.get(path);
+    if (latency) latencies.push([labels, latency]);
     receivedBytes += stats.received_bytes;
     sentBytes += stats.sent_bytes;
     // As in etcd, every code is listed from the start, with a count of zero.
@@ -28,5 +34,6 @@ export function callMetrics(methods: ReadonlyMap<string, CallStats>): string[] {
     counter("grpc_server_handled_total", "Total number of RPCs completed on the server, regardless of success or failure.", handled),
     counter("grpc_server_msg_received_total", "Total number of RPC stream messages received on the server.", received),
     counter("grpc_server_msg_sent_total", "Total number of gRPC stream messages sent by the server.", sent),
+    ...(latencies.length > 0 ? [histograms("grpc_server_handling_seconds", "Latency of gRPC calls in seconds.", latencies)] : []),
   ];
 }

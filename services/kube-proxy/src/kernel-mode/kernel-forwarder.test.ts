@@ -107,3 +107,15 @@ test("slow writes that succeed don't add up, even if newer rules are always wait
     assert.ok(forwarder.progress().waiting_ms <= kernel.takes_ms);
   }
 });
+
+test("rules are only reported as applied once the kernel has accepted them", async () => {
+  const { clock, kernel, forwarder } = setUp();
+  let applied = 0;
+  kernel.fails = true;
+  forwarder.sync(new Map(), () => applied++);
+  await clock.advanceAsync(2_500);
+  assert.equal(applied, 0);
+  kernel.fails = false;
+  await clock.advanceAsync(5_000);
+  assert.equal(applied, 1);
+});

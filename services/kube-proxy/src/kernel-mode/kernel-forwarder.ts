@@ -29,6 +29,8 @@ export class KernelForwarder {
   private readonly deps: KernelForwarderDeps;
   private readonly numbers = new EndpointNumbers();
   private desired: ReadonlyMap<string, Rule> | undefined;
+  /** The callback that came with the newest rules. */
+  private onApplied: (() => void) | undefined;
   /** The current kernel state, or undefined if it is unknown. */
   private applied: { rules: ReadonlyMap<string, Rule>; ruleset: Ruleset } | undefined;
   /** The last rules written successfully. UDP conntrack entries still reflect them after a later write has failed. */
@@ -53,8 +55,9 @@ export class KernelForwarder {
     return { lastUpdated_ms: this.lastUpdated_ms, waiting_ms: now_ms - (this.waitingSince_ms ?? now_ms) };
   }
 
-  sync(rules: ReadonlyMap<string, Rule>): void {
+  sync(rules: ReadonlyMap<string, Rule>, onApplied?: () => void): void {
     this.desired = rules;
+    this.onApplied = onApplied;
     this.waitingSince_ms ??= this.deps.clock.monotonic();
     this.retry?.cancel();
     this.running ??= this.write().finally(() => {
@@ -69,7 +72,7 @@ export class KernelForwarder {
   private async write(): Promise<void> {
     const { clock, log, nft, families, networkConfig } = this.deps;
     while (this.desired) {
-      const rules = this.desired;
+      const { desired: rules, onApplied } = this;
       this.desired = undefined;
       const ruleset = render(rules.values(), this.numbers, { families: families(), ...networkConfig() });
       const script = change(this.applied?.ruleset, ruleset);
@@ -79,6 +82,7 @@ export class KernelForwarder {
         this.applied = { rules, ruleset };
         this.written = rules;
         this.lastUpdated_ms = clock.now();
+        onApplied?.();
         // Each success counts, since a busy node may always have newer rules pending.
         this.waitingSince_ms = this.desired ? clock.monotonic() : undefined;
         this.numbers.keep(new Set([...rules.values()].flatMap((rule) => allBackends(rule).map((backend) => endpointId(rule, backend)))));
@@ -87,7 +91,7 @@ export class KernelForwarder {
         log.error("could not write the rules for Services, will retry", { error: (error as Error).message });
         this.applied = undefined;
         const latest = this.desired ?? rules;
-        this.retry = clock.setTimeout(() => this.sync(latest), RETRY_MS);
+        this.retry = clock.setTimeout(() => this.sync(latest, this.onApplied), RETRY_MS);
         return;
       }
     }

@@ -15,7 +15,7 @@ const POLL_INTERVAL_MS = 60_000;
  * if there is no certificate to rotate.
  */
 export async function renewCertificate(
-  deps: { clock: Clock; random: Random; log: Logger },
+  deps: { clock: Clock; random: Random; log: Logger; onFailure?: () => void },
   client: ApiClient,
   { directory, nodeName }: { directory: string; nodeName: string },
   signal: AbortSignal,
@@ -38,10 +38,23 @@ export async function renewCertificate(
         log.info("the client certificate was renewed", { until: new X509Certificate(cert).validTo });
         return true;
       } catch (error) {
+        deps.onFailure?.();
         log.warn("could not renew the client certificate", { error: (error as Error).message, until: validTo });
       }
     }
     await sleep(clock, left_ms > 0 ? Math.min(left_ms, POLL_INTERVAL_MS) : RETRY_INTERVAL_MS, signal);
   }
   return false;
+}
+
+/** Returns when a PEM certificate expires, in milliseconds since the epoch. As upstream's metric, it is Infinity without a valid one. */
+export function expiryOf(cert: string | undefined, log: Logger): number {
+  if (cert === undefined) return Number.POSITIVE_INFINITY;
+  try {
+    return Date.parse(new X509Certificate(cert).validTo);
+  } catch (error) {
+    // The kubelet must still run its static pods.
+    log.warn("could not parse the client certificate", { error: (error as Error).message });
+    return Number.POSITIVE_INFINITY;
+  }
 }

@@ -13,21 +13,30 @@ export function bytesText(value: number): string {
 }
 
 /** Returns why a pod has to be evicted because it has written more than its limits allow, or undefined if it hasn't. */
-export function overLimit({ pod, disk, volumes }: EvictionCandidate): string | undefined {
+export function overLimit({ pod, disk, volumes }: EvictionCandidate): { signal: string; message: string } | undefined {
   for (const { name, emptyDir } of pod.spec?.volumes ?? []) {
     const limit = emptyDir?.sizeLimit;
     if (limit && quantityValue(limit) > 0 && (volumes.get(name) ?? 0) > quantityValue(limit)) {
-      return `Usage of EmptyDir volume ${JSON.stringify(name)} exceeds the limit ${JSON.stringify(limit)}. `;
+      return {
+        signal: "emptydirfs.limit",
+        message: `Usage of EmptyDir volume ${JSON.stringify(name)} exceeds the limit ${JSON.stringify(limit)}. `,
+      };
     }
   }
   const podLevel = podLimits(pod.spec)["ephemeral-storage"];
   if (podLevel !== undefined && sum(disk) + sum(volumes) > quantityValue(podLevel)) {
-    return `Pod ephemeral local storage usage exceeds the total limit of containers ${podLevel}. `;
+    return {
+      signal: "ephemeralpodfs.limit",
+      message: `Pod ephemeral local storage usage exceeds the total limit of containers ${podLevel}. `,
+    };
   }
   for (const { name, resources } of mainContainers(pod)) {
     const limit = resources?.limits?.["ephemeral-storage"];
     if (limit !== undefined && (disk.get(name) ?? 0) > quantityValue(limit)) {
-      return `Container ${name} exceeded its local ephemeral storage limit ${JSON.stringify(limit)}. `;
+      return {
+        signal: "ephemeralcontainerfs.limit",
+        message: `Container ${name} exceeded its local ephemeral storage limit ${JSON.stringify(limit)}. `,
+      };
     }
   }
   return undefined;

@@ -117,7 +117,7 @@ test("a soft eviction's grace period is at most that of the pod, and at least on
 test("a pod exceeds its limits for disk space", () => {
   const pod = (spec: object) => ({ metadata: { name: "p", namespace: "default", uid: "u" }, spec: { containers: [], ...spec } }) as Pod;
   const over = (spec: object, disk: [string, number][], volumes: [string, number][]) =>
-    overLimit({ pod: pod(spec), memory: new Map(), disk: new Map(disk), volumes: new Map(volumes) });
+    overLimit({ pod: pod(spec), memory: new Map(), disk: new Map(disk), volumes: new Map(volumes) })?.message;
   const volume = { volumes: [{ name: "d", emptyDir: { sizeLimit: "10Mi" } }] };
   assert.equal(over(volume, [], [["d", 2 ** 20]]), undefined);
   assert.equal(over(volume, [], [["d", 2 ** 25]]), 'Usage of EmptyDir volume "d" exceeds the limit "10Mi". ');

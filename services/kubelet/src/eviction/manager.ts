@@ -28,7 +28,7 @@ export interface EvictionSettings {
 }
 
 export interface EvictionDeps {
-  workerDeps: Pick<WorkerDeps, "clock" | "events" | "log" | "logDirectory" | "podCache" | "rootDirectory" | "runtime">;
+  workerDeps: Pick<WorkerDeps, "clock" | "events" | "log" | "logDirectory" | "metrics" | "podCache" | "rootDirectory" | "runtime">;
   stats: HostStats;
   workers: PodWorkers;
   /** Called when a pressure condition is set or cleared, so that the node's status is updated. */
@@ -98,8 +98,10 @@ export class EvictionManager {
   private async localStorageEviction(pods: readonly Pod[]): Promise<Pod[]> {
     const evicted: Pod[] = [];
     for (const pod of pods.filter((p) => hasDiskLimits(p) && !isCritical(p))) {
-      const why = overLimit(await diskUsage(this.deps.workerDeps, this.deps.stats, pod));
-      if (why) evicted.push(this.evict(pod, why, HARD_GRACE_S, false));
+      const exceeded = overLimit(await diskUsage(this.deps.workerDeps, this.deps.stats, pod));
+      if (!exceeded) continue;
+      this.deps.workerDeps.metrics?.evicted(exceeded.signal);
+      evicted.push(this.evict(pod, exceeded.message, HARD_GRACE_S, false));
     }
     return evicted;
   }
@@ -114,6 +116,7 @@ export class EvictionManager {
     const [first] = rank(threshold, await this.measure(resource, pods));
     if (!first) return [];
     const message = shortageMessage(threshold, observations.get(threshold.signal)!, first);
+    this.deps.workerDeps.metrics?.evicted(threshold.signal);
     return [
       this.evict(first.pod, message, threshold.grace_ms === 0 ? HARD_GRACE_S : softGraceOf(first.pod, this.settings.softGrace_s), true),
     ];

@@ -175,6 +175,8 @@ test("metrics have the names that dashboards expect", async () => {
   assert.match(own, /^kubelet_running_pods 1$/m);
   assert.match(own, /^kubelet_pod_start_duration_seconds_count 1$/m);
   assert.match(own, /^kubelet_started_pods_total 1$/m);
+  assert.match(own, /^kubelet_pod_worker_duration_seconds_count\{operation_type="create"\} 1$/m);
+  assert.match(own, /^volume_manager_total_volumes\{.*state="actual_state_of_world"\} 1$/m);
   assert.match(own, /^kubelet_started_containers_total{container_type="container"} \d+$/m);
   assert.match(own, /^kubelet_volume_stats_capacity_bytes\{namespace="default",persistentvolumeclaim="data"\} [1-9]\d+$/m);
   assert.match(own, /^kubelet_runtime_operations_total\{operation_type="create_container"\} 1$/m);

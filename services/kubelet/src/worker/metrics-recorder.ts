@@ -14,7 +14,14 @@ export interface KubeletMetricsRecorder {
   /** Called after each attempt to start a container. `failure` is the reason, such as "ErrImagePull". */
   containerStarted(type: ContainerType, failure?: string, hasUserNamespace?: boolean): void;
   containerTerminated(type: ContainerType, exitCode: number, reason: string): void;
+  /** Called after each step of a pod worker. */
+  podSynced(operation: PodOperation, took_ms: number): void;
+  /** Called when a pod is evicted, with the eviction signal or upstream's name for the exceeded limit. */
+  evicted(signal: string): void;
 }
+
+/** Why a pod worker ran, with upstream's names in metrics. */
+export type PodOperation = "create" | "update" | "sync" | "kill" | "terminated";
 
 /** Upstream's names in metrics. */
 export type ContainerType = "init_container" | "container" | "ephemeral_container";

@@ -5,6 +5,7 @@ import type { PodFailure } from "../status/generate.ts";
 import { removePodFromRuntime } from "./container-gc.ts";
 import type { WorkerDeps } from "./deps.ts";
 import { killPod } from "./kill.ts";
+import type { PodOperation } from "./metrics-recorder.ts";
 import { createSyncState, publish } from "./publish.ts";
 import type { PendingResize } from "./resize/order.ts";
 import { syncPod } from "./sync.ts";
@@ -54,6 +55,8 @@ export class PodWorker {
   private dirty = true;
   private removed = false;
   private failures = 0;
+  /** The reason for the next sync, for the metrics. */
+  private nextSync: PodOperation = "create";
 
   constructor(deps: WorkerDeps, pod: Pod, callbacks: WorkerCallbacks, shutdown: AbortSignal) {
     this.deps = deps;
@@ -87,6 +90,7 @@ export class PodWorker {
 
   update(pod: Pod): void {
     this.pod = pod;
+    if (this.nextSync === "sync") this.nextSync = "update";
     if (pod.metadata.deletionTimestamp) this.terminate(gracePeriodOf(pod));
     this.wake();
   }
@@ -122,6 +126,7 @@ export class PodWorker {
     while (!this.shutdown.aborted && this.phase.kind !== "removed") {
       this.dirty = false;
       this.wakeUp = new AbortController();
+      const record = this.measureStep();
       let delay_ms: number;
       try {
         delay_ms = await this.step();
@@ -129,9 +134,23 @@ export class PodWorker {
       } catch (error) {
         delay_ms = this.failed(error);
       }
+      record();
       if (this.dirty || delay_ms <= 0) continue;
       await sleep(this.deps.clock, delay_ms, this.wakeUp.signal, this.shutdown);
     }
+  }
+
+  /** Starts timing a step. The result records its duration. */
+  private measureStep(): () => void {
+    const { clock, metrics } = this.deps;
+    const started_ms = clock.monotonic();
+    const { kind } = this.phase;
+    const operation = kind === "syncing" ? this.nextSync : kind === "terminating" ? "kill" : "terminated";
+    this.nextSync = "sync";
+    return () => {
+      // The steps of a terminated pod do nothing until it is deleted.
+      if (operation !== "terminated" || this.phase.kind === "removed") metrics?.podSynced(operation, clock.monotonic() - started_ms);
+    };
   }
 
   /** Does the work of the current phase. Resolves to the time until the next step in milliseconds. */

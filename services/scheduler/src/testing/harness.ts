@@ -30,6 +30,7 @@ export function setUp(t: TestContext, config: SchedulerConfig = { profiles: [pla
   return {
     api,
     clock,
+    metrics: () => scheduler.registry.metrics(),
     fault: () => scheduler.fault(),
     lead: (signal: AbortSignal) => scheduler.lead(signal),
     async start(term = stop.signal) {

@@ -78,6 +78,16 @@ export async function callWebhook(
   return response;
 }
 
+/** Runs calls of webhooks, and excludes the time that they take from the request's latency SLI. */
+export async function excludeFromSli<T>({ clock }: WebhookDeps, { attributes }: Subject, calls: () => Promise<T>): Promise<T> {
+  const started_ms = clock.monotonic();
+  try {
+    return await calls();
+  } finally {
+    if (attributes.stats) attributes.stats.waited_ms += clock.monotonic() - started_ms;
+  }
+}
+
 /** Unset lists and timestamps are sent as null wherever upstream does so. */
 const asSent = (view: ResourceDefinition, object: KubeObject | undefined) => object && withNulls(view, cloneJson(object), false);
 

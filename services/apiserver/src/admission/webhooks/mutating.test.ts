@@ -5,6 +5,7 @@ import { seededRandom, silentLogger } from "@flotilla/base";
 import { FakeClock } from "@flotilla/testing";
 import { Registry } from "prom-client";
 import type { Authorizer } from "../../authz/authorizer.ts";
+import type { RequestStats } from "../../request/call.ts";
 import type { EtcdStore } from "../../storage/etcd-store.ts";
 import { MemoryStore } from "../../storage/testing/memory-store.ts";
 import { createAdmission } from "../admission.ts";
@@ -16,7 +17,8 @@ import { mutatingWebhooks } from "./mutating.ts";
 const definitions = builtinDefinitions();
 
 /** Counts the calls to a webhook that matches all pod operations, during the admission of one request. */
-async function calls(operation: AdmissionAttributes["operation"], subresource: string): Promise<number> {
+async function calls(operation: AdmissionAttributes["operation"], subresource: string, stats?: RequestStats): Promise<number> {
+  const clock = new FakeClock();
   const rule = { operations: ["*"], apiGroups: ["*"], apiVersions: ["*"], resources: ["pods", "pods/*"] };
   const hook = {
     name: "h.example.com",
@@ -30,10 +32,11 @@ async function calls(operation: AdmissionAttributes["operation"], subresource: s
   const webhooks = {
     post: async (_: unknown, { request }: { request: { uid: string } }) => {
       count++;
+      clock.advance(250);
       return { kind: "AdmissionReview", apiVersion: "admission.k8s.io/v1", response: { uid: request.uid, allowed: true } };
     },
   };
-  const deps = { clock: new FakeClock(), random: seededRandom(1), log: silentLogger, definitions };
+  const deps = { clock, random: seededRandom(1), log: silentLogger, definitions };
   const authorizer: Authorizer = { authorize: () => ({ allowed: true, reason: "" }), rulesFor: () => [] };
   const admission = createAdmission([
     mutatingWebhooks({
@@ -44,7 +47,7 @@ async function calls(operation: AdmissionAttributes["operation"], subresource: s
       store: store as unknown as EtcdStore,
     }),
   ]);
-  const attributes = attributesFor({ resource: "pods", operation, subresource, name: "web" });
+  const attributes = { ...attributesFor({ resource: "pods", operation, subresource, name: "web" }), stats };
   const object = { kind: "Pod", apiVersion: "v1", metadata: { name: "web" } };
   if (operation !== "DELETE") await admission.mutate(attributes, object, undefined);
   await admission.validate(attributes, operation === "DELETE" ? undefined : object, operation === "DELETE" ? object : undefined);
@@ -53,4 +56,10 @@ async function calls(operation: AdmissionAttributes["operation"], subresource: s
 
 test("each request calls a webhook once, whether it writes a pod, evicts it or deletes it", async () => {
   assert.deepEqual([await calls("CREATE", ""), await calls("CREATE", "eviction"), await calls("DELETE", "")], [1, 1, 1]);
+});
+
+test("the time of a webhook is reported, so that the latency SLI can exclude it", async () => {
+  const stats = { waited_ms: 0, isThrottled: false };
+  await calls("CREATE", "", stats);
+  assert.equal(stats.waited_ms, 250);
 });

@@ -3,7 +3,7 @@ import { mutateInVersion } from "../matching/change.ts";
 import type { AdmissionAttributes, AdmissionPlugin } from "../plugin.ts";
 import { MutationRounds } from "../reinvocation.ts";
 import { annotateMutation, annotatePatch, type Invocation } from "./annotations.ts";
-import { callWebhook, internalError, type WebhookDeps } from "./call.ts";
+import { callWebhook, excludeFromSli, internalError, type WebhookDeps } from "./call.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
 /**
@@ -55,7 +55,7 @@ async function mutateBy(deps: WebhookDeps, invocation: Invocation, selection: Se
   const { attributes, object } = subject;
   let changed = false;
   try {
-    const patch = (await callWebhook(deps, invocation, selection, subject))?.patch;
+    const patch = (await excludeFromSli(deps, subject, () => callWebhook(deps, invocation, selection, subject)))?.patch;
     if (!patch) return false;
     if (!object) {
       const name = JSON.stringify(invocation.hook.name);

@@ -1,6 +1,6 @@
 import { zip } from "@flotilla/base";
 import type { AdmissionPlugin } from "../plugin.ts";
-import { callWebhook, type WebhookDeps } from "./call.ts";
+import { callWebhook, excludeFromSli, type WebhookDeps } from "./call.ts";
 import { type Hook, Hooks, type Selection, type Subject, selects } from "./hooks.ts";
 
 /** Calls all validating webhooks in parallel. If several deny the request, the first in configuration order wins. */
@@ -25,8 +25,9 @@ async function callAll(
   subject: Subject,
 ): Promise<void> {
   const called = zip(hooks, await Promise.all(selecting)).flatMap(([hook, selection]) => (selection ? [{ hook, selection }] : []));
-  const responses = called.map(({ hook, selection }, index) => callWebhook(deps, { type: "validating", hook, index }, selection, subject));
-  const settled = await Promise.allSettled(responses);
+  const callAll = () =>
+    called.map(({ hook, selection }, index) => callWebhook(deps, { type: "validating", hook, index }, selection, subject));
+  const settled = await excludeFromSli(deps, subject, () => Promise.allSettled(callAll()));
   const denied = settled.find((one) => one.status === "rejected");
   if (denied) throw denied.reason;
 }

@@ -1,9 +1,9 @@
-import { BUILD, type Clock, GIT_VERSION, KUBERNETES_MAJOR, KUBERNETES_MINOR } from "@flotilla/base";
-import { registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
+import type { Clock } from "@flotilla/base";
+import { registerBuildInfo, registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Runtime } from "../../cri/runtime.ts";
 import type { ProbeOutcome } from "../../probes/manager.ts";
-import type { ContainerType } from "../../worker/metrics-recorder.ts";
+import type { ContainerType, PodOperation } from "../../worker/metrics-recorder.ts";
 
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 /** Upstream's buckets for the duration of runtime operations, from 5 milliseconds to about 12 minutes. */
@@ -79,6 +79,19 @@ export class KubeletMetrics {
     POD_START_SECONDS,
     [],
   );
+  private readonly podWorkerSeconds = this.histogram(
+    "kubelet_pod_worker_duration_seconds",
+    "Duration in seconds of one sync of a pod, by the reason for it.",
+    SECONDS,
+    ["operation_type"],
+  );
+  private readonly cgroupSeconds = this.histogram(
+    "kubelet_cgroup_manager_duration_seconds",
+    "Duration in seconds of operations on the cgroups of pods.",
+    SECONDS,
+    ["operation_type"],
+  );
+  private readonly evictions = this.counter("kubelet_evictions", "Evicted pods, by eviction signal.", ["eviction_signal"]);
   private readonly pods = this.counter("kubelet_started_pods_total", "Cumulative number of pods started", []);
   private readonly podErrors = this.counter("kubelet_started_pods_errors_total", "Cumulative number of errors when starting pods", []);
   private readonly userNamespacedPods = this.counter(
@@ -127,14 +140,7 @@ export class KubeletMetrics {
     this.clock = clock;
     registerProcessMetrics(this.registry);
     this.gauge("kubelet_node_name", "The node's name. The count is always 1.", ["node"]).set({ node: nodeName }, 1);
-    const build = {
-      major: KUBERNETES_MAJOR,
-      minor: KUBERNETES_MINOR,
-      git_version: GIT_VERSION,
-      git_commit: BUILD.commit,
-      build_date: BUILD.date,
-    };
-    this.gauge("kubernetes_build_info", "The version that this kubelet is compatible with.", Object.keys(build)).set(build, 1);
+    registerBuildInfo(this.registry);
   }
 
   /** Registers the metrics that are computed on each scrape. */
@@ -178,6 +184,16 @@ export class KubeletMetrics {
         }
       };
     }
+    // The runtime creates and removes a pod's cgroup as part of its sandbox, so only updates are separate operations.
+    const updateCgroup: Runtime["updatePodSandboxResources"] = async (...args) => {
+      const started_ms = this.clock.monotonic();
+      try {
+        return await runtime.updatePodSandboxResources(...args);
+      } finally {
+        this.cgroupSeconds.observe({ operation_type: "update" }, (this.clock.monotonic() - started_ms) / 1000);
+      }
+    };
+    wrapped["updatePodSandboxResources"] = updateCgroup;
     return Object.setPrototypeOf(wrapped, runtime) as Runtime;
   }
 
@@ -192,6 +208,33 @@ export class KubeletMetrics {
   /** Counts a pod that runs. `took_ms` is the time since the kubelet first saw it. */
   podStarted(took_ms: number): void {
     this.podStartSeconds.observe(took_ms / 1000);
+  }
+
+  podSynced(operation_type: PodOperation, took_ms: number): void {
+    this.podWorkerSeconds.observe({ operation_type }, took_ms / 1000);
+  }
+
+  evicted(eviction_signal: string): void {
+    this.evictions.inc({ eviction_signal });
+  }
+
+  /**
+   * Registers the metrics of a client certificate that is rotated.
+   * @param notAfter_ms when the certificate in use expires, in milliseconds since the epoch
+   * @returns a function that counts a failed renewal
+   */
+  observeClientCertificate(notAfter_ms: number): () => void {
+    const { clock } = this;
+    new Gauge({
+      name: "kubelet_certificate_manager_client_ttl_seconds",
+      help: "Seconds until the kubelet's client certificate expires. Negative if it has expired.",
+      registers: [this.registry],
+      collect() {
+        this.set((notAfter_ms - clock.now()) / 1000);
+      },
+    });
+    const errors = this.counter("kubelet_certificate_manager_client_expiration_renew_errors", "Failed renewals of the certificate.", []);
+    return () => errors.inc();
   }
 
   sandboxCreated(hasUserNamespace: boolean, failed: boolean): void {
