@@ -1,9 +1,10 @@
 import { join } from "node:path";
+import { joinHostPort } from "@flotilla/base";
 import { failoverArgs } from "../failover.ts";
 import { type ComponentName, withFlags } from "../flags.ts";
 import type { NodeLayout } from "../layout.ts";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
-import { isIPv6Only, rangesText } from "../network.ts";
+import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
 import { type ClusterSpec, controlPlanesOf, type NodeSpec, nodeAddress } from "../spec.ts";
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
@@ -39,6 +40,15 @@ export const CONTROL_PLANE_COMPONENTS = [
 /** The order in which components are listed. */
 export const COMPONENT_ORDER: readonly string[] = [...CONTROL_PLANE_COMPONENTS, "kubelet", "kube-proxy", "kube-dns"];
 
+/**
+ * Returns the address at which etcd, the scheduler and the controller manager serve metrics and health checks. Prometheus scrapes them at
+ * the node's address, which is on the cluster's private network. Hosts have no such network, so they keep kubeadm's default.
+ */
+function metricsAddress({ multiHost, network }: ClusterSpec): string {
+  if (multiHost) return "127.0.0.1";
+  return familiesOf(network).includes("IPv6") ? "::" : "0.0.0.0";
+}
+
 function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod {
   const pki = (name: string) => join(layout.pki, "etcd", name);
   const initial = controlPlanesOf(spec).map((m) => `${m.name}=https://${m.address}:2380`);
@@ -57,7 +67,7 @@ function etcd(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod 
       ...failoverArgs(spec, "etcd"),
       ...(spec.etcd || spec.multiHost ? [] : ["--experimental-fault-injection=true"]),
       `--initial-cluster-token=${spec.name}`,
-      "--listen-metrics-urls=http://127.0.0.1:2381",
+      `--listen-metrics-urls=http://${joinHostPort(metricsAddress(spec), 2381)}`,
       `--cert-file=${pki("server.crt")}`,
       `--key-file=${pki("server.key")}`,
       "--client-cert-auth=true",
@@ -135,7 +145,7 @@ function scheduler(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Stat
     args: [
       `--authentication-kubeconfig=${kubeconfig}`,
       `--authorization-kubeconfig=${kubeconfig}`,
-      `--bind-address=127.0.0.1`,
+      `--bind-address=${metricsAddress(spec)}`,
       `--client-ca-file=${join(layout.pki, "ca.crt")}`,
       `--kubeconfig=${kubeconfig}`,
       "--leader-elect=true",
@@ -156,7 +166,7 @@ function manager(spec: ClusterSpec, _node: NodeSpec, layout: NodeLayout): Static
       "--allocate-node-cidrs=true",
       `--authentication-kubeconfig=${kubeconfig}`,
       `--authorization-kubeconfig=${kubeconfig}`,
-      "--bind-address=127.0.0.1",
+      `--bind-address=${metricsAddress(spec)}`,
       `--client-ca-file=${pki("ca.crt")}`,
       `--cluster-cidr=${rangesText(spec.network, "podSubnet")}`,
       `--cluster-name=${spec.name}`,
