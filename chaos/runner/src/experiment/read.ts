@@ -44,6 +44,9 @@ export function readExperimentWithoutFaults(text: string, name: string): Experim
   if (expect.watches && !load.some(({ etcd, api }) => etcd || api?.verb === "write")) {
     errors.required("spec.load", "spec.expect.watches needs a load that writes to etcd or the API");
   }
+  for (const [i, { prometheus }] of (expect.alerts ?? []).entries()) {
+    requireOne(prometheus, ["url", "service"], `spec.expect.alerts[${i}].prometheus`, errors);
+  }
   load.forEach(({ api }, i) => {
     if (api?.verb === "write" && api.resourceVersion) errors.forbidden(`spec.load[${i}].api.resourceVersion`, "only applies to reads");
   });

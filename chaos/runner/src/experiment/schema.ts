@@ -27,6 +27,11 @@ const http = object({
 /** As in `kubectl get deployments.v1.apps`. */
 const resource: JsonSchema = { type: "string", pattern: "^[a-z0-9]+\\.v[0-9][a-z0-9]*(\\.[-a-z0-9.]+)?$" };
 
+const prometheusServer = {
+  url: described("The URL of the Prometheus server. Set either this or `service`.", text),
+  service,
+};
+
 const probe = object(
   {
     name: described("A unique name, which reports show.", text),
@@ -83,8 +88,7 @@ const probe = object(
       "Succeeds if every value that a Prometheus query returns satisfies a comparison.",
       object(
         {
-          url: described("The URL of the Prometheus server. Set either this or `service`.", text),
-          service,
+          ...prometheusServer,
           query: described("The PromQL query.", text),
           criteria: described("The comparison operator.", withDefault(choice("==", "!=", "<", "<=", ">", ">="), "==")),
           value: described("The right-hand side of the comparison.", { type: "number" }),
@@ -129,6 +133,16 @@ const load = object(
   ["name"],
 );
 
+const alert = object(
+  {
+    name: described("The name of the alerting rule.", { type: "string", minLength: 1 }),
+    within: described("The time from the first fault until the alert fires. It includes the rule's `for`.", duration),
+    labels: described("Labels that the firing alert must have.", { type: "object", additionalProperties: text }),
+    prometheus: described("The Prometheus server that evaluates the rule.", object(prometheusServer)),
+  },
+  ["name", "within", "prometheus"],
+);
+
 const expectations = object({
   detection: described("The time until a failed node is NotReady.", duration),
   election: described("The time until a new leader is elected.", duration),
@@ -150,6 +164,10 @@ const expectations = object({
     "Requires that watches deliver every change once and in order. Needs a load that writes to etcd or the API.",
     choice("complete"),
   ),
+  alerts: described("[Prometheus alerts](../guides/monitoring.md#test-your-alerts) that the faults must cause to fire.", {
+    ...list(alert),
+    maxItems: 20,
+  }),
 });
 
 export const EXPERIMENT_SCHEMA: JsonSchema = object(

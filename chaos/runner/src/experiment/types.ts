@@ -100,4 +100,15 @@ export interface Expectations extends Limits {
   linearizable?: true;
   /** Watches on etcd and on the API servers must deliver every change, once and in order. */
   watches?: "complete";
+  alerts?: ExpectedAlert[];
+}
+
+/** An alert of a Prometheus server that the faults must cause to fire. */
+export interface ExpectedAlert {
+  name: string;
+  /** Counts from the first fault. */
+  within: string;
+  /** Labels that the firing alert must have. */
+  labels?: Record<string, string>;
+  prometheus: { url?: string; service?: ServicePort };
 }

@@ -90,7 +90,26 @@ interface InjectedBug {
 
 const workloads = [{ name: "writes", perSecond: 5, image: "client", command: ["client"] }];
 
+const alerts = [{ name: "NodeDown", within: "20s", labels: { node: "worker1" }, prometheus: { url: "http://prometheus/" } }];
+
+/** Returns Prometheus's response for the rule NodeDown. It always fires for another node, which must not count. */
+function alertRules(state: "inactive" | "pending" | "firing", more: object = {}) {
+  const active = [
+    { labels: { node: "other" }, state: "firing" },
+    ...(state === "inactive" ? [] : [{ labels: { node: "worker1" }, state }]),
+  ];
+  return { status: 200, body: JSON.stringify({ data: { groups: [{ rules: [{ name: "NodeDown", alerts: active, ...more }] }] } }) };
+}
+
 const INJECTED_BUGS: Record<string, InjectedBug> = {
+  "alerts: an alert stays pending for too long": {
+    expect: { alerts },
+    injectBug(cluster, isBroken) {
+      const isPending = outage(cluster, isBroken ? 25_000 : 15_000);
+      cluster.serve = () => alertRules(isPending() ? "pending" : cluster.state === "healed" ? "firing" : "inactive");
+    },
+    reason: /^the alert NodeDown\{node="worker1"\} did not fire within 20s; it was still pending$/,
+  },
   "downtime: a database refuses writes for too long": {
     spec: { workloads },
     expect: { downtime: "2s" },
@@ -421,4 +440,42 @@ test("a Task without a deadline fails if its pod never starts", async () => {
   cluster.task = undefined;
   const outcome = await cluster.run({ steadyState: [probe()], faults: serial(pause("worker1"), task()) });
   assert.match(JSON.stringify(outcome), /task verify did not finish: its pod did not start within 5 minutes/);
+});
+
+test("an expected alert is inconclusive unless Prometheus shows that the fault has or hasn't caused it", async () => {
+  const cases: [RegExp, (cluster: SimulatedCluster) => SimulatedCluster["serve"]][] = [
+    [/the request to Prometheus failed: HTTP 503/, () => () => ({ status: 503 })],
+    [/Prometheus has no alerting rule with this name/, () => () => alertRules("firing", { name: "Other" })],
+    [/can't evaluate its rule: duplicate series/, () => () => alertRules("inactive", { lastError: "duplicate series" })],
+    [/already firing before the first fault/, () => () => alertRules("firing")],
+    [
+      /the request to Prometheus failed: HTTP 502/,
+      (cluster) => {
+        const isDown = outage(cluster, 3000);
+        return () => (isDown() ? { status: 502 } : alertRules("inactive"));
+      },
+    ],
+  ];
+  for (const [reason, serve] of cases) {
+    const cluster = new SimulatedCluster();
+    cluster.serve = serve(cluster);
+    const { verdict, reasons } = await run(cluster, {}, { alerts });
+    assert.equal(verdict, "inconclusive", String(reason));
+    assert.match(reasons.join(), reason);
+  }
+});
+
+test("a probe that fails briefly while an alert is awaited gets time to recover", async () => {
+  const cluster = new SimulatedCluster();
+  let sinceFault_ms = () => 0;
+  cluster.onFault = () => {
+    const start_ms = cluster.clock.monotonic();
+    sinceFault_ms = () => cluster.clock.monotonic() - start_ms;
+  };
+  cluster.serve = (path) => {
+    if (path.includes("/rules")) return alertRules(sinceFault_ms() > 15_000 ? "firing" : "inactive");
+    return { status: sinceFault_ms() > 14_000 && sinceFault_ms() < 18_000 ? 503 : 200 };
+  };
+  const { verdict, reasons } = await run(cluster, { steadyState: [probe()] }, { alerts, recovery: "1m" });
+  assert.deepEqual([verdict, reasons], ["passed", []]);
 });

@@ -11,6 +11,7 @@ import { measure, type Observations } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
 import { type Finding, INTERRUPTED, type RunResult, type WorkloadProgress } from "../measure/verdict.ts";
 import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
+import { AlertWatch } from "../watch/alerts.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
 import { ClusterView } from "../watch/cluster-view.ts";
 import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-observer.ts";
@@ -123,6 +124,9 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     await workloads.start((workload, attempts) => probeRunner.runClients("workload", workload, attempts));
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
+    const alertDeps = { ...deps, progress, injected_ms: () => observer.injected_ms, signal: AbortSignal.any([signal, runFinished.signal]) };
+    const alerts = (spec.expect.alerts ?? []).map((alert) => new AlertWatch(alert, alertDeps));
+    for (const alert of alerts) await alert.prepare();
     trackingRoles = roleTracker.run(runFinished.signal);
     // That starts a process on every node, which killing and pausing don't need.
     if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) await control.prepareFaults();
@@ -143,8 +147,10 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     if (failing?.aborted) throw failing.reason;
     const unheld = roleTracker.waitUntilHeld(durationToMs(spec.expect.recovery), signal);
     const wasSustained = proofs.some(({ heal_ms }) => heal_ms !== undefined);
-    recovery = await awaitRecovery(spec.expect.recovery, wasSustained, probeRunner, observer, { ...deps, progress }, runFinished.signal);
-    findings.push(...recovery.findings);
+    const alerted = Promise.all(alerts.map((alert) => alert.result()));
+    const waits = { ...deps, progress, alerted };
+    recovery = await awaitRecovery(spec.expect.recovery, wasSustained, probeRunner, observer, waits, runFinished.signal);
+    findings.push(...recovery.findings, ...(await alerted).flat());
     for (const problem of await unheld) report({ kind: "unavailable", reason: `after the faults, ${problem}` });
     signal.throwIfAborted();
   } catch (error) {
@@ -230,7 +236,7 @@ async function awaitRecovery(
   wasSustained: boolean,
   probeRunner: ProbeRunner,
   observer: RecoveryObserver,
-  { clock, signal, progress }: { clock: Clock; signal: AbortSignal; progress: (text: string) => void },
+  { clock, signal, progress, alerted }: { clock: Clock; signal: AbortSignal; progress: (text: string) => void; alerted: Promise<unknown> },
   runFinished: AbortSignal,
 ): Promise<Recovery> {
   const { series } = probeRunner;
@@ -239,6 +245,8 @@ async function awaitRecovery(
   const limit_ms = durationToMs(limit);
   // Recovery and the steady state share one timeout.
   await Promise.race([observer.results(), sleep(clock, limit_ms, signal, runFinished)]);
+  // The probes keep running until the expected alerts are decided, so the steady state must be proved after that.
+  await alerted;
   const decide = () => afterFaults(series, ended_ms, ended_ms + limit_ms, clock.monotonic(), probeRunner.oldestPending_ms());
   const unrecovered = await poll(decide, clock, signal);
   const stuck = observer.stuck();
