@@ -83,6 +83,7 @@ export function serverTls(url: string, files: TlsFiles | undefined, log: Logger)
   return {
     options: { ...certificates.current, ...auth },
     renewed: () => (certificates.refresh() ? certificates.current : undefined),
+    onRejected: (reason) => log.warn("rejected connection", { url, error: `failed to verify the client's certificate: ${reason}` }),
   };
 }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -42,6 +42,8 @@ test("members reload rotated server and peer certificates without a restart", as
     await before[0]!.put("a", "1");
     assert.equal(await issuerOf(cluster.members[0]!.clientUrl, certificate(old)), "old-ca");
     await assert.rejects(after[0]!.put("a", "2"), "the new CA is not trusted yet");
+    const logs = () => cluster.members.map(({ name }) => readFileSync(join(cluster.dir, `${name}.log`), "utf8")).join("");
+    await until(() => assert.match(logs(), /failed to verify the client's certificate: SELF_SIGNED_CERT_IN_CHAIN.*rejected connection/));
 
     // Rotate like an operator: first trust both CAs, then replace the certificates.
     writeFileSync(at("ca.crt"), old.cert + next.cert);

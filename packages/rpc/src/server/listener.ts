@@ -1,7 +1,7 @@
 import { createServer as createHttpServer, type Server as HttpServer, type IncomingMessage, type RequestListener } from "node:http";
 import { createServer as createNetServer, type Server as NetServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { createServer as createTlsServer, type SecureContextOptions, type TlsOptions } from "node:tls";
+import { createServer as createTlsServer, type SecureContextOptions, type TLSSocket, type TlsOptions } from "node:tls";
 import { type Clock, ConnectionLimiter, type Timer } from "@flotilla/base";
 import { type GrpcJs, loadGrpcJs } from "../grpc-js/load.ts";
 import { shortPath } from "../unix-path.ts";
@@ -21,6 +21,8 @@ export interface ServerTls {
   readonly options: TlsOptions;
   /** Called before each handshake. Returns new certificates to use from now on, or undefined if they haven't changed. */
   renewed?(): SecureContextOptions | undefined;
+  /** Called when a client's certificate is rejected, with OpenSSL's reason, such as "CERT_HAS_EXPIRED". */
+  onRejected?(reason: string): void;
 }
 
 /** What carries gRPC: the grpc-js library, or this package's own HTTP/2, which is much faster. */
@@ -122,6 +124,9 @@ export class Listener {
       this.track(socket);
       if (socket.alpnProtocol === "http/1.1") this.http?.emit("connection", socket);
       else this.serveHttp2(socket);
+    });
+    server.on("tlsClientError", (_error: Error, { authorizationError }: TLSSocket) => {
+      if (authorizationError) tls.onRejected?.(String(authorizationError));
     });
     // This listener has to run before the server's own one, which begins the handshake.
     return server.prependListener("connection", () => {

@@ -36,7 +36,7 @@ export class Certificates {
     });
   }
 
-  /** @throws Error that names a file if it can't be read */
+  /** @throws Error that names a file if it can't be read, or its flag if it is empty */
   static async read(files: CertificateFiles): Promise<CertificateTexts> {
     return textsOf(await Promise.all(inOrder(files).map((path) => readFile(path, "utf8"))));
   }
@@ -64,6 +64,8 @@ export class Certificates {
 const inOrder = ({ cert, key, ca }: { cert: string; key: string; ca?: string | undefined }): string[] =>
   ca === undefined ? [cert, key] : [cert, key, ca];
 
+/** @throws Error if the certificate or key is empty. Node.js would accept that, and then fail every handshake. */
 function textsOf([cert = "", key = "", ca]: readonly string[]): CertificateTexts {
+  if (cert === "" || key === "") throw new Error(`the file of ${cert === "" ? "--tls-cert-file" : "--tls-private-key-file"} is empty`);
   return { cert, key, ...(ca === undefined ? {} : { ca }) };
 }
