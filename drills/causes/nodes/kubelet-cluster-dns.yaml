@@ -13,6 +13,7 @@ spec:
     for node in $workers; do
       flotilla ssh $node "sed -i 's/- $dns\$/- ${dns}0/' /var/lib/kubelet/config.yaml && systemctl restart kubelet"
     done
+    wait_for_kubelets "$workers"
     kubectl delete pods -l app=$web
   detect: |
     dns=$(kubectl get service kube-dns -n kube-system -o 'jsonpath={.spec.clusterIP}')

@@ -6,7 +6,8 @@ spec:
   layer: node
   needs: {realNodes: true}
   symptom: pinned-pod-down
-  touches: [node, pod-creation]
+  # Any pod that leaves the node frees an address for the pinned one.
+  touches: [node, pod-creation, web, api, db, report, dns]
   break: |
     kubectl scale deployment $pinned --replicas=0
     kubectl delete pods -l app=$pinned
