@@ -57,6 +57,7 @@ const CASES: [script: string, output: string][] = [
   [`until test -e done; do touch done; done; ls`, "done\n"],
   [`case web-1 in db*) echo no;; web-?|x) echo yes;; esac`, "yes\n"],
   [`f() { echo "$1!"; return 3; }; f hi; echo $?`, "hi!\n3\n"],
+  [`a="1 2"; printf '<%s>' "\${b:-$a}" "\${a:+$a}" \${b:-$a}`, "<1 2><1 2><1><2>"],
   [`set -e; false || true; echo on; false; echo never`, "on\n(1)"],
   [`set -e; f() { false; echo in; false; }; if f; then :; fi; ! f; f || echo on; f; echo never`, "in\nin\nin\non\n(1)"],
   [`set -e; for i in 1 2; do false; echo $i; done && { false; echo never; } | cat; echo on`, "1\n2\non\n"],

@@ -82,11 +82,13 @@ async function piecesOfPart(part: Part, values: Values): Promise<Piece[]> {
   if (/^[#%]/.test(operator)) return value(trimmed(known ?? "", await expandPattern(other, values), operator));
   const isSet = known !== undefined && (!operator.startsWith(":") || known !== "");
   const kind = operator.at(-1);
-  if (kind === "+") return isSet ? piecesOf(other, values) : [];
+  // Quotes around the whole expansion also apply to the word after the operator.
+  const alternative = quoted ? other.map((each) => ({ ...each, quoted })) : other;
+  if (kind === "+") return isSet ? piecesOf(alternative, values) : [];
   if (isSet || kind === undefined) return known === undefined ? [] : value(known);
   if (kind === "?") throw new ScriptError(`${part.name}: ${(await expandOne(other, values)) || "parameter not set"}`);
   if (kind === "=") values.set(part.name, await expandOne(other, values));
-  return piecesOf(other, values);
+  return piecesOf(alternative, values);
 }
 
 /** Removes the shortest or longest prefix or suffix that matches a pattern. */
