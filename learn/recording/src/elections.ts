@@ -50,15 +50,25 @@ export function findElections(events: readonly ClusterEvent[]): Election[] {
   const wins = [...traces.values()].flatMap((trace) =>
     trace.filter(({ role }, i) => role === "leader" && trace[i - 1]?.role === "candidate"),
   );
+  // A member that was cut off campaigns in vain, until it hears from the leader again.
+  const withdrawals = [...traces.values()].flatMap((trace) =>
+    trace.filter(({ role, leader }, i) => role === "follower" && leader !== "" && trace[i - 1]?.role === "pre-candidate"),
+  );
   const elections: Election[] = [];
-  for (const record of [...voters.keys(), ...wins].sort((a, b) => a.atMs - b.atMs)) {
+  /** When the last election was won, or a member withdrew from it. */
+  let endedAt: number | undefined;
+  for (const record of [...voters.keys(), ...wins, ...withdrawals].sort((a, b) => a.atMs - b.atMs)) {
     const current = elections.at(-1);
     const at = record.atMs;
-    if (record.role === "leader") {
-      if (current) current.won ??= record;
-    } else if (current && at - current.lastCampaignAt < GAP_MS && (!current.won || at - current.won.atMs < NEWS_MS)) {
+    if (!isCampaign(record)) {
+      if (current && record.role === "leader") current.won ??= record;
+      endedAt ??= at;
+    } else if (current && at - current.lastCampaignAt < GAP_MS && (endedAt === undefined || at - endedAt < NEWS_MS)) {
       current.lastCampaignAt = at;
-    } else elections.push({ at, lastCampaignAt: at, voters: voters.get(record) ?? [], records: [] });
+    } else {
+      elections.push({ at, lastCampaignAt: at, voters: voters.get(record) ?? [], records: [] });
+      endedAt = undefined;
+    }
   }
   for (const trace of traces.values()) {
     for (const [i, record] of trace.entries()) {

@@ -36,7 +36,7 @@ async function startMembers(seed: number, fastFailover = false) {
   };
   for (const member of members) member.start();
   await pass(3000);
-  return { members, events, pass, leader, kill, lastElection };
+  return { network, members, events, pass, leader, kill, lastElection };
 }
 
 const kindsOf = (steps: readonly ElectionStep[]) => steps.map(({ kind }) => kind).join(" ");
@@ -72,6 +72,22 @@ test("an election that didn't wait for a timeout is replayed without one", async
   await pass(1000);
   assert.match(kindsOf(lastElection().steps), /^contact fault early pre-vote .*elected/);
   assert.doesNotMatch(kindsOf(lastElection().steps), /timeout/);
+});
+
+test("the campaigns of a member that was partitioned aren't part of a failover that follows soon after", async () => {
+  const { network, members, pass, leader, kill, lastElection } = await startMembers(1);
+  const isolated = members.find((member) => member !== leader()) ?? assert.fail("no follower");
+  for (const { url } of members) {
+    network.cut(isolated.url, url);
+    network.cut(url, isolated.url);
+  }
+  await pass(3000);
+  network.heal();
+  await pass(2000);
+  assert.equal(lastElection().election.won, undefined);
+  kill(leader());
+  await pass(4000);
+  assert.match(kindsOf(lastElection().steps), /^contact fault timeout .*elected/);
 });
 
 test("without a quorum, nobody wins, and neither the trace nor the replay keeps growing", async () => {
