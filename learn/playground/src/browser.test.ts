@@ -230,6 +230,7 @@ test("a link restores a question and faults, and a saved file resumes without a 
   await page.getByRole("button", { name: "Create link" }).click();
   const link = await page.getByRole("textbox", { name: "Share" }).inputValue();
   assert.match(link, new RegExp(`^${playground.address}#scenario=[\\w-]{20,200}$`));
+  assert.deepEqual(await accessibilityViolations(page), []);
   const files = ["first", "second"].map((name) => join(dir, `${name}.html`));
   for (const file of files) {
     const saving = page.waitForEvent("download");
@@ -268,23 +269,12 @@ test("two tabs are independent", async () => {
   await first.context().close();
 });
 
-test("after the first visit, the playground works offline", async () => {
+test("after the first visit, the playground works offline, also in an accessible page that embeds it", async () => {
   const { page } = await open("", { serviceWorkers: "allow" });
   await page.evaluate("navigator.serviceWorker.ready.then(() => {})");
   await page.context().setOffline(true);
   await loadPage(page, `${playground.address}example.html`);
   await page.frameLocator("flotilla-cluster >> nth=0 >> iframe").getByText("Which member is elected next?").waitFor();
-  await page.context().close();
-});
-
-test("all pages are accessible by keyboard and screen reader", async () => {
-  const { page } = await open("#scenario=question: Who leads?");
-  await shows(page, ".headline", /3\/3 members healthy/);
-  await page.getByRole("button", { name: "Share" }).click();
-  await page.getByRole("button", { name: "Create link" }).click();
-  await page.getByRole("textbox", { name: "Share" }).waitFor();
-  assert.deepEqual(await accessibilityViolations(page), []);
-  await loadPage(page, `${playground.address}example.html`);
   assert.deepEqual(await accessibilityViolations(page), []);
   await page.context().close();
 });
