@@ -1,5 +1,5 @@
 import type { Selected } from "../state/dashboard.ts";
-import { type NodeView, podState } from "../state/fleet.ts";
+import { isPodSelected, type NodeView, podState } from "../state/fleet.ts";
 import { type GridLayout, nodeAt, podAt } from "./layout.ts";
 
 /** Draws all nodes and pods. One call takes a few milliseconds with 10,000 pods. */
@@ -43,7 +43,7 @@ export function drawGrid(
     }
     node.pods.forEach((pod, index) => {
       const position = podAt(layout, index);
-      context.fillStyle = pod.key === marked.selected || pod.entry.owner === marked.selected ? select : colors[podState(pod)];
+      context.fillStyle = isPodSelected(pod, marked.selected) ? select : colors[podState(pod)];
       context.fillRect(x + position.x, y + position.y, side, side);
     });
   });

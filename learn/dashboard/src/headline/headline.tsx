@@ -62,7 +62,9 @@ function MainButton({ leader }: { leader: string | undefined }) {
   const { now } = useTexts();
   const killAndWatch = () => {
     void dashboard.act({ action: "kill", target: "etcd-leader" });
-    if (!hasRaftTraces(dashboard.fleet.value)) return;
+    const fleet = dashboard.fleet.value;
+    // A single member has no follower that could take over.
+    if (!hasRaftTraces(fleet) || fleet.controlPlanes.length === 1) return;
     const previous = findElections(dashboard.events.all).at(-1)?.lastCampaignAt ?? 0;
     dashboard.electionSince.value = Math.max(previous + 1, dashboard.deps.now() - CLOCK_ERROR_MS);
     dashboard.view.value = "election";

@@ -1,5 +1,5 @@
 import { useDashboard, useTexts } from "../state/context.ts";
-import { type Pod, podState } from "../state/fleet.ts";
+import { isPodSelected, type Pod, podState } from "../state/fleet.ts";
 import { partsOf, podStatus } from "../text/names.ts";
 
 /** A node's pods. `small` pods are squares whose names appear only as tooltips. */
@@ -19,7 +19,7 @@ export function Pods({ pods, small }: { pods: readonly Pod[]; small: boolean }) 
               class="pod"
               data-key={pod.key}
               data-state={podState(pod)}
-              data-selected={dashboard.selected.value === pod.key || dashboard.selected.value === pod.entry.owner}
+              data-selected={isPodSelected(pod, dashboard.selected.value)}
               data-marked={dashboard.marked.value.has(pod.key)}
               aria-label={small ? label : undefined}
               title={label}

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entry, Key, MemberEntry, Table } from "@flotilla/recording";
-import { countActiveMembers, fleetOf } from "./fleet.ts";
+import { countActiveMembers, fleetOf, isPodSelected } from "./fleet.ts";
 
 const member = (role: MemberEntry["role"], term: number, last: number): MemberEntry => ({
   role,
@@ -59,4 +59,11 @@ test("of two members that claim leadership, the one with the higher term wins", 
   assert.equal(fleetOf(table).last, 12);
   assert.equal(countActiveMembers(fleetOf(table)), 1, "the one with the lower term is cut off");
   assert.equal(fleetOf(new Map()).leader, undefined);
+});
+
+test("a pod without an owner isn't selected while nothing is", () => {
+  const [pod] = fleetOf(table).workers.flatMap(({ pods }) => pods);
+  assert.ok(pod);
+  assert.equal(isPodSelected(pod, undefined), false);
+  assert.equal(isPodSelected(pod, pod.key), true);
 });

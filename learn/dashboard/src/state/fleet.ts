@@ -129,3 +129,7 @@ export function podState({ entry }: Pod): "ready" | "completed" | "waiting" | "l
   if (entry.ready) return "ready";
   return TRANSIENT.test(entry.status) ? "waiting" : "broken";
 }
+
+/** Whether the pod or its workload is selected. */
+export const isPodSelected = ({ key, entry }: Pod, selected: string | undefined): boolean =>
+  selected !== undefined && (selected === key || selected === entry.owner);

@@ -11,9 +11,10 @@ const NARROW_PX = 500;
 export const openScreen: OpenScreen = (element, connect, strings) => {
   allowStyles(document);
   const style = getComputedStyle(element);
+  const fontSize = () => (element.clientWidth < NARROW_PX ? 9.5 : 13);
   const terminal = new Terminal({
     fontFamily: style.fontFamily,
-    fontSize: element.clientWidth < NARROW_PX ? 9.5 : 13,
+    fontSize: fontSize(),
     cursorBlink: true,
     screenReaderMode: true,
     theme: { background: style.backgroundColor, foreground: style.color, cursor: style.color },
@@ -43,7 +44,11 @@ export const openScreen: OpenScreen = (element, connect, strings) => {
   const send = (data: string | Uint8Array<ArrayBuffer>) => socket.readyState === WebSocket.OPEN && socket.send(data);
   terminal.onData((text) => send(encoder.encode(text)));
   terminal.onResize(({ cols, rows }) => send(JSON.stringify({ columns: cols, rows })));
-  const observer = new ResizeObserver(() => element.clientWidth > 0 && fit.fit());
+  const observer = new ResizeObserver(() => {
+    if (element.clientWidth === 0) return; // another terminal is shown
+    terminal.options.fontSize = fontSize();
+    fit.fit();
+  });
   observer.observe(element);
   return {
     show() {

@@ -55,7 +55,7 @@ export const en = {
     refused: "Request failed:",
   },
   unknown: {
-    objects: "No API server is reachable. Showing the last known state of pods and Services.",
+    objects: "The Kubernetes API is unavailable. Showing the last known state of pods and Services.",
     etcd: "No etcd member is reachable. Showing the last known state of the Raft log.",
   },
   now: {

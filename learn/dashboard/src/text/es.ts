@@ -53,7 +53,7 @@ export const es: Texts = {
     refused: "La petición falló:",
   },
   unknown: {
-    objects: "Ningún servidor de la API responde. Se muestra el último estado conocido de los pods y Services.",
+    objects: "La API de Kubernetes no está disponible. Se muestra el último estado conocido de los pods y Services.",
     etcd: "Ningún miembro de etcd responde. Se muestra el último estado conocido del log de Raft.",
   },
   now: {

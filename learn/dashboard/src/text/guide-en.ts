@@ -38,7 +38,7 @@ export const guideEn = {
         `Now stop ${other} too, leaving only ${leader}. It is healthy and has the complete log. Will it still accept writes? Either answer stops ${other}.`,
       choices: (_: Roles) => ["Yes, it continues", "No, it stops"],
       result: ({ leader }: Roles, _after: Roles, choice: number) =>
-        `${choice === 1 ? "You were right: it" : "Many expect that, but it"} stops. ${leader} requests votes and gets only its own: **one of three** is not a quorum. With no leader, etcd accepts no writes. The web servers keep running, because they need none. But why can't ${leader} continue on its own?`,
+        `${choice === 1 ? "You were right: it" : "Many expect that, but it"} stops. ${leader} requests votes and gets only its own: **one of three** is not a quorum. With no leader, etcd accepts no writes. The web servers keep running, because they don't need etcd to serve requests. But why can't ${leader} continue on its own?`,
     },
     cut: {
       title: "Partition the network",

@@ -29,7 +29,7 @@ export const guideEs: typeof guideEn = {
         `Apaga ahora también ${other}, de modo que solo quede ${leader}. Está sano y tiene el log completo. ¿Seguirá aceptando escrituras? Las dos respuestas apagan ${other}.`,
       choices: () => ["Sí, sigue", "No, se detiene"],
       result: ({ leader }, _after, choice) =>
-        `${choice === 1 ? "Tenías razón: se" : "Muchos esperan eso, pero se"} detiene. ${leader} pide votos y solo obtiene el suyo: **uno de tres** no es quórum. Sin líder, etcd no acepta escrituras. Los servidores web siguen funcionando, porque no las necesitan. Pero ¿por qué ${leader} no puede continuar solo?`,
+        `${choice === 1 ? "Tenías razón: se" : "Muchos esperan eso, pero se"} detiene. ${leader} pide votos y solo obtiene el suyo: **uno de tres** no es quórum. Sin líder, etcd no acepta escrituras. Los servidores web siguen funcionando, porque no necesitan etcd para atender peticiones. Pero ¿por qué ${leader} no puede continuar solo?`,
     },
     cut: {
       title: "Particiona la red",

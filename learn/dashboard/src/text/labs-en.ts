@@ -43,5 +43,5 @@ export const labsEn = {
   finished: (minutes: string) => `You completed this lab in ${minutes} min.`,
   stop: "End the lab",
   reset: "Restart lab",
-  stopHint: "This undoes all your changes.",
+  stopHint: "Ending or restarting the lab undoes all your changes.",
 };

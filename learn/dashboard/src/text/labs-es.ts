@@ -45,5 +45,5 @@ export const labsEs: typeof labsEn = {
   finished: (minutes) => `Has terminado esta práctica en ${minutes} min.`,
   stop: "Terminar la práctica",
   reset: "Reiniciar la práctica",
-  stopHint: "Esto deshace todos tus cambios.",
+  stopHint: "Terminar o reiniciar la práctica deshace todos tus cambios.",
 };

@@ -33,6 +33,7 @@ export const workloadsEn = {
   completed: (completed: number, desired: number) => `${completed}/${desired} completed`,
   revision: (revision: number) => `revision ${revision}`,
   restarts: (count: number) => (count === 1 ? "1 restart" : `${count} restarts`),
+  noWorkload: (namespace: string) => `No workload · ${namespace}`,
   noPods: (namespace: string) => `No pod in ${namespace} is an endpoint of this Service.`,
   headless: "headless",
   morePods: (count: number) => `and ${count.toLocaleString("en")} more`,

@@ -9,6 +9,7 @@ export const workloadsEs: typeof workloadsEn = {
   completed: (completed, desired) => `${completed}/${desired} completados`,
   revision: (revision) => `revisión ${revision}`,
   restarts: (count) => (count === 1 ? "1 reinicio" : `${count} reinicios`),
+  noWorkload: (namespace) => `Sin carga de trabajo · ${namespace}`,
   noPods: (namespace) => `Ningún pod de ${namespace} es un endpoint de este Service.`,
   headless: "headless",
   morePods: (count) => `y ${count.toLocaleString("es")} más`,

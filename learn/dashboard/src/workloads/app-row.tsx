@@ -41,6 +41,7 @@ export function AppRow({ app, follow }: { app: App; follow: (() => void) | undef
           )}
         </div>
       )}
+      {!workload && groups.length > 0 && <small class="owner">{strings.noWorkload(namespace)}</small>}
       <div class="groups">
         {!workload && groups.length === 0 && <p class="note">{strings.noPods(namespace)}</p>}
         {groups.map((group) => (
@@ -85,21 +86,18 @@ function PodRow({ pod }: { pod: AppPod }) {
   const { key, entry, endpoint, rate } = pod;
   const name = partsOf(key)[1] ?? "";
   const state = podState(pod);
-  const status = podStatus(entry, texts);
+  const status = [podStatus(entry, texts), entry.node, entry.restarts > 0 && strings.restarts(entry.restarts)].filter(Boolean).join(" · ");
   return (
     <li>
       <button
         type="button"
         class="pod"
-        title={name}
+        title={`${name}: ${status}`}
         data-state={state}
         data-selected={selected.value === key}
         onClick={() => (selected.value = key)}
       >
-        <b>{entry.replicaSet ? `…-${name.slice(name.lastIndexOf("-") + 1)}` : name}</b>{" "}
-        <span class="status">
-          {[status, entry.node, entry.restarts > 0 && strings.restarts(entry.restarts)].filter(Boolean).join(" · ")}
-        </span>
+        <b>{entry.replicaSet ? `…-${name.slice(name.lastIndexOf("-") + 1)}` : name}</b> <span class="status">{status}</span>
       </button>
       <span class="endpoint" data-endpoint={endpoint} data-traffic={rate > 0}>
         {endpoint && (rate > 0 ? strings.rate(rate) : endpoint === "ready" ? strings.endpoint : strings.notReady)}
