@@ -2,8 +2,11 @@ apiVersion: flotilla.dev/v1alpha1
 kind: Symptom
 metadata: {name: drain-stuck}
 spec:
+  # A pending pod can always be evicted, so the node must have one that runs.
   check:
-    run: kubectl drain $(field pod/$(api_pod) '{.spec.nodeName}') --pod-selector=app=$api --dry-run=server --timeout=2s
+    run: |
+      node=$(kubectl get pods -l app=$api --field-selector status.phase=Running -o 'jsonpath={.items[0].spec.nodeName}')
+      kubectl drain $node --pod-selector=app=$api --dry-run=server --timeout=2s
     en: A pod of {{api}} can be evicted
     es: Se puede desalojar un pod de {{api}}
   tickets:
