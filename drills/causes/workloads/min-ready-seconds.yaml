@@ -4,7 +4,7 @@ metadata: {name: min-ready-seconds}
 spec:
   level: 2
   symptom: rollout-stuck
-  touches: [api]
+  touches: [api, budget]
   break: |
     kubectl patch deployment $api -p '{"spec":{"minReadySeconds":30000,"progressDeadlineSeconds":600000}}'
     release
