@@ -33,3 +33,26 @@ test("waiting clients share the retries of a backend that is down, and all get t
   await until(() => connected === 5);
   assert.deepEqual([refusals.callCount(), clients.some(({ destroyed }) => destroyed)], [6, false]);
 });
+
+test("clients wait at the start of an outage, and are disconnected at once when it has lasted long", async (t) => {
+  const port = await freePort();
+  const clock = new FakeClock();
+  const backends = new Backends([{ host: "127.0.0.1", port }]);
+  const refusals = t.mock.method(backends, "report").mock;
+  const balancer = new Balancer(backends, clock, silentLogger);
+  const newClient = () => Object.assign(new PassThrough(), { setNoDelay: () => {} }) as unknown as Socket;
+  const [before, early, late] = [newClient(), newClient(), newClient()];
+  const server = createServer((socket) => socket.destroy()).listen(port, "127.0.0.1");
+  await once(server, "listening");
+  await balancer.handle(before);
+  before.destroy();
+  await once(server.close(), "close");
+
+  void balancer.handle(early);
+  await until(() => refusals.callCount() === 1);
+  assert.equal(early.destroyed, false);
+  early.destroy();
+  await clock.advance(31_000);
+  void balancer.handle(late);
+  await until(() => late.destroyed);
+});

@@ -7,6 +7,11 @@ const DIAL_TIMEOUT_MS = 1000;
 /** How long to keep retrying while no API server accepts the connection, for example because all of them are restarting. */
 const CONNECT_DEADLINE_MS = 3000;
 const RETRY_INTERVAL_MS = 100;
+/**
+ * After an outage of this length, no restart explains it, and clients are disconnected at once. kubectl retries each request ten times, so
+ * it would otherwise hang for minutes.
+ */
+const LONG_OUTAGE_MS = 30_000;
 /** The API counts as in use for this time after the last request, because more requests are likely to follow. */
 const IN_USE_MS = 10_000;
 /**
@@ -26,6 +31,8 @@ export class Balancer {
   private requested_ms = Number.NEGATIVE_INFINITY;
   /** The backends whose last dial has failed, and when a waiting client may next dial them. */
   private readonly nextRetry_ms = new Map<number, number>();
+  /** "booting" until a backend has accepted a connection. `since_ms` is when a client first found none that does. */
+  private api: { state: "booting" | "up" } | { state: "down"; since_ms: number } = { state: "booting" };
   private sent_bytes = 0;
   private sampled_ms = 0;
   /** Called for the first connection after an idle period. */
@@ -71,12 +78,16 @@ export class Balancer {
         if (isRetry && !this.claimRetry(index)) continue;
         const upstream = await this.tryDial(index);
         if (!upstream) continue;
+        this.api = { state: "up" };
         if (client.destroyed) return void upstream.destroy();
         this.open[index]!.add(upstream);
         upstream.on("close", () => this.open[index]!.delete(upstream));
         return splice(client, upstream);
       }
-      if (this.clock.monotonic() > deadline_ms) return void client.destroy();
+      const now_ms = this.clock.monotonic();
+      if (this.api.state === "up" && !isRetry) this.api = { state: "down", since_ms: now_ms };
+      const isLongOutage = this.api.state === "down" && now_ms - this.api.since_ms > LONG_OUTAGE_MS;
+      if (now_ms > deadline_ms || isLongOutage) return void client.destroy();
       await sleep(this.clock, RETRY_INTERVAL_MS);
     }
   }
