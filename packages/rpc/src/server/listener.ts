@@ -122,6 +122,8 @@ export class Listener {
   private secure(tls: ServerTls): NetServer {
     const server = createTlsServer({ ...tls.options, ALPNProtocols: this.http ? ["h2", "http/1.1"] : ["h2"] }, (socket) => {
       this.track(socket);
+      // A server that doesn't require a certificate completes the handshake with a bad one, and rejects the requests.
+      if (!socket.authorized && socket.getPeerX509Certificate()) tls.onRejected?.(String(socket.authorizationError));
       if (socket.alpnProtocol === "http/1.1") this.http?.emit("connection", socket);
       else this.serveHttp2(socket);
     });

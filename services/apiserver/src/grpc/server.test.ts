@@ -17,7 +17,9 @@ const env = { now_ms: Date.now(), random: systemRandom };
 const { ca } = createClusterCas(env);
 const unknownCa = createCa("stranger", env);
 const subject = { commonName: "jane", organizations: ["dev"] };
-const deps = { clock: systemClock, random: systemRandom, log: silentLogger };
+const warnings: unknown[] = [];
+const log = { ...silentLogger, warn: (_message: string, fields?: object) => void warnings.push(fields) };
+const deps = { clock: systemClock, random: systemRandom, log };
 
 let server: RunningServer;
 const calls: Call[] = [];
@@ -59,6 +61,7 @@ test("a caller is identified by its certificate or token, and a certificate of a
   assert.deepEqual([jane.userAgent, jane.uri, jane.sourceIps], ["test", "/api/v1/namespaces/ns/pods/a", ["127.0.0.1"]]);
   assert.deepEqual((await credentialsOf(undefined, "Bearer abc")).credentials, { bearerToken: "abc" });
   assert.deepEqual((await credentialsOf(issue(unknownCa, { subject, usages: ["client"] }, env))).credentials, { badCertificate: true });
+  assert.deepEqual(warnings, [{ error: "failed to verify its certificate: UNABLE_TO_VERIFY_LEAF_SIGNATURE" }]);
 });
 
 test("requests for whole collections have no name, so that a role for one name doesn't allow them", async () => {

@@ -10,6 +10,7 @@ import {
 } from "@flotilla/rpc";
 import { ApiService } from "@flotilla/rpc/api";
 import { ANONYMOUS, unauthorized } from "../authn/authenticator.ts";
+import { logRejectedCertificate } from "../http/credentials.ts";
 import type { RequestMetrics } from "../http/metrics.ts";
 import { statusOf } from "../http/respond.ts";
 import type { Call, User } from "../request/call.ts";
@@ -45,7 +46,7 @@ export function startGrpc(
   const keepalive = { clock: deps.clock, period_ms: KEEPALIVE_MS };
   return startServer({
     address,
-    tls: tlsOf(certificates),
+    tls: tlsOf(certificates, deps.log),
     services: [grpcApi(deps, core.handle)],
     keepalive,
     transport: hotPathTransport(),
@@ -64,7 +65,7 @@ export function startGrpc(
   });
 }
 
-function tlsOf(certificates: Certificates): ServerTls {
+function tlsOf(certificates: Certificates, log: Logger): ServerTls {
   const { current } = certificates;
   let renewed: CertificateTexts | undefined;
   certificates.onRenewed((texts) => {
@@ -78,5 +79,6 @@ function tlsOf(certificates: Certificates): ServerTls {
       renewed = undefined;
       return texts;
     },
+    onRejected: (reason) => logRejectedCertificate(log, reason),
   };
 }

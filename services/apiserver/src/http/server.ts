@@ -7,7 +7,7 @@ import type { RequestHeaderConfig } from "../authn/request-header.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
-import { identify } from "./credentials.ts";
+import { certificateOf, identify, logRejectedCertificate } from "./credentials.ts";
 import { HttpHandler, type HttpHandlerConfig, type HttpHandlerDeps } from "./handler.ts";
 
 export interface HttpConfig extends HttpHandlerConfig {
@@ -60,6 +60,7 @@ export async function startHttp(
   server.on("secureConnection", (socket) => {
     sockets.add(socket);
     identify(socket, certificates.current.ca, config.requestHeader);
+    if (!socket.authorized && certificateOf(socket).badCertificate) logRejectedCertificate(log, String(socket.authorizationError));
     socket.setNoDelay(true);
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => {});

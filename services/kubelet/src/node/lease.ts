@@ -4,6 +4,8 @@ import type { ApiClient } from "@flotilla/client";
 
 const NAMESPACE = "kube-node-lease";
 const RETRY_MS = 500;
+/** A lasting failure is logged again at this interval, so that the end of the log shows it. */
+const LOG_INTERVAL_MS = 7_000;
 
 /** Renews the node's Lease after each quarter of its duration. The cluster considers the node dead if this stops. */
 export async function runLease(
@@ -13,16 +15,17 @@ export async function runLease(
   signal: AbortSignal,
 ): Promise<void> {
   let lease: Lease | undefined;
-  let failing = false;
+  let logged_ms = Number.NEGATIVE_INFINITY;
   while (!signal.aborted) {
     try {
       lease = await renew(deps, name, duration_s, lease);
-      failing = false;
       await sleep(deps.clock, (duration_s * 1000) / 4, signal);
     } catch (error) {
       lease = undefined;
-      if (!failing && !isConflict(error)) deps.log.warn("could not renew the node lease", { error: (error as Error).message });
-      failing = true;
+      if (!isConflict(error) && deps.clock.monotonic() - logged_ms >= LOG_INTERVAL_MS) {
+        logged_ms = deps.clock.monotonic();
+        deps.log.warn("could not renew the node lease", { error: (error as Error).message });
+      }
       await sleep(deps.clock, RETRY_MS, signal);
     }
   }

@@ -84,7 +84,10 @@ export class ManifestDirectory {
 
   private async files(): Promise<string[]> {
     const found = await stat(this.path).catch(ignoreErrorCodes("ENOENT", "ENOTDIR"));
-    if (!found) return [];
+    if (!found) {
+      this.deps.log.warn("the path of the static pod manifests does not exist, ignoring it", { path: this.path });
+      return [];
+    }
     if (!found.isDirectory()) return [this.path];
     const names = (await readdir(this.path)).filter((name) => !name.startsWith("."));
     const paths = names.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)).map((name) => join(this.path, name));
