@@ -15,11 +15,11 @@ spec:
     order: [A-10482, B-27731, C-30956, D-48117, E-59204]
   description:
     en: |
-      The shop runs in the namespace `{{namespace}}`. `{{web}}` calls `{{api}}` (two replicas), which reads the orders from `{{db}}`. To load the page: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
+      The shop runs in the namespace `{{namespace}}`. `{{web}}` calls `{{api}}` (the checkout, with two replicas), which reads the orders from `{{db}}`. To load the page: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
 
       Keep the orders. You may correct probes, limits, quotas, policies and permissions, but don't remove them or open them wider than the shop needs. Components must find each other by Service name, and the scheduler must place them on workers.
     es: |
-      La tienda se ejecuta en el namespace `{{namespace}}`. `{{web}}` llama a `{{api}}` (dos réplicas), que lee los pedidos de `{{db}}`. Para cargar la página: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
+      La tienda se ejecuta en el namespace `{{namespace}}`. `{{web}}` llama a `{{api}}` (el proceso de compra, con dos réplicas), que lee los pedidos de `{{db}}`. Para cargar la página: `kubectl get --raw /api/v1/namespaces/{{namespace}}/services/{{web}}:http/proxy/`
 
       Conserva los pedidos. Puedes corregir sondas, límites, cuotas, políticas y permisos, pero no los elimines ni los abras más de lo que la tienda necesita. Los componentes deben encontrarse por el nombre de su Service, y el planificador debe colocarlos en workers.
   # `kubectl apply` would record the healthy state in annotations, from which every drill could be undone blindly.

@@ -81,7 +81,8 @@ report_runs() {
   field cronjob/report '{.spec.schedule}' | grep -qE '^(@daily|@midnight|[^ ]+ [^ ]+ \* \* \*)$' || return 1
   [ "$(field cronjob/report '{.spec.concurrencyPolicy}')" != Forbid ] || [ -z "$(field cronjob/report '{.status.active}')" ] || return 1
   kubectl delete job report-check --ignore-not-found
-  kubectl create job report-check --from=cronjob/report
+  # If the CronJob owned this Job, it would report it in an event and in its status, which would mislead the learner.
+  kubectl create job report-check --from=cronjob/report --dry-run=client -o yaml | sed '/^  ownerReferences:/,/^    uid:/d' | kubectl create -f -
   job_status=0
   kubectl wait job/report-check --for=condition=Complete --timeout=7s || job_status=1
   kubectl delete job report-check
@@ -94,7 +95,7 @@ use_cluster_ips() {
   kubectl set env "deployment/$api" "DB_URL=http://$(field "service/$db" '{.spec.clusterIP}')"
 }
 
-# create_claim NAME ACCESS_MODE [STORAGE_CLASS]
+# create_claim NAME ACCESS_MODE [STORAGE_CLASS]: creates a PersistentVolumeClaim of 10 MiB.
 create_claim() {
   kubectl create -f - <<END
 apiVersion: v1
