@@ -86,9 +86,9 @@ function labsJson(): Buffer {
   return Buffer.from(JSON.stringify(Object.fromEntries(paths.map((path) => [path.slice("labs/".length), readText(path)]))));
 }
 
-/** Returns the files of the `drills` directory, without drafts, as one JSON object, by path. The page loads it when a user opens the drills. */
+/** Returns the files of the `drills` directory as one JSON object, by path. The page loads it when a user opens the drills. */
 function drillsJson(): Buffer {
-  const paths = glob("drills/**/*").filter((path) => /\.(yaml|sh)$/.test(path) && !path.startsWith("drills/drafts/"));
+  const paths = glob("drills/**/*").filter((path) => /\.(yaml|sh)$/.test(path));
   return Buffer.from(JSON.stringify(Object.fromEntries(paths.map((path) => [path.slice("drills/".length), readText(path)]))));
 }
 

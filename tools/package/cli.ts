@@ -22,7 +22,7 @@ const CONTENTS = [
 
 /** Excludes source maps and V8's caches, which would triple the package's size, the DockerCoins images and unproved drills. */
 const isPublished = (path: string) =>
-  !/\.map$|\.compile-cache|\.built$|\.new-\d+$/.test(basename(path)) && !/\/(dockercoins\/dist|drills\/drafts)/.test(path);
+  !/\.map$|\.compile-cache|\.built$|\.new-\d+$/.test(basename(path)) && !path.includes("/dockercoins/dist");
 
 /** Writes the package below `staging`, ready for `npm pack`, and returns its directory. The components must have been built. */
 export function stageCli(staging: string): string {

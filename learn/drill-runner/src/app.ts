@@ -22,7 +22,7 @@ export interface DrillRunnerDeps extends BaseDeps, Pick<Terminal, "print" | "pri
 /** Runs one subcommand of `flotilla drill`, and exits with its code. */
 export async function createDrillRunner(deps: DrillRunnerDeps, config: HostConfig, command: RunnerCommand): Promise<Component> {
   const { print, printErr, input, exit } = deps;
-  const env = new HostDrillEnvironment(deps, config, command.action === "test" ? command.names : []);
+  const env = new HostDrillEnvironment(deps, config);
   const program = config.cluster === DEFAULT_CLUSTER ? config.program : `${config.program} --name ${config.cluster}`;
   const terminal: Terminal = { print, printErr, program, json: config.json, colors: config.terminal };
   const run = async (): Promise<number> => {

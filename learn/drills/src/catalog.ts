@@ -13,27 +13,22 @@ export type DrillFiles = Readonly<Record<string, string>>;
 const APPLICATION_PATH = "app/app.yaml";
 const LIBRARY_PATH = /^lib\/[^/]+\.sh$/;
 const SYMPTOM_PATH = /^symptoms\/[^/]+\.yaml$/;
-const CAUSE_PATH = /^(?:causes|drafts)\/([^/]+)\/[^/]+\.yaml$/;
+const CAUSE_PATH = /^causes\/([^/]+)\/[^/]+\.yaml$/;
 const VARIABLE_NAME = /^[a-z][a-zA-Z0-9]*$/;
 
-/**
- * @param drafts the names of files in `drafts/TOPIC/` to read as causes. Other drafts are ignored, because they haven't been proved
- * @throws ConfigFileError for the first invalid file, with all of its errors
- */
-export function readCatalog(files: DrillFiles, drafts: readonly string[] = []): Catalog {
+/** @throws ConfigFileError for the first invalid file, with all of its errors */
+export function readCatalog(files: DrillFiles): Catalog {
   const entries = Object.entries(files).sort(([a], [b]) => (a < b ? -1 : 1));
-  const isCause = (path: string) =>
-    CAUSE_PATH.test(path) && (path.startsWith("causes/") || drafts.some((name) => path.endsWith(`/${name}.yaml`)));
   const application = readApplication(files[APPLICATION_PATH] ?? "");
   const library: string[] = [];
   const symptoms = entries.filter(([path]) => SYMPTOM_PATH.test(path)).map(([path, text]) => readSymptom(path, text, application));
   const causes: Cause[] = [];
   for (const [path, text] of entries) {
-    if (isCause(path)) causes.push(readCause(path, text, { application, symptoms, causes }));
+    if (CAUSE_PATH.test(path)) causes.push(readCause(path, text, { application, symptoms, causes }));
     else if (LIBRARY_PATH.test(path)) library.push(text);
-    else if (/^(causes|symptoms|lib)\//.test(path) && !SYMPTOM_PATH.test(path)) {
+    else if (path !== APPLICATION_PATH && !SYMPTOM_PATH.test(path)) {
       const errors = new FieldErrors();
-      errors.invalidOmitValue("(the path)", "must be causes/TOPIC/NAME.yaml, symptoms/NAME.yaml or lib/NAME.sh");
+      errors.invalidOmitValue("(the path)", "must be app/app.yaml, causes/TOPIC/NAME.yaml, symptoms/NAME.yaml or lib/NAME.sh");
       throwIfAny(path, errors);
     }
   }

@@ -79,12 +79,6 @@ describe("the format", () => {
     }
   });
 
-  test("a draft is only read if it is asked for", () => {
-    const files = { ...BASE, "drafts/etcd/x.yaml": cause("x"), "drafts/etcd/y.yaml": "invalid" };
-    assert.deepEqual(readCatalog(files).causes, []);
-    assert.deepEqual(namesOf(readCatalog(files, ["x"]).causes), ["x"]);
-  });
-
   test("a script is shown with the drill's values, and keeps its own variables", () => {
     const script = ["kubectl get $app-0 $", "{app}x $other \\$app $constructor"].join("");
     assert.equal(fillScript(script, { app: "web" }), "kubectl get web-0 webx $other \\$app $constructor");

@@ -6,6 +6,13 @@ import { DrillCluster, drillCatalog } from "../../../learn/playground/src/testin
 
 const OPTIONS = { names: ["service-selector"], seed: 1, only: "solution", symptomTimeout_ms: 2000 } as const;
 
+test("there are at least 60 causes, a third of them on nodes and in the control plane, and each symptom has one", () => {
+  const { causes, symptoms } = drillCatalog();
+  const belowTheApi = causes.filter(({ topic }) => ["nodes", "control-plane", "etcd"].includes(topic));
+  assert.ok(causes.length >= 60 && 3 * belowTheApi.length >= causes.length, `${belowTheApi.length} of ${causes.length}`);
+  assert.deepEqual(new Set(causes.map(({ symptom }) => symptom)), new Set(symptoms.map(({ name }) => name)));
+});
+
 test("the drills' files are valid, and a cause breaks the application until it is repaired", async () => {
   const cluster = await DrillCluster.start(drillCatalog());
   const { size } = await cluster.until(describeCluster(cluster.env));

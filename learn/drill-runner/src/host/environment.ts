@@ -25,15 +25,12 @@ export class HostDrillEnvironment implements DrillEnvironment {
   readonly scripts: DrillEnvironment["scripts"];
   private readonly control: Channel;
   private readonly stateDir: string;
-  private readonly drafts: readonly string[];
   private loadedCatalog: Catalog | undefined;
 
-  /** @param drafts the names of drafts to add to the catalog */
-  constructor(deps: LabEnvironmentDeps, config: HostConfig, drafts: readonly string[] = []) {
+  constructor(deps: LabEnvironmentDeps, config: HostConfig) {
     const { clock, random, log } = deps;
     this.lab = new HostLabEnvironment(deps, config);
     this.stateDir = config.stateDir;
-    this.drafts = drafts;
     this.control = new Channel(`unix://${join(config.stateDir, "run/control.sock")}`, { clock });
     this.snapshots = hostSnapshots(this.control);
     this.scripts = drillShell({
@@ -47,9 +44,7 @@ export class HostDrillEnvironment implements DrillEnvironment {
   }
 
   get catalog(): Catalog {
-    // An interrupted proof of a draft must still be stoppable.
-    const drafts = () => [...this.drafts, ...(this.active()?.causes ?? [])];
-    this.loadedCatalog ??= readCatalog(readDrillFiles(join(this.lab.config.dist, "../drills")), drafts());
+    this.loadedCatalog ??= readCatalog(readDrillFiles(join(this.lab.config.dist, "../drills")));
     return this.loadedCatalog;
   }
 

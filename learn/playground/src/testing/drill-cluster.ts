@@ -13,9 +13,8 @@ const TIMEOUT_MS = 30 * 60_000;
 /** Enough for every cause that needs no real node, at a fraction of the CPU time. */
 const SMALL = { size: { controlPlanes: 1, workers: 2 }, pace: 10 };
 
-/** Reads the repository's drills. @param drafts the names of drafts to include */
-export const drillCatalog = (drafts: readonly string[] = []): Catalog =>
-  readCatalog(readDrillFiles(join(import.meta.dirname, "../../../../drills")), drafts);
+/** Reads the repository's drills. */
+export const drillCatalog = (): Catalog => readCatalog(readDrillFiles(join(import.meta.dirname, "../../../../drills")));
 
 /** A playground cluster that runs drills in virtual time. */
 export class DrillCluster {

@@ -18,7 +18,7 @@ if (only !== values.only) throw new Error("--only must be solution or shortcuts"
 const symptomTimeout_ms = Number(values.timeout) * 1000;
 const combinations = values.combinations === undefined ? undefined : Number(values.combinations);
 
-const catalog = drillCatalog(names);
+const catalog = drillCatalog();
 let cluster = await DrillCluster.start(catalog);
 const { size } = await cluster.until(describeCluster(cluster.env));
 const { trials, skipped } = planTrials(catalog, size, { names, seed: Number(values.seed), only, combinations, symptomTimeout_ms });
