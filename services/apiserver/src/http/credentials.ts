@@ -1,7 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { TLSSocket } from "node:tls";
-import type { Logger } from "@flotilla/base";
-import { isNonEmpty } from "@flotilla/base";
+import { isNonEmpty, type Logger } from "@flotilla/base";
 import { headerValues, pairs, proxiedUser, type RawHeaders, type RequestHeaderConfig, unescapeKey } from "../authn/request-header.ts";
 import type { Credentials } from "../request/call.ts";
 import { certificatesOf, chainOf, isIssuedBy } from "../tls/ca-bundle.ts";
