@@ -1,4 +1,5 @@
-import { joinHostPort, sleep } from "@flotilla/base";
+import type { Definitions } from "@flotilla/api";
+import { type Clock, joinHostPort, sleep } from "@flotilla/base";
 import type { MainDeps } from "@flotilla/process";
 import { registerBuildInfo, registerProcessMetrics } from "@flotilla/process/process-metrics.ts";
 import { registerWorkQueueMetrics } from "@flotilla/process/work-queue-metrics.ts";
@@ -83,12 +84,8 @@ export function createCore(deps: CoreDeps, config: Config): Core {
   const { store } = storage;
   const authorizer = createAuthorizer(store, config.authorizationModes);
   const definitions = checkedDefinitions(config, { store, authorizer, cryptography: deps.cryptography });
-  const requestMetrics = new RequestMetrics(clock, servedBy(definitions));
+  const requestMetrics = createMetrics(clock, store, definitions);
   const metrics = requestMetrics.registry;
-  registerProcessMetrics(metrics);
-  registerBuildInfo(metrics);
-  registerStorageMetrics(metrics, store);
-  registerEtcdMetrics(metrics, store, definitions);
 
   // Admission and the registry.
   const admission = buildAdmission(deps, config, { store, definitions, authorizer, metrics });
@@ -176,4 +173,15 @@ export function createCore(deps: CoreDeps, config: Config): Core {
       store.stop();
     },
   };
+}
+
+/** Creates the metrics of requests. Their registry also has those of the process and of storage, and other parts add theirs to it. */
+function createMetrics(clock: Clock, store: EtcdStore, definitions: Definitions): RequestMetrics {
+  const requestMetrics = new RequestMetrics(clock, servedBy(definitions));
+  const { registry } = requestMetrics;
+  registerProcessMetrics(registry);
+  registerBuildInfo(registry);
+  registerStorageMetrics(registry, store);
+  registerEtcdMetrics(registry, store, definitions);
+  return requestMetrics;
 }

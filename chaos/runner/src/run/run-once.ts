@@ -159,15 +159,8 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   await probeRunner.stop();
   runFinished.abort();
   load.stop();
-  const end_ms = clock.monotonic();
   const { injected_ms } = observer;
-  const observations: Observations = {
-    injected_ms: injected_ms ?? end_ms,
-    end_ms,
-    series,
-    oldest_ms: probeRunner.maxStaleness(injected_ms ?? end_ms),
-    ...(await observer.results()),
-  };
+  const observations = await observationsUntil(clock.monotonic(), probeRunner, observer);
   const checked = await workloads.finish(observations.injected_ms, recovery);
   if (checked.isInterrupted) aborted = INTERRUPTED;
   findings.unshift(...checked.findings);
@@ -184,6 +177,18 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const results = { seed, metrics, waited_ms: observations.waited_ms, proofs, lostWrites, stuck: recovery?.stuck ?? [], histories };
   const redacted = redactResults({ findings, workloads: checked.results, aborted, events }, redact);
   return { ...results, ...redacted, load: load.summary(), observations, roles, faults, evidence, redact };
+}
+
+/** Collects what was observed. In a run without a fault, the time of the fault is the end. */
+async function observationsUntil(end_ms: number, probeRunner: ProbeRunner, observer: RecoveryObserver): Promise<Observations> {
+  const injected_ms = observer.injected_ms ?? end_ms;
+  return {
+    injected_ms,
+    end_ms,
+    series: probeRunner.series,
+    oldest_ms: probeRunner.maxStaleness(injected_ms),
+    ...(await observer.results()),
+  };
 }
 
 /** If the written data can't be read back, it is unknown whether a write was lost. That is reported as a finding. */
