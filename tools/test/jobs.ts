@@ -5,12 +5,15 @@ import { directoryOf, SUITES } from "./suites.ts";
 
 /** Tests in these directories start processes or simulate clusters. */
 const SLOW_DIRECTORY = /\/(integration|simulation|leaks)(?=\/)/;
+const BROWSER_FILES = [
+  "learn/playground/src/browser.test.ts",
+  "learn/dashboard/src/screenshots.test.ts",
+  "learn/dashboard/src/page.test.ts",
+];
 /** These files start browsers, many containers, many processes or many simulated clusters. */
 const SLOW_FILES = [
+  ...BROWSER_FILES,
   "learn/playground/src/labs/labs.test.ts",
-  "learn/playground/src/browser.test.ts",
-  "learn/dashboard/src/page.test.ts",
-  "learn/dashboard/src/screenshots.test.ts",
   "services/apiserver/src/integration/kubectl.test.ts",
   "services/apiserver/src/integration/security-hostile.test.ts",
   "services/container-runtime/src/docker/docker.test.ts",
@@ -93,7 +96,8 @@ export function jobsOf(stage: string, files: string[]): Job[] {
     }));
   }
   return groupFiles(files).map((group) => {
-    const kind = group.every((file) => SIMULATION.test(file)) ? "simulation" : "default";
-    return { stage, files: group, timeout_s: TIMEOUTS_S[kind], kind };
+    if (group.every((file) => SIMULATION.test(file))) return { stage, files: group, timeout_s: TIMEOUTS_S.simulation, kind: "simulation" };
+    const kind = group.some((file) => BROWSER_FILES.includes(file)) ? "browser" : "default";
+    return { stage, files: group, timeout_s: TIMEOUTS_S.default, kind };
   });
 }

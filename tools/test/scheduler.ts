@@ -14,8 +14,11 @@ export interface Job {
   files: string[];
   /** The timeout of each file. */
   timeout_s: number;
-  /** A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU time that nothing else wants. */
-  kind: "cluster" | "simulation" | "default";
+  /**
+   * A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU time that nothing else wants. A "browser"
+   * job waits for all clusters: Chromium has its own session, so it ignores niceness, and would make them take twice as long.
+   */
+  kind: "cluster" | "simulation" | "browser" | "default";
 }
 
 /** Limits memory usage. */
@@ -113,6 +116,7 @@ export async function runJobs(jobs: Job[], env: NodeJS.ProcessEnv, onFinished: (
   const canStart = ({ kind }: Job) => {
     if (kind === "simulation") return count("simulation") < cpuCount;
     if (kind === "cluster" && count("cluster") >= MAX_CLUSTERS) return false;
+    if (kind === "browser" && [...pending, ...running.keys()].some((job) => job.kind === "cluster")) return false;
     const foreground = running.size - count("simulation");
     return foreground < cpuCount || (isIdle && foreground < cpuCount * MAX_PROCESSES_PER_CPU);
   };
