@@ -92,6 +92,9 @@ export function labInDashboard(cluster: DashboardCluster): void {
       await shows(page, ".current-step", /^Step 2 of 4/);
       await answer({ "Which node will lead next?": leader, "For how many seconds": "99" });
       await shows(page, ".current-step", /^Step 3 of 4/);
+      // The lab measures the gap between two writes, so it ignores an election that comes before its first one.
+      const configMaps = () => cluster.flotilla(["etcdctl", "get", "/registry/configmaps/", "--prefix", "--keys-only"]);
+      await eventually("the lab is writing", async () => /\/lab-writes$/m.test(await configMaps()));
       await typeCommand(/killed/);
       await shows(page, ".current-step", /^Step 4 of 4/);
       const shown = await page.locator(".done[open]").last().textContent();
