@@ -20,7 +20,7 @@ const CONTENTS = [
   "LICENSE",
 ];
 
-/** Excludes source maps and V8's caches, which would triple the package's size, the DockerCoins images and unproved drills. */
+/** Excludes source maps and V8's caches, which would triple the package's size, and the DockerCoins images. */
 const isPublished = (path: string) =>
   !/\.map$|\.compile-cache|\.built$|\.new-\d+$/.test(basename(path)) && !path.includes("/dockercoins/dist");
 

@@ -16,7 +16,7 @@ export interface Job {
   timeout_s: number;
   /**
    * A "cluster" job starts a cluster. A "simulation" runs in virtual time, so it can use the CPU time that nothing else wants. A "browser"
-   * job waits for all clusters: Chromium has its own session, so it ignores niceness, and would make them take twice as long.
+   * job waits for all clusters: Chromium has its own session, so it ignores niceness, and would slow them down.
    */
   kind: "cluster" | "simulation" | "browser" | "default";
 }

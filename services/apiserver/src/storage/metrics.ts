@@ -35,7 +35,7 @@ export function registerStorageMetrics(registry: Registry, store: EtcdStore): vo
   });
 }
 
-/** Registers metrics about the store's requests to etcd, with upstream's names, labels and buckets. */
+/** Registers metrics about the API server's requests to etcd, with upstream's names, labels and buckets. */
 export function registerEtcdMetrics(registry: Registry, store: Pick<EtcdStore, "onRequest">, definitions: Pick<Definitions, "all">): void {
   const common = { labelNames: ["group", "operation", "resource"], registers: [registry] };
   const help = "Latency of requests to etcd in seconds, including retries.";
