@@ -22,6 +22,7 @@ const PROGRAMS = {
   scheduler: "services/scheduler/src/main.ts",
   "controller-manager": "services/controller-manager/src/main.ts",
   kubelet: "services/kubelet/src/main.ts",
+  "hollow-nodes": "services/kubelet/src/hollow/main.ts",
   "kube-proxy": "services/kube-proxy/src/main.ts",
   "container-runtime": "services/container-runtime/src/main.ts",
   cni: "services/container-runtime/src/cni/main.ts",

@@ -1,5 +1,5 @@
 import type { Clock } from "@flotilla/base";
-import type { Credentials, ReadFile } from "./kubeconfig.ts";
+import type { ClientConfig, Credentials, ReadFile } from "./kubeconfig.ts";
 
 /** Where a client gets the token that it sends with each call. */
 export interface TokenSource {
@@ -43,3 +43,7 @@ export function bearerToken(credentials: Credentials, deps: { clock: Clock; read
     return token;
   };
 }
+
+/** Returns the headers with which a request acts as another user. They are the same for REST and gRPC. */
+export const impersonationHeaders = ({ impersonate }: Pick<ClientConfig, "impersonate">): Record<string, string> | undefined =>
+  impersonate && { "impersonate-user": impersonate.user, "impersonate-group": impersonate.group };

@@ -12,6 +12,8 @@ export interface ClientConfig {
   namespace?: string;
   /** Sent as User-Agent. The part before the first "/" is the default field manager. */
   userAgent?: string;
+  /** The user to act as, with its group, as with `kubectl --as --as-group`. */
+  impersonate?: { user: string; group: string };
 }
 
 export interface TlsConfig {

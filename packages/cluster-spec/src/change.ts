@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ClusterFile } from "./cluster-file.ts";
 import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
+import { planPools } from "./hollow-pools.ts";
 import { familiesOf } from "./network.ts";
 import { changeResources, resourcesOf } from "./resources.ts";
 import type { GrpcTransport, NodeResources } from "./spec.ts";
@@ -12,6 +13,8 @@ export interface ChangeRequest {
   file?: ClusterFile;
   controlPlanes?: number;
   workers?: number;
+  /** The size of the default pool of hollow nodes. */
+  hollowNodes?: number;
   runtime?: Runtime;
   failover?: Failover;
   apiPort?: number;
@@ -50,8 +53,8 @@ export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[
 }
 
 /**
- * Plans the update of an existing cluster by `flotilla up`. Workers, CPU, memory, flags and failover may change. Everything else is
- * immutable, and `refused` explains each attempt to change it. Pure.
+ * Plans the update of an existing cluster by `flotilla up`. Workers, hollow nodes, CPU, memory, flags and failover may change.
+ * Everything else is immutable, and `refused` explains each attempt to change it. Pure.
  */
 export function planChange(before: ClusterSpec, request: ChangeRequest): Change {
   const { file } = request;
@@ -77,9 +80,12 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   const named = file?.nodes ? matchNodes(before, file.nodes, refused) : { nodes: before.nodes, toRemove: [] };
   const isResized = request.workers !== undefined && !before.federation;
   const { nodes, toRemove } = isResized ? resize(before.nodes, request.workers!) : named;
+  const hollow = planPools(before.hollowPools ?? [], file?.hollowPools, request.hollowNodes);
+  refused.push(...hollow.refused);
   const spec: ClusterSpec = {
     ...before,
     nodes,
+    ...((before.hollowPools || hollow.pools.length > 0) && { hollowPools: hollow.pools }),
     failover: request.failover ?? file?.failover ?? before.failover,
     servicesPort: request.servicesPort ?? before.servicesPort,
     flags: changeFlags(file?.flags ?? before.flags, request.flags),

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { ConfigFileError, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { FieldErrors } from "@flotilla/api/field-error.ts";
+import type { HollowPool } from "@flotilla/api/hollow.ts";
 import { validateLabels } from "@flotilla/api/meta/validate.ts";
 import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
 import { familyOf, type IpFamily } from "@flotilla/base";
@@ -9,6 +10,7 @@ import type { NetworkOptions } from "./choose-network.ts";
 import { type CloudDoc, cloudFrom } from "./cloud.ts";
 import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, COMPONENTS, type ComponentFlags, type FlagValues } from "./flags.ts";
+import { type HollowPoolDoc, poolsFrom } from "./hollow-pools.ts";
 import { fromKindFile, isKindFile } from "./kind-file.ts";
 import { DEFAULT_NETWORK, ipv6NodeSubnet, ipv6RangesFor, type Ranges, rangeProblem } from "./network.ts";
 import { quantityProblem, RESOURCE_NAMES, type ResourceName } from "./resources.ts";
@@ -30,6 +32,7 @@ export interface ClusterFile {
   network: NetworkOptions;
   flags: ComponentFlags;
   nodes?: NodeSpec[];
+  hollowPools?: HollowPool[];
 }
 
 interface Taint {
@@ -37,6 +40,8 @@ interface Taint {
   value?: string;
   effect: string;
 }
+
+const formatTaint = ({ key, value, effect }: Taint): string => `${key}${value ? `=${value}` : ""}:${effect}`;
 
 interface NodeDoc {
   role: NodeSpec["role"];
@@ -60,6 +65,7 @@ interface ClusterDoc {
   featureGates?: Record<string, boolean>;
   flags?: Record<string, Record<string, unknown>>;
   nodes?: NodeDoc[];
+  hollowNodePools?: (Omit<HollowPoolDoc, "taints"> & { taints?: Taint[] })[];
 }
 
 const FILE_DESCRIPTION = "the cluster file";
@@ -88,6 +94,7 @@ interface Host {
 
 function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile {
   const { apiServerPort, servicesPort, ...networking } = doc.networking ?? {};
+  const pools = doc.hollowNodePools?.map((pool) => ({ ...pool, taints: pool.taints?.map(formatTaint) }));
   return {
     name: doc.name,
     runtime: doc.runtime,
@@ -100,6 +107,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     network: networkOf(networking, errors),
     flags: flagsOf(doc, errors),
     nodes: doc.nodes && nodesFrom(doc.nodes, host, errors),
+    ...(pools && { hollowPools: poolsFrom(pools, errors) }),
   };
 }
 
@@ -211,7 +219,7 @@ function settingsOf(node: NodeDoc, path: string, host: Host, errors: FieldErrors
   return {
     ...(name ? { name } : {}),
     ...(labels ? { labels } : {}),
-    ...(taints ? { taints: taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ""}:${effect}`) } : {}),
+    ...(taints ? { taints: taints.map(formatTaint) } : {}),
     ...(mounts ? { mounts: Object.fromEntries(mounts) } : {}),
     ...(readOnlyMounts.length > 0 ? { readOnlyMounts } : {}),
     ...(ports ? { ports } : {}),

@@ -38,6 +38,7 @@ const HEAP_MB: Record<string, number> = {
   dns: 128,
   "fault-agent": 64,
   federation: 256,
+  "hollow-nodes": 3072,
   ingress: 256,
   "node-agent": 64,
   overlay: 128,
@@ -49,7 +50,7 @@ const HEAP_MB: Record<string, number> = {
  * The size of V8's young generation. With the small default, an API server that handles thousands of requests a second would spend
  * an eighth of its time on garbage collection.
  */
-const SEMI_SPACE_MB: Record<string, number> = { "kube-apiserver": 16 };
+const SEMI_SPACE_MB: Record<string, number> = { "hollow-nodes": 16, "kube-apiserver": 16 };
 const SEMI_SPACE_MB_DEFAULT = 4;
 
 /**
@@ -63,6 +64,7 @@ const USES_SYSTEM_CAS = new Set([
   "cluster-autoscaler",
   "container-runtime",
   "etcd",
+  "hollow-nodes",
   "kube-controller-manager",
   "kube-proxy",
   "kube-scheduler",

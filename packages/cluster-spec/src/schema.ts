@@ -75,6 +75,33 @@ const node = object(
   ["role"],
 );
 
+const hollowNodePool = object(
+  {
+    name: described("The pool's name. Its nodes are named `NAME-1`, `NAME-2` and so on.", text),
+    count: described("The number of nodes. It is the only field that can be changed while the pool has nodes.", {
+      type: "integer",
+      minimum: 0,
+    }),
+    resources: described(
+      "The capacity that each node reports.",
+      object({
+        cpu: described("The node's CPUs. Defaults to `32`.", quantity),
+        memory: described("The node's memory. Defaults to `256Gi`.", quantity),
+        pods: described("The number of pods that fit on the node, up to 250. Defaults to 110.", { type: "integer" }),
+        gpus: described("The node's `nvidia.com/gpu`. Defaults to 0.", { type: "integer", minimum: 0 }),
+      }),
+    ),
+    zones: described("The zones that the nodes are spread over. Defaults to `zone-a`, `zone-b` and `zone-c`.", list(text)),
+    labels: described("The labels that the nodes register with.", { type: "object", additionalProperties: { type: "string" } }),
+    taints: described(
+      "The taints that the nodes register with. Defaults to `flotilla.dev/hollow=true:NoSchedule`. With `[]`, they accept ordinary pods.",
+      list(taint),
+    ),
+    startLatency: described("How long each container takes to start, such as `2s`. Defaults to 0.", text),
+  },
+  ["name", "count"],
+);
+
 /** The schema of cluster files (kind Cluster of flotilla.dev/v1alpha1). docs/reference/cluster-file.md is generated from it. */
 export const CLUSTER_SCHEMA: JsonSchema = object(
   {
@@ -153,6 +180,10 @@ export const CLUSTER_SCHEMA: JsonSchema = object(
       ),
     ),
     nodes: described("The cluster's nodes. Defaults to three control plane nodes and three workers.", { ...list(node), minItems: 1 }),
+    hollowNodePools: described("Pools of [hollow nodes](../guides/hollow-nodes.md), whose containers have no processes.", {
+      ...list(hollowNodePool),
+      maxItems: 50,
+    }),
   },
   ["kind", "apiVersion"],
 );

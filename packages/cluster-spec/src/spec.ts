@@ -1,6 +1,7 @@
+import { type HollowPool, hollowNodesOf } from "@flotilla/api/hollow.ts";
 import type { Failover } from "./failover.ts";
 import type { ComponentFlags } from "./flags.ts";
-import { addressesOf, addressIn, DEFAULT_NETWORK, type Network } from "./network.ts";
+import { addressesOf, addressIn, DEFAULT_NETWORK, familiesOf, type Network } from "./network.ts";
 
 /** The container runtimes that a cluster can have. */
 export type Runtime = "docker" | "process" | "containerd";
@@ -12,6 +13,8 @@ export interface ClusterSpec {
   name: string;
   /** Control plane nodes first, then workers in the order in which they joined. */
   nodes: NodeSpec[];
+  /** The pools of hollow nodes. Their nodes are not in `nodes`. */
+  hollowPools?: HollowPool[];
   /** The runtime for pods without a RuntimeClass. Control plane components always run as plain processes. */
   runtime: Runtime;
   /** "fast" turns on the shortcuts in `failover.ts`. */
@@ -113,6 +116,8 @@ export class SpecError extends Error {
 const CONTROL_PLANES_MAX = 7;
 /** Workers have the addresses .21 to .199 of the node subnet. */
 const WORKERS_MAX = 179;
+/** What one pod subnet has room for. Upstream supports 5,000 nodes. */
+const HOLLOW_NODES_MAX = 8192;
 
 /** @throws SpecError that names the invalid flag and its allowed values */
 export function validateSpec(spec: ClusterSpec): void {
@@ -122,6 +127,20 @@ export function validateSpec(spec: ClusterSpec): void {
     );
   }
   checkCounts(controlPlanesOf(spec).length, workersOf(spec).length);
+  checkHollowNodes(spec);
+}
+
+function checkHollowNodes(spec: ClusterSpec): void {
+  const count = hollowCountOf(spec);
+  if (count === 0) return;
+  if (!(count > 0 && count <= HOLLOW_NODES_MAX)) throw new SpecError(`${count} hollow nodes: use 0 to ${HOLLOW_NODES_MAX} in all pools`);
+  if (spec.cloud)
+    throw new SpecError("hollow nodes can't be combined with --cloud, which would delete them because they have no instances");
+  if (spec.federation) throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
+  if (familiesOf(spec.network).includes("IPv6")) throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
+  const real = new Set(spec.nodes.map(({ name }) => name));
+  const same = spec.hollowPools?.flatMap(hollowNodesOf).find(({ name }) => real.has(name));
+  if (same) throw new SpecError(`the node ${same.name} has the name of a node in the pool "${same.pool.name}"; rename one of them`);
 }
 
 /** @throws SpecError */
@@ -181,6 +200,11 @@ export function defaultNodes(controlPlanes: number, workers: number): NodeSpec[]
 export const nodesOf = (spec: ClusterSpec): NodeSpec[] => spec.nodes;
 export const controlPlanesOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "control-plane");
 export const workersOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.nodes.filter(({ role }) => role === "worker");
+
+export const hollowCountOf = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
+  hollowPools.reduce((sum, { count }) => sum + count, 0);
+/** The number of all nodes, real and hollow. */
+export const nodeCountOf = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): number => spec.nodes.length + hollowCountOf(spec);
 
 /** Summarizes the nodes: "3 control plane nodes and 1 worker (process runtime)". */
 export function describeSpec(spec: ClusterSpec): string {

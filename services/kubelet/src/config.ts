@@ -34,6 +34,8 @@ export interface KubeletConfig {
   /** Whether the initial pod list is a consistent read instead of a possibly stale one (the WatchListClient feature gate). */
   consistentPodList: boolean;
   providerID?: string;
+  /** The pod CIDR that the node registers with. By default the controller manager allocates one. */
+  registerPodCIDR?: string;
   /** The pod CIDRs in standalone mode. */
   podCIDRs: readonly string[];
   /** Whether this kubelet maintains the routes to the pods of other nodes. */
@@ -48,6 +50,11 @@ export interface KubeletConfig {
   leaseDuration_s: number;
   syncFrequency_ms: number;
   fileCheckFrequency_ms: number;
+  /**
+   * Replaces the periods of all loops that look for changes which no event reports: relisting, the runtime's status, housekeeping,
+   * eviction and routes. Hollow nodes have no such changes, and thousands of them share a CPU.
+   */
+  pollPeriod_ms?: number;
   maxContainerRestartPeriod_ms: number;
   starts: StartSettings;
   /** Whether /logs/?query=NAME returns the logs of the node's services. */

@@ -1,4 +1,5 @@
 import { type Node, Nodes } from "@flotilla/api";
+import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import type { KubeletComponents } from "./components.ts";
 import type { KubeletConfig } from "./config.ts";
 import type { KubeletDeps } from "./deps.ts";
@@ -36,9 +37,13 @@ export function startNode(
   // Without nodes, the routes that an earlier kubelet has set are removed.
   const routes = (nodes: Node[]) => void network.update({ nodes: config.podRoutes ? nodes : [] });
   // The Node authorizer only lets a kubelet watch its own Node. The others are only needed for routes, and take an extra permission.
-  const nodes = informers.informer(Nodes, config.podRoutes ? {} : { fieldSelector: `metadata.name=${config.nodeName}` });
+  // The pods of hollow nodes have no network, so they need none.
+  const nodes = informers.informer(
+    Nodes,
+    config.podRoutes ? { labelSelector: REAL_NODES } : { fieldSelector: `metadata.name=${config.nodeName}` },
+  );
   if (!config.podRoutes) routes([]);
-  watchNodes(clock, nodes, config.nodeName, { localNode, routes }, signal);
+  watchNodes(clock, nodes, config.nodeName, { localNode, routes }, signal, config.pollPeriod_ms);
   informers.start(signal);
   void components.podManager.api!.synced().then(() => {
     workers.wakeAll();

@@ -303,7 +303,9 @@ async function startFromSnapshot(name: string, { clock, control, progress, signa
 async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<LeasedFault[]> {
   const { nodes } = await control.status();
   return Promise.all(
-    nodes.map(({ name }) => LeasedFault.begin(control, clock, { kind: { $case: "restart", value: { node: name } } }, owner)),
+    nodes
+      .filter(({ runtime }) => runtime !== "hollow")
+      .map(({ name }) => LeasedFault.begin(control, clock, { kind: { $case: "restart", value: { node: name } } }, owner)),
   );
 }
 

@@ -1,7 +1,9 @@
 // What a workload's clients run in. Each has a pod that only sleeps. Its processes are started in there and replaced without changing the
 // pod's IP address, with which they would escape a partition.
+
 import { basename, dirname } from "node:path";
 import type { Pod } from "@flotilla/api";
+import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { DNS_DOMAIN, type Install, installDirsOf, nodeCommand, WORKLOAD_IMAGE } from "@flotilla/cluster-spec";
 import { BUILT_IN_CLIENTS, type WorkloadSpec } from "../experiment/workload-types.ts";
 import { durationToMs } from "../kinds/duration.ts";
@@ -69,6 +71,7 @@ export function clientPod(workload: WorkloadSpec, client: number, context: PodCo
       automountServiceAccountToken: false,
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 1,
+      affinity: NOT_ON_HOLLOW_NODES,
       // A client stays on a partitioned node.
       tolerations: [{ operator: "Exists", effect: "NoExecute" }],
       topologySpreadConstraints: [

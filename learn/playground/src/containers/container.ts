@@ -1,4 +1,5 @@
 import { beforeFirst, type Clock, isNonEmpty, type NonEmpty, type Random } from "@flotilla/base";
+import type { Exit } from "@flotilla/kubelet/simulated";
 import {
   File,
   FileTree,
@@ -19,7 +20,6 @@ import {
   type PodNetwork,
   type Server,
 } from "../network/pod-network.ts";
-import type { Exit } from "../runtime/backend.ts";
 import type { ContainerApi, Image } from "./image.ts";
 import { ContainerLog } from "./log.ts";
 import { CONTAINER_PROGRAMS } from "./programs/index.ts";

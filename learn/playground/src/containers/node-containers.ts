@@ -1,11 +1,11 @@
 import { type Clock, Queue, type Random, raceAbort, withTimeout } from "@flotilla/base";
 import { Gate, type Simulator, SimulatorClock } from "@flotilla/etcd/virtual";
+import type { ContainerBackend, ContainerSpec, Exit, Task } from "@flotilla/kubelet/simulated";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type ContainerConfig, ExecSyncResponse, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import { type FileTree, Input, type Mount, type Process } from "@flotilla/shell";
 import { NAME_SERVER } from "../network/names.ts";
 import type { PodEndpoint, PodNetwork } from "../network/pod-network.ts";
-import type { ContainerBackend, ContainerSpec, Exit, Task } from "../runtime/backend.ts";
 import { bugReporter } from "../virtual/bugs.ts";
 import { Container } from "./container.ts";
 import { withoutTerminal, withTerminal } from "./entrypoint.ts";

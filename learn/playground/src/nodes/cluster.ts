@@ -1,4 +1,5 @@
 import { SimMember, SimNetwork, type Simulator } from "@flotilla/etcd/virtual";
+import { SimulatedRuntime } from "@flotilla/kubelet/simulated";
 import { FileTree, loadDirectory } from "@flotilla/shell";
 import { apiServer, type RunningServer } from "../components/api-server.ts";
 import { controllerManager } from "../components/controller-manager.ts";
@@ -10,7 +11,6 @@ import { scheduler } from "../components/scheduler.ts";
 import { ServiceNetwork } from "../components/services.ts";
 import { NodeContainers, type NodeDeps } from "../containers/node-containers.ts";
 import { PodNetwork, podsUrl, type Server } from "../network/pod-network.ts";
-import { SimulatedRuntime } from "../runtime/runtime.ts";
 import { type Program, Supervisor } from "../virtual/supervisor.ts";
 import { etcdComponent, type NodeComponent, processComponent } from "./component.ts";
 import type { LoggingSimulator } from "./logs.ts";

@@ -1,7 +1,6 @@
 import type { Simulator } from "@flotilla/etcd/virtual";
+import { ALL_IMAGES, type ContainerBackend } from "@flotilla/kubelet/simulated";
 import { Code, RpcError } from "@flotilla/rpc";
-import { Image } from "@flotilla/rpc/cri";
-import type { ContainerBackend } from "./backend.ts";
 
 /** How long the containers of a Job work. */
 const WORK_MS = [500, 8000] as const;
@@ -13,12 +12,7 @@ const JOB_LABEL = "batch.kubernetes.io/job-name";
  * @param failing the fraction of Job containers that fail
  */
 export const hollowContainers = (simulator: Simulator, failing = 0.15): ContainerBackend => ({
-  images: {
-    imageStatus: async (id) => Image.create({ id }),
-    listImages: async () => [],
-    pullImage: async ({ image }) => image?.image ?? "",
-    async removeImage() {},
-  },
+  images: ALL_IMAGES,
   run({ sandbox }, exited) {
     if (JOB_LABEL in sandbox.labels) {
       const exitCode = simulator.chance(failing) ? 1 : 0;

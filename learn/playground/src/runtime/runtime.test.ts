@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Simulator } from "@flotilla/etcd/virtual";
+import { SimulatedRuntime } from "@flotilla/kubelet/simulated";
 import { PodSandboxConfig } from "@flotilla/rpc/cri";
 import { hollowContainers } from "./hollow.ts";
-import { SimulatedRuntime } from "./runtime.ts";
 
 test("a new pod never gets the IP address of a running one", async () => {
   const simulator = new Simulator(1);

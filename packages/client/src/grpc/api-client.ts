@@ -4,7 +4,7 @@ import type { Dial } from "@flotilla/rpc";
 import { ApiService, type ObjectReply, type ResourceRef, WatchRequest } from "@flotilla/rpc/api";
 import type { ApiClient, DeleteOptions, GetOptions, ListOptions, WriteOptions } from "../client.ts";
 import { decode, deleteBody, encode, PATCH_CONTENT_TYPES, typed, withTypeMeta } from "../codec.ts";
-import { bearerToken, type TokenSource } from "../credentials.ts";
+import { bearerToken, impersonationHeaders, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
 import type { ClientMetrics } from "../metrics.ts";
 import { type CallDeps, callUnary } from "./call.ts";
@@ -32,6 +32,7 @@ export function createGrpcClient(deps: GrpcDeps, config: ClientConfig): ApiClien
     servers,
     backoff: () => new Backoff({ initial_ms: 100, max_ms: 1_000, jitter: 0.5 }, deps.random),
     userAgent,
+    impersonation: impersonationHeaders(config),
     metrics: deps.clientMetrics,
     tokens: deps.tokens ?? { current: bearerToken(config.credentials, deps), invalidate() {} },
   };

@@ -1,6 +1,6 @@
 import { type ApiError, apiError } from "@flotilla/api";
 import { type Backoff, type Clock, sleep } from "@flotilla/base";
-import { isUnsent, type RpcError, type UnaryMethod } from "@flotilla/rpc";
+import { type CallOptions, isUnsent, type RpcError, type UnaryMethod } from "@flotilla/rpc";
 import { ApiService } from "@flotilla/rpc/api";
 import type { TokenSource } from "../credentials.ts";
 import type { ClientMetrics } from "../metrics.ts";
@@ -13,6 +13,7 @@ export interface CallDeps {
   backoff: () => Backoff<"call">;
   tokens: TokenSource;
   userAgent: string;
+  impersonation?: Record<string, string> | undefined;
   metrics?: ClientMetrics | undefined;
 }
 
@@ -76,9 +77,9 @@ export async function callUnary<Q, R>(
 }
 
 /** Returns the metadata that identifies the caller. */
-export async function callerOf({ tokens, userAgent }: CallDeps): Promise<{ userAgent: string; authorization?: string }> {
+export async function callerOf({ tokens, userAgent, impersonation }: CallDeps): Promise<CallOptions> {
   const token = await tokens.current();
-  return token === undefined ? { userAgent } : { userAgent, authorization: `Bearer ${token}` };
+  return { userAgent, authorization: token === undefined ? undefined : `Bearer ${token}`, impersonation };
 }
 
 /** Converts the error of a rejected call, and invalidates the token if it was Unauthorized. */

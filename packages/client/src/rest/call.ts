@@ -1,7 +1,7 @@
 import { ApiError, apiError, REASON_CODES, type Status, type StatusReason } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import { decode, encode } from "../codec.ts";
-import { bearerToken, type TokenSource } from "../credentials.ts";
+import { bearerToken, impersonationHeaders, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
 import type { ClientMetrics } from "../metrics.ts";
 import type { HttpResponse, HttpTransport } from "./http-transport.ts";
@@ -10,6 +10,7 @@ export interface RestDeps {
   http: HttpTransport;
   tokens: TokenSource;
   userAgent: string;
+  impersonation?: Record<string, string> | undefined;
   /** Undefined if requests are not recorded. */
   metrics?: { recorder: ClientMetrics; clock: Clock; host: string } | undefined;
 }
@@ -17,11 +18,11 @@ export interface RestDeps {
 /** Returns what all REST calls of a client have in common. */
 export function restDeps(
   deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource; clientMetrics?: ClientMetrics },
-  { server, credentials, userAgent = "flotilla" }: ClientConfig,
+  { server, credentials, userAgent = "flotilla", impersonate }: ClientConfig,
 ): RestDeps {
   const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), invalidate() {} };
   const metrics = deps.clientMetrics && { recorder: deps.clientMetrics, clock: deps.clock, host: URL.parse(server)?.host ?? server };
-  return { http: deps.http, tokens, userAgent, metrics };
+  return { http: deps.http, tokens, userAgent, impersonation: impersonationHeaders({ impersonate }), metrics };
 }
 
 const TIMEOUT_MS = 10_000;
@@ -56,6 +57,7 @@ export async function open(deps: RestDeps, call: RestCall, timeout_ms: number): 
     accept: call.accept ?? "application/json",
     ...(body ? { "content-type": call.contentType ?? "application/json" } : {}),
     "user-agent": deps.userAgent,
+    ...deps.impersonation,
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   };
   const { metrics } = deps;

@@ -1,4 +1,5 @@
 import { BUILTIN_GATEWAY_CONTROLLER, BUILTIN_INGRESS_CONTROLLER, type Deployment, resourceType, type Service } from "@flotilla/api";
+import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { urlHost } from "@flotilla/base";
 import { isIPv6Only } from "../network.ts";
 import { apiServiceAddress } from "../spec.ts";
@@ -67,6 +68,7 @@ export function ingressDeployment(config: AddonConfig): Deployment {
           serviceAccountName: NAME,
           priorityClassName: "system-cluster-critical",
           ...componentRuntime(config.spec),
+          affinity: NOT_ON_HOLLOW_NODES,
           tolerations: [
             { key: "CriticalAddonsOnly", operator: "Exists" },
             { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" },

@@ -1,4 +1,5 @@
 import type { Container, DaemonSet } from "@flotilla/api";
+import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 
 /** Passes the node name through the downward API. */
 export const nodeName = { name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } };
@@ -24,6 +25,7 @@ export function networkDaemon(name: string, pod: object, container: Container): 
           automountServiceAccountToken: false,
           hostNetwork: true,
           priorityClassName: "system-node-critical",
+          affinity: NOT_ON_HOLLOW_NODES,
           tolerations: [{ operator: "Exists" }],
           nodeSelector: { "kubernetes.io/os": "linux" },
           terminationGracePeriodSeconds: 5,

@@ -1,4 +1,5 @@
 import type { ConfigMap, DaemonSet, Deployment, Service } from "@flotilla/api";
+import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { escapeContainerArg, urlHost } from "@flotilla/base";
 import { failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
@@ -87,6 +88,7 @@ export function dnsDeployment(config: AddonConfig): Deployment {
           priorityClassName: "system-cluster-critical",
           ...componentRuntime(config.spec),
           dnsPolicy: "Default",
+          affinity: NOT_ON_HOLLOW_NODES,
           tolerations: [
             { key: "CriticalAddonsOnly", operator: "Exists" },
             { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" },

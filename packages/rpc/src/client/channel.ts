@@ -26,6 +26,8 @@ export interface CallOptions {
   authorization?: string | undefined;
   /** Replaces the channel's user agent, for callers that share a channel. */
   userAgent?: string | undefined;
+  /** The Impersonate-* headers of the Kubernetes API, in lower case. */
+  impersonation?: Readonly<Record<string, string>> | undefined;
   /** Aborting this signal fails the call with CANCELLED. */
   signal?: AbortSignal | undefined;
 }
@@ -165,10 +167,10 @@ export class Channel {
   private headOf(path: string, options: CallOptions): CallHead {
     const { timeout_ms, authorization = "", userAgent = this.options.userAgent } = options;
     const timeout = timeout_ms === undefined || timeout_ms > SENT_TIMEOUT_MS_MAX ? "" : `${Math.ceil(timeout_ms)}m`;
-    const key = `${path} ${timeout} ${authorization} ${userAgent}`;
+    const key = `${path} ${timeout} ${authorization} ${userAgent} ${options.impersonation ? Object.values(options.impersonation) : ""}`;
     let head = this.heads.get(key);
     if (!head) {
-      const metadata: Record<string, string> = {};
+      const metadata: Record<string, string> = { ...options.impersonation };
       if (timeout !== "") metadata["grpc-timeout"] = timeout;
       if (userAgent !== undefined) metadata["user-agent"] = userAgent;
       if (authorization !== "") metadata["authorization"] = authorization;

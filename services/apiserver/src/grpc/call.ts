@@ -3,7 +3,7 @@ import { type Clock, type Random, uuid } from "@flotilla/base";
 import type { ResourceRef } from "@flotilla/rpc/api";
 import type { StreamCall, UnaryCall } from "@flotilla/rpc/transport";
 import { bearerOf, certificateOf } from "../http/credentials.ts";
-import type { Call } from "../request/call.ts";
+import type { Call, Credentials } from "../request/call.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 
 export interface CallDeps {
@@ -36,7 +36,7 @@ export function callOf(
   const call: Call = {
     info,
     query: searchParams(query),
-    credentials: { ...certificateOf(session.socket as TLSSocket), ...bearerOf(headers["authorization"]) },
+    credentials: { ...certificateOf(session.socket as TLSSocket), ...bearerOf(headers["authorization"]), ...impersonationOf(headers) },
     contentType,
     accept: undefined,
     ifNoneMatch: undefined,
@@ -57,6 +57,13 @@ export function callOf(
     sourceIps: [session.socket.remoteAddress ?? ""],
   };
   return { call, ended: () => abort.abort(CALL_FINISHED) };
+}
+
+/** A call has one value for each header, so it can name one group. */
+function impersonationOf(headers: UnaryCall["headers"]): Pick<Credentials, "impersonate"> | undefined {
+  const { "impersonate-user": user, "impersonate-group": group } = headers;
+  if (user === undefined && group === undefined) return undefined;
+  return { impersonate: { user: user ?? "", groups: group === undefined ? [] : [group], extra: {} } };
 }
 
 /** Returns the path of the equivalent REST request. */

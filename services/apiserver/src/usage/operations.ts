@@ -1,4 +1,5 @@
 import { jsonText, type KubeObject, type Node, type Pod, type ResourceDefinition, type Stored } from "@flotilla/api";
+import { isHollow } from "@flotilla/api/hollow.ts";
 import type { ServerContext } from "../registry/context.ts";
 import type { Operation } from "../registry/dispatch.ts";
 import { type Filter, filterOf } from "../registry/reads/filter.ts";
@@ -15,7 +16,7 @@ type Measure = (ctx: ServerContext, filter: Filter) => Promise<KubeObject[]>;
 /** Returns the operations get and list of nodes and pods in metrics.k8s.io, which `kubectl top` and autoscalers use. */
 export function usageOperations(collector: UsageCollector): [string, Operation][] {
   const nodes: Measure = async (ctx, filter) => {
-    const chosen = objects(ctx, "nodes", filter) as Stored<Node>[];
+    const chosen = (objects(ctx, "nodes", filter) as Stored<Node>[]).filter((node) => !isHollow(node));
     const usage = await collector.read(chosen.map(({ metadata }) => metadata.name));
     return chosen.flatMap((node) => {
       const known = usage.get(node.metadata.name);
@@ -24,7 +25,10 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
   };
   const pods: Measure = async (ctx, filter) => {
     const running = (objects(ctx, "pods", filter) as Pod[]).filter(({ spec, status }) => spec?.nodeName && status?.phase === "Running");
-    const usage = await collector.read([...new Set(running.flatMap(({ spec }) => spec.nodeName ?? []))]);
+    const hollow = hollowNodeNames(ctx);
+    const usage = await collector.read(
+      [...new Set(running.flatMap(({ spec }) => spec.nodeName ?? []))].filter((node) => !hollow.has(node)),
+    );
     const containers = new Map([...usage].map(([node, known]) => [node, byPod(known)]));
     return running.flatMap((pod) => {
       const { name, namespace } = pod.metadata;
@@ -44,6 +48,12 @@ export function usageOperations(collector: UsageCollector): [string, Operation][
 }
 
 const coreOf = (ctx: ServerContext, resource: string): ResourceDefinition => ctx.definitions.get("", "v1", resource);
+
+/** Hollow nodes use no resources, and scraping thousands of them would only produce errors. */
+function hollowNodeNames(ctx: ServerContext): Set<string | undefined> {
+  const nodes = objects(ctx, "nodes", filterOf(coreOf(ctx, "nodes"), "", "", new URLSearchParams()));
+  return new Set(nodes.filter(isHollow).map(({ metadata }) => metadata.name));
+}
 
 function objects(ctx: ServerContext, resource: string, filter: Filter): KubeObject[] {
   const found = cacheOf(ctx, coreOf(ctx, resource)).scan(filter.prefix);

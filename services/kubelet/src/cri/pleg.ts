@@ -26,6 +26,7 @@ export async function runPleg(
   changed: (uid: string) => void,
   relisted: (healthy: boolean, took_ms: number) => void,
   signal: AbortSignal,
+  eventedPeriod_ms = EVENTED_PERIOD_MS,
 ): Promise<void> {
   const events = new ExitEvents(deps, signal);
   let healthy = true;
@@ -41,7 +42,7 @@ export async function runPleg(
       healthy = false;
     }
     relisted(healthy, deps.clock.monotonic() - started_ms);
-    const period_ms = !healthy ? UNHEALTHY_PERIOD_MS : evented ? EVENTED_PERIOD_MS : RELIST_PERIOD_MS;
+    const period_ms = !healthy ? UNHEALTHY_PERIOD_MS : evented ? eventedPeriod_ms : RELIST_PERIOD_MS;
     await sleep(deps.clock, period_ms, signal, event);
   }
 }

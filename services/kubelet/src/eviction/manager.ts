@@ -55,7 +55,7 @@ export class EvictionManager {
     this.settings = settings;
   }
 
-  async run(signal: AbortSignal): Promise<void> {
+  async run(signal: AbortSignal, period_ms = PERIOD_MS): Promise<void> {
     const { clock, log, runtime, rootDirectory } = this.deps.workerDeps;
     const { stats } = this.deps;
     void this.images.run(stats.disk, signal);
@@ -69,7 +69,7 @@ export class EvictionManager {
       } catch (error) {
         log.warn("eviction check failed", { error: messageOf(error) });
       }
-      await sleep(clock, PERIOD_MS, signal);
+      await sleep(clock, period_ms, signal);
     }
   }
 

@@ -15,6 +15,7 @@ type Settings = Pick<
   | "nodeLabels"
   | "registerTaints"
   | "providerID"
+  | "registerPodCIDR"
   | "maxPods"
   | "nodeCapacity"
   | "systemReserved"
@@ -52,6 +53,7 @@ export class LocalNode {
       labels: settings.nodeLabels,
       taints: settings.registerTaints,
       providerID: settings.providerID,
+      podCIDR: settings.registerPodCIDR,
     };
   }
 

@@ -7,6 +7,7 @@ export interface NodeIdentity {
   labels: Record<string, string>;
   taints: Taint[];
   providerID?: string;
+  podCIDR?: string;
 }
 
 export type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
@@ -39,6 +40,7 @@ export function newNode(identity: NodeIdentity, status: NonNullable<Node["status
     spec: {
       ...(identity.taints.length ? { taints: identity.taints } : {}),
       ...(identity.providerID ? { providerID: identity.providerID } : {}),
+      ...(identity.podCIDR ? { podCIDR: identity.podCIDR, podCIDRs: [identity.podCIDR] } : {}),
     },
     status,
   };

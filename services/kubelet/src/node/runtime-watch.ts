@@ -43,7 +43,7 @@ export class RuntimeWatch {
     this.wakeUp.abort();
   }
 
-  async run(changed: () => void, signal: AbortSignal): Promise<void> {
+  async run(changed: () => void, signal: AbortSignal, readyPeriod_ms = READY_PERIOD_MS): Promise<void> {
     while (!signal.aborted) {
       this.wakeUp = new AbortController();
       const before = JSON.stringify(this.state);
@@ -52,7 +52,7 @@ export class RuntimeWatch {
         this.deps.log.info("runtime state changed", { ...this.state });
         changed();
       }
-      const period_ms = this.state.problems.length === 0 ? READY_PERIOD_MS : WAITING_PERIOD_MS;
+      const period_ms = this.state.problems.length === 0 ? readyPeriod_ms : WAITING_PERIOD_MS;
       await sleep(this.deps.clock, period_ms, this.wakeUp.signal, signal);
     }
   }

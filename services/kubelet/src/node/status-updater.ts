@@ -87,6 +87,7 @@ export class NodeStatusUpdater {
     if (this.register) {
       try {
         this.setNode(await client.create(Nodes, newNode(this.identity, status)));
+        this.written_ms = this.deps.clock.monotonic();
         this.recordPressureEvents(undefined, status);
         this.deps.log.info("node registered", { node: this.identity.name });
         return;

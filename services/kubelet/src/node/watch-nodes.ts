@@ -13,13 +13,20 @@ export interface NodeWatcher {
 }
 
 /** Reports changes to this kubelet's Node, and changes to other nodes that affect the routes to their pods. */
-export function watchNodes(clock: Clock, nodes: Informer<Node>, self: string, watcher: NodeWatcher, signal: AbortSignal): void {
+export function watchNodes(
+  clock: Clock,
+  nodes: Informer<Node>,
+  self: string,
+  watcher: NodeWatcher,
+  signal: AbortSignal,
+  check_ms = ROUTE_CHECK_MS,
+): void {
   const routes = () => watcher.routes(nodes.lister.list());
   const changed = (node: Node, old?: Node) => {
     if (node.metadata.name === self) watcher.localNode(node);
     else if (!old || !sameRoute(node, old)) routes();
   };
   nodes.subscribe({ add: changed, update: changed, delete: routes });
-  const timer = clock.setInterval(routes, ROUTE_CHECK_MS);
+  const timer = clock.setInterval(routes, check_ms);
   signal.addEventListener("abort", () => timer.cancel(), { once: true });
 }

@@ -14,11 +14,20 @@ export interface HousekeepingDeps {
   workers: PodWorkers;
 }
 
-/** Every two seconds, stops orphaned pods and removes orphaned pod directories and mirror pods. */
-export async function runHousekeeping({ workerDeps, podManager, sources, workers }: HousekeepingDeps, signal: AbortSignal): Promise<void> {
+/**
+ * Every two seconds, stops orphaned pods and removes orphaned pod directories and mirror pods.
+ * @param period_ms the period after the first round, which cleans up what an earlier kubelet has left
+ */
+export async function runHousekeeping(
+  { workerDeps, podManager, sources, workers }: HousekeepingDeps,
+  signal: AbortSignal,
+  period_ms = PERIOD_MS,
+): Promise<void> {
+  let delay_ms = PERIOD_MS;
   while (!signal.aborted) {
-    await sleep(workerDeps.clock, PERIOD_MS, signal);
+    await sleep(workerDeps.clock, delay_ms, signal);
     if (signal.aborted || !podManager.allSourcesReady()) continue;
+    delay_ms = period_ms;
     try {
       stopOrphans(workerDeps, workers);
       await cleanupOrphanedPodDirs(workerDeps, workers);

@@ -1,7 +1,7 @@
 import { readJson } from "@flotilla/base";
-import { type Devices, type Host, type HostFiles, type HostStats, parseEnvFile, parseManifest, streamFrom } from "@flotilla/kubelet/core";
+import { type Host, type HostFiles, type HostStats, parseEnvFile, parseManifest, streamFrom } from "@flotilla/kubelet/core";
+import { type SimulatedRuntime, simulatedHardware } from "@flotilla/kubelet/simulated";
 import { Directory, File, type FileTree } from "@flotilla/shell";
-import type { SimulatedRuntime } from "../../runtime/runtime.ts";
 import type { SimulatedMounter } from "./volumes.ts";
 
 export interface StaticPods {
@@ -25,30 +25,12 @@ const RESOURCES = { cpus: 4, memory_bytes: 8 * GIB, disk_bytes: 100 * GIB };
 
 /** A node whose disk is in memory. It has no devices, CSI or DRA plugins, and its pod network is always ready. */
 export const simulatedHost = ({ node, disk, mounter, reach, runtime, staticPods }: SimulatedHostDeps): Host => ({
-  machineInfo: {
-    hostname: node,
-    machineID: node,
-    systemUUID: node,
-    bootID: node,
-    kernelVersion: "6.1",
-    osImage: "simulated",
-    operatingSystem: "linux",
-    architecture: "amd64",
-    swap_bytes: 0,
-    appArmor: false,
-  },
+  ...simulatedHardware(node),
   resources: RESOURCES,
-  oomScoreAdjMin: -1000,
   files: filesOn(disk, runtime),
   stats: statsOf(disk),
   probeClient: reach,
-  network: { problem: () => undefined, serves: () => true, async update() {} },
   restartFaults: { suspendsBackoff: (now_ms) => staticPods?.suspendsBackoff(now_ms) ?? false, holds: () => false, watch() {} },
-  // Starting a container takes no CPU here, so any number can start at once.
-  startSlots: { tryAcquire: () => () => {} },
-  isStarved: async () => false,
-  createDevices: () => NO_DEVICES,
-  createPlugins: () => undefined,
   createMounter: () => mounter,
   async watchStaticPods({ clock, podCache }, deliver) {
     if (!staticPods) return deliver([]);
@@ -60,17 +42,6 @@ export const simulatedHost = ({ node, disk, mounter, reach, runtime, staticPods 
   // The logs in memory rotate by themselves.
   async rotateLogs() {},
 });
-
-const NO_DEVICES: Devices = {
-  async start() {},
-  async stop() {},
-  async allocate() {},
-  prepare: async () => [],
-  report: () => ({ capacity: {}, allocatable: {} }),
-  available: () => [],
-  assigned: () => [],
-  health: () => [],
-};
 
 function filesOn(disk: FileTree, runtime: SimulatedRuntime): HostFiles {
   const read = (path: string) => (disk.find(path) ? disk.read(path) : "");

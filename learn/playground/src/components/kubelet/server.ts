@@ -11,10 +11,10 @@ import {
   respondJson,
   TEXT,
 } from "@flotilla/kubelet/core";
+import type { SimulatedRuntime } from "@flotilla/kubelet/simulated";
 import { type CommandClient, exitStatus } from "@flotilla/streaming";
 import { attachTo, runFor } from "../../containers/exec.ts";
 import type { NodeContainers } from "../../containers/node-containers.ts";
-import type { SimulatedRuntime } from "../../runtime/runtime.ts";
 import type { FakeResponse } from "../../virtual/http.ts";
 import type { SimProcess } from "../../virtual/process.ts";
 import type { KubeletServer } from "./kubelet-server.ts";

@@ -1,8 +1,8 @@
-import { type Pod, planVolume, podDirectory, type Volume, type VolumeMounter, volumeFiles } from "@flotilla/kubelet/core";
+import { type Pod, planVolume, podDirectory, type VolumeMounter, volumeFiles } from "@flotilla/kubelet/core";
+import { withoutCredentials } from "@flotilla/kubelet/simulated";
 import { Directory, File, type FileTree } from "@flotilla/shell";
 
 type SetUp = Parameters<VolumeMounter["setUp"]>;
-type Projection = NonNullable<NonNullable<Volume["projected"]>["sources"]>[number];
 
 /** Sets up volumes as directories on a node's disk in memory. Files have no owners or modes there. */
 export class SimulatedMounter implements VolumeMounter {
@@ -63,11 +63,4 @@ export class SimulatedMounter implements VolumeMounter {
     for (const [name, { data }] of files) disk.put(`${directory}/${name}`, new File(data.toString()));
     this.written.set(dir, [...files.keys()]);
   }
-}
-
-/** The simulated cluster has no CA and signs no tokens, but admission adds a volume with both to every pod. */
-function withoutCredentials(volume: Volume): Volume {
-  const { projected } = volume;
-  const isAvailable = ({ serviceAccountToken, configMap }: Projection) => !serviceAccountToken && configMap?.name !== "kube-root-ca.crt";
-  return projected ? { ...volume, projected: { ...projected, sources: projected.sources?.filter(isAvailable) } } : volume;
 }

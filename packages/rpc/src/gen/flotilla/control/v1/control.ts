@@ -129,6 +129,7 @@ export interface ClusterConfig {
   federation: boolean;
   grpcTransport: string;
   nodeResources: { [key: string]: string };
+  hollowNodes?: number | undefined;
 }
 
 export interface ClusterConfig_NodeResourcesEntry {
@@ -184,6 +185,8 @@ export interface NodeStatus {
   address: string;
   state: string;
   runtime: string;
+  pool?: string | undefined;
+  zone?: string | undefined;
 }
 
 export interface Component {
@@ -238,6 +241,7 @@ export interface Fault {
 
 export interface PowerFault {
   nodes: string[];
+  zone?: string | undefined;
 }
 
 export interface CloudFault {
@@ -1965,6 +1969,7 @@ function createBaseClusterConfig(): ClusterConfig {
     federation: false,
     grpcTransport: "",
     nodeResources: {},
+    hollowNodes: undefined,
   };
 }
 
@@ -2018,6 +2023,9 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     globalThis.Object.entries(message.nodeResources).forEach(([key, value]: [string, string]) => {
       ClusterConfig_NodeResourcesEntry.encode({ key: key as any, value }, writer.uint32(162).fork()).join();
     });
+    if (message.hollowNodes !== undefined) {
+      writer.uint32(168).int32(message.hollowNodes);
+    }
     return writer;
   },
 
@@ -2165,6 +2173,14 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
             }
             continue;
           }
+          case 21: {
+            if (tag !== 168) {
+              break;
+            }
+
+            message.hollowNodes = reader.int32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2206,6 +2222,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
       },
       {},
     );
+    message.hollowNodes = object.hollowNodes ?? undefined;
     return message;
   },
 };
@@ -2694,7 +2711,7 @@ export const StatusRequest: MessageFns<StatusRequest> = {
 };
 
 function createBaseNodeStatus(): NodeStatus {
-  return { name: "", role: "", address: "", state: "", runtime: "" };
+  return { name: "", role: "", address: "", state: "", runtime: "", pool: undefined, zone: undefined };
 }
 
 export const NodeStatus: MessageFns<NodeStatus> = {
@@ -2713,6 +2730,12 @@ export const NodeStatus: MessageFns<NodeStatus> = {
     }
     if (message.runtime !== "") {
       writer.uint32(42).string(message.runtime);
+    }
+    if (message.pool !== undefined) {
+      writer.uint32(50).string(message.pool);
+    }
+    if (message.zone !== undefined) {
+      writer.uint32(58).string(message.zone);
     }
     return writer;
   },
@@ -2770,6 +2793,22 @@ export const NodeStatus: MessageFns<NodeStatus> = {
             message.runtime = reader.string();
             continue;
           }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.pool = reader.string();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.zone = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2792,6 +2831,8 @@ export const NodeStatus: MessageFns<NodeStatus> = {
     message.address = object.address ?? "";
     message.state = object.state ?? "";
     message.runtime = object.runtime ?? "";
+    message.pool = object.pool ?? undefined;
+    message.zone = object.zone ?? undefined;
     return message;
   },
 };
@@ -3484,13 +3525,16 @@ export const Fault: MessageFns<Fault> = {
 };
 
 function createBasePowerFault(): PowerFault {
-  return { nodes: [] };
+  return { nodes: [], zone: undefined };
 }
 
 export const PowerFault: MessageFns<PowerFault> = {
   encode(message: PowerFault, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.nodes) {
       writer.uint32(10).string(v!);
+    }
+    if (message.zone !== undefined) {
+      writer.uint32(18).string(message.zone);
     }
     return writer;
   },
@@ -3516,6 +3560,14 @@ export const PowerFault: MessageFns<PowerFault> = {
             message.nodes.push(reader.string());
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.zone = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3534,6 +3586,7 @@ export const PowerFault: MessageFns<PowerFault> = {
   fromPartial(object: DeepPartial<PowerFault>): PowerFault {
     const message = createBasePowerFault();
     message.nodes = object.nodes?.map((e) => e) || [];
+    message.zone = object.zone ?? undefined;
     return message;
   },
 };

@@ -1,11 +1,16 @@
-import type { Runtime } from "@flotilla/kubelet/core";
 import { Code, RpcError } from "@flotilla/rpc";
 import * as cri from "@flotilla/rpc/cri";
-import type { SimProcess } from "../virtual/process.ts";
+import type { Runtime } from "../cri/runtime.ts";
 import type { Sandbox, SimulatedContainer, SimulatedRuntime } from "./runtime.ts";
 
-/** How long a response or an event takes to reach the kubelet. It may be out of date by then. */
-const LATENCY_MS = [1, 3] as const;
+/** The process of a kubelet that calls a simulated runtime. */
+export interface RuntimeCaller {
+  /** Runs code as part of the process: later if it is paused, and never if it has exited. */
+  enter(code: () => void): void;
+  /** Like `enter`, for responses and events, which may take time to arrive. */
+  deliver(code: () => void): void;
+  readonly exited: AbortSignal;
+}
 
 const STATES = {
   created: cri.ContainerState.CONTAINER_CREATED,
@@ -22,9 +27,8 @@ const STATUS = cri.StatusResponse.create({
  * Connects a kubelet's process to the runtime of its node. Requests and responses pass through the process, so a kubelet that has been
  * killed makes no more calls, and a paused one gets its responses late.
  */
-export function connectRuntime(process: SimProcess, runtime: SimulatedRuntime): Runtime {
-  const [min_ms, max_ms] = LATENCY_MS;
-  const deliver = (code: () => void) => void process.clock.setTimeout(code, min_ms + process.random.next() * (max_ms - min_ms));
+export function connectRuntime(process: RuntimeCaller, runtime: SimulatedRuntime): Runtime {
+  const { deliver } = process;
   const call =
     <Args extends unknown[], Result>(handle: (...args: Args) => Result | Promise<Result>) =>
     (...args: Args) =>
@@ -81,7 +85,7 @@ export function connectRuntime(process: SimProcess, runtime: SimulatedRuntime): 
 }
 
 /** The stream lasts as long as the kubelet's process. */
-function watchExits(process: SimProcess, runtime: SimulatedRuntime, send: (event: cri.ContainerEventResponse) => void): Promise<never> {
+function watchExits(process: RuntimeCaller, runtime: SimulatedRuntime, send: (event: cri.ContainerEventResponse) => void): Promise<never> {
   const containerEventType = cri.ContainerEventType.CONTAINER_STOPPED_EVENT;
   const listener = (containerId: string) => send(cri.ContainerEventResponse.create({ containerId, containerEventType }));
   runtime.exitListeners.add(listener);

@@ -1,5 +1,6 @@
-import type { LogSource, Runtime } from "@flotilla/kubelet/core";
+import type { LogSource } from "@flotilla/cri/log-stream.ts";
 import type { ContainerConfig, PodSandboxConfig } from "@flotilla/rpc/cri";
+import type { Runtime } from "../cri/runtime.ts";
 
 export interface Exit {
   readonly exitCode: number;

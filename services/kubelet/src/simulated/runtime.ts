@@ -1,5 +1,4 @@
-import { type Deferred, deferred } from "@flotilla/base";
-import type { Simulator } from "@flotilla/etcd/virtual";
+import { type Deferred, deferred, type Timer } from "@flotilla/base";
 import { Code, RpcError } from "@flotilla/rpc";
 import { type ContainerConfig, type LinuxContainerResources, NamespaceMode, type PodSandboxConfig } from "@flotilla/rpc/cri";
 import type { ContainerBackend, Exit, Task } from "./backend.ts";
@@ -41,16 +40,31 @@ export interface SimulatedContainer {
   state: ContainerState;
 }
 
+/** The time in which a runtime runs: that of a simulation, or real time. */
+export interface RuntimeTime {
+  /** The Unix time at which `now_ms` is 0. */
+  readonly epoch_ms: number;
+  readonly now_ms: number;
+  after(delay_ms: number, run: () => void): Timer;
+  sleep(delay_ms: number): Promise<void>;
+  /** Returns a random number in this range. */
+  between(from: number, to: number): number;
+}
+
+/** The shortest and the longest duration of a step, in milliseconds. */
+type Latency = readonly [number, number];
+
 export interface RuntimeOptions {
   readonly node: string;
   /** The first three octets of the pods' addresses, such as "10.244.1". */
   readonly subnet: string;
   readonly backend: ContainerBackend;
   readonly observer?: ContainerObserver;
+  /** How long it takes to create a sandbox, and to start a container. Both default to 25 to 750 ms. */
+  readonly latency?: { readonly sandbox: Latency; readonly container: Latency };
 }
 
-/** How long it takes to create a sandbox, and to start a container. */
-const START_MS = [25, 750] as const;
+const START_MS: Latency = [25, 750];
 /** The addresses of pods end in 1 to this number. */
 const ADDRESSES = 250;
 /** containerd's exit code for a container whose command couldn't be executed. */
@@ -58,7 +72,7 @@ const NOT_STARTED = 128;
 const KILLED: Exit = { exitCode: 137, reason: "Error" };
 
 /**
- * The container runtime of one node, in virtual time. Kubelets call it through `connectRuntime`. As in a real runtime:
+ * The container runtime of one node, in memory. Kubelets call it through `connectRuntime`. As in a real runtime:
  * 1. Containers keep running while the kubelet restarts, and an in-flight call completes even if its caller has exited.
  * 2. A container runs only while its sandbox is ready.
  * 3. A power failure stops everything, but the records of sandboxes and containers are retained.
@@ -70,12 +84,12 @@ export class SimulatedRuntime {
   readonly images: ContainerBackend["images"];
   /** Called with the id of each container that exits. */
   readonly exitListeners = new Set<(id: string) => void>();
-  private readonly simulator: Simulator;
+  private readonly time: RuntimeTime;
   private readonly options: RuntimeOptions;
   private serial = 0;
 
-  constructor(simulator: Simulator, options: RuntimeOptions) {
-    this.simulator = simulator;
+  constructor(time: RuntimeTime, options: RuntimeOptions) {
+    this.time = time;
     this.options = options;
     this.images = options.backend.images;
   }
@@ -109,7 +123,7 @@ export class SimulatedRuntime {
   /** @throws RpcError if the pod already has a sandbox with this attempt number, or no address is free */
   async runSandbox(config: PodSandboxConfig): Promise<string> {
     const { namespace = "", name = "", uid = "", attempt } = config.metadata ?? {};
-    await this.simulator.sleep(this.simulator.between(...START_MS));
+    await this.time.sleep(this.time.between(...(this.options.latency?.sandbox ?? START_MS)));
     const same = [...this.sandboxes.values()].find((other) => other.pod.uid === uid && other.config.metadata?.attempt === attempt);
     if (same) throw new RpcError(Code.UNKNOWN, `sandbox name "${name}_${namespace}_${uid}_${attempt}" is reserved for "${same.id}"`);
     const id = `s${++this.serial}`;
@@ -146,7 +160,7 @@ export class SimulatedRuntime {
 
   /** @throws RpcError if the container has been started or removed, its sandbox has stopped, or its command doesn't exist */
   async startContainer(id: string): Promise<void> {
-    await this.simulator.sleep(this.simulator.between(...START_MS));
+    await this.time.sleep(this.time.between(...(this.options.latency?.container ?? START_MS)));
     const container = this.container(id);
     const { sandbox, config, state } = container;
     if (state.kind !== "created") throw new RpcError(Code.UNKNOWN, `container "${id}" is in ${state.kind} state`);
@@ -170,7 +184,7 @@ export class SimulatedRuntime {
     const { state } = container;
     if (state.kind !== "running") return;
     if (timeout_s > 0) state.task.terminate(timeout_s * 1000);
-    const kill = this.simulator.after(timeout_s * 1000, () => this.exit(container, KILLED));
+    const kill = this.time.after(timeout_s * 1000, () => this.exit(container, KILLED));
     await state.exited.promise;
     kill.cancel();
   }
@@ -207,7 +221,7 @@ export class SimulatedRuntime {
   }
 
   private get now_ms(): number {
-    return this.simulator.epoch_ms + Math.floor(this.simulator.now_ms);
+    return this.time.epoch_ms + Math.floor(this.time.now_ms);
   }
 
   private exit(container: SimulatedContainer, exit: Exit): void {

@@ -1,0 +1,104 @@
+import { apiError, isApiError, type ResourceType } from "@flotilla/api";
+import { Backoff, type Logger, type Random, sleep } from "@flotilla/base";
+import type { ApiClient, WatchEvent, WatchOptions } from "@flotilla/client";
+import type { Boot, Gate } from "./gate.ts";
+
+/** After this time a client gives up on a request that gets no response. */
+const TIMEOUT_MS = 10_000;
+/**
+ * A kubelet retries several times a second, because its API server may be starting on the same node. Thousands of them would use up the
+ * CPU that this server needs, so errors are delayed, up to the longest backoff of upstream's lease controller.
+ */
+const ERROR_DELAY = { initial_ms: 250, max_ms: 7_000, jitter: 0.5 };
+
+/**
+ * The network between one hollow node and the API servers. During a partition nothing passes in either direction: requests time out
+ * without being sent, and responses and watch events arrive when it ends, as with TCP.
+ */
+export class Link implements ApiClient {
+  private readonly client: ApiClient;
+  private readonly boot: Boot;
+  private readonly network: Gate;
+  private readonly log: Logger;
+  private readonly backoff: Backoff;
+
+  /** @param network closed during a partition */
+  constructor(deps: { client: ApiClient; random: Random; log: Logger }, boot: Boot, network: Gate) {
+    this.client = deps.client;
+    this.log = deps.log;
+    this.boot = boot;
+    this.network = network;
+    this.backoff = new Backoff(ERROR_DELAY, deps.random);
+  }
+
+  get: ApiClient["get"] = (...args) => this.call(() => this.client.get(...args));
+  list: ApiClient["list"] = (...args) => this.call(() => this.client.list(...args));
+  create: ApiClient["create"] = (...args) => this.call(() => this.client.create(...args));
+  update: ApiClient["update"] = (...args) => this.call(() => this.client.update(...args));
+  updateStatus: ApiClient["updateStatus"] = (...args) => this.call(() => this.client.updateStatus(...args));
+  patch: ApiClient["patch"] = (...args) => this.call(() => this.client.patch(...args));
+  createSubresource: ApiClient["createSubresource"] = (...args) => this.call(() => this.client.createSubresource(...args));
+  delete: ApiClient["delete"] = (...args) => this.call(() => this.client.delete(...args));
+  deleteCollection: ApiClient["deleteCollection"] = (...args) => this.call(() => this.client.deleteCollection(...args));
+
+  async *watch<T>(type: ResourceType<T>, options?: WatchOptions): AsyncGenerator<WatchEvent<T>> {
+    while (!this.isConnected) await this.changed();
+    try {
+      for await (const event of this.client.watch(type, options)) {
+        while (!this.isConnected) await this.changed();
+        yield event;
+      }
+    } catch (error) {
+      await this.delay(error);
+      throw error;
+    }
+  }
+
+  /** The connections belong to all nodes. */
+  close(): void {}
+
+  private get isConnected(): boolean {
+    return this.network.isOpen && this.boot.cpu.isOpen && !this.boot.exited.aborted;
+  }
+
+  /** Resolves when the first thing that is in the way has ended. For a node that is off, that never happens. */
+  private changed(): Promise<void> {
+    return new Promise((resolve) =>
+      this.boot.cpu.isOpen && !this.boot.exited.aborted ? this.network.pass(resolve) : this.boot.enter(resolve),
+    );
+  }
+
+  private async call<T>(send: () => Promise<T>): Promise<T> {
+    while (!this.isConnected) await (this.network.isOpen ? this.changed() : this.healedInTime());
+    try {
+      const response = await send();
+      this.backoff.reset("");
+      return response;
+    } catch (error) {
+      await this.delay(error);
+      throw error;
+    } finally {
+      while (!this.isConnected) await this.changed();
+    }
+  }
+
+  private healedInTime(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const healed = () => {
+        timer.cancel();
+        resolve();
+      };
+      const timer = this.boot.clock.setTimeout(() => {
+        this.network.withdraw(healed);
+        reject(apiError("Timeout", `no response within ${TIMEOUT_MS} ms`));
+      }, TIMEOUT_MS);
+      this.network.pass(healed);
+    });
+  }
+
+  private async delay(error: unknown): Promise<void> {
+    if (isApiError(error, "NotFound", "AlreadyExists", "Conflict", "Expired") || this.boot.exited.aborted) return;
+    this.log.warn("request failed", { error: (error as Error).message });
+    await sleep(this.boot.clock, this.backoff.next(""));
+  }
+}
