@@ -25,8 +25,16 @@ on_any() {
 # in_manifest COMPONENT REGEX: whether a line of the component's manifest, other than a comment, matches on any control plane node.
 in_manifest() { on_any "$controlPlanes" "grep -v '^ *#' /etc/kubernetes/manifests/$1.yaml | grep -qE -- '$2'"; }
 
-# until_exited IDS: prints a script that waits for containers to exit. Polling would start a process each time.
-until_exited() { echo "for id in $1; do crictl -r unix:///run/cri.sock logs -f --tail 0 \$id >/dev/null 2>&1 || :; done"; }
+# until_exited IDS: prints a script that waits for containers to exit. Polling would start a process each time, so it follows their logs.
+# That fails if a container has been removed already, but also if it is running and has no log yet.
+until_exited() {
+  echo "for id in $1; do"'
+    until crictl -r unix:///run/cri.sock logs -f --tail 0 $id >/dev/null 2>&1; do
+      running=$(crictl -r unix:///run/cri.sock ps -q)
+      case $running in *$id*) sleep 0.2 ;; *) break ;; esac
+    done
+  done'
+}
 
 # edit_manifest COMPONENT SED_SCRIPT: edits /etc/kubernetes/manifests/COMPONENT.yaml with sed on each control plane node.
 edit_manifest() {
@@ -164,11 +172,13 @@ restore_node_files() {
   wait_for_api
 }
 
-# on_etcd_data SCRIPT: runs a script on each control plane node, with etcd's data directory in $data.
+# on_etcd_data SCRIPT: runs a script on each control plane node, with etcd's data directory in $data. Fails if a node has none.
 on_etcd_data() {
   on_control_planes '
     paths=$(cat /etc/kubernetes/etcd.yaml /etc/kubernetes/manifests/etcd.yaml 2>/dev/null | sed -nE "s/.*(--data-dir=| path: )//p")
+    found=
     for data in $paths; do
-      if [ -d "$data/member" ]; then '"$1"'; fi
-    done'
+      if [ -d "$data/member" ]; then found=yes; '"$1"'; fi
+    done
+    [ -n "$found" ] || { echo "etcd has no data directory on $NODE_NAME" >&2; exit 1; }'
 }

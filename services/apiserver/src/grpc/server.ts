@@ -10,12 +10,12 @@ import {
 } from "@flotilla/rpc";
 import { ApiService } from "@flotilla/rpc/api";
 import { ANONYMOUS, unauthorized } from "../authn/authenticator.ts";
-import { logRejectedCertificate } from "../http/credentials.ts";
 import type { RequestMetrics } from "../http/metrics.ts";
 import { statusOf } from "../http/respond.ts";
 import type { Call, User } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
+import { rejectionLog } from "../tls/rejection-log.ts";
 import { callOf } from "./call.ts";
 import { createHandlers } from "./handlers.ts";
 import { REQUEST_BYTES_MAX, withBoundedRequests } from "./request-limits.ts";
@@ -46,7 +46,7 @@ export function startGrpc(
   const keepalive = { clock: deps.clock, period_ms: KEEPALIVE_MS };
   return startServer({
     address,
-    tls: tlsOf(certificates, deps.log),
+    tls: tlsOf(certificates, deps),
     services: [grpcApi(deps, core.handle)],
     keepalive,
     transport: hotPathTransport(),
@@ -65,7 +65,7 @@ export function startGrpc(
   });
 }
 
-function tlsOf(certificates: Certificates, log: Logger): ServerTls {
+function tlsOf(certificates: Certificates, { clock, log }: GrpcDeps): ServerTls {
   const { current } = certificates;
   let renewed: CertificateTexts | undefined;
   certificates.onRenewed((texts) => {
@@ -79,6 +79,6 @@ function tlsOf(certificates: Certificates, log: Logger): ServerTls {
       renewed = undefined;
       return texts;
     },
-    onRejected: (reason) => logRejectedCertificate(log, reason),
+    onRejected: rejectionLog(clock, log),
   };
 }

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { TLSSocket } from "node:tls";
-import { isNonEmpty, type Logger } from "@flotilla/base";
+import { isNonEmpty } from "@flotilla/base";
 import { headerValues, pairs, proxiedUser, type RawHeaders, type RequestHeaderConfig, unescapeKey } from "../authn/request-header.ts";
 import type { Credentials } from "../request/call.ts";
 import { certificatesOf, chainOf, isIssuedBy } from "../tls/ca-bundle.ts";
@@ -38,11 +38,6 @@ export function identify(socket: TLSSocket, clientCa: string | undefined, config
     ...(isSignedBy(clientCa) ? peer : { badCertificate: true }),
     ...(commonName !== undefined && isSignedBy(config.clientCa) ? { proxy: { commonName, config } } : {}),
   };
-}
-
-/** The client is only told "Unauthorized", so the log must say why. @param reason OpenSSL's, such as "CERT_HAS_EXPIRED" */
-export function logRejectedCertificate(log: Logger, reason: string): void {
-  log.warn("unable to authenticate a client", { error: `failed to verify its certificate: ${reason}` });
 }
 
 function readCertificate(socket: TLSSocket): CertificateCredentials {

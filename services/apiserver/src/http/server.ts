@@ -7,7 +7,8 @@ import type { RequestHeaderConfig } from "../authn/request-header.ts";
 import type { Call } from "../request/call.ts";
 import type { Reply } from "../request/reply.ts";
 import type { Certificates, CertificateTexts } from "../tls/certificates.ts";
-import { certificateOf, identify, logRejectedCertificate } from "./credentials.ts";
+import { rejectionLog } from "../tls/rejection-log.ts";
+import { certificateOf, identify } from "./credentials.ts";
 import { HttpHandler, type HttpHandlerConfig, type HttpHandlerDeps } from "./handler.ts";
 
 export interface HttpConfig extends HttpHandlerConfig {
@@ -56,11 +57,12 @@ export async function startHttp(
   const httpHandler = new HttpHandler({ ...deps, connections: new ConnectionLimiter(server, clock) }, config, handler);
   // An error in one request must not crash the server.
   const logRequestError = (error: Error) => log.error("request lost", { error });
+  const logRejected = rejectionLog(clock, log);
   const sockets = new Set<Duplex>();
   server.on("secureConnection", (socket) => {
     sockets.add(socket);
     identify(socket, certificates.current.ca, config.requestHeader);
-    if (!socket.authorized && certificateOf(socket).badCertificate) logRejectedCertificate(log, String(socket.authorizationError));
+    if (!socket.authorized && certificateOf(socket).badCertificate) logRejected(String(socket.authorizationError));
     socket.setNoDelay(true);
     socket.on("close", () => sockets.delete(socket));
     socket.on("error", () => {});

@@ -1,0 +1,23 @@
+import type { Clock, Logger } from "@flotilla/base";
+
+const INTERVAL_MS = 10_000;
+
+/**
+ * Returns a function that logs why a client's certificate was rejected, because the client is only told "Unauthorized". Anyone who can
+ * connect can cause this, so each reason is logged at most once in ten seconds, with the number of lines that were suppressed before.
+ * The reasons are OpenSSL's few error codes, such as "CERT_HAS_EXPIRED".
+ */
+export function rejectionLog(clock: Clock, log: Logger): (reason: string) => void {
+  const logged = new Map<string, { at_ms: number; suppressed: number }>();
+  return (reason) => {
+    const now_ms = clock.monotonic();
+    const last = logged.get(reason);
+    if (last && now_ms - last.at_ms < INTERVAL_MS) {
+      last.suppressed++;
+      return;
+    }
+    logged.set(reason, { at_ms: now_ms, suppressed: 0 });
+    const error = `failed to verify its certificate: ${reason}`;
+    log.warn("unable to authenticate a client", last?.suppressed ? { error, suppressed: last.suppressed } : { error });
+  };
+}
