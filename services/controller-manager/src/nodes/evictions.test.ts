@@ -9,7 +9,7 @@ import { startTaintEvictionController } from "./eviction-controller.ts";
 import { planEviction } from "./eviction-plan.ts";
 import { decideEviction } from "./evictions.ts";
 import { NOT_READY, planTaints, UNREACHABLE } from "./taints.ts";
-import { EvictionRateLimiter } from "./zones.ts";
+import { EvictionRateLimiter, ZoneSizes } from "./zones.ts";
 
 const node = (status: string, labels = {}): Node =>
   ({ metadata: { name: "n", labels }, status: { conditions: [{ type: "Ready", status }] } }) as Node;
@@ -21,8 +21,11 @@ const briefly = { ...forever, key: "mine", tolerationSeconds: 3 };
 
 test("nodes with the label exclude-disruption don't count for the health of the cluster or their zone", () => {
   const excluded = (status: string) => node(status, { "node.kubernetes.io/exclude-disruption": "" });
-  const taintOf = (...all: Node[]) =>
-    decideEviction(all[0]!, "Unknown", all, new EvictionRateLimiter(new FakeClock()), defaultConfig).taint;
+  const taintOf = (...all: Node[]) => {
+    const zones = new ZoneSizes();
+    for (const each of all) zones.add(each);
+    return decideEviction(all[0]!, "Unknown", zones, new EvictionRateLimiter(new FakeClock()), defaultConfig).taint;
+  };
   assert.equal(taintOf(node("Unknown"), excluded("True")), undefined);
   assert.equal(taintOf(node("Unknown"), node("True"), excluded("Unknown"), excluded("Unknown")), UNREACHABLE);
   assert.equal(taintOf(excluded("Unknown")), UNREACHABLE);

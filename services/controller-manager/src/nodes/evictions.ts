@@ -1,7 +1,7 @@
-import { findCondition, isConditionTrue, type Node } from "@flotilla/api";
+import { findCondition, type Node } from "@flotilla/api";
 import type { Readiness } from "./health.ts";
 import { evictionTaint, NOT_READY, UNREACHABLE } from "./taints.ts";
-import { type EvictionRateLimiter, evictionRate, type ZoneSettings, zoneOf, zoneState } from "./zones.ts";
+import { type EvictionRateLimiter, evictionRate, type ZoneSettings, type ZoneSizes, zoneOf, zoneState } from "./zones.ts";
 
 export interface EvictionDecision {
   /** The NoExecute taint that the node must have, undefined to remove it, or "keep" to change nothing. */
@@ -11,14 +11,12 @@ export interface EvictionDecision {
 }
 
 const TAINTS = [NOT_READY, UNREACHABLE];
-/** Nodes with this label are excluded from the disruption state of their zone and of the cluster. */
-const EXCLUDED = "node.kubernetes.io/exclude-disruption";
 
-/** Decides whether a node must get a NoExecute taint now. @param all all nodes of the cluster */
+/** Decides whether a node must get a NoExecute taint now. */
 export function decideEviction(
   node: Node,
   readiness: Readiness,
-  all: Node[],
+  zones: ZoneSizes,
   limiter: EvictionRateLimiter,
   settings: ZoneSettings,
 ): EvictionDecision {
@@ -27,14 +25,13 @@ export function decideEviction(
   // A new node runs no pods yet.
   if (!findCondition(node.status?.conditions, "Ready")) return now("keep");
   if (!desired) return now(undefined);
-  const counted = all.filter(({ metadata }) => metadata.labels?.[EXCLUDED] === undefined);
   // If no node is ready, this controller is probably partitioned from them, so it evicts no pods (upstream's master disruption mode).
-  if (counted.length > 0 && !counted.some(({ status }) => isConditionTrue(status?.conditions, "Ready"))) return now(undefined);
+  if (zones.areAllDown) return now(undefined);
   // A node that changes from not-ready to unreachable doesn't count towards the eviction rate again.
   if (TAINTS.some((taint) => hasNoExecuteTaint(node, taint))) return now(desired);
   const zone = zoneOf(node);
-  const peers = counted.filter((each) => zoneOf(each) === zone);
-  const token = limiter.take(zone, evictionRate(zoneState(peers, settings.unhealthyZoneThreshold), peers.length, settings));
+  const size = zones.of(zone);
+  const token = limiter.take(zone, evictionRate(zoneState(size, settings.unhealthyZoneThreshold), size.ready + size.down, settings));
   return token === true ? now(desired) : { taint: "keep", wait_ms: token };
 }
 

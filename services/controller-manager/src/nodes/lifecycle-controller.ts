@@ -9,7 +9,7 @@ import { evaluateNodeHealth, type HealthPlan, type Heartbeat } from "./health.ts
 import { recordNodeEvents } from "./node-events.ts";
 import { PodReadinessMarker } from "./pod-readiness.ts";
 import { planTaints } from "./taints.ts";
-import { EvictionRateLimiter, type ZoneSettings } from "./zones.ts";
+import { EvictionRateLimiter, type ZoneSettings, ZoneSizes } from "./zones.ts";
 
 const LEASE_NAMESPACE = "kube-node-lease";
 
@@ -27,6 +27,7 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   const leases = informers.informer(Leases);
   const heartbeats = new Map<string, Heartbeat>();
   const marks = new PodReadinessMarker(context, recorder);
+  const zones = new ZoneSizes();
   const limiter = new EvictionRateLimiter(clock);
   const grace = { monitor_ms: config.nodeMonitorGracePeriod_ms, startup_ms: config.nodeStartupGracePeriod_ms };
 
@@ -48,9 +49,12 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
       const posted = findCondition(current.status?.conditions, "Ready") !== undefined;
       if (posted && plan.readiness === "Unknown") await marks.mark(name, pods.lister.byIndex("node", name));
       else marks.forget(name);
-      const eviction = decideEviction(current, plan.readiness, nodes.lister.list(), limiter, config);
+      const eviction = decideEviction(current, plan.readiness, zones, limiter, config);
       const taints = planTaints(current, eviction.taint, clock.now());
       if (taints) await writeTaints(current, taints);
+      // Nothing can happen to a ready node before its grace period ends. Upstream notices that one monitor period later on average.
+      const graceLeft_ms = plan.heartbeat.seen_ms + grace.monitor_ms - time.monotonic_ms;
+      if (plan.readiness === "True") return { requeueAfter_ms: graceLeft_ms + config.nodeMonitorPeriod_ms };
       // Check again when the node could be evicted, but at the latest after the monitor period.
       return { requeueAfter_ms: Math.min(config.nodeMonitorPeriod_ms, eviction.wait_ms) };
     },
@@ -67,6 +71,15 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
     await client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
   }
 
+  /** Notes when a Lease was renewed. Thousands of nodes renew theirs every ten seconds, which needs no reconciliation. */
+  function recordRenewal({ metadata, spec }: Stored<Lease>): void {
+    const heartbeat = metadata.namespace === LEASE_NAMESPACE ? heartbeats.get(metadata.name) : undefined;
+    if (!heartbeat || !spec?.renewTime || spec.renewTime === heartbeat.renewed) return;
+    heartbeats.set(metadata.name, { ...heartbeat, renewed: spec.renewTime, seen_ms: clock.monotonic() });
+  }
+
+  nodes.subscribe(zones);
+  leases.subscribe({ add: recordRenewal, update: recordRenewal });
   controller.watch(nodes, selfKey);
   // Heartbeats only trigger a check if the node is considered dead.
   const notReadyNodeKey = ({ metadata }: Stored<Lease>) => {

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Leases, type Node, Nodes, type Pod, Pods, type Taint } from "@flotilla/api";
 import { formatCidr, rangesOverlap, rfc3339, rfc3339Micro } from "@flotilla/base";
+import { FakeApiClient } from "@flotilla/client/fake/index.ts";
+import { FakeClock } from "@flotilla/testing";
 import { startControllers } from "../testing/controllers.ts";
 import { CidrSet, rangeOf } from "./cidr-set.ts";
 import { startTaintEvictionController } from "./eviction-controller.ts";
@@ -120,6 +122,25 @@ test("if two nodes fail at once, they are evicted one after the other, and if al
   c.stop.abort();
 });
 
+test("a zone is evicted at the normal rate if all its nodes are down, slowly if most are, and not at all if it is also small", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const zones = { full: [0, 20], partial: [4, 7], small: [4, 6] } as const;
+  for (const [zone, [ready, down]] of Object.entries(zones)) {
+    for (let i = 0; i < ready + down; i++) {
+      const { metadata, ...rest } = node(`${zone}-${i}`, i < ready ? "True" : "False");
+      api.seed(Nodes, { ...rest, metadata: { ...metadata, labels: { "topology.kubernetes.io/zone": zone } } });
+    }
+  }
+  const config = { largeClusterSizeThreshold: 10, nodeMonitorGracePeriod_ms: 1e9 };
+  const c = startControllers([startNodeLifecycleController], config, { clock, api });
+  await c.run(105_000);
+  const evicted = c.api.all(Nodes).filter(({ spec }) => spec?.taints?.some(({ effect }) => effect === "NoExecute"));
+  const counts = Object.keys(zones).map((zone) => evicted.filter(({ metadata }) => metadata.name.startsWith(zone)).length);
+  assert.deepEqual(counts, [11, 2, 0]);
+  c.stop.abort();
+});
+
 test("a node's deprecated labels are kept equal to the current ones", async () => {
   const c = startControllers([startNodeLifecycleController]);
   const labels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "arm64", "beta.kubernetes.io/arch": "amd64" };
@@ -175,7 +196,7 @@ test("a taint without timeAdded evicts pods, too", async () => {
 });
 
 test("evictions in a zone slow down if many of its nodes are down", () => {
-  const of = (ready: number, down: number) => zoneState([...Array(ready).fill(node("a")), ...Array(down).fill(node("b", "Unknown"))], 0.55);
+  const of = (ready: number, down: number) => zoneState({ ready, down }, 0.55);
   assert.deepEqual([of(5, 1), of(2, 3), of(0, 2), of(1, 1)], ["Normal", "PartialDisruption", "FullDisruption", "Normal"]);
   const config: any = { nodeEvictionRate: 0.1, secondaryNodeEvictionRate: 0.01, largeClusterSizeThreshold: 50 };
   assert.deepEqual(

@@ -13,20 +13,61 @@ export type ZoneState = "Normal" | "PartialDisruption" | "FullDisruption";
 const ZONE = "topology.kubernetes.io/zone";
 const REGION = "topology.kubernetes.io/region";
 
+/** Nodes with this label are excluded from the disruption state of their zone and of the cluster. */
+const EXCLUDED = "node.kubernetes.io/exclude-disruption";
+
 export function zoneOf(node: Node): string {
   const labels = node.metadata.labels ?? {};
   return `${labels[REGION] ?? ""}:${labels[ZONE] ?? ""}`;
+}
+
+export interface ZoneSize {
+  ready: number;
+  down: number;
+}
+
+/** Counts the nodes of each zone as they change. Counting them for each decision would be quadratic when a large zone fails. */
+export class ZoneSizes {
+  private readonly zones = new Map<string, ZoneSize>();
+
+  add(node: Node): void {
+    this.count(node, 1);
+  }
+
+  delete(node: Node): void {
+    this.count(node, -1);
+  }
+
+  update(node: Node, old: Node): void {
+    this.delete(old);
+    this.add(node);
+  }
+
+  of(zone: string): ZoneSize {
+    return this.zones.get(zone) ?? { ready: 0, down: 0 };
+  }
+
+  get areAllDown(): boolean {
+    return this.zones.size > 0 && [...this.zones.values()].every(({ ready }) => ready === 0);
+  }
+
+  private count(node: Node, change: 1 | -1): void {
+    if (node.metadata.labels?.[EXCLUDED] !== undefined) return;
+    const zone = zoneOf(node);
+    const size = this.of(zone);
+    size[isConditionTrue(node.status?.conditions, "Ready") ? "ready" : "down"] += change;
+    if (size.ready + size.down > 0) this.zones.set(zone, size);
+    else this.zones.delete(zone);
+  }
 }
 
 /**
  * Returns the state of a zone. If all nodes are down, we are probably partitioned from the zone. If most of them and more than two are
  * down, there is a larger problem.
  */
-export function zoneState(nodes: Node[], unhealthyThreshold: number): ZoneState {
-  const ready = nodes.filter((n) => isConditionTrue(n.status?.conditions, "Ready")).length;
-  const down = nodes.length - ready;
+export function zoneState({ ready, down }: ZoneSize, unhealthyThreshold: number): ZoneState {
   if (ready === 0 && down > 0) return "FullDisruption";
-  if (down > 2 && down / nodes.length >= unhealthyThreshold) return "PartialDisruption";
+  if (down > 2 && down / (ready + down) >= unhealthyThreshold) return "PartialDisruption";
   return "Normal";
 }
 
