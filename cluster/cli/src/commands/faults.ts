@@ -22,8 +22,10 @@ export function faultCommands(chaos: Command, context: CommandContext): void {
   loss A B       packet loss between two nodes
   pause X        a node or component is paused
   down X         a node is powered off, or a component is killed each time it starts
+  zone-outage Z  all nodes in this zone are powered off
   slow-disk X    added disk latency for the etcd member on this node
-  stale-reads X  the API server on this node stops receiving watch events`,
+  stale-reads X  the API server on this node stops receiving watch events
+With more than two nodes, cut, delay and loss affect the links between the first one and each other one.`,
     )
     .requiredOption("--for <duration>", "duration of the fault, such as 30s or 5m", duration)
     .option("--one-way", "only affect traffic from the first node to the second")

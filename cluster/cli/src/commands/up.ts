@@ -26,6 +26,7 @@ export function upCommand(program: Command, context: Context): void {
     .summary("Create or update a cluster (idempotent)")
     .description("Creates or updates a cluster, waits until every node is Ready and cluster DNS responds, and adds it to your kubeconfig.")
     .option("--workers <n>", "number of worker nodes (default: 3)", count(0, 179))
+    .option("--hollow-nodes <n>", "number of hollow nodes, which have real kubelets but run no processes (default: 0)", count(0, 8192))
     .option("--control-planes <n>", "number of control plane nodes, preferably odd (default: 3)", count(1, 7))
     .option("--from <file>", "create the cluster as a clone of an exported snapshot (see `snapshot export`)", (file: string) =>
       resolve(file),
@@ -83,6 +84,7 @@ export function configOf(context: Context, clusterName: string, options: any, cl
     name: clusterName,
     controlPlanes: options.controlPlanes ?? 0,
     workers: options.workers ?? -1,
+    ...(options.hollowNodes !== undefined && { hollowNodes: options.hollowNodes }),
     runtime: options.runtime ?? "",
     failover: options.failover ?? "",
     apiPort: options.apiPort ?? 0,

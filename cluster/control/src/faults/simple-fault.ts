@@ -27,15 +27,22 @@ export function simpleFault({ action, targets, oneWay, lossPercent, delayMs, dur
     if (!node || targets.length !== 1) throw new UsageError("stale-reads takes one control plane node");
     return { kind: { $case: "staleReads", value: { node } } };
   }
-  if (!LINK_FAULTS.includes(action)) {
-    throw new UsageError(`there is no fault "${action}"; use ${LINK_FAULTS.join(", ")}, pause, down, slow-disk or stale-reads`);
+  if (action === "zone-outage") {
+    const [zone] = targets;
+    if (!zone || targets.length !== 1) throw new UsageError("zone-outage takes one zone");
+    return { kind: { $case: "power", value: { nodes: [], zone } } };
   }
-  const [from, to] = targets;
-  if (!from || !to || targets.length !== 2) throw new UsageError(`${action} takes two nodes`);
+  if (!LINK_FAULTS.includes(action)) {
+    throw new UsageError(
+      `there is no fault "${action}"; use ${LINK_FAULTS.join(", ")}, pause, down, zone-outage, slow-disk or stale-reads`,
+    );
+  }
+  const [from, ...peers] = targets;
+  if (!from || peers.length === 0 || peers.includes("")) throw new UsageError(`${action} takes two nodes`);
   if (action === "loss" && !(lossPercent > 0 && lossPercent <= 100)) throw new UsageError("loss takes a percentage from 1 to 100");
   if (action === "delay" && !(delayMs > 0)) throw new UsageError("delay takes a duration, such as 100 ms");
   const flow = (a: string, b: string) => ({ from: a, to: b, toPorts: [], fromPorts: [] });
-  const flows = [flow(from, to), ...(oneWay ? [] : [flow(to, from)])];
+  const flows = peers.flatMap((to) => [flow(from, to), ...(oneWay ? [] : [flow(to, from)])]);
   const what = { cut: { lossPermille: 1000 }, loss: { lossPermille: lossPercent * 10 }, delay: { delayMs } }[action];
   return { kind: { $case: "network", value: NetworkFault.create({ flows, ...what }) } };
 }

@@ -1,5 +1,6 @@
 import type { AddressInfo, Server } from "node:net";
 import { isConditionTrue, isNotFound, Nodes, type Service, Services } from "@flotilla/api";
+import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import { type Clock, hasErrorCode, joinHostPort, type Logger } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
@@ -95,7 +96,7 @@ export class ServiceForwards {
 
   private async refreshNodes(): Promise<void> {
     this.refreshed_ms = this.clock.monotonic();
-    const { items } = await this.client().list(Nodes, { resourceVersion: "0" });
+    const { items } = await this.client().list(Nodes, { labelSelector: REAL_NODES, resourceVersion: "0" });
     const ready = items.filter((node) => isConditionTrue(node.status?.conditions, "Ready"));
     const addresses = ready.flatMap((node) => node.status?.addresses?.find((a) => a.type === "InternalIP")?.address ?? []);
     const known = this.nodes.filter((address) => addresses.includes(address));

@@ -1,4 +1,5 @@
 /** The cluster's CAs, and the certificates and kubeconfigs of its components and users. */
 export { adminKubeconfig, contextName } from "./admin-kubeconfig.ts";
 export { type EtcdCredentials, etcdCredentials, loadCas } from "./ca.ts";
+export { hollowKubeconfig } from "./hollow-kubeconfig.ts";
 export { credentialFiles, namesOf, writeNodeCredentials } from "./node-files.ts";

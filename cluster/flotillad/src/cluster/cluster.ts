@@ -4,6 +4,7 @@ import type { Layout } from "@flotilla/cluster-spec";
 import { type ClusterSpec, controlPlanesOf, describeSpec, hostAddressOf, nodesOf } from "@flotilla/cluster-spec";
 import type { Leaders, Steps } from "@flotilla/control";
 import { leaseHolder } from "@flotilla/control";
+import { UsageError } from "@flotilla/control/errors.ts";
 import { requireNode } from "@flotilla/control/nodes.ts";
 import { TunnelSockets } from "@flotilla/control/tunnel-sockets.ts";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
@@ -26,10 +27,13 @@ import {
   type ComponentStatus,
   CrashLoopDetector,
   clusterLabels,
+  createHollowProcess,
   currentContainerId,
+  HollowNodes,
   lastError,
   type NodeHandle,
   NodeProvisioner,
+  notOnHollowNode,
   type PrepareResult,
   type ProvisionerDeps,
 } from "../nodes/index.ts";
@@ -62,6 +66,8 @@ export class Cluster {
   /** The nodes whose files this flotillad has written, and those that are being handed to a new agent. */
   private readonly prepared = new Set<string>();
   private readonly adopting = new Set<string>();
+  /** They are not part of `all`, because they have no agents. */
+  readonly hollow: HollowNodes;
   private readonly relay: Supervised;
   /** The simulated cloud provider. It only runs if the spec enables it. */
   private readonly cloud: Supervised;
@@ -95,6 +101,7 @@ export class Cluster {
       },
     );
     this.cloud = createCloud(layout, () => this.spec, deps);
+    this.hollow = new HollowNodes(state, { ...deps, process: createHollowProcess(layout, deps), save: () => this.save() });
     this.etcdLeader = new EtcdLeaderFinder(deps.clock);
     this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), deps);
     this.tunnels = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
@@ -117,8 +124,9 @@ export class Cluster {
     return this.nodes.get(name);
   }
 
-  /** @throws UsageError that lists the nodes, if there is no such node */
+  /** @throws UsageError that lists the nodes, if there is no such real node */
   requireNode(name: string): NodeHandle {
+    if (this.hollow.has(name)) throw new UsageError(notOnHollowNode(name));
     return requireNode(this.all(), name);
   }
 
@@ -301,6 +309,7 @@ export class Cluster {
   }
 
   async stop(): Promise<void> {
+    await this.hollow.stop();
     await Promise.all(this.all().map((node) => node.powerOff(PowerRequest_Action.QUIESCE)));
     await Promise.all(this.all().map((node) => node.powerOff(PowerRequest_Action.SHUT_DOWN)));
     await Promise.all(this.all().map((node) => node.stopAgent()));
@@ -322,6 +331,7 @@ export class Cluster {
   /** Closes this process's listeners and connections before flotillad exits. The cluster keeps running. */
   release(): void {
     for (const node of this.all()) node.release();
+    this.hollow.release();
     this.hostServices.close();
     this.tunnels.close();
     this.etcdLeader.close();
@@ -335,7 +345,9 @@ export class Cluster {
 
   /** Replaces the spec. New nodes are started by the next `launch`. */
   change(spec: ClusterSpec): void {
+    const before = this.spec;
     this.state.spec = spec;
+    this.hollow.specChanged(before);
     for (const name of this.nodes.keys()) if (!nodesOf(spec).some((node) => node.name === name)) this.dropHandle(name);
     for (const { name } of nodesOf(spec)) if (!this.nodes.has(name)) this.addHandle(name);
     this.save();

@@ -1,20 +1,25 @@
 import { type Clock, sleep } from "@flotilla/base";
 import { type Target as AnyTarget, parseLeaderAlias, resolveTarget } from "@flotilla/control";
-import type { ComponentStatus } from "../nodes/index.ts";
+import { type ComponentStatus, type HollowNodes, notOnHollowNode } from "../nodes/index.ts";
 import type { Cluster } from "./cluster.ts";
 
 /** A node, or components with their current status. */
 export type Target = AnyTarget<ComponentStatus>;
 
 /** The subset of `Cluster` that is needed to resolve a target. */
-export type TargetSource = Pick<Cluster, "components" | "leader"> & { all(): readonly { name: string }[] };
+export type TargetSource = Pick<Cluster, "components" | "leader"> & {
+  all(): readonly { name: string }[];
+  hollow?: Pick<HollowNodes, "has">;
+};
 
 /** How long to wait for a leader. An election may be in progress, or members may respond slowly on a loaded host. */
 const LEADER_WAIT_MS = 10_000;
 const LEADER_POLL_INTERVAL_MS = 100;
 
-/** Resolves a target in the running cluster. If the text names a node, only that node is queried. */
+/** Resolves a target on the real nodes. If the text names a node, only that node is queried. */
 export async function findTarget(cluster: TargetSource, clock: Clock, text: string): Promise<Target> {
+  const nodeName = text.slice(text.indexOf("@") + 1);
+  if (cluster.hollow?.has(nodeName)) return { kind: "unknown", why: notOnHollowNode(nodeName) };
   const names = cluster.all().map(({ name }) => name);
   const node = names.find((name) => text === name || text.endsWith(`@${name}`));
   if (text === node) return { kind: "node", name: text };

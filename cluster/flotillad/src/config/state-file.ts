@@ -19,6 +19,10 @@ export interface ClusterState {
   desired: "running" | "stopped";
   /** Nodes that the user has stopped or killed individually. */
   down: string[];
+  /** Hollow nodes that are paused. Real nodes know that themselves. */
+  pausedHollow?: string[] | undefined;
+  /** Hollow nodes that were removed from the spec, but not yet from the API. */
+  leavingHollow?: string[] | undefined;
   /** Host ports that are forwarded to Services. */
   forwards: Forward[];
   /** Whether the Chaos Mesh controller is installed. */

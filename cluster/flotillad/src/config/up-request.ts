@@ -24,6 +24,7 @@ import {
   type Layout,
   nodesOf,
   parseClusterFile,
+  planPools,
   resize,
   SpecError,
 } from "@flotilla/cluster-spec";
@@ -40,6 +41,7 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
     file,
     controlPlanes: config.controlPlanes || undefined,
     workers: config.workers < 0 ? undefined : config.workers,
+    hollowNodes: config.hollowNodes,
     runtime: (config.runtime || undefined) as ChangeRequest["runtime"],
     failover: (config.failover || undefined) as ChangeRequest["failover"],
     apiPort: config.apiPort || file?.apiPort,
@@ -83,9 +85,11 @@ export function initialSpec(
   }
   const network = chooseNetwork(file?.network ?? {}, taken);
   const remaining = sized.nodes.filter(({ name }) => !sized.toRemove.includes(name));
+  const { pools } = planPools([], file?.hollowPools, requested.hollowNodes);
   return {
     name: config.name,
     nodes: inSubnet(remaining, network.nodeSubnet),
+    ...(pools.length > 0 && { hollowPools: pools }),
     runtime,
     failover: requested.failover ?? file?.failover ?? "default",
     apiPort: requested.apiPort ?? DEFAULT_API_PORT,

@@ -6,6 +6,7 @@ import { previousContainerLog, readLog } from "@flotilla/supervisor";
 import type { Cluster } from "../cluster/index.ts";
 import type { Daemon } from "../daemon/index.ts";
 import type { Dashboard } from "../dashboard/index.ts";
+import { HOLLOW_COMPONENT, hollowLogFile } from "../nodes/index.ts";
 import { etcdAccess } from "./etcd-access.ts";
 import { status } from "./status.ts";
 
@@ -49,6 +50,9 @@ async function serviceUrls(cluster: Cluster, { namespace, name, colocated }: Ser
 /** Returns the log of a component. @throws UsageError if the target is no component, or has no log */
 async function logFile(daemon: Daemon, targetName: string, previous: boolean): Promise<string> {
   const cluster = daemon.cluster();
+  // All hollow nodes share one log.
+  const isHollow = targetName === HOLLOW_COMPONENT ? cluster.spec.hollowPools : cluster.hollow.has(targetName.replace(/^kubelet@/, ""));
+  if (isHollow) return hollowLogFile(cluster.layout);
   const components = await cluster.components();
   const names = cluster.all().map((node) => node.name);
   const leaders = /-leader$/.test(targetName) ? await cluster.leaders() : {};

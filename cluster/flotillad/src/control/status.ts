@@ -33,13 +33,16 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     config: configOf(cluster),
     state: cluster.state.desired,
     server: `https://127.0.0.1:${spec.apiPort}`,
-    nodes: cluster.all().map((node) => ({
-      name: node.name,
-      role: node.context.node.role,
-      address: nodeAddress(spec, node.context.node),
-      state: node.state,
-      runtime: spec.runtime,
-    })),
+    nodes: [
+      ...cluster.all().map((node) => ({
+        name: node.name,
+        role: node.context.node.role,
+        address: nodeAddress(spec, node.context.node),
+        state: node.state,
+        runtime: spec.runtime,
+      })),
+      ...cluster.hollow.list().map((node) => ({ ...node, role: "worker", address: "", runtime: "hollow" })),
+    ],
     components,
     failoverShortcuts: activeShortcuts(spec),
     warnings: [...disk, ...policies],

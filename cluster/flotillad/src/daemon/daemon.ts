@@ -45,6 +45,7 @@ import {
 import { forContainers } from "./up/container-request.ts";
 import { checkCluster, type PreflightDeps, planCluster } from "./up/preflight.ts";
 import { rollOut } from "./up/rollout.ts";
+import { hollowNodesReady, waitForHollowNodes } from "./up/wait-hollow.ts";
 import { waitForPods } from "./up/wait-pods.ts";
 import { waitForNode, waitUntilReady } from "./up/wait-ready.ts";
 
@@ -99,6 +100,7 @@ export class Daemon {
         if (cluster?.state.desired !== "running") return true;
         await this.launch(cluster, silentSteps(this.deps), []);
         await discardStaged(clock, cluster.all());
+        await cluster.hollow.start();
         await this.faults.healOrphans();
         await cluster.openPorts().catch((error) => log.warn("could not open the host ports", { error }));
         return true;
@@ -170,6 +172,7 @@ export class Daemon {
         return this.bringUp(all, [], waitTimeout_ms, steps, signal);
       }
       await this.finishRestore(cluster, steps);
+      if (cluster.hollow.has(node)) return this.startHollowNode(node, waitTimeout_ms, steps, signal);
       this.node(node);
       cluster.setDown(node, false);
       cluster.state.desired = "running";
@@ -177,6 +180,7 @@ export class Daemon {
       const infoOnly = new Steps(this.deps.clock, ({ state, message }) => void (state === Progress_State.INFO && steps.info(message)));
       return steps.step("start", `Starting ${node}`, async () => {
         await cluster.launch(infoOnly, [node]);
+        await cluster.hollow.start();
         await this.node(node).start(); // throws the reason if the node can't start
         const disabled = await this.node(node).startServices();
         for (const message of disabled) steps.info(message);
@@ -314,7 +318,19 @@ export class Daemon {
     return this.cluster().requireNode(name);
   }
 
+  private startHollowNode(name: string, timeout_ms: number, steps: Steps, signal: AbortSignal): Promise<void> {
+    const { clock } = this.deps;
+    const cluster = this.running();
+    if (!cluster) throw new UsageError("the cluster is not running; start it with: flotilla start");
+    return steps.step("start", `Starting ${name}`, async () => {
+      await cluster.hollow.setPower([name], "running");
+      await hollowNodesReady(cluster, { clock, signal }, clock.monotonic() + timeout_ms);
+    });
+  }
+
   private stopNode(name: string, steps: Steps): Promise<void> {
+    const { hollow } = this.cluster();
+    if (hollow.has(name)) return steps.step("stop", `Stopping ${name}`, () => hollow.setPower([name], "dead"));
     const node = this.node(name);
     this.cluster().setDown(name, true);
     return steps.step("stop", `Stopping ${name}`, () => node.powerOff(PowerRequest_Action.SHUT_DOWN));
@@ -377,7 +393,9 @@ export class Daemon {
     const disabled = await Promise.all(cluster.all().map((node) => node.startServices()));
     for (const message of disabled.flat()) steps.info(message);
     await cluster.openPorts();
-    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, toRemove);
+    // Thousands of registrations would delay the real nodes, so hollow ones start last. They do so even if a real one isn't Ready.
+    await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, toRemove).finally(() => cluster.hollow.start());
+    await waitForHollowNodes(cluster, { ...this.deps, signal }, steps, waitTimeout_ms);
   }
 
   private async create(config: ClusterConfig, requested: ChangeRequest, steps: Steps): Promise<string[]> {

@@ -6,6 +6,7 @@ import { actOnPod } from "@flotilla/control/nodes.ts";
 import type { Key, LiveTable, Recording } from "@flotilla/recording";
 import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
 import { act } from "../faults/index.ts";
+import { notOnHollowNode } from "../nodes/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
 
 export interface ActorDeps {
@@ -47,7 +48,9 @@ export class Actor {
 
   private async actOnPod(action: LifecycleAction, key: Key<"pod">): Promise<string> {
     const { clock, daemon, live, recording } = this.deps;
-    const node = daemon.cluster().node(live.get(key)?.node ?? "");
+    const nodeName = live.get(key)?.node ?? "";
+    if (daemon.cluster().hollow.has(nodeName)) throw new UsageError(notOnHollowNode(nodeName));
+    const node = daemon.cluster().node(nodeName);
     // The recording has the pod even if all API servers are down.
     const pod = (await recording.object(key, clock.now())) as KubeObject | undefined;
     if (!node || !pod) throw new UsageError(`there is no pod "${key.slice("pod/".length)}" on any node; see: kubectl get pods -A`);

@@ -4,10 +4,11 @@ import { actOnComponents } from "@flotilla/control/nodes.ts";
 import { LifecycleAction, type RunActionReply } from "@flotilla/rpc/control";
 import { PowerRequest_Action } from "@flotilla/rpc/node";
 import { type Cluster, findTarget } from "../cluster/index.ts";
-import { type NodeHandle, powerFailureLimit } from "../nodes/index.ts";
+import { type HollowNodes, type NodeHandle, powerFailureLimit } from "../nodes/index.ts";
 
 /** Kills, pauses, resumes or restarts a component or a node. @param text the target, as `flotilla kill` takes it @throws UsageError */
 export async function act(cluster: Cluster, clock: Clock, action: LifecycleAction, text: string): Promise<RunActionReply> {
+  if (cluster.hollow.has(text)) return { atMs: clock.now(), components: [], message: await actOnHollowNode(cluster.hollow, text, action) };
   const target = await findTarget(cluster, clock, text);
   if (target.kind === "unknown") throw new UsageError(target.why);
   const atMs = clock.now();
@@ -45,4 +46,25 @@ async function start(cluster: Cluster, node: NodeHandle): Promise<string> {
   cluster.setDown(node.name, false);
   await node.start();
   return `started ${node.name}`;
+}
+
+/** Resolves to a message for the user. */
+async function actOnHollowNode(hollow: HollowNodes, name: string, action: LifecycleAction): Promise<string> {
+  const isDead = hollow.stateOf(name) === "dead";
+  switch (action) {
+    case LifecycleAction.KILL:
+      await hollow.setPower([name], "dead");
+      return `killed ${name} by a power failure; start it with: flotilla start ${name}`;
+    case LifecycleAction.PAUSE:
+      if (isDead) throw new UsageError(`${name} is not running; start it with: flotilla start ${name}`);
+      await hollow.setPower([name], "paused");
+      return `paused ${name}; resume it with: flotilla resume ${name}`;
+    case LifecycleAction.RESUME:
+      await hollow.setPower([name], "running");
+      return `${isDead ? "started" : "resumed"} ${name}`;
+    case LifecycleAction.RESTART:
+      await hollow.setPower([name], "dead");
+      await hollow.setPower([name], "running");
+      return `started ${name}`;
+  }
 }

@@ -17,6 +17,7 @@ import { interruptExperiments, stopFaultSources } from "./fault-sources.ts";
 import { openMemberChannel } from "./member-channel.ts";
 import { memoize } from "./memoize.ts";
 import { prepareFault } from "./prepare.ts";
+import { pinZone } from "./zone-outage.ts";
 
 export interface ClusterFaults {
   leases: FaultLeases;
@@ -62,7 +63,7 @@ export function clusterFaults(
     clock,
     random,
     log,
-    pinTarget: (fault) => pinTarget(fault, (text) => findTarget(cluster(), clock, text)),
+    pinTarget: async (fault) => pinTarget(await pinZone(cluster(), fault), (text) => findTarget(cluster(), clock, text)),
     prepare: (id, fault) => prepareFault(cluster(), { clock, random, layout, gateway, etcdPeer, etcdClient }, id, fault),
     save: (faults) => replaceVolatileFile(file, JSON.stringify(faults)),
   };

@@ -12,6 +12,7 @@ import { cloudFault } from "./cloud-fault.ts";
 import type { FaultDeps } from "./dependencies.ts";
 import { EtcdMemberFault } from "./etcd-fault.ts";
 import { ExpiredCertificate } from "./expired-certificate.ts";
+import { bothParts, splitFault } from "./hollow-faults.ts";
 import { NodePowerFault } from "./power-fault.ts";
 import { revisionsOf } from "./revisions.ts";
 import { SimultaneousPowerFault } from "./simultaneous-power-fault.ts";
@@ -19,8 +20,17 @@ import { StaleReads } from "./stale-reads.ts";
 
 const ETCD_PORT = 2379;
 
-/** Resolves the targets of a fault. Those that only need the nodes' agents are in `prepareNodeFault`. @throws UsageError if there are none */
+/** Resolves the targets of a fault. @throws UsageError if there are none */
 export async function prepareFault(cluster: Cluster, deps: FaultDeps, id: string, fault: Fault): Promise<InjectedFault> {
+  const controlPlanes = controlPlanesOf(cluster.spec).map(({ name }) => name);
+  const { hollow, real } = splitFault(cluster.hollow, controlPlanes, id, fault);
+  if (!real) return hollow!;
+  const onRealNodes = await prepareRealFault(cluster, deps, id, real);
+  return hollow ? bothParts(hollow, onRealNodes) : onRealNodes;
+}
+
+/** Faults that only need the nodes' agents are in `prepareNodeFault`. */
+async function prepareRealFault(cluster: Cluster, deps: FaultDeps, id: string, fault: Fault): Promise<InjectedFault> {
   const preparation = { cluster: agentsOf(cluster, deps), clock: deps.clock, id };
   const { kind } = fault;
   const wholeNode = kind?.$case === "process" && cluster.node(kind.value.target);

@@ -7,6 +7,8 @@ export { chooseNodeStorage, freeSpace_bytes, powerFailureLimit } from "./disk-su
 export { drain, removeNode } from "./drain.ts";
 export type { Driver } from "./driver.ts";
 export { ComponentFailedError, CrashLoopDetector, lastError } from "./failures.ts";
+export { describeNodes, HollowNodes, notOnHollowNode } from "./hollow-nodes.ts";
+export { createHollowProcess, HOLLOW_COMPONENT, hollowLogFile } from "./hollow-process.ts";
 export { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT } from "./kubelet-config.ts";
 export { natScript } from "./nat.ts";
 export { NetnsDriver } from "./netns.ts";

@@ -1,6 +1,7 @@
 import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { siBytes } from "@flotilla/base";
+import { hollowCountOf } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { ImageStore } from "@flotilla/oci";
@@ -19,6 +20,7 @@ export async function exportSnapshot(deps: SnapshotDeps, name: string, file: str
   if (spec.runtime === "docker") {
     throw new UsageError("Docker has this cluster's images, so an export would be incomplete. Create a cluster with --runtime process");
   }
+  if (hollowCountOf(spec) > 0) throw new UsageError("a snapshot with hollow nodes can't be exported. Remove them, and save another one");
   if (!file.startsWith("/") || !existsSync(dirname(file))) throw new UsageError(`${dirname(file)}: there is no such directory`);
   if (existsSync(file)) throw new UsageError(`${file} exists; choose another file`);
   const imageStore = new ImageStore(layout.imageStore, clock);

@@ -100,6 +100,7 @@ export class Restore {
     const messages = await steps.step("restore", "Replacing the data of the nodes", async () => {
       await cluster.provision();
       // A node that still ran could send its old state to a restored one.
+      await cluster.hollow.stop();
       await Promise.all(cluster.all().map((node) => node.power(PowerRequest_Action.CUT)));
       await this.restoreNodes();
       const unstaged = cluster.all().filter(({ name }) => !this.staged.has(name));
@@ -114,6 +115,7 @@ export class Restore {
     });
     for (const message of messages) steps.info(message);
     cluster.state.down = [...snapshot.down];
+    cluster.state.leavingHollow = undefined;
     cluster.state.restoring = undefined;
     cluster.save();
   }

@@ -1,4 +1,5 @@
 import { Nodes, Services } from "@flotilla/api";
+import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import type { Clock, Logger, Random } from "@flotilla/base";
 import { type ApiClient, createInformerFactory } from "@flotilla/client";
 import { hostAddressOf, loadBalancerAddresses, type Network } from "@flotilla/cluster-spec";
@@ -23,7 +24,7 @@ export function publishLoadBalancers(
   const stopped = new AbortController();
   const informers = createInformerFactory({ client, clock, random, log });
   const services = informers.informer(Services, { fieldSelector: "spec.type=LoadBalancer" });
-  const nodes = informers.informer(Nodes);
+  const nodes = informers.informer(Nodes, { labelSelector: REAL_NODES });
   const pool = new Set(loadBalancerAddresses(network));
   const relay = new RuleChannel({ clock, log }, relaySocket);
 

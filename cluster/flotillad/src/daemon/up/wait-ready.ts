@@ -6,7 +6,7 @@ import { controlPlanesOf, DNS_DOMAIN, dnsAddress, nodesOf } from "@flotilla/clus
 import { ADDON_RECORD, installAddons } from "@flotilla/cluster-spec/addons/index.ts";
 import type { Steps } from "@flotilla/control";
 import type { Cluster } from "../../cluster/index.ts";
-import { drain, removeNode } from "../../nodes/index.ts";
+import { describeNodes, drain, removeNode } from "../../nodes/index.ts";
 import { nodesReady, pollUntil, queryDns, readyz, readyzOnNode, retryUnavailable, StartupAbortedError } from "./wait.ts";
 
 /** Whether the built-in DNS addon is expected to run. Users may have deleted it or scaled it to 0 to install another one. */
@@ -65,7 +65,7 @@ export async function waitUntilReady(
   if (controlPlanesOf(spec).every(({ name }) => isDown(name))) {
     const [first] = controlPlanesOf(spec);
     throw new Error(
-      `no control plane node is running: ${state.down.join(", ")} stopped on purpose; start it with: flotilla start ${first!.name}`,
+      `no control plane node is running: ${describeNodes(state.down)} stopped on purpose; start it with: flotilla start ${first!.name}`,
     );
   }
   await steps.step("api", `Waiting for the API on 127.0.0.1:${spec.apiPort}`, () =>
@@ -92,7 +92,7 @@ export async function waitUntilReady(
   );
   if (state.down.length > 0) {
     steps.info(
-      `Not starting nodes that were stopped or killed manually: ${state.down.join(", ")}; start with: flotilla start ${state.down[0]}`,
+      `Not starting nodes that were stopped or killed manually: ${describeNodes(state.down)}; start with: flotilla start ${state.down[0]}`,
     );
   }
   if (!(await retryUnavailable(clock, deadline_ms, () => hasDns(client), checkAbort))) return;

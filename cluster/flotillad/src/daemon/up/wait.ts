@@ -2,6 +2,7 @@ import { request } from "node:https";
 import type { Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { isApiError, isConditionTrue, type Node as KubeNode, Nodes } from "@flotilla/api";
+import { REAL_NODES } from "@flotilla/api/hollow.ts";
 import { type Clock, familyOf, joinHostPort, sleep } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
@@ -97,7 +98,7 @@ export async function nodesReady(
 ): Promise<void> {
   let missing: string[] = [...names];
   const poll = async () => {
-    const { items } = await client.list(Nodes, { resourceVersion: "0" });
+    const { items } = await client.list(Nodes, { labelSelector: REAL_NODES, resourceVersion: "0" });
     const ready = new Set(items.filter(isReady).map((node) => node.metadata.name));
     missing = names.filter((name) => !ready.has(name));
     report(`Nodes Ready: ${names.length - missing.length} of ${names.length}`);

@@ -1,0 +1,14 @@
+import { joinHostPort } from "@flotilla/base";
+import { type ClusterSpec, controlPlanesOf, nodeAddress } from "@flotilla/cluster-spec";
+import { type ClusterCas, type IssueEnv, issueAdmin, kubeconfigYaml } from "@flotilla/pki";
+
+/** Returns the kubeconfig of the process that runs the hollow nodes. It impersonates one of them in every request. */
+export const hollowKubeconfig = (spec: ClusterSpec, cas: ClusterCas, env: IssueEnv): string =>
+  kubeconfigYaml({
+    clusterName: spec.name,
+    server: `https://${joinHostPort(spec.loadBalancer, 6443)}`,
+    caCert: cas.ca.cert,
+    user: "hollow-nodes",
+    credentials: issueAdmin(cas, env),
+    grpcServers: controlPlanesOf(spec).map((node) => joinHostPort(nodeAddress(spec, node), 6444)),
+  });
