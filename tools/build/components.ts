@@ -60,6 +60,8 @@ const PROGRAMS = {
 
 /** The name of the bundle with grpc-js, which all programs share. */
 const GRPC_JS = "grpc-js";
+/** The name of the bundle with the OpenTelemetry SDK. */
+const OPENTELEMETRY = "opentelemetry";
 
 /** Returns the names that `buildDist` accepts. */
 export const componentNames = (): string[] => [...Object.keys(PROGRAMS), "dashboard"];
@@ -125,14 +127,18 @@ const unused: Plugin = {
   },
 };
 
-// Few processes call grpc-js, but all can. In a bundle of its own, it is only read and parsed by those that do.
-const sharedGrpcJs: Plugin = {
-  name: "shared-grpc-js",
+// Few processes call grpc-js or record traces, but many can. In bundles of their own, these libraries are only read and parsed by those
+// that do.
+const sharedBundles: Plugin = {
+  name: "shared-bundles",
   setup(build) {
-    build.onResolve({ filter: /^@grpc\/grpc-js$/ }, ({ path }) => ({ path, namespace: "shared" }));
+    build.onResolve({ filter: /^@grpc\/grpc-js$/ }, () => ({ path: GRPC_JS, namespace: "shared" }));
+    build.onResolve({ filter: /^\.\/sdk\.ts$/ }, ({ importer }) =>
+      importer === join(ROOT, "packages/tracing/src/index.ts") ? { path: OPENTELEMETRY, namespace: "shared" } : undefined,
+    );
     build.onResolve({ filter: /.*/, namespace: "shared" }, ({ path }) => ({ path, external: true }));
-    build.onLoad({ filter: /.*/, namespace: "shared" }, () => ({
-      contents: `module.exports = require("./${GRPC_JS}.mjs").default;`,
+    build.onLoad({ filter: /.*/, namespace: "shared" }, ({ path }) => ({
+      contents: `module.exports = require("./${path}.mjs").default;`,
       loader: "js",
     }));
   },
@@ -176,24 +182,31 @@ async function buildPrograms(bundler: Bundler, entryPoints: Record<string, strin
   const programs = await bundler.bundle({
     ...common,
     entryPoints,
-    plugins: [unused, sharedGrpcJs, builtins],
+    plugins: [unused, sharedBundles, builtins],
     format: "esm",
     // The function is async for top-level await, and the imports of built-in modules have become calls.
     banner: { js: `(async ${PARAMETERS} => {"use strict";` },
     footer: { js: "})" },
   });
-  const library = await bundler.bundle({
+  const library: BuildOptions = {
     ...common,
-    entryPoints: { [GRPC_JS]: "@grpc/grpc-js" },
-    plugins: [unused, builtins],
     format: "cjs",
     banner: { js: `(${PARAMETERS} => {"use strict"; const module = { exports: {} }, { exports } = module;` },
     footer: { js: "return module.exports})" },
+  };
+  const grpcJs = await bundler.bundle({ ...library, entryPoints: { [GRPC_JS]: "@grpc/grpc-js" }, plugins: [unused, builtins] });
+  const openTelemetry = await bundler.bundle({
+    ...library,
+    entryPoints: { [OPENTELEMETRY]: "packages/tracing/src/sdk.ts" },
+    plugins: [unused, sharedBundles, builtins],
+    // The exporter's ES module loads grpc-js through createRequire, which esbuild can't follow.
+    conditions: ["require"],
   });
-  for (const { path, contents, text } of [...programs, ...library])
+  for (const { path, contents, text } of [...programs, ...grpcJs, ...openTelemetry])
     writeIfChanged(path, path.endsWith(".js") ? Buffer.from(toAscii(text)) : contents);
   const launcher = await transform(readText("tools/build/launcher.ts"), { loader: "ts" });
-  for (const name of [...Object.keys(entryPoints), GRPC_JS]) writeIfChanged(join(DIST, `${name}.mjs`), Buffer.from(launcher.code));
+  for (const name of [...Object.keys(entryPoints), GRPC_JS, OPENTELEMETRY])
+    writeIfChanged(join(DIST, `${name}.mjs`), Buffer.from(launcher.code));
 }
 
 const KUBECTL_NOTICE: Notice = {

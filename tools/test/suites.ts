@@ -19,7 +19,7 @@ export const SUITES = {
   image: "deploy/Dockerfile, built without Docker Hub",
   ipv6: "an IPv6-only cluster",
   nodes: "the contract of a node, under each driver",
-  observability: "a real Prometheus that scrapes all components, and an experiment that expects an alert",
+  observability: "a real Prometheus that scrapes all components, an experiment that expects an alert, and a trace across all components",
   packages: "the npm packages, the GitHub Action and the GitLab job",
   power: "power failures, and nodes with their own CPU, memory and disk",
   recovery: "up and down after damage to a cluster's state",

@@ -43,6 +43,7 @@ export * from "./lifecycle.ts";
 export { MESSAGES_MAX, tooLarge } from "./limits.ts";
 export * from "./meta/conditions.ts";
 export * from "./meta/owners.ts";
+export * from "./meta/trace-context.ts";
 export { validateMeta } from "./meta/validate.ts";
 export * from "./names.ts";
 export { encodeSwagger, OPENAPI_PROTOBUF } from "./openapi/gnostic.ts";

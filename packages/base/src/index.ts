@@ -27,5 +27,6 @@ export * from "./shell.ts";
 export * from "./split.ts";
 export * from "./table.ts";
 export * from "./timeout.ts";
+export type * from "./tracer.ts";
 export * from "./version.ts";
 export { replyToPings } from "./websocket-pings.ts";

@@ -1,5 +1,5 @@
 import type { ResourceType } from "@flotilla/api";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Clock, Logger, Random, Tracer } from "@flotilla/base";
 import type { Dial } from "@flotilla/rpc";
 import type { ApiClient } from "./client.ts";
 import type { TokenSource } from "./credentials.ts";
@@ -26,6 +26,8 @@ export interface ClientDeps {
   tokens?: TokenSource;
   /** Records the requests. By default nothing does. */
   clientMetrics?: ClientMetrics;
+  /** Passes the active span on to the server. */
+  tracer?: Tracer | undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import type { TracingSettings } from "@flotilla/tracing/settings.ts";
 import type { ClusterFile } from "./cluster-file.ts";
 import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
@@ -21,6 +22,7 @@ export interface ChangeRequest {
   servicesPort?: number;
   etcdBinary?: string;
   grpcTransport?: GrpcTransport;
+  tracing?: TracingSettings | "off";
   cloud?: CloudSpec;
   federation?: true;
   nodeResources?: NodeResources;
@@ -53,7 +55,7 @@ export function changeFlags(flags: ComponentFlags, changes: readonly FlagChange[
 }
 
 /**
- * Plans the update of an existing cluster by `flotilla up`. Workers, hollow nodes, CPU, memory, flags and failover may change.
+ * Plans the update of an existing cluster by `flotilla up`. Workers, hollow nodes, CPU, memory, flags, tracing and failover may change.
  * Everything else is immutable, and `refused` explains each attempt to change it. Pure.
  */
 export function planChange(before: ClusterSpec, request: ChangeRequest): Change {
@@ -91,12 +93,18 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
     flags: changeFlags(file?.flags ?? before.flags, request.flags),
     ...changeResources(before.nodeResources, request.nodeResources),
   };
+  if (request.tracing === "off") delete spec.tracing;
+  else if (request.tracing) spec.tracing = request.tracing;
   for (const old of before.nodes) {
     const was = resourcesOf(before, old).disk;
     const { disk } = resourcesOf(spec, nodes.find(({ name }) => name === old.name) ?? old);
     if (disk !== was) refused.push(`the disk size of ${old.name} is ${was ?? "not set"} and cannot become ${disk ?? "unset"}`);
   }
-  const flagged = COMPONENT_NAMES.filter((name) => !isDeepStrictEqual(before.flags[name] ?? {}, spec.flags[name] ?? {}));
+  const settingsOf = ({ flags, tracing }: ClusterSpec, name: ComponentName) => [
+    flags[name] ?? {},
+    name === "kube-proxy" ? undefined : tracing,
+  ];
+  const flagged = COMPONENT_NAMES.filter((name) => !isDeepStrictEqual(settingsOf(before, name), settingsOf(spec, name)));
   return { spec, toRemove, flagged, refused };
 }
 

@@ -6,6 +6,7 @@ import type { HollowPool } from "@flotilla/api/hollow.ts";
 import { validateLabels } from "@flotilla/api/meta/validate.ts";
 import { labelValueErrors, qualifiedNameErrors } from "@flotilla/api/names.ts";
 import { familyOf, type IpFamily } from "@flotilla/base";
+import { endpointProblem, type TracingSettings } from "@flotilla/tracing/settings.ts";
 import type { NetworkOptions } from "./choose-network.ts";
 import { type CloudDoc, cloudFrom } from "./cloud.ts";
 import type { Failover } from "./failover.ts";
@@ -17,6 +18,7 @@ import { quantityProblem, RESOURCE_NAMES, type ResourceName } from "./resources.
 import { CLUSTER_SCHEMA } from "./schema.ts";
 import type { GrpcTransport } from "./spec.ts";
 import { type CloudSpec, type NodeResources, type NodeSpec, type PortMapping, type Runtime, SpecError, withNode } from "./spec.ts";
+import { DEFAULT_TRACING } from "./tracing.ts";
 
 /** A cluster file with defaults filled in. A field is undefined if the file doesn't mention it and a flag may still set it. */
 export interface ClusterFile {
@@ -28,6 +30,7 @@ export interface ClusterFile {
   /** Path of upstream's etcd. */
   etcdBinary?: string;
   grpcTransport?: GrpcTransport;
+  tracing?: TracingSettings;
   cloud?: CloudSpec;
   network: NetworkOptions;
   flags: ComponentFlags;
@@ -60,6 +63,7 @@ interface ClusterDoc {
   failover?: ClusterFile["failover"];
   etcdBinary?: string;
   grpcTransport?: GrpcTransport;
+  tracing?: Partial<TracingSettings>;
   cloud?: CloudDoc;
   networking?: Partial<Ranges> & { ipFamily?: NetworkOptions["ipFamily"]; apiServerPort?: number; servicesPort?: number };
   featureGates?: Record<string, boolean>;
@@ -103,12 +107,20 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     servicesPort,
     ...(doc.etcdBinary ? { etcdBinary: resolve(host.dir, doc.etcdBinary) } : {}),
     ...(doc.grpcTransport && { grpcTransport: doc.grpcTransport }),
+    ...(doc.tracing && { tracing: tracingFrom(doc.tracing, errors) }),
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
     network: networkOf(networking, errors),
     flags: flagsOf(doc, errors),
     nodes: doc.nodes && nodesFrom(doc.nodes, host, errors),
     ...(pools && { hollowPools: poolsFrom(pools, errors) }),
   };
+}
+
+function tracingFrom(fields: Partial<TracingSettings>, errors: FieldErrors): TracingSettings {
+  const settings = { ...DEFAULT_TRACING, ...fields };
+  const problem = endpointProblem(settings.endpoint);
+  if (problem) errors.invalid("tracing.endpoint", settings.endpoint, problem);
+  return settings;
 }
 
 /** The host bits that each CIDR needs: every node gets a /24 for its pods, or a /64 for IPv6. */

@@ -15,6 +15,7 @@ export {
   DEFAULT_NETWORK,
   familiesOf,
   gatewayOf,
+  HOST_NAME,
   hostAddressOf,
   ipv6NodeSubnet,
   ipv6Of,
@@ -47,3 +48,4 @@ export {
   withNode,
   workersOf,
 } from "./spec.ts";
+export * from "./tracing.ts";

@@ -61,6 +61,9 @@ export const gatewayOf = (network: Network, family = familiesOf(network)[0]!): s
 export const hostAddressOf = (network: Network, family = familiesOf(network)[0]!): string =>
   inFamily(addressIn(network.nodeSubnet, 254), family);
 
+/** The DNS name of the host for pods, like `host.minikube.internal` and `host.docker.internal`. */
+export const HOST_NAME = "host.flotilla.internal";
+
 /** Maps an IPv4 address in the node subnet to the IPv6 address with the same digits: 172.30.0.21 is fd00:172:30::21. */
 export function ipv6Of(address: string): string {
   const [a, b, c, d] = address.split(".");

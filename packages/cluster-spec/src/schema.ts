@@ -121,6 +121,20 @@ export const CLUSTER_SCHEMA: JsonSchema = object(
       "The gRPC transport for etcd and for the components' calls to the API server. Defaults to `builtin`, and can't be changed later.",
       choice("builtin", "grpc-js"),
     ),
+    tracing: described(
+      "Turns on [tracing](../guides/tracing.md) in the control plane and the kubelets. `{}` uses the defaults.",
+      object({
+        endpoint: described(
+          "The address of a collector for OTLP over gRPC, as the nodes reach it. Defaults to `host.flotilla.internal:4317`, on the host.",
+          text,
+        ),
+        samplingRatePerMillion: described("How many of a million traces are recorded. Defaults to all.", {
+          type: "integer",
+          minimum: 0,
+          maximum: 1_000_000,
+        }),
+      }),
+    ),
     cloud: described(
       "Creates the cluster with the simulated cloud provider (experimental).",
       object({

@@ -1,4 +1,5 @@
 import { type HollowPool, hollowNodesOf } from "@flotilla/api/hollow.ts";
+import type { TracingSettings } from "@flotilla/tracing/settings.ts";
 import type { Failover } from "./failover.ts";
 import type { ComponentFlags } from "./flags.ts";
 import { addressesOf, addressIn, DEFAULT_NETWORK, familiesOf, type Network } from "./network.ts";
@@ -21,6 +22,8 @@ export interface ClusterSpec {
   failover: Failover;
   /** The gRPC transport for etcd and flotilla.api.v1. Defaults to "builtin". */
   grpcTransport?: GrpcTransport;
+  /** Where the control plane and the kubelets send their spans. Undefined if tracing is off. */
+  tracing?: TracingSettings;
   /** The port on 127.0.0.1 at which the host connects to the API servers. */
   apiPort: number;
   /** Port of the Service proxy on 127.0.0.1. Undefined until a free one is found. */

@@ -1,4 +1,4 @@
-import { type Clock, GIT_VERSION, type Logger, type Random } from "@flotilla/base";
+import { type Clock, GIT_VERSION, type Logger, type Random, type Tracer } from "@flotilla/base";
 import { compileAddressChecks } from "./address-checks.ts";
 import { featureGateProblem } from "./feature-gates.ts";
 import { FlagError, type FlagSpecs, type Flags, flagTexts, HelpRequestedError, helpText, parseFlags } from "./flags.ts";
@@ -12,6 +12,8 @@ export interface BaseDeps {
   clock: Clock;
   random: Random;
   log: Logger;
+  /** Undefined if tracing is off. */
+  tracer?: Tracer | undefined;
 }
 
 /** The dependencies passed to a component's start function. */

@@ -12,6 +12,7 @@ import { dispatch, type SpecialOperations } from "./registry/dispatch.ts";
 import type { Call } from "./request/call.ts";
 import { accessDenied } from "./request/errors.ts";
 import type { Reply } from "./request/reply.ts";
+import { traceRequest } from "./request/tracing.ts";
 
 export interface ChainDeps {
   readiness: Readiness;
@@ -42,6 +43,9 @@ const authenticate: Filter = async (deps, call, next) => {
   if (call.user !== ANONYMOUS) call.onAuthenticated?.();
   return next(call);
 };
+
+/** Tracing comes after authentication, because only some users may choose the trace of a request. */
+const withTracing: Filter = ({ ctx }, call, next) => (ctx.tracer ? traceRequest(ctx.tracer, call, next) : next(call));
 
 /** Audit comes before impersonation, so that its events name both the caller and the user that the caller impersonates. */
 const withAudit: Filter = (deps, call, next) => (deps.audit ? deps.audit.run(call, next) : next(call));
@@ -81,7 +85,17 @@ const serve: Filter = async (deps, call) => {
 };
 
 /** The handler chain for every request, over HTTP or gRPC, in order. Admission is not a filter: it runs inside the writes in registry/. */
-const CHAIN: readonly Filter[] = [waitUntilReady, authenticate, withAudit, withImpersonation, limit, authorize, aggregate, serve];
+const CHAIN: readonly Filter[] = [
+  waitUntilReady,
+  authenticate,
+  withTracing,
+  withAudit,
+  withImpersonation,
+  limit,
+  authorize,
+  aggregate,
+  serve,
+];
 
 export function createChain(deps: ChainDeps): Next {
   return CHAIN.reduceRight<Next>(

@@ -99,6 +99,7 @@ export function createCore(deps: CoreDeps, config: Config): Core {
     clock,
     random,
     log,
+    tracer: deps.tracer,
     definitions,
     store,
     authorizer,

@@ -1,4 +1,5 @@
 import { type FlagSpecs, flagSection } from "@flotilla/process";
+import { TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
 import { modesProblem } from "./authz/modes.ts";
 import { AUDIT_FLAGS } from "./flags/audit.ts";
 import { AUTHENTICATION_FLAGS } from "./flags/authentication.ts";
@@ -49,6 +50,7 @@ export const FLAGS = {
     "shutdown-delay-duration": { type: "duration", default: 0, help: "Time to keep serving after the stop signal, while /readyz fails." },
   }),
   ...flagSection("Auditing", AUDIT_FLAGS),
+  ...flagSection("Traces", TRACING_FILE_FLAG),
   ...flagSection("Features", {
     "enable-priority-and-fairness": {
       type: "bool",

@@ -1,4 +1,6 @@
 import { runMain } from "@flotilla/process";
+import { startTraced } from "@flotilla/tracing";
+import { readTracingFile } from "@flotilla/tracing/config-file.ts";
 import { createApiServer } from "./app.ts";
 import { readConfig } from "./config.ts";
 import { FLAGS } from "./flags.ts";
@@ -16,6 +18,7 @@ await runMain(
       deps.log.error("etcd was restored from a snapshot, exiting to restart with empty caches", { reason });
       deps.clock.setTimeout(() => process.exit(1), EXIT_DELAY_MS);
     };
-    return createApiServer({ ...deps, onEtcdRestored }, await readConfig(flags, deps.clock));
+    const config = await readConfig(flags, deps.clock);
+    return startTraced(deps, { name: "apiserver" }, readTracingFile(flags), (deps) => createApiServer({ ...deps, onEtcdRestored }, config));
   },
 );

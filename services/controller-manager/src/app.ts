@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Clock, Logger, Random, Tracer } from "@flotilla/base";
 import type { ApiAccess } from "@flotilla/client";
 import { Manager, type Reconciler } from "@flotilla/controller";
 import type { Registry } from "prom-client";
@@ -10,6 +10,7 @@ export interface ControllerManagerDeps extends ApiAccess {
   clock: Clock;
   random: Random;
   log: Logger;
+  tracer?: Tracer | undefined;
   /**
    * Returns clients authenticated as a service account in kube-system. If this is defined, each controller uses its own account. The shared
    * informers and the leader election always use the manager's credentials.

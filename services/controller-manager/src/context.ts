@@ -1,4 +1,6 @@
-import type { ApiClient, EventRecorder, InformerFactory, InformerSync, PathReader } from "@flotilla/client";
+import { type KubeObject, traceparentOf } from "@flotilla/api";
+import type { Tracer } from "@flotilla/base";
+import { type ApiClient, type EventRecorder, type InformerFactory, type InformerSync, type PathReader, splitKey } from "@flotilla/client";
 import { Reconciler, type ReconcilerDeps, type ReconcilerOptions } from "@flotilla/controller";
 import type { ManagerConfig } from "./config.ts";
 
@@ -6,6 +8,8 @@ import type { ManagerConfig } from "./config.ts";
 export interface LoopDeps extends ReconcilerDeps {
   /** Aborts when the manager stops or loses its lease. */
   signal: AbortSignal;
+  /** Undefined if tracing is off. */
+  tracer?: Tracer | undefined;
   /** Called with every new reconciler, to include it in the controller's health check. */
   started?(reconciler: Reconciler): void;
 }
@@ -42,10 +46,27 @@ export interface ControllerDefinition {
   start(context: ControllerContext): void;
 }
 
+export interface LoopOptions extends ReconcilerOptions {
+  /** The objects that the keys name. Their reconciliations get spans, which continue the trace of the object's last change. */
+  traces?: { kind: string; lister: { get(name: string, namespace?: string): Pick<KubeObject, "metadata"> | undefined } };
+}
+
 /** Starts a reconciler that works until the manager stops and is included in the controller's health check. */
-export function startReconciler(context: LoopDeps, reads: InformerSync[], options: ReconcilerOptions): Reconciler {
-  const reconciler = new Reconciler(context, { ...options, reads });
+export function startReconciler(context: LoopDeps, reads: InformerSync[], options: LoopOptions): Reconciler {
+  const reconciler = new Reconciler(context, { ...options, reads, reconcile: traced(context, options) });
   context.started?.(reconciler);
   reconciler.start(context.signal);
   return reconciler;
+}
+
+function traced({ tracer, clock }: LoopDeps, { traces, reconcile }: LoopOptions): LoopOptions["reconcile"] {
+  if (!tracer || !traces) return reconcile;
+  return (key, signal) => {
+    const { name, namespace } = splitKey(key);
+    const object = traces.lister.get(name, namespace);
+    if (!object) return reconcile(key, signal);
+    const attributes = { "k8s.namespace.name": namespace, [`k8s.${traces.kind.toLowerCase()}.name`]: name };
+    const options = { parent: traceparentOf(object, clock.now()), attributes };
+    return tracer.run(`reconcile ${traces.kind}`, options, async () => (await reconcile(key, signal)) ?? undefined);
+  };
 }

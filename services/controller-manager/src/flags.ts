@@ -1,11 +1,13 @@
 import { familyOf, type IpFamily, parseAddressRanges, parseCidr } from "@flotilla/base";
 import { DELEGATED_AUTH_FLAGS, leaderElectionFlags } from "@flotilla/client";
 import { FlagError, type FlagSpecs, type Flags } from "@flotilla/process";
+import { TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
 import { defaultConfig, type ManagerConfig } from "./config.ts";
 
 export const FLAGS = {
   kubeconfig: { type: "string", default: "", help: "path to the kubeconfig for the API server" },
   ...DELEGATED_AUTH_FLAGS,
+  ...TRACING_FILE_FLAG,
   "requestheader-client-ca-file": {
     type: "string",
     default: "",

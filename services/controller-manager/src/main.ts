@@ -10,9 +10,11 @@ import {
   loadKubeconfig,
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
-import { type BaseDeps, eventLoopCheck, runMain, serveSecure } from "@flotilla/process";
+import { type BaseDeps, type Component, eventLoopCheck, type Flags, type MainDeps, runMain, serveSecure } from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
+import { startTraced } from "@flotilla/tracing";
+import { readTracingFile } from "@flotilla/tracing/config-file.ts";
 import { createControllerManager } from "./app.ts";
 import { configOf, FLAGS } from "./flags.ts";
 
@@ -22,49 +24,51 @@ await runMain(
   "kube-controller-manager",
   "Runs the controllers that reconcile the cluster's actual state with its desired state.",
   FLAGS,
-  async (flags, deps) => {
-    const access = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-controller-manager" };
-    const clientMetrics = new RestClientMetrics();
-    const clientDeps = { ...deps, readFile, clientMetrics };
-    const client = createClient(clientDeps, access);
-    const reader = createPathReader(clientDeps, access);
-    const separate = flags["use-service-account-credentials"];
-    const accounts = separate ? createAccountClients(clientDeps, access, "kube-system", client) : undefined;
-    const { manager, registry } = createControllerManager(
-      { ...deps, client, readPath: reader.read, accessOf: accounts?.of },
-      configOf(flags, readFile),
-    );
-    clientMetrics.register(registry);
-    registerBuildInfo(registry);
-    const port = flags["secure-port"];
-    const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
-    const eventLoop = eventLoopCheck(deps.clock);
-    const checks = () => [eventLoop, ...manager.checks()];
-    const auth = connectDelegatedAuth(clientDeps, flags, "kube-controller-manager");
-    const server =
-      pair &&
-      (await serveSecure({
-        ...pair,
-        ...auth,
-        zPages: deps.zPages,
-        address: flags["bind-address"],
-        port,
-        metrics: () => registry.metrics(),
-        checks,
-      }));
-    const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
-    return {
-      async stop() {
-        server?.close();
-        auth.close();
-        await running.stop();
-        accounts?.close();
-        client.close();
-        reader.close();
-      },
-    };
-  },
+  (flags, deps) => startTraced(deps, { name: "kube-controller-manager" }, readTracingFile(flags), (deps) => start(flags, deps)),
 );
+
+async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
+  const access = { ...loadKubeconfig(flags.kubeconfig, readFile), userAgent: "kube-controller-manager" };
+  const clientMetrics = new RestClientMetrics();
+  const clientDeps = { ...deps, readFile, clientMetrics };
+  const client = createClient(clientDeps, access);
+  const reader = createPathReader(clientDeps, access);
+  const separate = flags["use-service-account-credentials"];
+  const accounts = separate ? createAccountClients(clientDeps, access, "kube-system", client) : undefined;
+  const { manager, registry } = createControllerManager(
+    { ...deps, client, readPath: reader.read, accessOf: accounts?.of },
+    configOf(flags, readFile),
+  );
+  clientMetrics.register(registry);
+  registerBuildInfo(registry);
+  const port = flags["secure-port"];
+  const pair = port === 0 ? undefined : servingPair(flags["tls-cert-file"], flags["tls-private-key-file"], deps);
+  const eventLoop = eventLoopCheck(deps.clock);
+  const checks = () => [eventLoop, ...manager.checks()];
+  const auth = connectDelegatedAuth(clientDeps, flags, "kube-controller-manager");
+  const server =
+    pair &&
+    (await serveSecure({
+      ...pair,
+      ...auth,
+      zPages: deps.zPages,
+      address: flags["bind-address"],
+      port,
+      metrics: () => registry.metrics(),
+      checks,
+    }));
+  const running = manager.start(electionConfig(flags, `${os.hostname()}_${uuid(deps.random)}`));
+  return {
+    async stop() {
+      server?.close();
+      auth.close();
+      await running.stop();
+      accounts?.close();
+      client.close();
+      reader.close();
+    },
+  };
+}
 
 function servingPair(certFile: string, keyFile: string, { clock, random }: BaseDeps): KeyPair {
   if (certFile && keyFile) return { cert: readFile(certFile), key: readFile(keyFile) };

@@ -34,7 +34,7 @@ const defer = (fn: () => void) => void setImmediate(fn);
  * @throws Error if the data directory or a listen address cannot be used
  */
 export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Component & { readonly replica: Replica }> {
-  const { random, log } = deps;
+  const { random, log, tracer } = deps;
   const injection = (config.faultInjection ? withFaults : noFaults)({ ...deps, disk: deps.disk ?? nodeDisk() });
   const { clock, disk } = injection;
   const peerTls = clientTls(config.peerTls, log);
@@ -59,7 +59,7 @@ export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Co
   const { receive, acceptsFrom } = injection;
   const bcrypt = new BcryptThread();
   const member = createMember(
-    { clock, random, log, peers, bcrypt, defer, exit: deps.exit, receive, acceptsFrom, leaderChanged, applied, received },
+    { clock, random, log, tracer, peers, bcrypt, defer, exit: deps.exit, receive, acceptsFrom, leaderChanged, applied, received },
     config,
     start,
   );

@@ -1,5 +1,6 @@
 import { parseDuration } from "@flotilla/base";
 import { FlagError, type Flags } from "@flotilla/process/flags.ts";
+import { endpointProblem, samplingRateProblem, type TracingSettings } from "@flotilla/tracing/settings.ts";
 import { BCRYPT_COST_MAX, BCRYPT_COST_MIN } from "./auth/passwords.ts";
 import { parseTokenSpec } from "./auth/provider.ts";
 import type { EtcdConfig, FLAGS } from "./options.ts";
@@ -92,4 +93,15 @@ function compactionOf(mode: string, retention: string): EtcdConfig["compaction"]
   const retention_ms = plain !== undefined ? plain * 3_600_000 : parseDuration(retention);
   if (retention_ms === undefined) throw new FlagError(`--auto-compaction-retention must be hours or a duration, not "${retention}"`);
   return { mode, retention_ms };
+}
+
+/** Returns undefined if tracing is off. @throws FlagError */
+export function tracingOf(f: Flags<typeof FLAGS>): TracingSettings | undefined {
+  if (!f["enable-distributed-tracing"]) return undefined;
+  const { "distributed-tracing-address": endpoint, "distributed-tracing-sampling-rate": samplingRatePerMillion } = f;
+  const badAddress = endpointProblem(endpoint);
+  if (badAddress) throw new FlagError(`--distributed-tracing-address "${endpoint}": ${badAddress}`);
+  const badRate = samplingRateProblem(samplingRatePerMillion);
+  if (badRate) throw new FlagError(`--distributed-tracing-sampling-rate ${samplingRatePerMillion}: ${badRate}`);
+  return { endpoint, samplingRatePerMillion };
 }

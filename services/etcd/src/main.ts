@@ -1,8 +1,9 @@
 import { createLogger } from "@flotilla/process/logger.ts";
 import { runMain } from "@flotilla/process/main.ts";
+import { startTraced } from "@flotilla/tracing";
 import { createEtcd } from "./app.ts";
 import { commandLine } from "./command-line.ts";
-import { configOf } from "./config.ts";
+import { configOf, tracingOf } from "./config.ts";
 import { FLAGS } from "./options.ts";
 import { snapshotCommand } from "./restore/command.ts";
 import { nodeDisk } from "./storage/node-disk.ts";
@@ -24,5 +25,6 @@ await runMain("etcd", "An implementation of etcd's v3 API on Flotilla's own Raft
     deps.log.error(reason, { error });
     process.exit(1);
   };
-  return createEtcd({ ...deps, exit }, configOf(flags));
+  const service = { name: flags["distributed-tracing-service-name"], instance: flags["distributed-tracing-instance-id"] || flags.name };
+  return startTraced(deps, service, tracingOf(flags), (deps) => createEtcd({ ...deps, exit }, configOf(flags)));
 });

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, type Random, randomInt } from "@flotilla/base";
+import { type Clock, type Logger, type Random, randomInt, type Tracer } from "@flotilla/base";
 import { type Message, type NodeId, RawNode, type Rules } from "@flotilla/raft";
 import { Router } from "@flotilla/rpc/transport";
 import { Access } from "./api/access.ts";
@@ -31,6 +31,7 @@ export interface MemberDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly tracer?: Tracer | undefined;
   readonly peers: PeerTransport;
   readonly bcrypt: Bcrypt;
   /** Runs `fn` after the events that are already waiting (setImmediate). */
@@ -183,7 +184,7 @@ function serveClients(
   { self, clusterId, stateMachine }: InitialState,
   { replica, peers }: Components,
 ) {
-  const { clock, random } = deps;
+  const { clock, random, tracer } = deps;
   const memberId = String(self);
   const tokens = createTokens(config.authToken, config.authTokenTtl_s, clock);
   stateMachine.tokens = tokens instanceof SimpleTokens ? tokens : undefined;
@@ -194,12 +195,13 @@ function serveClients(
     peers,
     clock,
     random,
+    tracer,
     clusterId,
     memberId,
     header: new HeaderWriter(clusterId, memberId),
     limits: { request_bytes_max: config.request_bytes_max, txnOps_max: config.txnOps_max, quota_bytes: config.quota_bytes },
   };
-  const router = new ClientRouter(config.request_bytes_max + GRPC_OVERHEAD_BYTES, replica, clock, config.election_ms);
+  const router = new ClientRouter(config.request_bytes_max + GRPC_OVERHEAD_BYTES, replica, clock, config.election_ms, tracer);
   const api = serveClientApi(router, context, config.progressNotify_ms);
   const stop = () => {
     api.stop();

@@ -69,6 +69,7 @@ export function createWorkerDeps(deps: KubeletDeps, config: KubeletConfig, parts
     defaultRuntimeHandler: config.defaultRuntimeHandler,
     staticPodRuntimeHandler: config.staticPodRuntimeHandler,
     syncPeriod_ms: config.syncFrequency_ms,
+    tracer: deps.tracer,
     metrics,
   };
 }

@@ -1,4 +1,6 @@
 import { type FlagSpecs, featureGateProblem } from "@flotilla/process";
+import { settingsProblem } from "@flotilla/tracing/settings.ts";
+import { tracingOf } from "./configuration/tracing.ts";
 import { VERIFICATION_POLICIES } from "./images/pull-records.ts";
 
 /** The flags of the kubelet. Those that exist upstream have the same names. */
@@ -83,6 +85,12 @@ export const KUBELET_FLAGS = {
     default: "",
     oneOf: ["", "external"],
     help: "external: the node is tainted until a cloud-controller-manager has initialized it",
+  },
+  tracing: {
+    type: "map",
+    default: {},
+    help: "turn on OpenTelemetry tracing: endpoint=HOST:PORT,samplingRatePerMillion=N, as in the configuration file's field",
+    problem: (pairs) => settingsProblem({ ...tracingOf(pairs) }),
   },
   "provider-id": { type: "string", default: "", help: "the node's ID at its cloud provider" },
   "cluster-dns": { type: "list", default: [], help: "DNS servers of pods" },

@@ -2,12 +2,14 @@ import { existsSync, readFileSync } from "node:fs";
 import { type ClientConfig, createClient, createInformerFactory, loadKubeconfig } from "@flotilla/client";
 import { type Component, type MainDeps, runMain } from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
+import { startTraced } from "@flotilla/tracing";
 import { createKubelet } from "./app.ts";
 import { bootstrap } from "./bootstrap/bootstrap.ts";
 import { expiryOf, renewCertificate } from "./bootstrap/renew.ts";
 import { readNodeLimits } from "./cgroups/node-cgroup.ts";
 import { configOf, type KubeletFlags } from "./configuration/from-flags.ts";
 import { withConfigFile } from "./configuration/read.ts";
+import { tracingOf } from "./configuration/tracing.ts";
 import { withCpuQuotaCap } from "./cri/cpu-quota-cap.ts";
 import { multiplexRuntimes } from "./cri/multiplexer.ts";
 import { withOomKillDetection } from "./cri/oom-kill-detection.ts";
@@ -21,10 +23,10 @@ const readFile = (path: string): string => readFileSync(path, "utf8");
 async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   const config = await configOf(flags, deps);
   const others = Object.entries(flags["runtime-handler-endpoints"]).map(
-    ([handler, endpoint]) => [handler, connectRuntime(endpoint, deps.clock, flags["runtime-request-timeout"])] as const,
+    ([handler, endpoint]) => [handler, connectRuntime(endpoint, deps.clock, flags["runtime-request-timeout"], deps.tracer)] as const,
   );
   const main = withOomKillDetection(
-    connectRuntime(flags["container-runtime-endpoint"], deps.clock, flags["runtime-request-timeout"]),
+    connectRuntime(flags["container-runtime-endpoint"], deps.clock, flags["runtime-request-timeout"], deps.tracer),
     deps.clock,
   );
   const runtimes = others.length > 0 ? multiplexRuntimes(main, new Map(others)) : main;
@@ -66,4 +68,11 @@ async function start(flags: KubeletFlags, deps: MainDeps): Promise<Component> {
   };
 }
 
-await runMain("kubelet", "The kubelet runs the pods of one node.", KUBELET_FLAGS, start, (argv) => withConfigFile(argv, readFile));
+await runMain(
+  "kubelet",
+  "The kubelet runs the pods of one node.",
+  KUBELET_FLAGS,
+  (flags, deps) =>
+    startTraced(deps, { name: "kubelet", instance: flags["hostname-override"] }, tracingOf(flags.tracing), (deps) => start(flags, deps)),
+  (argv) => withConfigFile(argv, readFile),
+);

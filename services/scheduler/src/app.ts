@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Clock, Logger, Random, Tracer } from "@flotilla/base";
 import { type ApiClient, CacheSyncWaiter, type EventRecorder, type InformerFactory } from "@flotilla/client";
 import type { Registry } from "prom-client";
 import { Cache } from "./cache.ts";
@@ -18,6 +18,7 @@ export interface SchedulerDeps {
   clock: Clock;
   random: Random;
   log: Logger;
+  tracer?: Tracer | undefined;
   client: ApiClient;
   informers: InformerFactory;
   /** Returns the recorder for events of the scheduler with this name (spec.schedulerName of a pod). */

@@ -14,9 +14,20 @@ import {
   loadKubeconfig,
 } from "@flotilla/client";
 import { createCa, issue, type KeyPair } from "@flotilla/pki";
-import { type BaseDeps, eventLoopCheck, type FlagSpecs, runMain, serveSecure } from "@flotilla/process";
+import {
+  type BaseDeps,
+  type Component,
+  eventLoopCheck,
+  type FlagSpecs,
+  type Flags,
+  type MainDeps,
+  runMain,
+  serveSecure,
+} from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { registerBuildInfo } from "@flotilla/process/process-metrics.ts";
+import { startTraced } from "@flotilla/tracing";
+import { readTracingFile, TRACING_FILE_FLAG } from "@flotilla/tracing/config-file.ts";
 import { createScheduler } from "./app.ts";
 import { backoffOf, withElection } from "./configuration/process-settings.ts";
 import { plainProfile, readConfiguration } from "./configuration/read.ts";
@@ -44,11 +55,16 @@ const FLAGS = {
   "tls-cert-file": { type: "string", default: "", help: "serving certificate; if empty, one is generated at startup" },
   "tls-private-key-file": { type: "string", default: "", help: "private key for --tls-cert-file" },
   ...leaderElectionFlags("kube-scheduler"),
+  ...TRACING_FILE_FLAG,
 } satisfies FlagSpecs;
 
 const readFile = (path: string) => readFileSync(path, "utf8");
 
-await runMain("kube-scheduler", "Chooses a node for every pod that has none.", FLAGS, async (flags, deps) => {
+await runMain("kube-scheduler", "Chooses a node for every pod that has none.", FLAGS, (flags, deps) =>
+  startTraced(deps, { name: "kube-scheduler" }, readTracingFile(flags), (deps) => start(flags, deps)),
+);
+
+async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
   const plugins = [...DEFAULT_PLUGINS, ...(await Promise.all(flags["plugin-files"].map(loadPlugin)))];
   const configuration = flags.config === "" ? undefined : readConfiguration(readFile(flags.config), plugins);
   const document = configuration?.document;
@@ -101,7 +117,7 @@ await runMain("kube-scheduler", "Chooses a node for every pod that has none.", F
       client.close();
     },
   };
-});
+}
 
 /**
  * Schedules pods whenever this process holds the lease. Upstream's process exits if it loses the lease. We stop scheduling and

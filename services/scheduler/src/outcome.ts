@@ -1,18 +1,28 @@
 import { findCondition, isNotFound, isPodTerminating, type KubeObject, type Pod, Pods, transitionTime } from "@flotilla/api";
-import { type Clock, type Logger, rfc3339 } from "@flotilla/base";
+import { type Clock, type Logger, rfc3339, type Tracer } from "@flotilla/base";
 import type { ApiClient, EventRecorder } from "@flotilla/client";
 import type { Extender } from "./extenders/extender.ts";
 import { schedulerOf } from "./scheduler-name.ts";
+import { podSpan } from "./tracing.ts";
 
 export interface OutcomeDeps {
   client: ApiClient;
   recorder: EventRecorder;
   clock: Clock;
   log: Logger;
+  /** Undefined if tracing is off. */
+  tracer?: Tracer | undefined;
 }
 
 /** Binds a pod to a node, through the first of the extenders if there are any. Rejects if the API server or the extender rejects. */
-export async function bind(deps: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
+export function bind(deps: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
+  if (!deps.tracer) return sendBinding(deps, pod, nodeName, binders);
+  return deps.tracer.run("bind Pod", podSpan(deps.clock, pod, { "k8s.node.name": nodeName }), () =>
+    sendBinding(deps, pod, nodeName, binders),
+  );
+}
+
+async function sendBinding(deps: OutcomeDeps, pod: Pod, nodeName: string, binders: readonly Extender[]): Promise<void> {
   const { name, namespace, uid } = pod.metadata;
   if (binders.length === 0 || !(await bindByExtender(deps, pod, nodeName, binders))) {
     const target = { apiVersion: "v1", kind: "Node", name: nodeName };

@@ -15,6 +15,7 @@ import { PreBinds } from "./pre-binds.ts";
 import { cheapest, type Preemption, preempt } from "./preempt.ts";
 import { schedulerOf } from "./scheduler-name.ts";
 import type { SchedulingQueue } from "./scheduling-queue.ts";
+import { decisionAttributes, podSpan } from "./tracing.ts";
 
 /** Maximum number of concurrent binds. */
 const BINDS_LIMIT = 100;
@@ -136,7 +137,10 @@ export class Scheduler {
     const framework = extenderPlugin
       ? { ...profile.framework, plugins: [...plugins, { plugin: extenderPlugin, weight: 1 }] }
       : profile.framework;
+    const span = this.deps.tracer?.start("schedule Pod", podSpan(this.deps.clock, pod));
     const decision = decide(cycle, framework, this.rotation);
+    span?.setAttributes(decisionAttributes(decision));
+    span?.end(decision.kind === "failed" ? decision.why : undefined);
     metrics.algorithm.observe(this.secondsSince(deciding_ms));
     if (decision.kind === "failed") {
       void this.failed(pod, decision.why, started_ms);

@@ -59,6 +59,10 @@ export function upCommand(program: Command, context: Context): void {
       "experimental: run in a simulated cloud with these zones (default: eu-1a,eu-1b,eu-1c), which has load balancers, volumes and node groups",
     )
     .option("--federation", "experimental: run no pods here, and distribute objects to other clusters (see `federation join`)")
+    .option(
+      "--tracing [endpoint]",
+      "send OpenTelemetry traces to this OTLP collector (default: host.flotilla.internal:4317, on this host), or off",
+    )
     .option("--api-port <port>", "port of the API on 127.0.0.1 (default: 6443, or the next free one)", count(1, 65535))
     .option(
       "--services-port <port>",
@@ -91,6 +95,7 @@ export function configOf(context: Context, clusterName: string, options: any, cl
     servicesPort: options.servicesPort ?? 0,
     etcdBinary: options.etcdBinary ?? "",
     grpcTransport: options.grpcTransport ?? "",
+    tracing: options.tracing === true ? "on" : (options.tracing ?? ""),
     dockerEndpoint: (options.runtime ?? "docker") === "docker" ? dockerEndpoint(context.hostEnv) : DEFAULT_DOCKER_ENDPOINT,
     configFile: clusterFile?.text ?? "",
     configDir: clusterFile?.dir ?? "",

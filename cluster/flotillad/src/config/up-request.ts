@@ -25,6 +25,7 @@ import {
   nodesOf,
   parseClusterFile,
   planPools,
+  requestedTracing,
   resize,
   SpecError,
 } from "@flotilla/cluster-spec";
@@ -48,6 +49,7 @@ export function parseUpRequest(config: ClusterConfig): ChangeRequest {
     servicesPort: config.servicesPort || file?.servicesPort,
     etcdBinary: config.etcdBinary || file?.etcdBinary,
     grpcTransport: grpcTransportOf(config.grpcTransport) ?? file?.grpcTransport,
+    tracing: requestedTracing(config.tracing, file),
     cloud: config.cloudZones.length > 0 ? cloudOf({ ...file?.cloud, zones: config.cloudZones }) : file?.cloud,
     ...(config.federation ? { federation: true } : {}),
     nodeResources: config.nodeResources,
@@ -95,6 +97,7 @@ export function initialSpec(
     apiPort: requested.apiPort ?? DEFAULT_API_PORT,
     ...(requested.servicesPort && { servicesPort: requested.servicesPort }),
     ...(requested.grpcTransport && { grpcTransport: requested.grpcTransport }),
+    ...(requested.tracing && requested.tracing !== "off" && { tracing: requested.tracing }),
     ...(requested.cloud ? { cloud: requested.cloud } : {}),
     ...(requested.federation ? { federation: true } : {}),
     loadBalancer: gatewayOf(network),

@@ -66,7 +66,8 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
     Object.entries(values).map(([name, value]) => ({ component, name, value, remove: false })),
   );
   const cloudZones = spec.cloud?.zones ?? [];
-  const extra = { configFile: "", configDir: "", flags, etcdBinary, cloudZones, federation: spec.federation === true };
+  const tracing = spec.tracing?.endpoint ?? "";
+  const extra = { tracing, configFile: "", configDir: "", flags, etcdBinary, cloudZones, federation: spec.federation === true };
   const nodeResources = { ...spec.nodeResources };
   return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, nodeResources, ...extra };
 }

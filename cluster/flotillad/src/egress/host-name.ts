@@ -1,8 +1,6 @@
 import { familyOf } from "@flotilla/base";
+import { HOST_NAME } from "@flotilla/cluster-spec";
 import { AUTHORITATIVE_ANSWER, decode, encode } from "dns-packet";
-
-/** The DNS name of the host for pods, like `host.minikube.internal` and `host.docker.internal`. */
-export const HOST_NAME = "host.flotilla.internal";
 
 const TTL_S = 60;
 

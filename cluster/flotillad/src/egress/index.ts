@@ -1,6 +1,5 @@
 /** Egress from the cluster to the host, its nameservers, registries and the Internet. Start with `uplink.ts`. */
 export { HostLink } from "./host-link.ts";
-export { HOST_NAME } from "./host-name.ts";
 export { clusterRanges, overlapsAny, routedRanges } from "./host-routes.ts";
 export { HostServices } from "./host-services.ts";
 export { tryOpenUplink, type Uplink } from "./uplink.ts";

@@ -1,12 +1,11 @@
 import { join } from "node:path";
-import { controlPlanesOf, hostAddressOf, type NodeSpec } from "@flotilla/cluster-spec";
+import { controlPlanesOf, HOST_NAME, hostAddressOf, type NodeSpec } from "@flotilla/cluster-spec";
 import type { InjectedFault } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { type AgentCluster, onNode, prepareNodeFault } from "@flotilla/control/nodes.ts";
 import type { EtcdFault, Fault } from "@flotilla/rpc/control";
 import type { EtcdWatchTask } from "@flotilla/rpc/control/agent";
 import { type Cluster, findTarget } from "../cluster/index.ts";
-import { HOST_NAME } from "../egress/index.ts";
 import { powerFailureLimit } from "../nodes/index.ts";
 import { cloudFault } from "./cloud-fault.ts";
 import type { FaultDeps } from "./dependencies.ts";

@@ -1,6 +1,5 @@
 import { dirname, join } from "node:path";
 import { getuid } from "node:process";
-import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
 import {
   addressesOf,
   type ClusterSpec,
@@ -11,9 +10,12 @@ import {
   type Install,
   installDirsOf,
   isIPv6Only,
+  type Layout,
+  type NodeLayout,
   type NodeSpec,
   nodeCommand,
   resourcesOf,
+  tracingArgs,
   withFlags,
 } from "@flotilla/cluster-spec";
 import { ServiceConfig } from "@flotilla/rpc/node";
@@ -203,5 +205,6 @@ function kubeletSettings(context: NodeContext, paths: NodeLayout): string[] {
     // The cloud provider's network has the routes to other nodes' pods.
     ...(spec.cloud ? ["--cloud-provider=external", "--pod-routes=false"] : []),
     ...failoverArgs(spec, "kubelet"),
+    ...tracingArgs(spec, "kubelet", paths),
   ];
 }

@@ -9,6 +9,9 @@ import {
   type NodeLayout,
   type NodeSpec,
   nodeDirs,
+  nodeTracing,
+  tracingConfiguration,
+  tracingFile,
 } from "@flotilla/cluster-spec";
 import {
   AUDIT_POLICY,
@@ -20,6 +23,7 @@ import {
   type HostPathVolume,
   type StaticPod,
   staticPodManifest,
+  tracingVolumes,
 } from "@flotilla/cluster-spec/manifests/index.ts";
 import type { ClusterCas, IssueEnv } from "@flotilla/pki";
 import { replaceFile } from "@flotilla/process";
@@ -68,12 +72,18 @@ export function prepareNode(options: PrepareOptions): PrepareResult {
   }
   if (node.role !== "control-plane") return prepared;
   replaceFile(auditPolicyFile(layout), AUDIT_POLICY);
+  const tracing = nodeTracing(spec);
+  if (tracing) replaceFile(tracingFile(layout), tracingConfiguration(tracing));
   if (spec.cloud)
     replaceFile(cloudConfigFile(layout), `${JSON.stringify({ url: `http://${cloudAddress(spec)}`, token: options.cloudToken })}\n`, 0o600);
   const writer = manifestWriter(layout);
   for (const pod of controlPlanePods(spec, node, NODE_PATHS)) {
     const name = `${pod.component}.yaml`;
-    const volumes = [...componentVolumes(pod.component), ...extraVolumes(pod, node, installDirs)];
+    const volumes = [
+      ...componentVolumes(pod.component),
+      ...(tracing ? tracingVolumes(pod.component) : []),
+      ...extraVolumes(pod, node, installDirs),
+    ];
     const text = staticPodManifest(pod, componentImage(pod.component, spec), volumes);
     switch (writer.put(name, text, restore)) {
       case "edited":

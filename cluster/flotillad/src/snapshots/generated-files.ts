@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { unlessErrorCode } from "@flotilla/base";
-import { nodeLayout } from "@flotilla/cluster-spec";
+import { nodeLayout, tracingFile } from "@flotilla/cluster-spec";
 import { auditPolicyFile } from "@flotilla/cluster-spec/manifests/index.ts";
 import { credentialFiles } from "../certificates/index.ts";
 import { KUBELET_DEFAULTS, KUBELET_DEFAULTS_TEXT, kubeletConfigWriter, manifestWriter, SHELL_TOOLS } from "../nodes/index.ts";
@@ -22,6 +22,7 @@ export function generatedFiles(root: string): string[] {
   const files = [
     ...credentialFiles(paths),
     auditPolicyFile(paths),
+    tracingFile(paths),
     manifests.record,
     config.record,
     ...manifests.unedited(manifestNames),

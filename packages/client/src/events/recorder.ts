@@ -1,5 +1,5 @@
 import { byteLength, type Event, Events, isApiError, isNotFound, type KubeObject, type Stored } from "@flotilla/api";
-import { type Clock, type Logger, rfc3339, rfc3339Micro, sleep } from "@flotilla/base";
+import { type Clock, type Logger, rfc3339, rfc3339Micro, sleep, type Tracer } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
 import { COMBINED, EventCorrelator, type KnownEvent } from "./correlator.ts";
 
@@ -7,6 +7,7 @@ export interface RecorderDeps {
   client: ApiClient;
   clock: Clock;
   log: Logger;
+  tracer?: Tracer | undefined;
 }
 
 /** The object that an Event is about. Objects read through the client have all these fields; fieldPath names a container. */
@@ -150,7 +151,8 @@ export function createEventRecorder(
       if (queue.length >= QUEUE_MAX) return log.warn("event queue full, dropped", { reason });
       const kept = details ? noteOf(message) : message.slice(0, MESSAGE_CHARS_MAX);
       queue.push({ reference: referenceTo(object), type, reason, message: kept, at_ms: clock.now(), details });
-      sending ??= Promise.resolve().then(drain);
+      // The queue has the events of all objects, so sending them is not part of the caller's trace.
+      sending ??= Promise.resolve().then(() => (deps.tracer ? deps.tracer.activate(undefined, drain) : drain()));
     },
     flush: () => sending ?? Promise.resolve(),
   };

@@ -1,5 +1,5 @@
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
-import type { Clock, Logger } from "@flotilla/base";
+import type { Clock, Logger, Tracer } from "@flotilla/base";
 import { Channel, type Dial, hotPathDial, type TlsOptions } from "@flotilla/rpc";
 import type { ClientConfig, TlsConfig } from "../kubeconfig.ts";
 
@@ -28,12 +28,12 @@ export class ServerPool {
   private readonly failures = new Map<number, { error: unknown; at_ms: number }>();
   private current = 0;
 
-  constructor(deps: { clock: Clock; log: Logger; dial?: Dial }, { grpcServers, server, tls }: ClientConfig) {
+  constructor(deps: { clock: Clock; log: Logger; dial?: Dial; tracer?: Tracer | undefined }, { grpcServers, server, tls }: ClientConfig) {
     this.clock = deps.clock;
     this.log = deps.log;
     this.addresses = grpcServers;
     this.channels = grpcServers.map(() => undefined);
-    const options = { clock: deps.clock, keepalive: KEEPALIVE, dial: deps.dial ?? hotPathDial };
+    const options = { clock: deps.clock, keepalive: KEEPALIVE, dial: deps.dial ?? hotPathDial, tracer: deps.tracer };
     this.connect = (address) =>
       server.startsWith("http://")
         ? new Channel(`http://${address}`, options)

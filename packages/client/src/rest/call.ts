@@ -1,5 +1,5 @@
 import { ApiError, apiError, REASON_CODES, type Status, type StatusReason } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
+import type { Clock, Tracer } from "@flotilla/base";
 import { decode, encode } from "../codec.ts";
 import { bearerToken, impersonationHeaders, type TokenSource } from "../credentials.ts";
 import type { ClientConfig, ReadFile } from "../kubeconfig.ts";
@@ -13,16 +13,24 @@ export interface RestDeps {
   impersonation?: Record<string, string> | undefined;
   /** Undefined if requests are not recorded. */
   metrics?: { recorder: ClientMetrics; clock: Clock; host: string } | undefined;
+  tracer?: Tracer | undefined;
 }
 
 /** Returns what all REST calls of a client have in common. */
 export function restDeps(
-  deps: { clock: Clock; readFile: ReadFile; http: HttpTransport; tokens?: TokenSource; clientMetrics?: ClientMetrics },
+  deps: {
+    clock: Clock;
+    readFile: ReadFile;
+    http: HttpTransport;
+    tokens?: TokenSource;
+    clientMetrics?: ClientMetrics;
+    tracer?: Tracer | undefined;
+  },
   { server, credentials, userAgent = "flotilla", impersonate }: ClientConfig,
 ): RestDeps {
   const tokens = deps.tokens ?? { current: bearerToken(credentials, deps), invalidate() {} };
   const metrics = deps.clientMetrics && { recorder: deps.clientMetrics, clock: deps.clock, host: URL.parse(server)?.host ?? server };
-  return { http: deps.http, tokens, userAgent, impersonation: impersonationHeaders({ impersonate }), metrics };
+  return { http: deps.http, tokens, userAgent, impersonation: impersonationHeaders({ impersonate }), metrics, tracer: deps.tracer };
 }
 
 const TIMEOUT_MS = 10_000;
@@ -53,12 +61,14 @@ export async function callRest<R>(deps: RestDeps, call: RestCall): Promise<R> {
 export async function open(deps: RestDeps, call: RestCall, timeout_ms: number): Promise<HttpResponse> {
   const body = call.body === undefined ? undefined : encode(call.body);
   const token = await deps.tokens.current();
+  const traceparent = deps.tracer?.traceparent();
   const headers = {
     accept: call.accept ?? "application/json",
     ...(body ? { "content-type": call.contentType ?? "application/json" } : {}),
     "user-agent": deps.userAgent,
     ...deps.impersonation,
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+    ...(traceparent === undefined ? undefined : { traceparent }),
   };
   const { metrics } = deps;
   let response: HttpResponse;

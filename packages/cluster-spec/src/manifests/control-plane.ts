@@ -6,6 +6,7 @@ import type { NodeLayout } from "../layout.ts";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
 import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
 import { type ClusterSpec, controlPlanesOf, type NodeSpec, nodeAddress } from "../spec.ts";
+import { nodeTracing, READS_TRACING_FILE, tracingArgs } from "../tracing.ts";
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
 
@@ -23,9 +24,14 @@ const podBuilders = ({ cloud, federation: isFederation }: ClusterSpec) =>
 
 /** Returns the static pods of a control plane node. User flags take precedence over the defaults. */
 export function controlPlanePods(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod[] {
+  const tracing = nodeTracing(spec);
   return podBuilders(spec).map((make) => {
     const pod = make(spec, node, layout);
-    return { ...pod, args: withFlags(pod.args, spec.flags[pod.component as ComponentName]) };
+    const component = pod.component as ComponentName;
+    const args = withFlags([...pod.args, ...tracingArgs(spec, component, layout)], spec.flags[component]);
+    if (!tracing || !READS_TRACING_FILE.includes(component)) return { ...pod, args };
+    // The kubelet only restarts a static pod if its manifest changes, so the manifest repeats what the file says.
+    return { ...pod, args, annotations: { "flotilla.dev/tracing": JSON.stringify(tracing) } };
   });
 }
 

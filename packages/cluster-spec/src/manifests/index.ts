@@ -4,4 +4,4 @@ export { ADDON_COMPONENTS, componentImage, registerComponentImages } from "./com
 export { COMPONENT_ORDER, CONTROL_PLANE_COMPONENTS, cloudConfigFile, controlPlanePods } from "./control-plane.ts";
 export { type HostPathVolume, type StaticPod, staticPodManifest } from "./static-pod.ts";
 export { bundleScript, etcdctlScript } from "./tool-scripts.ts";
-export { componentVolumes } from "./volumes.ts";
+export { componentVolumes, tracingVolumes } from "./volumes.ts";

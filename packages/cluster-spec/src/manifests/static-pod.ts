@@ -9,6 +9,7 @@ export interface HostPathVolume {
 export interface StaticPod {
   component: string;
   args: string[];
+  annotations?: Record<string, string>;
   /** Whether its flags may reference user files: policies, keys, configurations. */
   readsFiles: boolean;
   /** Resource requests with kubeadm's values. The scheduler counts them when it places other pods on the node. */
@@ -31,6 +32,7 @@ export function staticPodManifest(pod: StaticPod, image: string, volumes: readon
         name: pod.component,
         namespace: "kube-system",
         labels: { component: pod.component, tier: "control-plane" },
+        ...(pod.annotations && { annotations: pod.annotations }),
       },
       spec: {
         hostNetwork: true,

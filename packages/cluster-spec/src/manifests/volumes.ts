@@ -1,5 +1,6 @@
 import { dirname, join } from "node:path";
 import { NODE_PATHS } from "../node-paths.ts";
+import { READS_TRACING_FILE, tracingFile } from "../tracing.ts";
 import { auditLogFile, auditPolicyFile } from "./audit.ts";
 import { cloudConfigFile } from "./control-plane.ts";
 import type { HostPathVolume } from "./static-pod.ts";
@@ -25,3 +26,7 @@ const VOLUMES: Record<string, HostPathVolume[]> = {
 
 /** Returns the volumes with the files that a control plane component's default flags name. Where kubeadm has one, it has the same name. */
 export const componentVolumes = (component: string): HostPathVolume[] => VOLUMES[component] ?? [];
+
+/** Returns the volumes that a component also needs if the cluster's tracing is on. */
+export const tracingVolumes = (component: string): HostPathVolume[] =>
+  READS_TRACING_FILE.includes(component) ? [file("tracing-config", tracingFile(NODE_PATHS))] : [];

@@ -1,4 +1,4 @@
-import { type Clock, type Deferred, deferred } from "@flotilla/base";
+import { type Clock, type Deferred, deferred, type Tracer } from "@flotilla/base";
 import { frame } from "../message-frames.ts";
 import type { ClientStreamMethod, Method, ServerStreamMethod, UnaryMethod } from "../method.ts";
 import { Code, RpcError } from "../rpc-error.ts";
@@ -17,6 +17,8 @@ export interface ChannelOptions {
   readonly keepalive?: KeepaliveOptions;
   /** Opens the connections. By default grpc-js does; etcd and flotilla.api.v1 are called through `hotPathDial`. */
   readonly dial?: Dial | undefined;
+  /** Unary calls within a sampled span get a span of their own, which the server can continue. */
+  readonly tracer?: Tracer | undefined;
 }
 
 export interface CallOptions {
@@ -70,6 +72,18 @@ export class Channel {
    * @throws RpcError
    */
   call<Q, R>(method: UnaryMethod<Q, R>, request: Q, options: CallOptions = {}): Promise<R> {
+    const { tracer } = this.options;
+    return tracer ? this.callInSpan(tracer, method, request, options) : this.callUnary(method, request, options);
+  }
+
+  private callInSpan<Q, R>(tracer: Tracer, method: UnaryMethod<Q, R>, request: Q, options: CallOptions): Promise<R> {
+    const attributes = { "rpc.system": "grpc", "server.address": this.target };
+    return tracer.child(method.path.slice(1), { kind: "client", attributes }, () =>
+      this.callUnary(method, request, options, tracer.traceparent()),
+    );
+  }
+
+  private callUnary<Q, R>(method: UnaryMethod<Q, R>, request: Q, options: CallOptions, traceparent?: string): Promise<R> {
     return new Promise((resolve, reject) => {
       let result: { response: R } | undefined;
       const events: CallEvents = {
@@ -78,7 +92,7 @@ export class Channel {
         },
         onClose: (error) => (result && !error ? resolve(result.response) : reject(error ?? noResponseError())),
       };
-      this.start(method, options, events).write(frame(method.requestSerialize(request)), true);
+      this.start(method, options, events, traceparent).write(frame(method.requestSerialize(request)), true);
     });
   }
 
@@ -133,10 +147,11 @@ export class Channel {
   }
 
   // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
-  private start(method: Method<any, any>, options: CallOptions, events: CallEvents): OpenStream {
+  private start(method: Method<any, any>, options: CallOptions, events: CallEvents, traceparent?: string): OpenStream {
     const { connection } = this.connected();
     const { timeout_ms, signal } = options;
-    const head = this.headOf(method.path, options);
+    const cached = this.headOf(method.path, options);
+    const head = traceparent === undefined ? cached : { path: cached.path, metadata: { ...cached.metadata, traceparent } };
     if (timeout_ms === undefined && !signal) return connection.call(head, events);
     const activityCount = connection.activityCount;
     let deadlineError: RpcError | undefined;

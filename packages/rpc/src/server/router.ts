@@ -11,6 +11,8 @@ export type { Session } from "./call-stream.ts";
 const PATH_CHARS_SHOWN = 256;
 
 class Call {
+  /** The status with which the server has ended the call, if it has. */
+  code: Code | undefined;
   protected readonly stream: CallStream;
   protected readonly stats: CallStats;
   private readonly stopTimer: (() => void) | undefined;
@@ -22,7 +24,8 @@ class Call {
   }
 
   /** Records the end of the call in its method's statistics. */
-  recordEnd(code: number): void {
+  recordEnd(code: Code): void {
+    this.code = code;
     this.stats.finish(code);
     this.stopTimer?.();
   }

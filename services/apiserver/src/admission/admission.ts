@@ -1,4 +1,5 @@
 import { apiError, type KubeObject, managersProblem, type ObjectMeta, type ResourceDefinition, type ScaleView } from "@flotilla/api";
+import type { Tracer } from "@flotilla/base";
 import type { AdmissionAttributes, AdmissionPlugin } from "./plugin.ts";
 import { MutationRounds } from "./reinvocation.ts";
 
@@ -44,6 +45,12 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
     },
   };
 }
+
+/** Gives each phase of admission a span. */
+export const tracedAdmission = (tracer: Tracer, { mutate, validate }: Admission): Admission => ({
+  mutate: (...args) => tracer.child("Mutating admission", {}, () => mutate(...args)),
+  validate: (...args) => tracer.child("Validating admission", {}, () => validate(...args)),
+});
 
 /** A webhook or policy can't move an object into another namespace. */
 function checkNamespace({ namespace }: AdmissionAttributes, object: KubeObject): void {

@@ -4,7 +4,7 @@ import type { Registry } from "prom-client";
 import type { Authorizer } from "../authz/authorizer.ts";
 import { WebhookClient } from "../network/webhook-client.ts";
 import type { EtcdStore } from "../storage/etcd-store.ts";
-import { type Admission, createAdmission } from "./admission.ts";
+import { type Admission, createAdmission, tracedAdmission } from "./admission.ts";
 import { enabledPlugins } from "./choose.ts";
 import type { PluginSettings } from "./config-file.ts";
 import type { AdmissionDeps } from "./plugins/index.ts";
@@ -31,7 +31,7 @@ export function buildAdmission(
   config: AdmissionConfig,
   { metrics, ...components }: AdmissionComponents,
 ): Admission & { close(): void } {
-  const webhooks = new WebhookClient(components.store, deps.clock, deps.random);
+  const webhooks = new WebhookClient(components.store, deps.clock, deps.random, deps.tracer);
   const plugins = enabledPlugins(
     {
       ...deps,
@@ -44,5 +44,6 @@ export function buildAdmission(
     config.enableAdmission,
     config.disableAdmission,
   );
-  return { ...createAdmission(plugins), close: () => webhooks.close() };
+  const admission = createAdmission(plugins);
+  return { ...(deps.tracer ? tracedAdmission(deps.tracer, admission) : admission), close: () => webhooks.close() };
 }

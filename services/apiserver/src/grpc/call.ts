@@ -42,6 +42,7 @@ export function callOf(
     ifNoneMatch: undefined,
     now_ms: clock.now(),
     userAgent: headers["x-user-agent"] ?? headers["user-agent"] ?? "",
+    traceparent: headers["traceparent"],
     body: () => Promise.resolve(body ?? NOTHING),
     signal: abort.signal,
     user: { name: "", groups: [] },

@@ -70,6 +70,10 @@ class HttpCall implements Call {
     if (!this.credentials.certificate) this.connections?.markAuthenticated(this.request.socket);
   }
 
+  get traceparent(): string | undefined {
+    return this.request.headers["traceparent"]?.toString();
+  }
+
   get signal(): AbortSignal {
     return this.disconnection.signal;
   }

@@ -1,6 +1,6 @@
 import { Agent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
-import { type Clock, formatDuration, joinHostPort, type Random, readJson } from "@flotilla/base";
+import { type Clock, formatDuration, joinHostPort, type Random, readJson, type Tracer } from "@flotilla/base";
 import type { WatchCache } from "../storage/watch-cache.ts";
 import { type Address, serviceEndpoint } from "./service-endpoint.ts";
 
@@ -47,12 +47,14 @@ export class WebhookClient {
   private readonly store: { cache(resource: string): WatchCache };
   private readonly clock: Clock;
   private readonly random: Random;
+  private readonly tracer: Tracer | undefined;
   private readonly agents = new Map<string, Agent>();
 
-  constructor(store: { cache(resource: string): WatchCache }, clock: Clock, random: Random) {
+  constructor(store: { cache(resource: string): WatchCache }, clock: Clock, random: Random, tracer?: Tracer) {
     this.store = store;
     this.clock = clock;
     this.random = random;
+    this.tracer = tracer;
   }
 
   /**
@@ -105,6 +107,8 @@ export class WebhookClient {
           "user-agent": "kube-apiserver-admission",
         },
       });
+      const traceparent = this.tracer?.traceparent();
+      if (traceparent) request.setHeader("traceparent", traceparent);
       let settled = false;
       const finish = (settle: () => void) => {
         // After an abort, the request emits another error, which is ignored.

@@ -1,5 +1,5 @@
 import type { Definitions, WriteContext } from "@flotilla/api";
-import { type Clock, type Logger, type Random, randomName, uuid } from "@flotilla/base";
+import { type Clock, type Logger, type Random, randomName, type Tracer, uuid } from "@flotilla/base";
 import type { ReconcilerMetrics } from "@flotilla/controller";
 import type { Admission } from "../admission/admission.ts";
 import type { Authorizer } from "../authz/authorizer.ts";
@@ -12,6 +12,8 @@ export interface ServerContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  /** Undefined if tracing is off. */
+  readonly tracer?: Tracer | undefined;
   readonly definitions: Definitions;
   readonly store: EtcdStore;
   readonly admission: Admission;

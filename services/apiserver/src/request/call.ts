@@ -54,6 +54,8 @@ export interface Call {
   readonly ifNoneMatch: string | undefined;
   readonly now_ms: number;
   readonly userAgent: string;
+  /** The header of W3C Trace Context, if the client has sent one. */
+  readonly traceparent?: string | undefined;
   /** Reads the whole body. @throws ApiError RequestEntityTooLarge */
   body(): Promise<Uint8Array>;
   /** Aborts if the client disconnects or the request times out. */

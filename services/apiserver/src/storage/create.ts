@@ -25,9 +25,9 @@ export function createStorage(
   deps: BaseDeps & { dial?: Dial; onEtcdRestored?: (reason: string) => void },
   { etcd, compaction_ms, encryption }: StorageConfig,
 ): Storage {
-  const { clock, log, dial } = deps;
+  const { clock, log, dial, tracer } = deps;
   const encrypted = createEncryption(deps, encryption);
-  const store = new EtcdStore(clock, log, { ...etcd, dial }, encrypted?.transformer, deps.onEtcdRestored);
+  const store = new EtcdStore(clock, log, { ...etcd, dial, tracer }, encrypted?.transformer, deps.onEtcdRestored);
   const compactor = new Compactor(store.compaction, clock, log, compaction_ms);
   return {
     store,

@@ -48,8 +48,8 @@ export class EtcdStore {
   /** The error for all watches, once etcd is known to have been restored. */
   private restored: ApiError | undefined;
   private readonly restoredListeners = new Set<(error: ApiError) => void>();
-  /** Number of full lists from etcd. Client lists are served from the caches. */
-  loads = 0;
+  /** The number of lists from etcd that have read objects of each resource. Most lists of clients are served from the caches instead. */
+  readonly lists = new Map<string, number>();
   /** Called after each request to etcd for objects, with upstream's name for the operation. */
   onRequest: ((operation: string, resource: string, seconds: number, failed: boolean) => void) | undefined;
   /**
@@ -215,6 +215,7 @@ export class EtcdStore {
   ): Promise<{ entries: Entry[]; more: boolean; count: number }> {
     const key = Buffer.from(after > prefix ? `${after}\0` : prefix);
     const rangeEnd = prefixEnd(prefix);
+    this.countList(resourceOfKey(prefix));
     try {
       const page = await this.measured("list", prefix, this.client.range(RangeRequest.create({ key, rangeEnd, limit, revision })));
       return { entries: page.kvs.map((kv) => this.entryOf(kv)), more: page.more, count: page.count };
@@ -307,8 +308,12 @@ export class EtcdStore {
     return request;
   }
 
+  private countList(resource: string): void {
+    this.lists.set(resource, (this.lists.get(resource) ?? 0) + 1);
+  }
+
   private load(revision: number, values: KeyValue[]): void {
-    this.loads++;
+    for (const resource of new Set(values.map(({ key }) => resourceOfKey(key.toString())))) this.countList(resource);
     if (!this.loaded) {
       this.loaded = true;
       this.loadRevision = revision;

@@ -30,7 +30,7 @@ export function registerStorageMetrics(registry: Registry, store: EtcdStore): vo
     registers,
     collect() {
       this.reset();
-      for (const resource of store.resources.keys()) this.inc({ resource }, store.loads);
+      for (const [resource, count] of store.lists) this.inc({ resource }, count);
     },
   });
 }

@@ -27,6 +27,7 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
   const controller = startReconciler(context, [sets, nodes, pods, history.revisions], {
     name: "daemonset",
     workers: context.config.concurrentSyncs.daemonSet,
+    traces: { kind: "DaemonSet", lister: sets.lister },
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const set = sets.lister.get(name, namespace);

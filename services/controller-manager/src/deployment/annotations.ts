@@ -1,4 +1,4 @@
-import type { Deployment, ReplicaSet } from "@flotilla/api";
+import { type Deployment, type ReplicaSet, TRACED_AT, TRACEPARENT } from "@flotilla/api";
 
 export const REVISION = "deployment.kubernetes.io/revision";
 const REVISION_HISTORY = "deployment.kubernetes.io/revision-history";
@@ -8,7 +8,7 @@ const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 const ROLLBACK_TO = "deprecated.deployment.rollback.to";
 
 /** Annotations that belong to a single object and are therefore not copied from a Deployment to its ReplicaSets. */
-const NOT_COPIED = new Set([LAST_APPLIED, REVISION, REVISION_HISTORY, DESIRED_REPLICAS, MAX_REPLICAS, ROLLBACK_TO]);
+const NOT_COPIED = new Set([LAST_APPLIED, REVISION, REVISION_HISTORY, DESIRED_REPLICAS, MAX_REPLICAS, ROLLBACK_TO, TRACEPARENT, TRACED_AT]);
 
 export type Annotations = Record<string, string>;
 

@@ -29,6 +29,7 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
   const controller = startReconciler(context, [deployments, sets, pods], {
     name: "deployment",
     workers: context.config.concurrentSyncs.deployment,
+    traces: { kind: "Deployment", lister: deployments.lister },
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const deployment = deployments.lister.get(name, namespace);

@@ -33,6 +33,7 @@ export function startJobController(context: Needs<"client" | "informers" | "reco
     name: "job",
     workers: context.config.concurrentSyncs.job,
     queue: RETRY,
+    traces: { kind: "Job", lister: jobs.lister },
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const cached = jobs.lister.get(name, namespace);

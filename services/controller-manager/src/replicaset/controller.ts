@@ -58,6 +58,7 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
   const controller = startReconciler(context, [sets, pods], {
     name: kind.name,
     workers: kind.workers,
+    traces: { kind: type.kind, lister: sets.lister },
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const object = sets.lister.get(name, namespace);

@@ -38,6 +38,7 @@ export function startStatefulSetController(context: Needs<"client" | "informers"
   const controller = startReconciler(context, [sets, pods, claims, revisions], {
     name: "statefulset",
     workers: context.config.concurrentSyncs.statefulSet,
+    traces: { kind: "StatefulSet", lister: sets.lister },
     reconcile: async (key) => {
       const { name, namespace } = splitKey(key);
       const set = sets.lister.get(name, namespace);

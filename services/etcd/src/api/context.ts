@@ -1,4 +1,4 @@
-import type { Clock, Random } from "@flotilla/base";
+import type { Clock, Random, Tracer } from "@flotilla/base";
 import type { MessageFns } from "@flotilla/rpc";
 import { encode } from "@flotilla/rpc";
 import type { UnaryCall } from "@flotilla/rpc/transport";
@@ -10,6 +10,7 @@ import type { Replica } from "../node/replica.ts";
 import type { Result } from "../node/state-machine.ts";
 import type { PeerTransport } from "../peer/transport.ts";
 import type { Access } from "./access.ts";
+import { traceProposal } from "./tracing.ts";
 
 /** The state that the services of the client API share. */
 export interface ApiContext {
@@ -17,6 +18,7 @@ export interface ApiContext {
   readonly peers: PeerTransport;
   readonly clock: Clock;
   readonly random: Random;
+  readonly tracer?: Tracer | undefined;
   readonly clusterId: string;
   readonly memberId: string;
   readonly access: Access;
@@ -48,8 +50,9 @@ export function propose(
   decoded: unknown,
   done: (result: Result | Error) => void,
 ): void {
-  if (authInfo.user === "") c.replica.propose(kind, payload, decoded, done);
-  else c.replica.propose("signed", sign(authInfo, kind, payload), decoded, done);
+  const callback = c.tracer ? traceProposal(c.tracer, c.replica, done) : done;
+  if (authInfo.user === "") c.replica.propose(kind, payload, decoded, callback);
+  else c.replica.propose("signed", sign(authInfo, kind, payload), decoded, callback);
 }
 
 /**

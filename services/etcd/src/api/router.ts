@@ -1,9 +1,10 @@
-import type { Clock, Timer } from "@flotilla/base";
+import type { Clock, Timer, Tracer } from "@flotilla/base";
 import type { Headers } from "@flotilla/rpc/transport";
 import { Router, type StreamCall, type StreamCallHandler, type UnaryHandler } from "@flotilla/rpc/transport";
 import { rangeOf } from "../codec/kv-requests.ts";
 import { rpcError } from "../errors.ts";
 import type { Replica } from "../node/replica.ts";
+import { tracedHandler } from "./tracing.ts";
 
 /** Streams that require a leader are closed after this many consecutive checks without one. */
 const NO_LEADER_CHECKS_MAX = 3;
@@ -24,10 +25,12 @@ export class ClientRouter extends Router {
   private readonly replica: Replica;
   private readonly requiringLeader = new Set<StreamCall>();
   private readonly timer: Timer;
+  private readonly tracer: Tracer | undefined;
 
-  constructor(message_bytes_max: number, replica: Replica, clock: Clock, election_ms: number) {
+  constructor(message_bytes_max: number, replica: Replica, clock: Clock, election_ms: number, tracer?: Tracer) {
     super(message_bytes_max);
     this.replica = replica;
+    this.tracer = tracer;
     let missed = 0;
     this.timer = clock.setInterval(() => {
       missed = replica.node.leader === 0 ? missed + 1 : 0;
@@ -38,11 +41,12 @@ export class ClientRouter extends Router {
   }
 
   override unary(path: string, handler: UnaryHandler): void {
-    super.unary(path, (request, call) => {
+    const checked: UnaryHandler = (request, call) => {
       if (this.isLearner && !isForLearners(path, request)) throw rpcError("notLearnerCapable");
       this.checkLeader(call.headers);
       handler(request, call);
-    });
+    };
+    super.unary(path, this.tracer ? tracedHandler(this.tracer, path, checked) : checked);
   }
 
   override streaming(path: string, handler: StreamCallHandler, type?: "bidi_stream" | "server_stream"): void {

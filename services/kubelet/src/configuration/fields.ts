@@ -44,6 +44,7 @@ export const FLAG_OF: Readonly<Record<string, string>> = {
   systemReserved: "system-reserved",
   kubeReserved: "kube-reserved",
   allowedUnsafeSysctls: "allowed-unsafe-sysctls",
+  tracing: "tracing",
   providerID: "provider-id",
   "logging.verbosity": "v",
   shutdownGracePeriod: "shutdown-grace-period",
@@ -105,5 +106,4 @@ export const ONLY: Readonly<Record<string, readonly unknown[]>> = {
   imageServiceEndpoint: [],
   tlsCipherSuites: [],
   tlsMinVersion: [],
-  tracing: [],
 };

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { KUBERNETES_YAML } from "@flotilla/api/yaml.ts";
 import { FlagError } from "@flotilla/process";
+import { DEFAULT_SETTINGS } from "@flotilla/tracing/settings.ts";
 import { parse } from "yaml";
 import { FLAG_OF, ONLY } from "./fields.ts";
 
@@ -9,6 +10,7 @@ import { FLAG_OF, ONLY } from "./fields.ts";
 const FORMATTERS: Readonly<Record<string, (value: any) => string>> = {
   evictionHard: thresholds,
   evictionSoft: thresholds,
+  tracing: (fields: object) => plain({ ...DEFAULT_SETTINGS, ...fields }),
   registerWithTaints: (taints: { key: string; value?: string; effect: string }[]) =>
     taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ""}:${effect}`).join(","),
   shutdownGracePeriodByPodPriority: (steps: { priority: number; shutdownGracePeriodSeconds: number }[]) =>
@@ -31,7 +33,10 @@ export function flagsOfFile(text: string, path: string): Map<string, string> {
   const visit = (value: unknown, field: string): void => {
     const flag = FLAG_OF[field];
     if (flag) {
-      if (!isEmpty(value) || (field === "healthzPort" && value === 0)) flags.set(flag, (FORMATTERS[field] ?? plain)(value));
+      // These two values are not the same as leaving the field out: they turn the health port off, and tracing on.
+      const isSignificant = (field === "healthzPort" && value === 0) || (field === "tracing" && isObject(value));
+      if (field === "tracing" && value !== null && !isObject(value)) problems.push("tracing: must be an object");
+      else if (!isEmpty(value) || isSignificant) flags.set(flag, (FORMATTERS[field] ?? plain)(value));
     } else if (ONLY[field]) {
       if (isEmpty(value) || ONLY[field].some((allowed) => isDeepStrictEqual(allowed, value))) return;
       const known = ONLY[field].map((allowed) => JSON.stringify(allowed)).join(" or ");

@@ -1,4 +1,4 @@
-import type { Clock } from "@flotilla/base";
+import type { Clock, Tracer } from "@flotilla/base";
 import type { ProcessId } from "@flotilla/process/proc.ts";
 import { Channel, Code, RpcError, type UnaryMethod } from "@flotilla/rpc";
 import * as cri from "@flotilla/rpc/cri";
@@ -61,8 +61,8 @@ export interface Runtime {
  * Connects to a runtime at a gRPC address such as "unix:///run/cri.sock", and reconnects automatically.
  * @param limit_ms the default timeout; image pulls and container starts and stops have their own
  */
-export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number): Runtime {
-  const channel = new Channel(endpoint, { clock });
+export function connectRuntime(endpoint: string, clock: Clock, limit_ms: number, tracer?: Tracer): Runtime {
+  const channel = new Channel(endpoint, { clock, tracer });
   const runtime = cri.RuntimeServiceService;
   const images = cri.ImageServiceService;
   const call = <Q, R>(method: UnaryMethod<Q, R>, request: Q, timeout_ms = limit_ms) => channel.call(method, request, { timeout_ms });

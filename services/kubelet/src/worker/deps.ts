@@ -1,5 +1,5 @@
 import type { Container, RuntimeClass, Secret, Service } from "@flotilla/api";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Clock, Logger, Random, Tracer } from "@flotilla/base";
 import type { DNSConfig } from "@flotilla/rpc/cri";
 import type { RestartDelays } from "../actions/restart-delays.ts";
 import type { PodCache } from "../cri/pod-cache.ts";
@@ -92,6 +92,8 @@ export interface WorkerDeps {
   staticPodRuntimeHandler: string;
   /** The longest time between two syncs of a pod (upstream's --sync-frequency). */
   syncPeriod_ms: number;
+  /** Undefined if tracing is off. */
+  tracer?: Tracer | undefined;
   /** Undefined if metrics are disabled. */
   metrics: KubeletMetricsRecorder | undefined;
 }

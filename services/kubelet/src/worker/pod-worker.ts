@@ -1,4 +1,5 @@
-import { sleep } from "@flotilla/base";
+import { traceparentOf } from "@flotilla/api";
+import { sleep, type Tracer } from "@flotilla/base";
 import { messageOf, PodRejectionError, SyncError } from "../errors.ts";
 import { gracePeriodOf, isStaticPod, type Pod } from "../pods/pod.ts";
 import type { PodFailure } from "../status/generate.ts";
@@ -129,7 +130,7 @@ export class PodWorker {
       const record = this.measureStep();
       let delay_ms: number;
       try {
-        delay_ms = await this.step();
+        delay_ms = await (this.deps.tracer ? this.tracedStep(this.deps.tracer) : this.step());
         this.failures = 0;
       } catch (error) {
         delay_ms = this.failed(error);
@@ -151,6 +152,17 @@ export class PodWorker {
       // The steps of a terminated pod do nothing until it is deleted.
       if (operation !== "terminated" || this.phase.kind === "removed") metrics?.podSynced(operation, clock.monotonic() - started_ms);
     };
+  }
+
+  /** Runs a step in a span with upstream's name (KEP-2831). Until the pod runs, its syncs continue the trace of its creation. */
+  private tracedStep(tracer: Tracer): Promise<number> {
+    const { pod, phase } = this;
+    if (phase.kind !== "syncing" && phase.kind !== "terminating") return tracer.activate(undefined, () => this.step());
+    const isStarting = phase.kind === "syncing" && this.deps.status.current(pod).phase === "Pending";
+    const parent = isStarting ? traceparentOf(pod, this.deps.clock.now()) : undefined;
+    const { namespace, name, uid } = pod.metadata;
+    const attributes = { "k8s.namespace.name": namespace, "k8s.pod.name": name, "k8s.pod.uid": uid };
+    return tracer.run(phase.kind === "syncing" ? "syncPod" : "syncTerminatingPod", { parent, attributes }, () => this.step());
   }
 
   /** Does the work of the current phase. Resolves to the time until the next step in milliseconds. */

@@ -1,5 +1,5 @@
 import { type ApiError, apiError, cloneJson, type Definitions, type KubeObject, type ResourceDefinition, withNulls } from "@flotilla/api";
-import { type Clock, type Logger, type Random, uuid } from "@flotilla/base";
+import { type Clock, type Logger, type Random, type Tracer, uuid } from "@flotilla/base";
 import type { Authorizer } from "../../authz/authorizer.ts";
 import { type WebhookClient, WebhookError } from "../../network/webhook-client.ts";
 import type { CacheReader } from "../../storage/cached.ts";
@@ -17,11 +17,13 @@ export interface WebhookDeps {
   clock: Clock;
   random: Random;
   log: Logger;
+  tracer?: Tracer | undefined;
   webhooks: Pick<WebhookClient, "post">;
   webhookMetrics: WebhookMetrics;
 }
 
 const TIMEOUT_DEFAULT_SECONDS = 10;
+const SPAN_NAMES: Record<HookType, string> = { admit: "Call mutating webhook", validating: "Call validating webhook" };
 
 export const internalError = (message: string): ApiError =>
   apiError("InternalError", `Internal error occurred: ${message}`, { causes: [{ message }] });
@@ -53,7 +55,8 @@ export async function callWebhook(
   try {
     const { view } = versioned;
     const request = admissionRequest(attributes, { view, object: asSent(view, versioned.object), old: asSent(view, versioned.old) });
-    response = await postReview(deps, type, hook, request);
+    const post = () => postReview(deps, type, hook, request);
+    response = await (deps.tracer?.child(SPAN_NAMES[type], { kind: "client", attributes: { webhook: name } }, post) ?? post());
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     const failure = `failed calling webhook ${JSON.stringify(name)}: ${error.message}`;

@@ -31,6 +31,7 @@ import { type ServerContext, writeContext } from "../context.ts";
 import { type WriteOptions, writeOptions } from "../options.ts";
 import { pacer } from "../pacer.ts";
 import { dedupOwners } from "./owners.ts";
+import { recordTrace } from "./trace-context.ts";
 import { writeObject } from "./transaction.ts";
 import { validated, withLimitedRegexes } from "./validated.ts";
 
@@ -140,6 +141,7 @@ async function createOnce(
     return { type: "object", code: 201, definition: def, object: withNulls(def, object) };
   }
   requireNoVersion(object.metadata);
+  recordTrace(ctx, def, object);
   const result = await writeObject(ctx, def, object, { reservation, mayDropManagers: !options.applied, draft });
   if (!result.ok) throw existsError(ctx, def, object);
   return entryReply(201, def, await viewOf(def, result.entry));

@@ -33,6 +33,7 @@ import { pacer } from "../pacer.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
 import { checkVersion, createInstead, decodeOptionsOf } from "./create.ts";
 import { dedupOwners } from "./owners.ts";
+import { recordTrace } from "./trace-context.ts";
 import { removeObject, writeObject } from "./transaction.ts";
 import { upsert } from "./upsert.ts";
 import { validated, withLimitedRegexes } from "./validated.ts";
@@ -163,6 +164,7 @@ async function attemptUpdate(
   const persistsDefaults = stored.isFirst && def.strategy.hasUnpersistedDefaults?.(old) === true;
   const mustBeWritten = stored.stale || persistsDefaults || def.strategy.isAlwaysWritten?.(object) === true;
   if (isSame && !mustBeWritten) return { result: entryReply(200, def, entry), unchanged: true };
+  recordTrace(ctx, def, object, old);
   const result = await writeObject(ctx, def, object, { stored, old, reservation, mayDropManagers: !applied, draft });
   if (!result.ok) return { newer: result.current };
   return { result: entryReply(200, def, await viewOf(def, result.entry)), unchanged: false };

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, sleep } from "@flotilla/base";
+import { type Clock, type Logger, sleep, type Tracer } from "@flotilla/base";
 import { Channel, Code, type Dial, hotPathDial, type RpcError, type TlsFiles, type UnaryMethod } from "@flotilla/rpc";
 import {
   KVService,
@@ -19,6 +19,7 @@ export interface EtcdConfig {
   tls: TlsFiles;
   /** Opens the connections. By default they use real sockets. */
   dial?: Dial | undefined;
+  tracer?: Tracer | undefined;
   /** How many changes per resource are kept for watches that reconnect. By default 2,000. */
   history_max?: number;
 }
@@ -61,9 +62,9 @@ class Endpoint {
   readonly address: string;
   readonly channel: Channel;
 
-  constructor(address: string, { tls, dial }: EtcdConfig, clock: Clock) {
+  constructor(address: string, { tls, dial, tracer }: EtcdConfig, clock: Clock) {
     this.address = address;
-    this.channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial: dial ?? hotPathDial });
+    this.channel = new Channel(address.includes("://") ? address : `http://${address}`, { clock, tls, dial: dial ?? hotPathDial, tracer });
   }
 }
 

@@ -128,6 +128,7 @@ export interface ClusterConfig {
   cloudZones: string[];
   federation: boolean;
   grpcTransport: string;
+  tracing: string;
   nodeResources: { [key: string]: string };
   hollowNodes?: number | undefined;
 }
@@ -1968,6 +1969,7 @@ function createBaseClusterConfig(): ClusterConfig {
     cloudZones: [],
     federation: false,
     grpcTransport: "",
+    tracing: "",
     nodeResources: {},
     hollowNodes: undefined,
   };
@@ -2019,6 +2021,9 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     }
     if (message.grpcTransport !== "") {
       writer.uint32(122).string(message.grpcTransport);
+    }
+    if (message.tracing !== "") {
+      writer.uint32(154).string(message.tracing);
     }
     globalThis.Object.entries(message.nodeResources).forEach(([key, value]: [string, string]) => {
       ClusterConfig_NodeResourcesEntry.encode({ key: key as any, value }, writer.uint32(162).fork()).join();
@@ -2162,6 +2167,14 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
             message.grpcTransport = reader.string();
             continue;
           }
+          case 19: {
+            if (tag !== 154) {
+              break;
+            }
+
+            message.tracing = reader.string();
+            continue;
+          }
           case 20: {
             if (tag !== 162) {
               break;
@@ -2213,6 +2226,7 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     message.cloudZones = object.cloudZones?.map((e) => e) || [];
     message.federation = object.federation ?? false;
     message.grpcTransport = object.grpcTransport ?? "";
+    message.tracing = object.tracing ?? "";
     message.nodeResources = (globalThis.Object.entries(object.nodeResources ?? {}) as [string, string][]).reduce(
       (acc: { [key: string]: string }, [key, value]: [string, string]) => {
         if (value !== undefined) {

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseFlags } from "@flotilla/process";
+import { KUBELET_FLAGS } from "../flags.ts";
+import { withConfigFile } from "./read.ts";
+import { tracingOf } from "./tracing.ts";
+
+const settingsOf = (text: string) =>
+  tracingOf(
+    parseFlags(
+      KUBELET_FLAGS,
+      withConfigFile(["--config=/dev/null"], () => `kind: KubeletConfiguration\n${text}`),
+    ).tracing,
+  );
+
+test("the field tracing turns tracing on, even if it is empty", () => {
+  assert.equal(settingsOf(""), undefined);
+  assert.equal(settingsOf("tracing:"), undefined);
+  assert.deepEqual(settingsOf("tracing: {}"), { endpoint: "localhost:4317", samplingRatePerMillion: 0 });
+  assert.deepEqual(settingsOf("tracing: {endpoint: 'a:1', samplingRatePerMillion: 5}"), { endpoint: "a:1", samplingRatePerMillion: 5 });
+});
+
+test("invalid tracing settings are rejected", () => {
+  assert.throws(() => settingsOf("tracing: true"), /tracing: must be an object/);
+  assert.throws(() => settingsOf("tracing: {samplingRatePerMillion: -1, rate: 1}"), /sampling rate must be positive; unknown field "rate"/);
+});
