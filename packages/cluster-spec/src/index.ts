@@ -39,6 +39,7 @@ export {
   type NodeSpec,
   nodeAddress,
   nodeCountOf,
+  nodeLeaseDuration_s,
   nodesOf,
   type PortMapping,
   readSpec,

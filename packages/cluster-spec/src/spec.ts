@@ -1,6 +1,6 @@
 import { type HollowPool, hollowNodesOf } from "@flotilla/api/hollow.ts";
 import type { TracingSettings } from "@flotilla/tracing/settings.ts";
-import type { Failover } from "./failover.ts";
+import { type Failover, failoverFlags } from "./failover.ts";
 import type { ComponentFlags } from "./flags.ts";
 import { addressesOf, addressIn, DEFAULT_NETWORK, familiesOf, type Network } from "./network.ts";
 
@@ -121,6 +121,8 @@ const CONTROL_PLANES_MAX = 7;
 const WORKERS_MAX = 179;
 /** What one pod subnet has room for. Upstream supports 5,000 nodes. */
 const HOLLOW_NODES_MAX = 8192;
+/** Beyond this, lease renewals alone would overload the control plane. */
+const RENEWALS_PER_S_MAX = 1000;
 
 /** @throws SpecError that names the invalid flag and its allowed values */
 export function validateSpec(spec: ClusterSpec): void {
@@ -141,6 +143,11 @@ function checkHollowNodes(spec: ClusterSpec): void {
     throw new SpecError("hollow nodes can't be combined with --cloud, which would delete them because they have no instances");
   if (spec.federation) throw new SpecError("a federation runs no pods itself, so it has no hollow nodes");
   if (familiesOf(spec.network).includes("IPv6")) throw new SpecError("hollow nodes need networking.ipFamily: ipv4");
+  const renewal_s = nodeLeaseDuration_s(spec) / 4;
+  if (count / renewal_s > RENEWALS_PER_S_MAX) {
+    const limit = Math.floor(RENEWALS_PER_S_MAX * renewal_s);
+    throw new SpecError(`${count} hollow nodes can't renew their leases every ${renewal_s} s; use at most ${limit}, or the default failover`);
+  }
   const real = new Set(spec.nodes.map(({ name }) => name));
   const same = spec.hollowPools?.flatMap(hollowNodesOf).find(({ name }) => real.has(name));
   if (same) throw new SpecError(`the node ${same.name} has the name of a node in the pool "${same.pool.name}"; rename one of them`);
@@ -206,6 +213,9 @@ export const workersOf = (spec: Pick<ClusterSpec, "nodes">): NodeSpec[] => spec.
 
 export const hollowCountOf = ({ hollowPools = [] }: Pick<ClusterSpec, "hollowPools">): number =>
   hollowPools.reduce((sum, { count }) => sum + count, 0);
+/** The duration of a node's lease. Hollow nodes need that of the kubelets, because the node lifecycle controller expects it. */
+export const nodeLeaseDuration_s = (spec: ClusterSpec): number =>
+  Number({ ...failoverFlags(spec, "kubelet"), ...spec.flags.kubelet }["node-lease-duration-seconds"] ?? 40);
 /** The number of all nodes, real and hollow. */
 export const nodeCountOf = (spec: Pick<ClusterSpec, "nodes" | "hollowPools">): number => spec.nodes.length + hollowCountOf(spec);
 

@@ -1,6 +1,6 @@
 import { type HollowNodeSpec, hollowNodesOf } from "@flotilla/api/hollow.ts";
 import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
-import { type ClusterSpec, hollowCountOf } from "@flotilla/cluster-spec";
+import { type ClusterSpec, hollowCountOf, nodeLeaseDuration_s } from "@flotilla/cluster-spec";
 import type { ClusterState } from "../config/index.ts";
 import type { HollowProcess } from "./hollow-process.ts";
 
@@ -144,7 +144,8 @@ export class HollowNodes {
         startLatencyMs: Math.round(startLatency_ms),
       }));
       const { pid } = process;
-      await process.apply({ pools, down, paused, partitioned: [...this.partitions.values()].flat() });
+      const partitioned = [...this.partitions.values()].flat();
+      await process.apply({ pools, down, paused, partitioned, leaseDurationSeconds: nodeLeaseDuration_s(spec) });
       this.syncedPid = pid;
     });
     return this.nextRequest;

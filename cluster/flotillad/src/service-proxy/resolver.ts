@@ -14,6 +14,7 @@ import {
   serviceHosts,
   tcpPorts,
 } from "@flotilla/cluster-spec/service-proxy/index.ts";
+import { isHollowPodAddress } from "@flotilla/api/hollow.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { endpointsOf } from "../access/index.ts";
 import { ProxyError } from "./errors.ts";
@@ -173,6 +174,10 @@ export class Resolver {
         `kubectl get pods -n ${metadata.namespace}${selectorOf(service)}`,
         describe(service),
       ]);
+    const onlyHollowPods = () =>
+      new ProxyError(502, `The pods of Service "${metadata.name}" are on hollow nodes, where containers have no processes.`, [
+        `kubectl get pods -o wide -n ${metadata.namespace}${selectorOf(service)}`,
+      ]);
     return {
       ...(isTls(port) && { tls: `${metadata.name}.${metadata.namespace}.svc` }),
       connect: async () => {
@@ -180,6 +185,7 @@ export class Resolver {
         if (direct) return direct;
         const pods = await this.endpoints(service, port, pod);
         if (pods.length === 0) throw noReadyPods();
+        if (pods.every(isHollowPodAddress)) throw onlyHollowPods();
         const socket = await first(pods);
         if (socket) return socket;
         const target = port.targetPort ?? port.port;
@@ -190,7 +196,9 @@ export class Resolver {
         );
       },
       noResponseError: async () => {
-        if ((await this.endpoints(service, port, pod)).length === 0) return noReadyPods();
+        const pods = await this.endpoints(service, port, pod);
+        if (pods.length === 0) return noReadyPods();
+        if (pods.every(isHollowPodAddress)) return onlyHollowPods();
         const why = isWeb(port) ? "Either the application has failed, or it doesn't speak HTTP" : "This port is usually not one for HTTP";
         return new ProxyError(502, `Service "${metadata.name}" closed the connection without a response. ${why}. For other protocols:`, [
           portForward(service, [port.port]),

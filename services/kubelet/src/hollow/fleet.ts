@@ -9,10 +9,14 @@ import { HollowNode, type HollowNodeDeps } from "./node.ts";
 const BOOTING_MAX = 64;
 /** A node that takes longer, for example because it is partitioned, keeps booting but lets the next one begin. */
 const BOOT_MS_MAX = 10_000;
+/** The default of upstream's kubelet. */
+const LEASE_DURATION_S = 40;
 
 /** The nodes that should exist, and the names of those that have a fault. */
 export interface DesiredNodes {
   pools: readonly HollowPool[];
+  /** Each node renews its lease four times in this time. Defaults to 40. All nodes reboot if it changes. */
+  leaseDuration_s?: number | undefined;
   down?: readonly string[];
   paused?: readonly string[];
   partitioned?: readonly string[];
@@ -25,6 +29,7 @@ export class Fleet {
   /** The nodes that wait for their turn to boot. */
   private readonly waiting = new Set<HollowNode>();
   private booting = 0;
+  private leaseDuration_s = LEASE_DURATION_S;
 
   constructor(deps: HollowNodeDeps) {
     this.deps = deps;
@@ -34,11 +39,12 @@ export class Fleet {
    * Adds and removes nodes, and begins and ends their faults, all at the same instant. The Node objects of removed nodes stay in the API.
    * @throws Error if a pool is invalid. Nothing has changed then
    */
-  apply({ pools, ...faults }: DesiredNodes): void {
+  apply({ pools, leaseDuration_s = LEASE_DURATION_S, ...faults }: DesiredNodes): void {
     validatePools(pools);
     const before = this.nodes;
     this.nodes = new Map(pools.flatMap(hollowNodesOf).map((spec) => [spec.name, before.get(spec.name) ?? new HollowNode(this.deps, spec)]));
-    for (const [name, node] of before) if (!this.nodes.has(name)) node.powerOff();
+    for (const [name, node] of before) if (!this.nodes.has(name) || leaseDuration_s !== this.leaseDuration_s) node.powerOff();
+    this.leaseDuration_s = leaseDuration_s;
     const [down, paused, partitioned] = [new Set(faults.down), new Set(faults.paused), new Set(faults.partitioned)];
     this.waiting.clear();
     for (const [name, node] of this.nodes) {
@@ -61,7 +67,7 @@ export class Fleet {
       if (this.booting >= BOOTING_MAX) return;
       this.waiting.delete(node);
       this.booting++;
-      void raceTimeout(this.deps.clock, BOOT_MS_MAX, node.powerOn()).then(() => {
+      void raceTimeout(this.deps.clock, BOOT_MS_MAX, node.powerOn(this.leaseDuration_s)).then(() => {
         this.booting--;
         this.bootNext();
       });

@@ -62,7 +62,7 @@ export class HollowNode {
   }
 
   /** Starts a kubelet. Resolves when the API has the node as Ready and the kubelet knows its pods, or when the node is off again. */
-  async powerOn(): Promise<void> {
+  async powerOn(leaseDuration_s: number): Promise<void> {
     const { random, sharedInformers, server } = this.deps;
     const { name, pool } = this.spec;
     const boot = new Boot(this.deps.clock);
@@ -74,7 +74,8 @@ export class HollowNode {
     const all = createEventRecorder({ client, clock, log }, { component: "kubelet", host: name });
     const recorder = this.deps.events === "all" ? all : onlyWarnings(all);
     const host = hollowHost(name, pool.capacity, runtime);
-    const kubelet = new Kubelet({ clock, random, log, host, recorder, runtime, api: { client, informers } }, configOf(this.spec, server));
+    const config = { ...configOf(this.spec, server), leaseDuration_s };
+    const kubelet = new Kubelet({ clock, random, log, host, recorder, runtime, api: { client, informers } }, config);
     const running = { boot, kubelet, hasBooted: false };
     this.running = running;
     kubelet.start(server.port);

@@ -110,9 +110,13 @@ export class NodeStatusUpdater {
     const status = nodeStatus(this.node!.status, report);
     const due = clock.monotonic() - this.written_ms >= REPORT_PERIOD_MS;
     if (due || statusChanged(this.node!.status, status)) {
+      const known = this.node;
       const before = this.node!.status;
       const body = { status: statusPatch(before, status) };
-      this.setNode(await client.patch(Nodes, this.identity.name, { type: "strategic", body }, { subresource: "status" }));
+      const patched = await client.patch(Nodes, this.identity.name, { type: "strategic", body }, { subresource: "status" });
+      // The watch may have delivered a later version while the response was in flight.
+      const isOutdated = this.node !== known && Number(this.node?.metadata.resourceVersion) > Number(patched.metadata.resourceVersion);
+      if (!isOutdated) this.setNode(patched);
       this.recordPressureEvents(before, status);
       this.written_ms = clock.monotonic();
     }

@@ -14,6 +14,7 @@ export interface HollowState {
   down: string[];
   paused: string[];
   partitioned: string[];
+  leaseDurationSeconds: number;
 }
 
 export interface NodePool {
@@ -48,7 +49,7 @@ export interface HollowStatus {
 }
 
 function createBaseHollowState(): HollowState {
-  return { pools: [], down: [], paused: [], partitioned: [] };
+  return { pools: [], down: [], paused: [], partitioned: [], leaseDurationSeconds: 0 };
 }
 
 export const HollowState: MessageFns<HollowState> = {
@@ -64,6 +65,9 @@ export const HollowState: MessageFns<HollowState> = {
     }
     for (const v of message.partitioned) {
       writer.uint32(34).string(v!);
+    }
+    if (message.leaseDurationSeconds !== 0) {
+      writer.uint32(40).int32(message.leaseDurationSeconds);
     }
     return writer;
   },
@@ -113,6 +117,14 @@ export const HollowState: MessageFns<HollowState> = {
             message.partitioned.push(reader.string());
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.leaseDurationSeconds = reader.int32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -134,6 +146,7 @@ export const HollowState: MessageFns<HollowState> = {
     message.down = object.down?.map((e) => e) || [];
     message.paused = object.paused?.map((e) => e) || [];
     message.partitioned = object.partitioned?.map((e) => e) || [];
+    message.leaseDurationSeconds = object.leaseDurationSeconds ?? 0;
     return message;
   },
 };
