@@ -23,6 +23,7 @@ export const SUITES = {
   packages: "the npm packages, the GitHub Action and the GitLab job",
   power: "power failures, and nodes with their own CPU, memory and disk",
   recovery: "up and down after damage to a cluster's state",
+  scale: "hollow nodes: node pools, faults, crashes and restarts",
   snapshots: "save, restore, export and clone, with and without root, and under Compose",
   vm: "Debian 13 with cgroup v2 under QEMU, on amd64 and arm64: without root, with Docker, and with Compose",
   volumes: "every kind of volume across updates and restarts, with each runtime",

@@ -36,7 +36,11 @@ function createSources(deps: KubeletDeps, config: KubeletConfig, shutdown: Abort
   const { network } = host;
   const runtimeWatch = new RuntimeWatch({ clock, log, runtime });
   const podManager = new PodManager(api?.informers.informer(Pods, { ...podsOf(nodeName), consistentRead: config.consistentPodList }));
-  const status = new StatusManager({ clock, random, log, client: api?.client, apiPod: (pod) => podManager.apiPod(pod) }, shutdown);
+  const status = new StatusManager(
+    { clock, random, log, client: api?.client, apiPod: (pod) => podManager.apiPod(pod) },
+    shutdown,
+    config.statusDelay_ms,
+  );
   const recorder =
     deps.recorder ?? (api && createEventRecorder({ client: api.client, clock, log }, { component: "kubelet", host: nodeName }));
   const nodeEvents = createNodeEvents(recorder, nodeName);

@@ -55,6 +55,8 @@ export interface KubeletConfig {
    * eviction and routes. Hollow nodes have no such changes, and thousands of them share a CPU.
    */
   pollPeriod_ms?: number;
+  /** How long a changed pod status waits for further changes. By default it is written immediately. */
+  statusDelay_ms?: number;
   maxContainerRestartPeriod_ms: number;
   starts: StartSettings;
   /** Whether /logs/?query=NAME returns the logs of the node's services. */

@@ -1,5 +1,6 @@
 import { isIP, type Socket } from "node:net";
 import { Ingresses, isNotFound, type ObjectMeta, type ResourceType, type Service, Services } from "@flotilla/api";
+import { isHollowPodAddress } from "@flotilla/api/hollow.ts";
 import { type Clock, joinHostPort } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import {
@@ -14,7 +15,6 @@ import {
   serviceHosts,
   tcpPorts,
 } from "@flotilla/cluster-spec/service-proxy/index.ts";
-import { isHollowPodAddress } from "@flotilla/api/hollow.ts";
 import { connectInside } from "@flotilla/forwarding/tunnel.ts";
 import { endpointsOf } from "../access/index.ts";
 import { ProxyError } from "./errors.ts";

@@ -6,6 +6,10 @@ import { type DesiredNodes, Fleet, validatePools } from "./fleet.ts";
 import { nodeLoggers } from "./log.ts";
 import type { HollowNodeDeps } from "./node.ts";
 import { type HollowServerConfig, startHollowServer } from "./server.ts";
+import { RequestWindow } from "./window.ts";
+
+/** Enough to keep the API servers busy, and to let etcd commit many writes at once. */
+const REQUESTS_IN_FLIGHT_MAX = 128;
 
 export interface HollowNodesConfig {
   /** Its user must be allowed to impersonate nodes, as an administrator is. */
@@ -43,6 +47,7 @@ export async function startHollowNodes(deps: BaseDeps & { readFile: ReadFile }, 
     random,
     logOf: nodeLoggers(clock, log),
     clientOf: connections.clientOf,
+    window: new RequestWindow(REQUESTS_IN_FLIGHT_MAX),
     sharedInformers,
     server: { address: listen.address, port: server.port },
     events,

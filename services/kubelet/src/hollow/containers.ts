@@ -8,8 +8,8 @@ export const RUN_TIME_ANNOTATION = "flotilla.dev/run-time";
 
 const COMPLETED: Exit = { exitCode: 0, reason: "Completed" };
 const NO_OUTPUT = Buffer.alloc(0);
-/** Node.js runs a timer with a longer delay at once. */
-const RUN_TIME_MS_MAX = 2 ** 31 - 1;
+/** 24 days. Node.js runs a timer with a much longer delay at once. */
+const RUN_TIME_MS_MAX = 24 * 24 * 3_600_000;
 
 /**
  * Returns how long a container runs, in milliseconds. As with kwok, init containers and the containers of Jobs complete at once, and all

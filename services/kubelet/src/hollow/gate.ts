@@ -27,6 +27,19 @@ export class Gate {
   }
 }
 
+const COALESCED_MS_MIN = 5000;
+const GRID_MS = 250;
+
+/**
+ * Extends a long delay to the next point of a grid. Lease renewals then leave in batches, which need far fewer system calls and disk
+ * writes than single ones, here as well as in the API server and etcd.
+ */
+function coalesced(clock: Clock, delay_ms: number): number {
+  if (delay_ms < COALESCED_MS_MIN) return delay_ms;
+  const now_ms = clock.monotonic();
+  return Math.ceil(Math.ceil((now_ms + delay_ms) / GRID_MS) * GRID_MS - now_ms);
+}
+
 /**
  * A hollow node from power-on to power-off. Its code only runs when a timer fires or a response arrives, and all of those go through
  * `enter`. Holding them back therefore freezes the node like SIGSTOP, and dropping them ends it like SIGKILL.
@@ -42,7 +55,7 @@ export class Boot {
     this.clock = {
       now: clock.now.bind(clock),
       monotonic: clock.monotonic.bind(clock),
-      setTimeout: (code, delay_ms) => this.schedule(clock, "setTimeout", code, delay_ms),
+      setTimeout: (code, delay_ms) => this.schedule(clock, "setTimeout", code, coalesced(clock, delay_ms)),
       setInterval: (code, period_ms) => this.schedule(clock, "setInterval", code, period_ms),
     };
   }

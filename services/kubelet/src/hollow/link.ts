@@ -1,7 +1,8 @@
-import { apiError, isApiError, type ResourceType } from "@flotilla/api";
+import { apiError, isApiError, Leases, type ResourceType } from "@flotilla/api";
 import { Backoff, type Logger, type Random, sleep } from "@flotilla/base";
 import type { ApiClient, WatchEvent, WatchOptions } from "@flotilla/client";
 import type { Boot, Gate } from "./gate.ts";
+import type { RequestWindow } from "./window.ts";
 
 /** After this time a client gives up on a request that gets no response. */
 const TIMEOUT_MS = 10_000;
@@ -19,27 +20,29 @@ export class Link implements ApiClient {
   private readonly client: ApiClient;
   private readonly boot: Boot;
   private readonly network: Gate;
+  private readonly window: RequestWindow;
   private readonly log: Logger;
   private readonly backoff: Backoff;
 
   /** @param network closed during a partition */
-  constructor(deps: { client: ApiClient; random: Random; log: Logger }, boot: Boot, network: Gate) {
+  constructor(deps: { client: ApiClient; random: Random; log: Logger; window: RequestWindow }, boot: Boot, network: Gate) {
     this.client = deps.client;
     this.log = deps.log;
+    this.window = deps.window;
     this.boot = boot;
     this.network = network;
     this.backoff = new Backoff(ERROR_DELAY, deps.random);
   }
 
-  get: ApiClient["get"] = (...args) => this.call(() => this.client.get(...args));
-  list: ApiClient["list"] = (...args) => this.call(() => this.client.list(...args));
-  create: ApiClient["create"] = (...args) => this.call(() => this.client.create(...args));
-  update: ApiClient["update"] = (...args) => this.call(() => this.client.update(...args));
-  updateStatus: ApiClient["updateStatus"] = (...args) => this.call(() => this.client.updateStatus(...args));
-  patch: ApiClient["patch"] = (...args) => this.call(() => this.client.patch(...args));
-  createSubresource: ApiClient["createSubresource"] = (...args) => this.call(() => this.client.createSubresource(...args));
-  delete: ApiClient["delete"] = (...args) => this.call(() => this.client.delete(...args));
-  deleteCollection: ApiClient["deleteCollection"] = (...args) => this.call(() => this.client.deleteCollection(...args));
+  get: ApiClient["get"] = (...args) => this.call(args[0], () => this.client.get(...args));
+  list: ApiClient["list"] = (...args) => this.call(args[0], () => this.client.list(...args));
+  create: ApiClient["create"] = (...args) => this.call(args[0], () => this.client.create(...args));
+  update: ApiClient["update"] = (...args) => this.call(args[0], () => this.client.update(...args));
+  updateStatus: ApiClient["updateStatus"] = (...args) => this.call(args[0], () => this.client.updateStatus(...args));
+  patch: ApiClient["patch"] = (...args) => this.call(args[0], () => this.client.patch(...args));
+  createSubresource: ApiClient["createSubresource"] = (...args) => this.call(args[0], () => this.client.createSubresource(...args));
+  delete: ApiClient["delete"] = (...args) => this.call(args[0], () => this.client.delete(...args));
+  deleteCollection: ApiClient["deleteCollection"] = (...args) => this.call(args[0], () => this.client.deleteCollection(...args));
 
   async *watch<T>(type: ResourceType<T>, options?: WatchOptions): AsyncGenerator<WatchEvent<T>> {
     while (!this.isConnected) await this.changed();
@@ -68,10 +71,17 @@ export class Link implements ApiClient {
     );
   }
 
-  private async call<T>(send: () => Promise<T>): Promise<T> {
-    while (!this.isConnected) await (this.network.isOpen ? this.changed() : this.healedInTime());
+  private async call<T>(type: ResourceType<unknown>, send: () => Promise<T>): Promise<T> {
+    // A node whose lease had to wait for the other nodes' pods would be marked as unreachable.
+    const window = type === Leases ? undefined : this.window;
+    await window?.enter();
+    while (!this.isConnected) {
+      window?.leave();
+      await (this.network.isOpen ? this.changed() : this.healedInTime());
+      await window?.enter();
+    }
     try {
-      const response = await send();
+      const response = await send().finally(() => window?.leave());
       this.backoff.reset("");
       return response;
     } catch (error) {

@@ -43,7 +43,11 @@ const poolOf = (flags: Flags<typeof FLAGS>): HollowPool => ({
 function serveControl(socket: string, nodes: HollowNodes) {
   const service = bind(HollowNodesService, {
     async apply({ pools, leaseDurationSeconds, ...faults }) {
-      nodes.apply({ ...faults, leaseDuration_s: leaseDurationSeconds || undefined, pools: pools.map(({ startLatencyMs, ...pool }) => ({ ...pool, startLatency_ms: startLatencyMs })) });
+      nodes.apply({
+        ...faults,
+        leaseDuration_s: leaseDurationSeconds || undefined,
+        pools: pools.map(({ startLatencyMs, ...pool }) => ({ ...pool, startLatency_ms: startLatencyMs })),
+      });
       return {};
     },
     status: async () => ({ starting: nodes.starting() }),

@@ -12,6 +12,7 @@ import { hollowContainers } from "./containers.ts";
 import { Boot, Gate } from "./gate.ts";
 import { hollowHost } from "./host.ts";
 import { Link } from "./link.ts";
+import type { RequestWindow } from "./window.ts";
 
 /** Nothing on a hollow node changes without an event, so polling is only a safety net. */
 const POLL_PERIOD_MS = 3_600_000;
@@ -24,6 +25,7 @@ export interface HollowNodeDeps {
   random: Random;
   logOf(node: string): Logger;
   clientOf(node: string): ApiClient;
+  window: RequestWindow;
   sharedInformers: InformerFactory;
   /** The server that answers for all kubelets. */
   server: { address: string; port: number };
@@ -63,12 +65,12 @@ export class HollowNode {
 
   /** Starts a kubelet. Resolves when the API has the node as Ready and the kubelet knows its pods, or when the node is off again. */
   async powerOn(leaseDuration_s: number): Promise<void> {
-    const { random, sharedInformers, server } = this.deps;
+    const { random, window, sharedInformers, server } = this.deps;
     const { name, pool } = this.spec;
     const boot = new Boot(this.deps.clock);
     const { clock, enter, exited } = boot;
     const log = this.deps.logOf(name);
-    const client = new Link({ client: this.deps.clientOf(name), random, log }, boot, this.network);
+    const client = new Link({ client: this.deps.clientOf(name), random, log, window }, boot, this.network);
     const informers = informersOf({ clock, random, log, client }, sharedInformers);
     const runtime = withoutDetails(connectRuntime({ enter, deliver: enter, exited }, this.runtime));
     const all = createEventRecorder({ client, clock, log }, { component: "kubelet", host: name });
@@ -124,7 +126,7 @@ class NodeTime implements RuntimeTime {
   }
 
   sleep(delay_ms: number): Promise<void> {
-    return new Promise((resolve) => this.after(delay_ms, resolve));
+    return delay_ms === 0 ? Promise.resolve() : new Promise((resolve) => this.after(delay_ms, resolve));
   }
 
   between(from: number, to: number): number {
@@ -160,6 +162,8 @@ function configOf({ name, pool, zone, podCIDR }: HollowNodeSpec, server: HollowN
     nodeCapacity: pool.capacity,
     nodeStatusFrequency_ms: STATUS_PERIOD_MS,
     syncFrequency_ms: POLL_PERIOD_MS,
+    // Without a start latency, a pod is running before this timer fires, so one write replaces two.
+    statusDelay_ms: 1,
     pollPeriod_ms: POLL_PERIOD_MS,
   };
 }

@@ -145,7 +145,7 @@ function strip(status: Node["status"]): unknown {
   const conditions = (status?.conditions ?? [])
     .map(({ type, status, reason, message }) => ({ type, status, reason, message }))
     .sort((x, y) => (x.type < y.type ? -1 : 1));
-  const sorted = (map: object | undefined) => Object.fromEntries(Object.entries(map ?? {}).sort());
+  const sorted = (map: object | undefined) => Object.fromEntries(Object.entries(map ?? {}).sort(([a], [b]) => (a < b ? -1 : 1)));
   return [
     conditions,
     status?.addresses,

@@ -48,8 +48,11 @@ export class StatusManager {
   private readonly deps: StatusManagerDeps;
   private readonly entries = new Map<string, Entry>();
   private readonly shutdown: AbortSignal;
+  private readonly delay_ms: number;
 
-  constructor(deps: StatusManagerDeps, shutdown: AbortSignal) {
+  /** @param delay_ms how long a write waits for further changes */
+  constructor(deps: StatusManagerDeps, shutdown: AbortSignal, delay_ms = 0) {
+    this.delay_ms = delay_ms;
     this.deps = deps;
     this.shutdown = shutdown;
   }
@@ -143,6 +146,7 @@ export class StatusManager {
   }
 
   private async write(entry: Entry): Promise<void> {
+    if (this.delay_ms > 0) await sleep(this.deps.clock, this.delay_ms);
     const retries = new Backoff(RETRY, this.deps.random);
     while (!this.shutdown.aborted && this.entries.get(entry.pod.metadata.uid) === entry) {
       const target = this.deps.apiPod(entry.pod);
