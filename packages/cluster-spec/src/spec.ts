@@ -146,7 +146,9 @@ function checkHollowNodes(spec: ClusterSpec): void {
   const renewal_s = nodeLeaseDuration_s(spec) / 4;
   if (count / renewal_s > RENEWALS_PER_S_MAX) {
     const limit = Math.floor(RENEWALS_PER_S_MAX * renewal_s);
-    throw new SpecError(`${count} hollow nodes can't renew their leases every ${renewal_s} s; use at most ${limit}, or the default failover`);
+    throw new SpecError(
+      `${count} hollow nodes can't renew their leases every ${renewal_s} s; use at most ${limit}, or the default failover`,
+    );
   }
   const real = new Set(spec.nodes.map(({ name }) => name));
   const same = spec.hollowPools?.flatMap(hollowNodesOf).find(({ name }) => real.has(name));

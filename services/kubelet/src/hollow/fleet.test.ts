@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { isConditionTrue, Leases, Nodes, type Pod, Pods } from "@flotilla/api";
 import { hollowPool } from "@flotilla/api/hollow.ts";
 import { silentLogger as log, seededRandom } from "@flotilla/base";
@@ -26,9 +27,17 @@ async function setUp(t: TestContext) {
     fleet.apply({ pools: [] });
     stopped.abort();
   });
+  // A pod starts without any timer, in more microtasks than the fake clock waits for.
+  const run = async (run_ms: number) => {
+    for (let left_ms = run_ms; left_ms > 0; left_ms -= 250) {
+      await setImmediate();
+      clock.advance(250);
+    }
+    await setImmediate();
+  };
   const apply = async (faults: Partial<DesiredNodes>, run_ms: number) => {
     fleet.apply({ pools, ...faults });
-    await clock.advanceAsync(run_ms);
+    await run(run_ms);
   };
   await apply({}, 1000);
   const addPod = (name: string, nodeName: string, { metadata, spec }: Partial<Pod> = {}) =>
@@ -38,19 +47,23 @@ async function setUp(t: TestContext) {
     });
   const statusOf = async (name: string) => (await client.get(Pods, name, { namespace: "default" })).status!;
   const renewed = async (name: string) => (await client.get(Leases, name, { namespace: "kube-node-lease" })).spec?.renewTime;
-  return { clock, client, fleet, apply, addPod, statusOf, renewed };
+  return { run, client, fleet, apply, addPod, statusOf, renewed };
 }
 
 test("nodes register with the settings of their pool, and then only renew their leases", async (t) => {
-  const { clock, client, fleet } = await setUp(t);
+  const { run, client, fleet } = await setUp(t);
   assert.equal(fleet.starting(), 0);
   const { metadata, spec, status } = await client.get(Nodes, "hollow-2");
   assert.equal(metadata.labels?.["topology.kubernetes.io/zone"], "zone-b");
   assert.equal(spec?.podCIDR, "240.0.1.0/24");
   assert.equal(status?.allocatable?.["nvidia.com/gpu"], "1");
   assert.ok(isConditionTrue(status?.conditions, "Ready"));
+  assert.deepEqual(
+    client.writes("nodes").map(({ verb }) => verb),
+    ["create", "create"],
+  );
   const before = client.actions.length;
-  await clock.advanceAsync(25_000);
+  await run(25_000);
   assert.deepEqual(
     client.actions.slice(before).map(({ verb, resource }) => `${verb} ${resource}`),
     Array(4).fill("update leases"),
@@ -58,9 +71,9 @@ test("nodes register with the settings of their pool, and then only renew their 
 });
 
 test("a pod is running after one write, and init containers and pods with a run time complete", async (t) => {
-  const { clock, client, addPod, statusOf } = await setUp(t);
+  const { run, client, addPod, statusOf } = await setUp(t);
   await addPod("web", "hollow-1");
-  await clock.advanceAsync(1000);
+  await run(1000);
   assert.equal((await statusOf("web")).phase, "Running");
   assert.equal(client.writes("pods").filter(({ verb }) => verb === "patch").length, 1);
   const metadata = { annotations: { "flotilla.dev/run-time": "4s" } };
@@ -69,9 +82,9 @@ test("a pod is running after one write, and init containers and pods with a run 
     metadata,
     spec: { restartPolicy: "Never", initContainers: containers("i"), containers: containers("c") },
   });
-  await clock.advanceAsync(3000);
+  await run(3000);
   assert.equal((await statusOf("batch")).phase, "Running");
-  await clock.advanceAsync(3000);
+  await run(3000);
   assert.equal((await statusOf("batch")).phase, "Succeeded");
 });
 
@@ -81,16 +94,16 @@ for (const [fault, restarts] of [
   ["down", 1],
 ] as const) {
   test(`a node that is ${fault} renews no lease and sees no pod, and catches up afterward`, async (t) => {
-    const { clock, client, apply, addPod, statusOf, renewed } = await setUp(t);
+    const { run, client, apply, addPod, statusOf, renewed } = await setUp(t);
     await addPod("old", "hollow-1");
-    await clock.advanceAsync(1000);
+    await run(1000);
     const before = await renewed("hollow-1");
     await apply({ [fault]: ["hollow-1"] }, 0);
     await addPod("new", "hollow-1");
     await addPod("other", "hollow-2");
     const conditions = [{ type: "Ready", status: "Unknown" }];
     await client.patch(Nodes, "hollow-1", { type: "strategic", body: { status: { conditions } } }, { subresource: "status" });
-    await clock.advanceAsync(30_000);
+    await run(30_000);
     assert.equal(await renewed("hollow-1"), before);
     assert.equal((await statusOf("new")).phase, "Pending");
     assert.equal((await statusOf("other")).phase, "Running");

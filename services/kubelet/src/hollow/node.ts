@@ -80,6 +80,9 @@ export class HollowNode {
     const kubelet = new Kubelet({ clock, random, log, host, recorder, runtime, api: { client, informers } }, config);
     const running = { boot, kubelet, hasBooted: false };
     this.running = running;
+    // The node then registers as Ready, which saves a write.
+    await kubelet.components.runtimeWatch.prime();
+    if (exited.aborted) return;
     kubelet.start(server.port);
 
     // A kubelet compares its status with the API's every ten seconds, and so notices that it was marked as unreachable. Hollow nodes

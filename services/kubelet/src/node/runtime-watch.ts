@@ -43,6 +43,11 @@ export class RuntimeWatch {
     this.wakeUp.abort();
   }
 
+  /** Checks the runtime once, before `run`. */
+  async prime(): Promise<void> {
+    this.state = await this.poll();
+  }
+
   async run(changed: () => void, signal: AbortSignal, readyPeriod_ms = READY_PERIOD_MS): Promise<void> {
     while (!signal.aborted) {
       this.wakeUp = new AbortController();

@@ -6,6 +6,7 @@ import {
   type ResourceList,
   transitionTime,
 } from "@flotilla/api";
+import { canonicalQuantity } from "@flotilla/api/quantity.ts";
 import { GIT_VERSION, rfc3339 } from "@flotilla/base";
 import type { RuntimeHandler } from "@flotilla/rpc/cri";
 import { isExtendedResource } from "../pods/quantity.ts";
@@ -146,11 +147,14 @@ function strip(status: Node["status"]): unknown {
     .map(({ type, status, reason, message }) => ({ type, status, reason, message }))
     .sort((x, y) => (x.type < y.type ? -1 : 1));
   const sorted = (map: object | undefined) => Object.fromEntries(Object.entries(map ?? {}).sort(([a], [b]) => (a < b ? -1 : 1)));
+  // The API server stores the canonical form, such as 1Gi for 1048576Ki.
+  const amounts = (list: ResourceList | undefined) =>
+    Object.entries(sorted(list)).map(([name, amount]) => [name, canonicalQuantity(amount)]);
   return [
     conditions,
     status?.addresses,
-    sorted(status?.capacity),
-    sorted(status?.allocatable),
+    amounts(status?.capacity),
+    amounts(status?.allocatable),
     sorted(status?.nodeInfo),
     // The API server omits an empty list.
     (status?.images ?? []).map((i) => i.names),
