@@ -1,5 +1,9 @@
 /** Returns the value of a key, after inserting `create()` if there is none. Map.prototype.getOrInsertComputed does this from Node 26 on. */
-export function getOrInsert<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
+export function getOrInsert<K, V>(
+  map: { get(key: K): V | undefined; set(key: K, value: V): unknown },
+  key: K,
+  create: () => NoInfer<V>,
+): V {
   let value = map.get(key);
   if (value === undefined) {
     value = create();

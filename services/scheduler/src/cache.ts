@@ -1,6 +1,6 @@
 import type { Node, Pod, Stored } from "@flotilla/api";
 import type { Amounts } from "@flotilla/api/scheduling/index.ts";
-import { NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
+import { ClusterIndex, NodeInfo, podKey, Snapshot } from "@flotilla/api/scheduling/index.ts";
 import { assert } from "@flotilla/base";
 import { alternatingZones, zoneOf } from "./zones.ts";
 
@@ -10,22 +10,24 @@ import { alternatingZones, zoneOf } from "./zones.ts";
  * 2. An assumed pod (its node is chosen, but its binding is still in flight) counts like a running one until the API server confirms it
  *    or the binding fails.
  * 3. Pods whose node is unknown are kept in `onUnknownNodes` and count as soon as the node appears.
+ * 4. The index counts exactly the nodes in `byName`, with their pods.
  */
 export class Cache {
   private readonly byName = new Map<string, NodeInfo>();
-  private readonly placed = new Map<string, string>();
+  private readonly placed = new Map<string, NodeInfo>();
   private readonly assumed = new Set<string>();
   private readonly onUnknownNodes = new Map<string, Pod>();
-  /** The result of `nodes`, until a node is added, removed or moved to another zone. */
+  private readonly index = new ClusterIndex();
+  /** The nodes of a snapshot, until a node is added, removed or moved to another zone. */
   private ordered: readonly NodeInfo[] | undefined;
 
   /**
-   * In a large cluster, each scheduling cycle only evaluates a window of this list. Zones are interleaved, so that every window covers all
-   * zones.
+   * Returns the current state without copying it, so the result is only valid until the next change. In a large cluster, each scheduling
+   * cycle only evaluates a window of the nodes. Zones are interleaved, so that every window covers all zones.
    */
-  nodes(): readonly NodeInfo[] {
+  snapshot(): Snapshot {
     this.ordered ??= alternatingZones(this.byName.values());
-    return this.ordered;
+    return new Snapshot(this.ordered, this.index);
   }
 
   node(name: string): NodeInfo | undefined {
@@ -37,10 +39,14 @@ export class Cache {
     const info = this.byName.get(name);
     if (!info || zoneOf(info.node) !== zoneOf(node)) this.ordered = undefined;
     if (info) {
+      this.index.countImages(info, -1);
       info.setNode(node);
+      this.index.countImages(info, 1);
       return;
     }
-    this.byName.set(name, new NodeInfo(node));
+    const added = new NodeInfo(node);
+    this.byName.set(name, added);
+    this.index.countNode(added, 1);
     for (const [key, pod] of this.onUnknownNodes) {
       if (pod.spec.nodeName !== name) continue;
       this.onUnknownNodes.delete(key);
@@ -52,6 +58,7 @@ export class Cache {
     const info = this.byName.get(name);
     if (!info) return;
     this.byName.delete(name);
+    this.index.countNode(info, -1);
     this.ordered = undefined;
     for (const [key, { pod }] of info.pods) {
       this.placed.delete(key);
@@ -69,10 +76,7 @@ export class Cache {
     const key = podKey(pod);
     this.assumed.delete(key);
     this.onUnknownNodes.delete(key);
-    const name = this.placed.get(key);
-    if (name === undefined) return;
-    this.byName.get(name)?.remove(key);
-    this.placed.delete(key);
+    this.unplace(key);
   }
 
   assume(pod: Pod, nodeName: string): void {
@@ -98,16 +102,23 @@ export class Cache {
     const key = podKey(pod);
     const name = pod.spec.nodeName;
     assert(name, "only pods with a node are cached");
-    const before = this.placed.get(key);
-    if (before !== undefined && before !== name) this.byName.get(before)?.remove(key);
-    this.onUnknownNodes.delete(key);
+    this.unplace(key);
     const info = this.byName.get(name);
     if (!info) {
-      this.placed.delete(key);
       this.onUnknownNodes.set(key, pod);
       return;
     }
+    this.onUnknownNodes.delete(key);
     info.add(pod);
-    this.placed.set(key, name);
+    this.index.countPod(info, pod, 1);
+    this.placed.set(key, info);
+  }
+
+  private unplace(key: string): void {
+    const info = this.placed.get(key);
+    if (!info) return;
+    this.index.countPod(info, info.pods.get(key)!.pod, -1);
+    info.remove(key);
+    this.placed.delete(key);
   }
 }

@@ -1,5 +1,5 @@
 import type { NodeInfo, Reservation } from "@flotilla/api/scheduling/index.ts";
-import { assert, hasLength, type Random, randomItem, zip } from "@flotilla/base";
+import { hasLength, type Random, randomItem } from "@flotilla/base";
 import { type Cycle, FilterError, type Instance, type Plugin, type Rejection, reject } from "./plugin.ts";
 
 export type Decision =
@@ -35,7 +35,8 @@ export function decide(cycle: Cycle, framework: Framework, start = 0): Decision 
   const refused = preFilterResult(running, cycle);
   if (refused) return refused;
   // Victims were preempted for the pod on its nominated node, so it goes there even if another node scores higher.
-  const nominated = nodes.find(({ name }) => name === cycle.pod.status?.nominatedNodeName);
+  const nominatedName = cycle.pod.status?.nominatedNodeName;
+  const nominated = nominatedName && nodes.find(({ name }) => name === nominatedName);
   if (nominated && !verdictOn(nominated)) return chosen(running, nominated, [nominated], 0);
   const requested = numFeasibleNodesToFind(nodes.length, framework.nodesToScore_percent);
   const feasible: NodeInfo[] = [];
@@ -69,17 +70,19 @@ function startCycle(cycle: Cycle, { plugins }: Framework): CycleState {
   const begin = (view: Cycle) => plugins.map(({ plugin, weight }) => ({ plugin, weight, instance: plugin.begin(view) }));
   const first = begin(cycle);
   const postFilter = () => first.flatMap(({ instance }) => instance.postFilter?.() ?? []);
-  if (cycle.nodes.every(({ nominated }) => nominated.size === 0))
-    return { running: first, nodes: cycle.nodes, verdictOn: (node) => filterOne(first, node), postFilter };
-  const nodes = cycle.nodes.map((node) => (node.nominated.size > 0 ? node.without(node.nominated) : node));
-  const running = begin({ ...cycle, nodes });
-  const views = new Map(zip(cycle.nodes, nodes).map(([withNominated, without]) => [without.name, { withNominated, without }]));
-  const verdictOn = ({ name }: NodeInfo) => {
-    const view = views.get(name);
-    assert(view, "only nodes of this cycle are filtered");
-    return filterOne(first, view.withNominated) ?? filterOne(running, view.without);
+  const withNominated = cycle.snapshot.copies.filter(({ nominated }) => nominated.size > 0);
+  const firstVerdict = filtersOf(first);
+  if (withNominated.length === 0) return { running: first, nodes: cycle.snapshot.nodes, verdictOn: firstVerdict, postFilter };
+  const copies = new Map(withNominated.map((node) => [node, node.without(node.nominated)]));
+  const snapshot = cycle.snapshot.replace(copies);
+  const running = begin({ ...cycle, snapshot });
+  const secondVerdict = filtersOf(running);
+  const views = new Map([...copies].map(([node, without]) => [node.name, { withNominated: node, without }]));
+  const verdictOn = (node: NodeInfo) => {
+    const view = views.get(node.name);
+    return firstVerdict(view?.withNominated ?? node) ?? secondVerdict(view?.without ?? node);
   };
-  return { running, nodes, verdictOn, postFilter };
+  return { running, nodes: snapshot.nodes, verdictOn, postFilter };
 }
 
 function chosen(running: Running[], node: NodeInfo, feasible: readonly NodeInfo[], evaluated: number): Decision {
@@ -92,30 +95,36 @@ function chosen(running: Running[], node: NodeInfo, feasible: readonly NodeInfo[
 }
 
 /** Returns a decision without a node if a plugin rejects the pod in PreFilter, which applies to every node. */
-function preFilterResult(running: Running[], { nodes }: Cycle): Decision | undefined {
+function preFilterResult(running: Running[], { snapshot }: Cycle): Decision | undefined {
   const found = running.find(({ instance }) => instance.preFilterRejection !== undefined);
   const preFilterMessage = found?.instance.preFilterRejection;
   if (!found || preFilterMessage === undefined) return undefined;
-  const rejections = new Map(nodes.map(({ name }) => [name, { reasons: [preFilterMessage], unresolvable: true }]));
+  const rejections = new Map(snapshot.nodes.map(({ name }) => [name, { reasons: [preFilterMessage], unresolvable: true }]));
   return { kind: "none", rejections, plugins: new Set([found.plugin.name]), preFilterMessage };
 }
 
 /** The first rejection of a node, or why a filter failed, or undefined if the pod fits there. */
 type Verdict = { rejection: Rejection; plugin: string } | { why: string } | undefined;
 
-function filterOne(running: Running[], node: NodeInfo): Verdict {
-  const excludedBy = running.find(({ instance }) => instance.nodeNames?.has(node.name) === false)?.plugin.name;
-  if (excludedBy) return { rejection: reject(`node(s) didn't satisfy plugin(s) [${excludedBy}]`, true), plugin: excludedBy };
-  for (const { plugin, instance } of running) {
-    try {
-      const rejection = instance.filter?.(node);
-      if (rejection) return { rejection, plugin: plugin.name };
-    } catch (error) {
-      if (!(error instanceof FilterError)) throw error;
-      return { why: `running "${plugin.name}" filter plugin: ${error.message}` };
+/** Returns a function that runs the filters on a node. Most plugins have nothing to check for a given pod, and are left out here once. */
+function filtersOf(running: readonly Running[]): (node: NodeInfo) => Verdict {
+  const allowLists = running.flatMap(({ plugin, instance: { nodeNames } }) => (nodeNames ? [{ plugin: plugin.name, nodeNames }] : []));
+  const filters = running.flatMap(({ plugin, instance: { filter } }) => (filter ? [{ plugin: plugin.name, filter }] : []));
+  return (node) => {
+    for (const { plugin, nodeNames } of allowLists) {
+      if (!nodeNames.has(node.name)) return { rejection: reject(`node(s) didn't satisfy plugin(s) [${plugin}]`, true), plugin };
     }
-  }
-  return undefined;
+    for (const { plugin, filter } of filters) {
+      try {
+        const rejection = filter(node);
+        if (rejection) return { rejection, plugin };
+      } catch (error) {
+        if (!(error instanceof FilterError)) throw error;
+        return { why: `running "${plugin}" filter plugin: ${error.message}` };
+      }
+    }
+    return undefined;
+  };
 }
 
 /**
@@ -129,17 +138,17 @@ export function rejectionOn(cycle: Cycle, framework: Framework, node: NodeInfo):
 
 function selectHost(running: Running[], feasible: NodeInfo[], random: Random): NodeInfo {
   if (hasLength(feasible, 1)) return feasible[0];
-  const totals = new Map<NodeInfo, number>(feasible.map((n) => [n, 0]));
+  const totals = feasible.map(() => 0);
   for (const { instance, weight } of running) {
     const { score } = instance;
     if (!score || weight === 0) continue;
     instance.beforeScores?.(feasible);
-    const scores = new Map(feasible.map((n) => [n, score(n)]));
-    instance.normalize?.(scores);
-    for (const [node, value] of scores) totals.set(node, (totals.get(node) ?? 0) + value * weight);
+    const raw = feasible.map((node) => score(node));
+    const scores = instance.normalize?.(raw, feasible) ?? raw;
+    for (let i = 0; i < totals.length; i++) totals[i]! += scores[i]! * weight;
   }
-  const top = Math.max(...totals.values());
-  const tied = feasible.filter((n) => totals.get(n) === top);
+  const top = Math.max(...totals);
+  const tied = feasible.filter((_, i) => totals[i] === top);
   return randomItem(random, tied);
 }
 

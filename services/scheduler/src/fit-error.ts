@@ -40,7 +40,7 @@ export function postFilterMessages(
     case "found":
       return [];
     case "none":
-      return [...claims, `preemption: ${preemptionError(cycle.nodes.length, rejections, result.tried)}`];
+      return [...claims, `preemption: ${preemptionError(cycle.snapshot.nodes.length, rejections, result.tried)}`];
     case "ineligible":
       return [...claims, `preemption: ${result.why}`];
   }

@@ -1,5 +1,5 @@
 import type { Pod } from "@flotilla/api";
-import { type NodeInfo, podKey } from "@flotilla/api/scheduling/index.ts";
+import { type NodeInfo, podKey, type Snapshot } from "@flotilla/api/scheduling/index.ts";
 
 /**
  * Tracks the nominated pods (upstream's PodNominator). Until a nominated pod is bound or deleted, its resources on the node are reserved
@@ -26,21 +26,23 @@ export class PodNominator {
     return lower.map((n) => n.pod);
   }
 
-  /** Returns the nodes as `pod` must see them: including the nominated pods of the same or higher priority. */
-  apply(nodes: readonly NodeInfo[], pod: Pod): readonly NodeInfo[] {
-    if (this.byPod.size === 0) return nodes;
+  /** Returns the cluster as `pod` must see it: including the nominated pods of the same or higher priority. */
+  apply(snapshot: Snapshot, pod: Pod): Snapshot {
     const selfKey = podKey(pod);
     const counted = [...this.byPod].filter(([key, n]) => key !== selfKey && (n.pod.spec.priority ?? 0) >= (pod.spec.priority ?? 0));
-    if (counted.length === 0) return nodes;
-    return nodes.map((node) => {
-      const nominatedPods = counted.filter(([, n]) => n.nodeName === node.name);
-      if (nominatedPods.length === 0) return node;
+    if (counted.length === 0) return snapshot;
+    const byNode = Map.groupBy(counted, ([, { nodeName }]) => nodeName);
+    const copies = new Map<NodeInfo, NodeInfo>();
+    for (const node of snapshot.nodes) {
+      const nominees = byNode.get(node.name);
+      if (!nominees) continue;
       const copy = node.without([]);
-      for (const [key, nominee] of nominatedPods) {
+      for (const [key, nominee] of nominees) {
         copy.add(nominee.pod);
         copy.nominated.add(key);
       }
-      return copy;
-    });
+      copies.set(node, copy);
+    }
+    return snapshot.replace(copies);
   }
 }

@@ -33,7 +33,7 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
   if (why !== undefined) return { kind: "ineligible", why };
   const tried = new Map<string, string[]>();
   const found: Preemption[] = [];
-  for (const node of cycle.nodes) {
+  for (const node of cycle.snapshot.nodes) {
     if (rejections.get(node.name)?.unresolvable !== false) continue;
     const outcome = selectVictimsOnNode(cycle, framework, node);
     if (!outcome) continue;
@@ -48,9 +48,9 @@ export function preempt(cycle: Cycle, framework: Framework, rejections: Readonly
 /** Returns the candidate with the lowest cost (upstream's pickOneNodeForPreemption). */
 export const cheapest = (candidates: readonly Preemption[]): Preemption => candidates.reduce((a, b) => (cheaper(b, a) ? b : a));
 
-function ineligible({ pod, nodes }: Cycle, rejections: ReadonlyMap<string, Rejection>): string | undefined {
+function ineligible({ pod, snapshot }: Cycle, rejections: ReadonlyMap<string, Rejection>): string | undefined {
   if (pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
-  const nominated = nodes.find((n) => n.name === pod.status?.nominatedNodeName);
+  const nominated = snapshot.nodes.find((n) => n.name === pod.status?.nominatedNodeName);
   // Waiting for the victims is of no use if the node would reject the pod without them, too.
   if (!nominated || rejections.get(nominated.name)?.unresolvable) return undefined;
   const hasTerminatingVictim = [...nominated.pods.values()].some((p) => isPreempted(p.pod) && priority(p.pod) < priority(pod));
@@ -72,7 +72,7 @@ function selectVictimsOnNode(cycle: Cycle, framework: Framework, node: NodeInfo)
   const removed = new Set(lower.map(podKey));
   const rejected = () => {
     const copy = node.without(removed);
-    return rejectionOn({ ...cycle, nodes: cycle.nodes.map((n) => (n === node ? copy : n)) }, framework, copy);
+    return rejectionOn({ ...cycle, snapshot: cycle.snapshot.replace(new Map([[node, copy]])) }, framework, copy);
   };
   const rejection = rejected();
   if (rejection) return rejection;

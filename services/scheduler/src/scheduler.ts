@@ -131,8 +131,8 @@ export class Scheduler {
     const { cache, extenders, listers, metrics } = this.components;
     const profile = this.profileOf(pod);
     const deciding_ms = this.deps.clock.monotonic();
-    const nodes = this.components.nominations.apply(cache.nodes(), pod);
-    const cycle: Cycle = { pod, amounts: podAmounts(pod), nodes, listers };
+    const snapshot = this.components.nominations.apply(cache.snapshot(), pod);
+    const cycle: Cycle = { pod, amounts: podAmounts(pod), snapshot, listers };
     const { plugins } = profile.framework;
     const framework = extenderPlugin
       ? { ...profile.framework, plugins: [...plugins, { plugin: extenderPlugin, weight: 1 }] }
@@ -156,7 +156,7 @@ export class Scheduler {
       void this.runExtenders(interested, cycle, decision.feasible, started_ms);
       return;
     }
-    this.rotation = cycle.nodes.length > 0 ? (this.rotation + decision.evaluated) % cycle.nodes.length : 0;
+    this.rotation = (this.rotation + decision.evaluated) % snapshot.nodes.length;
     const reservations = decision.reserve();
     cache.assume(pod, decision.node.name);
     this.components.nominations.remove(pod);
@@ -209,7 +209,7 @@ export class Scheduler {
     const { pod } = cycle;
     const early = queue.isBackingOff(pod);
     queue.failed(pod, plugins);
-    const count = cycle.nodes.length;
+    const count = cycle.snapshot.nodes.length;
     if (count === 0) {
       void this.clearNomination(pod);
       void reportUnscheduled(deps, pod, "Unschedulable", NO_NODES);
@@ -308,8 +308,7 @@ export class Scheduler {
     // The informer may see the binding, and remove the pod from the queue, before the response arrives.
     const history = queue.history(pod);
     try {
-      const resources = podAmounts(pod).requested;
-      const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(resources));
+      const binders = this.components.extenders.filter((extender) => extender.bind && extender.concerns(podAmounts(pod).requested));
       await bind(this.profileOf(pod).deps, pod, nodeName, binders);
       metrics.attempted(schedulerOf(pod), "scheduled", this.secondsSince(started_ms));
       if (history) metrics.podScheduled(history.attempts, this.secondsSince(history.queued_ms));

@@ -1,6 +1,6 @@
 import { isPodTerminating, type Pod } from "@flotilla/api";
 import { podKey } from "@flotilla/api/scheduling/index.ts";
-import { Backoff, type Clock, type Random } from "@flotilla/base";
+import { Backoff, type Clock, getOrInsert, type Random } from "@flotilla/base";
 import BTreeModule from "sorted-btree";
 import type { ClusterEvent } from "./plugin.ts";
 
@@ -21,10 +21,13 @@ const MAX_IN_UNSCHEDULABLE_MS = 5 * 60_000;
  */
 const EARLY_RETRY_DELAY_MS = 100;
 
+/** Stands for the plugin that rejected a pod if there are no nodes at all. Every event may help such a pod. */
+const NO_PLUGIN = "";
+
 type QueueState =
   | { at: "active" }
   | { at: "backoff"; until_ms: number }
-  | { at: "unschedulable"; since_ms: number; plugins: ReadonlySet<string> }
+  | { at: "unschedulable"; since_ms: number; plugins: readonly string[] }
   | { at: "inFlight" };
 
 interface Entry {
@@ -59,6 +62,10 @@ export class SchedulingQueue {
   private readonly entries = new Map<string, Entry>();
   private readonly active = new BTree<[negativePriority: number, order: number], Entry>(undefined, compare);
   private readonly waiting = { backoff: new Set<Entry>(), unschedulable: new Set<Entry>() };
+  /** The unschedulable pods by each plugin that has rejected them, so that an event only visits those that it may help. */
+  private readonly rejectedBy = new Map<string, Set<Entry>>();
+  /** No backoff ends before this time. */
+  private firstBackoffEnd_ms = Number.POSITIVE_INFINITY;
   private readonly backoff: Backoff;
   private readonly clock: Clock;
   private readonly interested: (plugin: string, event: ClusterEvent) => boolean;
@@ -94,10 +101,10 @@ export class SchedulingQueue {
       this.move(fresh, { at: "active" });
       return;
     }
-    const { state } = entry;
-    this.move(entry, { at: "inFlight" }); // the pod's priority, and with it its position, may have changed
+    const isActive = entry.state.at === "active";
+    if (isActive) this.move(entry, { at: "inFlight" }); // the pod's priority, and with it its position, may have changed
     entry.pod = pod;
-    this.move(entry, state);
+    if (isActive) this.move(entry, { at: "active" });
     entry.changed ||= changed;
     if (changed) this.activate(pod);
   }
@@ -151,8 +158,9 @@ export class SchedulingQueue {
   failed(pod: Pod, plugins: ReadonlySet<string>): void {
     const entry = this.recordFailure(pod, false);
     if (!entry) return;
-    this.move(entry, { at: "unschedulable", since_ms: this.clock.monotonic(), plugins });
-    if (entry.changed || [...this.recent].some((event) => this.mayHelp(event, plugins))) this.requeue(entry);
+    const names = plugins.size > 0 ? [...plugins] : [NO_PLUGIN];
+    this.move(entry, { at: "unschedulable", since_ms: this.clock.monotonic(), plugins: names });
+    if (entry.changed || [...this.recent].some((event) => names.some((plugin) => this.mayHelp(event, plugin)))) this.requeue(entry);
   }
 
   /** Lets a pod that was passed to `failed` skip its backoff once it is requeued. Returns true if it has been requeued already. */
@@ -175,8 +183,8 @@ export class SchedulingQueue {
    */
   onClusterEvent(event: ClusterEvent): void {
     this.recent.add(event);
-    for (const entry of [...this.waiting.unschedulable]) {
-      if (entry.state.at === "unschedulable" && this.mayHelp(event, entry.state.plugins)) this.requeue(entry);
+    for (const [plugin, entries] of this.rejectedBy) {
+      if (this.mayHelp(event, plugin)) for (const entry of entries) this.requeue(entry);
     }
   }
 
@@ -201,9 +209,8 @@ export class SchedulingQueue {
     return { active: this.active.size, backoff: this.waiting.backoff.size, unschedulable: this.waiting.unschedulable.size };
   }
 
-  /** Whether the event may help a pod that these plugins have rejected. Without any nodes there are none, and every event may help. */
-  private mayHelp(event: ClusterEvent, plugins: ReadonlySet<string>): boolean {
-    return plugins.size === 0 || [...plugins].some((plugin) => this.interested(plugin, event));
+  private mayHelp(event: ClusterEvent, plugin: string): boolean {
+    return plugin === NO_PLUGIN || this.interested(plugin, event);
   }
 
   private recordFailure(pod: Pod, errored: boolean): Entry | undefined {
@@ -234,18 +241,28 @@ export class SchedulingQueue {
 
   private wake(): void {
     const now = this.clock.monotonic();
-    for (const set of [this.waiting.backoff, this.waiting.unschedulable]) {
-      for (const entry of [...set]) if (dueAt(entry) <= now) this.move(entry, { at: "active" });
+    for (const entry of this.waiting.unschedulable) {
+      if (dueAt(entry) > now) break; // the others were added later
+      this.move(entry, { at: "active" });
+    }
+    if (now < this.firstBackoffEnd_ms) return;
+    this.firstBackoffEnd_ms = Number.POSITIVE_INFINITY;
+    for (const entry of this.waiting.backoff) {
+      if (dueAt(entry) <= now) this.move(entry, { at: "active" });
+      else this.firstBackoffEnd_ms = Math.min(this.firstBackoffEnd_ms, dueAt(entry));
     }
   }
 
   private move(entry: Entry, state: QueueState): void {
-    const before = entry.state.at;
-    if (before === "active") this.active.delete(rank(entry));
-    else if (before !== "inFlight") this.waiting[before].delete(entry);
+    const before = entry.state;
+    if (before.at === "active") this.active.delete(rank(entry));
+    else if (before.at !== "inFlight") this.waiting[before.at].delete(entry);
+    if (before.at === "unschedulable") for (const plugin of before.plugins) this.rejectedBy.get(plugin)?.delete(entry);
     entry.state = state;
     if (state.at === "active") this.active.set(rank(entry), entry);
     else if (state.at !== "inFlight") this.waiting[state.at].add(entry);
+    if (state.at === "unschedulable") for (const plugin of state.plugins) getOrInsert(this.rejectedBy, plugin, () => new Set()).add(entry);
+    if (state.at === "backoff") this.firstBackoffEnd_ms = Math.min(this.firstBackoffEnd_ms, state.until_ms);
   }
 }
 

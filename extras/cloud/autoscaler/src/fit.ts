@@ -11,6 +11,7 @@ import {
   type Plugin,
   podAmounts,
   podTopologySpread,
+  Snapshot,
   taintToleration,
   volumeBinding,
   volumeRestrictions,
@@ -79,10 +80,11 @@ export class Simulation {
   /** Schedules a pod on the first candidate that passes all filters. Returns false if there is none. */
   place(pod: Pod, candidates: readonly NodeInfo[]): boolean {
     const amounts = podAmounts(pod);
-    const requested = [...amounts.requested];
+    const requested = Array.from(amounts.requested, ([name, amount]) => ({ name, amount }));
     const fitting = candidates.filter((node) => !filterResources(node, requested, () => false));
     if (fitting.length === 0) return false;
-    const instances = FILTERS.map((plugin) => plugin.begin({ pod, amounts, nodes: this.nodes, listers: this.listers }));
+    const snapshot = Snapshot.of(this.nodes);
+    const instances = FILTERS.map((plugin) => plugin.begin({ pod, amounts, snapshot, listers: this.listers }));
     const found = fitting.find((node) =>
       instances.every(
         ({ preFilterRejection: rejection, nodeNames, filter }) =>

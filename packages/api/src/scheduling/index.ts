@@ -15,4 +15,5 @@ export * from "./plugins/volume-zone.ts";
 export * from "./reservation.ts";
 export * from "./resource-filter.ts";
 export * from "./resources.ts";
+export * from "./snapshot.ts";
 export * from "./volume-catalog.ts";

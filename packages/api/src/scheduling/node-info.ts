@@ -1,4 +1,4 @@
-import type { Node, Pod } from "../index.ts";
+import type { Node, Pod, Taint } from "../index.ts";
 import { type Amounts, addInto, allocatableOf, type PodAmounts, podAmounts } from "./resources.ts";
 
 /** A pod on a node, with its precomputed resource requests. */
@@ -13,35 +13,76 @@ export interface HostPort {
   port: number;
 }
 
+/** Positions in a NodeInfo's `totals`. Each amount of memory follows that of CPU. */
+const ALLOCATABLE = 0;
+const REQUESTED = 2;
+const ESTIMATED = 4;
+const FREE_PODS = 6;
+
+const NO_TAINTS: readonly Taint[] = [];
+
 /**
  * One node with the pods that run on it or have been assigned to it.
- * Invariant: `requested` and `estimated` are the sums over `pods`.
+ * Amounts have the units of `Amounts`.
+ * Invariant: the requested and estimated amounts are the sums over `pods`.
  */
 export class NodeInfo {
-  node: Node;
-  allocatable: Amounts;
+  node!: Node;
+  // These are derived from `node`. A scheduling cycle reads them for hundreds of nodes.
+  name!: string;
+  labels!: Record<string, string>;
+  taints!: readonly Taint[];
+  unschedulable!: boolean;
+  /** The size in bytes of each image on the node, under each of its names. */
+  images!: ReadonlyMap<string, number>;
+
   readonly pods = new Map<string, PlacedPod>();
-  readonly requested: Amounts = new Map();
-  readonly estimated = { cpu: 0, memory: 0 };
   /** The keys of those among `pods` that are only nominated for the node. */
   readonly nominated = new Set<string>();
 
+  private allocatableAmounts!: Amounts;
+  private readonly requestedAmounts: Amounts = new Map();
+  /**
+   * The amounts that every cycle reads. They are in one array because the time to evaluate a node is mostly that of its cache misses, and
+   * each lookup in a Map takes three.
+   */
+  private readonly totals = [0, 0, 0, 0, 0, 0, 0];
+
   constructor(node: Node) {
-    this.node = node;
-    this.allocatable = allocatableOf(node);
-  }
-
-  get name(): string {
-    return this.node.metadata.name!;
-  }
-
-  get labels(): Record<string, string> {
-    return this.node.metadata.labels ?? {};
+    this.setNode(node);
   }
 
   setNode(node: Node): void {
     this.node = node;
-    this.allocatable = allocatableOf(node);
+    this.name = node.metadata.name!;
+    this.labels = node.metadata.labels ?? {};
+    this.taints = node.spec?.taints ?? NO_TAINTS;
+    this.unschedulable = node.spec?.unschedulable ?? false;
+    this.allocatableAmounts = allocatableOf(node);
+    this.totals[ALLOCATABLE] = this.allocatableAmounts.get("cpu") ?? 0;
+    this.totals[ALLOCATABLE + 1] = this.allocatableAmounts.get("memory") ?? 0;
+    this.totals[FREE_PODS] = this.allocatable("pods") - this.pods.size;
+    const images = node.status?.images ?? [];
+    this.images = new Map(images.flatMap(({ names = [], sizeBytes = 0 }) => names.map((name) => [name, Number(sizeBytes)])));
+  }
+
+  /** Returns 0 for a resource that the node doesn't have. */
+  allocatable(resource: string): number {
+    return this.total(ALLOCATABLE, resource) ?? this.allocatableAmounts.get(resource) ?? 0;
+  }
+
+  requested(resource: string): number {
+    return this.total(REQUESTED, resource) ?? this.requestedAmounts.get(resource) ?? 0;
+  }
+
+  /** Like `requested`, but with the assumed minimum of CPU and memory for containers that request none. */
+  estimated(resource: string): number {
+    return this.total(ESTIMATED, resource) ?? this.requested(resource);
+  }
+
+  /** How many more pods fit on the node. */
+  get freePods(): number {
+    return this.totals[FREE_PODS]!;
   }
 
   add(pod: Pod): void {
@@ -72,10 +113,19 @@ export class NodeInfo {
     return copy;
   }
 
+  private total(at: number, resource: string): number | undefined {
+    if (resource === "cpu") return this.totals[at];
+    return resource === "memory" ? this.totals[at + 1] : undefined;
+  }
+
   private count({ amounts }: PlacedPod, sign: 1 | -1): void {
-    addInto(this.requested, amounts.requested, sign);
-    this.estimated.cpu += sign * amounts.estimated.cpu;
-    this.estimated.memory += sign * amounts.estimated.memory;
+    const { totals, requestedAmounts } = this;
+    addInto(requestedAmounts, amounts.requested, sign);
+    totals[REQUESTED] = requestedAmounts.get("cpu") ?? 0;
+    totals[REQUESTED + 1] = requestedAmounts.get("memory") ?? 0;
+    totals[ESTIMATED]! += sign * amounts.estimated.cpu;
+    totals[ESTIMATED + 1]! += sign * amounts.estimated.memory;
+    totals[FREE_PODS]! -= sign;
   }
 }
 

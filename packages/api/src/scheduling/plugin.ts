@@ -3,6 +3,7 @@ import type { Namespace, Pod, ReplicaSet, ReplicationController, Service, Statef
 import type { NodeInfo } from "./node-info.ts";
 import type { Reservation } from "./reservation.ts";
 import type { PodAmounts } from "./resources.ts";
+import type { Snapshot } from "./snapshot.ts";
 import type { VolumeCatalog } from "./volume-catalog.ts";
 
 /** Changes in the cluster after which a rejected pod may fit. */
@@ -32,7 +33,7 @@ export interface Listers {
 export interface Cycle<L extends Listers = Listers> {
   pod: Pod;
   amounts: PodAmounts;
-  nodes: readonly NodeInfo[];
+  snapshot: Snapshot;
   listers: L;
 }
 
@@ -66,7 +67,8 @@ export interface Instance {
   beforeScores?(feasible: readonly NodeInfo[]): void;
   /** Returns any finite number. If that is not in the range 0 to 100, `normalize` must convert the scores of all nodes to it. */
   score?(node: NodeInfo): number;
-  normalize?(scores: Map<NodeInfo, number>): void;
+  /** Returns the final scores. Both arguments and the result are in the same order. */
+  normalize?(scores: readonly number[], nodes: readonly NodeInfo[]): readonly number[];
   /** Called when the node has been chosen. Reserves what the pod needs there, so that the next decision takes it into account. */
   reserve?(node: NodeInfo): Reservation | undefined;
 }
@@ -88,11 +90,8 @@ export const MAX_SCORE = 100;
 
 export const reject = (reason: string, unresolvable = false): Rejection => ({ reasons: [reason], unresolvable });
 
-/** Scales the scores so that the highest becomes 100. With `reverse`, the highest becomes 0 instead. */
-export function normalizeByMax(scores: Map<NodeInfo, number>, reverse = false): void {
-  const max = Math.max(0, ...scores.values());
-  for (const [node, score] of scores) {
-    const scaled = max === 0 ? 0 : Math.floor((score * MAX_SCORE) / max);
-    scores.set(node, reverse ? MAX_SCORE - scaled : scaled);
-  }
+/** Scales the scores so that the highest becomes 100. */
+export function normalizeByMax(scores: readonly number[]): readonly number[] {
+  const max = Math.max(0, ...scores);
+  return scores.map((score) => (max === 0 ? 0 : Math.floor((score * MAX_SCORE) / max)));
 }

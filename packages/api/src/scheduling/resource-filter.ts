@@ -1,5 +1,5 @@
 import type { NodeInfo } from "./node-info.ts";
-import type { Rejection } from "./plugin.ts";
+import { type Rejection, reject } from "./plugin.ts";
 
 /**
  * Rejects a node with insufficient resources for these requests, or too many pods.
@@ -7,16 +7,16 @@ import type { Rejection } from "./plugin.ts";
  */
 export function filterResources(
   node: NodeInfo,
-  requested: readonly [string, number][],
+  requested: readonly { name: string; amount: number }[],
   isDevice: (name: string) => boolean,
 ): Rejection | undefined {
-  const free = (name: string) => {
-    const total = node.allocatable.get(name) ?? 0;
-    return total === 0 && isDevice(name) ? Number.POSITIVE_INFINITY : total - (node.requested.get(name) ?? 0);
-  };
-  const insufficient = requested.filter(([name, amount]) => amount > 0 && amount > free(name));
-  const reasons = insufficient.map(([name]) => `Insufficient ${name}`);
-  if (node.pods.size + 1 > (node.allocatable.get("pods") ?? 0)) reasons.unshift("Too many pods");
-  if (reasons.length === 0) return undefined;
-  return { reasons, unresolvable: insufficient.some(([name, amount]) => amount > (node.allocatable.get(name) ?? 0)) };
+  let rejection = node.freePods > 0 ? undefined : reject("Too many pods");
+  for (const { name, amount } of requested) {
+    const total = node.allocatable(name);
+    if (amount <= 0 || amount <= total - node.requested(name) || (total === 0 && isDevice(name))) continue;
+    rejection ??= { reasons: [], unresolvable: false };
+    rejection.reasons.push(`Insufficient ${name}`);
+    rejection.unresolvable ||= amount > total;
+  }
+  return rejection;
 }

@@ -101,9 +101,10 @@ export const dynamicResources: Plugin = {
     const unavailableClaims = new Set<Stored<ResourceClaim>>();
     const waiting = claims.filter((claim) => !dra.allocationOf(claim));
     const snapshot = waiting.length > 0 || offered.size > 0 ? dra.snapshot(pod) : undefined;
-    const choose = ({ node, allocatable }: NodeInfo): Choice | Rejection => {
+    const choose = (info: NodeInfo): Choice | Rejection => {
+      const { node } = info;
       const existing = claims.map((claim) => dra.allocationOf(claim));
-      const missing = new Map([...offered].filter(([name]) => !allocatable.get(name)));
+      const missing = new Map([...offered].filter(([name]) => !info.allocatable(name)));
       const needs = missing.size > 0 ? deviceNeeds(pod.spec, missing) : undefined;
       const requested = needs ? [...waiting, extendedClaim(pod, needs.requests)] : waiting;
       try {

@@ -1,5 +1,5 @@
 import { isExtendedResourceName } from "@flotilla/api";
-import { filterResources, type NodeInfo } from "@flotilla/api/scheduling/index.ts";
+import { filterResources } from "@flotilla/api/scheduling/index.ts";
 import { beforeFirst } from "@flotilla/base";
 import { type Instance, MAX_SCORE, type Plugin } from "../plugin.ts";
 import { FIT_SCHEMA, type FitArgs, LEAST_ALLOCATED, scoreOf } from "./resource-scores.ts";
@@ -19,10 +19,11 @@ function fit({ scoringStrategy, ignoredResources = [], ignoredResourceGroups = [
   const isListed = (name: string) => ignoredResources.includes(name) || ignoredResourceGroups.includes(beforeFirst(name, "/"));
   const counts = (name: string) => !isExtendedResourceName(name) || !isListed(name);
   return (cycle) => {
-    const requested = [...cycle.amounts.requested].filter(([name]) => counts(name));
+    const requested = Array.from(cycle.amounts.requested, ([name, amount]) => ({ name, amount })).filter(({ name }) => counts(name));
     const offered = cycle.listers.devices.offered(cycle.amounts.requested);
+    const isDevice = (name: string) => offered.has(name);
     return {
-      filter: (node) => filterResources(node, requested, (name) => offered.has(name)),
+      filter: (node) => filterResources(node, requested, isDevice),
       score: scoreOf(scoringStrategy, cycle),
     };
   };
@@ -33,21 +34,27 @@ export const balancedAllocation: Plugin = {
   name: "NodeResourcesBalancedAllocation",
   retryOn: [],
   begin({ amounts }): Instance {
-    const requesting = (name: string) => amounts.requested.get(name) ?? 0;
-    if (requesting("cpu") === 0 && requesting("memory") === 0) return {}; // best-effort pods don't change the balance
-    // The balance changes by 50 points at most in either direction, so the scores range from 50 to 100.
-    const gain = (node: NodeInfo) => balanceOf(node, requesting) - balanceOf(node, () => 0);
-    return { score: (node) => Math.floor(0.75 * MAX_SCORE + gain(node) / 2) };
+    const cpu = amounts.requested.get("cpu") ?? 0;
+    const memory = amounts.requested.get("memory") ?? 0;
+    if (cpu === 0 && memory === 0) return {}; // best-effort pods don't change the balance
+    return {
+      score(node) {
+        const cpuCapacity = node.allocatable("cpu");
+        const memoryCapacity = node.allocatable("memory");
+        if (cpuCapacity === 0 || memoryCapacity === 0) return UNCHANGED_BALANCE;
+        const before = balance(node.requested("cpu") / cpuCapacity, node.requested("memory") / memoryCapacity);
+        const after = balance((node.requested("cpu") + cpu) / cpuCapacity, (node.requested("memory") + memory) / memoryCapacity);
+        return Math.floor(UNCHANGED_BALANCE + (after - before) / 2);
+      },
+    };
   },
 };
 
+/** The balance changes by 50 points at most in either direction, so the scores range from 50 to 100. */
+const UNCHANGED_BALANCE = 0.75 * MAX_SCORE;
+
 /** Returns 100 if the same shares of CPU and memory are in use, and 50 if one is used up and the other is unused. */
-function balanceOf(node: NodeInfo, added: (name: string) => number): number {
-  const [cpu, memory] = ["cpu", "memory"].map((name) => {
-    const capacity = node.allocatable.get(name);
-    return capacity ? Math.min(1, ((node.requested.get(name) ?? 0) + added(name)) / capacity) : undefined;
-  });
-  if (cpu === undefined || memory === undefined) return MAX_SCORE;
+function balance(cpuShare: number, memoryShare: number): number {
   // The standard deviation of two values is half their difference.
-  return Math.floor((1 - Math.abs(cpu - memory) / 2) * MAX_SCORE);
+  return Math.floor((1 - Math.abs(Math.min(1, cpuShare) - Math.min(1, memoryShare)) / 2) * MAX_SCORE);
 }

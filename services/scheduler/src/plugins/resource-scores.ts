@@ -77,15 +77,17 @@ export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInf
   const isShaped = strategy.type === "RequestedToCapacityRatio";
   const requesting = (name: string) => (isEstimated(name) ? amounts.estimated[name] : (amounts.requested.get(name) ?? 0));
   // Resources that the pod doesn't request are left out, except CPU and memory, which every pod needs.
-  const counted = strategy.resources.filter(({ name }) => isEstimated(name) || requesting(name) > 0);
+  const counted = strategy.resources
+    .map(({ name, weight }) => ({ name, weight, amount: requesting(name) }))
+    .filter(({ name, amount }) => isEstimated(name) || amount > 0);
   return (node) => {
     let sum = 0;
     let weights = 0;
-    for (const { name, weight } of counted) {
+    for (const { name, weight, amount } of counted) {
       const { capacity, used } = usageOn(node, name);
       if (capacity === 0) continue;
       // The assumed requests of containers without any can add up to more than the node has.
-      const score = Math.floor(curve(Math.min(100, (100 * (used + requesting(name))) / capacity)));
+      const score = Math.floor(curve(Math.min(100, (100 * (used + amount)) / capacity)));
       if (score === 0 && isShaped) continue;
       sum += weight * score;
       weights += weight;
@@ -101,10 +103,9 @@ export function scoreOf(strategy: ScoringStrategy, cycle: Cycle): (node: NodeInf
 function usageLookup({ pod, amounts, listers }: Cycle): (node: NodeInfo, name: string) => ResourceUsage {
   let snapshot: DeviceSnapshot | undefined;
   return (node, name) => {
-    const capacity = node.allocatable.get(name) ?? 0;
-    if (isEstimated(name)) return { capacity, used: node.estimated[name] };
-    const deviceClass = capacity === 0 ? listers.devices.offered(amounts.requested).get(name) : undefined;
-    if (!deviceClass) return { capacity, used: node.requested.get(name) ?? 0 };
+    const capacity = node.allocatable(name);
+    const deviceClass = capacity === 0 && !isEstimated(name) ? listers.devices.offered(amounts.requested).get(name) : undefined;
+    if (!deviceClass) return { capacity, used: node.estimated(name) };
     snapshot ??= listers.devices.snapshot(pod);
     return deviceUsageOf(deviceClass, node.node, snapshot);
   };

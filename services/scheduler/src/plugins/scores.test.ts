@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Pod, PodSpec } from "@flotilla/api";
-import { interPodAffinity, NodeInfo, podAmounts, podTopologySpread } from "@flotilla/api/scheduling/index.ts";
+import { interPodAffinity, NodeInfo, podAmounts, podTopologySpread, Snapshot } from "@flotilla/api/scheduling/index.ts";
 import type { Cycle, Listers } from "../plugin.ts";
 import { imageLocality } from "./image-locality.ts";
 import { balancedAllocation, nodeResourcesFit } from "./node-resources.ts";
@@ -22,7 +22,12 @@ function nodeWith(pod?: Pod): NodeInfo {
   return node;
 }
 
-const cycleOf = (pod: Pod, node: NodeInfo): Cycle => ({ pod, amounts: podAmounts(pod), nodes: [node], listers: {} as Listers });
+const cycleOf = (pod: Pod, node: NodeInfo): Cycle => ({
+  pod,
+  amounts: podAmounts(pod),
+  snapshot: Snapshot.of([node]),
+  listers: {} as Listers,
+});
 
 test("the balance is scored by how much the pod improves it", () => {
   const score = (node: NodeInfo) => balancedAllocation.begin(cycleOf(podWith({ cpu: "1" }), node)).score!(node);
@@ -84,7 +89,10 @@ test("only domains in which the pod could run add to the weight of a topology co
     const nodes = Array.from({ length: 20 }, (_, i) => new NodeInfo({ metadata: { name: `w${i}`, labels: { [topologyKey]: `d${i}` } } }));
     nodes[0]!.add(podWith({}));
     const constraint = { maxSkew: 1, topologyKey, whenUnsatisfiable: "ScheduleAnyway", labelSelector: { matchLabels: { app: "a" } } };
-    const instance = podTopologySpread.begin({ ...cycleOf(podWith({}, { topologySpreadConstraints: [constraint] }), nodes[0]!), nodes });
+    const instance = podTopologySpread.begin({
+      ...cycleOf(podWith({}, { topologySpreadConstraints: [constraint] }), nodes[0]!),
+      snapshot: Snapshot.of(nodes),
+    });
     const scoreAmong = (count: number) => {
       instance.beforeScores!(nodes.slice(0, count));
       return instance.score!(nodes[0]!);

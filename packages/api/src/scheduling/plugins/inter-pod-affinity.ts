@@ -1,4 +1,5 @@
-import { type LabelMatcher, labelSelectorMatcher, type Pod } from "../../index.ts";
+import { getOrInsert } from "@flotilla/base";
+import { type LabelMatcher, type LabelSelector, labelSelectorMatcher, type Pod } from "../../index.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Cycle, type Instance, type Listers, MAX_SCORE, type Plugin, reject } from "../plugin.ts";
 
@@ -8,11 +9,40 @@ type ApiTerm = NonNullable<
 
 interface Term {
   key: string;
+  selector: LabelMatcher;
+  /** Whether the pod matches the selector and is in one of the term's namespaces. */
   matches(pod: Pod): boolean;
 }
 
-/** Maps a topology domain, written as "key=value", to a count or a weight. */
-type Domains = Map<string, number>;
+/** A count or a weight for each topology domain, which is a label of nodes with one of its values. */
+class Domains {
+  private readonly byKey = new Map<string, Map<string, number>>();
+
+  get isEmpty(): boolean {
+    return this.byKey.size === 0;
+  }
+
+  /** Adds `weight` for each of the pods to its node's domain under this topology key. */
+  add(key: string, pods: ReadonlyMap<NodeInfo, number>, weight = 1): this {
+    for (const [{ labels }, count] of pods) {
+      const value = labels[key];
+      if (value === undefined) continue;
+      const values = getOrInsert(this.byKey, key, () => new Map());
+      values.set(value, (values.get(value) ?? 0) + count * weight);
+    }
+    return this;
+  }
+
+  /** Returns the sum over the domains that the node is in. */
+  sumAt({ labels }: NodeInfo): number {
+    let sum = 0;
+    for (const [key, values] of this.byKey) {
+      const value = labels[key];
+      if (value !== undefined) sum += values.get(value) ?? 0;
+    }
+    return sum;
+  }
+}
 
 /** InterPodAffinityArgs of KubeSchedulerConfiguration. */
 interface Args {
@@ -39,42 +69,40 @@ export const interPodAffinity: Plugin = {
 
 function affinity(args: Args): Plugin["begin"] {
   return (cycle) => {
-    const { pod, nodes, listers } = cycle;
+    const { pod, snapshot, listers } = cycle;
     const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
     const affinityTerms = terms(podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
     const antiAffinityTerms = terms(podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
     const excluded = existingAntiAffinityDomains(cycle);
     const instance: Instance = {};
-    if (affinityTerms.length + antiAffinityTerms.length + excluded.size > 0) {
+    if (affinityTerms.length + antiAffinityTerms.length > 0 || !excluded.isEmpty) {
       // A nominated pod may never be bound, so it counts for anti-affinity but can't satisfy affinity.
       const satisfiesAffinity = (other: Pod) => Boolean(other.spec.nodeName) && affinityTerms.every((t) => t.matches(other));
-      const affinityDomains = affinityTerms.map((term) => domainsWith(nodes, term.key, satisfiesAffinity));
-      const antiAffinityDomains = antiAffinityTerms.map((term) => domainsWith(nodes, term.key, (other) => term.matches(other)));
+      const required = affinityTerms.map(({ key, selector }) => new Domains().add(key, snapshot.countPods(selector, satisfiesAffinity)));
+      const avoided = new Domains();
+      for (const { key, selector, matches } of antiAffinityTerms) avoided.add(key, snapshot.countPods(selector, matches));
       // The first pod of a group with affinity to itself would never find a match, so it may run anywhere.
-      const first = affinityDomains.every((d) => d.size === 0) && affinityTerms.every((t) => t.matches(pod));
+      const first = required.every(({ isEmpty }) => isEmpty) && affinityTerms.every((t) => t.matches(pod));
       instance.filter = (node) => {
         const missing = affinityTerms.some((t) => !(t.key in node.labels));
-        const unmatched = affinityTerms.some((t, i) => !affinityDomains[i]?.has(domainOf(node, t.key) ?? ""));
+        const unmatched = required.some((domains) => domains.sumAt(node) === 0);
         if (missing || (unmatched && !first)) return reject("node(s) didn't match pod affinity rules", true);
-        if (antiAffinityTerms.some((t, i) => antiAffinityDomains[i]?.has(domainOf(node, t.key) ?? "")))
-          return reject("node(s) didn't match pod anti-affinity rules");
-        for (const domain of excluded) {
-          if (domainOf(node, domain.slice(0, domain.indexOf("="))) === domain) {
-            return reject("node(s) didn't satisfy existing pods anti-affinity rules");
-          }
-        }
+        if (avoided.sumAt(node) > 0) return reject("node(s) didn't match pod anti-affinity rules");
+        if (excluded.sumAt(node) > 0) return reject("node(s) didn't satisfy existing pods anti-affinity rules");
         return undefined;
       };
     }
     const scores = preferredDomains(cycle, args);
-    if (scores.size > 0) Object.assign(instance, scoring(scores));
+    if (!scores.isEmpty) Object.assign(instance, { score: (node: NodeInfo) => scores.sumAt(node), normalize });
     return instance;
   };
 }
 
-function domainOf(node: NodeInfo, key: string): string | undefined {
-  const value = node.labels[key];
-  return value === undefined ? undefined : `${key}=${value}`;
+/** The terms of running pods are evaluated again in each cycle. */
+const matchers = new WeakMap<LabelSelector, LabelMatcher>();
+
+function matcherOf(selector: LabelSelector | undefined): LabelMatcher {
+  return selector ? getOrInsert(matchers, selector, () => labelSelectorMatcher(selector)) : labelSelectorMatcher(selector);
 }
 
 function terms(list: readonly ApiTerm[] | undefined, owner: Pod, listers: Listers): Term[] {
@@ -83,38 +111,26 @@ function terms(list: readonly ApiTerm[] | undefined, owner: Pod, listers: Lister
 
 function toTerm(term: ApiTerm, owner: Pod, listers: Listers): Term {
   // The API server has put matchLabelKeys into the selector, with the values that the labels had when the pod was created.
-  const matcher = labelSelectorMatcher(term.labelSelector);
+  const matcher = matcherOf(term.labelSelector);
   const names = term.namespaces ?? [];
-  const bySelector: LabelMatcher | undefined = term.namespaceSelector ? labelSelectorMatcher(term.namespaceSelector) : undefined;
+  const bySelector = term.namespaceSelector && matcherOf(term.namespaceSelector);
   const inScope = (namespace: string) => {
     if (names.length === 0 && !bySelector) return namespace === owner.metadata.namespace;
     return names.includes(namespace) || (bySelector?.matches(listers.namespace(namespace)?.metadata.labels) ?? false);
   };
-  return { key: term.topologyKey, matches: (pod) => inScope(pod.metadata.namespace!) && matcher.matches(pod.metadata.labels) };
-}
-
-function domainsWith(nodes: readonly NodeInfo[], key: string, matches: (pod: Pod) => boolean): Domains {
-  const domains: Domains = new Map();
-  for (const node of nodes) {
-    const domain = domainOf(node, key);
-    if (domain === undefined) continue;
-    for (const { pod } of node.pods.values()) if (matches(pod)) domains.set(domain, (domains.get(domain) ?? 0) + 1);
-  }
-  return domains;
+  return {
+    key: term.topologyKey,
+    selector: matcher,
+    matches: (pod) => inScope(pod.metadata.namespace!) && matcher.matches(pod.metadata.labels),
+  };
 }
 
 /** Returns the domains with pods whose required anti-affinity excludes this pod. */
-function existingAntiAffinityDomains({ pod, nodes, listers }: Cycle): Set<string> {
-  const domains = new Set<string>();
-  for (const node of nodes) {
-    for (const { pod: other } of node.pods.values()) {
-      const list = other.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-      if (!list) continue;
-      for (const term of terms(list, other, listers)) {
-        const domain = domainOf(node, term.key);
-        if (domain !== undefined && term.matches(pod)) domains.add(domain);
-      }
-    }
+function existingAntiAffinityDomains({ pod, snapshot, listers }: Cycle): Domains {
+  const domains = new Domains();
+  for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
+    const required = terms(other.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
+    for (const term of required) if (term.matches(pod)) domains.add(term.key, counts);
   }
   return domains;
 }
@@ -123,23 +139,16 @@ function existingAntiAffinityDomains({ pod, nodes, listers }: Cycle): Set<string
  * Adds up by domain the weights of this pod's preferences for others, and of other pods' preferences and required affinity for
  * this one.
  */
-function preferredDomains({ pod, nodes, listers }: Cycle, args: Args): Domains {
-  const domains: Domains = new Map();
-  const add = (node: NodeInfo, key: string, weight: number) => {
-    const domain = domainOf(node, key);
-    if (domain !== undefined) domains.set(domain, (domains.get(domain) ?? 0) + weight);
-  };
+function preferredDomains({ pod, snapshot, listers }: Cycle, args: Args): Domains {
+  const domains = new Domains();
   const podTerms = preferredTerms(pod, listers);
   // The setting only skips the work for pods without preferred terms of their own.
   if (args.ignorePreferredTermsOfExistingPods && podTerms.length === 0) return domains;
-  for (const node of nodes) {
-    for (const { pod: other } of node.pods.values()) {
-      for (const { term, weight } of podTerms) if (term.matches(other)) add(node, term.key, weight);
-      if (!other.spec.affinity) continue;
-      for (const { term, weight } of preferredTerms(other, listers)) if (term.matches(pod)) add(node, term.key, weight);
-      const hard = terms(other.spec.affinity.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
-      for (const term of hard) if (term.matches(pod)) add(node, term.key, args.hardPodAffinityWeight);
-    }
+  for (const { term, weight } of podTerms) domains.add(term.key, snapshot.countPods(term.selector, term.matches), weight);
+  for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
+    for (const { term, weight } of preferredTerms(other, listers)) if (term.matches(pod)) domains.add(term.key, counts, weight);
+    const hard = terms(other.spec.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
+    for (const term of hard) if (term.matches(pod)) domains.add(term.key, counts, args.hardPodAffinityWeight);
   }
   return domains;
 }
@@ -154,14 +163,8 @@ function preferredTerms(pod: Pod, listers: Listers): { term: Term; weight: numbe
   ];
 }
 
-function scoring(domains: Domains): Pick<Instance, "score" | "normalize"> {
-  const keys = new Set([...domains.keys()].map((d) => d.slice(0, d.indexOf("="))));
-  return {
-    score: (node) => [...keys].reduce((sum, key) => sum + (domains.get(domainOf(node, key) ?? "") ?? 0), 0),
-    normalize(scores) {
-      const min = Math.min(...scores.values());
-      const max = Math.max(...scores.values());
-      for (const [node, score] of scores) scores.set(node, max === min ? 0 : Math.floor((MAX_SCORE * (score - min)) / (max - min)));
-    },
-  };
+function normalize(scores: readonly number[]): number[] {
+  const min = Math.min(...scores);
+  const max = Math.max(...scores);
+  return scores.map((score) => (max === min ? 0 : Math.floor((MAX_SCORE * (score - min)) / (max - min))));
 }

@@ -10,6 +10,6 @@ export const nodeUnschedulable: Plugin = {
   begin({ pod }) {
     const tolerated = (pod.spec.tolerations ?? []).some((t) => toleratesTaint(t, TAINT));
     if (tolerated) return {};
-    return { filter: ({ node }) => (node.spec?.unschedulable ? reject("node(s) were unschedulable", true) : undefined) };
+    return { filter: ({ unschedulable }) => (unschedulable ? reject("node(s) were unschedulable", true) : undefined) };
   },
 };

@@ -5,6 +5,7 @@ import {
   type LabelMatcher,
   type LabelSelector,
   labelSelectorMatcher,
+  matchesLabels,
   matchesNodeAffinity,
   type Pod,
 } from "../../index.ts";
@@ -115,9 +116,7 @@ function defaultMatcher(pod: Pod, listers: Cycle["listers"]): LabelMatcher | und
   const matchLabels: Record<string, string> = {};
   for (const service of listers.services(namespace)) {
     const selector = service.spec?.selector;
-    if (selector && Object.keys(selector).length > 0 && Object.entries(selector).every(([k, v]) => labels[k] === v)) {
-      Object.assign(matchLabels, selector);
-    }
+    if (selector && matchesLabels(selector, labels)) Object.assign(matchLabels, selector);
   }
   const selector = ownerSelector(pod, listers);
   Object.assign(matchLabels, selector?.matchLabels ?? {});
@@ -141,28 +140,28 @@ function ownerSelector(pod: Pod, listers: Cycle["listers"]): LabelSelector | und
   }
 }
 
-function countOn(node: NodeInfo, pod: Pod, matcher: LabelMatcher): number {
-  if (matcher.empty) return 0; // as upstream, although an empty selector matches all pods elsewhere
-  let count = 0;
-  for (const { pod: other } of node.pods.values()) {
-    if (other.metadata.namespace === pod.metadata.namespace && !isPodTerminating(other) && matcher.matches(other.metadata.labels)) count++;
-  }
-  return count;
+/** Returns how many pods that count for the constraint are on each node that has any. */
+function matchingPods({ pod, snapshot }: Cycle, { matcher }: Constraint): ReadonlyMap<NodeInfo, number> {
+  if (matcher.empty) return new Map(); // as upstream, although an empty selector matches all pods elsewhere
+  const { namespace } = pod.metadata;
+  return snapshot.countPods(matcher, (other) => other.metadata.namespace === namespace && !isPodTerminating(other));
 }
 
 function matchesInclusionPolicies(node: NodeInfo, constraint: Constraint, pod: Pod): boolean {
   if (constraint.honorAffinity && !matchesNodeAffinity(pod.spec, node.node)) return false;
-  return !constraint.honorTaints || !findUntoleratedTaint(node.node.spec?.taints, pod.spec.tolerations, ["NoSchedule", "NoExecute"]);
+  return !constraint.honorTaints || !findUntoleratedTaint(node.taints, pod.spec.tolerations, ["NoSchedule", "NoExecute"]);
 }
 
-function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullable<Instance["filter"]> {
-  const counted = nodes.filter((n) => constraints.every((c) => c.key in n.labels));
+function hardFilter(cycle: Cycle, constraints: Constraint[]): NonNullable<Instance["filter"]> {
+  const { pod, snapshot } = cycle;
+  const counted = snapshot.nodes.filter((n) => constraints.every((c) => c.key in n.labels));
   const states = constraints.map((constraint) => {
+    const pods = matchingPods(cycle, constraint);
     const domains = new Map<string, number>();
     for (const node of counted) {
       const domain = node.labels[constraint.key];
       if (domain === undefined || !matchesInclusionPolicies(node, constraint, pod)) continue;
-      domains.set(domain, (domains.get(domain) ?? 0) + countOn(node, pod, constraint.matcher));
+      domains.set(domain, (domains.get(domain) ?? 0) + (pods.get(node) ?? 0));
     }
     const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
     const self = constraint.matcher.matches(pod.metadata.labels) ? 1 : 0;
@@ -181,23 +180,26 @@ function hardFilter({ pod, nodes }: Cycle, constraints: Constraint[]): NonNullab
 
 /** Gives domains with fewer matching pods a higher score. */
 function softScore(cycle: Cycle, constraints: Constraint[]): Pick<Instance, "beforeScores" | "score" | "normalize"> {
-  const ignored = (node: NodeInfo) => constraints.some((c) => !c.system && !(c.key in node.labels));
+  const requiredKeys = constraints.filter(({ system }) => !system).map(({ key }) => key);
+  const isCounted = ({ labels }: NodeInfo) => requiredKeys.every((key) => key in labels);
   let scorers: DomainScore[] = [];
   return {
     beforeScores(feasible) {
-      const counted = cycle.nodes.filter((node) => !ignored(node));
-      const scored = feasible.filter((node) => !ignored(node));
-      scorers = constraints.map((constraint) => domainScorer(constraint, cycle.pod, counted, scored));
+      const scored = feasible.filter(isCounted);
+      scorers = constraints.map((constraint) => domainScorer(cycle, constraint, isCounted, scored));
     },
-    score: (node) => Math.round(scorers.reduce((sum, scorer) => sum + scorer(node), 0)),
-    normalize(scores) {
-      const valid = [...scores].filter(([node]) => !ignored(node)).map(([, score]) => score);
+    score(node) {
+      let sum = 0;
+      for (const scorer of scorers) sum += scorer(node);
+      return Math.round(sum);
+    },
+    normalize(scores, nodes) {
+      const counted = nodes.map(isCounted);
+      const valid = scores.filter((_, i) => counted[i]);
       const max = Math.max(...valid);
       const min = Math.min(...valid);
-      for (const [node, score] of scores) {
-        if (ignored(node)) scores.set(node, 0);
-        else scores.set(node, max === 0 ? MAX_SCORE : Math.floor((MAX_SCORE * (max + min - score)) / max));
-      }
+      const scaled = (score: number) => (max === 0 ? MAX_SCORE : Math.floor((MAX_SCORE * (max + min - score)) / max));
+      return scores.map((score, i) => (counted[i] ? scaled(score) : 0));
     },
   };
 }
@@ -207,19 +209,33 @@ type DomainScore = (node: NodeInfo) => number;
 
 /**
  * The weight of each matching pod grows with the logarithm of the number of domains in which the pod could run.
- * @param counted the nodes whose pods count
+ * @param isCounted whether the pods of a node count
  * @param scored the nodes on which the pod could run
  */
-function domainScorer(constraint: Constraint, pod: Pod, counted: readonly NodeInfo[], scored: readonly NodeInfo[]): DomainScore {
-  const { key, matcher, maxSkew } = constraint;
-  const scoreForCount = (count: number, domains: number) => count * Math.log(domains + 2) + (maxSkew - 1);
-  if (key === HOSTNAME) return (node) => (key in node.labels ? scoreForCount(countOn(node, pod, matcher), scored.length) : 0);
-  // As in upstream, the nodes without the label add one to the number of domains.
-  const counts = new Map<string | undefined, number>(scored.map(({ labels }) => [labels[key], 0]));
-  for (const node of counted) {
-    const domain = node.labels[key];
-    if (domain === undefined || !counts.has(domain) || !matchesInclusionPolicies(node, constraint, pod)) continue;
-    counts.set(domain, (counts.get(domain) ?? 0) + countOn(node, pod, matcher));
+function domainScorer(
+  cycle: Cycle,
+  constraint: Constraint,
+  isCounted: (node: NodeInfo) => boolean,
+  scored: readonly NodeInfo[],
+): DomainScore {
+  const { key, maxSkew } = constraint;
+  const pods = matchingPods(cycle, constraint);
+  if (key === HOSTNAME) {
+    const weight = Math.log(scored.length + 2);
+    return (node) => (HOSTNAME in node.labels ? (pods.get(node) ?? 0) * weight + (maxSkew - 1) : 0);
   }
-  return ({ labels }) => (key in labels ? scoreForCount(counts.get(labels[key]) ?? 0, counts.size) : 0);
+  // As in upstream, the nodes without the label add one to the number of domains.
+  const counts = new Map<string | undefined, number>();
+  for (const { labels } of scored) counts.set(labels[key], 0);
+  for (const [node, count] of pods) {
+    const domain = node.labels[key];
+    const before = domain === undefined ? undefined : counts.get(domain);
+    if (before !== undefined && isCounted(node) && matchesInclusionPolicies(node, constraint, cycle.pod))
+      counts.set(domain, before + count);
+  }
+  const weight = Math.log(counts.size + 2);
+  return ({ labels }) => {
+    const domain = labels[key];
+    return domain === undefined ? 0 : (counts.get(domain) ?? 0) * weight + (maxSkew - 1);
+  };
 }

@@ -1,5 +1,7 @@
 import { findUntoleratedTaint, toleratesTaint } from "../../index.ts";
-import { normalizeByMax, type Plugin, reject } from "../plugin.ts";
+import { MAX_SCORE, normalizeByMax, type Plugin, reject } from "../plugin.ts";
+
+const HARD_EFFECTS = ["NoSchedule", "NoExecute"];
 
 export const taintToleration: Plugin = {
   name: "TaintToleration",
@@ -8,14 +10,17 @@ export const taintToleration: Plugin = {
     const tolerations = pod.spec.tolerations ?? [];
     const soft = tolerations.filter((t) => !t.effect || t.effect === "PreferNoSchedule");
     return {
-      filter({ node }) {
-        const taint = findUntoleratedTaint(node.spec?.taints, tolerations, ["NoSchedule", "NoExecute"]);
+      filter({ taints }) {
+        const taint = findUntoleratedTaint(taints, tolerations, HARD_EFFECTS);
         // Upstream no longer names the taints, because a user who can read the pod may not be allowed to read nodes.
         return taint && reject("node(s) had untolerated taint(s)", true);
       },
-      score: ({ node }) =>
-        (node.spec?.taints ?? []).filter((t) => t.effect === "PreferNoSchedule" && !soft.some((s) => toleratesTaint(s, t))).length,
-      normalize: (scores) => normalizeByMax(scores, true),
+      score({ taints }) {
+        let untolerated = 0;
+        for (const taint of taints) if (taint.effect === "PreferNoSchedule" && !soft.some((s) => toleratesTaint(s, taint))) untolerated++;
+        return untolerated;
+      },
+      normalize: (scores) => normalizeByMax(scores).map((score) => MAX_SCORE - score),
     };
   },
 };

@@ -25,13 +25,13 @@ export const volumeRestrictions: Plugin = {
   },
 };
 
-function isExclusiveClaimInUse({ pod, nodes, listers: { volumes: catalog } }: Cycle): boolean {
+function isExclusiveClaimInUse({ pod, snapshot, listers: { volumes: catalog } }: Cycle): boolean {
   const { namespace } = pod.metadata;
   const exclusive = claimNamesOf(pod)
     .map(({ name }) => name)
     .filter((name) => catalog.claim(namespace!, name)?.spec?.accessModes?.includes("ReadWriteOncePod"));
   if (exclusive.length === 0) return false;
-  return nodes.some((node) =>
+  return snapshot.nodes.some((node) =>
     [...node.pods.values()].some(
       ({ pod: other }) => other.metadata.namespace === namespace && claimNamesOf(other).some(({ name }) => exclusive.includes(name)),
     ),
