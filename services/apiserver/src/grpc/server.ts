@@ -8,7 +8,7 @@ import {
   type ServiceBinding,
   startServer,
 } from "@flotilla/rpc";
-import { ApiService } from "@flotilla/rpc/api";
+import { ApiServerService } from "@flotilla/rpc/api-replies";
 import { ANONYMOUS, unauthorized } from "../authn/authenticator.ts";
 import type { RequestMetrics } from "../http/metrics.ts";
 import { statusOf } from "../http/respond.ts";
@@ -33,7 +33,7 @@ interface GrpcDeps {
 /** Returns flotilla.api.v1, which offers the requests of the REST API to this project's components over gRPC. */
 export function grpcApi({ clock, random, log, metrics }: GrpcDeps, handler: (call: Call) => Promise<Reply>): ServiceBinding {
   const fail = (error: unknown) => apiErrorToGrpc(statusOf(error, log));
-  return bind(withBoundedRequests(ApiService), createHandlers({ clock, random }, metrics, handler, fail));
+  return bind(withBoundedRequests(ApiServerService), createHandlers({ clock, random }, metrics, handler, fail));
 }
 
 /** Serves flotilla.api.v1 over TLS. Clients authenticate by certificate or bearer token, as over REST. */

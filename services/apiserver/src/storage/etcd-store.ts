@@ -41,7 +41,8 @@ export class EtcdStore {
   private readonly readIndex: ReadIndex;
   private readonly caches = new Map<string, WatchCache>();
   private readonly history_max: number | undefined;
-  private readonly reachedListeners = new Set<() => void>();
+  /** Each of these sends the events that a watch has collected. */
+  private readonly pendingFlushes = new Set<() => void>();
   readonly revokeLease = (lease: string): Promise<void> => this.client.revokeLease(lease);
   private readonly pacer: FlushPacer;
   private loaded = false;
@@ -75,7 +76,8 @@ export class EtcdStore {
     this.transformer = transformer;
     if (transformer) transformer.onReplaced = () => this.retryUnreadable();
     this.pacer = new FlushPacer(clock, FLUSH_PERIOD_MS, () => {
-      for (const listener of this.reachedListeners) listener();
+      for (const flush of this.pendingFlushes) flush();
+      this.pendingFlushes.clear();
     });
     this.history_max = config.history_max;
     this.client = new EtcdClient(clock, log, config);
@@ -160,10 +162,9 @@ export class EtcdStore {
     throw tooLargeVersion(revision, this.revision);
   }
 
-  /** The listener is called after changes, when watches should send the events that they have collected. */
-  onReached(listener: () => void): () => void {
-    this.reachedListeners.add(listener);
-    return () => this.reachedListeners.delete(listener);
+  /** Calls `flush` once, after the changes that are being applied to the caches. */
+  flushSoon(flush: () => void): void {
+    this.pendingFlushes.add(flush);
   }
 
   /**

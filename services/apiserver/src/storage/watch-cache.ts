@@ -2,7 +2,8 @@ import { type ApiError, apiError } from "@flotilla/api";
 import { assert } from "@flotilla/base";
 import type { KeyValue } from "@flotilla/rpc/etcd/kv";
 import { type Entry, entryAt } from "./entry.ts";
-import { LabelIndexes } from "./label-index.ts";
+import { Listeners, type Scope } from "./listeners.ts";
+import { type Lookup, ValueIndexes } from "./value-index.ts";
 
 export interface Change {
   type: "ADDED" | "MODIFIED" | "DELETED";
@@ -35,13 +36,13 @@ const SLACK = 1.1;
  */
 export class WatchCache {
   private readonly entries = new Map<string, Entry>();
-  private readonly labels = new LabelIndexes(this.entries);
+  private readonly indexes = new ValueIndexes(this.entries);
   private keys: string[] = [];
   private keysDirty = false;
   /** Keys of deleted entries that haven't been removed from `keys` yet. */
   private readonly deletedKeys = new Set<string>();
   private history: Change[] = [];
-  private readonly listeners = new Set<Listener>();
+  private readonly listeners = new Listeners<Listener>();
   /** Keys whose stored values can't be read. `entries` may still have an older version of them. */
   private readonly unreadable = new Map<string, Unreadable>();
   private forgotten: number;
@@ -105,10 +106,10 @@ export class WatchCache {
     return count;
   }
 
-  /** Like `scan`, but returns only the entries whose label has this value. */
-  scanByLabel(label: string, value: string, prefix: string, after = ""): Entry[] {
+  /** Like `scan`, but returns only the entries that an index finds. */
+  lookUp(lookup: Lookup, prefix: string, after = ""): Entry[] {
     this.checkReadable(prefix);
-    const keys = this.labels.find(label, value).filter((key) => key.startsWith(prefix) && key > after);
+    const keys = this.indexes.find(lookup).filter((key) => key.startsWith(prefix) && key > after);
     return keys.flatMap((key) => this.entries.get(key) ?? []);
   }
 
@@ -173,7 +174,7 @@ export class WatchCache {
   load(entry: Entry): void {
     if (!this.entries.has(entry.key)) this.addKey(entry.key);
     this.entries.set(entry.key, entry);
-    this.labels.changed(entry.key);
+    this.indexes.changed(entry.key);
   }
 
   /** @param revision differs from the entry's only for values that were read late */
@@ -182,7 +183,7 @@ export class WatchCache {
     if (!previous) this.addKey(entry.key);
     if (this.unreadable.size > 0) this.unreadable.delete(entry.key);
     this.entries.set(entry.key, entry);
-    this.labels.changed(entry.key);
+    this.indexes.changed(entry.key);
     this.emit({ type: previous ? "MODIFIED" : "ADDED", entry, previous, revision });
   }
 
@@ -191,7 +192,7 @@ export class WatchCache {
     const previous = this.entries.get(key);
     if (!previous) return;
     this.entries.delete(key);
-    this.labels.changed(key);
+    this.indexes.changed(key);
     this.deletedKeys.add(key);
     if (this.deletedKeys.size > this.keys.length / 2) this.sweepKeys();
     this.emit({ type: "DELETED", entry: entryAt(previous, revision), previous, revision });
@@ -201,10 +202,11 @@ export class WatchCache {
    * Calls `listener` with each change after `revision`. It gets known changes immediately, and later ones when they arrive. `revision` can
    * be newer than this cache, if another API server has sent it to the client. Then changes that the client knows are omitted, since they
    * would take it back in time.
+   * @param scope lets the cache skip the listener for later changes of other objects. Known changes are not filtered
    * @returns a function that ends the subscription
    * @throws ApiError Expired if the history doesn't go back that far
    */
-  subscribe(revision: number, listener: Listener): () => void {
+  subscribe(revision: number, listener: Listener, scope?: Scope): () => void {
     if (revision < this.forgotten) {
       throw apiError("Expired", `too old resource version: ${revision} (${this.forgotten})`);
     }
@@ -213,8 +215,7 @@ export class WatchCache {
     const later: Listener = (change) => {
       if (change.revision > revision) listener(change);
     };
-    this.listeners.add(later);
-    return () => this.listeners.delete(later);
+    return this.listeners.add(later, scope);
   }
 
   /** Drops the history, because the resource no longer exists. A watch that starts before its last change gets an Expired error. */
@@ -233,14 +234,14 @@ export class WatchCache {
       this.history = this.history.slice(dropped);
     }
     let failure: unknown;
-    for (const listener of this.listeners) {
+    this.listeners.forEach(change.entry, change.previous, (listener) => {
       try {
         listener(change);
       } catch (error) {
         // The other listeners still get the change.
         failure ??= error;
       }
-    }
+    });
     if (failure) throw failure;
   }
 

@@ -8,16 +8,18 @@ import {
 } from "@flotilla/api";
 import type { Entry } from "../../storage/entry.ts";
 import { keyPrefix } from "../../storage/keys.ts";
+import type { Lookup } from "../../storage/value-index.ts";
+import type { WatchCache } from "../../storage/watch-cache.ts";
 
 /** Selects the objects that a list or watch returns. */
 export interface Filter {
   /** Prefix of the keys in the requested namespace, or in all namespaces. */
   readonly prefix: string;
-  /** The only name that the field selector or the path allows. It is undefined if any name is allowed. */
-  readonly name: string | undefined;
+  /** The key of the only object that can match, if the namespace and the name are known. */
+  readonly key: string | undefined;
   readonly empty: boolean;
-  /** A label that all matching objects have with this value, if there is one. */
-  readonly label: LabelMatcher["exact"];
+  /** A node or a label that all matching objects have in their stored version, if there is one. */
+  readonly lookup: Lookup | undefined;
   matches(entry: Entry): boolean;
 }
 
@@ -33,9 +35,9 @@ export function filterOf(def: ResourceDefinition, namespace: string, name: strin
   const empty = labels.empty && fields.empty && name === "";
   return {
     prefix,
-    name: only,
+    key: only !== undefined && (namespace !== "" || !def.namespaced) ? prefix + only : undefined,
     empty,
-    label: labels.exact,
+    lookup: lookupOf(def, labels, fields),
     matches(entry) {
       if (!entry.key.startsWith(prefix)) return false;
       if (empty) return true;
@@ -43,4 +45,19 @@ export function filterOf(def: ResourceDefinition, namespace: string, name: strin
       return (name === "" || object.metadata.name === name) && labels.matches(object.metadata.labels) && fields.matches(object);
     },
   };
+}
+
+function lookupOf(def: ResourceDefinition, labels: LabelMatcher, fields: FieldMatcher): Lookup | undefined {
+  // The field of a custom resource needn't be a string, and other versions of an object may have it elsewhere.
+  const nodeName = def.custom || def.storage?.fromStored ? undefined : fields.exact("spec.nodeName");
+  if (nodeName !== undefined) return { nodeName };
+  // A webhook that converts objects may change their labels.
+  return def.storage?.convert ? undefined : labels.exact;
+}
+
+/** Returns the cached objects that may match, in the order of their keys, from the first one after the key `after`. */
+export function candidatesOf(cache: WatchCache, { key, lookup, prefix }: Filter, after = ""): Iterable<Entry> {
+  if (key === undefined) return lookup ? cache.lookUp(lookup, prefix, after) : cache.scan(prefix, after);
+  const entry = key > after && cache.get(key);
+  return entry ? [entry] : [];
 }

@@ -2,12 +2,12 @@ import { type ApiError, apiError, FieldErrors, isApiError, type ResourceDefiniti
 import type { Call } from "../../request/call.ts";
 import type { ListMetadata, Reply } from "../../request/reply.ts";
 import type { Entry } from "../../storage/entry.ts";
-import { cacheOf, keyPrefix } from "../../storage/keys.ts";
-import { viewOf, viewsOf } from "../../storage/views.ts";
+import { cacheOf } from "../../storage/keys.ts";
+import { viewsOf } from "../../storage/views.ts";
 import type { ServerContext } from "../context.ts";
 import { integerOf, invalidOptions } from "../options.ts";
 import { decodeContinue, encodeContinue, LATEST } from "./continue-token.ts";
-import { type Filter, filterOf } from "./filter.ts";
+import { candidatesOf, type Filter, filterOf } from "./filter.ts";
 import { parseRevision } from "./revision.ts";
 
 /** Minimum page size for etcd reads. With a selective filter, smaller pages would cost one request per match. */
@@ -109,15 +109,7 @@ interface Page {
  */
 async function cachePage(ctx: ServerContext, def: ResourceDefinition, filter: Filter, plan: Plan): Promise<Page> {
   const cache = cacheOf(ctx, def);
-  const isEveryNamespace = def.namespaced && filter.prefix === keyPrefix(def, "");
-  if (filter.name !== undefined && !isEveryNamespace) {
-    const entry = cache.get(filter.prefix + filter.name);
-    const view = entry && (await viewOf(def, entry));
-    return { entries: view && filter.matches(view) && view.key > plan.after ? [view] : [], more: false, last: "" };
-  }
-  // A webhook that converts objects may change their labels.
-  const { label } = def.storage?.convert ? {} : filter;
-  const stored = label ? cache.scanByLabel(label.label, label.value, filter.prefix, plan.after) : cache.scan(filter.prefix, plan.after);
+  const stored = candidatesOf(cache, filter, plan.after);
   if (filter.empty) {
     // Without selectors, only the objects of the page need to be converted.
     const page = choosePage(stored, filter, plan);

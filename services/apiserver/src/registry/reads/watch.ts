@@ -5,10 +5,11 @@ import type { EventType, Reply, WatchSink } from "../../request/reply.ts";
 import { isTrue } from "../../request/request-info.ts";
 import { type Entry, entryAt } from "../../storage/entry.ts";
 import { cacheOf, storageName } from "../../storage/keys.ts";
+import type { Scope } from "../../storage/listeners.ts";
 import type { Change } from "../../storage/watch-cache.ts";
 import type { ServerContext } from "../context.ts";
 import { integerOf, invalidOptions } from "../options.ts";
-import { type Filter, filterOf } from "./filter.ts";
+import { candidatesOf, type Filter, filterOf } from "./filter.ts";
 import { parseRevision } from "./revision.ts";
 import { ViewQueue } from "./view-queue.ts";
 
@@ -81,15 +82,12 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
   const cache = cacheOf(ctx, def);
   const timers: Timer[] = [];
   let unsubscribe = () => {};
-  let unsubscribeFlush = () => {};
   let unsubscribeRetired = () => {};
   let unsubscribeRestored = () => {};
-  let dirty = false;
   let stopped = false;
   const stop = () => {
     stopped = true;
     unsubscribe();
-    unsubscribeFlush();
     unsubscribeRetired();
     unsubscribeRestored();
     for (const timer of timers) timer.cancel();
@@ -110,12 +108,27 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     // This server can be behind another one that has served the client before.
     if (plan.bookmarks && views.idle) sink.bookmark(Math.max(from, ctx.store.revision), false);
   };
+  const flush = () => {
+    if (!stopped) sink.flush();
+  };
   const deliver = (change: Change, entry: Entry, previous: Entry | undefined) => {
     const event = stopped ? undefined : eventFor(plan.filter, change, entry, previous);
     if (!event) return;
     sink.event(event.type, event.entry);
-    dirty = true;
+    ctx.store.flushSoon(flush);
     if (sink.overflowing) closeWatch();
+  };
+  const onChange = (change: Change) => {
+    const { entry, previous } = change;
+    if (!entry.key.startsWith(plan.filter.prefix)) return;
+    try {
+      if (views.unchanged) return deliver(change, entry, previous);
+      views.add(previous && !plan.filter.empty ? [entry, previous] : [entry], ([now, before]) => now && deliver(change, now, before));
+    } catch (error) {
+      // The value can't be read. The client learns that from its next list.
+      closeWatch();
+      throw error;
+    }
   };
   try {
     unsubscribeRestored = ctx.store.onRestored(({ status }) => {
@@ -124,25 +137,14 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     });
     if (plan.initial) {
       from = ctx.store.revision;
-      views.add(cache.scan(plan.filter.prefix), (present) => {
+      views.add(candidatesOf(cache, plan.filter), (present) => {
         if (stopped) return;
         for (const entry of present) if (plan.filter.matches(entry)) sink.event("ADDED", entry);
         if (plan.bookmarks) sink.bookmark(from, true);
         sink.flush();
       });
     }
-    unsubscribe = cache.subscribe(from, (change) => {
-      const { entry, previous } = change;
-      if (!entry.key.startsWith(plan.filter.prefix)) return;
-      try {
-        if (views.unchanged) return deliver(change, entry, previous);
-        views.add(previous && !plan.filter.empty ? [entry, previous] : [entry], ([now, before]) => now && deliver(change, now, before));
-      } catch (error) {
-        // The value can't be read. The client learns that from its next list.
-        closeWatch();
-        throw error;
-      }
-    });
+    unsubscribe = cache.subscribe(from, onChange, scopeOf(plan.filter));
   } catch (error) {
     unsubscribeRestored();
     if (!isApiError(error)) throw error;
@@ -151,12 +153,7 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
     return () => {};
   }
   sink.flush();
-  dirty = false;
   unsubscribeRetired = def.custom?.onRetired?.(closeWatch) ?? (() => {});
-  unsubscribeFlush = ctx.store.onReached(() => {
-    if (dirty) sink.flush();
-    dirty = false;
-  });
   timers.push(
     ctx.clock.setTimeout(() => {
       bookmark();
@@ -174,6 +171,11 @@ function startWatch(ctx: ServerContext, def: ResourceDefinition, plan: Plan, sin
   // The watch may have been closed while replaying missed changes.
   if (stopped) stop();
   return stop;
+}
+
+function scopeOf({ key, lookup }: Filter): Scope | undefined {
+  if (key !== undefined) return { key };
+  return lookup && "nodeName" in lookup ? lookup : undefined;
 }
 
 /**

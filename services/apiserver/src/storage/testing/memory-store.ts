@@ -14,7 +14,7 @@ type Used = Pick<
   | "backfillHistory"
   | "checkKept"
   | "waitForRevision"
-  | "onReached"
+  | "flushSoon"
   | "onRestored"
   | "read"
   | "swap"
@@ -30,7 +30,7 @@ export type Fault = "not written" | "no response";
 /** An in-memory store for tests. Its caches are always up to date. */
 export class MemoryStore implements Used {
   private readonly caches = new Map<string, WatchCache>();
-  private readonly listeners = new Set<() => void>();
+  private readonly pendingFlushes = new Set<() => void>();
   revision = 1;
   writes = 0;
   /** Older revisions count as compacted. */
@@ -50,9 +50,8 @@ export class MemoryStore implements Used {
     return true;
   }
 
-  onReached(listener: () => void): () => void {
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
+  flushSoon(flush: () => void): void {
+    this.pendingFlushes.add(flush);
   }
 
   /** This store is never restored. */
@@ -162,6 +161,7 @@ export class MemoryStore implements Used {
       entry.isFirst = cache.get(key) === undefined;
       cache.put(entry);
     }
-    for (const listener of this.listeners) listener();
+    for (const flush of this.pendingFlushes) flush();
+    this.pendingFlushes.clear();
   }
 }

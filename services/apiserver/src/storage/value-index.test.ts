@@ -21,7 +21,7 @@ test("a label index lookup finds the same objects as a full scan, after any chan
     const value = String(pick(3));
     const after = pick(2) === 0 ? "" : `${prefix}${pick(30)}`;
     const all = [...cache.scan(prefix, after)].filter(({ object }) => object.metadata.labels?.[label] === value);
-    assert.deepEqual([...cache.scanByLabel(label, value, prefix, after)], all);
+    assert.deepEqual([...cache.lookUp({ label, value }, prefix, after)], all);
   }
 });
 
@@ -29,6 +29,6 @@ test("an object that can't be read is an error, as in a list without a selector"
   const cache = new WatchCache(0);
   cache.put(entry("/pods/a/1", 1, { app: "a" }));
   cache.markUnreadable("/pods/a/2", { reason: "no key", kv: {} as never });
-  assert.throws(() => cache.scanByLabel("app", "a", "/pods/a/"), /no key/);
-  assert.equal([...cache.scanByLabel("app", "a", "/pods/b/")].length, 0);
+  assert.throws(() => cache.lookUp({ label: "app", value: "a" }, "/pods/a/"), /no key/);
+  assert.equal([...cache.lookUp({ label: "app", value: "a" }, "/pods/b/")].length, 0);
 });
