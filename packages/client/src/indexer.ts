@@ -1,4 +1,4 @@
-import { type LabelSelector, matchesLabelSelector, type ObjectMeta, type Stored } from "@flotilla/api";
+import { type LabelSelector, labelSelectorMatcher, type ObjectMeta, type Stored } from "@flotilla/api";
 import type { Lister } from "./informer.ts";
 
 export type IndexFunction<T> = (object: Stored<T>) => string[];
@@ -13,7 +13,13 @@ export function splitKey(key: string): { namespace?: string; name: string } {
   return at < 0 ? { name: key } : { namespace: key.slice(0, at), name: key.slice(at + 1) };
 }
 
+/** Returns an index key for a label of the objects in a namespace. */
+export const labelKey = (namespace: string | undefined, [name, value]: readonly [string, string]): string =>
+  `${namespace ?? ""}/${name}=${value}`;
+
 const NAMESPACE = " namespace";
+/** This index is added by the first list with a selector. */
+const LABELS = " labels";
 
 /**
  * The cache of an informer.
@@ -76,17 +82,39 @@ export class Indexer<T> implements Lister<T> {
 
   list(filter: { namespace?: string; selector?: LabelSelector } = {}): Stored<T>[] {
     const { namespace, selector } = filter;
-    const candidates = namespace === undefined ? this.objects.values() : this.byIndex(NAMESPACE, namespace).values();
-    const all = [...candidates];
-    return selector ? all.filter((o) => matchesLabelSelector(selector, meta(o).labels)) : all;
+    if (!selector) return namespace === undefined ? [...this.objects.values()] : this.byIndex(NAMESPACE, namespace);
+    const matcher = labelSelectorMatcher(selector);
+    const candidates = namespace === undefined ? this.objects : this.candidates(namespace, selector.matchLabels ?? {});
+    return [...candidates.values()].filter((object) => matcher.matches(meta(object).labels));
   }
 
   byIndex(index: string, key: string): Stored<T>[] {
+    return [...this.members(index, key).values()];
+  }
+
+  /** Returns the objects in the namespace that have the rarest of these labels. */
+  private candidates(namespace: string, labels: Record<string, string>): ReadonlyMap<string, Stored<T>> {
+    let fewest = this.members(NAMESPACE, namespace);
+    for (const label of Object.entries(labels)) {
+      this.addIndexer(LABELS, labelKeysOf);
+      const labeled = this.members(LABELS, labelKey(namespace, label));
+      if (labeled.size < fewest.size) fewest = labeled;
+    }
+    return fewest;
+  }
+
+  private members(index: string, key: string): ReadonlyMap<string, Stored<T>> {
     const entries = this.indexes.get(index)?.entries;
     if (!entries) throw new Error(`no index named ${index}`);
-    return [...(entries.get(key)?.values() ?? [])];
+    return entries.get(key) ?? NO_MEMBERS;
   }
 }
+
+const NO_MEMBERS = new Map<string, never>();
+
+/** Returns the `labelKey` of each of the object's labels. */
+export const labelKeysOf = ({ metadata: { namespace, labels } }: { metadata: ObjectMeta }): string[] =>
+  Object.entries(labels ?? {}).map((label) => labelKey(namespace, label));
 
 const meta = (object: { metadata: ObjectMeta }) => object.metadata;
 

@@ -3,7 +3,10 @@ import type { ReflectOptions } from "./reflector.ts";
 
 /** Reads from an informer's cache. The returned objects are shared and must not be changed. */
 export interface Lister<T> {
+  /** The number of objects. */
+  readonly size: number;
   get(name: string, namespace?: string): Stored<T> | undefined;
+  /** With `matchLabels` in the selector and a namespace, only the objects that have one of these labels are visited. */
   list(filter?: { namespace?: string; selector?: LabelSelector }): Stored<T>[];
   /** Returns the objects under `key` in an index that was defined with InformerOptions.indexers. */
   byIndex(index: string, key: string): Stored<T>[];

@@ -7,6 +7,8 @@ export interface ReflectorDeps {
   clock: Clock;
   random: Random;
   log: Logger;
+  /** Saves about a third of the caches' memory. An update without managed fields leaves the stored ones as they are. */
+  dropManagedFields?: boolean;
 }
 
 export interface Filter {

@@ -82,6 +82,7 @@ export class SharedInformer<T> implements Informer<T> {
     if (known && known.resourceVersion === meta.resourceVersion) return;
     // The object was deleted and created again between two lists, so handlers get both a delete and an add.
     if (known && known.uid !== meta.uid) this.drop(objectKey(meta));
+    if (this.deps.dropManagedFields && meta.managedFields) meta.managedFields = undefined;
     const old = this.store.set(object);
     for (const h of this.handlers) this.call(() => (old === undefined ? h.add?.(object) : h.update?.(object, old)));
   }

@@ -17,6 +17,8 @@ export interface ManagerDeps {
 }
 
 export interface ManagerOptions {
+  /** Whether the shared informers leave out `metadata.managedFields`, to save memory. */
+  dropManagedFields?: boolean;
   /** Called before the controllers start. */
   onStartedLeading?(): void;
   /** Called after the controllers have stopped. */
@@ -59,7 +61,7 @@ export class Manager {
   constructor(deps: ManagerDeps, options: ManagerOptions = {}) {
     this.deps = deps;
     this.options = options;
-    this.informers = createInformerFactory(deps);
+    this.informers = createInformerFactory({ ...deps, dropManagedFields: options.dropManagedFields ?? false });
   }
 
   /** Registers a controller. Controllers start in this order when the manager becomes the leader. `name` also names its health check. */

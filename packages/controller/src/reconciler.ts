@@ -4,8 +4,15 @@ import { CacheSyncWaiter, type InformerSync } from "@flotilla/client";
 import { type EventSource, type KeysOf, keyEvents, type WatchOptions } from "./event-keys.ts";
 import { type QueueMetrics, type QueueOptions, WorkQueue } from "./work-queue.ts";
 
-/** When to reconcile the key again even if nothing changes. Undefined means only after a change. */
-export type Result = { requeueAfter_ms: number } | undefined;
+/** When to reconcile the key again. Undefined means as soon as something changes, and only then. */
+export type Result =
+  | {
+      /** Reconcile after this time even if nothing changes. */
+      requeueAfter_ms?: number | undefined;
+      /** Don't reconcile again for this long. Changes in that time are batched. */
+      cooldown_ms?: number;
+    }
+  | undefined;
 
 /** An error that a retry cannot fix. It is logged once, and the key is reconciled again only when the object changes. */
 export class TerminalError extends Error {
@@ -111,9 +118,9 @@ export class Reconciler {
   private async runWorker(signal: AbortSignal): Promise<void> {
     for (let key = await this.queue.take(); key !== undefined; key = await this.queue.take()) {
       this.startedAt_ms.set(key, this.deps.clock.monotonic());
-      await this.processKey(key, signal);
+      const result = await this.processKey(key, signal);
       this.startedAt_ms.delete(key);
-      this.queue.done(key);
+      this.queue.done(key, result?.cooldown_ms);
     }
   }
 
@@ -131,7 +138,7 @@ export class Reconciler {
     );
   }
 
-  private async processKey(key: string, signal: AbortSignal): Promise<void> {
+  private async processKey(key: string, signal: AbortSignal): Promise<Result> {
     const { log, metrics, clock } = this.deps;
     const { name } = this.options;
     const started_ms = clock.monotonic();
@@ -140,10 +147,12 @@ export class Reconciler {
       this.queueMetrics?.processed((clock.monotonic() - started_ms) / 1000);
     };
     try {
-      const result = await this.options.reconcile(key, signal);
+      const result = (await this.options.reconcile(key, signal)) as Result;
       this.queue.forget(key);
-      if (result) this.queue.addAfter(key, Math.max(result.requeueAfter_ms, 1));
-      finish(result ? "requeue" : "success");
+      const requeueAfter_ms = result?.requeueAfter_ms;
+      if (requeueAfter_ms !== undefined) this.queue.addAfter(key, Math.max(requeueAfter_ms, 1));
+      finish(requeueAfter_ms === undefined ? "success" : "requeue");
+      return result;
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof TerminalError) {
@@ -155,7 +164,8 @@ export class Reconciler {
       if (isNamespaceTerminating(error)) {
         // A new object would be deleted at once, together with the one that it is created for, so a retry is pointless.
         this.queue.forget(key);
-        return finish("success");
+        finish("success");
+        return;
       }
       // A conflict only means that our cache was stale. The newer object will arrive soon.
       const expected = isApiError(error, "Conflict", "AlreadyExists", "NotFound");

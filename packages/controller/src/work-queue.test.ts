@@ -207,3 +207,16 @@ test("metrics count each waiting key once, and its wait includes the time until 
   queue.close();
   assert.deepEqual(calls, ["added", "taken 2", "added", "taken 3", "retried", "added", "dropped 1"]);
 });
+
+test("changes during a key's cooldown are batched until it ends, and other keys don't wait for it", async () => {
+  const clock = new FakeClock();
+  const queue = new WorkQueue({ clock, random: seededRandom(1) });
+  queue.add("a");
+  queue.done((await queue.take())!, 100);
+  for (const key of ["a", "b", "a"]) queue.add(key);
+  assert.equal(await queue.take(), "b");
+  await clock.advanceAsync(99);
+  assert.equal(queue.length, 0);
+  await clock.advanceAsync(1);
+  assert.equal(queue.length, 1);
+});

@@ -51,6 +51,7 @@ export class WorkQueue {
   private readonly processing = new Set<string>();
   private readonly dirty = new Set<string>();
   private readonly delayed = new Map<string, { timer: Timer; at_ms: number }>();
+  private readonly cooldowns = new Map<string, Timer>();
   private readonly waiters: ((key: string | undefined) => void)[] = [];
   /** Number of keys given to workers since the event loop last ran. */
   private burst = 0;
@@ -109,7 +110,16 @@ export class WorkQueue {
     });
   }
 
-  done(key: string): void {
+  /** @param cooldown_ms the key counts as being processed for this much longer, although its worker is free */
+  done(key: string, cooldown_ms = 0): void {
+    if (cooldown_ms > 0 && !this.closed) {
+      this.cooldowns.set(
+        key,
+        this.clock.setTimeout(() => this.done(key), cooldown_ms),
+      );
+      return;
+    }
+    this.cooldowns.delete(key);
     this.processing.delete(key);
     this.hotLoops.processed(key, this.clock.monotonic());
     if (this.dirty.delete(key)) this.add(key);
@@ -119,6 +129,8 @@ export class WorkQueue {
     this.closed = true;
     for (const { timer } of this.delayed.values()) timer.cancel();
     this.delayed.clear();
+    for (const timer of this.cooldowns.values()) timer.cancel();
+    this.cooldowns.clear();
     this.metrics?.dropped(this.addedAt_ms.size);
     this.addedAt_ms.clear();
     for (const waiter of this.waiters.splice(0)) waiter(undefined);

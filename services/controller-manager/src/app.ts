@@ -26,7 +26,11 @@ export interface ControllerManager {
 /** Creates the manager with the selected controllers. @throws Error if `controllers` contains an unknown name */
 export function createControllerManager(deps: ControllerManagerDeps, config: ManagerConfig): ControllerManager {
   const metrics = createMetrics();
-  const manager = new Manager(deps, { onStartedLeading: () => metrics.leader(true), onStoppedLeading: () => metrics.leader(false) });
+  const manager = new Manager(deps, {
+    dropManagedFields: true,
+    onStartedLeading: () => metrics.leader(true),
+    onStoppedLeading: () => metrics.leader(false),
+  });
   const shared = { ...deps, informers: manager.informers, config, metrics: metrics.reconcilers };
   for (const { name, account, start } of selectControllers(config.controllers)) {
     manager.add(name, (signal) => {

@@ -27,7 +27,7 @@ import { createExchange, frame } from "./upstream.ts";
 class FakeConfigMapInformer {
   private readonly api = new FakeApiClient(systemClock);
   readonly type = ConfigMaps;
-  readonly lister = { get: () => undefined, list: () => [], byIndex: () => [] };
+  readonly lister = { size: 0, get: () => undefined, list: () => [], byIndex: () => [] };
   private handler: { update?(next: ConfigMap, old: ConfigMap): void } = {};
   subscribe(handler: object) {
     this.handler = handler;

@@ -72,7 +72,7 @@ async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Compon
   const clientMetrics = new RestClientMetrics();
   const clientDeps = { ...deps, readFile, clientMetrics };
   const client = createClient(clientDeps, { ...loadKubeconfig(kubeconfig, readFile), userAgent: "kube-scheduler" });
-  const informers = createInformerFactory({ ...deps, client });
+  const informers = createInformerFactory({ ...deps, client, dropManagedFields: true });
   const recorders: EventRecorder[] = [];
   const recorder = (component: string) => {
     const created = createEventRecorder({ ...deps, client }, { component, instance: `${component}-${os.hostname()}` });

@@ -9,11 +9,8 @@ export interface KnownEvent {
   isCombined: boolean;
 }
 
-/** What to do with a report: create an Event, raise the count of an existing one, or drop it because there are too many. */
-export type Correlation =
-  | { kind: "new"; key: string; message: string }
-  | { kind: "again"; key: string; known: KnownEvent }
-  | { kind: "drop" };
+/** What to do with a report: create an Event, or raise the count of an existing one. */
+export type Correlation = { kind: "new"; key: string; message: string } | { kind: "again"; key: string; known: KnownEvent };
 
 export interface Report {
   /** Identifies the object that the event is about, including the field path. */
@@ -44,8 +41,17 @@ export class EventCorrelator {
   private readonly similar = new Lru<{ messages: Set<string>; last_ms: number }>(KEYS_MAX);
   private readonly buckets = new Lru<{ tokens: number; at_ms: number }>(KEYS_MAX);
 
+  /** Whether a report is within the rate limit. Only those that are get passed to `correlate`. */
+  allow({ object, type }: Report, now_ms: number): boolean {
+    const key = `${object}\n${type}`;
+    const bucket = this.buckets.get(key) ?? { tokens: BURST, at_ms: now_ms };
+    const tokens = Math.min(BURST, bucket.tokens + (now_ms - bucket.at_ms) / REFILL_MS);
+    const allowed = tokens >= 1;
+    this.buckets.set(key, { tokens: allowed ? tokens - 1 : tokens, at_ms: now_ms });
+    return allowed;
+  }
+
   correlate(report: Report, now_ms: number): Correlation {
-    if (!this.allow(`${report.object}\n${report.type}`, now_ms)) return { kind: "drop" };
     const group = [report.object, report.type, report.reason].join("\n");
     const isAggregated = this.shouldAggregate(group, report.message, now_ms);
     const key = isAggregated ? group : `${group}\n${report.message}`;
@@ -71,14 +77,6 @@ export class EventCorrelator {
     if (entry.messages.size <= SIMILAR_MAX) entry.messages.add(message);
     this.similar.set(group, entry);
     return entry.messages.size >= SIMILAR_MAX;
-  }
-
-  private allow(key: string, now_ms: number): boolean {
-    const bucket = this.buckets.get(key) ?? { tokens: BURST, at_ms: now_ms };
-    const tokens = Math.min(BURST, bucket.tokens + (now_ms - bucket.at_ms) / REFILL_MS);
-    const allowed = tokens >= 1;
-    this.buckets.set(key, { tokens: allowed ? tokens - 1 : tokens, at_ms: now_ms });
-    return allowed;
   }
 }
 

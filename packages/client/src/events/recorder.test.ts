@@ -84,3 +84,16 @@ test("an event with details has the fields of events.k8s.io, and a message of at
   assert.match(eventTime!, /\.\d{6}Z$/);
   assert.equal(message, `${"€".repeat(340)} ...`);
 });
+
+test("events about different objects are written concurrently, and those about one object in order", async () => {
+  const { clock, api, recorder, pod } = setup();
+  const attempts: string[] = [];
+  api.react("create", "events", () => {
+    attempts.push("create");
+    throw apiError("ServiceUnavailable", "down");
+  });
+  for (const name of ["b", "c"]) recorder.event({ ...pod, metadata: { ...pod.metadata, name } }, "Normal", "Scheduled", "x");
+  for (const reason of ["First", "Second"]) recorder.event(pod, "Normal", reason, "x");
+  await clock.advanceAsync(0);
+  assert.equal(attempts.length, 3);
+});

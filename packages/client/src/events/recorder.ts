@@ -1,7 +1,7 @@
 import { byteLength, type Event, Events, isApiError, isNotFound, type KubeObject, type Stored } from "@flotilla/api";
 import { type Clock, type Logger, rfc3339, rfc3339Micro, sleep, type Tracer } from "@flotilla/base";
 import type { ApiClient } from "../client.ts";
-import { COMBINED, EventCorrelator, type KnownEvent } from "./correlator.ts";
+import { COMBINED, EventCorrelator, type KnownEvent, type Report } from "./correlator.ts";
 
 export interface RecorderDeps {
   client: ApiClient;
@@ -43,17 +43,16 @@ export interface EventRecorder {
 }
 
 const QUEUE_MAX = 1_000;
+/** Maximum number of concurrent writes. It is above the scheduler's limit for binds, so that their events keep up. */
+const BATCH_MAX = 128;
 const ATTEMPTS_MAX = 12;
 const RETRY_MS = 1_000;
 const MESSAGE_CHARS_MAX = 1_024;
 const NOTE_BYTES_MAX = 1_024;
 const ELLIPSIS = " ...";
 
-interface Pending {
+interface Pending extends Report {
   reference: ObjectReference;
-  type: string;
-  reason: string;
-  message: string;
   at_ms: number;
   details: EventDetails | undefined;
 }
@@ -71,7 +70,8 @@ function nextSerial(clock: Clock): number {
 }
 
 /**
- * Creates a recorder that writes core/v1 Events in order from a bounded queue. Repeated events raise a count instead.
+ * Creates a recorder that writes core/v1 Events from a bounded queue, those about one object in order. Repeated events raise a count
+ * instead.
  * @param source the component's name, and its host if it runs on one node. `instance` names the process in events with details.
  */
 export function createEventRecorder(
@@ -84,14 +84,12 @@ export function createEventRecorder(
   let sending: Promise<void> | undefined;
 
   const drain = async () => {
-    for (let next = queue.shift(); next; next = queue.shift()) await send(next);
+    while (queue.length > 0) await Promise.all(takeBatch(queue).map(send));
     sending = undefined;
   };
 
   const send = async (pending: Pending) => {
-    const object = referenceKey(pending.reference);
-    const found = correlator.correlate({ ...pending, object }, pending.at_ms);
-    if (found.kind === "drop") return;
+    const found = correlator.correlate(pending, pending.at_ms);
     for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
       try {
         const known = found.kind === "again" ? found.known : undefined;
@@ -148,14 +146,28 @@ export function createEventRecorder(
 
   return {
     event(object, type, reason, message, details) {
-      if (queue.length >= QUEUE_MAX) return log.warn("event queue full, dropped", { reason });
       const kept = details ? noteOf(message) : message.slice(0, MESSAGE_CHARS_MAX);
-      queue.push({ reference: referenceTo(object), type, reason, message: kept, at_ms: clock.now(), details });
+      const reference = referenceTo(object);
+      const pending = { reference, object: referenceKey(reference), type, reason, message: kept, at_ms: clock.now(), details };
+      if (!correlator.allow(pending, pending.at_ms)) return;
+      if (queue.length >= QUEUE_MAX) return log.warn("event queue full, dropped", { reason });
+      queue.push(pending);
       // The queue has the events of all objects, so sending them is not part of the caller's trace.
       sending ??= Promise.resolve().then(() => (deps.tracer ? deps.tracer.activate(undefined, drain) : drain()));
     },
     flush: () => sending ?? Promise.resolve(),
   };
+}
+
+/** Removes and returns the first events of the queue, up to the second one about the same object. */
+function takeBatch(queue: Pending[]): Pending[] {
+  const objects = new Set<string>();
+  for (const { reference } of queue) {
+    const object = `${reference.kind}/${reference.namespace}/${reference.name}`;
+    if (objects.has(object) || objects.size === BATCH_MAX) break;
+    objects.add(object);
+  }
+  return queue.splice(0, objects.size);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { ignoreNotFound, isAlreadyExists, Nodes, type Stored, type VolumeAttachment, VolumeAttachments } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { type Needs, startReconciler } from "../context.ts";
+import { cooldownFor_ms } from "../shared/cooldown.ts";
 import { normal, type PendingEvent, record, warning } from "../shared/events.ts";
 import { tolerateNotFound } from "../shared/tolerate-errors.ts";
 import { OverdueAttachments } from "./overdue.ts";
@@ -17,7 +18,7 @@ import { AttachmentSources } from "./sources.ts";
 
 const ALL = "all";
 /** Resync interval for Multi-Attach conflicts and for volumes that a node has not unmounted yet. */
-const RESYNC = { requeueAfter_ms: 15_000 };
+const RESYNC_MS = 15_000;
 
 /**
  * Creates VolumeAttachments, with which storage drivers attach volumes to the nodes whose pods need them, and deletes them
@@ -35,8 +36,8 @@ export function startAttachDetachController(context: Needs<"client" | "informers
   const controller = startReconciler(context, sources.informers, {
     name: "attach_detach",
     reconcile: async () => {
+      if (!sources.isUsed()) return;
       const view = sources.view();
-      if (!sources.isUsed(view)) return;
       const needed = desiredStateOfWorld(view);
       sources.noteUnneeded(view, needed);
       const actions = planAttachments(view, needed, (name) => sources.unneededFor_ms(name));
@@ -51,7 +52,8 @@ export function startAttachDetachController(context: Needs<"client" | "informers
         const { volume, driver, handle } = desired;
         recordOnPods(desired, failed(volume, `timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`));
       }
-      return sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach") ? RESYNC : undefined;
+      const isWaiting = sources.hasUnneeded || overdue.isWaiting || actions.some(({ kind }) => kind !== "detach");
+      return { requeueAfter_ms: isWaiting ? RESYNC_MS : undefined, cooldown_ms: cooldownFor_ms(view.pods.length) };
     },
   });
 

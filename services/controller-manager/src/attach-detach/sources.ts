@@ -20,6 +20,9 @@ import { ControllerExpectations } from "@flotilla/controller";
 import type { Needs } from "../context.ts";
 import type { ClusterView, VolumeToAttach } from "./plan.ts";
 
+/** The only key of an index that selects some objects. */
+const ANY = "";
+
 /** What the controller reads: everything that decides which volumes are needed on which nodes. */
 export class AttachmentSources {
   readonly attachments: Informer<VolumeAttachment>;
@@ -39,9 +42,9 @@ export class AttachmentSources {
     this.clock = clock;
     this.attachments = informers.informer(VolumeAttachments);
     this.pods = informers.informer(Pods);
-    this.nodes = informers.informer(Nodes);
+    this.nodes = informers.informer(Nodes, { indexers: { attaching: ({ status }) => (status?.volumesAttached?.length ? [ANY] : []) } });
     this.claims = informers.informer(PersistentVolumeClaims);
-    this.volumes = informers.informer(PersistentVolumes);
+    this.volumes = informers.informer(PersistentVolumes, { indexers: { csi: ({ spec }) => (spec?.csi ? [ANY] : []) } });
     this.drivers = informers.informer(CSIDrivers);
     this.csiNodes = informers.informer(CSINodes);
     this.expectations = new ControllerExpectations(clock);
@@ -70,9 +73,11 @@ export class AttachmentSources {
   }
 
   /** Whether there is anything to attach or detach. Most clusters have no such volumes, and needn't search through all pods. */
-  isUsed({ attachments, nodes }: ClusterView): boolean {
-    const hasAttachedVolumes = nodes.some(({ status }) => status?.volumesAttached?.length);
-    return attachments.length > 0 || hasAttachedVolumes || this.volumes.lister.list().some(({ spec }) => spec?.csi);
+  isUsed(): boolean {
+    const { attachments, nodes, volumes } = this;
+    return (
+      attachments.lister.size > 0 || nodes.lister.byIndex("attaching", ANY).length > 0 || volumes.lister.byIndex("csi", ANY).length > 0
+    );
   }
 
   /** Remembers which attachments no pod needs. */

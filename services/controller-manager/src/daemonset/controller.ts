@@ -4,6 +4,7 @@ import { claimantKeys, controllerKey, selfKey, semanticEqual } from "@flotilla/c
 import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
+import { cooldownFor_ms } from "../shared/cooldown.ts";
 import { normal, type PendingEvent, record, warning } from "../shared/events.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { PodControl } from "../shared/pod-control.ts";
@@ -44,7 +45,7 @@ export function startDaemonSetController(context: Needs<"client" | "informers" |
       if (error) throw error;
       const available_ms = nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now());
       const next = Math.min(wait_ms ?? Number.POSITIVE_INFINITY, available_ms ?? Number.POSITIVE_INFINITY);
-      return Number.isFinite(next) ? { requeueAfter_ms: next } : undefined;
+      return { requeueAfter_ms: Number.isFinite(next) ? next : undefined, cooldown_ms: cooldownFor_ms(nodes.lister.size) };
     },
   });
 

@@ -14,7 +14,7 @@ import { splitKey } from "@flotilla/client";
 import { claimantKeys, selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
 import { claim } from "../shared/claim.ts";
-import { controllerIndex } from "../shared/indexes.ts";
+import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { executePlan } from "./actions.ts";
 import { planDeployment } from "./plan.ts";
 
@@ -23,7 +23,7 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
   const { client, clock, informers } = context;
   const recorder = context.recorder("deployment-controller");
   const deployments = informers.informer(Deployments);
-  const sets = informers.informer(ReplicaSets);
+  const sets = informers.informer(ReplicaSets, { indexers: controllerIndex });
   const pods = informers.informer(Pods, { indexers: controllerIndex });
 
   const controller = startReconciler(context, [deployments, sets, pods], {
@@ -38,7 +38,8 @@ export function startDeploymentController(context: Needs<"client" | "informers" 
         recorder.event(deployment, "Warning", "SelectingAll", "This deployment is selecting all pods. A non-empty selector is required.");
         return;
       }
-      const owned = await claim(context, Deployments, deployment, deployment.spec?.selector, ReplicaSets, sets.lister.list({ namespace }));
+      const candidates = ownedOrOrphaned(sets.lister, deployment.metadata);
+      const owned = await claim(context, Deployments, deployment, deployment.spec?.selector, ReplicaSets, candidates);
       const plan = planDeployment({ deployment, sets: owned, oldPodsRunning: (set) => oldPodsRunning(owned, set), now_ms: clock.now() });
       await executePlan({ client, clock, recorder }, deployment, plan);
       return plan.requeueAfter_ms === undefined ? undefined : { requeueAfter_ms: plan.requeueAfter_ms };

@@ -20,7 +20,7 @@ export function startTtlController(context: Needs<"client" | "informers">): void
     name: "ttl",
     reconcile: async (name) => {
       const node = nodes.lister.get(name);
-      const count = nodes.lister.list().length;
+      const count = nodes.lister.size;
       const ttl = String(STEPS.find(([max]) => count <= max)?.[1] ?? TTL_SECONDS_MAX);
       if (!node || node.metadata.annotations?.[ANNOTATION] === ttl) return;
       await client.patch(Nodes, name, { type: "merge", body: { metadata: { annotations: { [ANNOTATION]: ttl } } } });

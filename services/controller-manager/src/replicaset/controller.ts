@@ -15,6 +15,7 @@ import { claimantKeys, controllerRef, selfKey, semanticEqual } from "@flotilla/c
 import { type Needs, startReconciler } from "../context.ts";
 import { nextAvailable_ms } from "../shared/availability.ts";
 import { claim } from "../shared/claim.ts";
+import { cooldownFor_ms } from "../shared/cooldown.ts";
 import { controllerIndex, ownedOrOrphaned } from "../shared/indexes.ts";
 import { PodControl, podFromTemplate } from "../shared/pod-control.ts";
 import { type PodAction, planPods, planStatus, type ReplicaSetStatus } from "./plan.ts";
@@ -75,8 +76,9 @@ export function startReplicaController<T extends { metadata: KubeObject["metadat
       const status = kind.status(planStatus(set, owned, clock.now(), error && { action: action.kind, message: error.message }));
       if (!semanticEqual(status, set.status)) await client.updateStatus(type, { ...object, status });
       if (error) throw error;
-      const wait = nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now());
-      return wait === undefined ? undefined : { requeueAfter_ms: wait };
+      const requeueAfter_ms = nextAvailable_ms(owned, set.spec?.minReadySeconds ?? 0, clock.now());
+      // More pods may have to be created or deleted than one reconciliation does.
+      return { requeueAfter_ms, cooldown_ms: current && action.kind === "none" ? cooldownFor_ms(owned.length) : 0 };
     },
   });
 

@@ -2,15 +2,16 @@ import { EndpointsResource, isNotFound, Pods, Services } from "@flotilla/api";
 import { splitKey } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
+import { cooldownFor_ms } from "../shared/cooldown.ts";
 import { isManaged, planEndpoints } from "./endpoints-plan.ts";
 import { isSelecting } from "./pod-endpoints.ts";
-import { selectedPods, watchServices } from "./service-triggers.ts";
+import { selectedPods, selectorIndex, watchServices } from "./service-triggers.ts";
 import { TriggerTimeTracker, withLastChange } from "./trigger-times.ts";
 
 /** Updates the Endpoints of each service with a selector. */
 export function startEndpointsController(context: Needs<"client" | "informers", "concurrentSyncs">): void {
   const { client, informers } = context;
-  const services = informers.informer(Services);
+  const services = informers.informer(Services, { indexers: selectorIndex });
   const pods = informers.informer(Pods);
   const endpoints = informers.informer(EndpointsResource);
   const triggers = new TriggerTimeTracker();
@@ -38,6 +39,7 @@ export function startEndpointsController(context: Needs<"client" | "informers", 
         else await client.create(EndpointsResource, next);
       }
       triggers.written(key, service, selected);
+      return { cooldown_ms: cooldownFor_ms(selected.length) };
     },
   });
 

@@ -1,13 +1,25 @@
 import { matchesLabels, type Pod, type Service, type Stored } from "@flotilla/api";
-import type { Informer } from "@flotilla/client";
-import { keysInNamespace, type Reconciler, selfKey } from "@flotilla/controller";
+import { type Informer, labelKey, labelKeysOf } from "@flotilla/client";
+import { type Reconciler, selfKey } from "@flotilla/controller";
 import { isSelecting } from "./pod-endpoints.ts";
 
-/** Queues each service that a change of a service or pod may affect. */
+/** Indexes each service by the first label of its selector. A pod that the service selects must have that label. */
+export const selectorIndex = {
+  selector({ metadata, spec }: Service): string[] {
+    const [first] = Object.entries(spec.selector ?? {});
+    return first ? [labelKey(metadata.namespace, first)] : [];
+  },
+};
+
+/** Queues each service that a change of a service or pod may affect. The informer of the services must have the `selectorIndex`. */
 export function watchServices(controller: Reconciler, services: Informer<Service>, pods: Informer<Pod>): void {
-  const selects = (service: Service, pod: Pod) => isSelecting(service) && matchesSelector(service, pod);
+  const selecting = (pod: Pod) =>
+    labelKeysOf(pod)
+      .flatMap((key) => services.lister.byIndex("selector", key))
+      .filter((service) => isSelecting(service) && matchesLabels(service.spec.selector ?? {}, pod.metadata.labels))
+      .map(selfKey);
   controller.watch(services, selfKey);
-  controller.watch(pods, keysInNamespace(services.lister, selects), { changed: affectsEndpoints });
+  controller.watch(pods, selecting, { changed: affectsEndpoints });
 }
 
 /** Whether an update of the pod can change endpoints. Most status updates can't. */
@@ -25,10 +37,6 @@ function affectsEndpoints(pod: Pod, old: Pod): boolean {
 }
 
 /** Returns the pods that a service selects. */
-export function selectedPods(service: Service, pods: Informer<Pod>): Stored<Pod>[] {
-  const all = pods.lister.list({ namespace: service.metadata.namespace });
-  return all.filter((pod) => matchesSelector(service, pod));
+export function selectedPods({ metadata: { namespace }, spec: { selector } }: Service, pods: Informer<Pod>): Stored<Pod>[] {
+  return selector ? pods.lister.list({ namespace, selector: { matchLabels: selector } }) : [];
 }
-
-const matchesSelector = ({ spec: { selector } }: Service, pod: Pod): boolean =>
-  selector !== undefined && matchesLabels(selector, pod.metadata.labels);

@@ -3,8 +3,9 @@ import { hasLength } from "@flotilla/base";
 import { type ApiClient, splitKey } from "@flotilla/client";
 import { ControllerExpectations, isNamespaceTerminating } from "@flotilla/controller";
 import { type Needs, startReconciler } from "../context.ts";
+import { cooldownFor_ms } from "../shared/cooldown.ts";
 import { isSelecting } from "./pod-endpoints.ts";
-import { selectedPods, watchServices } from "./service-triggers.ts";
+import { selectedPods, selectorIndex, watchServices } from "./service-triggers.ts";
 import { groupsOfService, MANAGED_BY, SERVICE_NAME, SLICE_MANAGER, sliceMetadata, strandedPods } from "./slice-groups.ts";
 import { planSlices, type SliceWrite } from "./slice-plan.ts";
 import { TriggerTimeTracker, withLastChange } from "./trigger-times.ts";
@@ -14,7 +15,7 @@ const FAILED = "FailedToUpdateEndpointSlices";
 /** Updates the EndpointSlices of each service with a selector. */
 export function startEndpointSliceController(context: Needs<"client" | "informers" | "recorder", "concurrentSyncs">): void {
   const { client, clock, informers } = context;
-  const services = informers.informer(Services);
+  const services = informers.informer(Services, { indexers: selectorIndex });
   const pods = informers.informer(Pods);
   const nodes = informers.informer(Nodes);
   const slices = informers.informer(EndpointSlices, { indexers: { service: sliceOwner } });
@@ -34,7 +35,8 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
       if (!service) {
         awaitingNodes.delete(key);
         triggers.forget(key);
-        return expectations.forget(key); // the garbage collector deletes its slices
+        expectations.forget(key);
+        return; // the garbage collector deletes its slices
       }
       // If the cache does not show the last new slice yet, it would be created twice. Its add event requeues the service.
       if (!isSelecting(service) || !expectations.satisfied(key)) return;
@@ -56,6 +58,7 @@ export function startEndpointSliceController(context: Needs<"client" | "informer
         if (!isTransient(error)) recorder.event(service, "Warning", FAILED, rejectionMessage(key, write, error));
       });
       triggers.written(key, service, selected);
+      return { cooldown_ms: cooldownFor_ms(selected.length) };
     },
   });
 

@@ -1,4 +1,4 @@
-import { type KubeObject, type LabelSelector, matchesLabelSelector, type ResourceType, type Stored } from "@flotilla/api";
+import { type KubeObject, type LabelSelector, labelSelectorMatcher, type ResourceType, type Stored } from "@flotilla/api";
 import type { ApiClient } from "@flotilla/client";
 import { adoptPatch, controllerRef, planClaims, releasePatch } from "@flotilla/controller";
 
@@ -24,7 +24,8 @@ export async function claim<O extends Meta, T extends Meta>(
   finalizer?: string,
 ): Promise<Stored<T>[]> {
   const { client } = deps;
-  const claims = planClaims(owner, (labels) => matchesLabelSelector(selector, labels), candidates);
+  const matcher = labelSelectorMatcher(selector);
+  const claims = planClaims(owner, (labels) => matcher.matches(labels), candidates);
   const { namespace, uid } = owner.metadata;
   for (const object of claims.release) {
     const patch = releasePatch(object, uid);
