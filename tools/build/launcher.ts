@@ -23,8 +23,8 @@ const file = import.meta.filename.replace(/\.mjs$/, ".js");
 const { mtimeMs } = statSync(file);
 const directory = process.env.NODE_COMPILE_CACHE;
 // V8 rejects code that was compiled with other flags, so the flags are part of the file name.
-const cacheFile =
-  directory && join(directory, `${hash("sha1", `${file} ${process.version} ${process.execArgv.join(" ")}`).slice(0, 16)}.code`);
+const flags = [...process.execArgv, process.env.NODE_OPTIONS].join(" ");
+const cacheFile = directory && join(directory, `${hash("sha1", `${file} ${process.version} ${flags}`).slice(0, 16)}.code`);
 
 /** Loads the cached code. Returns undefined if it is corrupt or from another version of the bundle, since V8 only compares lengths. */
 function load(cache: string): { code: Buffer; warm: boolean } | undefined {

@@ -46,11 +46,36 @@ const HEAP_MB: Record<string, number> = {
   watchdog: 32,
 };
 
+/** The components whose memory grows with the cluster. Their heap limit is in the environment, where a static pod can override it. */
+const GROWING = new Set(["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
+/** With up to this many nodes, those limits are multiplied by this factor. A change restarts the components, so there are few steps. */
+const HEAP_STEPS = [
+  { nodes: 100, factor: 1 },
+  { nodes: 500, factor: 2 },
+  { nodes: 2000, factor: 4 },
+];
+const HEAP_FACTOR_MAX = 8;
+const HEAP_MB_MAX = 4096;
+
+const heapFlag = (limit_mb: number): string => `--max-old-space-size=${limit_mb}`;
+
+/** Returns the variables that raise a component's heap limit in a cluster with this many nodes, or undefined if its default suffices. */
+export function largeClusterEnv(component: string, nodes: number): { NODE_OPTIONS: string } | undefined {
+  const factor = HEAP_STEPS.find((step) => nodes <= step.nodes)?.factor ?? HEAP_FACTOR_MAX;
+  if (factor === 1 || !GROWING.has(component)) return undefined;
+  return { NODE_OPTIONS: heapFlag(Math.min(HEAP_MB[component]! * factor, HEAP_MB_MAX)) };
+}
+
 /**
  * The size of V8's young generation. With the small default, an API server that handles thousands of requests a second would spend
  * an eighth of its time on garbage collection.
  */
-const SEMI_SPACE_MB: Record<string, number> = { "hollow-nodes": 16, "kube-apiserver": 16 };
+const SEMI_SPACE_MB: Record<string, number> = {
+  "hollow-nodes": 16,
+  "kube-apiserver": 16,
+  "kube-controller-manager": 16,
+  "kube-scheduler": 16,
+};
 const SEMI_SPACE_MB_DEFAULT = 4;
 
 /**
@@ -94,7 +119,7 @@ export function nodeCommand(install: Install, component: string): string[] {
     // Large enough for a component's startup allocations, which would otherwise be copied three times.
     "--min-semi-space-size=1",
     `--max-semi-space-size=${SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT}`,
-    `--max-old-space-size=${HEAP_MB[component] ?? HEAP_MB[bundle] ?? 256}`,
+    ...(GROWING.has(component) ? [] : [heapFlag(HEAP_MB[component] ?? HEAP_MB[bundle] ?? 256)]),
     "--v8-pool-size=1",
     // With V8's defaults of 400 and 3000, a tenth of a boot's CPU time goes to optimizing code that is never hot again.
     "--invocation-count-for-maglev=10000",
@@ -116,6 +141,7 @@ const ETCD_MALLOC = { ...MALLOC, MALLOC_MMAP_THRESHOLD_: "131072", MALLOC_TRIM_T
 export function componentEnv(install: Install, component = "", { grpcTransport }: { grpcTransport?: string } = {}): Record<string, string> {
   return {
     ...(component === "etcd" ? ETCD_MALLOC : MALLOC),
+    ...(GROWING.has(component) && { NODE_OPTIONS: heapFlag(HEAP_MB[component]!) }),
     PATH: install.path,
     NODE_COMPILE_CACHE: join(install.dist, ".compile-cache"),
     UV_THREADPOOL_SIZE: "2",

@@ -2,10 +2,11 @@ import { join } from "node:path";
 import { joinHostPort } from "@flotilla/base";
 import { failoverArgs } from "../failover.ts";
 import { type ComponentName, withFlags } from "../flags.ts";
+import { largeClusterEnv } from "../install.ts";
 import type { NodeLayout } from "../layout.ts";
 import { loadBalancerRanges } from "../load-balancer-addresses.ts";
 import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
-import { type ClusterSpec, controlPlanesOf, type NodeSpec, nodeAddress } from "../spec.ts";
+import { type ClusterSpec, controlPlanesOf, type NodeSpec, nodeAddress, nodeCountOf } from "../spec.ts";
 import { nodeTracing, READS_TRACING_FILE, tracingArgs } from "../tracing.ts";
 import { auditFlags } from "./audit.ts";
 import { httpProbe, type StaticPod } from "./static-pod.ts";
@@ -26,7 +27,8 @@ const podBuilders = ({ cloud, federation: isFederation }: ClusterSpec) =>
 export function controlPlanePods(spec: ClusterSpec, node: NodeSpec, layout: NodeLayout): StaticPod[] {
   const tracing = nodeTracing(spec);
   return podBuilders(spec).map((make) => {
-    const pod = make(spec, node, layout);
+    const base = make(spec, node, layout);
+    const pod = { ...base, env: largeClusterEnv(base.component, nodeCountOf(spec)) };
     const component = pod.component as ComponentName;
     const args = withFlags([...pod.args, ...tracingArgs(spec, component, layout)], spec.flags[component]);
     if (!tracing || !READS_TRACING_FILE.includes(component)) return { ...pod, args };

@@ -9,6 +9,7 @@ export interface HostPathVolume {
 export interface StaticPod {
   component: string;
   args: string[];
+  env?: Record<string, string> | undefined;
   annotations?: Record<string, string>;
   /** Whether its flags may reference user files: policies, keys, configurations. */
   readsFiles: boolean;
@@ -46,6 +47,7 @@ export function staticPodManifest(pod: StaticPod, image: string, volumes: readon
             image,
             imagePullPolicy: "IfNotPresent",
             args: pod.args.map(escapeContainerArg),
+            ...(pod.env && { env: Object.entries(pod.env).map(([name, value]) => ({ name, value })) }),
             resources: { requests: pod.requests },
             ...(volumes.length > 0 ? { volumeMounts } : {}),
             ...(pod.probes.startup ? { startupProbe: pod.probes.startup } : {}),
