@@ -2,14 +2,18 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { existsSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { nodeCommand } from "@flotilla/cluster-spec";
+import { componentEnv, nodeCommand } from "@flotilla/cluster-spec";
 import { kubeconfigYaml } from "@flotilla/pki";
 import type { BenchApiServer } from "../perf/bench/api-server.ts";
 import { ROOT } from "./run.ts";
 
 export type Implementation = "ours" | "upstream";
 
+const COMPONENTS = ["kube-controller-manager", "kube-scheduler"] as const;
+type Component = (typeof COMPONENTS)[number];
+
 const DIST = join(ROOT, "dist");
+const INSTALL = { node: process.execPath, dist: DIST, path: process.env["PATH"] ?? "" };
 const STOP_MS_MAX = 5_000;
 
 /** Paths of upstream's binaries, from KUBE_CONTROLLER_MANAGER, KUBE_SCHEDULER and KUBELET or from the PATH. */
@@ -33,6 +37,8 @@ function findBinary(variable: string, program: string): string | undefined {
 
 export interface ControllersOptions {
   implementation: Implementation;
+  /** Defaults to both. */
+  components?: readonly Component[];
   /** Defaults to the port of the first API server. */
   port?: number;
   managerFlags?: readonly string[];
@@ -42,15 +48,18 @@ export interface ControllersOptions {
 }
 
 export class Controllers {
+  /** What is running, in the order of `pids`. */
+  readonly components: readonly Component[];
   private readonly children: ChildProcess[];
 
-  private constructor(children: ChildProcess[]) {
+  private constructor(components: readonly Component[], children: ChildProcess[]) {
+    this.components = components;
     this.children = children;
   }
 
-  /** Starts both programs with administrator rights, since their permissions are not compared. */
+  /** Starts the programs with administrator rights, since their permissions are not compared. */
   static start(server: BenchApiServer, options: ControllersOptions): Controllers {
-    const { implementation, port = server.ports[0]!, nodeFlags = [] } = options;
+    const { implementation, components = COMPONENTS, port = server.ports[0]!, nodeFlags = [] } = options;
     const { dir, identity } = server;
     const file = (name: string) => join(dir, name);
     const config = file(`${implementation}.conf`);
@@ -79,17 +88,19 @@ export class Controllers {
       `--root-ca-file=${file("ca.crt")}`,
       ...(options.managerFlags ?? []),
     ];
-    const scheduler = options.schedulerFlags ?? [];
-    const command = (component: string, upstreamBinary: string | undefined): string[] =>
-      implementation === "upstream" ? [upstreamBinary!] : flotillaCommand(component, nodeFlags);
-    return new Controllers([
-      run(file(`${implementation}-controller-manager.log`), dir, [
-        ...command("kube-controller-manager", UPSTREAM.manager),
-        ...common,
-        ...manager,
-      ]),
-      run(file(`${implementation}-scheduler.log`), dir, [...command("kube-scheduler", UPSTREAM.scheduler), ...common, ...scheduler]),
-    ]);
+    const children = components.map((component) => {
+      const isManager = component === "kube-controller-manager";
+      const upstreamBinary = isManager ? UPSTREAM.manager : UPSTREAM.scheduler;
+      const command = implementation === "upstream" ? [upstreamBinary!] : flotillaCommand(component, nodeFlags);
+      const flags = isManager ? manager : (options.schedulerFlags ?? []);
+      return run(
+        file(`${implementation}-${component.replace("kube-", "")}.log`),
+        dir,
+        [...command, ...common, ...flags],
+        componentEnv(INSTALL, component),
+      );
+    });
+    return new Controllers(components, children);
   }
 
   get pids(): number[] {
@@ -109,9 +120,9 @@ export class Controllers {
   }
 }
 
-function run(log: string, dir: string, [program, ...args]: string[]): ChildProcess {
+function run(log: string, dir: string, [program, ...args]: string[], env: Record<string, string>): ChildProcess {
   const output = openSync(log, "a");
-  return spawn(program!, args, { stdio: ["ignore", output, output], cwd: dir });
+  return spawn(program!, args, { stdio: ["ignore", output, output], cwd: dir, env: { ...process.env, ...env } });
 }
 
 /**
@@ -119,7 +130,7 @@ function run(log: string, dir: string, [program, ...args]: string[]): ChildProce
  * been built, otherwise the source.
  */
 function flotillaCommand(component: string, more: readonly string[]): string[] {
-  const [node, ...args] = nodeCommand({ node: process.execPath, dist: DIST, path: "" }, component) as [string, ...string[]];
+  const [node, ...args] = nodeCommand(INSTALL, component) as [string, ...string[]];
   const bundle = args.pop()!;
   const source = join(ROOT, "services", component.replace("kube-", ""), "src/main.ts");
   return [node, ...args, ...more, existsSync(bundle) ? bundle : source];

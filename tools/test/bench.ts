@@ -21,6 +21,7 @@ const BENCHMARKS = [
   "etcd-election",
   "stability",
   "workloads",
+  "scale",
   "page",
   "playground",
 ];

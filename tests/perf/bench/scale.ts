@@ -1,0 +1,77 @@
+// Compares Flotilla's control plane with upstream's in large clusters. Upstream's binaries and etcd must be on the PATH.
+//   npm run bench -- scale [--runs 3] [--only ours|upstream] [SCENARIO...]
+import { parseArgs } from "node:util";
+import { realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
+import { type Implementation, NO_UPSTREAM, UPSTREAM } from "../../support/controllers.ts";
+import { upstreamVersion } from "./api-server.ts";
+import { medians, round } from "./measure.ts";
+import { ControlPlane, type PerComponent } from "./scale/control-plane.ts";
+import { runDeployments } from "./scale/deployments.ts";
+import { runScheduling, SCHEDULING_SERVER_FLAGS } from "./scale/scheduling.ts";
+
+/** A run that takes longer has lost a component. */
+const RUN_TIMEOUT_MS = 15 * 60_000;
+
+interface Result {
+  pods_per_s: number;
+  memory_mb: PerComponent;
+}
+
+interface Scenario {
+  serverFlags?: readonly string[];
+  run(plane: ControlPlane): Promise<Result>;
+}
+
+const SCENARIOS: Record<string, Scenario> = {
+  deployments: { run: (plane) => runDeployments(plane, false) },
+  spread: { run: (plane) => runDeployments(plane, true) },
+  scheduler: { serverFlags: SCHEDULING_SERVER_FLAGS, run: runScheduling },
+};
+
+export default async function bench(args: string[]): Promise<Record<string, unknown>> {
+  const options = { runs: { type: "string", default: "3" }, only: { type: "string" } } as const;
+  const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
+  const names = positionals.length > 0 ? positionals : Object.keys(SCENARIOS);
+  const unknown = names.find((name) => !Object.hasOwn(SCENARIOS, name));
+  if (unknown) throw new Error(`unknown scenario "${unknown}"; the scenarios are ${Object.keys(SCENARIOS).join(", ")}`);
+  const versions = { kubernetes: upstreamVersion(), etcd: realEtcdVersion() };
+  const hasUpstream = Boolean(versions.kubernetes && versions.etcd && UPSTREAM.manager && UPSTREAM.scheduler);
+  if (!hasUpstream) console.error(NO_UPSTREAM);
+  const available: Implementation[] = hasUpstream ? ["ours", "upstream"] : ["ours"];
+  const sides = available.filter((side) => side === (values.only ?? side));
+  const runs = Number(values.runs);
+  const results: Record<string, unknown> = { runs, upstream: versions };
+  for (const name of names) results[name] = await compare(name, sides, runs);
+  return results;
+}
+
+/** Runs the sides in turn, and returns their medians and how ours relate to upstream's. */
+async function compare(name: string, sides: readonly Implementation[], runs: number) {
+  const results: Record<Implementation, Result[]> = { ours: [], upstream: [] };
+  for (let i = 0; i < runs; i++) {
+    for (const side of sides) {
+      const result = await runOnce(SCENARIOS[name]!, side);
+      console.error(`${name}, ${side}: ${JSON.stringify(result)}`);
+      results[side].push(result);
+    }
+  }
+  const [ours, upstream] = [medians(results.ours), medians(results.upstream)];
+  if (sides.length === 1) return { ours, upstream };
+  const ratios = {
+    rate: round(ours.pods_per_s / upstream.pods_per_s),
+    memory: round(ours.memory_mb["total"]! / upstream.memory_mb["total"]!),
+  };
+  return { ours, upstream, ratios };
+}
+
+async function runOnce({ serverFlags = [], run }: Scenario, side: Implementation): Promise<Result> {
+  const plane = await ControlPlane.start(side, serverFlags);
+  const timeout = Promise.withResolvers<never>();
+  const timer = setTimeout(() => timeout.reject(new Error(`${side} didn't finish in ${RUN_TIMEOUT_MS / 60_000} minutes`)), RUN_TIMEOUT_MS);
+  try {
+    return await Promise.race([run(plane), timeout.promise]);
+  } finally {
+    clearTimeout(timer);
+    await plane.stop();
+  }
+}

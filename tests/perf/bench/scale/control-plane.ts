@@ -1,0 +1,71 @@
+import { readFileSync } from "node:fs";
+import { Controllers, type Implementation } from "../../../support/controllers.ts";
+import { cpu_ms } from "../api-load.ts";
+import { BenchApiServer } from "../api-server.ts";
+import { round } from "../measure.ts";
+
+/** With its default rate limits, upstream would create 20 pods and bind 50 a second. Flotilla's components have no such limits. */
+const HIGH_QPS_FLAGS = ["--kube-api-qps=5000", "--kube-api-burst=5000"];
+/** A saturated API server can delay the lease renewals so much that pods would be evicted, and the run would never end. */
+const MANAGER_FLAGS = ["--node-monitor-grace-period=10h"];
+/** Flags for Node in our scheduler and controller manager, such as --cpu-prof. */
+const NODE_FLAGS = (process.env["BENCH_CONTROLLER_ARGS"] ?? "").split(" ").filter(Boolean);
+
+export type PerComponent = Record<string, number>;
+
+/** One etcd member, an API server, a controller manager and a scheduler: all ours, or all upstream's. */
+export class ControlPlane {
+  readonly server: BenchApiServer;
+  private readonly implementation: Implementation;
+  private controllers: Controllers | undefined;
+
+  private constructor(implementation: Implementation, server: BenchApiServer) {
+    this.implementation = implementation;
+    this.server = server;
+  }
+
+  /** Starts etcd and the API server. */
+  static async start(implementation: Implementation, flags: readonly string[]): Promise<ControlPlane> {
+    const store = implementation === "ours" ? "bundle" : "etcd";
+    return new ControlPlane(implementation, await BenchApiServer.start({ program: implementation, store, flags }));
+  }
+
+  startControllers(components: Controllers["components"]): void {
+    const { implementation, server } = this;
+    const flags = implementation === "upstream" ? HIGH_QPS_FLAGS : [];
+    const options = {
+      implementation,
+      components,
+      managerFlags: [...MANAGER_FLAGS, ...flags],
+      schedulerFlags: flags,
+      nodeFlags: NODE_FLAGS,
+    };
+    this.controllers = Controllers.start(server, options);
+  }
+
+  /** Returns a function that reports the CPU seconds that each component, and this process as the load generator, has used since. */
+  countCpu(): () => PerComponent {
+    const read = () => this.perComponent((pid) => cpu_ms([pid]) / 1000, { generator: process.pid });
+    const before = read();
+    return () => Object.fromEntries(Object.entries(read()).map(([name, used]) => [name, round(used - (before[name] ?? 0), 1)]));
+  }
+
+  /** Returns the peak resident memory of each component, and their sum. */
+  peakMemory_mb(): PerComponent {
+    const peak_kb = (pid: number) => Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]);
+    const peaks = this.perComponent((pid) => Math.round(peak_kb(pid) / 1024));
+    return { ...peaks, total: Object.values(peaks).reduce((sum, peak) => sum + peak) };
+  }
+
+  async stop(): Promise<void> {
+    await this.controllers?.stop();
+    await this.server.stop();
+  }
+
+  private perComponent(measure: (pid: number) => number, others: PerComponent = {}): PerComponent {
+    const { server, controllers } = this;
+    const started = controllers?.components.map((name, i) => [name, controllers.pids[i]!] as const) ?? [];
+    const pids = { etcd: server.etcdPids[0]!, "kube-apiserver": server.pids[0]!, ...Object.fromEntries(started), ...others };
+    return Object.fromEntries(Object.entries(pids).map(([name, pid]) => [name, measure(pid)]));
+  }
+}
