@@ -2,6 +2,7 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { ClusterEntry, LiveTable, NodeEntry } from "@flotilla/recording";
+import type { UnlistedPods } from "./objects/unlisted-pods.ts";
 
 /** The dependencies and shared state of collectors. */
 export interface Sources {
@@ -10,8 +11,9 @@ export interface Sources {
   log: Logger;
   /** Receives their results. */
   live: LiveTable;
-  /** Node status from the API, which is merged into the node entries. */
+  /** Node status from the API, which is merged into the node entries. A change replaces the node's object. */
   nodes: Map<string, NodeState>;
+  unlisted: UnlistedPods;
   /** The sections of the cluster's state that are currently unavailable. */
   unknown: Set<ClusterEntry["unknown"][number]>;
   /** Records a version of a Kubernetes object, or its deletion if `object` is undefined. */
@@ -25,7 +27,7 @@ export interface Sources {
   /** Start time of this flotillad in Unix milliseconds. Older events from sources with a history are ignored. */
   since_ms: number;
 }
-export type NodeState = Pick<NodeEntry, "ready" | "unschedulable" | "cpuMillicores" | "memoryBytes" | "allocatable"> & { address: string };
+export type NodeState = Omit<NodeEntry, "role" | "state">;
 
 /** The interface common to all kinds of cluster. Collectors that need nothing else also work in the playground. */
 export interface AnyCluster {

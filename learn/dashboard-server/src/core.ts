@@ -1,5 +1,5 @@
 /** The collectors and routes that need no files, sockets or processes, so that the playground can run them in a browser. */
-export { type AnyCluster, type Collector, PerTargetRunner, type Sources } from "./collector.ts";
+export { type AnyCluster, type Collector, type NodeState, PerTargetRunner, type Sources } from "./collector.ts";
 export { apiProbe } from "./collectors/api-probe.ts";
 export { clusterState } from "./collectors/cluster.ts";
 export { faultList } from "./collectors/faults.ts";

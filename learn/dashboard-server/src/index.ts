@@ -1,6 +1,7 @@
 /** The dashboard's server. Start with `dashboard-server.ts`. `core.ts` is the subset that also runs in a browser. */
 
 export { requestEvent } from "./audit.ts";
+export { takeCensus } from "./census.ts";
 export { cliWrapper } from "./cli-wrapper.ts";
 export type { AnyCluster, Collector, Sources } from "./collector.ts";
 export { type MemberAccess, members } from "./collectors/etcd-members.ts";

@@ -2,10 +2,13 @@ import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import { type ClusterEvent, entriesOf, LiveTable, Recording, type SegmentFiles } from "@flotilla/recording";
 import type { Collector, Sources } from "./collector.ts";
 import { type FrameListener, FrameStream, type ViewerSocket } from "./http/stream.ts";
+import { UnlistedPods } from "./objects/unlisted-pods.ts";
 import { Poller } from "./poller.ts";
 
 /** Changes are batched for this long. */
 const FRAME_MS = 50;
+/** A browser's work for a frame grows with the table, so a larger table has fewer frames: two per second with 10,000 entries. */
+const FRAME_MS_PER_ENTRY = 0.05;
 /** After one of these events, collectors poll faster for a while. */
 const DISRUPTIVE_EVENTS = new Set<ClusterEvent["type"]>([
   "fault-started",
@@ -30,6 +33,8 @@ export interface ObserverDeps {
 /** Observes a cluster, and sends each change to the recording and to connected browsers. */
 export class Observer {
   readonly live = new LiveTable(() => this.changed());
+  readonly nodes: Sources["nodes"] = new Map();
+  readonly unlisted = new UnlistedPods(this.live);
   readonly recording: Recording;
   private readonly deps: ObserverDeps;
   private readonly poller: Poller;
@@ -80,7 +85,8 @@ export class Observer {
       random,
       log,
       live: this.live,
-      nodes: new Map(),
+      nodes: this.nodes,
+      unlisted: this.unlisted,
       unknown: new Set(["objects", "etcd"]),
       recordObject: (key, object) => this.record(() => this.recording.addObject(clock.now(), key, object ?? null)),
       isWatched: () => this.poller.isWatched,
@@ -98,7 +104,9 @@ export class Observer {
   }
 
   private changed(): void {
-    this.timer ??= this.deps.clock.setTimeout(() => this.flush(), FRAME_MS * this.poller.intervalFactor);
+    if (this.timer) return;
+    const frame_ms = Math.max(FRAME_MS, this.live.table.size * FRAME_MS_PER_ENTRY);
+    this.timer = this.deps.clock.setTimeout(() => this.flush(), frame_ms * this.poller.intervalFactor);
   }
 
   private flush(): void {

@@ -6,7 +6,6 @@ import {
   matchesNodeAffinity,
   type Node,
   type Pod,
-  Pods,
   parseQuantity,
   podRequests,
   type ResourceList,
@@ -53,9 +52,7 @@ export function fitFailureOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): F
 
 /** Compares the pod's requests with the node's allocatable resources minus the requests of its other pods. */
 function shortageOf(pod: Pod, node: Node, snapshot: ClusterSnapshot): FitFailure | undefined {
-  const others = snapshot
-    .all(Pods)
-    ?.filter((other) => other !== pod && other.spec?.nodeName === node.metadata.name && !isPodTerminal(other));
+  const others = snapshot.podsOn(node.metadata.name)?.filter((other) => other !== pod && !isPodTerminal(other));
   if (!others) return undefined;
   const used = others.reduce<ResourceList>((sum, { spec }) => addResourceLists(sum, podRequests(spec)), {});
   for (const [name, requested] of Object.entries(podRequests(pod.spec))) {

@@ -1,4 +1,4 @@
-import { type Event, Events, type KubeObject, type ResourceType } from "@flotilla/api";
+import { type Event, Events, type KubeObject, type Pod, Pods, type ResourceType } from "@flotilla/api";
 
 /** Names an object as kubectl does: "pod/web-1". */
 export const refOf = ({ kind, metadata }: KubeObject): string => `${kind?.toLowerCase()}/${metadata.name}`;
@@ -12,17 +12,22 @@ export const eventTime_ms = (event: Event): number =>
 /** The objects that were read from a cluster, all at about the same time. */
 export class ClusterSnapshot {
   readonly now_ms: number;
+  /** Whether it has only some of the nodes, pods and events, because the cluster is large. */
+  readonly isSample: boolean;
   private readonly kinds: ReadonlyMap<string, readonly KubeObject[]>;
   private readonly byName = new Map<string, KubeObject>();
+  private readonly podsByNode: ReadonlyMap<string | undefined, Pod[]>;
   private readonly eventsOf = new Map<string, Event[]>();
 
   /** @param kinds the objects of each kind that could be read, by the kind's name. Each object has its `kind`. */
-  constructor(kinds: ReadonlyMap<string, readonly KubeObject[]>, now_ms: number) {
+  constructor(kinds: ReadonlyMap<string, readonly KubeObject[]>, now_ms: number, isSample = false) {
     this.kinds = kinds;
     this.now_ms = now_ms;
+    this.isSample = isSample;
     for (const object of [...kinds.values()].flat()) {
       this.byName.set(keyOf(object.kind, object.metadata.namespace, object.metadata.name), object);
     }
+    this.podsByNode = Map.groupBy(this.all(Pods) ?? [], ({ spec }) => spec?.nodeName);
     for (const event of this.all(Events) ?? []) {
       const { kind, namespace, name } = event.involvedObject;
       const key = keyOf(kind, namespace, name);
@@ -36,6 +41,11 @@ export class ClusterSnapshot {
     const list = this.kinds.get(type.kind);
     const inside = namespace === undefined ? list : list?.filter((object) => object.metadata.namespace === namespace);
     return inside as readonly T[] | undefined;
+  }
+
+  /** Returns the pods on a node, or undefined if pods could not be read. */
+  podsOn(node: string | undefined): readonly Pod[] | undefined {
+    return this.all(Pods) && (this.podsByNode.get(node) ?? []);
   }
 
   one<T>(type: ResourceType<T>, name: string | undefined, namespace?: string): T | undefined {

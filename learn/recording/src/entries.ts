@@ -19,8 +19,10 @@ export interface EntryTypes {
   traffic: TrafficEntry;
   /** "fault/<id>": an active fault. */
   fault: FaultEntry;
-  /** "pod/<namespace>/<name>", except for the components' static pods, which are listed as processes. */
+  /** "pod/<namespace>/<name>", except for the components' static pods, which are listed as processes, and for unlisted pods. */
   pod: PodEntry;
+  /** "unlisted/<node>", and "unlisted/" for unscheduled pods: the pods of a large cluster that are only counted. */
+  unlisted: UnlistedEntry;
   /** "workload/<namespace>/<kind>/<name>": a Deployment, StatefulSet, DaemonSet or Job. */
   workload: WorkloadEntry;
   /** "replicaset/<namespace>/<name>" */
@@ -56,6 +58,10 @@ export interface NodeEntry {
   role: "control-plane" | "worker";
   address: string;
   state: "running" | "paused" | "dead" | "stopped";
+  /** The label topology.kubernetes.io/zone. */
+  zone?: string;
+  /** Only hollow nodes have a pool. */
+  pool?: string;
   /** The condition Ready of its Node. Undefined: there is no Node object yet. */
   ready?: boolean;
   /** `kubectl cordon` */
@@ -130,6 +136,19 @@ export interface PodEntry {
   addresses?: string[];
   createdAt: number;
 }
+export type PodHealth = "ready" | "completed" | "waiting" | "leaving" | "broken";
+export type UnlistedEntry = Partial<Record<PodHealth, number>>;
+
+/** Transient statuses. An unready pod with any other status has a problem. */
+const TRANSIENT = /^(Pending|ContainerCreating|PodInitializing|Init:\d|Running)/;
+
+export function podHealth({ status, ready }: Pick<PodEntry, "status" | "ready">): PodHealth {
+  if (status === "Terminating") return "leaving";
+  if (status === "Completed") return "completed";
+  if (ready) return "ready";
+  return TRANSIENT.test(status) ? "waiting" : "broken";
+}
+
 export interface WorkloadEntry {
   desired: number;
   ready: number;
@@ -151,6 +170,8 @@ export interface ServiceEntry {
   address: string;
   /** The pods that currently receive its traffic. */
   endpoints: Key<"pod">[];
+  /** The number of unlisted pods that receive its traffic too. */
+  unlistedEndpoints?: number;
   /** The pods that it selects, but that receive no traffic because they aren't ready. */
   notReady?: Key<"pod">[];
   /** Without a selector, its endpoints aren't pods. */

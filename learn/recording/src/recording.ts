@@ -51,7 +51,7 @@ export class Recording implements Past {
     const { events, ...rest } = frame;
     // If a frame is lost here, the recording is wrong until the next file, which begins with a full frame.
     if (Object.keys(frame.entries).length > 0) this.frames.append(frame.at, JSON.stringify({ ...rest, events: [] }));
-    for (const event of events) this.events.append(frame.at, JSON.stringify(event));
+    if (events.length > 0) this.events.append(frame.at, events.map((event) => JSON.stringify(event)).join("\n"));
   }
 
   /** Adds a version of an object. Null: it was deleted. @throws Error if the disk is full */

@@ -49,7 +49,7 @@ export class Segments {
     return this.known[0]?.start;
   }
 
-  /** @throws Error if the line can't be written, for example because the disk is full. It is then missing in the recording. */
+  /** Appends one or more lines. @throws Error if that fails, for example because the disk is full. The recording then has a gap. */
   append(at: number, line: string): void {
     if (!this.current || this.current.chars >= this.current.charsMax) this.next(at);
     this.write(`${line}\n`);

@@ -27,7 +27,10 @@ export interface ReflectOptions extends Filter {
 
 /** Receives the objects that a reflector reads. */
 export interface Sink<T> {
+  /** Called at the end of each list, with all objects except those that `page` has received. */
   replace(items: Stored<T>[]): void;
+  /** Receives a list page by page, so that it never has to be in memory as a whole. A list that fails starts again with a first page. */
+  page?(items: Stored<T>[], isFirst: boolean): void;
   apply(type: "ADDED" | "MODIFIED" | "DELETED", object: Stored<T>): void;
 }
 
@@ -106,10 +109,11 @@ async function listAll<T>(client: ApiClient, type: ResourceType<T>, filter: Filt
   const limit = from === "0" ? undefined : PAGE_ITEMS;
   let page = await client.list(type, { ...filter, resourceVersion: from, limit, signal });
   const version = page.resourceVersion;
-  items.push(...page.items);
-  while (page.continue) {
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
+    if (sink.page) sink.page(page.items, isFirst);
+    else for (const item of page.items) items.push(item);
+    if (!page.continue) break;
     page = await client.list(type, { ...filter, limit, continue: page.continue, signal });
-    items.push(...page.items);
   }
   if (!signal.aborted) sink.replace(items);
   return version;

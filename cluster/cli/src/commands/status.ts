@@ -1,5 +1,5 @@
 import { table } from "@flotilla/base";
-import { ControlService, type StatusReply } from "@flotilla/rpc/control";
+import { ControlService, type NodeStatus, type StatusReply } from "@flotilla/rpc/control";
 import type { Command } from "commander";
 import type { CommandContext } from "../command-context.ts";
 import { UsageError } from "../errors.ts";
@@ -33,13 +33,15 @@ export function statusCommands(program: Command, context: CommandContext): void 
 
 function toJson(status: StatusReply): object {
   const { config, state, server, nodes, components, warnings } = status;
+  const groups = hollowGroups(status);
   return {
     name: config?.name,
     state,
     server,
     services: servicesUrl(status),
     failoverShortcuts: status.failoverShortcuts,
-    nodes: nodes.map(({ name, role, address, state, runtime }) => ({ name, role, address, state, runtime })),
+    nodes: nodes.filter(isReal).map(({ name, role, address, state, runtime }) => ({ name, role, address, state, runtime })),
+    ...(groups.length > 0 ? { hollowNodes: groups } : {}),
     components: components.map(({ name, component, node, pid, state, restarts, leader }) => ({
       name,
       component,
@@ -53,12 +55,29 @@ function toJson(status: StatusReply): object {
   };
 }
 
+const isReal = ({ pool }: NodeStatus): boolean => !pool;
+
+/** Summarizes the hollow nodes of each pool and zone. `ready` and `pods` are what an API server last reported. */
+function hollowGroups({ nodes, census }: StatusReply) {
+  const hollow = nodes.filter((node) => !isReal(node));
+  return [...Map.groupBy(hollow, ({ pool, zone }) => `${pool}/${zone}`).values()].map((members) => {
+    const { pool = "", zone = "" } = members[0]!;
+    const { ready = 0, pods = 0 } = census?.groups.find((group) => group.pool === pool && group.zone === zone) ?? {};
+    const states = Object.fromEntries([...Map.groupBy(members, ({ state }) => state)].map(([state, { length }]) => [state, length]));
+    return { pool, zone, nodes: members.length, states, ready, pods };
+  });
+}
+
 /** The URL of the Service proxy. Empty until the cluster has found a free port. */
 const servicesUrl = ({ config }: StatusReply): string => (config?.servicesPort ? `http://localhost:${config.servicesPort}` : "");
 
 function toText(status: StatusReply): string {
   const services = servicesUrl(status);
-  const nodes = status.nodes.map((each) => [each.name, each.role, each.address, each.state, each.runtime]);
+  const nodes = status.nodes.filter(isReal).map((each) => [each.name, each.role, each.address, each.state, each.runtime]);
+  const groups = hollowGroups(status).map(({ pool, zone, nodes, states, ready, pods }) => {
+    const counts = Object.entries(states).map(([state, count]) => (count === nodes ? state : `${count} ${state}`));
+    return [pool, zone || "-", `${ready}/${nodes}`, counts.join(", "), String(pods)];
+  });
   const components = status.components.map((c) => [
     `${c.component}@${c.node}`,
     c.pid ? String(c.pid) : "-",
@@ -71,6 +90,7 @@ function toText(status: StatusReply): string {
     `Failover shortcuts: ${status.failoverShortcuts.join(", ") || "none"}\n\n`,
     table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...nodes]),
     "\n",
+    ...(groups.length > 0 ? [table([["HOLLOW POOL", "ZONE", "READY", "STATE", "PODS"], ...groups]), "\n"] : []),
     table([["COMPONENT", "PID", "STATE", "RESTARTS", ""], ...components]),
     ...(status.warnings.length > 0 ? ["\n", ...status.warnings.map((warning) => `Warning: ${warning}\n`)] : []),
   ].join("");

@@ -1,11 +1,11 @@
-import { isNotFound, type KubeObject, type ResourceType } from "@flotilla/api";
+import { isNotFound, type KubeObject, Nodes, Pods, type ResourceType } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { type ClusterSnapshot, type Explanation, explain, explainCluster, similarName } from "@flotilla/explain";
-import { ControlService } from "@flotilla/rpc/control";
+import { type Census, ControlService } from "@flotilla/rpc/control";
 import type { CommandSession } from "../command-context.ts";
 import { findKind } from "./kinds.ts";
-import { readSnapshot } from "./read.ts";
+import { censusIfLarge, readSnapshot } from "./read.ts";
 
 export interface ExplainDeps {
   readonly clock: Clock;
@@ -32,17 +32,34 @@ export async function explainTarget(
   requested: string | undefined,
 ): Promise<{ snapshot: ClusterSnapshot; found: Explanation[]; warnings: readonly string[] }> {
   const [status, type] = await Promise.all([control.call(ControlService.status, {}), named && findKind(rest, named.kind)]);
-  const snapshot = await readSnapshot({ api, control, clock }, status);
+  const census = censusIfLarge(status);
   if (!named || !type) {
+    const snapshot = await readSnapshot({ api, control, clock }, status);
     const found = explainCluster(snapshot);
-    const { warnings } = status;
+    const warnings = [...status.warnings, ...(census ? totalsOf(census) : [])];
     return { snapshot, found: requested ? found.filter(({ about }) => about.metadata.namespace === requested) : found, warnings };
   }
   const namespace = type.namespaced ? await resolveNamespace(requested) : undefined;
-  const known = snapshot.one<unknown>(type, named.name, namespace) as KubeObject | undefined;
-  const object =
-    known ?? (await api.get(type, named.name, { namespace }).catch((error) => withSuggestion(api, type, error, named.name, namespace)));
+  const get = async (): Promise<KubeObject> => {
+    const found = await api.get(type, named.name, { namespace }).catch((error) => {
+      // A suggestion needs all names.
+      if (census && [Pods.kind, Nodes.kind].includes(type.kind)) throw error;
+      return withSuggestion(api, type, error, named.name, namespace);
+    });
+    return { kind: type.kind, ...found };
+  };
+  const subject = census && (await get());
+  const snapshot = await readSnapshot({ api, control, clock }, status, subject);
+  const object = (snapshot.one<unknown>(type, named.name, namespace) as KubeObject | undefined) ?? subject ?? (await get());
   return { snapshot, found: explain({ kind: type.kind, ...object }, snapshot), warnings: [] };
+}
+
+/** The explanations of a large cluster are examples. These sentences say how much they stand for. */
+function totalsOf({ groups, unreadyPodCount, unreadyPods }: Census): string[] {
+  const nodes = groups
+    .filter(({ nodes, ready }) => ready < nodes)
+    .map(({ pool, zone, nodes, ready }) => `${nodes - ready} of ${nodes} nodes of the pool ${pool}${zone && ` in ${zone}`} are not Ready`);
+  return unreadyPodCount > unreadyPods.length ? [...nodes, `${unreadyPodCount} pods are not ready; only examples are explained`] : nodes;
 }
 
 /** Adds a "did you mean" suggestion to a NotFound error. */

@@ -1,9 +1,10 @@
-import { isApiError, isPodReady, type KubeObject, matchesLabels, type Pod, Pods, type ResourceType, Services } from "@flotilla/api";
+import { isApiError, isPodReady, type KubeObject, matchesLabels, Nodes, type Pod, Pods, type ResourceType, Services } from "@flotilla/api";
 import { type Clock, withTimeout } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import { ClusterSnapshot, type ComponentState, ComponentStates, missingKinds, NEEDED, type PodSocket, PodSockets } from "@flotilla/explain";
-import { ControlService, type StatusReply } from "@flotilla/rpc/control";
+import { type Census, ControlService, type StatusReply } from "@flotilla/rpc/control";
 import { type Control, ControlError } from "../control.ts";
+import { readSample } from "./read-sample.ts";
 
 const TIMEOUT_MS = 10_000;
 /** The pods of a Service usually run the same workload, so only a few are inspected. */
@@ -17,17 +18,34 @@ interface Sources {
   clock: Clock;
 }
 
-/** Reads all objects that the rules need. Kinds that can't be read stay unknown. */
+/** With more hollow nodes than this, only a sample of the cluster is read. */
+const HOLLOW_NODES_MAX = 20;
+
+/** Returns the census if the cluster is too large to be read completely. */
+export function censusIfLarge({ nodes, census }: Pick<StatusReply, "nodes" | "census">): Census | undefined {
+  return nodes.filter(({ pool }) => pool).length > HOLLOW_NODES_MAX ? census : undefined;
+}
+
+/**
+ * Reads the objects that the rules need. Kinds that can't be read stay unknown.
+ * @param subject the object to explain. It decides what is read of a large cluster
+ */
 export async function readSnapshot(
   { api, control, clock }: Sources,
-  status: Pick<StatusReply, "nodes" | "components">,
+  status: Pick<StatusReply, "nodes" | "components" | "census">,
+  subject?: KubeObject,
 ): Promise<ClusterSnapshot> {
-  const kinds = await readKinds(api, clock, NEEDED);
-  kinds.set(ComponentStates.kind, componentStatesOf(status));
+  const census = censusIfLarge(status);
+  const kinds = await (census
+    ? withTimeout(clock, TIMEOUT_MS, (signal) => readSample(api, census, subject, signal))
+    : readKinds(api, clock, NEEDED));
+  const readNodes = new Set([...(kinds.get(Nodes.kind) ?? []), ...(subject ? [subject] : [])].map(({ metadata }) => metadata.name));
+  const nodes = status.nodes.filter(({ name, pool }) => !pool || readNodes.has(name));
+  kinds.set(ComponentStates.kind, componentStatesOf({ ...status, nodes }));
   kinds.set(PodSockets.kind, await socketsOf(new ClusterSnapshot(kinds, clock.now()), control));
   for (const [kind, objects] of await readKinds(api, clock, missingKinds(new ClusterSnapshot(kinds, clock.now()))))
     kinds.set(kind, objects);
-  return new ClusterSnapshot(kinds, clock.now());
+  return new ClusterSnapshot(kinds, clock.now(), census !== undefined);
 }
 
 async function readKinds(api: ApiClient, clock: Clock, types: readonly ResourceType<KubeObject>[]): Promise<Kinds> {

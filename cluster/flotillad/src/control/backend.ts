@@ -11,7 +11,7 @@ import { etcdAccess } from "./etcd-access.ts";
 import { status } from "./status.ts";
 
 /** The control backend of a cluster whose nodes all run on this host. Actions go through the dashboard, which records them. */
-export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" | "act" | "beforeFault">): ControlBackend {
+export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" | "act" | "beforeFault" | "census">): ControlBackend {
   const { clock } = daemon.deps;
   return {
     clock,
@@ -19,7 +19,10 @@ export function controlBackend(daemon: Daemon, dashboard: Pick<Dashboard, "url" 
     act: (action, target) => dashboard.act(action, target),
     beforeFault: () => dashboard.beforeFault(),
     prepareFaults: () => daemon.faults.warmUp(),
-    status: () => status(daemon.cluster()),
+    async status() {
+      const reply = await status(daemon.cluster());
+      return reply.nodes.some(({ pool }) => pool) ? { ...reply, census: dashboard.census() } : reply;
+    },
     leader: (component) => daemon.cluster().leader(component),
     up: (config, timeout_ms, steps) => daemon.up(config, timeout_ms, steps),
     start: (node, timeout_ms, steps) => daemon.start(node, timeout_ms, steps),

@@ -10,10 +10,11 @@ import {
   follow,
   openTerminal,
   sharedRoutes,
+  takeCensus,
 } from "@flotilla/dashboard-server";
 import type { CommandBackend } from "@flotilla/dashboard-server/core.ts";
 import { lockFileOf } from "@flotilla/drills/lock.ts";
-import type { LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
+import type { Census, LifecycleAction, RunActionReply } from "@flotilla/rpc/control";
 import { Actor } from "./actor.ts";
 import { COLLECTORS } from "./collectors/index.ts";
 import type { DashboardDaemon } from "./daemon.ts";
@@ -78,6 +79,11 @@ export class Dashboard {
   /** Kills, pauses, resumes or restarts a node, component or pod. */
   act(action: LifecycleAction, target: string): Promise<RunActionReply> {
     return this.actor.act(action, target);
+  }
+
+  /** Counts the nodes and pods that the collectors have seen. */
+  census(): Census {
+    return takeCensus(this.dashboardServer.observer);
   }
 
   /** Makes the collectors poll faster, so that the first effects of a fault are recorded. */

@@ -4,8 +4,9 @@ import { ingresses } from "../objects/ingresses.ts";
 import { nodes } from "../objects/nodes.ts";
 import { pods } from "../objects/pods.ts";
 import { replicaSets } from "../objects/replica-sets.ts";
-import { reports } from "../objects/reports.ts";
+import { imagePulls, warnings } from "../objects/reports.ts";
 import { services } from "../objects/services.ts";
+import type { MakeView } from "../objects/view.ts";
 import { ViewWatch } from "../objects/watch.ts";
 import { WORKLOADS } from "../objects/workloads.ts";
 
@@ -15,8 +16,12 @@ import { WORKLOADS } from "../objects/workloads.ts";
  */
 export function objects(sources: Sources): Collector<AnyCluster> {
   const { clock, random, log, live } = sources;
-  const views = [pods, nodes, ...WORKLOADS, replicaSets, ingresses, reports].map((make) => make(sources));
-  const watches = [...views, ...services(sources)].map((view) => new ViewWatch(view, sources.recordObject));
+  const watchOf = (view: ReturnType<MakeView>) => new ViewWatch(view, sources.recordObject);
+  const [serviceView, sliceView] = services(sources);
+  const views = [nodes, ...WORKLOADS, replicaSets, ingresses, warnings, imagePulls].map((make) => make(sources));
+  const watches = [...views, serviceView].map(watchOf);
+  const podWatch = watchOf(pods(sources));
+  const sliceWatch = watchOf(sliceView);
   let open: AbortController | undefined;
   let silent = new Set<string>();
   const close = () => {
@@ -35,7 +40,11 @@ export function objects(sources: Sources): Collector<AnyCluster> {
       if (open) return;
       const client = cluster.apiClient(); // throws as long as a new cluster has no kubeconfig
       open = new AbortController();
-      for (const watch of watches) watch.open({ client, clock, random, log }, open.signal);
+      const { signal } = open;
+      const deps = { client, clock, random, log };
+      for (const watch of watches) void watch.open(deps, signal);
+      // Endpoints are listed or only counted as their pods are.
+      void podWatch.open(deps, signal).then(() => sliceWatch.open(deps, signal));
     },
     suspend: close,
     close,

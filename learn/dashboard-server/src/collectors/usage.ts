@@ -1,4 +1,5 @@
 import { NodeMetricsResource, quantityMilliValue, quantityValue } from "@flotilla/api";
+import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
 import type { AnyCluster, Collector, Sources } from "../collector.ts";
 
 const TIMEOUT_MS = 3000;
@@ -10,7 +11,8 @@ export function usage({ nodes }: Sources): Collector<AnyCluster> {
     watched_ms: 5000,
     idle_ms: undefined,
     async poll(cluster) {
-      const { items } = await cluster.apiClient().list(NodeMetricsResource, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const options = { labelSelector: `!${HOLLOW_LABEL}`, signal: AbortSignal.timeout(TIMEOUT_MS) };
+      const { items } = await cluster.apiClient().list(NodeMetricsResource, options);
       for (const { metadata, usage } of items) {
         const node = nodes.get(metadata.name);
         if (!node) continue;

@@ -1,6 +1,6 @@
 import { controllerOf, isConditionTrue, type Pod, Pods } from "@flotilla/api";
 import { summarizePod } from "@flotilla/api/kinds/core/pod/columns.ts";
-import type { ClusterEvent, Key, PodEntry } from "@flotilla/recording";
+import { type ClusterEvent, type Key, type PodEntry, podHealth } from "@flotilla/recording";
 import type { Sources } from "../collector.ts";
 import type { ObjectView } from "./view.ts";
 
@@ -17,22 +17,51 @@ const isControlPlanePod = ({ metadata: { annotations, labels, namespace } }: Pod
 
 const keyOf = ({ metadata: { namespace, name } }: Pod): Key<"pod"> => `pod/${namespace}/${name}`;
 
-export function pods({ live }: Sources): ObjectView<Pod> {
+/** With more pods than this, those that don't run on real nodes are unlisted: they have no entry, no events and no recorded versions. */
+const LISTED_MAX = 1000;
+/** This many pods of each workload are listed in any case. They connect it to its Services. */
+const LISTED_PER_OWNER = 3;
+
+export function pods({ live, unlisted }: Sources): ObjectView<Pod> {
   const known = new Map<string, PodState>();
+  const listedByOwner = new Map<string | undefined, number>();
+  const countListed = ({ owner }: PodEntry, change: 1 | -1) => {
+    const count = (listedByOwner.get(owner) ?? 0) + change;
+    if (count > 0) listedByOwner.set(owner, count);
+    else listedByOwner.delete(owner);
+  };
+  const mayList = ({ node, owner }: PodEntry): boolean => {
+    if (known.size < LISTED_MAX || (listedByOwner.get(owner) ?? 0) < LISTED_PER_OWNER) return true;
+    const entry = live.get<"node">(`node/${node}`);
+    return entry !== undefined && entry.pool === undefined;
+  };
   return {
     type: Pods,
-    keyOf,
+    // Unlike a list from the watch cache, a consistent one has pages.
+    options: { consistentRead: true },
+    keyOf: (pod) => (unlisted.has(keyOf(pod)) ? undefined : keyOf(pod)),
     set(pod, at, isInitial) {
       if (isControlPlanePod(pod)) return;
       const key = keyOf(pod);
+      const before = known.get(key);
       const current = podState(pod, at);
-      if (!isInitial) for (const event of podEvents(key, known.get(key), current, at)) live.report(event);
+      const { entry } = current;
+      if (!before && !mayList(entry)) return unlisted.set(key, { node: entry.node, health: podHealth(entry), owner: entry.owner });
+      // What has changed since an unlisted pod's previous version is unknown.
+      const wasUnlisted = unlisted.delete(key);
+      if (!isInitial && !wasUnlisted) for (const event of podEvents(key, before, current, at)) live.report(event);
+      if (before) countListed(before.entry, -1);
+      countListed(entry, 1);
       known.set(key, current);
-      live.set(key, current.entry);
+      live.set(key, entry);
     },
     delete(namespace, name, at) {
       const key: Key<"pod"> = `pod/${namespace}/${name}`;
-      if (!known.delete(key)) return;
+      unlisted.delete(key);
+      const before = known.get(key);
+      if (!before) return;
+      known.delete(key);
+      countListed(before.entry, -1);
       live.delete(key);
       live.report({ type: "pod-deleted", at, pod: key });
     },

@@ -1,19 +1,34 @@
 import { type Event, Events } from "@flotilla/api";
-import type { Key } from "@flotilla/recording";
+import type { ClusterEvent, Key } from "@flotilla/recording";
 import type { Sources } from "../collector.ts";
 import type { ObjectView } from "./view.ts";
 
 const WORKLOADS = new Set(["Deployment", "StatefulSet", "DaemonSet", "Job"]);
 
-/** Reports Kubernetes Events: warnings and image pulls. */
-export function reports({ live }: Sources): ObjectView<Event> {
+export const warnings = (sources: Sources): ObjectView<Event> =>
+  reports(sources, "type=Warning", (object, { reason = "", message = "" }, at) => ({ type: "reported", at, object, reason, message }));
+
+export const imagePulls = (sources: Sources): ObjectView<Event> =>
+  reports(sources, "reason=Pulled,involvedObject.kind=Pod", (pod, { message = "" }, at) => ({
+    type: "image-pulled",
+    at,
+    pod: pod as Key<"pod">,
+    message,
+  }));
+
+/** Reports the Kubernetes Events that match a selector. Most events match none, so the API server doesn't send them. */
+function reports(
+  { live, unlisted }: Sources,
+  fieldSelector: string,
+  convert: (object: Key | string, event: Event, at: number) => ClusterEvent,
+): ObjectView<Event> {
   return {
     type: Events,
-    set({ type, reason = "", message = "", involvedObject }, at, isInitial) {
-      if (isInitial) return;
-      const { kind = "", namespace, name } = involvedObject;
-      if (reason === "Pulled" && kind === "Pod") live.report({ type: "image-pulled", at, pod: `pod/${namespace}/${name}`, message });
-      else if (type === "Warning") live.report({ type: "reported", at, object: keyOf(kind, namespace, name), reason, message });
+    options: { fieldSelector },
+    set(event, at, isInitial) {
+      const { kind = "", namespace, name } = event.involvedObject;
+      const object = keyOf(kind, namespace, name);
+      if (!isInitial && !unlisted.has(object as Key<"pod">)) live.report(convert(object, event, at));
     },
     delete() {},
   };

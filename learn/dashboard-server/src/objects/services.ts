@@ -8,13 +8,18 @@ const SERVICE_LABEL = "kubernetes.io/service-name";
 
 interface Known {
   service?: { type: string; address: string; hosts: string[]; hasSelector: boolean };
-  /** The pods in each EndpointSlice of the Service. */
-  slices: Map<string, { pod: Key<"pod">; isReady: boolean }[]>;
+  /** The listed pods in each EndpointSlice of the Service, and the number of ready ones that are unlisted. */
+  slices: Map<string, { pods: { pod: Key<"pod">; isReady: boolean }[]; unlistedReady: number }>;
   endpoints: Key<"pod">[];
 }
 
+function without(pods: readonly Key<"pod">[], others: readonly Key<"pod">[]): Key<"pod">[] {
+  const excluded = new Set(others);
+  return pods.filter((pod) => !excluded.has(pod));
+}
+
 /** Combines Services and their EndpointSlices into one entry each. */
-export function services({ live }: Sources): [ObjectView<Service>, ObjectView<EndpointSlice>] {
+export function services({ live, unlisted }: Sources): [ObjectView<Service>, ObjectView<EndpointSlice>] {
   const known = new Map<Key<"service">, Known>();
   const owners = new Map<string, Key<"service">>();
   const entryFor = (key: Key<"service">): Known => {
@@ -25,13 +30,14 @@ export function services({ live }: Sources): [ObjectView<Service>, ObjectView<En
   const changed = (key: Key<"service">, at: number, isInitial: boolean) => {
     const entry = entryFor(key);
     const before = entry.endpoints;
-    const all = [...entry.slices.values()].flat();
+    const all = [...entry.slices.values()].flatMap(({ pods }) => pods);
+    const unlistedEndpoints = [...entry.slices.values()].reduce((sum, { unlistedReady }) => sum + unlistedReady, 0) || undefined;
     const podsThatAre = (ready: boolean) => [...new Set(all.flatMap(({ pod, isReady }) => (isReady === ready ? [pod] : [])))].sort();
     entry.endpoints = podsThatAre(true);
-    const added = entry.endpoints.filter((pod) => !before.includes(pod));
-    const removed = before.filter((pod) => !entry.endpoints.includes(pod));
+    const added = without(entry.endpoints, before);
+    const removed = without(before, entry.endpoints);
     if (!isInitial && added.length + removed.length > 0) live.report({ type: "endpoints-changed", at, service: key, added, removed });
-    if (entry.service) live.set(key, { ...entry.service, endpoints: entry.endpoints, notReady: podsThatAre(false) });
+    if (entry.service) live.set(key, { ...entry.service, endpoints: entry.endpoints, unlistedEndpoints, notReady: podsThatAre(false) });
     else live.delete(key);
     if (!entry.service && entry.slices.size === 0) known.delete(key);
   };
@@ -65,7 +71,8 @@ export function services({ live }: Sources): [ObjectView<Service>, ObjectView<En
             : [],
         );
         owners.set(`${namespace}/${name}`, key);
-        entryFor(key).slices.set(name!, pods);
+        const unlistedReady = pods.filter(({ pod, isReady }) => isReady && unlisted.has(pod)).length;
+        entryFor(key).slices.set(name!, { pods: pods.filter(({ pod }) => !unlisted.has(pod)), unlistedReady });
         changed(key, at, isInitial);
       },
       delete(namespace, name, at) {

@@ -18,25 +18,32 @@ export class ViewWatch {
     this.recordObject = recordObject;
   }
 
-  /** Lists and watches until the signal aborts. Call it again to reconnect. */
-  open(deps: ReflectorDeps, signal: AbortSignal): void {
+  /** Lists and watches until the signal aborts. Call it again to reconnect. Resolves once the objects are listed. */
+  open(deps: ReflectorDeps, signal: AbortSignal): Promise<void> {
     const { clock } = deps;
+    const listed = Promise.withResolvers<void>();
+    let removed = new Set<string>();
     const sink = {
-      replace: (items: KubeObject[]) => {
-        const removed = new Set(this.known.keys());
+      page: (items: KubeObject[], isFirst: boolean) => {
+        if (isFirst) removed = new Set(this.known.keys());
         for (const item of items) {
           removed.delete(objectKey(item.metadata));
           this.set(item, clock.now());
         }
+      },
+      replace: () => {
         for (const key of removed) this.delete(key, clock.now());
+        removed.clear();
         this.isFirst = false;
+        listed.resolve();
       },
       apply: (type: string, object: KubeObject) => {
         if (type === "DELETED") this.delete(objectKey(object.metadata), clock.now());
         else this.set(object, clock.now());
       },
     };
-    void reflect(deps, this.view.type, {}, sink, signal);
+    void reflect(deps, this.view.type, this.view.options ?? {}, sink, signal);
+    return listed.promise;
   }
 
   private set(object: KubeObject, at: number): void {
@@ -45,9 +52,9 @@ export class ViewWatch {
     const before = this.known.get(key);
     if (before?.uid === uid && before.version === version) return;
     if (before && before.uid !== uid) this.delete(key, at);
+    this.view.set(object, at, this.isFirst);
     const recorded = this.view.keyOf?.(object);
     this.known.set(key, { uid, version, recorded });
-    this.view.set(object, at, this.isFirst);
     if (recorded) this.recordObject(recorded, object);
   }
 

@@ -1,4 +1,4 @@
-import { type Key, typeOf } from "@flotilla/recording";
+import { type Key, type NodeEntry, type PodEntry, typeOf } from "@flotilla/recording";
 import { LazyDrills } from "../drills/lazy-drills.tsx";
 import { Experiments } from "../experiments/experiments.tsx";
 import { FaultButtons } from "../faults/fault-buttons.tsx";
@@ -59,6 +59,11 @@ function SelectionDetails({ selected }: { selected: Selected }) {
   const key = type === "link" ? undefined : (selected as Key);
   const object = key && objectOf(key);
   const facts = key ? factsOf(key, dashboard.table.value, texts) : [];
+  const table = dashboard.table.value;
+  const node = type === "pod" ? (table.get(selected as Key) as PodEntry | undefined)?.node : a;
+  // Nothing runs on a hollow node, so neither it nor its pods have a shell.
+  const isHollow = (table.get(`node/${node}`) as NodeEntry | undefined)?.pool !== undefined;
+  const hasShell = (type === "node" || type === "pod") && !isHollow && dashboard.selectedTime.value === undefined;
   return (
     <>
       <PanelHeader title={key ? nameOf(key, texts) : nodes.link(a, b)} close={() => (dashboard.selected.value = undefined)} />
@@ -75,7 +80,7 @@ function SelectionDetails({ selected }: { selected: Selected }) {
         </dl>
       )}
       {key && <OpenLinks of={key} />}
-      {(type === "node" || type === "pod") && dashboard.selectedTime.value === undefined && <ShellButton selected={selected} />}
+      {hasShell && <ShellButton selected={selected} />}
       {type === "node" && <PodList node={a} />}
       {type === "node" && !dashboard.isLocked.value && <Links node={a} />}
       {object && <Why of={object} />}

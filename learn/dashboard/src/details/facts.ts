@@ -37,6 +37,8 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["role", e.role === "worker" ? t.nodes.worker : t.nodes.controlPlane],
     ["ready", e.ready],
     ["address", e.address],
+    ["zone", e.zone],
+    ["pool", e.pool],
     ["cpu", e.cpuMillicores === undefined ? undefined : `${Math.round(e.cpuMillicores)}m`],
     ["memory", e.memoryBytes === undefined ? undefined : byteSize(e.memoryBytes)],
   ],
@@ -92,11 +94,13 @@ const FACTS: { [T in keyof EntryTypes]: FactsOf<EntryTypes[T]> } = {
     ["revision", e.revision || undefined],
     ["owner", e.owner && innerNameOf(e.owner, t)],
   ],
+  unlisted: () => [],
   connections: () => [],
   service: (e) => [
     ["type", e.type],
     ["address", e.address],
     ["endpoints", e.endpoints],
+    ["unlistedEndpoints", e.unlistedEndpoints],
   ],
   ingress: (e) => [["hosts", e.hosts]],
 };

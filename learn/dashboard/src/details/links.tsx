@@ -1,4 +1,5 @@
 import { useDashboard, useTexts } from "../state/context.ts";
+import { isHollow } from "../state/fleet.ts";
 import { linkFaults } from "../state/links.ts";
 
 /** A large cluster has too many links to list. Links to control plane nodes and faulty links take priority. */
@@ -10,7 +11,7 @@ export function Links({ node }: { node: string }) {
   const { details } = useTexts();
   const { controlPlanes, workers } = dashboard.fleet.value;
   const faults = linkFaults(dashboard.table.value);
-  const others = [...controlPlanes, ...workers].map(({ name }) => name).filter((name) => name !== node);
+  const others = [...controlPlanes, ...workers.filter((each) => !isHollow(each))].map(({ name }) => name).filter((name) => name !== node);
   const actionTo = (other: string) => faults.find(({ a, b }) => (a === node && b === other) || (a === other && b === node))?.action;
   const visible = others.filter((other, at) => at < LIMIT || actionTo(other) !== undefined);
   return (

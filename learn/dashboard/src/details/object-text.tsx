@@ -1,4 +1,4 @@
-import type { Key } from "@flotilla/recording";
+import { type Key, typeOf } from "@flotilla/recording";
 import { useDashboard, useTexts } from "../state/context.ts";
 import { objectOf } from "./object-of.ts";
 import { TextOf } from "./text-of.tsx";
@@ -17,6 +17,8 @@ export function ObjectText({ of }: { of: Key }) {
   };
   const load = async () => {
     const [found, { stringify }] = await Promise.all([dashboard.requests.object(of, selectedTime), import("yaml")]);
+    // Hollow nodes aren't recorded.
+    if (found === undefined && selectedTime === undefined && typeOf(of) === "node") return dashboard.requests.yaml(object, false);
     return stringify(found);
   };
   return (

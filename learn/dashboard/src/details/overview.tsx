@@ -31,7 +31,11 @@ export function Overview() {
   const texts = useTexts();
   const { details } = texts;
   const faults = [...entriesOf(dashboard.table.value, "fault")];
-  const off = [...entriesOf(dashboard.table.value, "node")].filter(([, { state }]) => state === "dead" || state === "stopped");
+  const targets = new Set(faults.flatMap(([, fault]) => fault.targets));
+  // A fault's own item stands for its hollow nodes, which may be a whole zone.
+  const off = [...entriesOf(dashboard.table.value, "node")]
+    .filter(([key, { state, pool }]) => (state === "dead" || state === "stopped") && !(pool && targets.has(key)))
+    .slice(0, LIMIT);
   const incidents = dashboard.incidents.value.slice(-LIMIT).reverse();
   const live = dashboard.selectedTime.value === undefined;
   const now = dashboard.selectedTime.value ?? dashboard.deps.now();

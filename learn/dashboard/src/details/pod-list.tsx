@@ -1,13 +1,14 @@
 import { useDashboard, useTexts } from "../state/context.ts";
+import { countUnlisted } from "../state/fleet.ts";
 import { partsOf } from "../text/names.ts";
 
 /** A node's pods by name. In a large cluster, this makes them accessible to keyboard and screen reader users. */
 export function PodList({ node }: { node: string }) {
   const dashboard = useDashboard();
-  const { details } = useTexts();
+  const { details, nodes } = useTexts();
   const { controlPlanes, workers } = dashboard.fleet.value;
-  const pods = [...controlPlanes, ...workers].find(({ name }) => name === node)?.pods ?? [];
-  if (pods.length === 0) return null;
+  const { pods = [], unlisted } = [...controlPlanes, ...workers].find(({ name }) => name === node) ?? {};
+  if (pods.length === 0 && !unlisted) return null;
   return (
     <section>
       <h3>{details.pods}</h3>
@@ -20,6 +21,7 @@ export function PodList({ node }: { node: string }) {
           </li>
         ))}
       </ul>
+      {unlisted && <p class="note">{nodes.unlisted(countUnlisted(unlisted))}</p>}
     </section>
   );
 }

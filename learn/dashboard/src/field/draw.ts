@@ -1,50 +1,72 @@
+import type { PodHealth } from "@flotilla/recording";
 import type { Selected } from "../state/dashboard.ts";
-import { isPodSelected, type NodeView, podState } from "../state/fleet.ts";
-import { type GridLayout, nodeAt, podAt } from "./layout.ts";
+import { countPods, isHealthy, isPodSelected, type NodeView, podState } from "../state/fleet.ts";
+import { type GridLayout, heightOf, nodeAt, type Point, podAt } from "./layout.ts";
 
-/** Draws all nodes and pods. One call takes a few milliseconds with 10,000 pods. */
+interface Pen {
+  context: CanvasRenderingContext2D;
+  layout: GridLayout;
+  colors: Record<PodHealth | "surface" | "ink" | "select", string>;
+  selected: Selected | undefined;
+}
+
+/** Draws nodes and their pods. One call takes a few milliseconds with 10,000 dots or tiles. */
 export function drawGrid(
   canvas: HTMLCanvasElement,
   nodes: readonly NodeView[],
   layout: GridLayout,
-  marked: { cursor: number; selected?: Selected },
+  { cursor, selected }: { cursor: number; selected: Selected | undefined },
 ): void {
   const context = canvas.getContext("2d");
   if (!context) return;
   const scale = devicePixelRatio;
-  const width = canvas.clientWidth;
-  canvas.width = width * scale;
-  canvas.height = layout.total_px * scale;
+  canvas.width = canvas.clientWidth * scale;
+  canvas.height = heightOf(layout, nodes.length) * scale;
   context.scale(scale, scale);
   const style = getComputedStyle(canvas);
   const color = (name: string) => style.getPropertyValue(`--${name}`);
-  const surface = color("surface");
-  const ink = color("ink");
-  const fault = color("fault");
-  const select = color("blue");
-  const colors = { ready: color("ok"), completed: color("soft"), waiting: color("warn"), leaving: color("line"), broken: fault };
+  const health = { ready: color("ok"), completed: color("soft"), waiting: color("warn"), leaving: color("line"), broken: color("fault") };
+  const pen = { context, layout, selected, colors: { ...health, surface: color("surface"), ink: color("ink"), select: color("blue") } };
   context.font = `11px ${style.fontFamily}`;
   context.textBaseline = "top";
+  const draw = layout.pod_px > 0 ? drawCell : drawTile;
+  nodes.forEach((node, at) => void draw(pen, node, nodeAt(layout, at), at === cursor || node.key === selected));
+}
+
+/** A node with a dot for each pod. */
+function drawCell({ context, layout, colors, selected }: Pen, node: NodeView, { x, y }: Point, isMarked: boolean): void {
+  context.fillStyle = colors.surface;
+  context.fillRect(x, y, layout.width_px, layout.height_px);
+  if (isMarked || !isHealthy(node)) {
+    context.strokeStyle = isMarked ? colors.select : colors.broken;
+    context.lineWidth = 1.5;
+    context.strokeRect(x + 0.75, y + 0.75, layout.width_px - 1.5, layout.height_px - 1.5);
+  }
+  if (layout.name_px > 0) {
+    context.fillStyle = isHealthy(node) ? colors.ink : colors.broken;
+    context.fillText(node.name, x + 4, y + 3, layout.width_px - 8);
+  }
   const side = layout.pod_px - Math.max(1, Math.round(layout.pod_px / 6));
-  nodes.forEach((node, at) => {
-    const { x, y } = nodeAt(layout, at);
-    const isHealthy = node.entry.state === "running" && node.entry.ready !== false;
-    context.fillStyle = surface;
-    context.fillRect(x, y, layout.width_px, layout.height_px);
-    const edge = at === marked.cursor || node.key === marked.selected ? select : isHealthy ? undefined : fault;
-    if (edge) {
-      context.strokeStyle = edge;
-      context.lineWidth = 1.5;
-      context.strokeRect(x + 0.75, y + 0.75, layout.width_px - 1.5, layout.height_px - 1.5);
-    }
-    if (layout.name_px > 0) {
-      context.fillStyle = isHealthy ? ink : fault;
-      context.fillText(node.name, x + 4, y + 3, layout.width_px - 8);
-    }
-    node.pods.forEach((pod, index) => {
-      const position = podAt(layout, index);
-      context.fillStyle = isPodSelected(pod, marked.selected) ? select : colors[podState(pod)];
+  let index = 0;
+  const drawDots = (color: string, count: number) => {
+    context.fillStyle = color;
+    for (let left = count; left > 0; left--) {
+      const position = podAt(layout, index++);
       context.fillRect(x + position.x, y + position.y, side, side);
-    });
-  });
+    }
+  };
+  for (const pod of node.pods) drawDots(isPodSelected(pod, selected) ? colors.select : colors[podState(pod)], 1);
+  for (const [health, count] of Object.entries(node.unlisted ?? {})) drawDots(colors[health as PodHealth], count);
+}
+
+/** A node as a square in the color of its own state, or else of its pods' state. */
+function drawTile({ context, layout, colors, selected }: Pen, node: NodeView, { x, y }: Point, isMarked: boolean): void {
+  const has = (health: PodHealth) => node.unlisted?.[health] !== undefined || node.pods.some((pod) => podState(pod) === health);
+  if (isMarked || node.pods.some((pod) => isPodSelected(pod, selected))) context.fillStyle = colors.select;
+  else if (!isHealthy(node)) context.fillStyle = colors.broken;
+  else if (has("waiting") || has("broken")) context.fillStyle = colors.waiting;
+  else context.fillStyle = countPods(node) > 0 ? colors.ready : colors.leaving;
+  context.fillRect(x, y, layout.width_px, layout.height_px);
+  // Red and green alone look the same to many people.
+  if (!isHealthy(node)) context.clearRect(x + 1, y + 1, layout.width_px - 2, layout.height_px - 2);
 }

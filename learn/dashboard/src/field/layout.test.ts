@@ -1,11 +1,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { gridLayout, hitAt, nodeAt, podAt } from "./layout.ts";
+import { gridLayout, heightOf, hitAt, nodeAt, podAt } from "./layout.ts";
 
 test("1,000 nodes with 10,000 pods fit on a screen", () => {
   const layout = gridLayout({ nodes: 1000, maxPods: 16, width_px: 1000, height_px: 700 });
-  assert.ok(layout.total_px <= 700, `${layout.total_px} px high`);
+  assert.ok(heightOf(layout, 1000) <= 700, `${heightOf(layout, 1000)} px high`);
   assert.ok(layout.pod_px >= 4, `pods of ${layout.pod_px} px`);
+});
+
+test("a zone of 1,000 nodes fits into a fifth of a screen as tiles", () => {
+  const layout = gridLayout({ nodes: 1000, maxPods: 10, width_px: 164, height_px: 320 });
+  assert.ok(heightOf(layout, 1000) <= 160);
+  const { x, y } = nodeAt(layout, 999);
+  assert.deepEqual(hitAt(layout, { x: x + 3, y: y + 3 }), { node: 999 });
 });
 
 test("with few nodes, cells are large and labeled", () => {

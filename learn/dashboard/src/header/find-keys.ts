@@ -7,6 +7,6 @@ export function findKeys(keys: Iterable<Key>, query: string): Key[] {
   if (firstWord === undefined) return [];
   const begins = (key: Key) => key.slice(key.lastIndexOf("/") + 1).startsWith(firstWord);
   return [...keys]
-    .filter((key) => !/^(traffic|connections)\//.test(key) && words.every((word) => key.toLowerCase().includes(word)))
+    .filter((key) => !/^(traffic|connections|unlisted)\//.test(key) && words.every((word) => key.toLowerCase().includes(word)))
     .sort((a, b) => Number(begins(b)) - Number(begins(a)) || a.length - b.length || (a < b ? -1 : 1));
 }

@@ -1,7 +1,7 @@
 import type { Key } from "@flotilla/recording";
 import { PanelHeader } from "../panel/panel-header.tsx";
 import { useDashboard, useTexts } from "../state/context.ts";
-import type { Fleet } from "../state/fleet.ts";
+import { type Fleet, isHollow } from "../state/fleet.ts";
 import { componentName, nameOf } from "../text/names.ts";
 import { Log } from "./log.tsx";
 
@@ -15,7 +15,7 @@ export function Logs() {
   const fleet = dashboard.fleet.value;
   const chosen = dashboard.logs.value ?? etcdProcesses(fleet);
   const remove = (key: Key) => (dashboard.logs.value = chosen.filter((other) => other !== key));
-  const nodes = [...fleet.controlPlanes, ...fleet.workers];
+  const nodes = [...fleet.controlPlanes, ...fleet.workers.filter((node) => !isHollow(node))];
   return (
     <>
       <PanelHeader title={texts.page.logs} />

@@ -1,5 +1,18 @@
 // Groups the flat table of entries by node, for rendering.
-import type { Entry, EntryTypes, Key, MemberEntry, NodeEntry, PodEntry, ProcessEntry, Table, TrafficEntry } from "@flotilla/recording";
+import {
+  type Entry,
+  type EntryTypes,
+  type Key,
+  type MemberEntry,
+  type NodeEntry,
+  type PodEntry,
+  type PodHealth,
+  type ProcessEntry,
+  podHealth,
+  type Table,
+  type TrafficEntry,
+  type UnlistedEntry,
+} from "@flotilla/recording";
 
 export interface NodeView {
   name: string;
@@ -11,6 +24,8 @@ export interface NodeView {
   /** Components whose leader is here, such as "kube-scheduler". */
   leads: string[];
   pods: Pod[];
+  /** Its other pods, which a large cluster only counts. */
+  unlisted?: UnlistedEntry;
   faults: Key<"fault">[];
 }
 export interface Pod {
@@ -24,6 +39,9 @@ export interface Fleet {
   workers: NodeView[];
   /** Unscheduled pods. */
   waiting: Pod[];
+  /** The number of further unscheduled pods, which are unlisted. */
+  unlistedWaiting: number;
+  /** The number of listed pods. */
   pods: number;
   /** The etcd leader's node. */
   leader?: string;
@@ -64,6 +82,7 @@ export function fleetOf(table: Table): Fleet {
     } else {
       const node = nodes.get(first);
       if (node && type === "member") node.member = entry as MemberEntry;
+      if (node && type === "unlisted") node.unlisted = entry as UnlistedEntry;
       if (node && type === "traffic") node.traffic = entry as TrafficEntry;
     }
   }
@@ -79,6 +98,7 @@ export function fleetOf(table: Table): Fleet {
     controlPlanes: all.filter(({ entry }) => entry.role === "control-plane"),
     workers: all.filter(({ entry }) => entry.role === "worker"),
     waiting,
+    unlistedWaiting: countUnlisted(table.get("unlisted/") as UnlistedEntry | undefined),
     pods,
     ...(leader !== undefined && { leader }),
     last: Math.max(0, ...members.map(({ last }) => last)),
@@ -120,15 +140,14 @@ export function processState({ state, startedAt, restarts }: ProcessEntry, node:
   return state === "exited" && startedAt === undefined && restarts === 0 && node.state === "running" ? "starting" : state;
 }
 
-/** Transient statuses. An unready pod with any other status has a problem. */
-const TRANSIENT = /^(Pending|ContainerCreating|PodInitializing|Init:\d|Running)/;
+export const podState = ({ entry }: Pod): PodHealth => podHealth(entry);
 
-export function podState({ entry }: Pod): "ready" | "completed" | "waiting" | "leaving" | "broken" {
-  if (entry.status === "Terminating") return "leaving";
-  if (entry.status === "Completed") return "completed";
-  if (entry.ready) return "ready";
-  return TRANSIENT.test(entry.status) ? "waiting" : "broken";
-}
+export const countUnlisted = (unlisted: UnlistedEntry = {}): number => Object.values(unlisted).reduce((sum, count) => sum + count, 0);
+/** The number of a node's pods, listed or not. */
+export const countPods = ({ pods, unlisted }: NodeView): number => pods.length + countUnlisted(unlisted);
+
+export const isHollow = ({ entry }: NodeView): boolean => entry.pool !== undefined;
+export const isHealthy = ({ entry }: NodeView): boolean => entry.state === "running" && entry.ready !== false;
 
 /** Whether the pod or its workload is selected. */
 export const isPodSelected = ({ key, entry }: Pod, selected: string | undefined): boolean =>

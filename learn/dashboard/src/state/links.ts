@@ -12,7 +12,8 @@ export interface LinkFault {
 
 /** Returns the links affected by active network faults. */
 export function linkFaults(table: Table): LinkFault[] {
-  const nodeNames = [...entriesOf(table, "node")].map(([key]) => key.slice("node/".length));
+  // Hollow nodes don't talk to each other.
+  const nodeNames = [...entriesOf(table, "node")].flatMap(([key, { pool }]) => (pool === undefined ? [key.slice("node/".length)] : []));
   return [...entriesOf(table, "fault")].flatMap(([key, fault]) => faultsOf(key, fault, nodeNames));
 }
 

@@ -9,12 +9,15 @@ export interface FakeSize {
   controlPlanes: number;
   workers: number;
   podsPerWorker: number;
+  /** They are spread over five zones, and have `podsPerWorker` unlisted pods each. */
+  hollowNodes?: number;
 }
 const COMPONENTS = {
   "control-plane": ["etcd", "kube-apiserver", "kube-scheduler", "kube-controller-manager", "kubelet"],
   worker: ["kubelet", "kube-proxy"],
 };
 const ELECTED = ["kube-scheduler", "kube-controller-manager"];
+const ZONES = ["zone-a", "zone-b", "zone-c", "zone-d", "zone-e"];
 const FIRST_LEADER = "cp2";
 
 export class FakeCluster {
@@ -46,6 +49,17 @@ export class FakeCluster {
     workers.forEach((name, at) => void this.addNode(name, "worker", `172.30.${at >> 7}.${21 + (at & 127)}`));
     ELECTED.forEach((component, at) => void world.set(`leader/${component}`, { node: controlPlanes[at]!, transitions: 0 }));
     this.pods = new FakePods(world, workers, size.podsPerWorker, () => this.etcdLeader());
+    names("hollow-", size.hollowNodes ?? 0).forEach((name, at) => {
+      world.set(`node/${name}`, {
+        role: "worker",
+        address: "",
+        state: "running",
+        ready: true,
+        pool: "hollow",
+        zone: ZONES[at % ZONES.length],
+      });
+      if (size.podsPerWorker > 0) world.set(`unlisted/${name}`, { ready: size.podsPerWorker });
+    });
   }
 
   get table(): Table {
@@ -97,6 +111,19 @@ export class FakeCluster {
     this.world.set(fault, { kind, targets: b ? [] : affected, flows, action: description, since: this.world.now, hits: 1 });
     this.world.emit({ type: "fault-started", fault, action: description, targets: affected });
     this.world.later(durationMs, () => this.heal(fault));
+  }
+
+  /** Powers off a zone's hollow nodes for good. Some replacements of their pods are starting. */
+  loseZone(zone: string): void {
+    const { world } = this;
+    const hollow = world.all("node").filter(([, { pool }]) => pool !== undefined);
+    const targets = hollow.flatMap(([key, node]) => (node.zone === zone ? [key] : []));
+    for (const key of targets) world.change(key, { state: "dead", ready: false });
+    for (const [key] of hollow)
+      if (world.below(40) === 0) world.change<"unlisted">(`unlisted/${key.slice("node/".length)}`, { waiting: 1 });
+    const fault: Key<"fault"> = `fault/f${++this.faults}`;
+    world.set(fault, { kind: "power", targets, action: "down", since: world.now, hits: 1 });
+    world.emit({ type: "fault-started", fault, action: "down", targets });
   }
 
   /** Removes one fault, or all. */

@@ -80,7 +80,7 @@ export class FakePods {
   /** Schedules and starts a new pod, and returns the steps of its trace. */
   private start(pod: Key<"pod">): Trace["steps"] {
     const world = this.world;
-    const workers = world.all("node").filter(([, { role, state }]) => role === "worker" && state === "running");
+    const workers = world.all("node").filter(([, { role, state, pool }]) => role === "worker" && state === "running" && !pool);
     const node = workers[world.below(workers.length)]?.[0].slice("node/".length) ?? "";
     const service: Key<"service"> = `service/default/${appOf(pod)}`;
     const begin = world.now;

@@ -271,7 +271,9 @@ function runShell(client: WebSocket): void {
 }
 
 if (import.meta.main) {
-  const [controlPlanes = 3, workers = 3, podsPerWorker = 5, port = 7099] = process.argv.slice(2).map(Number);
+  const [controlPlanes = 3, workers = 3, podsPerWorker = 5, port = 7099, hollowNodes = 0] = process.argv.slice(2).map(Number);
   // There is no `await` here, because files with one at their top level can't be loaded by tests, see tools/test/load-files.ts.
-  void serveFake("dist/dashboard", { controlPlanes, workers, podsPerWorker }, port).then(({ url }) => process.stdout.write(`${url}\n`));
+  void serveFake("dist/dashboard", { controlPlanes, workers, podsPerWorker, hollowNodes }, port).then(({ url }) =>
+    process.stdout.write(`${url}\n`),
+  );
 }

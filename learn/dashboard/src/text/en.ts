@@ -14,7 +14,8 @@ const and = new Intl.ListFormat("en", { type: "conjunction" });
 export const en = {
   locale: "en",
   name: "English",
-  list: (items: string[]) => and.format(items),
+  /** A zone outage has a thousand targets, so a long list is shortened. */
+  list: (items: string[]) => and.format(items.length > 12 ? [...items.slice(0, 3), plural(items.length - 3, "other", "others")] : items),
   /** "240 ms", "1.8 s", "3 min" */
   duration: (ms: number) =>
     ms < 1000
@@ -126,6 +127,10 @@ export const en = {
     killShort: "kill",
     fleet: (nodes: number, pods: number) => `${plural(nodes, "worker", "workers")}, ${plural(pods, "pod", "pods")}`,
     fleetHint: "Each cell is a node, and each dot is a pod. Use the arrow keys to move between nodes.",
+    tilesHint: "Each square is a node: a red outline if it is down, orange if it has unready pods, gray if it has no pods.",
+    noZone: "No zone",
+    unhealthy: (nodes: number) => `${nodes.toLocaleString("en")} down`,
+    unlisted: (pods: number) => `${plural(pods, "pod is", "pods are")} only counted, because the cluster is large.`,
     legend: { leader: "leader", written: "Raft log entry", committed: "committed: stored by a quorum" },
     link: (a: string, b: string) => `Link between ${a} and ${b}`,
   },
@@ -253,6 +258,9 @@ export const en = {
     state: "State",
     role: "Role",
     address: "Address",
+    zone: "Zone",
+    pool: "Hollow node pool",
+    unlistedEndpoints: "Further endpoints",
     ready: "Ready",
     cpu: "CPU",
     memory: "Memory",

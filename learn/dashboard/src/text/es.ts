@@ -14,7 +14,7 @@ const decimal = (value: number) => value.toFixed(1).replace(".", ",");
 export const es: Texts = {
   locale: "es",
   name: "Español",
-  list: (items) => and.format(items),
+  list: (items) => and.format(items.length > 12 ? [...items.slice(0, 3), plural(items.length - 3, "más", "más")] : items),
   duration: (ms) =>
     ms < 1000
       ? `${Math.round(ms)} ms`
@@ -126,6 +126,10 @@ export const es: Texts = {
     killShort: "matar",
     fleet: (nodes, pods) => `${plural(nodes, "worker", "workers")}, ${plural(pods, "pod", "pods")}`,
     fleetHint: "Cada celda es un nodo y cada punto es un pod. Usa las flechas para cambiar de nodo.",
+    tilesHint: "Cada cuadrado es un nodo: con borde rojo si está caído, naranja si tiene pods que no están listos, gris si no tiene pods.",
+    noZone: "Sin zona",
+    unhealthy: (nodes) => plural(nodes, "caído", "caídos"),
+    unlisted: (pods) => `${plural(pods, "pod solo se cuenta", "pods solo se cuentan")}, porque el clúster es grande.`,
     legend: { leader: "líder", written: "entrada del log de Raft", committed: "confirmada: guardada por un quórum" },
     link: (a, b) => `Enlace entre ${a} y ${b}`,
   },
@@ -253,6 +257,9 @@ export const es: Texts = {
     state: "Estado",
     role: "Rol",
     address: "Dirección",
+    zone: "Zona",
+    pool: "Grupo de nodos huecos",
+    unlistedEndpoints: "Otros endpoints",
     ready: "Preparado",
     cpu: "CPU",
     memory: "Memoria",

@@ -61,6 +61,8 @@ function Group({ group: { replicaSet, pods }, isOwned }: { group: PodGroup; isOw
   const { workloads: strings } = useTexts();
   // If there are too many pods, those that need attention are shown.
   const shown = pods.length > PODS_MAX ? [...pods].sort((a, b) => Number(a.entry.ready) - Number(b.entry.ready)).slice(0, PODS_MAX) : pods;
+  // In a large cluster, most of a ReplicaSet's pods are unlisted.
+  const more = Math.max(pods.length, replicaSet?.entry.ready ?? 0) - shown.length;
   return (
     <div class="group" data-owned={isOwned}>
       {replicaSet && (
@@ -73,7 +75,7 @@ function Group({ group: { replicaSet, pods }, isOwned }: { group: PodGroup; isOw
         {shown.map((pod) => (
           <PodRow key={pod.key} pod={pod} />
         ))}
-        {pods.length > shown.length && <li class="note">{strings.morePods(pods.length - shown.length)}</li>}
+        {more > 0 && <li class="note">{strings.morePods(more)}</li>}
       </ul>
     </div>
   );
@@ -108,13 +110,13 @@ function PodRow({ pod }: { pod: AppPod }) {
 
 function Service({ service: { key, entry, rate } }: { service: AppService }) {
   const { workloads: strings } = useTexts();
-  const { type, address, endpoints, hasSelector } = entry;
-  const health = endpoints.length > 0 ? "ready" : hasSelector ? "broken" : "idle";
+  const { type, address, hasSelector } = entry;
+  const endpoints = entry.endpoints.length + (entry.unlistedEndpoints ?? 0);
+  const health = endpoints > 0 ? "ready" : hasSelector ? "broken" : "idle";
   return (
     <ObjectBox of={key} kind={`Service · ${type}`} health={health}>
       <span>{address === "None" ? strings.headless : address}</span>{" "}
-      {(hasSelector || endpoints.length > 0) && <span>{strings.endpoints(endpoints.length)}</span>}{" "}
-      {rate > 0 && <em>{strings.rate(rate)}</em>}
+      {(hasSelector || endpoints > 0) && <span>{strings.endpoints(endpoints)}</span>} {rate > 0 && <em>{strings.rate(rate)}</em>}
     </ObjectBox>
   );
 }

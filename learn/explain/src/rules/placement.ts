@@ -26,6 +26,7 @@ export const placement: Rule<Pod> = {
         : { en: `It is on ${nodeName}.`, es: `Está en ${nodeName}.` },
       evidence: [scheduled ? eventOf(scheduled) : nodeNameField],
     };
+    if (snapshot.isSample) return [chosen];
     const others: readonly Node[] = (snapshot.all(Nodes) ?? []).filter(({ metadata }) => metadata.name !== nodeName);
     const failures = others.map((node) => fitFailureOf(pod, node, snapshot));
     const feasible = others.filter((_, i) => !failures[i]).flatMap(({ metadata }) => metadata.name ?? []);

@@ -26,7 +26,8 @@ export const scheduling: Rule<Pod> = {
         },
       ];
     }
-    const nodes: readonly Node[] = snapshot.all(Nodes) ?? [];
+    // The condition counts the reasons over all nodes, which a sample can't improve on.
+    const nodes: readonly Node[] = snapshot.isSample ? [] : (snapshot.all(Nodes) ?? []);
     return [
       {
         severity: "problem",

@@ -1,25 +1,40 @@
-import type { Sources } from "@flotilla/dashboard-server/core.ts";
-import { entriesOf, type Key, type NodeEntry } from "@flotilla/recording";
+import type { NodeState, Sources } from "@flotilla/dashboard-server/core.ts";
+import type { Key, NodeEntry } from "@flotilla/recording";
 import type { Cluster } from "../../cluster/index.ts";
 
+/** What flotillad itself knows about a node. */
+type Managed = Pick<NodeEntry, "role" | "state"> & Partial<Pick<NodeEntry, "address" | "pool" | "zone">>;
+
 /**
- * Records the state of each node, including Node objects that flotillad doesn't manage: simulated nodes, and those that users have joined.
+ * Returns a function that records the state of each node: real nodes, hollow nodes, and Node objects that flotillad doesn't manage, such as
+ * those that users have joined. It runs many times a second, so it skips the nodes that haven't changed.
  */
-export function recordNodes({ clock, live, nodes }: Sources, cluster: Cluster): void {
-  const managed = cluster.all().map(({ name, state, context }): [string, NodeEntry] => {
-    const { role, address } = context.node;
-    const { address: _, ...node } = nodes.get(name) ?? { address };
-    return [name, { role, address, state, ...node }];
-  });
-  const joined = [...nodes].filter(([name]) => !cluster.node(name));
-  const others = joined.map(([name, node]): [string, NodeEntry] => [name, { role: "worker", state: "running", ...node }]);
-  const existing = new Set<Key>();
-  for (const [name, entry] of [...managed, ...others]) {
+export function nodeRecorder({ clock, live, nodes }: Sources): (cluster: Cluster) => void {
+  const recorded = new Map<string, { state: NodeEntry["state"]; fromApi: NodeState | undefined; round: number }>();
+  let round = 0;
+  const record = (name: string, managed: Managed) => {
+    const { state } = managed;
+    const fromApi = nodes.get(name);
+    const before = recorded.get(name);
+    if (before?.state === state && before.fromApi === fromApi) {
+      before.round = round;
+      return;
+    }
+    recorded.set(name, { state, fromApi, round });
     const key: Key<"node"> = `node/${name}`;
-    existing.add(key);
-    const before = live.get(key);
-    live.set(key, entry);
-    if (before && before.state !== entry.state) live.report({ type: "node-changed", at: clock.now(), node: key, state: entry.state });
-  }
-  for (const [key] of [...entriesOf(live.table, "node")]) if (!existing.has(key)) live.delete(key);
+    live.set(key, { address: "", ...fromApi, ...managed });
+    // Hollow nodes fail by the thousand, and the fault or the action has an event already.
+    if (before && before.state !== state && !managed.pool) live.report({ type: "node-changed", at: clock.now(), node: key, state });
+  };
+  return (cluster) => {
+    round++;
+    for (const { name, state, context } of cluster.all()) record(name, { role: context.node.role, address: context.node.address, state });
+    for (const { name, state, pool, zone } of cluster.hollow.list()) record(name, { role: "worker", state, pool, zone: zone || undefined });
+    for (const name of nodes.keys()) if (recorded.get(name)?.round !== round) record(name, { role: "worker", state: "running" });
+    for (const [name, node] of recorded) {
+      if (node.round === round) continue;
+      recorded.delete(name);
+      live.delete(`node/${name}`);
+    }
+  };
 }

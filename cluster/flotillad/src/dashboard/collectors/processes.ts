@@ -4,7 +4,7 @@ import type { Key, ProcessEntry } from "@flotilla/recording";
 import type { NodeComponent } from "@flotilla/rpc/node";
 import type { Cluster } from "../../cluster/index.ts";
 import { componentState } from "../../nodes/index.ts";
-import { recordNodes } from "./nodes.ts";
+import { nodeRecorder } from "./nodes.ts";
 
 const STATIC_PODS = new Set<string>(CONTROL_PLANE_COMPONENTS);
 /** Polls that are closer together than this show that a browser is connected, or that a fault is about to be injected. */
@@ -14,6 +14,7 @@ const FAST_POLL_MS = 1000;
 export function processes(sources: Sources): Collector<Cluster> {
   const { clock, live } = sources;
   const known = new Map<Key<"process">, ProcessEntry>();
+  const recordNodes = nodeRecorder(sources);
   let polled_ms = Number.NEGATIVE_INFINITY;
   return {
     name: "processes",
@@ -35,7 +36,7 @@ export function processes(sources: Sources): Collector<Cluster> {
         known.delete(key);
         live.delete(key);
       }
-      recordNodes(sources, cluster);
+      recordNodes(cluster);
     },
   };
 }

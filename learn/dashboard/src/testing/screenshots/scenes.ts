@@ -160,6 +160,14 @@ export const SCENES: Scene[] = [
   },
   { name: "fleet", size: { controlPlanes: 3, workers: 1000, podsPerWorker: 10 } },
   {
+    name: "zones",
+    size: { controlPlanes: 3, workers: 0, podsPerWorker: 10, hollowNodes: 5000 },
+    prepare(server) {
+      server.cluster.loseZone("zone-b");
+      server.pass(1000);
+    },
+  },
+  {
     name: "outage",
     prepare(server) {
       server.cluster.act({ action: "kill", target: "etcd-leader" });

@@ -208,6 +208,23 @@ export interface StatusReply {
   components: Component[];
   warnings: string[];
   failoverShortcuts: string[];
+  census?: Census | undefined;
+}
+
+export interface Census {
+  groups: NodeGroup[];
+  unhealthyNodes: string[];
+  unreadyPods: string[];
+  unreadyPodCount: number;
+  servicesWithoutEndpoints: string[];
+}
+
+export interface NodeGroup {
+  pool: string;
+  zone: string;
+  nodes: number;
+  ready: number;
+  pods: number;
 }
 
 export interface RunActionRequest {
@@ -2979,7 +2996,16 @@ export const Component: MessageFns<Component> = {
 };
 
 function createBaseStatusReply(): StatusReply {
-  return { config: undefined, state: "", server: "", nodes: [], components: [], warnings: [], failoverShortcuts: [] };
+  return {
+    config: undefined,
+    state: "",
+    server: "",
+    nodes: [],
+    components: [],
+    warnings: [],
+    failoverShortcuts: [],
+    census: undefined,
+  };
 }
 
 export const StatusReply: MessageFns<StatusReply> = {
@@ -3004,6 +3030,9 @@ export const StatusReply: MessageFns<StatusReply> = {
     }
     for (const v of message.failoverShortcuts) {
       writer.uint32(58).string(v!);
+    }
+    if (message.census !== undefined) {
+      Census.encode(message.census, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -3077,6 +3106,14 @@ export const StatusReply: MessageFns<StatusReply> = {
             message.failoverShortcuts.push(reader.string());
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.census = Census.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -3103,6 +3140,215 @@ export const StatusReply: MessageFns<StatusReply> = {
     message.components = object.components?.map((e) => Component.fromPartial(e)) || [];
     message.warnings = object.warnings?.map((e) => e) || [];
     message.failoverShortcuts = object.failoverShortcuts?.map((e) => e) || [];
+    message.census = (object.census !== undefined && object.census !== null)
+      ? Census.fromPartial(object.census)
+      : undefined;
+    return message;
+  },
+};
+
+function createBaseCensus(): Census {
+  return { groups: [], unhealthyNodes: [], unreadyPods: [], unreadyPodCount: 0, servicesWithoutEndpoints: [] };
+}
+
+export const Census: MessageFns<Census> = {
+  encode(message: Census, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.groups) {
+      NodeGroup.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.unhealthyNodes) {
+      writer.uint32(18).string(v!);
+    }
+    for (const v of message.unreadyPods) {
+      writer.uint32(26).string(v!);
+    }
+    if (message.unreadyPodCount !== 0) {
+      writer.uint32(32).int32(message.unreadyPodCount);
+    }
+    for (const v of message.servicesWithoutEndpoints) {
+      writer.uint32(42).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Census {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCensus();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.groups.push(NodeGroup.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.unhealthyNodes.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.unreadyPods.push(reader.string());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.unreadyPodCount = reader.int32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.servicesWithoutEndpoints.push(reader.string());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<Census>): Census {
+    return Census.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<Census>): Census {
+    const message = createBaseCensus();
+    message.groups = object.groups?.map((e) => NodeGroup.fromPartial(e)) || [];
+    message.unhealthyNodes = object.unhealthyNodes?.map((e) => e) || [];
+    message.unreadyPods = object.unreadyPods?.map((e) => e) || [];
+    message.unreadyPodCount = object.unreadyPodCount ?? 0;
+    message.servicesWithoutEndpoints = object.servicesWithoutEndpoints?.map((e) => e) || [];
+    return message;
+  },
+};
+
+function createBaseNodeGroup(): NodeGroup {
+  return { pool: "", zone: "", nodes: 0, ready: 0, pods: 0 };
+}
+
+export const NodeGroup: MessageFns<NodeGroup> = {
+  encode(message: NodeGroup, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.pool !== "") {
+      writer.uint32(10).string(message.pool);
+    }
+    if (message.zone !== "") {
+      writer.uint32(18).string(message.zone);
+    }
+    if (message.nodes !== 0) {
+      writer.uint32(24).int32(message.nodes);
+    }
+    if (message.ready !== 0) {
+      writer.uint32(32).int32(message.ready);
+    }
+    if (message.pods !== 0) {
+      writer.uint32(40).int32(message.pods);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): NodeGroup {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseNodeGroup();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.pool = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.zone = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.nodes = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.ready = reader.int32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.pods = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<NodeGroup>): NodeGroup {
+    return NodeGroup.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<NodeGroup>): NodeGroup {
+    const message = createBaseNodeGroup();
+    message.pool = object.pool ?? "";
+    message.zone = object.zone ?? "";
+    message.nodes = object.nodes ?? 0;
+    message.ready = object.ready ?? 0;
+    message.pods = object.pods ?? 0;
     return message;
   },
 };
