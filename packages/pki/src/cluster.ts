@@ -72,9 +72,9 @@ export function issueControlPlane(cas: ClusterCas, names: ControlPlaneNames, env
   };
 }
 
-/** Issues the admin certificate. Its group system:masters bypasses RBAC. */
-export function issueAdmin(cas: ClusterCas, env: IssueEnv): KeyPair {
-  return issue(cas.ca, { subject: { commonName: "kubernetes-admin", organizations: ["system:masters"] }, usages: ["client"] }, env);
+/** Issues an admin certificate. Its group system:masters bypasses RBAC. */
+export function issueAdmin(cas: ClusterCas, env: IssueEnv, user = "kubernetes-admin"): KeyPair {
+  return issue(cas.ca, { subject: { commonName: user, organizations: ["system:masters"] }, usages: ["client"] }, env);
 }
 
 export function issueKubelet(

@@ -6,6 +6,9 @@ import { hostPathOf, NODE_PATHS } from "../node-paths.ts";
 
 const LOG_MEGABYTES = 4;
 
+/** Impersonates the hollow nodes. A policy matches the user who sends a request, so its rule for system:nodes doesn't cover them. */
+export const HOLLOW_NODES_USER = "flotilla:hollow-nodes";
+
 /** The audit policy for the dashboard: it logs writes by users and their tools, and omits the background traffic of an idle cluster. */
 export const AUDIT_POLICY = stringify({
   apiVersion: "audit.k8s.io/v1",
@@ -14,6 +17,7 @@ export const AUDIT_POLICY = stringify({
   rules: [
     { level: "None", verbs: ["get", "list", "watch"] },
     { level: "None", userGroups: ["system:nodes", "system:serviceaccounts:kube-system"] },
+    { level: "None", users: [HOLLOW_NODES_USER] },
     { level: "None", users: ["system:kube-scheduler", "system:kube-controller-manager", "system:kube-proxy", "system:apiserver"] },
     {
       level: "None",
