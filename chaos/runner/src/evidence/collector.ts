@@ -1,8 +1,9 @@
 // Collects the logs and events of the pods that an experiment is about. Nothing in here can fail a run or change its verdict.
 import { dirname } from "node:path";
-import { type Event, Events, type Pod, Secrets } from "@flotilla/api";
+import { type Event, Events, type Node, type Pod, Secrets } from "@flotilla/api";
+import { isHollow } from "@flotilla/api/hollow.ts";
 import { beforeFirst, type Clock, errorMessage, type Logger, type Random, withTimeout } from "@flotilla/base";
-import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
+import { type ApiClient, createInformerFactory, type Informer, type Lister } from "@flotilla/client";
 import type { Experiment } from "../experiment/types.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
 import type { RequestDeps } from "../watch/attempt.ts";
@@ -53,6 +54,7 @@ interface CollectorDeps {
 export class EvidenceCollector {
   private readonly deps: CollectorDeps;
   private readonly pods: Informer<Pod>;
+  private readonly nodes: Lister<Node> | undefined;
   private readonly redactor = new Redactor();
   /** Hides the values of the Secrets in the experiment's namespaces, and the host's paths. */
   readonly redact = this.redactor.redact;
@@ -69,9 +71,10 @@ export class EvidenceCollector {
   private readonly stopped = new AbortController();
   private since_ms = 0;
 
-  constructor(deps: CollectorDeps, { spec }: Experiment, pods: Informer<Pod>) {
+  constructor(deps: CollectorDeps, { spec }: Experiment, pods: Informer<Pod>, nodes?: Lister<Node>) {
     this.deps = deps;
     this.pods = pods;
+    this.nodes = nodes;
     this.namespaces = new Set(stringsIn([spec.roles, spec.workloads, spec], ["namespace", "namespaces"]));
     this.components = new Set(stringsIn(spec, COMPONENT_LABELS));
     if (this.components.size > 0) this.namespaces.add(SYSTEM_NAMESPACE);
@@ -162,6 +165,8 @@ export class EvidenceCollector {
 
   private follow(pod: Pod, containers_max: number): void {
     if (this.stopped.signal.aborted || !this.isOfInterest(pod)) return;
+    const node = this.nodes?.get(pod.spec?.nodeName ?? "");
+    if (node && isHollow(node)) return; // its containers have no logs
     const { namespace = "", name = "" } = pod.metadata;
     const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
     // Init containers that were done before the run have nothing to say.

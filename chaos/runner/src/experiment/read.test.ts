@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
 import { experimentJsonSchema, readExperiment, readExperimentWithoutFaults } from "./read.ts";
 
 const EXAMPLES = join(import.meta.dirname, "../../../../examples/chaos");
 
-for (const file of readdirSync(EXAMPLES, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".yaml"))) {
+for (const file of globSync("**/*.yaml", { cwd: EXAMPLES, exclude: ["**/clusters"] })) {
   test(`the example ${file} is valid`, () => {
     const read = file.startsWith("explore/") ? readExperimentWithoutFaults : readExperiment;
     const { metadata } = read(readFileSync(join(EXAMPLES, file), "utf8"), file);

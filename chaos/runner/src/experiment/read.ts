@@ -50,6 +50,9 @@ export function readExperimentWithoutFaults(text: string, name: string): Experim
   load.forEach(({ api }, i) => {
     if (api?.verb === "write" && api.resourceVersion) errors.forbidden(`spec.load[${i}].api.resourceVersion`, "only applies to reads");
   });
+  if (expect.evictionRate && expect.evictionRate.min > expect.evictionRate.max) {
+    errors.invalid("spec.expect.evictionRate.min", expect.evictionRate.min, "must not be greater than `max`");
+  }
   if (expect.staleness && !load.some(({ api }) => api?.resourceVersion)) {
     errors.required("spec.load", 'spec.expect.staleness needs a load that reads with resourceVersion "0"');
   }

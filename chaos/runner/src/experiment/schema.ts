@@ -133,6 +133,15 @@ const load = object(
   ["name"],
 );
 
+const preparation = object(
+  {
+    name: described("A name, which reports show.", text),
+    command: described("A command that runs where the experiment does, with `KUBECONFIG` set.", { ...texts, minItems: 1 }),
+    timeout: described("The time that it may take.", withDefault(duration, "2m")),
+  },
+  ["name", "command"],
+);
+
 const alert = object(
   {
     name: described("The name of the alerting rule.", { type: "string", minLength: 1 }),
@@ -159,6 +168,17 @@ const expectations = object({
   downtime: described("The longest period in which a workload's clients tried to write and no write was acknowledged (RTO).", duration),
   dataLoss: described("Tolerates lost writes of a workload if they were all acknowledged within less than this time (RPO).", duration),
   failedRequests: described("The number of failed requests, over all loads.", { type: "integer", minimum: 0 }),
+  notReadyNodes: described("The number of nodes that become NotReady although no fault takes them down.", { type: "integer", minimum: 0 }),
+  evictionRate: described(
+    "How many failed nodes per second get a `NoExecute` taint, from the first taint until the fault is healed.",
+    object(
+      {
+        min: described("The lowest rate.", { type: "number", minimum: 0, default: 0 }),
+        max: described("The highest rate.", { type: "number", minimum: 0 }),
+      },
+      ["max"],
+    ),
+  ),
   linearizable: described("Requires a linearizable etcd history. Needs a load with `etcd`.", { type: "boolean", enum: [true] }),
   watches: described(
     "Requires that watches deliver every change once and in order. Needs a load that writes to etcd or the API.",
@@ -201,6 +221,10 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
         workloads: described(
           "Clients in the cluster whose history is [checked for lost writes](../guides/workloads.md) and other anomalies. Each sets exactly one of `command`, `redis`, `postgres`, `etcd`, `nats` and `http`.",
           withDefault({ ...list(WORKLOAD), maxItems: 10 }, []),
+        ),
+        beforeFaults: described(
+          "Commands that run one after another in the steady state, right before the first fault, for example to start a rollout. If one fails, the run is aborted.",
+          { ...list(preparation), maxItems: 20 },
         ),
         checks: described(
           "Commands or Jobs that run once, after recovery. Each sets exactly one of `command` and `job`.",

@@ -12,6 +12,8 @@ export interface Experiment {
     steadyState: Probe[];
     load: Load[];
     workloads: WorkloadSpec[];
+    /** Commands that run between the steady state and the first fault. */
+    beforeFaults?: { name: string; command: string[]; timeout: string }[];
     checks: CheckSpec[];
     roles: Role[];
     faults: Workflow;
@@ -93,6 +95,9 @@ export interface Limits {
   downtime?: string;
   dataLoss?: string;
   failedRequests?: number;
+  notReadyNodes?: number;
+  /** In nodes per second. */
+  evictionRate?: { min: number; max: number };
 }
 
 export interface Expectations extends Limits {

@@ -1,7 +1,8 @@
 import { CloudFault_Kind, type Fault } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
+import { shortened } from "./name-list.ts";
 import { powerOff } from "./physical-machine-chaos.ts";
-import { roleName, runningNodesIn, zoneOfNode, zonesOf } from "./roles.ts";
+import { allZones, roleName, runningNodesIn, zonesOf } from "./roles.ts";
 import { atMostOne, forbids, requires } from "./rules.ts";
 import { choice, described, object, text } from "./schema.ts";
 
@@ -64,10 +65,11 @@ function zoneOutage({ zone = "", zoneOf }: CloudChaos, context: FaultContext): I
   const zones = zoneOf ? zonesOf(zoneOf, context) : [zone];
   const found = runningNodesIn(zones, context);
   if (found.length === 0) {
-    const all = [...new Set(context.nodes.flatMap(({ metadata }) => zoneOfNode(metadata.name, context) ?? []))].sort();
+    const all = allZones(context);
     const available = all.length > 0 ? `available zones: ${all.join(", ")}` : "no node has a zone";
     throw new NoTargetError(`no node is running in zone "${zones.join(", ")}"; ${available}`);
   }
   const injection = powerOff(found, context);
-  return { ...injection, what: `${injection.what} in ${zones.join(", ")}` };
+  const nodes = shortened(found).length < found.length ? `${found.length} nodes` : injection.what;
+  return { ...injection, what: `${nodes} in ${zones.join(", ")}` };
 }

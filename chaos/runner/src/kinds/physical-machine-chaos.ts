@@ -1,5 +1,6 @@
 import { type Fault, ProcessFault_State } from "@flotilla/rpc/control";
 import { type FaultContext, type FaultKind, type Hits, type Injection, NOTHING_HIT, NoTargetError } from "./fault-kind.ts";
+import { nameList } from "./name-list.ts";
 import { holderFirst, inChosenOrder, partition, type Shape } from "./network/shapes.ts";
 import { NETWORK_ACTIONS, NETWORK_FIELDS, NODE_SELECTORS, type NodeNetwork, networkFault, partitionFault } from "./node-network.ts";
 import { NODE_ROLE_FIELDS, type NodesByRole, nodesByRole } from "./roles.ts";
@@ -121,10 +122,10 @@ function chooseNodes(spec: PhysicalMachineChaos, context: FaultContext): string[
 }
 
 function requireRunning(names: readonly string[], { nodeStatuses }: FaultContext): void {
+  const states = new Map(nodeStatuses.map(({ name, state }) => [name, state]));
   for (const name of names) {
-    const node = nodeStatuses.find((each) => each.name === name);
-    if (!node) throw new NoTargetError(`there is no node "${name}"; there are ${nodeStatuses.map((each) => each.name).join(", ")}`);
-    if (node.state !== "running") throw new NoTargetError(`${name} is not running`);
+    if (!states.has(name)) throw new NoTargetError(`there is no node "${name}"; there are ${nameList([...states.keys()])}`);
+    if (states.get(name) !== "running") throw new NoTargetError(`${name} is not running`);
   }
 }
 
@@ -140,7 +141,7 @@ export function powerOff(nodes: readonly string[], context: FaultContext): Injec
   const [id = "", ...peers] = nodes;
   const sorted = nodes.toSorted();
   const fault: Fault = peers.length === 0 ? stop(id, ProcessFault_State.DOWN) : { kind: { $case: "power", value: { nodes: sorted } } };
-  return { id, peers, what: sorted.join(", "), hits: hitsOf(sorted, context), kind: "sustained", fault };
+  return { id, peers, what: nameList(sorted), hits: hitsOf(sorted, context), kind: "sustained", fault };
 }
 
 function shaped(shape: Shape, around: string | undefined, nodes: readonly string[], context: FaultContext): Injection {

@@ -59,7 +59,7 @@ export const rolesOf = ({ role, peersOf, nodeOf, zoneOf }: PodsByRole): string[]
 
 const nodeNames = (pods: readonly Pod[]): string[] => [...new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))];
 
-export const zoneOfNode = (name: string, { nodes }: FaultContext): string | undefined =>
+const zoneOfNode = (name: string, { nodes }: FaultContext): string | undefined =>
   nodes.find(({ metadata }) => metadata.name === name)?.metadata.labels?.[ZONE_LABEL];
 
 /** The zones of a role's holders. @throws NoTargetError if a holder's node has none */
@@ -72,10 +72,15 @@ export function zonesOf(role: string, context: FaultContext): string[] {
   return [...new Set(zones)];
 }
 
-export const runningNodesIn = (zones: readonly string[], context: FaultContext): string[] =>
-  context.nodeStatuses
-    .filter(({ name, state }) => state === "running" && zones.some((zone) => zone === zoneOfNode(name, context)))
-    .map(({ name }) => name);
+export function runningNodesIn(zones: readonly string[], { nodes, nodeStatuses }: FaultContext): string[] {
+  const inZones = nodes.filter(({ metadata }) => zones.some((zone) => zone === metadata.labels?.[ZONE_LABEL]));
+  const names = new Set(inZones.map(({ metadata }) => metadata.name));
+  return nodeStatuses.filter(({ name, state }) => state === "running" && names.has(name)).map(({ name }) => name);
+}
+
+/** The zones that have nodes, in alphabetical order. */
+export const allZones = ({ nodes }: FaultContext): string[] =>
+  [...new Set(nodes.flatMap(({ metadata }) => metadata.labels?.[ZONE_LABEL] ?? []))].sort();
 
 /** Returns the names of the selected nodes, or undefined if no field is set. @throws NoTargetError */
 export function nodesByRole({ nodeOf, peersOf, zoneOf }: NodesByRole, context: FaultContext): string[] | undefined {
@@ -92,7 +97,10 @@ export function nodesByRole({ nodeOf, peersOf, zoneOf }: NodesByRole, context: F
 export function filterByRole(pods: readonly Stored<Pod>[], selector: PodsByRole, context: FaultContext): Stored<Pod>[] {
   const { role, peersOf, nodeOf, zoneOf } = selector;
   const among = (others: readonly Pod[]) => (pod: Pod) => others.some(({ metadata }) => metadata.uid === pod.metadata.uid);
-  const on = (nodes: readonly string[]) => (pod: Pod) => nodes.includes(pod.spec?.nodeName ?? "");
+  const on = (nodes: readonly string[]) => {
+    const names = new Set(nodes);
+    return (pod: Pod) => names.has(pod.spec?.nodeName ?? "");
+  };
   const tests = [
     ...(role ? [among(resolvedRole(role, context).holders)] : []),
     ...(peersOf ? [among(resolvedRole(peersOf, context).peers)] : []),

@@ -91,6 +91,16 @@ test("a run fails if it exceeds a limit or loses an acknowledged write", () => {
   assert.equal(evaluateRun({ ...run, lostWrites: ["x"] }, expect).verdict, "failed");
 });
 
+test("the eviction rate must be neither too high nor too low", () => {
+  const reasonsAt = (evictionRate: number) =>
+    evaluateRun({ ...run, metrics: { ...run.metrics, evictionRate } }, { ...expect, evictionRate: { min: 0.07, max: 0.105 } }).reasons;
+  assert.deepEqual([0.095, 9.87, 0].map(reasonsAt), [
+    [],
+    ["node eviction rate: 9.87/s, and the limit is 0.105/s"],
+    ["node eviction rate: 0/s, and the minimum is 0.07/s"],
+  ]);
+});
+
 test("a run fails if etcd is not linearizable, regardless of its metrics", () => {
   const history = { name: "etcd", operations: 9, events: 4, violations: [], watches: [] };
   assert.equal(evaluateRun({ ...run, histories: [history] }, { ...expect, linearizable: true, watches: "complete" }).verdict, "passed");

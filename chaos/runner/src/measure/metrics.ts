@@ -47,6 +47,10 @@ export interface Metrics {
   dataLoss?: number;
   /** Number of requests that failed, of all loads. */
   failedRequests?: number;
+  /** Number of nodes that became NotReady although no fault took them down. */
+  notReadyNodes?: number;
+  /** Failed nodes per second that were tainted for the eviction of their pods. */
+  evictionRate?: number;
 }
 
 export type MetricName = keyof Metrics;
@@ -64,7 +68,11 @@ export const METRICS: Record<MetricName, string> = {
   downtime: "downtime (RTO)",
   dataLoss: "window of lost data (RPO)",
   failedRequests: "failed requests",
+  notReadyNodes: "other nodes NotReady",
+  evictionRate: "node eviction rate",
 };
+
+export const isDuration = (name: MetricName): boolean => !["failedRequests", "notReadyNodes", "evictionRate"].includes(name);
 
 /** A metric is missing if it doesn't apply to the run, and Infinity if what it waits for never happened. */
 export function measure(observations: Observations): Metrics {
@@ -75,7 +83,7 @@ export function measure(observations: Observations): Metrics {
   const loads = of("write", "read", "http", "etcd", "workload");
   const probes = of("probe").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
   const failures = loads.flatMap(({ samples }) => samples.filter(({ error, end_ms }) => error !== undefined && end_ms >= injected_ms));
-  const all: { [K in Exclude<MetricName, "downtime" | "dataLoss">]: number | undefined } = {
+  const all: { [K in Exclude<MetricName, "downtime" | "dataLoss" | "notReadyNodes" | "evictionRate">]: number | undefined } = {
     detection: observations.detected_ms && since(injected_ms, observations.detected_ms),
     endpoints: observations.unlisted_ms && since(injected_ms, observations.unlisted_ms),
     election: worst(observations.elections.map(({ hit_ms, elected_ms }) => since(hit_ms, elected_ms))),

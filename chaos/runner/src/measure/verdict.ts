@@ -3,7 +3,7 @@ import type { History, HistoryVerdict, ModelName, WorkloadVerdict } from "@floti
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
-import { METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";
+import { isDuration, METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";
 import { unsyncedWrites } from "./power.ts";
 
 export type Verdict = "passed" | "failed" | "inconclusive" | "aborted";
@@ -138,13 +138,17 @@ export function overall(evaluations: readonly Evaluation[], isIncorrect = false)
   return { verdict, reasons: [...new Set(reasons)] };
 }
 
-/** The limits that are set, with times in milliseconds. */
+/** The upper limits that are set, with times in milliseconds. */
 export function limits(expect: Expectations): [MetricName, number][] {
   return (Object.keys(METRICS) as MetricName[]).flatMap((name): [MetricName, number][] => {
     const limit = expect[name];
+    if (typeof limit === "object") return [[name, limit.max]];
     return limit === undefined ? [] : [[name, typeof limit === "number" ? limit : durationToMs(limit)]];
   });
 }
+
+/** The lowest value that a metric may have. */
+export const minimumOf = (expect: Expectations, name: MetricName): number => (name === "evictionRate" && expect.evictionRate?.min) || 0;
 
 function exceeded({ metrics, stuck, waited_ms }: RunResult, expect: Expectations): string[] {
   // Without a limit of their own, lost pods must be replaced by the end of the run.
@@ -154,6 +158,9 @@ function exceeded({ metrics, stuck, waited_ms }: RunResult, expect: Expectations
     if (waited > limit)
       return [`${METRICS[name]}: not within the ${format(name, waited)} of the fault, and the limit is ${format(name, limit)}`];
     const value = metrics[name];
+    const minimum = minimumOf(expect, name);
+    if (value !== undefined && minimum > 0 && value < minimum)
+      return [`${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`];
     if (value === undefined || value <= limit) return [];
     const which = name === "rescheduling" && stuck.length > 0 ? ` (${stuck.join(", ")})` : "";
     return [`${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which}`];
@@ -161,9 +168,10 @@ function exceeded({ metrics, stuck, waited_ms }: RunResult, expect: Expectations
   return isStuck ? [...overLimit, `pods without a ready replacement: ${stuck.join(", ")}`] : overLimit;
 }
 
-/** Formats a metric: "231 ms", "12.4 s", "never", or a plain count. */
+/** Formats a metric: "231 ms", "12.4 s", "never", "0.095/s", or a plain count. */
 export function format(name: MetricName, value: number): string {
-  if (name === "failedRequests") return String(value);
+  if (name === "evictionRate") return `${Number(value.toPrecision(3))}/s`;
+  if (!isDuration(name)) return String(value);
   if (value === Number.POSITIVE_INFINITY) return "never";
   return value < 1000 ? `${Math.round(value)} ms` : `${(value / 1000).toFixed(1)} s`;
 }

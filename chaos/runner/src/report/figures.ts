@@ -1,5 +1,5 @@
 import { METRICS, type MetricName } from "../measure/metrics.ts";
-import { format, limits } from "../measure/verdict.ts";
+import { format, limits, minimumOf } from "../measure/verdict.ts";
 import type { Outcome } from "../run/run-all.ts";
 
 /** A row in the table of metrics. All strings are formatted for display. */
@@ -24,19 +24,21 @@ export function figures({ experiment, runs }: Pick<Outcome, "experiment" | "runs
     const values = runs.flatMap(({ metrics }) => metrics[name] ?? []);
     if (values.length === 0) return [];
     const limit = set.get(name);
+    const written = experiment.spec.expect[name] ?? "";
+    const minimum = minimumOf(experiment.spec.expect, name);
     const texts = values.map((value) => format(name, value));
     const low = format(name, Math.min(...values));
     const high = format(name, Math.max(...values));
     return {
       name,
       label: METRICS[name],
-      limit: String(experiment.spec.expect[name] ?? ""),
+      limit: typeof written === "object" ? `${minimum} to ${format(name, written.max)}` : String(written),
       ...(limit === undefined ? {} : { limit_ms: limit }),
       median: format(name, median(values)),
       spread: low === high ? "" : `${low} – ${high}`,
       runs: texts,
       values,
-      kept: limit === undefined || values.every((value) => value <= limit),
+      kept: limit === undefined || values.every((value) => value <= limit && (minimum === 0 || value >= minimum)),
     };
   });
 }

@@ -9,7 +9,16 @@ import type { Story } from "./story.ts";
 const HEADLINE_LENGTH_LONG = 130;
 const CARDS_MAX = 4;
 /** In the order of their importance. */
-const KEY_METRICS: readonly MetricName[] = ["dataLoss", "downtime", "election", "longestGap", "failedRequests", "recovery", "rescheduling"];
+const KEY_METRICS: readonly MetricName[] = [
+  "dataLoss",
+  "downtime",
+  "evictionRate",
+  "election",
+  "longestGap",
+  "failedRequests",
+  "recovery",
+  "rescheduling",
+];
 
 export function headlineHtml(headline: string): string {
   return `<h1 class="${[sentenceClass(headline), headline.length > HEADLINE_LENGTH_LONG ? "long" : ""].join(" ").trim()}">${e(headline)}</h1>`;

@@ -1,3 +1,4 @@
+import { isDuration } from "../measure/metrics.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { Run } from "../run/run-once.ts";
 import { conditions, replayCommand, type SourceFile } from "./conditions.ts";
@@ -97,7 +98,7 @@ function measurements(outcome: Outcome): string {
       return { name, values: [values], ...(limit_ms === undefined ? {} : { limit: limit_ms }), note: noteOf(figure) };
     }),
   );
-  const failures = measured.filter(({ name }) => name === "failedRequests").map((figure) => `<p>${figure.label}: ${noteOf(figure)}</p>`);
+  const failures = measured.filter(({ name }) => !isDuration(name)).map((figure) => `<p>${figure.label}: ${noteOf(figure)}</p>`);
   const legend = `${outcome.runs.length > 1 ? "Each dot is a run, and the line is the median. " : ""}A dashed red line is a limit.`;
   return `${chart && `<p class="caption">${legend}</p>${chart}`}${failures.join("")}`;
 }

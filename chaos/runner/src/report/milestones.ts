@@ -1,4 +1,4 @@
-import { METRICS, type MetricName } from "../measure/metrics.ts";
+import { isDuration, METRICS, type MetricName } from "../measure/metrics.ts";
 import { format } from "../measure/verdict.ts";
 import { median } from "./figures.ts";
 import { TimeAxis } from "./shapes.ts";
@@ -22,7 +22,7 @@ const TICKS_MS = [1, 10, 100, 1000, 10_000, 60_000, 600_000, 3_600_000];
  * appear in the note.
  */
 export function milestones(all: readonly Milestone[]): string {
-  const times = all.filter(({ name }) => name !== "failedRequests");
+  const times = all.filter(({ name }) => isDuration(name));
   // The axis includes the limits, to show the margin.
   const values = times
     .flatMap(({ values, limit }) => [...values.flat(), limit ?? 0])

@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
+import type { Node } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import type { ApiClient } from "@flotilla/client";
+import type { ApiClient, Lister } from "@flotilla/client";
 import type { Experiment, Load } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
 import { EtcdHistory } from "../histories/etcd-history.ts";
@@ -22,6 +23,7 @@ export interface ProbeRunnerDeps {
   api: ApiClient;
   control: Control;
   requests: RequestDeps;
+  nodes: Lister<Node>;
   /** Called when a load or probe begins to fail, or works again. */
   onChange: (text: string, at_ms: number) => void;
 }
@@ -44,12 +46,12 @@ export class ProbeRunner {
   }
 
   async start(experiment: Experiment): Promise<void> {
-    const { requests } = this.deps;
+    const { requests, nodes } = this.deps;
     const { spec, metadata } = experiment;
     for (const probe of spec.steadyState) {
       const record = this.add({ name: probe.name, kind: "probe", phases: probe.when });
       const period_ms = durationToMs(probe.interval);
-      this.loop(await probeAttempt(probe, requests), record, {
+      this.loop(await probeAttempt(probe, requests, nodes), record, {
         period_ms,
         timeout_ms: durationToMs(probe.timeout),
         speedUp: { signal: this.recovering.signal, period_ms: Math.min(period_ms, HOLD_MS) },

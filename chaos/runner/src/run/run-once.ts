@@ -18,6 +18,7 @@ import { type InjectionCallbacks, RecoveryObserver } from "../watch/recovery-obs
 import type { FaultPeriod } from "../workloads/circumstances.ts";
 import type { WorkloadHost } from "../workloads/client-pods.ts";
 import { Workloads } from "../workloads/workloads.ts";
+import { runBeforeFaults } from "./before-faults.ts";
 import type { Control } from "./control.ts";
 import { readContext, watchedObjects } from "./fault-context.ts";
 import { LeasedFault } from "./leased-fault.ts";
@@ -86,7 +87,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   const { spec, metadata } = experiment;
   const events: Run["events"] = [];
   const view = new ClusterView(deps);
-  const collector = new EvidenceCollector(deps, experiment, view.pods);
+  const collector = new EvidenceCollector(deps, experiment, view.pods, view.nodes.lister);
   const { redact } = collector;
   const recordEvent = (mark: boolean) => (text: string, at_ms: number) => {
     events.push({ at_ms, text: redact(text), mark });
@@ -94,7 +95,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   };
   const progress = (text: string, at_ms = clock.monotonic()) => recordEvent(true)(text, at_ms);
   const runFinished = new AbortController();
-  const probeRunner = new ProbeRunner({ ...deps, onChange: recordEvent(false) });
+  const probeRunner = new ProbeRunner({ ...deps, nodes: view.nodes.lister, onChange: recordEvent(false) });
   const etcdLeader = () => control.leader("etcd");
   const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: runFinished.signal });
   const load = new HostLoad(clock, deps.cpuStats);
@@ -131,6 +132,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     // That starts a process on every node, which killing and pausing don't need.
     if (spec.faults.templates.some(({ templateType }) => NEEDS_FAULT_AGENT.has(templateType))) await control.prepareFaults();
     await sleep(clock, BASELINE_MS, signal);
+    await runBeforeFaults(experiment, deps);
     const workflowFinished = new AbortController();
     const failing = spec.abortWhen && failingFor(spec.abortWhen, series, clock, report, workflowFinished.signal);
     const flow = AbortSignal.any(failing ? [signal, failing] : [signal]);
@@ -171,7 +173,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   await trackingRoles;
   const roles = roleTracker.histories();
   events.sort((a, b) => a.at_ms - b.at_ms);
-  const metrics = injected_ms === undefined ? {} : { ...measure(observations), ...checked.metrics };
+  const metrics = injected_ms === undefined ? {} : { ...measure(observations), ...observer.nodeMetrics(spec.expect), ...checked.metrics };
   const { faults } = workloads;
   const evidence = await collector.finish(momentsOf(observations.injected_ms, checked.results, events));
   const results = { seed, metrics, waited_ms: observations.waited_ms, proofs, lostWrites, stuck: recovery?.stuck ?? [], histories };
@@ -299,7 +301,7 @@ async function startFromSnapshot(name: string, { clock, control, progress, signa
   await control.restoreSnapshot(name, signal).finally(load.suspend());
 }
 
-/** Disables the restart backoff of all kubelets. */
+/** Disables the restart backoff of the kubelets on real nodes. */
 async function suspendBackOff(control: Control, clock: Clock, owner: string): Promise<LeasedFault[]> {
   const { nodes } = await control.status();
   return Promise.all(

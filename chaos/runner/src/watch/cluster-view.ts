@@ -11,8 +11,13 @@ import {
   type Service,
   Services,
 } from "@flotilla/api";
-import type { Clock, Logger, Random } from "@flotilla/base";
+import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
+
+/** A condition may read all pods and nodes. With more than this, it isn't evaluated for every change. */
+const OBJECTS_MAX = 500;
+/** It is then evaluated at intervals instead: five times a second with 10,000 objects. */
+const INTERVAL_MS_PER_OBJECT = 0.02;
 
 /** Informers for the objects that show a cluster's recovery. Events arrive within milliseconds, so they can be timed. */
 export class ClusterView {
@@ -51,20 +56,29 @@ export class ClusterView {
   when<T extends KubeObject>(informer: Informer<T>, holds: () => boolean, signal: AbortSignal): Promise<number | "never"> {
     return new Promise((resolve) => {
       let stop: (() => void) | undefined;
+      let timer: Timer | undefined;
+      const objects = this.pods.lister.list().length + this.nodes.lister.list().length;
       const finish = (result: number | "never") => {
         resolve(result);
         stop?.();
+        timer?.cancel();
         this.conditions.delete(check);
         signal.removeEventListener("abort", onAbort);
       };
       const onAbort = () => finish("never");
       const check = () => {
+        timer?.cancel();
+        timer = undefined;
         if (holds()) finish(this.clock.monotonic());
       };
+      const checkSoon = () => {
+        timer ??= this.clock.setTimeout(check, objects * INTERVAL_MS_PER_OBJECT);
+      };
+      const onChange = objects > OBJECTS_MAX ? checkSoon : check;
       if (signal.aborted) return onAbort();
       signal.addEventListener("abort", onAbort, { once: true });
       this.conditions.add(check);
-      stop = informer.subscribe({ add: check, update: check, delete: check });
+      stop = informer.subscribe({ add: onChange, update: onChange, delete: onChange });
       check();
     });
   }

@@ -5,14 +5,16 @@ import {
   findCondition,
   isConditionTrue,
   type KubeObject,
+  type Node,
   Nodes,
   Pods,
   resourceType,
   StatefulSets,
 } from "@flotilla/api";
 import { split } from "@flotilla/base";
-import type { ApiClient } from "@flotilla/client";
+import type { ApiClient, Lister } from "@flotilla/client";
 import type { Probe } from "../experiment/types.ts";
+import { nameList } from "../kinds/name-list.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { commandAttempt } from "./command.ts";
 import { dnsAttempt } from "./dns.ts";
@@ -20,14 +22,18 @@ import { httpAttempt } from "./http.ts";
 import { prometheusAttempt } from "./prometheus.ts";
 import { isReady, unreadyPod } from "./unready.ts";
 
-export async function probeAttempt(probe: Probe, deps: RequestDeps): Promise<Attempt> {
+/** A probe doesn't list more objects than this with each attempt, because that would be much of the API server's load. */
+const LISTED_MAX = 200;
+
+/** @param nodes an informer's cache, which replaces the list of all nodes in a large cluster */
+export async function probeAttempt(probe: Probe, deps: RequestDeps, nodes?: Lister<Node>): Promise<Attempt> {
   if (probe.http) return httpAttempt(probe.http, deps);
   if (probe.tcp) return tcpAttempt(probe.tcp);
   if (probe.command) return commandAttempt(probe.command, deps.env);
   if (probe.dns) return dnsAttempt(probe.dns, deps);
   if (probe.condition) return conditionAttempt(probe.condition, deps.api);
   if (probe.prometheus) return prometheusAttempt(probe.prometheus, deps);
-  return readyAttempt(probe.ready!, deps.api);
+  return readyAttempt(probe.ready!, deps.api, nodes);
 }
 
 const tcpAttempt =
@@ -57,13 +63,25 @@ const fromCache = (labelSelector: string | undefined, signal: AbortSignal) => ({
   ...(labelSelector ? { labelSelector } : {}),
 });
 
+async function listNodes(api: ApiClient, options: ReturnType<typeof fromCache>, cache: Lister<Node> | undefined): Promise<Node[]> {
+  const cached = options.labelSelector ? [] : (cache?.list() ?? []);
+  if (cached.length <= LISTED_MAX) return (await api.list(Nodes, options)).items;
+  // The cache says nothing while no API server responds.
+  await api.list(Nodes, { ...options, fieldSelector: `metadata.name=${cached[0]?.metadata.name}` });
+  return cached;
+}
+
 /** Checks that everything selected is ready: nodes and pods by their condition, workloads by having all their pods. */
-function readyAttempt({ kind, namespace, name, labelSelector }: NonNullable<Probe["ready"]>, api: ApiClient): Attempt {
+function readyAttempt(
+  { kind, namespace, name, labelSelector }: NonNullable<Probe["ready"]>,
+  api: ApiClient,
+  nodes?: Lister<Node>,
+): Attempt {
   return async (signal) => {
     const options = fromCache(labelSelector, signal);
     const missing: string[] = [];
     if (kind === "Node" || kind === "Pod") {
-      const { items } = kind === "Node" ? await api.list(Nodes, options) : await api.list(Pods, { ...options, namespace });
+      const items = kind === "Node" ? await listNodes(api, options, nodes) : (await api.list(Pods, { ...options, namespace })).items;
       for (const { metadata, status } of select<(typeof items)[number]>(items, name, kind)) {
         if (!isConditionTrue(status?.conditions, "Ready")) missing.push(`${metadata.name} is not ready`);
       }
@@ -75,13 +93,14 @@ function readyAttempt({ kind, namespace, name, labelSelector }: NonNullable<Prob
           kind === "DaemonSet" ? [numberReady ?? 0, desiredNumberScheduled ?? 0] : [status?.readyReplicas ?? 0, spec?.replicas ?? 1];
         if (ready >= desired) continue;
         const labels = Object.entries(spec?.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
-        const pods = await api.list(Pods, { ...fromCache(labels.join(), signal), namespace: metadata.namespace ?? namespace });
-        const unready = pods.items.filter((pod) => !isReady(pod)).map(unreadyPod);
-        const which = unready.length > 0 ? `; missing: ${unready.join(", ")}` : "";
+        const selecting = { ...fromCache(labels.join(), signal), namespace: metadata.namespace ?? namespace };
+        const pods = desired > LISTED_MAX ? [] : (await api.list(Pods, selecting)).items;
+        const unready = pods.filter((pod) => !isReady(pod)).map(unreadyPod);
+        const which = unready.length > 0 ? `; missing: ${nameList(unready)}` : "";
         missing.push(`${metadata.name} has ${ready} of ${desired} pods ready${which}`);
       }
     }
-    if (missing.length > 0) throw new Error(missing.join(", "));
+    if (missing.length > 0) throw new Error(nameList(missing));
   };
 }
 
@@ -97,6 +116,6 @@ function conditionAttempt(condition: NonNullable<Probe["condition"]>, api: ApiCl
       const found = findCondition(object.status?.conditions, type)?.status ?? "missing";
       return found === status ? [] : [`${object.metadata.name}: ${type} is ${found}`];
     });
-    if (wrong.length > 0) throw new Error(wrong.join(", "));
+    if (wrong.length > 0) throw new Error(nameList(wrong));
   };
 }

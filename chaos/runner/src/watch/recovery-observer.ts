@@ -1,9 +1,12 @@
 import { isConditionTrue } from "@flotilla/api";
 import type { Clock, Logger } from "@flotilla/base";
+import type { Expectations } from "../experiment/types.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
-import type { Observations } from "../measure/metrics.ts";
+import { nameList, shortened } from "../kinds/name-list.ts";
+import type { Metrics, Observations } from "../measure/metrics.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { leaderOf, nextLeader } from "./leaders.ts";
+import { NodeLosses } from "./node-losses.ts";
 import { Replacements } from "./replacements.ts";
 
 export interface RecoveryObserverDeps {
@@ -33,6 +36,8 @@ export class RecoveryObserver {
   /** When the first target was hit. */
   injected_ms: number | undefined;
   private readonly deps: RecoveryObserverDeps;
+  /** Set by the first injection. */
+  private losses: NodeLosses | undefined;
   private readonly replacements = new Replacements();
   private readonly elections: Promise<Election | undefined>[] = [];
   private readonly detections: Promise<EventTime>[] = [];
@@ -48,6 +53,8 @@ export class RecoveryObserver {
   async expect({ hits }: Injection): Promise<InjectionCallbacks> {
     const { clock, view, over } = this.deps;
     const leaders = await Promise.all(hits.leaders.map(async (component) => ({ component, old: await leaderOf(component, this.deps) })));
+    this.losses ??= new NodeLosses(clock, view.nodes, over);
+    this.losses.expect(hits.nodes);
     const healed = new AbortController();
     const ended = AbortSignal.any([healed.signal, over]);
     const injected = Promise.withResolvers<number | undefined>();
@@ -64,7 +71,7 @@ export class RecoveryObserver {
     }
     if (hits.nodes.length > 0) {
       const isLost = (name: string) => !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
-      const what = `${hits.nodes.join(", ")} is NotReady`;
+      const what = `${nameList(hits.nodes)} ${hits.nodes.length > 1 ? "are" : "is"} NotReady`;
       this.detections.push(
         this.timeOf(
           "detection",
@@ -82,6 +89,7 @@ export class RecoveryObserver {
       },
       healed: () => {
         healed.abort();
+        if (hits.nodes.length > 0) this.losses?.healed();
         this.replacements.nodesRecovered(hits.nodes);
         view.recheck(); // the pods on these nodes may be ready already
       },
@@ -97,9 +105,18 @@ export class RecoveryObserver {
     return { elections, detected_ms, unlisted_ms, rescheduled_ms, waited_ms: this.waited_ms };
   }
 
+  /** Returns the metrics about nodes that an experiment sets limits for. They would be noise in the reports of others. */
+  nodeMetrics({ notReadyNodes, evictionRate }: Expectations): Metrics {
+    const { losses } = this;
+    return {
+      ...(notReadyNodes !== undefined && losses && { notReadyNodes: losses.notReadyNodes }),
+      ...(evictionRate && losses?.evictionRate !== undefined && { evictionRate: losses.evictionRate }),
+    };
+  }
+
   /** Names the pods that should replace lost ones and aren't ready. */
   stuck(): string[] {
-    return this.replacements.missing(this.deps.view.pods.lister.list());
+    return [...shortened(this.replacements.missing(this.deps.view.pods.lister.list()))];
   }
 
   /** Resolves to undefined if the fault ended before the cluster had to do this. */

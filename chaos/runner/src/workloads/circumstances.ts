@@ -3,6 +3,7 @@ import { afterLast, groupBy } from "@flotilla/base";
 import type { Anomaly, Period } from "@flotilla/checkers";
 import { ProcessFault_State } from "@flotilla/rpc/control";
 import type { Injection } from "../kinds/fault-kind.ts";
+import { shortened } from "../kinds/name-list.ts";
 
 /** Faults that are about as close to an anomaly as the closest are named too, since the targets of one step are hit one by one. */
 export const SIMULTANEOUS_MS = 1000;
@@ -44,7 +45,7 @@ export function clauseOf(injection: Injection): FaultClause {
     return during(name, others.length > 0 ? `was partitioned from ${enumerate(others)}` : "was partitioned");
   }
   if (kind?.$case === "volume") return during(name, "had disk faults");
-  if (kind?.$case === "power") return { conjunction: "when", subject: enumerate(kind.value.nodes), predicate: "lost power" };
+  if (kind?.$case === "power") return { conjunction: "when", subject: enumerate(shortened(kind.value.nodes)), predicate: "lost power" };
   if (kind?.$case !== "process" && kind?.$case !== "container") return during(`the fault on the ${what}`, LASTED);
   if (kind.value.state === ProcessFault_State.PAUSED) return during(target, "was paused");
   return hits.nodes.length > 0 ? { conjunction: "when", subject: name, predicate: "lost power" } : during(target, "was down");

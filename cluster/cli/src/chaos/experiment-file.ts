@@ -11,7 +11,9 @@ import { UsageError } from "../errors.ts";
 export function experimentFile(nameOrPath: string, examples: string): string {
   const path = resolve(nameOrPath);
   if (existsSync(path)) return path;
-  const known = new Map(globSync("**/*.yaml", { cwd: examples }).map((file) => [basename(file, ".yaml"), join(examples, file)]));
+  // The cluster files that some experiments need aren't experiments.
+  const files = globSync("**/*.yaml", { cwd: examples, exclude: ["**/clusters"] });
+  const known = new Map(files.map((file) => [basename(file, ".yaml"), join(examples, file)]));
   const isPath = nameOrPath.includes("/") && !nameOrPath.startsWith("examples/chaos/");
   const found = isPath ? undefined : known.get(basename(nameOrPath, ".yaml"));
   if (found) return found;
