@@ -4,7 +4,9 @@
 #   docker compose exec -T flotilla flotilla kubeconfig > kubeconfig.yaml       # for kubectl on the host
 #
 # Each node is a container, so `docker compose logs cp1`, `exec`, `kill`, `pause`, `stop` and `up --scale worker=5` do what they say.
-# See docs/guides/docker.md.
+# See docs/guides/docker.md. To add Prometheus, Grafana and Jaeger (docs/guides/monitoring.md):
+#
+#   FLOTILLA_TRACING=jaeger:4317 docker compose --profile monitoring up --wait
 
 x-container: &container
   image: ${FLOTILLA_IMAGE:-flotilla/node:dev}
@@ -22,6 +24,10 @@ x-node: &node
   <<: *container
   depends_on: [flotilla]
   labels: { io.flotilla.cluster: "no" }
+
+x-monitoring: &monitoring
+  profiles: [monitoring]
+  restart: unless-stopped
 
 services:
   cp1: { <<: *node, command: [agent, cp1] }
@@ -52,6 +58,8 @@ services:
       # The prefix of the commands that Flotilla prints, and the command that deletes the cluster.
       FLOTILLA_COMMAND: docker compose exec flotilla flotilla
       FLOTILLA_REMOVAL: docker compose down -v
+      # If this is set, the components send traces to that address.
+      FLOTILLA_TRACING:
       # Nodes pull images through your proxy, if these are set.
       HTTP_PROXY:
       HTTPS_PROXY:
@@ -62,6 +70,47 @@ services:
       - "127.0.0.1:${FLOTILLA_DASHBOARD_PORT:-7069}:${FLOTILLA_DASHBOARD_PORT:-7069}"
       - "127.0.0.1:${FLOTILLA_SERVICES_PORT:-7080}:${FLOTILLA_SERVICES_PORT:-7080}"
 
+  # The remaining services only start with the profile `monitoring`. This one writes their configuration and credentials, and exits.
+  monitoring-setup:
+    profiles: [monitoring]
+    image: ${FLOTILLA_IMAGE:-flotilla/node:dev}
+    pull_policy: never
+    command: [/opt/flotilla/monitoring/setup.sh]
+    labels: { io.flotilla.cluster: "no" }
+    depends_on: { flotilla: { condition: service_healthy }, cp1: { condition: service_healthy } }
+    volumes: ["state:/var/lib/flotilla:ro", "monitoring:/monitoring"]
+
+  prometheus:
+    <<: *monitoring
+    image: prom/prometheus:v2.34.0
+    command: [--config.file=/monitoring/prometheus.yml, --storage.tsdb.path=/prometheus, --storage.tsdb.retention.size=1GB]
+    depends_on: &configured { monitoring-setup: { condition: service_completed_successfully } }
+    volumes: ["monitoring:/monitoring:ro"]
+    ports: ["127.0.0.1:${FLOTILLA_PROMETHEUS_PORT:-9090}:9090"]
+
+  grafana:
+    <<: *monitoring
+    image: grafana/grafana:12.1.0
+    depends_on: *configured
+    environment:
+      GF_PATHS_PROVISIONING: /monitoring/grafana
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /monitoring/grafana/dashboards/cluster.json
+      # There is no login, so the port is only published on the loopback address. Explore needs the role Editor.
+      GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_AUTH_ANONYMOUS_ORG_ROLE: Editor
+      GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"
+      GF_ANALYTICS_REPORTING_ENABLED: "false"
+    volumes: ["monitoring:/monitoring:ro"]
+    ports: ["127.0.0.1:${FLOTILLA_GRAFANA_PORT:-3000}:3000"]
+
+  # It receives OTLP on port 4317, and keeps the latest traces in memory.
+  jaeger:
+    <<: *monitoring
+    image: jaegertracing/jaeger:2.10.0
+    environment: { JAEGER_LISTEN_HOST: 0.0.0.0 }
+    ports: ["127.0.0.1:${FLOTILLA_JAEGER_PORT:-16686}:16686"]
+
 volumes:
   state:
     name: ${FLOTILLA_VOLUME:-flotilla-compose}
+  monitoring:

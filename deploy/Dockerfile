@@ -70,6 +70,7 @@ COPY examples/dockercoins /opt/flotilla/examples/dockercoins
 COPY examples/hosts /opt/flotilla/examples/hosts
 COPY labs /opt/flotilla/labs
 COPY drills /opt/flotilla/drills
+COPY deploy/monitoring /opt/flotilla/monitoring
 COPY deploy/start.sh /opt/flotilla/start.sh
 COPY deploy/flotilla.sh /usr/local/bin/flotilla
 # deploy/build-image.sh takes the lines from here on for its image too.

@@ -70,7 +70,7 @@ take "$NODE" /usr/bin/node
 if command -v strip >/dev/null; then strip "$root/usr/bin/node"; fi # its symbols take 18 MB
 takeLibraries dist/*.node
 cp -R dist/*js dist/*.node dist/dashboard "$root/opt/flotilla/dist/"
-cp -R labs drills deploy/start.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
+cp -R labs drills deploy/monitoring deploy/start.sh LICENSE dist/THIRD_PARTY_NOTICES.txt "$root/opt/flotilla/"
 rm -rf "$root/opt/flotilla/drills/drafts"
 mkdir "$root/opt/flotilla/examples"
 cp -R examples/chaos examples/clusters examples/databases examples/hosts "$root/opt/flotilla/examples/"

@@ -129,7 +129,9 @@ esac
 case "${1:-up}" in
   up)
     [ $# -gt 0 ] && shift
-    whole_cluster "$@" ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"} ${FLOTILLA_FROM:+"--from=$FLOTILLA_FROM"} \
+    # Tracing ends when the variable that has turned it on is gone.
+    if [ -z "${FLOTILLA_TRACING:-}" ] && grep -qs -e --tracing= "$FLOTILLA_HOME/last-options"; then set -- --tracing=off "$@"; fi
+    whole_cluster "$@" ${FLOTILLA_TRACING:+"--tracing=$FLOTILLA_TRACING"} ${FLOTILLA_RUNTIME:+"--runtime=$FLOTILLA_RUNTIME"} ${FLOTILLA_FROM:+"--from=$FLOTILLA_FROM"} \
       ${FLOTILLA_ALLOW_HOST_ACCESS:+--allow-host-access}
     ;;
   agent)

@@ -6,16 +6,23 @@ import { parse } from "yaml";
 import { releaseComposeFile } from "../../tools/release/compose-file.ts";
 import { ROOT } from "../support/run.ts";
 
+interface Service {
+  image: string;
+  profiles?: string[];
+  volumes?: string[];
+}
+
 test("the docker-compose.yml of a release needs nothing but its image", () => {
   const text = releaseComposeFile(readFileSync(join(ROOT, "docker-compose.yml"), "utf8"), "flotilla/node:0.2.0");
-  const { services, volumes } = parse(text, { merge: true }) as { services: Record<string, object>; volumes: object };
-  const mounts = /^state:/;
-  assert.deepEqual(Object.keys(volumes), ["state"]);
-  assert.equal(Object.keys(services).length, 5);
-  for (const service of Object.values(services) as { image: string; volumes: string[] }[]) {
-    assert.match(service.image, /:-flotilla\/node:0\.2\.0\}$/);
+  const { services, volumes } = parse(text, { merge: true }) as { services: Record<string, Service>; volumes: object };
+  assert.deepEqual(Object.keys(volumes), ["state", "monitoring"]);
+  const cluster = Object.values(services).filter(({ profiles }) => !profiles);
+  assert.equal(cluster.length, 5);
+  for (const service of [...cluster, services["monitoring-setup"]!]) assert.match(service.image, /:-flotilla\/node:0\.2\.0\}$/);
+  for (const service of Object.values(services)) {
+    const mounts = service.profiles ? /^(state|monitoring):/ : /^state:/;
     assert.ok(!("build" in service) && !("pull_policy" in service), "it isn't built");
-    assert.ok(service.volumes.every((volume) => mounts.test(volume)));
+    assert.ok((service.volumes ?? []).every((volume) => mounts.test(volume)));
   }
   assert.doesNotMatch(text, /clone|deploy\//);
 });

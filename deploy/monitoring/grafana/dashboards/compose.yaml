@@ -1,0 +1,3 @@
+apiVersion: 1
+providers:
+  - {name: flotilla, type: file, options: {path: /monitoring/grafana/dashboards}}
