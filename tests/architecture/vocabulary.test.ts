@@ -16,6 +16,7 @@ const QUOTED = [
   /kubectl apply will no longer prune/, // kubectl
   /already present on machine|installed on the machine/, // the kubelet, cAdvisor
   /E_MACHINE/, // ELF
+  /[sS]panProcessor/, // OpenTelemetry
   /"machines"[,\]]/, // a directory that earlier versions created
 ];
 

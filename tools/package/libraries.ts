@@ -73,6 +73,7 @@ function publishedManifest(original: Manifest, usesNodeTypes: boolean): object {
       ...(usesNodeTypes && { "@types/node": root.engines?.node }),
     },
     peerDependencies: original.peerDependencies,
+    peerDependenciesMeta: original.peerDependenciesMeta,
     publishConfig: { access },
   };
 }

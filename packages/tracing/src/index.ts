@@ -1,15 +1,15 @@
-import type { Component, MainDeps } from "@flotilla/process/main.ts";
+import type { BaseDeps, Component } from "@flotilla/process/main.ts";
 import type { TracedService, TracingSettings } from "./settings.ts";
 
 /**
  * Starts a component with a Tracer among its dependencies, and sends its last spans after it has stopped. Without `settings`, this only
  * calls `start`, and the SDK isn't loaded.
  */
-export async function startTraced(
-  deps: MainDeps,
+export async function startTraced<Deps extends BaseDeps>(
+  deps: Deps,
   service: TracedService,
   settings: TracingSettings | undefined,
-  start: (deps: MainDeps) => Promise<Component>,
+  start: (deps: Deps) => Promise<Component>,
 ): Promise<Component> {
   if (!settings) return start(deps);
   const { createTracer } = await import("./sdk.ts");

@@ -46,3 +46,10 @@ export function settingsProblem(fields: Readonly<Record<string, unknown>>): stri
   });
   return problems.length > 0 ? problems.join("; ") : undefined;
 }
+
+/** Converts the name=value pairs of a flag, without validating them. Returns undefined if there are none, so that tracing is off. */
+export function settingsOfPairs(pairs: Readonly<Record<string, string>>): TracingSettings | undefined {
+  if (Object.keys(pairs).length === 0) return undefined;
+  const fields = Object.entries(pairs).map(([name, text]) => [name, /^-?\d+$/.test(text) ? Number(text) : text]);
+  return { ...DEFAULT_SETTINGS, ...Object.fromEntries(fields) };
+}

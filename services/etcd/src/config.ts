@@ -1,6 +1,6 @@
 import { parseDuration } from "@flotilla/base";
 import { FlagError, type Flags } from "@flotilla/process/flags.ts";
-import { endpointProblem, samplingRateProblem, type TracingSettings } from "@flotilla/tracing/settings.ts";
+import { endpointProblem, samplingRateProblem, type TracedService, type TracingSettings } from "@flotilla/tracing/settings.ts";
 import { BCRYPT_COST_MAX, BCRYPT_COST_MIN } from "./auth/passwords.ts";
 import { parseTokenSpec } from "./auth/provider.ts";
 import type { EtcdConfig, FLAGS } from "./options.ts";
@@ -105,3 +105,8 @@ export function tracingOf(f: Flags<typeof FLAGS>): TracingSettings | undefined {
   if (badRate) throw new FlagError(`--distributed-tracing-sampling-rate ${samplingRatePerMillion}: ${badRate}`);
   return { endpoint, samplingRatePerMillion };
 }
+
+export const tracedServiceOf = (f: Flags<typeof FLAGS>): TracedService => ({
+  name: f["distributed-tracing-service-name"],
+  instance: f["distributed-tracing-instance-id"] || f.name,
+});

@@ -1,11 +1,13 @@
 /** Embedded etcd: runs a member in the caller's process. `main.ts` is the standalone entry point. */
+
 import { type AddressInfo, createServer } from "node:net";
 import { type Logger, silentLogger } from "@flotilla/base";
 import { type Flags, parseFlags } from "@flotilla/process/flags.ts";
 import { systemClock } from "@flotilla/process/system-clock.ts";
 import { systemRandom } from "@flotilla/process/system-random.ts";
+import { startTraced } from "@flotilla/tracing";
 import { createEtcd } from "./app.ts";
-import { configOf } from "./config.ts";
+import { configOf, tracedServiceOf, tracingOf } from "./config.ts";
 import { FLAGS } from "./options.ts";
 
 /** etcd's flags by their names, such as `{ "data-dir": "/tmp/m1" }`. */
@@ -32,10 +34,12 @@ export interface Etcd {
 export async function startEtcd(flags: EtcdFlags, options: EtcdOptions = {}): Promise<Etcd> {
   const [client, peer] = await freeUrls(2);
   const defaults = { "listen-client-urls": [client!], "listen-peer-urls": [peer!], "initial-advertise-peer-urls": [peer!] };
-  const config = configOf(parseFlags(FLAGS, argumentsOf({ ...defaults, ...flags })));
+  const parsed = parseFlags(FLAGS, argumentsOf({ ...defaults, ...flags }));
+  const config = configOf(parsed);
   const failed = options.failed ?? crash;
   const exit = (reason: string, cause?: Error) => failed(new Error(`etcd member failed: ${reason}`, { cause }));
-  const member = await createEtcd({ clock: systemClock, random: systemRandom, log: options.log ?? silentLogger, exit }, config);
+  const deps = { clock: systemClock, random: systemRandom, log: options.log ?? silentLogger, exit };
+  const member = await startTraced(deps, tracedServiceOf(parsed), tracingOf(parsed), (deps) => createEtcd(deps, config));
   return { url: config.advertiseClientUrls[0]!, stop: () => member.stop() };
 }
 

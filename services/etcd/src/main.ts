@@ -3,7 +3,7 @@ import { runMain } from "@flotilla/process/main.ts";
 import { startTraced } from "@flotilla/tracing";
 import { createEtcd } from "./app.ts";
 import { commandLine } from "./command-line.ts";
-import { configOf, tracingOf } from "./config.ts";
+import { configOf, tracedServiceOf, tracingOf } from "./config.ts";
 import { FLAGS } from "./options.ts";
 import { snapshotCommand } from "./restore/command.ts";
 import { nodeDisk } from "./storage/node-disk.ts";
@@ -25,6 +25,5 @@ await runMain("etcd", "An implementation of etcd's v3 API on Flotilla's own Raft
     deps.log.error(reason, { error });
     process.exit(1);
   };
-  const service = { name: flags["distributed-tracing-service-name"], instance: flags["distributed-tracing-instance-id"] || flags.name };
-  return startTraced(deps, service, tracingOf(flags), (deps) => createEtcd({ ...deps, exit }, configOf(flags)));
+  return startTraced(deps, tracedServiceOf(flags), tracingOf(flags), (deps) => createEtcd({ ...deps, exit }, configOf(flags)));
 });

@@ -1,6 +1,5 @@
 import { type FlagSpecs, featureGateProblem } from "@flotilla/process";
-import { settingsProblem } from "@flotilla/tracing/settings.ts";
-import { tracingOf } from "./configuration/tracing.ts";
+import { settingsOfPairs, settingsProblem } from "@flotilla/tracing/settings.ts";
 import { VERIFICATION_POLICIES } from "./images/pull-records.ts";
 
 /** The flags of the kubelet. Those that exist upstream have the same names. */
@@ -90,7 +89,7 @@ export const KUBELET_FLAGS = {
     type: "map",
     default: {},
     help: "turn on OpenTelemetry tracing: endpoint=HOST:PORT,samplingRatePerMillion=N, as in the configuration file's field",
-    problem: (pairs) => settingsProblem({ ...tracingOf(pairs) }),
+    problem: (pairs) => settingsProblem({ ...settingsOfPairs(pairs) }),
   },
   "provider-id": { type: "string", default: "", help: "the node's ID at its cloud provider" },
   "cluster-dns": { type: "list", default: [], help: "DNS servers of pods" },

@@ -3,13 +3,13 @@ import { type ClientConfig, createClient, createInformerFactory, loadKubeconfig 
 import { type Component, type MainDeps, runMain } from "@flotilla/process";
 import { RestClientMetrics } from "@flotilla/process/client-metrics.ts";
 import { startTraced } from "@flotilla/tracing";
+import { settingsOfPairs } from "@flotilla/tracing/settings.ts";
 import { createKubelet } from "./app.ts";
 import { bootstrap } from "./bootstrap/bootstrap.ts";
 import { expiryOf, renewCertificate } from "./bootstrap/renew.ts";
 import { readNodeLimits } from "./cgroups/node-cgroup.ts";
 import { configOf, type KubeletFlags } from "./configuration/from-flags.ts";
 import { withConfigFile } from "./configuration/read.ts";
-import { tracingOf } from "./configuration/tracing.ts";
 import { withCpuQuotaCap } from "./cri/cpu-quota-cap.ts";
 import { multiplexRuntimes } from "./cri/multiplexer.ts";
 import { withOomKillDetection } from "./cri/oom-kill-detection.ts";
@@ -73,6 +73,8 @@ await runMain(
   "The kubelet runs the pods of one node.",
   KUBELET_FLAGS,
   (flags, deps) =>
-    startTraced(deps, { name: "kubelet", instance: flags["hostname-override"] }, tracingOf(flags.tracing), (deps) => start(flags, deps)),
+    startTraced(deps, { name: "kubelet", instance: flags["hostname-override"] }, settingsOfPairs(flags.tracing), (deps) =>
+      start(flags, deps),
+    ),
   (argv) => withConfigFile(argv, readFile),
 );

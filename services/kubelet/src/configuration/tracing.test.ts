@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseFlags } from "@flotilla/process";
+import { settingsOfPairs } from "@flotilla/tracing/settings.ts";
 import { KUBELET_FLAGS } from "../flags.ts";
 import { withConfigFile } from "./read.ts";
-import { tracingOf } from "./tracing.ts";
 
 const settingsOf = (text: string) =>
-  tracingOf(
+  settingsOfPairs(
     parseFlags(
       KUBELET_FLAGS,
       withConfigFile(["--config=/dev/null"], () => `kind: KubeletConfiguration\n${text}`),
