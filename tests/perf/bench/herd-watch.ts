@@ -88,7 +88,7 @@ interface Leaders {
   notReady: number;
 }
 
-async function leaders(cluster: TestCluster): Promise<Leaders> {
+export async function leaders(cluster: TestCluster): Promise<Leaders> {
   const leases = await cluster.json("get", "leases", "-n", "kube-system");
   const { components } = await cluster.status();
   const events = await cluster.json("get", "events", "-n", "default", "--field-selector", "reason=NodeNotReady,involvedObject.kind=Node");

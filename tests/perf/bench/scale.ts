@@ -1,5 +1,6 @@
 // Compares Flotilla's control plane with upstream's in large clusters. Upstream's binaries and etcd must be on the PATH.
 //   npm run bench -- scale [--runs 3] [--only ours|upstream] [SCENARIO...]
+// The scenario "hollow" runs once, and only on Flotilla. --nodes and --control-planes set its size.
 import { parseArgs } from "node:util";
 import { realEtcdVersion } from "../../../services/etcd/src/testing/processes.ts";
 import { type Implementation, NO_UPSTREAM, UPSTREAM } from "../../support/controllers.ts";
@@ -7,6 +8,7 @@ import { upstreamVersion } from "./api-server.ts";
 import { medians, round } from "./measure.ts";
 import { ControlPlane, type PerComponent } from "./scale/control-plane.ts";
 import { runDeployments } from "./scale/deployments.ts";
+import { runHollow } from "./scale/hollow.ts";
 import { runScheduling, SCHEDULING_SERVER_FLAGS } from "./scale/scheduling.ts";
 
 /** A run that takes longer has lost a component. */
@@ -28,12 +30,21 @@ const SCENARIOS: Record<string, Scenario> = {
   scheduler: { serverFlags: SCHEDULING_SERVER_FLAGS, run: runScheduling },
 };
 
+const HOLLOW = "hollow";
+const NAMES = [...Object.keys(SCENARIOS), HOLLOW];
+
+const OPTIONS = {
+  runs: { type: "string", default: "3" },
+  only: { type: "string" },
+  nodes: { type: "string", default: "5000" },
+  "control-planes": { type: "string", default: "1" },
+} as const;
+
 export default async function bench(args: string[]): Promise<Record<string, unknown>> {
-  const options = { runs: { type: "string", default: "3" }, only: { type: "string" } } as const;
-  const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
-  const names = positionals.length > 0 ? positionals : Object.keys(SCENARIOS);
-  const unknown = names.find((name) => !Object.hasOwn(SCENARIOS, name));
-  if (unknown) throw new Error(`unknown scenario "${unknown}"; the scenarios are ${Object.keys(SCENARIOS).join(", ")}`);
+  const { values, positionals } = parseArgs({ args, options: OPTIONS, allowPositionals: true });
+  const names = positionals.length > 0 ? positionals : NAMES;
+  const unknown = names.find((name) => !NAMES.includes(name));
+  if (unknown) throw new Error(`unknown scenario "${unknown}"; the scenarios are ${NAMES.join(", ")}`);
   const versions = { kubernetes: upstreamVersion(), etcd: realEtcdVersion() };
   const hasUpstream = Boolean(versions.kubernetes && versions.etcd && UPSTREAM.manager && UPSTREAM.scheduler);
   if (!hasUpstream) console.error(NO_UPSTREAM);
@@ -41,7 +52,11 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   const sides = available.filter((side) => side === (values.only ?? side));
   const runs = Number(values.runs);
   const results: Record<string, unknown> = { runs, upstream: versions };
-  for (const name of names) results[name] = await compare(name, sides, runs);
+  for (const name of names) {
+    results[name] = await (name === HOLLOW
+      ? runHollow(Number(values.nodes), Number(values["control-planes"]))
+      : compare(name, sides, runs));
+  }
   return results;
 }
 

@@ -1,0 +1,126 @@
+// Measures a whole cluster with thousands of hollow nodes: its start, its idle cost, and the start of ten pods on each node. Upstream's
+// kubemark needs a process for each node, so there is nothing to compare with on one host.
+import { setTimeout as sleep } from "node:timers/promises";
+import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
+import { eventually } from "@flotilla/testing";
+import { TestCluster } from "../../../support/cluster.ts";
+import { ApiAccess } from "../api-access.ts";
+import { leaders } from "../herd-watch.ts";
+import { percentile, round, timed_s } from "../measure.ts";
+import { clusterUsage, total, type Usage } from "../usage.ts";
+
+const PODS_PER_NODE = 10;
+const REPLICAS = 500;
+const SETTLE_MS = 15_000;
+const IDLE_MS = 30_000;
+const PODS_TIMEOUT_MS = 30 * 60_000;
+const PROBE_INTERVAL_MS = 100;
+const DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
+
+export async function runHollow(nodes: number, controlPlanes: number) {
+  const cluster = new TestCluster("bench-scale");
+  try {
+    const size = ["--control-planes", String(controlPlanes), "--workers", "0", "--hollow-nodes", String(nodes)];
+    const ready_s = await timed_s(() => cluster.flotilla(["up", ...size], { timeout_ms: PODS_TIMEOUT_MS }));
+    const start = { ready_s: round(ready_s, 1), ...used([], clusterUsage(cluster.home)) };
+    await sleep(SETTLE_MS);
+    const { cpu_s, memory_mb } = await usedDuring(cluster, () => sleep(IDLE_MS));
+    const idle = { cores: round((cpu_s["total"]! * 1000) / IDLE_MS), cpu_s, memory_mb };
+    console.error(`hollow: ${JSON.stringify({ start, idle })}`);
+    return { nodes, controlPlanes, start, idle, pods: await startPods(cluster, nodes * PODS_PER_NODE) };
+  } finally {
+    await cluster.destroy();
+  }
+}
+
+async function startPods(cluster: TestCluster, pods: number) {
+  const api = new ApiAccess(cluster.kubeconfig, { connections: 3, timeout_ms: 60_000 });
+  const done = new AbortController();
+  const before = { leaders: await leaders(cluster), pids: new Set(componentPids(cluster)) };
+  try {
+    await api.write("probe");
+    const probes = Promise.all([
+      probe(() => call(api, "GET", "/api/v1/nodes/hollow-1"), done.signal),
+      probe((n) => call(api, "PATCH", "/api/v1/namespaces/default/configmaps/probe", { data: { n: String(n) } }), done.signal),
+    ]);
+    let available_s = 0;
+    const usage = await usedDuring(cluster, async () => {
+      available_s = await timed_s(() => deploy(api, pods));
+    });
+    done.abort();
+    const [get, patch] = await probes;
+    const after = await leaders(cluster);
+    return {
+      pods,
+      available_s: round(available_s, 1),
+      pods_per_s: round(pods / available_s, 0),
+      get,
+      patch,
+      restarts: before.pids.difference(new Set(componentPids(cluster))).size,
+      leader_changes: after.transitions - before.leaders.transitions + Number(after.store !== before.leaders.store),
+      not_ready: after.notReady - before.leaders.notReady,
+      status_s: round(await timed_s(() => cluster.flotilla(["status"]))),
+      why_s: round(await timed_s(() => cluster.flotilla(["why", "deployment/app-0"]))),
+      ...usage,
+    };
+  } finally {
+    done.abort();
+    api.close();
+  }
+}
+
+/** Creates Deployments with a Service each, and waits until all their pods are available. */
+async function deploy(api: ApiAccess, pods: number): Promise<void> {
+  for (let i = 0; i * REPLICAS < pods; i++) {
+    const metadata = { name: `app-${i}` };
+    const labels = { app: metadata.name };
+    const pod = {
+      nodeSelector: { [HOLLOW_LABEL]: "true" },
+      tolerations: [{ key: HOLLOW_LABEL, operator: "Exists" }],
+      containers: [{ name: "app", image: "app:1", resources: { requests: { cpu: "100m", memory: "100Mi" } } }],
+    };
+    const replicas = Math.min(REPLICAS, pods - i * REPLICAS);
+    await call(api, "POST", "/api/v1/namespaces/default/services", { metadata, spec: { selector: labels, ports: [{ port: 80 }] } });
+    await call(api, "POST", DEPLOYMENTS, {
+      metadata,
+      spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
+    });
+  }
+  const isAvailable = async () =>
+    (await call(api, "GET", DEPLOYMENTS)).items.every((each: any) => each.status.availableReplicas === each.spec.replicas);
+  await eventually("all pods are available", isAvailable, PODS_TIMEOUT_MS, 2_000);
+}
+
+/** Resolves to the body of the response. Rejects if the status is not 2xx. */
+async function call(api: ApiAccess, method: string, path: string, body?: object) {
+  const reply = await api.call(method, path, body);
+  if (reply.status >= 300) throw new Error(`${method} ${path}: ${reply.status} ${reply.body?.message}`);
+  return reply.body;
+}
+
+/** Repeats a call until the signal aborts. A failed call counts with the time that it took. */
+async function probe(send: (n: number) => Promise<unknown>, signal: AbortSignal) {
+  const took_ms: number[] = [];
+  let failed = 0;
+  for (; !signal.aborted; await sleep(PROBE_INTERVAL_MS))
+    took_ms.push(1000 * (await timed_s(() => send(took_ms.length).catch(() => failed++))));
+  return { calls: took_ms.length, failed, p50_ms: round(percentile(took_ms, 0.5), 0), p99_ms: round(percentile(took_ms, 0.99), 0) };
+}
+
+const componentPids = ({ home }: TestCluster): string[] =>
+  clusterUsage(home).flatMap(({ pid, component }) => (component === "other" ? [] : [pid]));
+
+async function usedDuring({ home }: TestCluster, action: () => Promise<void>) {
+  const before = clusterUsage(home);
+  await action();
+  return used(before, clusterUsage(home));
+}
+
+/** Returns the CPU time that each component has used in between, and its memory at the end. */
+function used(before: readonly Usage[], after: readonly Usage[]) {
+  const usages = after.map((usage) => ({ ...usage, cpu_s: usage.cpu_s - (before.find(({ pid }) => pid === usage.pid)?.cpu_s ?? 0) }));
+  const groups = [...Map.groupBy(usages, ({ component }) => component), ["total", usages] as const];
+  const totals = (of: "cpu_s" | "memory_mb", digits: number) =>
+    Object.fromEntries(groups.map(([name, group]) => [name, round(total(group, of), digits)]));
+  return { cpu_s: totals("cpu_s", 1), memory_mb: totals("memory_mb", 0) };
+}
