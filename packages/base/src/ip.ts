@@ -19,16 +19,14 @@ const IPV4 = /^(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]
 
 /** Returns the address as a number, or undefined if the text is not an IP address. */
 export function parseIp(text: string): IpAddress | undefined {
-  if (IPV4.test(text)) return { bits: 32, value: fold(text.split(".").map(Number), 8n) };
-  const groups = ipv6Groups(text);
-  return groups && { bits: 128, value: fold(groups, 16n) };
+  if (IPV4.test(text)) return { bits: 32, value: BigInt(text.split(".").reduce((sum, part) => sum * 256 + Number(part), 0)) };
+  const groups = text.includes(":") ? ipv6Groups(text) : undefined;
+  return groups && { bits: 128, value: groups.reduce((sum, group) => (sum << 16n) | BigInt(group), 0n) };
 }
-
-const fold = (parts: readonly number[], width: bigint): bigint => parts.reduce((sum, part) => (sum << width) | BigInt(part), 0n);
 
 function ipv6Groups(text: string): number[] | undefined {
   const halves = text.split("::");
-  if (halves.length > 2 || !text.includes(":")) return undefined;
+  if (halves.length > 2) return undefined;
   const [head = [], tail] = halves.map((half) => (half === "" ? [] : half.split(":")));
   const last = tail ?? head;
   // The end may be an IPv4 address: ::ffff:10.0.0.1.

@@ -48,9 +48,9 @@ async function start(name: string, settle_ms: number): Promise<Start> {
   const cluster = new TestCluster(name);
   try {
     const boot_s = await timed_s(() => cluster.flotilla(["up"]));
-    const cpu_s = total(clusterUsage(cluster.home), "cpu_s");
+    const cpu_s = total(clusterUsage(cluster), "cpu_s");
     await new Promise((resolve) => setTimeout(resolve, settle_ms));
-    const usages = clusterUsage(cluster.home);
+    const usages = clusterUsage(cluster);
     return { boot_s, cpu_s, memory_mb: total(usages, "memory_mb"), processes: usages.length };
   } finally {
     await cluster.destroy();

@@ -130,9 +130,9 @@ async function watching(cluster: TestCluster, seconds: number): Promise<Record<s
 }
 
 async function usageFor(cluster: TestCluster, seconds: number): Promise<Usage[]> {
-  const before = new Map(clusterUsage(cluster.home).map(({ pid, cpu_s }) => [pid, cpu_s]));
+  const before = new Map(clusterUsage(cluster).map(({ pid, cpu_s }) => [pid, cpu_s]));
   await pause(seconds);
-  return clusterUsage(cluster.home).map((usage) => ({ ...usage, cpu_s: usage.cpu_s - (before.get(usage.pid) ?? 0) }));
+  return clusterUsage(cluster).map((usage) => ({ ...usage, cpu_s: usage.cpu_s - (before.get(usage.pid) ?? 0) }));
 }
 
 const pause = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));

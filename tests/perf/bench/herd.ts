@@ -133,7 +133,7 @@ async function up(cluster: TestCluster, runtime: string, archive: string, rootfs
 /** Returns the CPU time of a cluster's processes. That of a container runtime includes its child processes. */
 function cpuByComponent(cluster: TestCluster): Record<string, number> {
   const sums: Record<string, number> = {};
-  for (const { component, cpu_s } of clusterUsage(cluster.home)) sums[component] = (sums[component] ?? 0) + cpu_s;
+  for (const { component, cpu_s } of clusterUsage(cluster)) sums[component] = (sums[component] ?? 0) + cpu_s;
   return sums;
 }
 

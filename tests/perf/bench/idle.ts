@@ -11,12 +11,12 @@ export default async function idle(args: string[]): Promise<Record<string, unkno
   const cluster = new TestCluster("bench-idle");
   try {
     await cluster.flotilla(["up"]);
-    const ready = clusterUsage(cluster.home);
+    const ready = clusterUsage(cluster);
     await pause(WARMUP_S);
-    const before = clusterUsage(cluster.home);
+    const before = clusterUsage(cluster);
     const from_ms = performance.now();
     await pause(seconds);
-    const after = clusterUsage(cluster.home);
+    const after = clusterUsage(cluster);
     const took_s = (performance.now() - from_ms) / 1000;
     const used = after.map((usage) => ({ ...usage, cpu_s: usage.cpu_s - (before.find(({ pid }) => pid === usage.pid)?.cpu_s ?? 0) }));
     return {

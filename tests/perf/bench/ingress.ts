@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { freePort, until } from "@flotilla/testing";
 import { ok, run } from "../../support/run.ts";
 import { median, round } from "./measure.ts";
-import { clusterUsage, total } from "./usage.ts";
+import { processUsage, total } from "./usage.ts";
 
 const CONNECTIONS = 50;
 const SECONDS = 3;
@@ -20,7 +20,7 @@ export default async function bench(args: string[] = []): Promise<Record<string,
   const child = fileURLToPath(new URL("./ingress-child.ts", import.meta.url));
   const address = `127.0.0.1:${(backend.address() as AddressInfo).port}`;
   const proxy = spawn(process.execPath, [child, String(port), address], { stdio: ["ignore", "ignore", "inherit"] });
-  const used_s = () => total(clusterUsage(child), "cpu_s");
+  const used_s = () => total(processUsage(child), "cpu_s");
   try {
     const url = `http://127.0.0.1:${port}/`;
     await until(async () => (await fetch(url)).ok);

@@ -48,7 +48,7 @@ export default async function snapshot([runs = "3", ...upOptions]: string[]): Pr
       restores.push(await timed_s(() => cluster.flotilla(["snapshot", "restore", `run${run}`, "--timeout", "600"])));
     }
     load.stop();
-    const restarted = clusterUsage(cluster.home);
+    const restarted = clusterUsage(cluster);
     const size = Number(await shell(cluster, `data-${PODS - 1}`, "wc -c </data/file"));
     if (size !== POD_MEGABYTES * 1e6) throw new Error(`a restored file has ${size} bytes`);
     return {

@@ -1,5 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, join } from "node:path";
+import { clusterLayout } from "@flotilla/cluster-spec";
+import type { TestCluster } from "../../support/cluster.ts";
 
 /** Resources that one process of a cluster has used. */
 export interface Usage {
@@ -18,13 +20,18 @@ export interface Usage {
 /** Linux always reports CPU time in hundredths of a second. */
 const TICKS_PER_S = 100;
 
-/** Returns the usage of every process whose command line contains the cluster's directory. */
-export function clusterUsage(home: string): Usage[] {
+/** Returns the usage of every process that is in the cluster's cgroup, or whose command line contains its directory. */
+export const clusterUsage = ({ home, stateDir, name }: TestCluster): Usage[] =>
+  processUsage(home, clusterLayout(join(stateDir, name)).cgroup);
+
+/** Returns the usage of every process whose command line contains the path, or that is in the cgroup. */
+export function processUsage(path: string, cgroup?: string): Usage[] {
   return readdirSync("/proc").flatMap((pid) => {
     if (!/^\d+$/.test(pid)) return [];
     try {
       const argv = readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
-      if (!argv.some((arg) => arg.includes(home))) return [];
+      const isInCgroup = cgroup !== undefined && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${cgroup}/`);
+      if (!isInCgroup && !argv.some((arg) => arg.includes(path))) return [];
       const bundle = basename(argv[0]!) === "node" ? argv.find((arg) => arg.endsWith(".mjs")) : undefined;
       const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
       // The fields utime, stime, cutime and cstime are the 14th to 17th in proc(5). The second field, in brackets, may contain

@@ -132,7 +132,11 @@ export class Snapshot {
   countPods(selector: LabelMatcher, matches: (pod: Pod) => boolean): ReadonlyMap<NodeInfo, number> {
     const { exact } = selector;
     const candidates = exact ? (this.index.classesByLabel.get(`${exact.label}=${exact.value}`) ?? []) : this.index.classes.values();
-    const classes = this.select(candidates, (pod) => selector.matches(pod.metadata.labels) && matches(pod));
+    const isSelected = (pod: Pod) => selector.matches(pod.metadata.labels) && matches(pod);
+    const classes = this.corrected(
+      [...candidates].filter(({ pod }) => isSelected(pod)),
+      isSelected,
+    );
     if (classes.length === 1) return classes[0]!.counts;
     const total = new Map<NodeInfo, number>();
     for (const { counts } of classes) for (const [node, count] of counts) addTo(total, node, count);
@@ -140,13 +144,14 @@ export class Snapshot {
   }
 
   /** Returns the pods with inter-pod affinity or anti-affinity. */
-  podsWithAffinity(): PodClass[] {
-    return this.select(this.index.classesWithAffinity, hasPodAffinity);
+  podsWithAffinity(): readonly PodClass[] {
+    return this.corrected([...this.index.classesWithAffinity], hasPodAffinity);
   }
 
-  private select(indexed: Iterable<PodClass>, matches: (pod: Pod) => boolean): PodClass[] {
-    const selected: PodClass[] = [];
-    for (const podClass of indexed) if (matches(podClass.pod)) selected.push(this.withoutReplaced(podClass));
+  /** Replaces the pods of the original nodes with those of their copies. @param indexed the classes of the index whose pods match */
+  private corrected(indexed: readonly PodClass[], matches: (pod: Pod) => boolean): readonly PodClass[] {
+    if (this.originals.size === 0) return indexed;
+    const selected = indexed.map((podClass) => this.withoutReplaced(podClass));
     for (const copy of this.originals.keys()) {
       for (const { pod } of copy.pods.values()) if (matches(pod)) selected.push({ pod, counts: new Map([[copy, 1]]) });
     }

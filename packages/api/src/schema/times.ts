@@ -25,8 +25,10 @@ const ZONE: Part = { name: "Z07:00", before: "", match: /^(?:Z|[+-]\d\d:\d\d)/ }
 const SECONDS = [...PARTS, ANY_FRACTION, ZONE];
 const MICROSECONDS = [...PARTS, FRACTION, ZONE];
 
-/** Most times already have the form in which they are stored. Days after the 28th are left to the parser. */
-const STORED = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(\.\d{6})?Z$/;
+/** The months and days that every year has. */
+const MONTH_AND_DAY = /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31/.source;
+/** Most times already have the form in which they are stored. February 29 is left to the parser. */
+const STORED = new RegExp(String.raw`^\d{4}-(?:${MONTH_AND_DAY})T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(\.\d{6})?Z$`);
 const FIRST_MS = Date.parse("0000-01-01T00:00:00Z");
 const LAST_MS = Date.parse("9999-12-31T23:59:59Z");
 /** Go's zero time. It means that there is no time. */

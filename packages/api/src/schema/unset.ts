@@ -61,8 +61,9 @@ export const unsetNulls = (type: StructType): readonly string[] => nullableOf(ty
 
 /** Removes nulls and empty lists, which an update may leave out. */
 export function dropUnset(type: StructType, tree: Record<string, unknown>): void {
-  for (const [name, value] of Object.entries(tree)) {
-    const field = type.fields.get(name);
+  for (const name in tree) {
+    const value = tree[name];
+    const field = typeof value === "object" ? type.fields.get(name) : undefined;
     if (field === undefined) continue;
     if (value === null || (field.container === "list" && Array.isArray(value) && value.length === 0)) delete tree[name];
     else if (field.ref !== undefined && typeof value === "object") {

@@ -50,11 +50,18 @@ export class ControlPlane {
     return () => Object.fromEntries(Object.entries(read()).map(([name, used]) => [name, round(used - (before[name] ?? 0), 1)]));
   }
 
-  /** Returns the peak resident memory of each component, and their sum. */
-  peakMemory_mb(): PerComponent {
-    const peak_kb = (pid: number) => Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]);
-    const peaks = this.perComponent((pid) => Math.round(peak_kb(pid) / 1024));
-    return { ...peaks, total: Object.values(peaks).reduce((sum, peak) => sum + peak) };
+  /**
+   * Returns the memory of each component as its current proportional set size, and their sum. `peak_rss` is the sum of their peak resident
+   * sets, which counts the Node.js binary once for each of our components.
+   */
+  memory_mb(): PerComponent {
+    const read = (file: string, field: string) =>
+      this.perComponent((pid) =>
+        Math.round(Number(new RegExp(`^${field}:\\s+(\\d+)`, "m").exec(readFileSync(`/proc/${pid}/${file}`, "utf8"))![1]) / 1024),
+      );
+    const sum = (sizes: PerComponent) => Object.values(sizes).reduce((total, size) => total + size);
+    const current = read("smaps_rollup", "Pss");
+    return { ...current, total: sum(current), peak_rss: sum(read("status", "VmHWM")) };
   }
 
   async stop(): Promise<void> {

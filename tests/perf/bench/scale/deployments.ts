@@ -43,7 +43,7 @@ export async function runDeployments(plane: ControlPlane, spread: boolean) {
       get_p99_ms: round(percentile(get_ms, 0.99), 0),
       watchesClosed,
       cpu_s: usedCpu(),
-      memory_mb: plane.peakMemory_mb(),
+      memory_mb: plane.memory_mb(),
     };
   } finally {
     done.abort();

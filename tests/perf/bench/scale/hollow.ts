@@ -22,7 +22,7 @@ export async function runHollow(nodes: number, controlPlanes: number) {
   try {
     const size = ["--control-planes", String(controlPlanes), "--workers", "0", "--hollow-nodes", String(nodes)];
     const ready_s = await timed_s(() => cluster.flotilla(["up", ...size], { timeout_ms: PODS_TIMEOUT_MS }));
-    const start = { ready_s: round(ready_s, 1), ...used([], clusterUsage(cluster.home)) };
+    const start = { ready_s: round(ready_s, 1), ...used([], clusterUsage(cluster)) };
     await sleep(SETTLE_MS);
     const { cpu_s, memory_mb } = await usedDuring(cluster, () => sleep(IDLE_MS));
     const idle = { cores: round((cpu_s["total"]! * 1000) / IDLE_MS), cpu_s, memory_mb };
@@ -107,13 +107,13 @@ async function probe(send: (n: number) => Promise<unknown>, signal: AbortSignal)
   return { calls: took_ms.length, failed, p50_ms: round(percentile(took_ms, 0.5), 0), p99_ms: round(percentile(took_ms, 0.99), 0) };
 }
 
-const componentPids = ({ home }: TestCluster): string[] =>
-  clusterUsage(home).flatMap(({ pid, component }) => (component === "other" ? [] : [pid]));
+const componentPids = (cluster: TestCluster): string[] =>
+  clusterUsage(cluster).flatMap(({ pid, component }) => (component === "other" ? [] : [pid]));
 
-async function usedDuring({ home }: TestCluster, action: () => Promise<void>) {
-  const before = clusterUsage(home);
+async function usedDuring(cluster: TestCluster, action: () => Promise<void>) {
+  const before = clusterUsage(cluster);
   await action();
-  return used(before, clusterUsage(home));
+  return used(before, clusterUsage(cluster));
 }
 
 /** Returns the CPU time that each component has used in between, and its memory at the end. */

@@ -49,5 +49,5 @@ export async function runScheduling(plane: ControlPlane) {
     return bound === INITIAL_PODS + MEASURED_PODS;
   });
   const pods_per_s = round(MEASURED_PODS / ((performance.now() - started_ms) / 1000), 0);
-  return { pods_per_s, cpu_s: usedCpu(), memory_mb: plane.peakMemory_mb() };
+  return { pods_per_s, cpu_s: usedCpu(), memory_mb: plane.memory_mb() };
 }

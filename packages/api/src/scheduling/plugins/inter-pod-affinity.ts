@@ -1,5 +1,5 @@
 import { getOrInsert } from "@flotilla/base";
-import { type LabelMatcher, type LabelSelector, labelSelectorMatcher, type Pod } from "../../index.ts";
+import { type LabelMatcher, labelSelectorMatcher, type Pod } from "../../index.ts";
 import type { NodeInfo } from "../node-info.ts";
 import { type Cycle, type Instance, type Listers, MAX_SCORE, type Plugin, reject } from "../plugin.ts";
 
@@ -11,7 +11,15 @@ interface Term {
   key: string;
   selector: LabelMatcher;
   /** Whether the pod matches the selector and is in one of the term's namespaces. */
-  matches(pod: Pod): boolean;
+  matches(pod: Pod, listers: Listers): boolean;
+}
+
+/** The parsed rules of one pod. */
+interface Terms {
+  affinity: Term[];
+  antiAffinity: Term[];
+  /** The weights of anti-affinity are negative. */
+  preferred: { term: Term; weight: number }[];
 }
 
 /** A count or a weight for each topology domain, which is a label of nodes with one of its values. */
@@ -70,19 +78,17 @@ export const interPodAffinity: Plugin = {
 function affinity(args: Args): Plugin["begin"] {
   return (cycle) => {
     const { pod, snapshot, listers } = cycle;
-    const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
-    const affinityTerms = terms(podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
-    const antiAffinityTerms = terms(podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod, listers);
+    const { affinity: affinityTerms, antiAffinity: antiAffinityTerms } = termsOf(pod);
     const excluded = existingAntiAffinityDomains(cycle);
     const instance: Instance = {};
     if (affinityTerms.length + antiAffinityTerms.length > 0 || !excluded.isEmpty) {
       // A nominated pod may never be bound, so it counts for anti-affinity but can't satisfy affinity.
-      const satisfiesAffinity = (other: Pod) => Boolean(other.spec.nodeName) && affinityTerms.every((t) => t.matches(other));
+      const satisfiesAffinity = (other: Pod) => Boolean(other.spec.nodeName) && affinityTerms.every((t) => t.matches(other, listers));
       const required = affinityTerms.map(({ key, selector }) => new Domains().add(key, snapshot.countPods(selector, satisfiesAffinity)));
       const avoided = new Domains();
-      for (const { key, selector, matches } of antiAffinityTerms) avoided.add(key, snapshot.countPods(selector, matches));
+      for (const term of antiAffinityTerms) avoided.add(term.key, podsMatching(cycle, term));
       // The first pod of a group with affinity to itself would never find a match, so it may run anywhere.
-      const first = required.every(({ isEmpty }) => isEmpty) && affinityTerms.every((t) => t.matches(pod));
+      const first = required.every(({ isEmpty }) => isEmpty) && affinityTerms.every((t) => t.matches(pod, listers));
       instance.filter = (node) => {
         const missing = affinityTerms.some((t) => !(t.key in node.labels));
         const unmatched = required.some((domains) => domains.sumAt(node) === 0);
@@ -98,39 +104,48 @@ function affinity(args: Args): Plugin["begin"] {
   };
 }
 
-/** The terms of running pods are evaluated again in each cycle. */
-const matchers = new WeakMap<LabelSelector, LabelMatcher>();
+/** Each cycle evaluates the terms of the running pods again, so they are parsed once. */
+const parsed = new WeakMap<Pod, Terms>();
 
-function matcherOf(selector: LabelSelector | undefined): LabelMatcher {
-  return selector ? getOrInsert(matchers, selector, () => labelSelectorMatcher(selector)) : labelSelectorMatcher(selector);
+function termsOf(pod: Pod): Terms {
+  return getOrInsert(parsed, pod, () => {
+    const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
+    const required = (rules: typeof podAffinity) =>
+      (rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) => toTerm(term, pod));
+    const preferred = (rules: typeof podAffinity, sign: 1 | -1) =>
+      (rules?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((w) => ({
+        term: toTerm(w.podAffinityTerm, pod),
+        weight: sign * w.weight,
+      }));
+    return {
+      affinity: required(podAffinity),
+      antiAffinity: required(podAntiAffinity),
+      preferred: [...preferred(podAffinity, 1), ...preferred(podAntiAffinity, -1)],
+    };
+  });
 }
 
-function terms(list: readonly ApiTerm[] | undefined, owner: Pod, listers: Listers): Term[] {
-  return (list ?? []).map((term) => toTerm(term, owner, listers));
-}
-
-function toTerm(term: ApiTerm, owner: Pod, listers: Listers): Term {
+function toTerm(term: ApiTerm, { metadata: { namespace: own } }: Pod): Term {
   // The API server has put matchLabelKeys into the selector, with the values that the labels had when the pod was created.
-  const matcher = matcherOf(term.labelSelector);
+  const selector = labelSelectorMatcher(term.labelSelector);
   const names = term.namespaces ?? [];
-  const bySelector = term.namespaceSelector && matcherOf(term.namespaceSelector);
-  const inScope = (namespace: string) => {
-    if (names.length === 0 && !bySelector) return namespace === owner.metadata.namespace;
+  const bySelector = term.namespaceSelector && labelSelectorMatcher(term.namespaceSelector);
+  const inScope = (namespace: string, listers: Listers) => {
+    if (names.length === 0 && !bySelector) return namespace === own;
     return names.includes(namespace) || (bySelector?.matches(listers.namespace(namespace)?.metadata.labels) ?? false);
   };
-  return {
-    key: term.topologyKey,
-    selector: matcher,
-    matches: (pod) => inScope(pod.metadata.namespace!) && matcher.matches(pod.metadata.labels),
-  };
+  const matches = ({ metadata }: Pod, listers: Listers) => selector.matches(metadata.labels) && inScope(metadata.namespace!, listers);
+  return { key: term.topologyKey, selector, matches };
 }
+
+const podsMatching = ({ snapshot, listers }: Cycle, term: Term): ReadonlyMap<NodeInfo, number> =>
+  snapshot.countPods(term.selector, (pod) => term.matches(pod, listers));
 
 /** Returns the domains with pods whose required anti-affinity excludes this pod. */
 function existingAntiAffinityDomains({ pod, snapshot, listers }: Cycle): Domains {
   const domains = new Domains();
   for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
-    const required = terms(other.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
-    for (const term of required) if (term.matches(pod)) domains.add(term.key, counts);
+    for (const term of termsOf(other).antiAffinity) if (term.matches(pod, listers)) domains.add(term.key, counts);
   }
   return domains;
 }
@@ -139,28 +154,19 @@ function existingAntiAffinityDomains({ pod, snapshot, listers }: Cycle): Domains
  * Adds up by domain the weights of this pod's preferences for others, and of other pods' preferences and required affinity for
  * this one.
  */
-function preferredDomains({ pod, snapshot, listers }: Cycle, args: Args): Domains {
+function preferredDomains(cycle: Cycle, args: Args): Domains {
+  const { pod, snapshot, listers } = cycle;
   const domains = new Domains();
-  const podTerms = preferredTerms(pod, listers);
+  const own = termsOf(pod).preferred;
   // The setting only skips the work for pods without preferred terms of their own.
-  if (args.ignorePreferredTermsOfExistingPods && podTerms.length === 0) return domains;
-  for (const { term, weight } of podTerms) domains.add(term.key, snapshot.countPods(term.selector, term.matches), weight);
+  if (args.ignorePreferredTermsOfExistingPods && own.length === 0) return domains;
+  for (const { term, weight } of own) domains.add(term.key, podsMatching(cycle, term), weight);
   for (const { pod: other, counts } of snapshot.podsWithAffinity()) {
-    for (const { term, weight } of preferredTerms(other, listers)) if (term.matches(pod)) domains.add(term.key, counts, weight);
-    const hard = terms(other.spec.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, other, listers);
-    for (const term of hard) if (term.matches(pod)) domains.add(term.key, counts, args.hardPodAffinityWeight);
+    const { preferred, affinity: required } = termsOf(other);
+    for (const { term, weight } of preferred) if (term.matches(pod, listers)) domains.add(term.key, counts, weight);
+    for (const term of required) if (term.matches(pod, listers)) domains.add(term.key, counts, args.hardPodAffinityWeight);
   }
   return domains;
-}
-
-function preferredTerms(pod: Pod, listers: Listers): { term: Term; weight: number }[] {
-  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
-  const affinityTerms = podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
-  const antiAffinityTerms = podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
-  return [
-    ...affinityTerms.map((w) => ({ term: toTerm(w.podAffinityTerm, pod, listers), weight: w.weight })),
-    ...antiAffinityTerms.map((w) => ({ term: toTerm(w.podAffinityTerm, pod, listers), weight: -w.weight })),
-  ];
 }
 
 function normalize(scores: readonly number[]): number[] {
