@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../../support/cluster.ts";
+import { isAlive } from "../../../support/run.ts";
 import { ApiAccess } from "../api-access.ts";
 import { leaders } from "../herd-watch.ts";
 import { percentile, round, timed_s } from "../measure.ts";
@@ -36,7 +37,7 @@ export async function runHollow(nodes: number, controlPlanes: number) {
 async function startPods(cluster: TestCluster, pods: number) {
   const api = new ApiAccess(cluster.kubeconfig, { connections: 3, timeout_ms: 60_000 });
   const done = new AbortController();
-  const before = { leaders: await leaders(cluster), pids: new Set(componentPids(cluster)) };
+  const before = { leaders: await leaders(cluster), pids: componentPids(cluster) };
   try {
     await api.write("probe");
     const probes = Promise.all([
@@ -56,7 +57,7 @@ async function startPods(cluster: TestCluster, pods: number) {
       pods_per_s: round(pods / available_s, 0),
       get,
       patch,
-      restarts: before.pids.difference(new Set(componentPids(cluster))).size,
+      restarts: before.pids.filter((pid) => !isAlive(Number(pid))).length,
       leader_changes: after.transitions - before.leaders.transitions + Number(after.store !== before.leaders.store),
       not_ready: after.notReady - before.leaders.notReady,
       status_s: round(await timed_s(() => cluster.flotilla(["status"]))),
