@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { atMost, CompileError, compileWithCost, DYN, INT, listOf, mapOf, objectType, STRING } from "../index.ts";
+import { atMost, type CelType, CompileError, compileWithCost, DYN, INT, listOf, mapOf, objectType, STRING } from "../index.ts";
 import { MAX } from "./size.ts";
 
 /** The type of an object with ten pods of three ports each, names of at most 100 bytes, and a list of 1000 numbers. */
@@ -157,4 +157,14 @@ test("any input quickly gets a finite cost or is rejected", () => {
   const deep = `${"self.numbers.all(x, ".repeat(60)}true${")".repeat(60)}`;
   assert.equal(cost(deep), MAX);
   assert.ok(cost(Array.from({ length: 900 }, () => "self.name").join(" + ")) < MAX);
+});
+
+test("a part of a value that the expression creates has the size of the root variable, as upstream", () => {
+  const costWith = (self: CelType, expression: string) => compileWithCost(expression, { variables: { self } }, "self").cost;
+  assert.equal(costWith(atMost(STRING, 100), "self.split('/')[0].split('.').size()"), 43);
+  assert.equal(costWith(atMost(mapOf(STRING, STRING), 100), "(true ? self : self).name.contains('x')"), 12);
+});
+
+test("matches(text, pattern) costs 1 whatever the text's size, as upstream", () => {
+  assert.equal(cost("matches(url(self.name).getEscapedPath(), '^/v[0-9]+$')"), 14);
 });

@@ -28,8 +28,11 @@ export interface Estimate {
   readonly cost: number;
   readonly size: Size;
   readonly type: CelType;
-  /** The declared type that the path from a variable leads to. It is undefined for values that the expression creates. */
-  readonly declared: CelType | undefined;
+  /**
+   * The declared type that the path from a variable leads to. It is null if the path leads to nothing declared, and undefined for
+   * values that the expression creates.
+   */
+  readonly declared: CelType | null | undefined;
   /** The sizes of a list's elements, or of a map's keys and values, if the expression creates the list or map. */
   readonly entries: { readonly key: Size; readonly value: Size } | undefined;
   readonly literal?: Value;
@@ -50,7 +53,7 @@ export interface Checked {
   /** Selections that form a single name, such as google.protobuf.Duration. */
   readonly names: ReadonlySet<Node>;
   readonly variables: Readonly<Record<string, CelType>>;
-  /** The declaration for values that have none of their own (see loops.ts). */
+  /** The declaration for values that have none of their own (see `select`, `index` and loops.ts). */
   readonly root: CelType | undefined;
 }
 
@@ -130,7 +133,7 @@ export class Estimator {
   private reached(node: Node, cost: number, declared: CelType | null | undefined, known?: Size, entries?: Estimate["entries"]): Estimate {
     const type = this.typeOf(node);
     const size = sizeOf({ declared, type, size: known, entries });
-    return { cost, size, type, declared: declared ?? undefined, entries };
+    return { cost, size, type, declared, entries };
   }
 
   private sum(nodes: readonly Node[]): number {
@@ -152,9 +155,12 @@ export class Estimator {
     if (node.optional) return this.newValue(node, plus(operand.cost, 1));
     const known = operand.type.kind === "map" || operand.type.kind === "object";
     const { declared } = operand;
+    const cost = plus(operand.cost, known ? 1 : 0);
+    // Upstream takes the first step of every path for the root variable. A part of a created value therefore has the root's size.
+    if (declared === undefined) return this.reached(node, cost, this.checked.root);
     const entry = declared?.kind === "map" && declared.sizedFields ? declared.value : null;
     const field = declared?.kind === "object" ? (declared.field(node.field)?.type ?? null) : declared && entry;
-    return this.reached(node, plus(operand.cost, known ? 1 : 0), field);
+    return this.reached(node, cost, field);
   }
 
   private index(node: Extract<Node, { kind: "index" }>): Estimate {
@@ -163,6 +169,8 @@ export class Estimator {
     const cost = plus(plus(operand.cost, index.cost), 1);
     if (node.optional) return this.newValue(node, cost);
     const { declared, entries } = operand;
+    // As in `select`, unless the elements' sizes are known. Rules such as self.split('/')[0].split('.') depend on this.
+    if (declared === undefined && !entries) return this.reached(node, cost, this.checked.root);
     return this.reached(node, cost, declared && inner(declared), entries?.value);
   }
 

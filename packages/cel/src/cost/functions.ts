@@ -32,7 +32,8 @@ const isText = (name: string): boolean => name === "string" || name === "bytes";
 const reads = taking(1, ([text]) => ({ cost: textCost(text) }));
 /** For functions that read their whole first argument and return a text of the same length. */
 const rewrites = taking(1, ([text]) => ({ cost: textCost(text), size: text.size }));
-const matches = taking(2, ([text, pattern]) => ({ cost: patternCost(text, pattern) }));
+/** cel-go 0.26 only estimates text.matches(pattern), and not matches(text, pattern). A run is charged for both. */
+const matches = taking(2, ([text, pattern], { member }) => ({ cost: member ? patternCost(text, pattern) : 1 }));
 const finds = taking(2, ([text, pattern]) => ({ cost: patternCost(text, pattern), size: upTo(text.size.max) }));
 const compares = taking(2, (args, { parameters }) => ({
   cost: parameters.every((type) => isText(typeText(type))) ? compareCost(args[0], args[1]) : 1,
