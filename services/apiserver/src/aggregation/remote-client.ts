@@ -5,6 +5,7 @@ import { type Random, readJson } from "@flotilla/base";
 import { type Address, serviceEndpoint } from "../network/service-endpoint.ts";
 import type { WatchCache } from "../storage/watch-cache.ts";
 import type { Destination } from "../streams/forward.ts";
+import { trustOptions } from "../tls/ca-bundle.ts";
 import { serviceOf } from "./availability.ts";
 
 /** The client certificate by which extension servers recognize this server as their front proxy. */
@@ -53,7 +54,7 @@ export class RemoteClient {
       ...this.client,
       servername,
       ...(insecureSkipTLSVerify ? { rejectUnauthorized: false } : {}),
-      ...(caBundle ? { ca: Buffer.from(caBundle, "base64").toString() } : {}),
+      ...trustOptions(caBundle),
     };
   }
 

@@ -17,6 +17,7 @@ describe("the webhook client", () => {
     requestCount++;
     request.resume();
     const path = request.url!.split("?")[0];
+    if (path?.includes("echo")) return void response.end(JSON.stringify(path));
     if (path === "/never") return;
     if (path === "/slow") return void setTimeout(() => response.end('{"ok":true}'), 1_500);
     if (path === "/close") return void request.socket.destroy();
@@ -40,6 +41,16 @@ describe("the webhook client", () => {
     await assert.rejects(post("/no"), /an error on the server .* has prevented the request from succeeding/);
     const other = Buffer.from(createCa("other", env).cert).toString("base64");
     await assert.rejects(post("/", 10_000, other), /certificate signed by unknown authority/);
+  });
+
+  test("a bundle may have the server's own certificate instead of its CA, but not another one of that CA", async () => {
+    assert.deepEqual(await post("/", 10_000, btoa(pair.cert)), { ok: true });
+    const sibling = issue(issuer, { subject: { commonName: "w" }, usages: ["server"], altNames: ["127.0.0.1"] }, env);
+    await assert.rejects(post("/", 10_000, btoa(sibling.cert)), /certificate signed by unknown authority/);
+  });
+
+  test("repeated and trailing slashes are removed from the path", async () => {
+    assert.equal(await post("//echo//path/"), "/echo/path");
   });
 
   test("a timeout on a reused connection is reported once, and the request isn't repeated", async () => {

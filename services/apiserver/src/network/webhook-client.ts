@@ -2,6 +2,7 @@ import { Agent, request as httpsRequest } from "node:https";
 import { isIP } from "node:net";
 import { type Clock, formatDuration, joinHostPort, type Random, readJson, type Tracer } from "@flotilla/base";
 import type { WatchCache } from "../storage/watch-cache.ts";
+import { trustOptions } from "../tls/ca-bundle.ts";
 import { type Address, serviceEndpoint } from "./service-endpoint.ts";
 
 /** The address of a webhook, as in the clientConfig of admission and conversion configurations. */
@@ -147,8 +148,7 @@ export class WebhookClient {
 
   private agentOf({ caBundle }: WebhookTarget, host: string): Agent {
     const key = `${host}\n${caBundle ?? ""}`;
-    const ca = caBundle ? { ca: Buffer.from(caBundle, "base64").toString() } : {};
-    const agent = this.agents.get(key) ?? new Agent({ keepAlive: true, maxFreeSockets: IDLE_CONNECTIONS_MAX, ...ca });
+    const agent = this.agents.get(key) ?? new Agent({ keepAlive: true, maxFreeSockets: IDLE_CONNECTIONS_MAX, ...trustOptions(caBundle) });
     // Move the agent to the end of the map, so that the first one is the least recently used.
     this.agents.delete(key);
     this.agents.set(key, agent);
@@ -170,9 +170,17 @@ export class WebhookClient {
 /** Returns the webhook's URL for error messages. For services it contains the port even if that is 443, as upstream. */
 function urlText({ url, service }: WebhookTarget, timeout_ms: number): string {
   const query = `timeout=${formatDuration(timeout_ms)}`;
-  if (url !== undefined) return `${url}${url.includes("?") ? "&" : "?"}${query}`;
+  if (url !== undefined) return `${withCleanPath(url)}${url.includes("?") ? "&" : "?"}${query}`;
   const { namespace, name, path = "/", port = 443 } = service!;
-  return `https://${name}.${namespace}.svc:${port}${path.startsWith("/") ? path : `/${path}`}?${query}`;
+  return `${withCleanPath(`https://${name}.${namespace}.svc:${port}/${path}`)}?${query}`;
+}
+
+/**
+ * Removes repeated and trailing slashes from a URL's path, as client-go does. The URLs that envtest registers have paths such as
+ * "//validate", which a server in Go would answer with a redirect.
+ */
+function withCleanPath(url: string): string {
+  return url.replace(/^(https:\/\/[^/?]*)([^?]*)/, (_, origin, path: string) => `${origin}/${path.split("/").filter(Boolean).join("/")}`);
 }
 
 /** Returns upstream's error message for a response that isn't a success. */

@@ -16,7 +16,7 @@ export interface Destination {
   /** Path and query at that server. */
   path: string;
   /** Client certificate, and how to verify the server's certificate. Only for https. */
-  tls?: Pick<RequestOptions, "ca" | "cert" | "key" | "rejectUnauthorized" | "servername">;
+  tls?: Pick<RequestOptions, "ca" | "allowPartialTrustChain" | "cert" | "key" | "rejectUnauthorized" | "servername">;
   /** Headers that replace those of the client. */
   headers?: Record<string, string | string[]>;
   /** Rewrites Location headers and the links of HTML pages, so that they point back to this server. */

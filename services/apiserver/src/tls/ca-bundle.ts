@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
+import type { DetailedPeerCertificate, SecureContextOptions, TLSSocket } from "node:tls";
 
 const BLOCK = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
@@ -46,4 +46,12 @@ export function chainOf(socket: Pick<TLSSocket, "getPeerCertificate">): X509Cert
     at = at.issuerCertificate as DetailedPeerCertificate | undefined;
   }
   return chain;
+}
+
+/**
+ * Returns the TLS options with which a client trusts the caBundle (base64) of a webhook or APIService, or the system's CAs without one.
+ * Go trusts every certificate in a bundle, also an intermediate CA or the server's own. By default OpenSSL only trusts self-signed ones.
+ */
+export function trustOptions(caBundle: string | undefined): Pick<SecureContextOptions, "ca" | "allowPartialTrustChain"> {
+  return caBundle ? { ca: Buffer.from(caBundle, "base64").toString(), allowPartialTrustChain: true } : {};
 }
