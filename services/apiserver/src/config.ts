@@ -1,9 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import type { ResourceDefinition } from "@flotilla/api";
-import type { Clock } from "@flotilla/base";
-import { type IpRange, parseCidr } from "@flotilla/base";
-import { FlagError, type Flags } from "@flotilla/process";
+import { addressAt, type IpRange, parseCidr } from "@flotilla/base";
+import { type BaseDeps, FlagError, type Flags } from "@flotilla/process";
 import { type PluginSettings, readPluginSettings } from "./admission/config-file.ts";
 import type { AuditConfig } from "./audit/create.ts";
 import type { AuthenticationSettings } from "./authn/jwt/create.ts";
@@ -14,6 +13,7 @@ import { authenticationSettings } from "./flags/authentication.ts";
 import { enabledResources } from "./flags/runtime-config.ts";
 import type { FLAGS } from "./flags.ts";
 import type { Lifetimes } from "./special/token.ts";
+import { servingFiles } from "./tls/cert-dir.ts";
 import { type CertificateFiles, Certificates, type CertificateTexts } from "./tls/certificates.ts";
 
 /** The server's configuration, with the contents of the files that the flags name. */
@@ -63,22 +63,18 @@ export interface Config {
 }
 
 /**
- * Builds the configuration from the flags, and reads the files they reference.
+ * Builds the configuration from the flags, and reads the files they reference. It may generate a certificate in --cert-dir.
  * @throws FlagError for a missing or invalid flag, and Error for an unreadable file.
  */
-export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Promise<Config> {
+export async function readConfig(flags: Flags<typeof FLAGS>, deps: BaseDeps): Promise<Config> {
   const file = (path: string | undefined) => (path === undefined ? Promise.resolve(undefined) : readFile(path, "utf8"));
-  const requireFlag = (name: keyof typeof FLAGS): string => {
-    const value = flags[name];
-    if (!value || (Array.isArray(value) && value.length === 0)) throw new FlagError(`--${name} is required`);
-    return String(value);
-  };
-  requireFlag("etcd-servers");
+  if (flags["etcd-servers"].length === 0) throw new FlagError("--etcd-servers is required");
   const pem = async (entries: Record<string, string | undefined>) => {
     const read = await Promise.all(Object.entries(entries).map(async ([name, path]) => [name, await file(path)] as const));
     return Object.fromEntries(read.filter(([, text]) => text !== undefined)) as Record<string, string>;
   };
-  const tlsFiles = { cert: requireFlag("tls-cert-file"), key: requireFlag("tls-private-key-file"), ca: flags["client-ca-file"] };
+  const advertiseAddress = flags["advertise-address"] ?? firstAddress(flags["bind-address"]);
+  const serviceCidrs = serviceRanges(flags["service-cluster-ip-range"]);
   const admissionFile = flags["admission-control-config-file"];
   const issuers = flags["service-account-issuer"];
   if (issuers.length === 0 || issuers.includes("")) throw new FlagError("--service-account-issuer can not be empty");
@@ -95,8 +91,8 @@ export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Prom
     bindAddress: flags["bind-address"],
     securePort: flags["secure-port"],
     grpcPort: flags["grpc-port"],
-    advertiseAddress: flags["advertise-address"] ?? firstAddress(flags["bind-address"]),
-    tls: { files: tlsFiles, texts: await Certificates.read(tlsFiles) },
+    advertiseAddress,
+    tls: await tlsOf(deps, flags, [advertiseAddress, addressAt(serviceCidrs[0]!, 1)]),
     tokenFile: await file(flags["token-auth-file"]),
     authentication: await authenticationSettings(flags),
     privileged: flags["allow-privileged"],
@@ -116,7 +112,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Prom
     enableAdmission: flags["enable-admission-plugins"],
     disableAdmission: flags["disable-admission-plugins"],
     pluginSettings: admissionFile === undefined ? undefined : await readPluginSettings(admissionFile),
-    serviceCidrs: serviceRanges(flags["service-cluster-ip-range"]),
+    serviceCidrs,
     nodePorts: portRange(flags["service-node-port-range"]),
     endpointLeaseTtl_seconds: Math.max(1, Math.floor(flags["endpoint-lease-ttl"] / 1000)),
     eventTtl_seconds: Math.max(1, Math.floor(flags["event-ttl"] / 1000)),
@@ -128,7 +124,7 @@ export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Prom
     shutdownDelay_ms: flags["shutdown-delay-duration"],
     fairness: flags["enable-priority-and-fairness"],
     encryption: await encryptionOf(flags),
-    audit: await auditConfig(flags, clock),
+    audit: await auditConfig(flags, deps.clock),
     aggregation: {
       proxy: await pem({ cert: flags["proxy-client-cert-file"], key: flags["proxy-client-key-file"] }),
       requestHeader: {
@@ -152,6 +148,14 @@ export async function readConfig(flags: Flags<typeof FLAGS>, clock: Clock): Prom
 }
 
 type ParsedFlags = Flags<typeof FLAGS>;
+
+/** @param addresses those by which other hosts and pods reach this server */
+async function tlsOf(deps: BaseDeps, flags: ParsedFlags, addresses: string[]): Promise<Config["tls"]> {
+  const serving = { cert: flags["tls-cert-file"], key: flags["tls-private-key-file"], directory: flags["cert-dir"] };
+  const local = isWildcard(flags["bind-address"]) ? "localhost" : flags["bind-address"];
+  const files = { ...servingFiles(deps, serving, [...addresses, local]), ca: flags["client-ca-file"] };
+  return { files, texts: await Certificates.read(files) };
+}
 
 async function encryptionOf(flags: ParsedFlags): Promise<Config["encryption"]> {
   const path = flags["encryption-provider-config"];
@@ -193,9 +197,11 @@ function portRange(text: string): { first: number; last: number } {
   return { first: Number(first), last: Number(last) };
 }
 
+const isWildcard = (address: string) => address === "0.0.0.0" || address === "::";
+
 /** Returns the bind address or, if that is the wildcard address, the node's first external IPv4 address, as upstream does. */
 function firstAddress(bind: string): string {
-  if (bind !== "0.0.0.0" && bind !== "::") return bind;
+  if (!isWildcard(bind)) return bind;
   const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
   return all.find(({ internal, family }) => !internal && family === "IPv4")?.address ?? "127.0.0.1";
 }

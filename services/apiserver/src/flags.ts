@@ -27,6 +27,11 @@ export const FLAGS = {
   ...flagSection("Secure serving", {
     "bind-address": { type: "string", default: "0.0.0.0", help: "The IP address on which to listen." },
     "secure-port": { type: "int", default: 6443, help: "The port on which to serve HTTPS with authentication and authorization." },
+    "cert-dir": {
+      type: "string",
+      default: "/var/run/kubernetes",
+      help: "Directory with apiserver.crt and apiserver.key, which are generated if they are missing. Ignored with --tls-cert-file.",
+    },
     "tls-cert-file": { type: "string", help: "File containing the x509 certificate for HTTPS." },
     "tls-private-key-file": { type: "string", help: "File containing the x509 private key matching --tls-cert-file." },
   }),

@@ -18,7 +18,7 @@ await runMain(
       deps.log.error("etcd was restored from a snapshot, exiting to restart with empty caches", { reason });
       deps.clock.setTimeout(() => process.exit(1), EXIT_DELAY_MS);
     };
-    const config = await readConfig(flags, deps.clock);
+    const config = await readConfig(flags, deps);
     return startTraced(deps, { name: "apiserver" }, readTracingFile(flags), (deps) => createApiServer({ ...deps, onEtcdRestored }, config));
   },
 );

@@ -35,7 +35,7 @@ const defer = (fn: () => void) => void setImmediate(fn);
  */
 export async function createEtcd(deps: EtcdDeps, config: EtcdConfig): Promise<Component & { readonly replica: Replica }> {
   const { random, log, tracer } = deps;
-  const injection = (config.faultInjection ? withFaults : noFaults)({ ...deps, disk: deps.disk ?? nodeDisk() });
+  const injection = (config.faultInjection ? withFaults : noFaults)({ ...deps, disk: deps.disk ?? nodeDisk({ syncs: config.fsync }) });
   const { clock, disk } = injection;
   const peerTls = clientTls(config.peerTls, log);
   const onDiskFailure = (error: Error) => deps.exit(walFailure(error, config.dataDir), error);

@@ -120,6 +120,7 @@ export const FLAGS = {
     default: 0,
     help: "Number of samples to collect per million spans. Calls that a client has sampled are always traced.",
   },
+  "unsafe-no-fsync": { type: "bool", default: false, help: "Disables fsync, unsafe, will cause data loss." },
   "log-level": { type: "string", default: "info", help: "Accepted for compatibility; see -v." },
   logger: { type: "string", default: "zap", help: "Accepted for compatibility." },
   ...ACCEPTED,
@@ -164,4 +165,6 @@ export interface EtcdConfig {
   readonly clientTls: TlsFiles | undefined;
   readonly peerTls: TlsFiles | undefined;
   readonly faultInjection: boolean;
+  /** If false, acknowledged writes survive a crash of the process, but not one of the host. */
+  readonly fsync: boolean;
 }

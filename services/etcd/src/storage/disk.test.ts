@@ -27,3 +27,15 @@ test("a file that was closed during a write corrupts no other file", async () =>
     rmSync(dir, { recursive: true, force: true });
   }
 });
+
+test("with --unsafe-no-fsync, data reaches the file, but nothing waits for the disk", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "disk-test-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  const file = await nodeDisk({ syncs: false }).open(join(dir, "wal"), 0);
+  assert.equal(file.appendSynced, undefined);
+  await file.append(Buffer.from("entry"));
+  // A real fsync runs in another thread, and can't finish before the next microtasks.
+  assert.equal(await Promise.race([file.sync(), Promise.resolve("waiting")]), undefined);
+  assert.equal(readFileSync(join(dir, "wal"), "utf8"), "entry");
+  await file.close();
+});

@@ -30,7 +30,8 @@ const syncData = promisify(fdatasync);
  */
 const hasSyncingWrites = () => platform() === "linux";
 
-export function nodeDisk(): Disk {
+/** @param options `syncs: false` leaves it to the kernel when data reaches the disk (--unsafe-no-fsync) */
+export function nodeDisk({ syncs = true } = {}): Disk {
   return {
     mkdir: (path) => void mkdirSync(path, { recursive: true, mode: 0o700 }),
     list(path) {
@@ -46,13 +47,14 @@ export function nodeDisk(): Disk {
     async open(path, keep_bytes) {
       const fd = await openFile(path, keep_bytes === 0 ? "w" : "r+", 0o600);
       await truncate(fd, keep_bytes);
+      if (!syncs) return { ...nodeFile(fd, undefined, keep_bytes), sync: async () => {} };
       await syncDirectory(dirname(path));
       const syncing = hasSyncingWrites() ? await openFile(path, constants.O_WRONLY | constants.O_DSYNC) : undefined;
       return nodeFile(fd, syncing, keep_bytes);
     },
     async rename(from, to) {
       renameSync(from, to);
-      await syncDirectory(dirname(to));
+      if (syncs) await syncDirectory(dirname(to));
     },
     remove: (path) => rmSync(path, { force: true }),
   };
