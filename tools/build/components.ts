@@ -35,6 +35,7 @@ const PROGRAMS = {
   kubeadm: "cluster/cli/src/kubeadm/main.ts",
   "node-tools": "cluster/cli/src/node-tools/main.ts",
   kubectl: "cluster/cli/src/kubectl/main.ts",
+  envtest: "cluster/cli/src/envtest/main.ts",
   flotillad: "cluster/flotillad/src/main.ts",
   "node-agent": "cluster/node-agent/src/main.ts",
   "snapshot-archive": "cluster/flotillad/src/snapshots/archive/main.ts",

@@ -76,7 +76,7 @@ const LARGE = [
   "tests/e2e/cluster/process-cluster.test.ts",
 ];
 /** These start no cluster, so they needn't wait until no other cluster runs. */
-const NO_CLUSTER = /^tests\/(e2e\/cluster\/etcd-|(e2e\/browsers|packaging\/(image|packages))\/smoke)/;
+const NO_CLUSTER = /^tests\/(e2e\/cluster\/etcd-|(e2e\/(browsers|envtest)|packaging\/(image|packages))\/smoke)/;
 
 function timeoutOf(file: string): number {
   if (file.startsWith(`${directoryOf("vm")}/`)) return TIMEOUTS_S.vm;

@@ -12,6 +12,7 @@ export const SUITES = {
   databases: "the verdicts of examples/databases, with the real Redis, PostgreSQL, Patroni, etcd and NATS",
   drills: "every cause of the drills with its shortcuts, and 200 random combinations, in virtual time and in a real cluster",
   engine: "a Docker engine that shares nothing with the client, as Docker Desktop's",
+  envtest: "the binaries of `flotilla envtest`, started as controller-runtime starts them",
   federation: "several clusters under one API",
   "getting-started": "the commands of docs/getting-started.md, and three public tutorials",
   helm: "the Helm chart, installed in a Flotilla cluster",

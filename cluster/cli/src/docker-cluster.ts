@@ -15,7 +15,7 @@ export interface DockerDeps {
 }
 
 /** These commands always run on the host. */
-const LOCAL = new Set(["up", "completion", "__complete", "help", "--help", "-h", "--version", "-V"]);
+const LOCAL = new Set(["envtest", "up", "completion", "__complete", "help", "--help", "-h", "--version", "-V"]);
 /** Commands that read host files, which the container can't see. */
 const READS_FILES = /^(image (load|add)|chaos run) /;
 /** Commands that write a file to the working directory, where it would be hard to find in the container. */

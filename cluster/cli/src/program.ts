@@ -7,6 +7,7 @@ import { clusterCommands } from "./commands/cluster.ts";
 import { completionCommands } from "./commands/completion.ts";
 import { doctorCommand } from "./commands/doctor.ts";
 import { hostDrillCommands } from "./commands/drill-host.ts";
+import { envtestCommand } from "./commands/envtest.ts";
 import { exportCommands } from "./commands/export.ts";
 import { federationCommands } from "./commands/federation.ts";
 import { imageCommands } from "./commands/image.ts";
@@ -46,6 +47,7 @@ function addCommands(program: Command, context: Context): void {
   labCommands(program, context);
   hostDrillCommands(program, context);
   hostCommands(program, context);
+  envtestCommand(program, context);
   completionCommands(program, context);
   groupCommands(program);
 }
