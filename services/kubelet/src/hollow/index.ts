@@ -1,3 +1,0 @@
-// Hollow nodes for other programs. `hollowPool` of @flotilla/api/hollow.ts describes their pools.
-
-export { type HollowNodes, type HollowNodesConfig, startHollowNodes } from "./app.ts";
