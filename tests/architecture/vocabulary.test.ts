@@ -16,6 +16,7 @@ const QUOTED = [
   /kubectl apply will no longer prune/, // kubectl
   /already present on machine|installed on the machine/, // the kubelet, cAdvisor
   /E_MACHINE/, // ELF
+  /cluster-control-plane-machine-set-operator/, // a repository of OpenShift
   /[sS]panProcessor/, // OpenTelemetry
   /"machines"[,\]]/, // a directory that earlier versions created
 ];
