@@ -33,7 +33,7 @@ const GROUPS: Record<string, Record<string, string>> = {
     hosts: "up berlin madrid",
   },
   "Experimental:": { cloud: "ls instances", federation: "join demo --name fleet" },
-  "Other:": { envtest: "", completion: "bash" },
+  "Other:": { envtest: " # the value for KUBEBUILDER_ASSETS", completion: "bash" },
 };
 
 /** Groups the commands in `--help` by task, and shows an example below each summary. */
@@ -42,7 +42,7 @@ export function groupCommands(program: Command): void {
   for (const [heading, commands] of Object.entries(GROUPS)) {
     for (const [name, example] of Object.entries(commands)) {
       const command = program.commands.find((each) => each.name() === name);
-      if (command) examples.set(command.helpGroup(heading), `${program.name()} ${name} ${example}`.trimEnd());
+      if (command) examples.set(command.helpGroup(heading), `${program.name()} ${name} ${example}`);
     }
   }
   program.commandsGroup("Other:").helpCommand("help [command]", "Show the help of a command");

@@ -163,6 +163,7 @@ test("a part of a value that the expression creates has the size of the root var
   const costWith = (self: CelType, expression: string) => compileWithCost(expression, { variables: { self } }, "self").cost;
   assert.equal(costWith(atMost(STRING, 100), "self.split('/')[0].split('.').size()"), 43);
   assert.equal(costWith(atMost(mapOf(STRING, STRING), 100), "(true ? self : self).name.contains('x')"), 12);
+  assert.ok(cost("self.words.map(w, w.split('/'))[0][0].contains('x')") >= UNBOUNDED, "only the first step leads to the root");
 });
 
 test("matches(text, pattern) costs 1 whatever the text's size, as upstream", () => {

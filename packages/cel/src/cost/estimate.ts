@@ -169,9 +169,10 @@ export class Estimator {
     const cost = plus(plus(operand.cost, index.cost), 1);
     if (node.optional) return this.newValue(node, cost);
     const { declared, entries } = operand;
+    if (declared !== undefined) return this.reached(node, cost, declared && inner(declared), entries?.value);
     // As in `select`, unless the elements' sizes are known. Rules such as self.split('/')[0].split('.') depend on this.
-    if (declared === undefined && !entries) return this.reached(node, cost, this.checked.root);
-    return this.reached(node, cost, declared && inner(declared), entries?.value);
+    const element = this.reached(node, cost, this.checked.root);
+    return entries && !isScalar(element.type) ? { ...element, size: entries.value } : element;
   }
 
   private conditional(node: Extract<Node, { kind: "conditional" }>): Estimate {
