@@ -6,7 +6,7 @@ import { takeCensus } from "./census.ts";
 import type { Sources } from "./collector.ts";
 import { pods } from "./objects/pods.ts";
 import { services } from "./objects/services.ts";
-import { UnlistedPods } from "./objects/unlisted-pods.ts";
+import { UnlistedPods } from "./unlisted-pods.ts";
 
 const pod = (owner: string, n: number, nodeName: string, ready = "True"): Pod =>
   ({

@@ -1,7 +1,7 @@
 import { entriesOf, type Key, podHealth } from "@flotilla/recording";
 import type { Census, NodeGroup } from "@flotilla/rpc/control";
 import type { Sources } from "./collector.ts";
-import type { UnlistedPod } from "./objects/unlisted-pods.ts";
+import type { UnlistedPod } from "./unlisted-pods.ts";
 
 /** `flotilla why` reads each example from the API. */
 const EXAMPLES_MAX = 20;

@@ -2,7 +2,7 @@ import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec } from "@flotilla/cluster-spec";
 import type { ClusterEntry, LiveTable, NodeEntry } from "@flotilla/recording";
-import type { UnlistedPods } from "./objects/unlisted-pods.ts";
+import type { UnlistedPods } from "./unlisted-pods.ts";
 
 /** The dependencies and shared state of collectors. */
 export interface Sources {

@@ -2,8 +2,8 @@ import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import { type ClusterEvent, entriesOf, LiveTable, Recording, type SegmentFiles } from "@flotilla/recording";
 import type { Collector, Sources } from "./collector.ts";
 import { type FrameListener, FrameStream, type ViewerSocket } from "./http/stream.ts";
-import { UnlistedPods } from "./objects/unlisted-pods.ts";
 import { Poller } from "./poller.ts";
+import { UnlistedPods } from "./unlisted-pods.ts";
 
 /** Changes are batched for this long. */
 const FRAME_MS = 50;

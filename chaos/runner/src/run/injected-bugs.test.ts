@@ -2,7 +2,7 @@
 // pass. tests/e2e/chaos/verdicts.test.ts does the same for cases that need real processes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiError, ConfigMaps, EndpointSlices, Pods } from "@flotilla/api";
+import { apiError, ConfigMaps, EndpointSlices, Nodes, Pods } from "@flotilla/api";
 import { METRICS } from "../measure/metrics.ts";
 import { toHtml } from "../report/html.ts";
 import { toJson, toJUnit } from "../report/machine-readable.ts";
@@ -225,6 +225,29 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     expect: { failedRequests: 0 },
     injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 500 : 0),
     reason: /failed requests: \d, and the limit is 0/,
+  },
+  "notReadyNodes: another node misses its heartbeats for a while": {
+    expect: { notReadyNodes: 0 },
+    injectBug(cluster, isBroken) {
+      cluster.onFault = () => {
+        const name = isBroken ? "cp1" : "worker1";
+        cluster.later(1000, () => cluster.setNodeReady(name, "Unknown"));
+        cluster.later(3000, () => cluster.setNodeReady(name, "True"));
+      };
+    },
+    reason: /other nodes NotReady: 1, and the limit is 0/,
+  },
+  "evictionRate: evictions stop after the first node": {
+    spec: { faults: serial({ ...pause(""), physicalmachineChaos: { action: "pause", mode: "all", address: ["cp1", "worker1"] } } as Step) },
+    expect: { evictionRate: { min: 0.2, max: 0.3 } },
+    injectBug(cluster, isBroken) {
+      const body = { spec: { taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }] } };
+      cluster.onFault = () => {
+        cluster.later(1000, () => cluster.api.patch(Nodes, "cp1", { type: "merge", body }));
+        if (!isBroken) cluster.later(4000, () => cluster.api.patch(Nodes, "worker1", { type: "merge", body }));
+      };
+    },
+    reason: /node eviction rate: 0\/s, and the minimum is 0\.2\/s/,
   },
   "recovery: the application comes back late": {
     spec: { steadyState: [probe()] },

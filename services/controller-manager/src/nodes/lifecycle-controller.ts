@@ -1,4 +1,5 @@
 import { findCondition, isConditionTrue, type Lease, Leases, type Node, Nodes, Pods, type Stored, type Taint } from "@flotilla/api";
+import type { ApiClient } from "@flotilla/client";
 import { selfKey } from "@flotilla/controller";
 import type { ManagerConfig } from "../config.ts";
 import { type Needs, startReconciler } from "../context.ts";
@@ -45,13 +46,13 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
       const time = { now_ms: clock.now(), monotonic_ms: clock.monotonic() };
       const plan = evaluateNodeHealth(node, lease, heartbeats.get(name), grace, time);
       heartbeats.set(name, plan.heartbeat);
-      const current = await updateNode(node, plan);
+      const current = await updateNode(client, node, plan);
       const posted = findCondition(current.status?.conditions, "Ready") !== undefined;
       if (posted && plan.readiness === "Unknown") await marks.mark(name, pods.lister.byIndex("node", name));
       else marks.forget(name);
       const eviction = decideEviction(current, plan.readiness, zones, limiter, config);
       const taints = planTaints(current, eviction.taint, clock.now());
-      if (taints) await writeTaints(current, taints);
+      if (taints) await writeTaints(client, current, taints);
       // Nothing can happen to a ready node before its grace period ends. Upstream notices that one monitor period later on average.
       const graceLeft_ms = plan.heartbeat.seen_ms + grace.monitor_ms - time.monotonic_ms;
       if (plan.readiness === "True") return { requeueAfter_ms: graceLeft_ms + config.nodeMonitorPeriod_ms };
@@ -59,17 +60,6 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
       return { requeueAfter_ms: Math.min(config.nodeMonitorPeriod_ms, eviction.wait_ms) };
     },
   });
-
-  /** Writes the node's conditions and deprecated labels, if they have changed. Returns the updated node. */
-  async function updateNode(node: Stored<Node>, { conditions }: HealthPlan): Promise<Stored<Node>> {
-    const current = conditions ? await client.updateStatus(Nodes, { ...node, status: { ...node.status, conditions } } as Node) : node;
-    const labels = planBetaLabels(current);
-    return labels ? client.patch(Nodes, node.metadata.name, { type: "merge", body: { metadata: { labels } } }) : current;
-  }
-
-  async function writeTaints({ metadata: { name, resourceVersion } }: Stored<Node>, taints: Taint[]): Promise<void> {
-    await client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
-  }
 
   /** Notes when a Lease was renewed. Thousands of nodes renew theirs every ten seconds, which needs no reconciliation. */
   function recordRenewal({ metadata, spec }: Stored<Lease>): void {
@@ -88,4 +78,15 @@ export function startNodeLifecycleController(context: Needs<"client" | "informer
   };
   controller.watch(leases, notReadyNodeKey, { on: ["update"] });
   recordNodeEvents(recorder, nodes);
+}
+
+/** Writes the node's conditions and deprecated labels, if they have changed. Returns the updated node. */
+async function updateNode(client: ApiClient, node: Stored<Node>, { conditions }: HealthPlan): Promise<Stored<Node>> {
+  const current = conditions ? await client.updateStatus(Nodes, { ...node, status: { ...node.status, conditions } } as Node) : node;
+  const labels = planBetaLabels(current);
+  return labels ? client.patch(Nodes, node.metadata.name, { type: "merge", body: { metadata: { labels } } }) : current;
+}
+
+async function writeTaints(client: ApiClient, { metadata: { name, resourceVersion } }: Stored<Node>, taints: Taint[]): Promise<void> {
+  await client.patch(Nodes, name, { type: "merge", body: { metadata: { resourceVersion }, spec: { taints } } });
 }

@@ -12,7 +12,7 @@ test("a process exit is reported even if its successor runs by the next poll", (
   const poll = (pid: number, startedMs: number) => {
     const etcd = NodeComponent.create({ component: "etcd", state: NodeComponent_State.RUNNING, pid, startedMs });
     const node = { name: "cp1", state: "running", context: { node: {} }, agent: { watchFast() {} }, knownComponents: () => [etcd] };
-    collector.poll({ all: () => [node], node: () => node } as never);
+    collector.poll({ all: () => [node], hollow: { list: () => [] } } as never);
   };
 
   poll(7, 1000);
