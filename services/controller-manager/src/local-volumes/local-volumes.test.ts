@@ -4,6 +4,7 @@ import {
   apiError,
   Events,
   Nodes,
+  type PersistentVolume,
   type PersistentVolumeClaim,
   PersistentVolumeClaims,
   PersistentVolumes,
@@ -183,6 +184,23 @@ test("the directory of a volume that only claims to be ours is not deleted", () 
     kind: "failed",
     why: "etc was not created by flotilla.dev/local-path",
   });
+});
+
+test("a volume on a hollow node is deleted without a helper pod", () => {
+  const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: ["hollow-1"] }];
+  const volume = asStored<PersistentVolume>({
+    metadata: { name: "pvc-1", annotations: { "pv.kubernetes.io/provisioned-by": "flotilla.dev/local-path" } },
+    spec: {
+      persistentVolumeReclaimPolicy: "Delete",
+      hostPath: { path: "/volumes/pvc-1" },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    },
+    status: { phase: "Released" },
+  });
+  const nextStep = (labels: Record<string, string>) =>
+    planRemoval(volume, undefined, [asStored({ metadata: { name: "hollow-1", labels } })]).kind;
+  assert.equal(nextStep({}), "start-helper");
+  assert.equal(nextStep({ "flotilla.dev/hollow": "true" }), "delete-volume");
 });
 
 test("the kubelet's expansion of variables doesn't change the directory that is deleted", async () => {

@@ -1,4 +1,5 @@
 import { type Node, type PersistentVolume, type Pod, PROVISIONED_BY, type Stored } from "@flotilla/api";
+import { isHollow } from "@flotilla/api/hollow.ts";
 import { escapeContainerArg } from "@flotilla/base";
 import { FINALIZER, HELPER_IMAGE, PROVISIONER } from "./provision.ts";
 
@@ -40,8 +41,8 @@ export function planRemoval(volume: Stored<PersistentVolume>, helper: Pod | unde
   if (helper) return { kind: "wait" };
   const hostname = spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions?.[0]?.values?.[0];
   const node = nodes.find((one) => (one.metadata.labels?.["kubernetes.io/hostname"] ?? one.metadata.name) === hostname);
-  // The node no longer exists, and neither does the directory.
-  if (!node) return { kind: "delete-volume" };
+  // The directory is gone with its node. A hollow node never had it, and a helper pod would run there forever.
+  if (!node || isHollow(node)) return { kind: "delete-volume" };
   return { kind: "start-helper", pod: helperPod(volume, node.metadata.name, path) };
 }
 
