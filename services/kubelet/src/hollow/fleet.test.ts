@@ -72,7 +72,7 @@ test("nodes register with the settings of their pool, and then only renew their 
 
 test("a pod is running after one write, and init containers and pods with a run time complete", async (t) => {
   const { run, client, addPod, statusOf } = await setUp(t);
-  await addPod("web", "hollow-1");
+  await addPod("web", "hollow-1", { spec: { securityContext: { runAsNonRoot: true }, containers: [{ name: "c", image: "nginx:1" }] } });
   await run(1000);
   assert.equal((await statusOf("web")).phase, "Running");
   assert.equal(client.writes("pods").filter(({ verb }) => verb === "patch").length, 1);
