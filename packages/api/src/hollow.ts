@@ -119,7 +119,12 @@ export function validateHollowPool(pool: HollowPool, path = "", errors = new Fie
     if ([HOLLOW_LABEL, POOL_LABEL, ZONE_LABEL].includes(key)) errors.invalid(`${path}labels`, key, "is set from the pool's name and zones");
     else if (KUBERNETES_LABEL.test(key) && !KUBELET_LABEL.test(key)) errors.invalid(`${path}labels`, key, "a kubelet may not set it");
   }
-  for (const [i, taint] of pool.taints.entries()) errors.invalidEach(`${path}taints[${i}]`, taint, taintErrors(taint));
+  const keysAndEffects = pool.taints.map((taint) => taint.replace(/=[^:]*/, ""));
+  for (const [i, taint] of pool.taints.entries()) {
+    const at = `${path}taints[${i}]`;
+    errors.invalidEach(at, taint, taintErrors(taint));
+    if (keysAndEffects.indexOf(keysAndEffects[i]!) < i) errors.invalid(at, taint, "taints must be unique by key and effect pair");
+  }
   if (pool.startLatency_ms < 0 || pool.startLatency_ms >= 120_000) {
     errors.invalid(`${path}startLatency`, `${pool.startLatency_ms}ms`, "must be below 2m, after which the kubelet gives up");
   }

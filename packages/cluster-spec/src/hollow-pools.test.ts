@@ -25,6 +25,7 @@ test("a pool whose nodes could not register is rejected", () => {
     ["resources: {pods: 300}", /at most 250/],
     ["labels: {kubernetes.io/role: x}", /a kubelet may not set it/],
     ["zones: [a b]", /\[0\]\.zones\[0\]/],
+    ["taints: [{key: a, effect: NoSchedule}, {key: a, value: b, effect: NoSchedule}]", /taints\[1\].*must be unique/],
     ["startLatency: soon", /must be a duration/],
   ] as const) {
     assert.throws(() => parse(`[{name: a, count: 1, ${fields}}]`), message);
