@@ -9,6 +9,7 @@ test("an object continues the trace of its last write for five minutes", () => {
   setTraceparent(object, SPAN, 0);
   assert.equal(traceparentOf(object, 299_000), SPAN);
   assert.equal(traceparentOf(object, 300_000), undefined);
+  assert.equal(traceparentOf(object, -300_000), undefined);
 });
 
 test("an untraced write removes our annotations, but not the one of a webhook", () => {

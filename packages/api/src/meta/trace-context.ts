@@ -17,7 +17,9 @@ interface Annotated {
 
 /** Returns the traceparent of the object's last write, or undefined if that wasn't traced or is too long ago. */
 export function traceparentOf({ metadata: { annotations } }: Annotated, now_ms: number): string | undefined {
-  return now_ms - parseRfc3339(annotations?.[TRACED_AT] ?? "") < TRACE_MS_MAX ? annotations?.[TRACEPARENT] : undefined;
+  // Users can write the annotations, so a time in the far future must not keep the object traced until then.
+  const distance_ms = Math.abs(now_ms - parseRfc3339(annotations?.[TRACED_AT] ?? ""));
+  return distance_ms < TRACE_MS_MAX ? annotations?.[TRACEPARENT] : undefined;
 }
 
 /** Records the span of a write in the object. If the write has none, this removes the record of an earlier one. */
