@@ -59,8 +59,9 @@ test("volumes are found on their nodes, and those elsewhere are external", () =>
   const paths = { own: OWN, mapped: "/var/lib/db", host: "/mnt/data", mounted: "/var/lib/shared/a", escaping: "/var/lib/../../mnt" };
   const keys = Object.entries(paths).map(([name, path]) => key(`persistentvolumes/${name}`, volume(path)));
   keys.push(key("persistentvolumes/nfs", { spec: { nfs: {}, claimRef: {} } }), key("persistentvolumes/unbound", { spec: { nfs: {} } }));
+  keys.push(key("persistentvolumes/hollow", volume("/old/nodes/hollow-1/var/lib/volumes/b")));
   const layout = clusterLayout("/old");
-  assert.deepEqual(externalVolumes(keys, layout, nodes), ["host", "mounted", "escaping", "nfs"]);
+  assert.deepEqual(externalVolumes(keys, layout, nodes, new Set(["hollow-1"])), ["host", "mounted", "escaping", "nfs"]);
   assert.deepEqual(
     nodes.map((node) => volumeImages(keys, layout, node).map(({ directory, sizeBytes }) => `${directory} ${sizeBytes}`)),
     [["var/lib/volumes/a 1048576", "var/lib/db 1048576"], ["var/lib/db 1048576"]],

@@ -77,7 +77,7 @@ async function copyState(
   const { layout } = cluster;
   const keys = await readKeys(etcd, signal);
   requireReadable(keys);
-  const external = skipExternalVolumes ? [] : externalVolumes(keys, layout, cluster.spec.nodes);
+  const external = skipExternalVolumes ? [] : externalVolumes(keys, layout, cluster.spec.nodes, cluster.hollow);
   if (external.length > 0) {
     throw new UsageError(
       `the data of these PersistentVolumes is outside of the nodes, and can't be saved: ${external.join(", ")}. ` +

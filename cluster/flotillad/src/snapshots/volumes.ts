@@ -1,4 +1,4 @@
-import { relative, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { LOCAL_PATH_FS_TYPE, type PersistentVolume, quantityValue, storageCapacity } from "@flotilla/api";
 import { hostPathOf, isWithin, type Layout, type NodeSpec } from "@flotilla/cluster-spec";
 import type { KeyLine } from "@flotilla/rpc/etcd/key-lines";
@@ -23,8 +23,22 @@ export const volumeImages = (keys: readonly KeyLine[], layout: Layout, node: Nod
     return directory ? [{ directory, sizeBytes: quantityValue(storageCapacity(volume)) }] : [];
   });
 
-/** Returns the names of the bound PersistentVolumes whose data isn't on a node, such as NFS shares and directories of the host. */
-export const externalVolumes = (keys: readonly KeyLine[], layout: Layout, nodes: readonly NodeSpec[]): string[] =>
+/** Returns the node in whose directory a volume is, as those of the default StorageClass are. */
+function nodeOf(layout: Layout, { spec }: PersistentVolume): string {
+  return relative(join(layout.state, "nodes"), resolve("/", spec?.hostPath?.path ?? "")).split("/")[0] ?? "";
+}
+
+/**
+ * Returns the names of the bound PersistentVolumes whose data isn't on a node, such as NFS shares and directories of the host. The volumes
+ * of hollow nodes have no data.
+ */
+export const externalVolumes = (
+  keys: readonly KeyLine[],
+  layout: Layout,
+  nodes: readonly NodeSpec[],
+  hollow: { has(node: string): boolean },
+): string[] =>
   objectsOf<PersistentVolume>(keys, "persistentvolumes")
     .filter((volume) => volume.spec?.claimRef && !nodes.some((node) => directoryOn(layout, node, volume)))
+    .filter((volume) => !hollow.has(nodeOf(layout, volume)))
     .map(({ metadata }) => metadata.name ?? "");
