@@ -106,6 +106,8 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
   if (
     !file.nodes ||
     file.cloud ||
+    file.hollowPools ||
+    file.tracing ||
     file.etcdBinary ||
     file.runtime ||
     file.apiPort ||
