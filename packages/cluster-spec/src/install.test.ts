@@ -8,8 +8,12 @@ test("the heap limits of the control plane grow with the cluster, and no flag ov
     ({ ...componentEnv(install, "kube-scheduler"), ...largeClusterEnv("kube-scheduler", nodes) }).NODE_OPTIONS;
   assert.deepEqual(
     [6, 101, 5000].map(limitWith),
-    [256, 512, 2048].map((mb) => `--max-old-space-size=${mb}`),
+    [
+      [16, 256],
+      [32, 512],
+      [64, 2048],
+    ].map(([young, old]) => `--max-semi-space-size=${young} --max-old-space-size=${old}`),
   );
-  assert.ok(!nodeCommand(install, "kube-scheduler").some((arg) => arg.startsWith("--max-old-space-size")));
+  assert.ok(!nodeCommand(install, "kube-scheduler").some((arg) => arg.startsWith("--max-")));
   assert.equal(largeClusterEnv("cloud-controller-manager", 5000), undefined);
 });

@@ -46,7 +46,19 @@ const HEAP_MB: Record<string, number> = {
   watchdog: 32,
 };
 
-/** The components whose memory grows with the cluster. Their heap limit is in the environment, where a static pod can override it. */
+/**
+ * The size of V8's young generation. With the small default, an API server that handles thousands of requests a second would spend
+ * an eighth of its time on garbage collection.
+ */
+const SEMI_SPACE_MB: Record<string, number> = {
+  "hollow-nodes": 64,
+  "kube-apiserver": 16,
+  "kube-controller-manager": 16,
+  "kube-scheduler": 16,
+};
+const SEMI_SPACE_MB_DEFAULT = 4;
+
+/** The components whose memory grows with the cluster. Their heap limits are in the environment, where a static pod can override them. */
 const GROWING = new Set(["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
 /** With up to this many nodes, those limits are multiplied by this factor. A change restarts the components, so there are few steps. */
 const HEAP_STEPS = [
@@ -56,27 +68,21 @@ const HEAP_STEPS = [
 ];
 const HEAP_FACTOR_MAX = 8;
 const HEAP_MB_MAX = 4096;
+const SEMI_SPACE_MB_MAX = 64;
 
-const heapFlag = (limit_mb: number): string => `--max-old-space-size=${limit_mb}`;
+/** @param factor a larger cluster also has more requests in flight, which must not outlive the young generation */
+function heapFlags(component: string, factor = 1): string[] {
+  const young_mb = (SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT) * factor;
+  const old_mb = (HEAP_MB[component] ?? HEAP_MB[bundleOf(component)] ?? 256) * factor;
+  return [`--max-semi-space-size=${Math.min(young_mb, SEMI_SPACE_MB_MAX)}`, `--max-old-space-size=${Math.min(old_mb, HEAP_MB_MAX)}`];
+}
 
 /** Returns the variables that raise a component's heap limit in a cluster with this many nodes, or undefined if its default suffices. */
 export function largeClusterEnv(component: string, nodes: number): { NODE_OPTIONS: string } | undefined {
   const factor = HEAP_STEPS.find((step) => nodes <= step.nodes)?.factor ?? HEAP_FACTOR_MAX;
   if (factor === 1 || !GROWING.has(component)) return undefined;
-  return { NODE_OPTIONS: heapFlag(Math.min(HEAP_MB[component]! * factor, HEAP_MB_MAX)) };
+  return { NODE_OPTIONS: heapFlags(component, factor).join(" ") };
 }
-
-/**
- * The size of V8's young generation. With the small default, an API server that handles thousands of requests a second would spend
- * an eighth of its time on garbage collection.
- */
-const SEMI_SPACE_MB: Record<string, number> = {
-  "hollow-nodes": 16,
-  "kube-apiserver": 16,
-  "kube-controller-manager": 16,
-  "kube-scheduler": 16,
-};
-const SEMI_SPACE_MB_DEFAULT = 4;
 
 /**
  * Components that rarely or never connect to a server with a certificate from a public CA. They load the system's CA bundle on demand. The
@@ -118,8 +124,7 @@ export function nodeCommand(install: Install, component: string): string[] {
     install.node,
     // Large enough for a component's startup allocations, which would otherwise be copied three times.
     "--min-semi-space-size=1",
-    `--max-semi-space-size=${SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT}`,
-    ...(GROWING.has(component) ? [] : [heapFlag(HEAP_MB[component] ?? HEAP_MB[bundle] ?? 256)]),
+    ...(GROWING.has(component) ? [] : heapFlags(component)),
     "--v8-pool-size=1",
     // With V8's defaults of 400 and 3000, a tenth of a boot's CPU time goes to optimizing code that is never hot again.
     "--invocation-count-for-maglev=10000",
@@ -141,7 +146,7 @@ const ETCD_MALLOC = { ...MALLOC, MALLOC_MMAP_THRESHOLD_: "131072", MALLOC_TRIM_T
 export function componentEnv(install: Install, component = "", { grpcTransport }: { grpcTransport?: string } = {}): Record<string, string> {
   return {
     ...(component === "etcd" ? ETCD_MALLOC : MALLOC),
-    ...(GROWING.has(component) && { NODE_OPTIONS: heapFlag(HEAP_MB[component]!) }),
+    ...(GROWING.has(component) && { NODE_OPTIONS: heapFlags(component).join(" ") }),
     PATH: install.path,
     NODE_COMPILE_CACHE: join(install.dist, ".compile-cache"),
     UV_THREADPOOL_SIZE: "2",

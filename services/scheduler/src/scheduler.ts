@@ -17,8 +17,8 @@ import { schedulerOf } from "./scheduler-name.ts";
 import type { SchedulingQueue } from "./scheduling-queue.ts";
 import { decisionAttributes, podSpan } from "./tracing.ts";
 
-/** Maximum number of concurrent binds. */
-const BINDS_LIMIT = 100;
+/** Maximum number of concurrent binds. More would only wait in the API server, and delay the requests of others. */
+const BINDS_LIMIT = 48;
 /** A bind that takes longer than this is stuck, since all API calls have deadlines. */
 const STUCK_MS = 5 * 60_000;
 /** Maximum number of decisions before the event loop runs again. */

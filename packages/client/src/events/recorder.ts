@@ -44,7 +44,7 @@ export interface EventRecorder {
 
 const QUEUE_MAX = 1_000;
 /** Maximum number of concurrent writes. It is above the scheduler's limit for binds, so that their events keep up. */
-const BATCH_MAX = 128;
+const BATCH_MAX = 96;
 const ATTEMPTS_MAX = 12;
 const RETRY_MS = 1_000;
 const MESSAGE_CHARS_MAX = 1_024;

@@ -46,7 +46,8 @@ interface Dialed {
   readonly ready: Deferred<void>;
 }
 
-const HEADS_MAX = 256;
+/** Bounds the cache of heads. Hollow nodes need a few for each of thousands of users on one channel. */
+const HEADS_MAX = 16_384;
 /** The header grpc-timeout has at most eight digits. Longer timeouts are only enforced by the client. */
 const SENT_TIMEOUT_MS_MAX = 99_999_999;
 

@@ -10,7 +10,7 @@ import {
 } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { ApiClient, EventRecorder, Informer } from "@flotilla/client";
-import { ControllerExpectations, isNamespaceTerminating, slowStart } from "@flotilla/controller";
+import { BATCH_MAX, ControllerExpectations, isNamespaceTerminating, slowStart } from "@flotilla/controller";
 import { observePods, showsDeletion } from "./pod-expectations.ts";
 
 /** Creates a pod from its template, with a reference to its controller. */
@@ -138,13 +138,15 @@ export async function forEachPod(
   pods: Stored<Pod>[],
   fn: (pod: Stored<Pod>) => Promise<void>,
 ): Promise<{ done: Stored<Pod>[]; error?: unknown }> {
-  const results = await Promise.allSettled(
-    pods.map((pod) =>
+  const results: PromiseSettledResult<void>[] = [];
+  for (let at = 0; at < pods.length; at += BATCH_MAX) {
+    const batch = pods.slice(at, at + BATCH_MAX).map((pod) =>
       fn(pod).catch((error) => {
         if (!isNotFound(error)) throw error;
       }),
-    ),
-  );
+    );
+    results.push(...(await Promise.allSettled(batch)));
+  }
   const error = results.find((result) => result.status === "rejected")?.reason;
   return { done: pods.filter((_, at) => results[at]?.status === "fulfilled"), error };
 }

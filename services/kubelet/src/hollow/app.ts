@@ -9,7 +9,7 @@ import { type HollowServerConfig, startHollowServer } from "./server.ts";
 import { RequestWindow } from "./window.ts";
 
 /** Enough to keep the API servers busy, and to let etcd commit many writes at once. */
-const REQUESTS_IN_FLIGHT_MAX = 128;
+const REQUESTS_IN_FLIGHT_MAX = 64;
 
 export interface HollowNodesConfig {
   /** Its user must be allowed to impersonate nodes, as an administrator is. */

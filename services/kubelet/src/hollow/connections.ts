@@ -49,15 +49,23 @@ export function connect(deps: BaseDeps & { readFile: ReadFile }, kubeconfig: Cli
   };
 }
 
-/** Every kubelet watches all objects of these kinds. Hollow nodes share one copy, since thousands wouldn't fit in memory. */
-const SHARED_KINDS: readonly ResourceType<unknown>[] = [Services, RuntimeClasses];
+/**
+ * Every kubelet watches all objects of these kinds. Hollow nodes share one copy, since thousands wouldn't fit in memory. Services only
+ * become environment variables, which nothing reads and which would take a sixth of the time to start a pod, so one of them is enough.
+ */
+const SHARED_KINDS = new Map<ResourceType<unknown>, Pick<InformerOptions<unknown>, "namespace" | "fieldSelector">>([
+  [Services, { namespace: "default", fieldSelector: "metadata.name=kubernetes" }],
+  [RuntimeClasses, {}],
+]);
 
 /** Returns the informers of one node: its own for its Node and its pods, and the `shared` ones for the kinds above. */
 export function informersOf(deps: BaseDeps & { client: ApiClient }, shared: InformerFactory): InformerFactory {
-  const own = createInformerFactory(deps);
+  const own = createInformerFactory({ ...deps, dropManagedFields: true });
   return {
     ...own,
-    informer: <T>(type: ResourceType<T>, options?: InformerOptions<T>) =>
-      (SHARED_KINDS.includes(type) ? shared : own).informer(type, options),
+    informer<T>(type: ResourceType<T>, options?: InformerOptions<T>) {
+      const filter = SHARED_KINDS.get(type);
+      return filter ? shared.informer(type, { ...options, ...filter }) : own.informer(type, options);
+    },
   };
 }

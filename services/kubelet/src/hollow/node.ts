@@ -137,7 +137,7 @@ class NodeTime implements RuntimeTime {
   }
 }
 
-/** The runtime keeps each container's configuration. With the variables of a hundred Services, that would be most of a pod's memory. */
+/** The runtime keeps each container's configuration. Its details would be much of a pod's memory. */
 const withoutDetails = (runtime: Runtime): Runtime => ({
   ...runtime,
   createContainer: (id, config, sandbox) => runtime.createContainer(id, { ...config, envs: [], mounts: [], linux: undefined }, sandbox),

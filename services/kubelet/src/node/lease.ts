@@ -46,7 +46,14 @@ async function renew(
     }));
   const node = deps.node();
   const owner = node ? [{ apiVersion: "v1", kind: "Node", name, uid: node.metadata.uid! }] : undefined;
-  const metadata = { ...current?.metadata, name, namespace: NAMESPACE, ...(owner ? { ownerReferences: owner } : {}) };
+  // The API server keeps the stored managedFields, and then needn't decode and validate a copy of them.
+  const metadata = {
+    ...current?.metadata,
+    managedFields: undefined,
+    name,
+    namespace: NAMESPACE,
+    ...(owner ? { ownerReferences: owner } : {}),
+  };
   const spec = { ...current?.spec, holderIdentity: name, leaseDurationSeconds: duration_s, renewTime: rfc3339Micro(clock.now()) };
   const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec } as Lease;
   return current ? client.update(Leases, lease) : client.create(Leases, lease);
