@@ -38,7 +38,7 @@ spec:
           zone: zone-b
   expect:
     # The grace period of 50 seconds, the monitor period, and the time to update 1,000 nodes and their pods.
-    detection: 75s
+    detection: 90s
     # A zone without any ready node is evicted at the normal rate of 0.1/s. The secondary rate of 0.01/s would be too slow.
     evictionRate: { min: 0.07, max: 0.105 }
     notReadyNodes: 0

@@ -18,6 +18,7 @@ export function startTtlController(context: Needs<"client" | "informers">): void
   const nodes = informers.informer(Nodes);
   const controller = startReconciler(context, [nodes], {
     name: "ttl",
+    workers: 5,
     reconcile: async (name) => {
       const node = nodes.lister.get(name);
       const count = nodes.lister.size;

@@ -1,6 +1,7 @@
 // Measures a whole cluster with thousands of hollow nodes: its start, its idle cost, and the start of ten pods on each node. Upstream's
 // kubemark needs a process for each node, so there is nothing to compare with on one host.
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Node } from "@flotilla/api";
 import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
 import { eventually } from "@flotilla/testing";
 import { TestCluster } from "../../../support/cluster.ts";
@@ -12,7 +13,7 @@ import { clusterUsage, total, type Usage } from "../usage.ts";
 
 const PODS_PER_NODE = 10;
 const REPLICAS = 500;
-const SETTLE_MS = 15_000;
+const SETTLE_POLL_MS = 10_000;
 const IDLE_MS = 30_000;
 const PODS_TIMEOUT_MS = 30 * 60_000;
 const PROBE_INTERVAL_MS = 100;
@@ -23,8 +24,8 @@ export async function runHollow(nodes: number, controlPlanes: number) {
   try {
     const size = ["--control-planes", String(controlPlanes), "--workers", "0", "--hollow-nodes", String(nodes)];
     const ready_s = await timed_s(() => cluster.flotilla(["up", ...size], { timeout_ms: PODS_TIMEOUT_MS }));
-    const start = { ready_s: round(ready_s, 1), ...used([], clusterUsage(cluster)) };
-    await sleep(SETTLE_MS);
+    const usage = used([], clusterUsage(cluster));
+    const start = { ready_s: round(ready_s, 1), settled_s: round(ready_s + (await timed_s(() => untilSettled(cluster))), 0), ...usage };
     const { cpu_s, memory_mb } = await usedDuring(cluster, () => sleep(IDLE_MS));
     const idle = { cores: round((cpu_s["total"]! * 1000) / IDLE_MS), cpu_s, memory_mb };
     console.error(`hollow: ${JSON.stringify({ start, idle })}`);
@@ -32,6 +33,15 @@ export async function runHollow(nodes: number, controlPlanes: number) {
   } finally {
     await cluster.destroy();
   }
+}
+
+/** Waits until the controllers have written each new node twice: to remove its taint, and to annotate it with a TTL. */
+async function untilSettled({ kubeconfig }: TestCluster): Promise<void> {
+  const api = new ApiAccess(kubeconfig, { timeout_ms: 60_000 });
+  const isSettled = ({ metadata, spec }: Node) =>
+    metadata.annotations?.["node.alpha.kubernetes.io/ttl"] !== undefined && !spec?.taints?.some(({ key }) => key.endsWith("/not-ready"));
+  const areSettled = async () => (await call(api, "GET", "/api/v1/nodes")).items.every(isSettled);
+  await eventually("the nodes are settled", areSettled, PODS_TIMEOUT_MS, SETTLE_POLL_MS).finally(() => api.close());
 }
 
 async function startPods(cluster: TestCluster, pods: number) {
