@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { existsSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { componentEnv, nodeCommand } from "@flotilla/cluster-spec";
+import { componentEnv, largeClusterEnv, nodeCommand } from "@flotilla/cluster-spec";
 import { kubeconfigYaml } from "@flotilla/pki";
 import type { BenchApiServer } from "../perf/bench/api-server.ts";
 import { ROOT } from "./run.ts";
@@ -43,6 +43,8 @@ export interface ControllersOptions {
   port?: number;
   managerFlags?: readonly string[];
   schedulerFlags?: readonly string[];
+  /** The size of the cluster, which determines the heap limits of our programs. */
+  nodes?: number;
   /** Flags for Node, such as --cpu-prof. Only used for our own programs. */
   nodeFlags?: readonly string[];
 }
@@ -93,12 +95,8 @@ export class Controllers {
       const upstreamBinary = isManager ? UPSTREAM.manager : UPSTREAM.scheduler;
       const command = implementation === "upstream" ? [upstreamBinary!] : flotillaCommand(component, nodeFlags);
       const flags = isManager ? manager : (options.schedulerFlags ?? []);
-      return run(
-        file(`${implementation}-${component.replace("kube-", "")}.log`),
-        dir,
-        [...command, ...common, ...flags],
-        componentEnv(INSTALL, component),
-      );
+      const env = { ...componentEnv(INSTALL, component), ...largeClusterEnv(component, options.nodes ?? 0) };
+      return run(file(`${implementation}-${component.replace("kube-", "")}.log`), dir, [...command, ...common, ...flags], env);
     });
     return new Controllers(components, children);
   }

@@ -6,7 +6,16 @@ export { type ClusterFile, parseClusterFile } from "./cluster-file.ts";
 export { activeShortcuts, FAILOVER_MODES, type Failover, failoverArgs, failoverFlags } from "./failover.ts";
 export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
 export { planPools } from "./hollow-pools.ts";
-export { bundleOf, componentCommand, componentEnv, type Install, installDirsOf, nodeCommand, WORKLOAD_IMAGE } from "./install.ts";
+export {
+  bundleOf,
+  componentCommand,
+  componentEnv,
+  type Install,
+  installDirsOf,
+  largeClusterEnv,
+  nodeCommand,
+  WORKLOAD_IMAGE,
+} from "./install.ts";
 export { clusterLayout, type Layout, type NodeLayout, nodeDirs, nodeLayout } from "./layout.ts";
 export { loadBalancerAddresses, loadBalancerRanges, localAddressCommands } from "./load-balancer-addresses.ts";
 export {

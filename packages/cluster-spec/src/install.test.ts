@@ -9,8 +9,8 @@ test("the heap limits of the control plane grow with the cluster, and no flag ov
   assert.deepEqual(
     [6, 101, 5000].map(limitWith),
     [
-      [16, 256],
-      [32, 512],
+      [4, 256],
+      [16, 512],
       [64, 2048],
     ].map(([young, old]) => `--max-semi-space-size=${young} --max-old-space-size=${old}`),
   );

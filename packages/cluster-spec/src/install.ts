@@ -50,38 +50,31 @@ const HEAP_MB: Record<string, number> = {
  * The size of V8's young generation. With the small default, an API server that handles thousands of requests a second would spend
  * an eighth of its time on garbage collection.
  */
-const SEMI_SPACE_MB: Record<string, number> = {
-  "hollow-nodes": 64,
-  "kube-apiserver": 16,
-  "kube-controller-manager": 16,
-  "kube-scheduler": 16,
-};
+const SEMI_SPACE_MB: Record<string, number> = { "hollow-nodes": 64, "kube-apiserver": 16 };
 const SEMI_SPACE_MB_DEFAULT = 4;
 
 /** The components whose memory grows with the cluster. Their heap limits are in the environment, where a static pod can override them. */
 const GROWING = new Set(["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
-/** With up to this many nodes, those limits are multiplied by this factor. A change restarts the components, so there are few steps. */
+/**
+ * With more than this many nodes, their old generation is multiplied by the factor. More requests are in flight too, and they must not
+ * outlive the young generation. A change restarts the components, so there are few steps.
+ */
 const HEAP_STEPS = [
-  { nodes: 100, factor: 1 },
-  { nodes: 500, factor: 2 },
-  { nodes: 2000, factor: 4 },
+  { nodes: 2000, factor: 8, young_mb: 64 },
+  { nodes: 500, factor: 4, young_mb: 16 },
+  { nodes: 100, factor: 2, young_mb: 16 },
 ];
-const HEAP_FACTOR_MAX = 8;
 const HEAP_MB_MAX = 4096;
-const SEMI_SPACE_MB_MAX = 64;
 
-/** @param factor a larger cluster also has more requests in flight, which must not outlive the young generation */
-function heapFlags(component: string, factor = 1): string[] {
-  const young_mb = (SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT) * factor;
-  const old_mb = (HEAP_MB[component] ?? HEAP_MB[bundleOf(component)] ?? 256) * factor;
-  return [`--max-semi-space-size=${Math.min(young_mb, SEMI_SPACE_MB_MAX)}`, `--max-old-space-size=${Math.min(old_mb, HEAP_MB_MAX)}`];
+function heapFlags(component: string, { factor = 1, young_mb = SEMI_SPACE_MB[component] ?? SEMI_SPACE_MB_DEFAULT } = {}): string[] {
+  const old_mb = Math.min((HEAP_MB[component] ?? HEAP_MB[bundleOf(component)] ?? 256) * factor, HEAP_MB_MAX);
+  return [`--max-semi-space-size=${young_mb}`, `--max-old-space-size=${old_mb}`];
 }
 
-/** Returns the variables that raise a component's heap limit in a cluster with this many nodes, or undefined if its default suffices. */
+/** Returns the variables that raise a component's heap limits in a cluster with this many nodes, or undefined if its defaults suffice. */
 export function largeClusterEnv(component: string, nodes: number): { NODE_OPTIONS: string } | undefined {
-  const factor = HEAP_STEPS.find((step) => nodes <= step.nodes)?.factor ?? HEAP_FACTOR_MAX;
-  if (factor === 1 || !GROWING.has(component)) return undefined;
-  return { NODE_OPTIONS: heapFlags(component, factor).join(" ") };
+  const step = HEAP_STEPS.find((each) => nodes > each.nodes);
+  return step && GROWING.has(component) ? { NODE_OPTIONS: heapFlags(component, step).join(" ") } : undefined;
 }
 
 /**

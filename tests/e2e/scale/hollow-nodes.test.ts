@@ -79,6 +79,7 @@ describe("a cluster with hollow nodes", { concurrency: 1, skip: process.getuid?.
   test("they reboot after a crash of their process, and with the cluster", async () => {
     process.kill(hollowPid(), "SIGKILL");
     await restarts(1);
+    assert.match((await cluster.status()).warnings.join(), /hollow nodes has crashed once/);
     const pid = hollowPid();
     await cluster.flotilla(["stop"]);
     assert.ok(!existsSync(`/proc/${pid}`));

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:https";
 import { join } from "node:path";
-import { componentEnv, nodeCommand } from "@flotilla/cluster-spec";
+import { componentEnv, largeClusterEnv, nodeCommand } from "@flotilla/cluster-spec";
 import { createClusterCas, issueAdmin, issueControlPlane } from "@flotilla/pki";
 import { systemRandom } from "@flotilla/process";
 import { freePorts } from "@flotilla/testing";
@@ -40,6 +40,8 @@ export interface BenchOptions {
   replicas?: number;
   /** Additional flags for the API servers. */
   flags?: readonly string[];
+  /** The size of the cluster, which determines the heap limits of our API servers. */
+  nodes?: number;
   /** How long the API servers may take until they are ready. */
   limit_ms?: number;
 }
@@ -62,13 +64,13 @@ export class BenchApiServer {
 
   /** @throws Error with the tail of a server's log if it isn't ready in time. All processes are stopped in that case */
   static async start(options: BenchOptions = {}): Promise<BenchApiServer> {
-    const { program = "ours", store: kind = "bundle", replicas: count = 1, flags = [], limit_ms = READY_MS_MAX } = options;
+    const { program = "ours", store: kind = "bundle", replicas: count = 1, flags = [], nodes = 0, limit_ms = READY_MS_MAX } = options;
     const etcd = await EtcdCluster.start(kind, 1);
     const replicas: Replica[] = [];
     try {
       writeCertificates(etcd.dir);
       const started = performance.now();
-      for (let i = 0; i < count; i++) replicas.push(await startReplica(etcd, i, program, flags));
+      for (let i = 0; i < count; i++) replicas.push(await startReplica(etcd, i, program, flags, nodes));
       await Promise.all(replicas.map((replica) => untilReady(replica, limit_ms)));
       return new BenchApiServer(etcd, replicas, performance.now() - started);
     } catch (error) {
@@ -115,7 +117,7 @@ async function stopAll(replicas: readonly Replica[], etcd: EtcdCluster): Promise
 
 const hasExited = ({ exitCode, signalCode, pid }: ChildProcess): boolean => exitCode !== null || signalCode !== null || pid === undefined;
 
-async function startReplica(etcd: EtcdCluster, index: number, program: Program, more: readonly string[]): Promise<Replica> {
+async function startReplica(etcd: EtcdCluster, index: number, program: Program, more: readonly string[], nodes: number): Promise<Replica> {
   const [port, grpcPort] = (await freePorts(2)) as [number, number];
   const file = (name: string) => join(etcd.dir, name);
   const log = file(`apiserver-${index}.log`);
@@ -133,7 +135,7 @@ async function startReplica(etcd: EtcdCluster, index: number, program: Program, 
     `--service-account-signing-key-file=${file("sa.key")}`,
     "--authorization-mode=Node,RBAC",
   ];
-  const env = { ...process.env, ...componentEnv(INSTALL, "kube-apiserver") };
+  const env = { ...process.env, ...componentEnv(INSTALL, "kube-apiserver"), ...largeClusterEnv("kube-apiserver", nodes) };
   const child = spawn(command!, [...args, ...flags, ...more], { stdio: ["ignore", output, output], cwd: etcd.dir, env });
   closeSync(output);
   child.on("error", () => {}); // the binary doesn't exist, which `untilReady` reports

@@ -7,9 +7,9 @@ import { type Implementation, NO_UPSTREAM, UPSTREAM } from "../../support/contro
 import { upstreamVersion } from "./api-server.ts";
 import { medians, round } from "./measure.ts";
 import { ControlPlane, type PerComponent } from "./scale/control-plane.ts";
-import { runDeployments } from "./scale/deployments.ts";
+import { DEPLOYMENT_NODES, runDeployments } from "./scale/deployments.ts";
 import { runHollow } from "./scale/hollow.ts";
-import { runScheduling, SCHEDULING_SERVER_FLAGS } from "./scale/scheduling.ts";
+import { runScheduling, SCHEDULING_NODES, SCHEDULING_SERVER_FLAGS } from "./scale/scheduling.ts";
 
 /** A run that takes longer has lost a component. */
 const RUN_TIMEOUT_MS = 15 * 60_000;
@@ -20,14 +20,15 @@ interface Result {
 }
 
 interface Scenario {
+  nodes: number;
   serverFlags?: readonly string[];
   run(plane: ControlPlane): Promise<Result>;
 }
 
 const SCENARIOS: Record<string, Scenario> = {
-  deployments: { run: (plane) => runDeployments(plane, false) },
-  spread: { run: (plane) => runDeployments(plane, true) },
-  scheduler: { serverFlags: SCHEDULING_SERVER_FLAGS, run: runScheduling },
+  deployments: { nodes: DEPLOYMENT_NODES, run: (plane) => runDeployments(plane, false) },
+  spread: { nodes: DEPLOYMENT_NODES, run: (plane) => runDeployments(plane, true) },
+  scheduler: { nodes: SCHEDULING_NODES, serverFlags: SCHEDULING_SERVER_FLAGS, run: runScheduling },
 };
 
 const HOLLOW = "hollow";
@@ -47,7 +48,7 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   if (unknown) throw new Error(`unknown scenario "${unknown}"; the scenarios are ${NAMES.join(", ")}`);
   const versions = { kubernetes: upstreamVersion(), etcd: realEtcdVersion() };
   const hasUpstream = Boolean(versions.kubernetes && versions.etcd && UPSTREAM.manager && UPSTREAM.scheduler);
-  if (!hasUpstream) console.error(NO_UPSTREAM);
+  if (!hasUpstream && names.some((name) => name !== HOLLOW)) console.error(NO_UPSTREAM);
   const available: Implementation[] = hasUpstream ? ["ours", "upstream"] : ["ours"];
   const sides = available.filter((side) => side === (values.only ?? side));
   const runs = Number(values.runs);
@@ -79,8 +80,8 @@ async function compare(name: string, sides: readonly Implementation[], runs: num
   return { ours, upstream, ratios };
 }
 
-async function runOnce({ serverFlags = [], run }: Scenario, side: Implementation): Promise<Result> {
-  const plane = await ControlPlane.start(side, serverFlags);
+async function runOnce({ nodes, serverFlags = [], run }: Scenario, side: Implementation): Promise<Result> {
+  const plane = await ControlPlane.start(side, nodes, serverFlags);
   const timeout = Promise.withResolvers<never>();
   const timer = setTimeout(() => timeout.reject(new Error(`${side} didn't finish in ${RUN_TIMEOUT_MS / 60_000} minutes`)), RUN_TIMEOUT_MS);
   try {

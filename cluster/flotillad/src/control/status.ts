@@ -45,7 +45,7 @@ export async function status(cluster: Cluster): Promise<StatusReply> {
     ],
     components,
     failoverShortcuts: activeShortcuts(spec),
-    warnings: [...disk, ...policies],
+    warnings: [...disk, ...policies, ...cluster.hollow.warnings()],
   };
 }
 

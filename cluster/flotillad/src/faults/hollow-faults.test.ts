@@ -16,6 +16,7 @@ async function setUp() {
   const sent: HollowState[] = [];
   const process = {
     pid: 1,
+    restarts: 0,
     async start() {},
     async stop() {},
     starting: async () => 0,

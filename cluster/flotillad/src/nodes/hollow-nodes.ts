@@ -2,7 +2,7 @@ import { type HollowNodeSpec, hollowNodesOf } from "@flotilla/api/hollow.ts";
 import { type Clock, type Logger, Mutex, type Timer } from "@flotilla/base";
 import { type ClusterSpec, hollowCountOf, nodeLeaseDuration_s } from "@flotilla/cluster-spec";
 import type { ClusterState } from "../config/index.ts";
-import type { HollowProcess } from "./hollow-process.ts";
+import { HOLLOW_COMPONENT, type HollowProcess } from "./hollow-process.ts";
 
 /** How soon a process that was restarted after a crash gets its nodes back. */
 const RESTART_CHECK_MS = 1000;
@@ -62,6 +62,14 @@ export class HollowNodes {
     const { desired, down, pausedHollow } = this.state;
     if (desired === "stopped" || this.setOf(down).has(name)) return "dead";
     return pausedHollow && this.setOf(pausedHollow).has(name) ? "paused" : "running";
+  }
+
+  /** Returns the warnings for `flotilla status`, whose components are those of real nodes. */
+  warnings(): string[] {
+    const { restarts } = this.deps.process;
+    if (restarts === 0 || this.nodes.size === 0) return [];
+    const times = restarts === 1 ? "once" : `${restarts} times`;
+    return [`the process of the hollow nodes has crashed ${times}, which rebooted all of them; see: flotilla logs ${HOLLOW_COMPONENT}`];
   }
 
   /** Runs the nodes of the current spec. It doesn't wait until they are Ready. Idempotent. */

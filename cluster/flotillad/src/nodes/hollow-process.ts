@@ -19,6 +19,8 @@ const RETRY_MS = 100;
 export interface HollowProcess {
   /** Undefined if it isn't running. */
   readonly pid: number | undefined;
+  /** How often it has exited unexpectedly. */
+  readonly restarts: number;
   /** Starts the process, or adopts that of an earlier flotillad. */
   start(spec: ClusterSpec): Promise<void>;
   stop(): Promise<void>;
@@ -70,6 +72,9 @@ export function createHollowProcess(
   return {
     get pid() {
       return supervised.process?.pid;
+    },
+    get restarts() {
+      return supervised.restartCount;
     },
     async start(spec) {
       const env = { now_ms: clock.now(), random };

@@ -1,10 +1,12 @@
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { GPU_RESOURCE, type HollowPool, hollowPool } from "@flotilla/api/hollow.ts";
-import { loadKubeconfig } from "@flotilla/client";
+import { createClient, loadKubeconfig } from "@flotilla/client";
 import { type Component, type FlagSpecs, type Flags, type MainDeps, runMain } from "@flotilla/process";
 import { bind, startServer } from "@flotilla/rpc";
 import { HollowNodesService } from "@flotilla/rpc/hollow";
 import { type HollowNodes, startHollowNodes } from "./app.ts";
+import { validatePools } from "./fleet.ts";
+import { checkNamesAreFree } from "./names.ts";
 
 const DEFAULTS = hollowPool({});
 
@@ -60,11 +62,16 @@ function serveControl(socket: string, nodes: HollowNodes) {
 async function start(flags: Flags<typeof FLAGS>, deps: MainDeps): Promise<Component> {
   const { kubeconfig, "control-socket": socket } = flags;
   if (!kubeconfig) throw new Error("--kubeconfig is required");
+  const config = loadKubeconfig(kubeconfig, readFile);
+  const pool = poolOf(flags);
+  validatePools([pool]);
+  const client = createClient({ ...deps, readFile }, config);
+  await checkNamesAreFree({ ...deps, client }, pool).finally(() => client.close());
   const nodes = await startHollowNodes(
     { ...deps, readFile },
     {
-      client: loadKubeconfig(kubeconfig, readFile),
-      pools: [poolOf(flags)],
+      client: config,
+      pools: [pool],
       server: { address: flags["node-ip"], port: flags.port },
       events: flags.events as "warnings" | "all",
     },

@@ -17,24 +17,27 @@ export type PerComponent = Record<string, number>;
 export class ControlPlane {
   readonly server: BenchApiServer;
   private readonly implementation: Implementation;
+  private readonly nodes: number;
   private controllers: Controllers | undefined;
 
-  private constructor(implementation: Implementation, server: BenchApiServer) {
+  private constructor(implementation: Implementation, nodes: number, server: BenchApiServer) {
+    this.nodes = nodes;
     this.implementation = implementation;
     this.server = server;
   }
 
   /** Starts etcd and the API server. */
-  static async start(implementation: Implementation, flags: readonly string[]): Promise<ControlPlane> {
+  static async start(implementation: Implementation, nodes: number, flags: readonly string[]): Promise<ControlPlane> {
     const store = implementation === "ours" ? "bundle" : "etcd";
-    return new ControlPlane(implementation, await BenchApiServer.start({ program: implementation, store, flags }));
+    return new ControlPlane(implementation, nodes, await BenchApiServer.start({ program: implementation, store, nodes, flags }));
   }
 
   startControllers(components: Controllers["components"]): void {
-    const { implementation, server } = this;
+    const { implementation, nodes, server } = this;
     const flags = implementation === "upstream" ? HIGH_QPS_FLAGS : [];
     const options = {
       implementation,
+      nodes,
       components,
       managerFlags: [...MANAGER_FLAGS, ...flags],
       schedulerFlags: flags,

@@ -6,7 +6,7 @@ import { Client, firstString, watchUntil } from "./client.ts";
 import type { ControlPlane } from "./control-plane.ts";
 import { createLeases, createNodes, nodeName, renewLeases, startPod } from "./fake-kubelets.ts";
 
-const NODES = 1000;
+export const DEPLOYMENT_NODES = 1000;
 const APPS = 100;
 const REPLICAS = 100;
 const PODS = APPS * REPLICAS;
@@ -22,9 +22,9 @@ export async function runDeployments(plane: ControlPlane, spread: boolean) {
   const [user, kubelets, heartbeats, prober] = await Promise.all([open(1), open(32), open(32), open(1)]);
   const done = new AbortController();
   try {
-    await createNodes(kubelets, NODES, CAPACITY);
-    await createLeases(kubelets, NODES);
-    const renewals = renewLeases(heartbeats, NODES, done.signal);
+    await createNodes(kubelets, DEPLOYMENT_NODES, CAPACITY);
+    await createLeases(kubelets, DEPLOYMENT_NODES);
+    const renewals = renewLeases(heartbeats, DEPLOYMENT_NODES, done.signal);
     plane.startControllers(["kube-controller-manager", "kube-scheduler"]);
     await Promise.race([untilSchedulable(user), renewals]);
 

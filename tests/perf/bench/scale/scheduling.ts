@@ -5,7 +5,7 @@ import { Client, watchUntil } from "./client.ts";
 import type { ControlPlane } from "./control-plane.ts";
 import { createNodes } from "./fake-kubelets.ts";
 
-const NODES = 5000;
+export const SCHEDULING_NODES = 5000;
 /** The pods that are scheduled before the measurement begins. */
 const INITIAL_PODS = 1000;
 const MEASURED_PODS = 10_000;
@@ -32,7 +32,7 @@ export const SCHEDULING_SERVER_FLAGS = ["--disable-admission-plugins=ServiceAcco
 export async function runScheduling(plane: ControlPlane) {
   const client = await Client.open(plane.server, 32);
   try {
-    await createNodes(client, NODES, CAPACITY);
+    await createNodes(client, SCHEDULING_NODES, CAPACITY);
     await client.repeat(INITIAL_PODS + MEASURED_PODS, () => client.send("POST", PODS, POD));
   } finally {
     client.close();
