@@ -5,7 +5,7 @@ import { simulateCluster } from "./simulate.ts";
 test("the same seed produces the same run, line by line", async () => {
   const traceOf = async () => {
     const trace: string[] = [];
-    const { fingerprint } = await simulateCluster({ seed: 7, print: (line) => trace.push(line) });
+    const { fingerprint } = await simulateCluster({ seed: 8, print: (line) => trace.push(line) });
     return { trace, fingerprint };
   };
   const once = await traceOf();
