@@ -7,7 +7,7 @@ export interface ReflectorDeps {
   clock: Clock;
   random: Random;
   log: Logger;
-  /** Saves about a third of the caches' memory. An update without managed fields leaves the stored ones as they are. */
+  /** Whether informers leave out `metadata.managedFields`. An update without managed fields leaves the stored ones as they are. */
   dropManagedFields?: boolean;
 }
 

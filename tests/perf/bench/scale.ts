@@ -51,7 +51,9 @@ export default async function bench(args: string[]): Promise<Record<string, unkn
   if (!hasUpstream && names.some((name) => name !== HOLLOW)) console.error(NO_UPSTREAM);
   const available: Implementation[] = hasUpstream ? ["ours", "upstream"] : ["ours"];
   const sides = available.filter((side) => side === (values.only ?? side));
+  if (sides.length === 0) throw new Error(`--only must be ${available.join(" or ")}, not "${values.only}"`);
   const runs = Number(values.runs);
+  if (!Number.isInteger(runs) || runs < 1) throw new Error(`--runs must be a positive integer, not "${values.runs}"`);
   const results: Record<string, unknown> = { runs, upstream: versions };
   for (const name of names) {
     results[name] = await (name === HOLLOW

@@ -57,7 +57,7 @@ export class ClusterView {
     return new Promise((resolve) => {
       let stop: (() => void) | undefined;
       let timer: Timer | undefined;
-      const objects = this.pods.lister.list().length + this.nodes.lister.list().length;
+      const objects = this.pods.lister.size + this.nodes.lister.size;
       const finish = (result: number | "never") => {
         resolve(result);
         stop?.();

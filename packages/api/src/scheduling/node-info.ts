@@ -44,7 +44,7 @@ export class NodeInfo {
   private readonly requestedAmounts: Amounts = new Map();
   /**
    * The amounts that every cycle reads. They are in one array because the time to evaluate a node is mostly that of its cache misses, and
-   * each lookup in a Map takes three.
+   * each lookup in a Map adds several.
    */
   private readonly totals = [0, 0, 0, 0, 0, 0, 0];
 

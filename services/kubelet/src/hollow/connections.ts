@@ -51,7 +51,7 @@ export function connect(deps: BaseDeps & { readFile: ReadFile }, kubeconfig: Cli
 
 /**
  * Every kubelet watches all objects of these kinds. Hollow nodes share one copy, since thousands wouldn't fit in memory. Services only
- * become environment variables, which nothing reads and which would take a sixth of the time to start a pod, so one of them is enough.
+ * become environment variables, which nothing reads and which would slow down the start of each pod, so one of them is enough.
  */
 const SHARED_KINDS = new Map<ResourceType<unknown>, Pick<InformerOptions<unknown>, "namespace" | "fieldSelector">>([
   [Services, { namespace: "default", fieldSelector: "metadata.name=kubernetes" }],
