@@ -76,6 +76,35 @@ status: {component: "", node: worker1, state: dead}`,
   ],
 );
 
+const READY_BUT_POWERED_OFF = `
+kind: Node
+metadata: {name: worker1}
+status: {conditions: [{type: Ready, status: "True"}]}
+---
+kind: ComponentState
+metadata: {name: worker1}
+status: {component: "", node: worker1, state: dead}`;
+
+check("a node that is powered off, during its grace period", READY_BUT_POWERED_OFF, [
+  "node/worker1 problem: Its kubelet has stopped reporting. It stays Ready until the node lifecycle controller's grace period has passed.",
+  "componentstate/worker1 problem: This node is powered off, so nothing on it is running.",
+]);
+
+check(
+  "a pod whose node is powered off, during the node's grace period",
+  `
+kind: Pod
+metadata: {name: web}
+spec: {nodeName: worker1, containers: [{name: web}]}
+status: {phase: Running}
+---${READY_BUT_POWERED_OFF}`,
+  [
+    "pod/web problem: Its node worker1 is not running. The control plane hasn't noticed that yet, so the pod's status is out of date.",
+    "pod/web fact: It is on worker1.",
+    "componentstate/worker1 problem: This node is powered off, so nothing on it is running.",
+  ],
+);
+
 const REPLICA_SET = `
 kind: ReplicaSet
 metadata: {name: web}

@@ -10,6 +10,12 @@ const PRESSURES: Record<string, Text> = {
   NetworkUnavailable: { en: "Its network is not set up.", es: "Su red no está configurada." },
 };
 
+const STOPPED_REPORTING: Text = { en: "Its kubelet has stopped reporting.", es: "Su kubelet ha dejado de informar." };
+const STILL_READY: Text = {
+  en: "Its kubelet has stopped reporting. It stays Ready until the node lifecycle controller's grace period has passed.",
+  es: "Su kubelet ha dejado de informar. Sigue en estado Ready hasta que termine el periodo de gracia del controlador de nodos.",
+};
+
 /** Explains why a node is NotReady, under pressure or cordoned. */
 export const nodeHealth: Rule<Node> = {
   about: [Nodes],
@@ -18,13 +24,9 @@ export const nodeHealth: Rule<Node> = {
     const findings: Finding[] = [];
     const ready = findCondition(node.status?.conditions, "Ready");
     const nodeState = snapshot.one(ComponentStates, node.metadata.name);
-    if (ready?.status === "Unknown" && nodeState && nodeState.status.state !== "running") {
-      findings.push({
-        severity: "problem",
-        text: { en: "Its kubelet has stopped reporting.", es: "Su kubelet ha dejado de informar." },
-        evidence: conditionOf(node, "Ready"),
-        because: [nodeState],
-      });
+    if (nodeState && nodeState.status.state !== "running") {
+      const text = ready?.status === "True" ? STILL_READY : STOPPED_REPORTING;
+      findings.push({ severity: "problem", text, evidence: conditionOf(node, "Ready"), because: [nodeState] });
     } else if (ready?.status === "Unknown") {
       findings.push({
         severity: "problem",
