@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type KubeObject, Nodes, type Pod, Pods, Services } from "@flotilla/api";
+import { Events, type KubeObject, Nodes, type Pod, Pods, Services } from "@flotilla/api";
 import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
 import { FakeClock } from "@flotilla/testing";
@@ -35,4 +35,18 @@ test("a sample has the real nodes with their pods and the examples, and no Servi
 test("a sample has the pods of the object that is explained", async () => {
   const service = { kind: "Service", metadata: { namespace: "default", name: "web" }, spec: { selector: { app: "web" } } };
   assert.deepEqual((await namesRead(service))[1], ["dns-1", "web-1", "web-2"]);
+});
+
+test("a sample has the normal events of workloads only if one of them has failed to create a pod", async () => {
+  const api = new FakeApiClient(new FakeClock());
+  const involvedObject = { kind: "ReplicaSet", namespace: "default", name: "web" };
+  const record = (type: string, reason: string) =>
+    api.seed(Events, { metadata: { namespace: "default", name: reason }, type, reason, involvedObject });
+  const census = { groups: [], unreadyPodCount: 0, unhealthyNodes: [], unreadyPods: [], servicesWithoutEndpoints: [] };
+  const eventsRead = async () =>
+    (await readSample(api, census, undefined, new AbortController().signal)).get(Events.kind)?.map(({ metadata }) => metadata.name);
+  record("Normal", "SuccessfulCreate");
+  assert.deepEqual(await eventsRead(), []);
+  record("Warning", "FailedCreate");
+  assert.deepEqual(await eventsRead(), ["FailedCreate", "SuccessfulCreate"]);
 });

@@ -23,11 +23,10 @@ import type { Census } from "@flotilla/rpc/control";
 const WORKLOAD_PODS_MAX = 500;
 const NODES_MAX = 50;
 const SAMPLED: readonly ResourceType[] = [Pods, Nodes, Events];
-/** The rules find the most frequent warnings in the pods' conditions too. Pods and nodes also cause nearly all normal events. */
-const EVENT_SELECTORS = [
-  "type=Warning,reason!=NodeNotReady,reason!=FailedScheduling",
-  "type=Normal,involvedObject.kind!=Pod,involvedObject.kind!=Node",
-];
+/** The rules find the most frequent warnings in the pods' conditions too. */
+const WARNINGS = "type=Warning,reason!=NodeNotReady,reason!=FailedScheduling";
+/** Pods and nodes cause nearly all normal events. */
+const NORMAL_EVENTS = "type=Normal,involvedObject.kind!=Pod,involvedObject.kind!=Node";
 
 /**
  * Reads the kinds with few objects completely. Of the others, it reads the real nodes with their pods, the examples of the census, and
@@ -57,13 +56,18 @@ export async function readSample(
     list(type, { namespace, fieldSelector: `metadata.name=${name}` });
   const getPod = (id: string) => getNamed(Pods, id.slice(id.indexOf("/") + 1), id.slice(0, id.indexOf("/")));
 
+  // Each query for events makes the API server scan all of them, so only those are made whose results the rules use.
+  const isPodOrNode = subject?.kind === Pods.kind || subject?.kind === Nodes.kind;
   await Promise.all([
     ...NEEDED.filter((type) => !SAMPLED.includes(type)).map((type) => list(type)),
-    ...EVENT_SELECTORS.map((fieldSelector) => list(Events, { fieldSelector })),
-    subject && list(Events, { fieldSelector: `involvedObject.name=${subject.metadata.name}` }),
+    list(Events, { fieldSelector: WARNINGS }),
+    isPodOrNode && list(Events, { fieldSelector: `involvedObject.name=${subject.metadata.name}` }),
     list(Nodes, { labelSelector: `!${HOLLOW_LABEL}` }),
     ...census.unreadyPods.map(getPod),
   ]);
+  // Normal events say what a claim is waiting for, and whether a workload has created pods since it failed to.
+  if (all(PersistentVolumeClaims).some(isClaimStuck) || all(Events).some(({ reason }) => reason === "FailedCreate"))
+    await list(Events, { fieldSelector: NORMAL_EVENTS });
   if (subject?.kind === Pods.kind) add(Pods, [subject]);
   const withoutEndpoints = (service: Service) => census.servicesWithoutEndpoints.includes(idOf(service));
   const owners = subject ? [subject] : [...all(Services).filter(withoutEndpoints), ...all(PersistentVolumeClaims).filter(isClaimStuck)];

@@ -21,9 +21,16 @@ interface Sources {
 /** With more hollow nodes than this, only a sample of the cluster is read. */
 const HOLLOW_NODES_MAX = 20;
 
-/** Returns the census if the cluster is too large to be read completely. */
+/**
+ * Returns the census if the cluster is too large to be read completely. Its unhealthy nodes then include an example from each zone of
+ * those that aren't running, because the API reports them as Ready until their grace period has passed.
+ */
 export function censusIfLarge({ nodes, census }: Pick<StatusReply, "nodes" | "census">): Census | undefined {
-  return nodes.filter(({ pool }) => pool).length > HOLLOW_NODES_MAX ? census : undefined;
+  const hollow = nodes.filter(({ pool }) => pool);
+  if (!census || hollow.length <= HOLLOW_NODES_MAX) return undefined;
+  const stopped = hollow.filter(({ state }) => state !== "running");
+  const examples = [...Map.groupBy(stopped, ({ pool, zone, state }) => `${pool}/${zone}/${state}`).values()].map(([node]) => node!.name);
+  return { ...census, unhealthyNodes: [...new Set([...census.unhealthyNodes, ...examples.slice(0, HOLLOW_NODES_MAX)])] };
 }
 
 /**
