@@ -78,7 +78,7 @@ services:
     command: [/opt/flotilla/monitoring/setup.sh]
     labels: { io.flotilla.cluster: "no" }
     depends_on: { flotilla: { condition: service_healthy }, cp1: { condition: service_healthy } }
-    volumes: ["state:/var/lib/flotilla:ro", "monitoring:/monitoring"]
+    volumes: ["state:/var/lib/flotilla:ro", "monitoring:/monitoring", "grafana:/monitoring/grafana"]
 
   prometheus:
     <<: *monitoring
@@ -100,7 +100,8 @@ services:
       GF_AUTH_ANONYMOUS_ORG_ROLE: Editor
       GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"
       GF_ANALYTICS_REPORTING_ENABLED: "false"
-    volumes: ["monitoring:/monitoring:ro"]
+    # The other volume has Prometheus' token, which Grafana must not read.
+    volumes: ["grafana:/monitoring/grafana:ro"]
     ports: ["127.0.0.1:${FLOTILLA_GRAFANA_PORT:-3000}:3000"]
 
   # It receives OTLP on port 4317, and keeps the latest traces in memory.
@@ -114,3 +115,4 @@ volumes:
   state:
     name: ${FLOTILLA_VOLUME:-flotilla-compose}
   monitoring:
+  grafana:

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Fills the volume /monitoring for the profile `monitoring` of docker-compose.yml: with the files next to this script, and with the
-# credentials of a service account for Prometheus. Only this container sees the cluster's state, which has its keys.
+# Fills the volumes /monitoring and /monitoring/grafana for the profile `monitoring` of docker-compose.yml: with the files next to this
+# script, and with the credentials of a service account for Prometheus. Only this container sees the cluster's state, which has its keys.
 set -eu
 cd "$(dirname "$0")"
 
