@@ -2,6 +2,7 @@ import { type Clock, GIT_VERSION, type Logger, type Random, type Tracer } from "
 import { compileAddressChecks } from "./address-checks.ts";
 import { featureGateProblem } from "./feature-gates.ts";
 import { FlagError, type FlagSpecs, type Flags, flagTexts, HelpRequestedError, helpText, parseFlags } from "./flags.ts";
+import { tuneLargeHeap } from "./large-heap.ts";
 import { createLogger } from "./logger.ts";
 import { systemClock } from "./system-clock.ts";
 import { systemRandom } from "./system-random.ts";
@@ -69,6 +70,8 @@ export async function runMain<const S extends FlagSpecs>(
   try {
     const zPages = new ZPages(systemClock, command, flagTexts(all, flags));
     const component = await start(flags as Flags<S>, { clock: systemClock, random: systemRandom, log, zPages });
+    // Not earlier, because a changed flag invalidates the compile cache for the modules that are loaded afterward.
+    tuneLargeHeap();
     stopOnSignal(component, log);
   } catch (error) {
     log.error("could not start", { error });
