@@ -43,12 +43,13 @@ const SPECIAL: readonly [networks: string[], problem: string][] = [
   [["169.254.0.0/16", "fe80::/10"], "may not be in the link-local range (169.254.0.0/16, fe80::/10)"],
   [["224.0.0.0/24", "ff02::/16"], "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)"],
 ];
+const SPECIAL_RANGES = SPECIAL.flatMap(([networks, problem]) => networks.map((network) => ({ range: parseCidr(network)!, problem })));
 
 /** Returns errors for IPs that a Service must not send traffic to: unspecified, loopback and link-local addresses. */
 export function specialIpErrors(text: string): string[] {
   const ip = parseIp(text);
   if (!ip) return ["must be a valid IP address"];
-  return SPECIAL.filter(([networks]) => networks.some((network) => rangeIncludes(parseCidr(network)!, ip))).map(([, problem]) => problem);
+  return SPECIAL_RANGES.filter(({ range }) => rangeIncludes(range, ip)).map(({ problem }) => problem);
 }
 
 /** Returns whether `inner` is a strict subset of `outer`. */
