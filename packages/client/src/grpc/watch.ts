@@ -7,6 +7,16 @@ import { decodeEvent } from "../watch-event.ts";
 import { type CallDeps, callerOf, rejection } from "./call.ts";
 import { shouldFailOver, statusCodeOf } from "./errors.ts";
 
+/**
+ * Parses the objects as soon as a message arrives. An idle generator keeps its last message, and as bytes, that would hold on to 64 kB of
+ * Node's buffer pool. Hollow nodes have ten thousand idle watches.
+ */
+const WATCH = {
+  ...ApiService.watch,
+  responseDeserialize: (bytes: Buffer) =>
+    ApiService.watch.responseDeserialize(bytes).events.map(({ type, object }) => ({ type, object: decode(object) })),
+};
+
 /** Streams one watch from the current server. The informer decides when to open it again. @throws ApiError */
 export async function* grpcWatch<T>(deps: CallDeps, request: WatchRequest, signal?: AbortSignal): AsyncGenerator<WatchEvent<T>> {
   const { servers } = deps;
@@ -20,9 +30,9 @@ export async function* grpcWatch<T>(deps: CallDeps, request: WatchRequest, signa
   try {
     const caller = await callerOf(deps);
     const channel = await servers.ready();
-    for await (const { events } of channel.replies(ApiService.watch, request, { ...caller, signal })) {
+    for await (const events of channel.replies(WATCH, request, { ...caller, signal })) {
       count(200);
-      for (const event of events) yield decodeEvent<T>(event.type, decode(event.object));
+      for (const { type, object } of events) yield decodeEvent<T>(type, object);
     }
     count(200);
   } catch (error) {

@@ -1,6 +1,6 @@
 import { type Clock, type Deferred, deferred, type Tracer } from "@flotilla/base";
 import { frame } from "../message-frames.ts";
-import type { ClientStreamMethod, Method, ServerStreamMethod, UnaryMethod } from "../method.ts";
+import type { ClientStreamMethod, ServerStreamMethod, UnaryMethod } from "../method.ts";
 import { Code, RpcError } from "../rpc-error.ts";
 import { type CallEvents, type CallHead, noResponseError } from "./call.ts";
 import { grpcJsDial } from "./grpc-js-connection.ts";
@@ -46,8 +46,8 @@ interface Dialed {
   readonly ready: Deferred<void>;
 }
 
-/** Bounds the cache of heads. Hollow nodes need a few for each of thousands of users on one channel. */
-const HEADS_MAX = 16_384;
+/** Bounds the cache of heads. Hollow nodes need one for each method and each of up to 8,192 users on one channel. */
+const HEADS_MAX = 65_536;
 /** The header grpc-timeout has at most eight digits. Longer timeouts are only enforced by the client. */
 const SENT_TIMEOUT_MS_MAX = 99_999_999;
 
@@ -101,7 +101,11 @@ export class Channel {
    * Yields the responses of a server-streaming call. Breaking out of the loop cancels the call.
    * @throws RpcError
    */
-  replies<Q, R>(method: ServerStreamMethod<Q, R>, request: Q, options: CallOptions = {}): AsyncGenerator<R, void> {
+  replies<Q, R>(
+    method: Omit<ServerStreamMethod<Q, R>, "responseSerialize">,
+    request: Q,
+    options: CallOptions = {},
+  ): AsyncGenerator<R, void> {
     return queued((events) => {
       const stream = this.start(method, options, {
         onMessage: (bytes) => events.onMessage(method.responseDeserialize(bytes)),
@@ -147,8 +151,7 @@ export class Channel {
     this.dialed?.connection.close();
   }
 
-  // biome-ignore lint/suspicious/noExplicitAny: stands for the messages of any method; unknown would break the variance
-  private start(method: Method<any, any>, options: CallOptions, events: CallEvents, traceparent?: string): OpenStream {
+  private start(method: { path: string }, options: CallOptions, events: CallEvents, traceparent?: string): OpenStream {
     const { connection } = this.connected();
     const { timeout_ms, signal } = options;
     const cached = this.headOf(method.path, options);

@@ -31,7 +31,7 @@ export class HpackDecoder {
   private table_bytes = 0;
   private table_bytes_max: number;
   /** Cached blocks that didn't change the table, with the newest first. Every change of the table empties the cache. */
-  private cache: { readonly block: Buffer; readonly headers: Headers }[] = [];
+  private cache: { readonly text: string; readonly headers: Headers }[] = [];
 
   constructor(limits: DecoderLimits) {
     this.limits = limits;
@@ -43,21 +43,18 @@ export class HpackDecoder {
    * @throws ConnectionError
    */
   decode(block: Buffer): Headers {
-    for (const known of this.cache) {
-      if (known.block.length === block.length && known.block.equals(block)) return known.headers;
-    }
+    // A string is a cheaper copy than a buffer, which the garbage collector has to track outside of the heap.
+    const text = block.length <= CACHED_BLOCK_BYTES_MAX ? block.toString("latin1") : undefined;
+    for (const known of this.cache) if (known.text === text) return known.headers;
     const { headers, pure } = this.read(block);
     if (!pure) this.cache.length = 0;
-    else if (block.length <= CACHED_BLOCK_BYTES_MAX) this.addToCache(block, headers);
+    else if (text !== undefined) this.addToCache(text, headers);
     return headers;
   }
 
-  private addToCache(block: Buffer, headers: Headers): void {
+  private addToCache(text: string, headers: Headers): void {
     if (this.cache.length === CACHED_BLOCKS_MAX) this.cache.pop();
-    // The copy gets its own memory, because a slice of Node's buffer pool would keep the whole pool chunk alive.
-    const copy = Buffer.allocUnsafeSlow(block.length);
-    block.copy(copy);
-    this.cache.unshift({ block: copy, headers });
+    this.cache.unshift({ text, headers });
   }
 
   /** Decodes a block. `pure` is true if the block didn't change the table. */

@@ -20,7 +20,11 @@ export const tableSize = (bytes: number): Buffer => Buffer.from(integer(0x20, 5,
 
 /** Encodes a block that doesn't change the receiver's table, so it can be sent repeatedly. */
 export function encodeHeaders(headers: Readonly<Record<string, string>>): Buffer {
-  return Buffer.concat(Object.entries(headers).map(([name, value]) => literal(LITERAL.plain, name, value)));
+  const pooled = Buffer.concat(Object.entries(headers).map(([name, value]) => literal(LITERAL.plain, name, value)));
+  // Callers cache the block, and a slice of Node's buffer pool would keep 64 kB alive.
+  const block = Buffer.allocUnsafeSlow(pooled.length);
+  pooled.copy(block);
+  return block;
 }
 
 /**
