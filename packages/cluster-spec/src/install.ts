@@ -53,8 +53,11 @@ const HEAP_MB: Record<string, number> = {
 const SEMI_SPACE_MB: Record<string, number> = { "hollow-nodes": 64, "kube-apiserver": 16 };
 const SEMI_SPACE_MB_DEFAULT = 4;
 
-/** The components whose memory grows with the cluster. Their heap limits are in the environment, where a static pod can override them. */
-const GROWING = new Set(["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]);
+/**
+ * The components whose memory grows with the cluster. Their heap limits are in the environment, where a pod can override them. kube-proxy
+ * is one of them because it watches all pods while there is a NetworkPolicy.
+ */
+const GROWING = new Set(["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"]);
 /**
  * With more than this many nodes, their old generation is multiplied by the factor. More requests are in flight too, and they must not
  * outlive the young generation. A change restarts the components, so there are few steps.

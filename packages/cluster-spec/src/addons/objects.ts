@@ -3,8 +3,9 @@ import { NOT_ON_HOLLOW_NODES } from "@flotilla/api/hollow.ts";
 import { escapeContainerArg, urlHost } from "@flotilla/base";
 import { failoverFlags } from "../failover.ts";
 import { withFlags } from "../flags.ts";
+import { largeClusterEnv } from "../install.ts";
 import { familiesOf, isIPv6Only, rangesText } from "../network.ts";
-import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress } from "../spec.ts";
+import { apiServiceAddress, type ClusterSpec, DNS_DOMAIN, dnsAddress, nodeCountOf } from "../spec.ts";
 import { hostPathMounts } from "./host-path-mounts.ts";
 import { accountAccess, componentRuntime } from "./multi-host.ts";
 import { networkDaemon, nodeName } from "./network-daemonset.ts";
@@ -41,9 +42,11 @@ export function kubeProxy(config: AddonConfig): DaemonSet {
         pod: componentRuntime(config.spec),
         container: {},
       };
+  const heap = Object.entries(largeClusterEnv("kube-proxy", nodeCountOf(config.spec)) ?? {}).map(([name, value]) => ({ name, value }));
   return networkDaemon("kube-proxy", access.pod, {
     name: "kube-proxy",
     image: config.image("kube-proxy"),
+    env: [nodeName, ...heap],
     args: withFlags(
       [
         `--kubeconfig=${access.kubeconfig}`,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Namespaces, NetworkPolicies, Nodes, Pods } from "@flotilla/api";
+import { HOLLOW_LABEL } from "@flotilla/api/hollow.ts";
 import { seededRandom, silentLogger } from "@flotilla/base";
 import { createInformerFactory } from "@flotilla/client";
 import { FakeApiClient } from "@flotilla/client/fake/index.ts";
@@ -82,6 +83,21 @@ test("the first policy applies immediately and aborts established connections, a
   await advance();
   assert.equal(enforcer.gate.active, false);
   assert.doesNotMatch(scripts.slice(before).join(""), /chain/);
+});
+
+test("the address of a hollow node isn't exempt from policies", async (t) => {
+  const { api, enforcer, scripts, advance } = await setUp(t);
+  const metadata = { name: "hollow-1", labels: { [HOLLOW_LABEL]: "true" } };
+  api.seed(Nodes, { metadata, status: { addresses: [{ type: "InternalIP", address: "172.30.0.1" }] } });
+  await api.create(NetworkPolicies, DENY);
+  await enforcer.start();
+  await advance();
+  const clients = ["172.30.0.21", "172.30.0.1"];
+  assert.deepEqual(
+    clients.map((client) => enforcer.gate.allows("TCP", client, "10.244.1.2:80")),
+    [true, false],
+  );
+  assert.doesNotMatch(scripts.join(""), /172\.30\.0\.1\b/);
 });
 
 test("a policy that the kernel can't enforce gets an event and is retried", async (t) => {

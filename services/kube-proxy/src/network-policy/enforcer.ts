@@ -1,4 +1,5 @@
 import type { Namespace, NetworkPolicy, Node, Pod } from "@flotilla/api";
+import { isHollow } from "@flotilla/api/hollow.ts";
 import { type Clock, type IpFamily, type Logger, Mutex, type Timer } from "@flotilla/base";
 import type { EventRecorder, Informer } from "@flotilla/client";
 import { allBackends, type Rule } from "@flotilla/forwarding";
@@ -165,8 +166,10 @@ export class Enforcer {
       pods: objects.pods.lister.list().flatMap((pod) => podInfoOf(pod) ?? []),
       namespaces: namespaceLabels(objects.namespaces.lister.list()),
     };
+    // Hollow nodes report the gateway's address, but connections from there come from outside of the cluster.
     const nodes = objects.nodes.lister
       .list()
+      .filter((n) => !isHollow(n))
       .flatMap((n) => (n.status?.addresses ?? []).flatMap((a) => (a.type.endsWith("IP") ? a.address : [])));
     // A process on this node that connects to a Service has the Service IP as its source.
     const local = new Set([...nodes, ...this.services.map((rule) => rule.address)]);

@@ -18,7 +18,7 @@ interface CreateEnforcerDeps {
 export function createEnforcer(deps: CreateEnforcerDeps, node: string): Enforcer {
   const events = createEventRecorder(deps, { component: "kube-proxy", host: node });
   const startInformers = (signal: AbortSignal) => {
-    const factory = createInformerFactory(deps);
+    const factory = createInformerFactory({ ...deps, dropManagedFields: true });
     factory.start(signal);
     return { pods: factory.informer(Pods), namespaces: factory.informer(Namespaces), nodes: factory.informer(Nodes) };
   };
