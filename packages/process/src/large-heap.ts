@@ -11,5 +11,8 @@ const LARGE_HEAP_BYTES = 3 * 2 ** 30;
  * A process with a low limit keeps the default, because it would collect continuously once its buffers exceed twice that limit.
  */
 export function tuneLargeHeap(): void {
-  if (getHeapStatistics().heap_size_limit >= LARGE_HEAP_BYTES) setFlagsFromString("--external-memory-accounted-in-global-limit");
+  if (getHeapStatistics().heap_size_limit < LARGE_HEAP_BYTES) return;
+  setFlagsFromString("--external-memory-accounted-in-global-limit");
+  // With such a limit, V8 would let the memory grow to up to four times what is in use before it collects.
+  setFlagsFromString("--heap-growing-percent=70");
 }

@@ -100,7 +100,7 @@ const isClaimStuck = ({ metadata, status }: PersistentVolumeClaim): boolean => s
 /** The fields by which Services and workloads select their pods. */
 interface Selecting extends KubeObject {
   spec?: { replicas?: number; completions?: number; selector?: { matchLabels?: Record<string, string> } };
-  status?: { desiredNumberScheduled?: number };
+  status?: { desiredNumberScheduled?: number; readyReplicas?: number; updatedReplicas?: number };
 }
 
 /** Returns the query for the pods that the rules about an object need, if there is one. */
@@ -118,5 +118,7 @@ function podsOf(object: KubeObject): ListOptions | undefined {
   if (kind === PersistentVolumeClaims.kind) return { namespace };
   if (kind === Services.kind) return matching(spec?.selector);
   const size = spec?.replicas ?? spec?.completions ?? status?.desiredNumberScheduled ?? 0;
-  return size <= WORKLOAD_PODS_MAX ? matching(spec?.selector?.matchLabels) : undefined;
+  // The rules only look at the pods of a workload that lacks some.
+  const isComplete = status?.readyReplicas === size && status.updatedReplicas === size;
+  return size <= WORKLOAD_PODS_MAX && !isComplete ? matching(spec?.selector?.matchLabels) : undefined;
 }
