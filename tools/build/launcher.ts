@@ -79,7 +79,11 @@ function compile() {
   // The build only writes ASCII. A single other character would double the memory that V8 needs for the source text.
   const script = new Script(readFileSync(file, "latin1"), { filename: file, cachedData: saved?.code });
   if (!cacheFile || !saved || !script.cachedDataRejected) return { script, found: saved !== undefined, warm: saved?.warm ?? false };
-  rmSync(cacheFile, { force: true });
+  try {
+    rmSync(cacheFile, { force: true });
+  } catch {
+    // The cache belongs to another user.
+  }
   return { script, found: false, warm: false };
 }
 

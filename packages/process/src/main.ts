@@ -61,6 +61,7 @@ export async function runMain<const S extends FlagSpecs>(
   const flags = readFlags(command, summary, all, expand);
   const log = createLogger(command, flags.v as number);
   compileAddressChecks();
+  tuneLargeHeap();
   const crash = (error: unknown) => {
     log.error("crashed", { error });
     process.exit(1);
@@ -70,8 +71,6 @@ export async function runMain<const S extends FlagSpecs>(
   try {
     const zPages = new ZPages(systemClock, command, flagTexts(all, flags));
     const component = await start(flags as Flags<S>, { clock: systemClock, random: systemRandom, log, zPages });
-    // Not earlier, because a changed flag invalidates the compile cache for the modules that are loaded afterward.
-    tuneLargeHeap();
     stopOnSignal(component, log);
   } catch (error) {
     log.error("could not start", { error });
