@@ -24,5 +24,6 @@ test("the docker-compose.yml of a release needs nothing but its image", () => {
     assert.ok(!("build" in service) && !("pull_policy" in service), "it isn't built");
     assert.ok((service.volumes ?? []).every((volume) => mounts.test(volume)));
   }
+  assert.deepEqual(services["grafana"]!.volumes, ["grafana:/monitoring/grafana:ro"], "Grafana can't read Prometheus' token");
   assert.doesNotMatch(text, /clone|deploy\//);
 });
