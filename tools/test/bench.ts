@@ -5,6 +5,7 @@ import { buildComponents, exitWithUsage, flushAndExit, loadMain } from "../lib/c
 const BENCHMARKS = [
   "boot",
   "chaos",
+  "http-load",
   "idle",
   "pods",
   "herd",

@@ -18,6 +18,7 @@ import { lastLog } from "./run/last-log.ts";
 import { lastView } from "./run/last-view.ts";
 import { runFile } from "./run-file.ts";
 import type { RequestDeps } from "./watch/attempt.ts";
+import { createHttpConnection } from "./watch/http-connection.ts";
 
 /** The endpoints and credentials of a cluster. */
 export interface ClusterAccess {
@@ -95,7 +96,7 @@ export function connectCluster(clock: Clock, { controlSocket, kubeconfig }: Clus
   return {
     api,
     control,
-    requests: { api, connectApi: connect, connectHttp: createNodeHttp, serviceUrls, openTunnel, readLog, streamLog, env },
+    requests: { api, connectApi: connect, connectHttp: createHttpConnection, serviceUrls, openTunnel, readLog, streamLog, env },
     close() {
       api.close();
       control.close();

@@ -128,8 +128,7 @@ export function describeApp({ text, http }: App, path: string): string {
 
 function requestsTo({ service, port, isDefault }: HttpPort, namespace: string, path: string): object {
   const http = isDefault ? { service: { namespace, name: service, path } } : { url: `http://${service}.${namespace}.svc:${port}${path}` };
-  // With fewer clients, none of them might be connected to the targeted pod.
-  return { name: "customers", clients: 10, perSecond: 50, http };
+  return { name: "customers", perSecond: 50, http };
 }
 
 /** Generates an experiment that injects a fault into one pod of an application under load. */

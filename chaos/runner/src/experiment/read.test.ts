@@ -160,3 +160,13 @@ const WRONG: [string, string, RegExp][] = [
 ];
 
 for (const [what, text, message] of WRONG) test(`${what} is rejected`, () => assert.throws(() => readExperiment(text, "x.yaml"), message));
+
+test("limits that an HTTP load can't measure are rejected, and so is a load without a bound", () => {
+  const load = { name: "web", http: { url: "http://web/" } };
+  const read = (spec: object) => () => readExperiment(experiment([kill], spec), "x.yaml");
+
+  assert.throws(read({ expect: { errorRate: "1%" } }), /errorRate needs a load with `http`/);
+  assert.throws(read({ load: [load], expect: { errorRate: 0.01 } }), /errorRate/);
+  assert.throws(read({ load: [load], expect: { latencyP99: "2s" } }), /must be less than the timeout of the load web, 2s/);
+  assert.throws(read({ load: [{ ...load, perSecond: 1000, timeout: "1m" }] }), /60000 HTTP requests in flight/);
+});

@@ -1,7 +1,9 @@
 import { FieldErrors } from "@flotilla/api";
 import { ConfigFileError, editorSchema, readConfigFile } from "@flotilla/api/custom/config-file.ts";
 import { validateWorkflow } from "../flow/validate.ts";
+import { durationToMs } from "../kinds/duration.ts";
 import { roleReferences } from "../kinds/roles.ts";
+import { LATENCY_METRICS } from "../measure/metrics.ts";
 import { validateExplore } from "./explore-schema.ts";
 import { requireOne } from "./require-one.ts";
 import { validateRoles } from "./roles.ts";
@@ -12,6 +14,9 @@ import { validateWorkloads } from "./validate-workloads.ts";
 const PROBES = ["http", "tcp", "command", "ready", "dns", "condition", "prometheus"] as const;
 const LOADS = ["api", "http", "etcd"] as const;
 const DEFAULT_LOAD: Load = { name: "writes", perSecond: 20, clients: 2, timeout: "2s", api: { verb: "write" } };
+/** With fewer, none of them might lead to the pod that a fault hits. */
+const DEFAULT_HTTP_CONNECTIONS = 10;
+const MAX_REQUESTS_IN_FLIGHT = 5000;
 
 /** The JSON Schema of experiment files, for editors. */
 export const experimentJsonSchema = (): string => `${JSON.stringify(editorSchema("Flotilla experiment", EXPERIMENT_SCHEMA))}\n`;
@@ -28,12 +33,15 @@ export function readExperiment(text: string, name: string): Experiment {
 /** Like `readExperiment`, but `spec.faults` is optional. */
 export function readExperimentWithoutFaults(text: string, name: string): ExperimentWithoutFaults {
   const experiment = readConfigFile<ExperimentWithoutFaults>(text, EXPERIMENT_SCHEMA, name);
-  // The default depends on another field, which a schema can't express.
+  // These defaults depend on other fields, which a schema can't express.
   experiment.spec.load ??= experiment.spec.workloads.length > 0 ? [] : [structuredClone(DEFAULT_LOAD)];
+  for (const load of experiment.spec.load) load.clients ??= load.http ? DEFAULT_HTTP_CONNECTIONS : DEFAULT_LOAD.clients;
+
   const errors = new FieldErrors();
   const { steadyState, load, faults, expect, abortWhen } = experiment.spec;
   validateRequests(steadyState, PROBES, "spec.steadyState", errors);
   validateRequests(load, LOADS, "spec.load", errors);
+  validateHttpLoads(experiment, errors);
   validateWorkloads(experiment.spec, errors);
   if (faults) validateWorkflow(faults, "spec.faults", errors, { faultsNeedEnd: true });
   validateExplore(experiment.spec.explore, "spec.explore", errors);
@@ -61,6 +69,25 @@ export function readExperimentWithoutFaults(text: string, name: string): Experim
   });
   if (!errors.empty) throw new ConfigFileError(name, errors);
   return experiment;
+}
+
+function validateHttpLoads({ spec: { load, expect } }: ExperimentWithoutFaults, errors: FieldErrors): void {
+  const loads = load.filter(({ http }) => http);
+
+  const inFlight = loads.reduce((sum, { perSecond, timeout }) => sum + (perSecond * durationToMs(timeout)) / 1000, 0);
+  if (inFlight > MAX_REQUESTS_IN_FLIGHT) {
+    const detail = `an outage would leave ${Math.ceil(inFlight)} HTTP requests in flight, and the limit is ${MAX_REQUESTS_IN_FLIGHT}`;
+    errors.forbidden("spec.load", `${detail}; lower \`perSecond\` or \`timeout\``);
+  }
+
+  for (const name of ["errorRate" as const, ...LATENCY_METRICS.keys()]) {
+    const limit = expect[name];
+    if (limit === undefined) continue;
+
+    if (loads.length === 0) errors.required("spec.load", `spec.expect.${name} needs a load with \`http\``);
+    const capped = name !== "errorRate" && loads.find(({ timeout }) => durationToMs(timeout) <= durationToMs(limit));
+    if (capped) errors.invalid(`spec.expect.${name}`, limit, `must be less than the timeout of the load ${capped.name}, ${capped.timeout}`);
+  }
 }
 
 function validateRoleNames({ spec }: ExperimentWithoutFaults, errors: FieldErrors): void {

@@ -19,11 +19,11 @@ const service = described(
     ["name"],
   ),
 );
-const http = object({
+const http = {
   url: described("The URL to request. Set either this or `service`.", text),
   service,
   status: described("The expected status code.", { type: "integer", default: 200 }),
-});
+};
 /** As in `kubectl get deployments.v1.apps`. */
 const resource: JsonSchema = { type: "string", pattern: "^[a-z0-9]+\\.v[0-9][a-z0-9]*(\\.[-a-z0-9.]+)?$" };
 
@@ -41,7 +41,7 @@ const probe = object(
       "When the probe must succeed: before the faults, after them, or also while they last (`continuous`).",
       withDefault({ ...list(choice("before", "after", "continuous")), minItems: 1 }, ["before", "after"]),
     ),
-    http: described("Succeeds if an HTTP request returns the expected status code.", http),
+    http: described("Succeeds if an HTTP request returns the expected status code.", object(http)),
     tcp: described(
       "Succeeds if a port accepts connections.",
       object({ host: described("The hostname or IP address.", text), port: described("The TCP port.", port) }, ["host", "port"]),
@@ -104,7 +104,10 @@ const load = object(
   {
     name: described("A unique name, which reports show.", text),
     perSecond: described("The number of requests per second.", { type: "number", minimum: 0.1, maximum: 1000, default: 20 }),
-    clients: described("The number of concurrent clients.", { type: "integer", minimum: 1, maximum: 100, default: 2 }),
+    clients: described(
+      "For `api` and `etcd`, the number of clients, each of which waits for its response. Defaults to 2. For `http`, the number of idle connections that are kept alive. Defaults to 10.",
+      { type: "integer", minimum: 1, maximum: 100 },
+    ),
     timeout: described("The time after which a request fails.", withDefault(duration, "2s")),
     api: described(
       "Sends requests to the Kubernetes API.",
@@ -119,7 +122,16 @@ const load = object(
         ["verb"],
       ),
     ),
-    http: described("Sends HTTP requests.", http),
+    http: described(
+      "Sends [HTTP requests](../guides/chaos.md#http-load) on schedule, whether or not earlier ones have finished.",
+      object({
+        ...http,
+        connections: described(
+          "Whether requests open a new connection or reuse one. With `both`, they alternate, and are reported separately.",
+          withDefault(choice("both", "new", "keep-alive"), "both"),
+        ),
+      }),
+    ),
     etcd: described(
       "Reads, writes and compare-and-swaps keys directly in etcd, and records the history for the consistency checks.",
       object({
@@ -152,22 +164,33 @@ const alert = object(
   ["name", "within", "prometheus"],
 );
 
+const latencyLimit = (percentile: number): JsonSchema =>
+  described(`The time within which ${percentile}% of the requests end. It applies to each HTTP load and kind of connection.`, duration);
+
 const expectations = object({
   detection: described("The time until a failed node is NotReady.", duration),
   election: described("The time until a new leader is elected.", duration),
-  endpoints: described("The time until no Service sends traffic to a lost pod.", duration),
+  endpoints: described("The time until no EndpointSlice lists a lost pod as ready. kube-proxy may apply that later.", duration),
   firstWrite: described("The time until API writes succeed again after the outage.", duration),
-  firstGoodRequest: described("The time until HTTP requests succeed again after the outage.", duration),
+  firstGoodRequest: described("The time until HTTP requests succeed again and keep succeeding.", duration),
   rescheduling: described("The time until every deleted or lost pod has a ready replacement.", duration),
   recovery: described(
-    "The time until the steady state is restored. It is also how long the experiment waits after its last fault.",
+    "The time until probes and loads work as they did before the faults. It is also how long the experiment waits after its last fault.",
     withDefault(duration, "2m"),
   ),
   longestGap: described("The longest period in which a load had no successful request.", duration),
   staleness: described('The maximum age of the data that a read with `resourceVersion: "0"` returned.', duration),
   downtime: described("The longest period in which a workload's clients tried to write and no write was acknowledged (RTO).", duration),
   dataLoss: described("Tolerates lost writes of a workload if they were all acknowledged within less than this time (RPO).", duration),
-  failedRequests: described("The number of failed requests, over all loads.", { type: "integer", minimum: 0 }),
+  failedRequests: described("The number of failed requests, over all loads and workloads.", { type: "integer", minimum: 0 }),
+  errorRate: described("The share of failed requests, such as `0.5%`. It applies to each HTTP load and kind of connection.", {
+    type: "string",
+    pattern: "^\\d{1,2}(\\.\\d+)?%$",
+  }),
+  latencyP50: latencyLimit(50),
+  latencyP90: latencyLimit(90),
+  latencyP95: latencyLimit(95),
+  latencyP99: latencyLimit(99),
   notReadyNodes: described("The number of nodes that become NotReady although no fault takes them down.", { type: "integer", minimum: 0 }),
   evictionRate: described(
     "How many failed nodes per second get a `NoExecute` taint, from the first taint until the fault is healed.",
@@ -242,7 +265,10 @@ export const EXPERIMENT_SCHEMA: JsonSchema = object(
           "The faults that [`flotilla chaos explore`](../guides/explore.md) may draw in place of `faults`.",
           withDefault(EXPLORE, {}),
         ),
-        expect: described("Limits that every run must meet. Times count from the first fault.", withDefault(expectations, {})),
+        expect: described(
+          "Limits that every run must meet. Times count from the first fault, and requests from the moment the steady state is reached.",
+          withDefault(expectations, {}),
+        ),
         abortWhen: described(
           "Aborts the experiment if probes keep failing.",
           object(

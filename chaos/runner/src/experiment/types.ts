@@ -63,10 +63,13 @@ export interface Load {
   timeout: string;
   /** Reads with resourceVersion "0" accept stale data, whose staleness is measured. */
   api?: { verb: "read" | "write"; resourceVersion?: "0" };
-  http?: HttpTarget;
+  http?: HttpTarget & { connections: Connections | "both" };
   /** etcd clients whose history is checked. */
   etcd?: { reads: "linearizable" | "serializable" };
 }
+
+/** Whether each HTTP request opens a connection, or reuses an idle one. */
+export type Connections = "new" | "keep-alive";
 
 export interface HttpTarget {
   url?: string;
@@ -74,7 +77,7 @@ export interface HttpTarget {
   status: number;
 }
 
-/** A Service that is accessed from the host, as with `flotilla service NAME --url`. */
+/** The first TCP port of a Service. */
 export interface ServicePort {
   namespace: string;
   name: string;
@@ -95,6 +98,12 @@ export interface Limits {
   downtime?: string;
   dataLoss?: string;
   failedRequests?: number;
+  /** A percentage, such as "0.5%". */
+  errorRate?: string;
+  latencyP50?: string;
+  latencyP90?: string;
+  latencyP95?: string;
+  latencyP99?: string;
   notReadyNodes?: number;
   /** In nodes per second. */
   evictionRate?: { min: number; max: number };

@@ -49,6 +49,8 @@ export interface Hits {
   nodes: string[];
   /** UIDs of pods that are deleted. */
   pods: string[];
+  /** Whether the nodes lose power, which kills their containers. */
+  isPowerFailure?: boolean;
 }
 
 export const NOTHING_HIT: Hits = { leaders: [], nodes: [], pods: [] };

@@ -141,7 +141,7 @@ export function powerOff(nodes: readonly string[], context: FaultContext): Injec
   const [id = "", ...peers] = nodes;
   const sorted = nodes.toSorted();
   const fault: Fault = peers.length === 0 ? stop(id, ProcessFault_State.DOWN) : { kind: { $case: "power", value: { nodes: sorted } } };
-  return { id, peers, what: nameList(sorted), hits: hitsOf(sorted, context), kind: "sustained", fault };
+  return { id, peers, what: nameList(sorted), hits: { ...hitsOf(sorted, context), isPowerFailure: true }, kind: "sustained", fault };
 }
 
 function shaped(shape: Shape, around: string | undefined, nodes: readonly string[], context: FaultContext): Injection {

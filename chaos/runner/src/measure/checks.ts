@@ -1,19 +1,20 @@
 // Evaluates the samples of probes and loads. Everything here is a pure function of the samples.
 import { isNonEmpty } from "@flotilla/base";
 import type { Phase } from "../experiment/types.ts";
-import { recovery, type Sample, type Series } from "./samples.ts";
+import { countedSamples, isFailure, recovery, type Sample, type Series, seriesLabel, type Window } from "./samples.ts";
 import { type Finding, format } from "./verdict.ts";
 
 /** Everything must work for this long after the faults. A cluster may take some time to detect a failure. */
 export const HOLD_MS = 3000;
+/** An HTTP load must work for this long before the faults. */
+const STEADY_HTTP_MS = 1000;
 
 /** Whether a probe or load must work in a phase. Loads must work before and after the faults. */
 export const countsIn = ({ phases }: Series, phase: "before" | "after"): boolean =>
   !phases || phases.includes(phase) || isContinuous(phases);
 
 const isContinuous = (phases: readonly Phase[] | undefined): boolean => phases?.includes("continuous") ?? false;
-const isFailure = ({ error }: Sample): boolean => error !== undefined;
-const title = ({ kind, name }: Series): string => `${kind === "probe" || kind === "workload" ? kind : "load"} ${name}`;
+const title = (series: Series): string => `${["probe", "workload"].includes(series.kind) ? series.kind : "load"} ${seriesLabel(series)}`;
 
 function failure(series: Series, what: string, { error, output }: Sample): Finding {
   return { kind: "unavailable", reason: `${title(series)} ${what}: ${error}`, ...(output ? { output } : {}) };
@@ -25,6 +26,26 @@ export function failingNow(all: readonly Series[]): Finding[] {
     const last = series.samples.at(-1);
     return last && isFailure(last) ? [failure(series, "fails", last)] : [];
   });
+}
+
+/**
+ * Decides whether the steady state is reached. Returns no findings if it is, and undefined if it is too early to tell.
+ * One successful HTTP request isn't enough, because the next may reach a pod that is still starting.
+ */
+export function beforeFaults(all: readonly Series[]): Finding[] | undefined {
+  const counted = all.filter((series) => countsIn(series, "before"));
+  const needed = ({ kind, samples }: Series) => {
+    if (kind !== "http") return samples.slice(-1);
+    const fromMs = (samples.at(-1)?.start_ms ?? 0) - STEADY_HTTP_MS;
+    const first = samples.findLastIndex(({ end_ms }) => end_ms <= fromMs);
+    return first < 0 ? [] : samples.slice(first);
+  };
+
+  const failing = counted.flatMap((series) => {
+    const failed = needed(series).findLast(isFailure);
+    return failed ? [failure(series, "fails", failed)] : [];
+  });
+  return failing.length > 0 || counted.every((series) => needed(series).length > 0) ? failing : undefined;
 }
 
 /**
@@ -60,20 +81,20 @@ export function afterFaults(
   return isProven && Math.min(now_ms, pending_ms) >= proofFrom_ms ? [] : undefined;
 }
 
-/** Reports the continuous probes that have failed since the first fault. */
-export function brokenContinuous(all: readonly Series[], injected_ms: number): Finding[] {
+/** Reports the continuous probes that have failed since the steady state was reached. */
+export function brokenContinuous(all: readonly Series[], window: Window): Finding[] {
   return all.flatMap((series) => {
     if (!isContinuous(series.phases)) return [];
-    const since = series.samples.filter(({ end_ms }) => end_ms >= injected_ms);
+    const since = countedSamples(series, window);
     const failures = since.filter(isFailure);
     return isNonEmpty(failures) ? [failure(series, `failed ${failures.length} of ${since.length} times`, failures[0])] : [];
   });
 }
 
-/** Reports the probes that work again, but later than the limit for `recovery` allows. */
+/** Reports the probes and loads that work again, but later than the limit for `recovery` allows. */
 export function recoveredLate(all: readonly Series[], injected_ms: number, limit_ms: number): Finding[] {
   return all.flatMap((series) => {
-    if (series.kind !== "probe" || !countsIn(series, "after")) return [];
+    if (series.kind === "workload" || !countsIn(series, "after")) return [];
     const took_ms = recovery(series.samples, injected_ms);
     const last = series.samples.findLast(isFailure);
     if (!last || took_ms === undefined || took_ms <= limit_ms) return [];

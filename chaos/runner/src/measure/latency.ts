@@ -1,47 +1,46 @@
-import type { Sample, Series } from "./samples.ts";
+import { createHistogram } from "node:perf_hooks";
+import { groupBy } from "@flotilla/base";
+import { countedSamples, isFailure, type Sample, type Series, seriesLabel, type Window } from "./samples.ts";
 
-/** Request latency percentiles, in milliseconds. */
+/** A summary of requests. The latencies are in milliseconds, and include failed requests, so that a timeout can't improve them. */
 export interface Percentiles {
   count: number;
+  failed: number;
   p50: number;
   p90: number;
+  p95: number;
   p99: number;
 }
 
-/** The latency of a load's successful requests, before and since the fault. A period without any is omitted. */
+/** A load's requests from the steady state until the first fault, and since. A period without any is omitted. */
 export interface Latency {
   load: string;
   before?: Percentiles;
   after?: Percentiles;
 }
 
-interface RunSamples {
-  injected_ms: number;
-  series: readonly Series[];
-}
+/** Aggregates the requests of all runs, by load and kind of connection. Probes are excluded, since they have too few samples. */
+export function latencies(runs: readonly (Window & { series: readonly Series[] })[]): Latency[] {
+  const loads = runs.flatMap((run) => run.series.filter(({ kind }) => kind !== "probe").map((series) => ({ run, series })));
 
-/** Aggregates the requests of all runs, by load. Probes are excluded, since they have too few samples. */
-export function latencies(runs: readonly RunSamples[]): Latency[] {
-  const loads = new Set(runs.flatMap(({ series }) => series.filter(({ kind }) => kind !== "probe").map(({ name }) => name)));
-  return [...loads].map((load) => {
-    const of = (counts: (sample: Sample, injected_ms: number) => boolean) =>
-      percentiles(
-        runs.flatMap(({ series, injected_ms }) => {
-          const samples = series.find(({ name }) => name === load)?.samples ?? [];
-          return samples
-            .filter((each) => each.error === undefined && counts(each, injected_ms))
-            .map(({ start_ms, end_ms }) => end_ms - start_ms);
-        }),
+  return [...groupBy(loads, ({ series }) => seriesLabel(series))].map(([load, members]) => {
+    const summarize = (isBefore: boolean) =>
+      summarizeRequests(
+        members.flatMap(({ run, series }) => countedSamples(series, run).filter(({ end_ms }) => end_ms < run.injected_ms === isBefore)),
       );
-    const before = of(({ end_ms }, injected_ms) => end_ms < injected_ms);
-    const after = of(({ end_ms }, injected_ms) => end_ms >= injected_ms);
+    const before = summarize(true);
+    const after = summarize(false);
     return { load, ...(before && { before }), ...(after && { after }) };
   });
 }
 
-function percentiles(values: readonly number[]): Percentiles | undefined {
-  if (values.length === 0) return undefined;
-  const sorted = [...values].sort((a, b) => a - b);
-  const at = (quantile: number) => sorted[Math.ceil(quantile * sorted.length) - 1]!;
-  return { count: sorted.length, p50: at(0.5), p90: at(0.9), p99: at(0.99) };
+/** Computes percentiles to three significant digits, with Node.js's HDR histogram. Returns undefined if there are no requests. */
+export function summarizeRequests(samples: readonly Sample[]): Percentiles | undefined {
+  if (samples.length === 0) return undefined;
+
+  const microseconds = createHistogram({ figures: 3 });
+  for (const { start_ms, end_ms } of samples) microseconds.record(Math.max(1, Math.round((end_ms - start_ms) * 1000)));
+
+  const at = (percentile: number) => Number((microseconds.percentile(percentile) / 1000).toPrecision(3));
+  return { count: samples.length, failed: samples.filter(isFailure).length, p50: at(50), p90: at(90), p95: at(95), p99: at(99) };
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { validateHistory } from "@flotilla/checkers";
-import { measure, type Observations } from "./metrics.ts";
+import { measure, measureRequests, type Observations } from "./metrics.ts";
 import { firstGood, longestGap, recovery, type Sample } from "./samples.ts";
 import { evaluateRun, overall, type RunResult } from "./verdict.ts";
 
@@ -12,6 +12,7 @@ const samples = (from: number, to: number, end = 5000): Sample[] =>
   });
 
 const observed: Observations = {
+  steadyMs: 0,
   injected_ms: 1000,
   end_ms: 5000,
   series: [
@@ -27,7 +28,8 @@ const observed: Observations = {
 };
 
 test("metrics are measured from the time of injection", () => {
-  assert.deepEqual(measure(observed), { election: 230, firstWrite: 900, recovery: 2100, longestGap: 900, failedRequests: 8 });
+  assert.deepEqual(measure(observed), { election: 230, firstWrite: 900, recovery: 2100 });
+  assert.deepEqual(measureRequests(observed, {}).metrics, { longestGap: 900, failedRequests: 8 });
 });
 
 test("what never happened is infinite, and what doesn't apply is missing", () => {
@@ -69,7 +71,7 @@ test("a request that was in flight at injection may be the delayed one", () => {
 
 const run: RunResult = {
   seed: 1,
-  metrics: measure(observed),
+  metrics: { ...measure(observed), ...measureRequests(observed, {}).metrics },
   proofs: [{ what: "etcd-cp1", effect: "killed", tookEffect: true, delay_ms: 90 }],
   lostWrites: [],
   findings: [],

@@ -1,9 +1,8 @@
-import { firstGood, longestGap, recovery, type Series } from "./samples.ts";
+import { summarizeRequests } from "./latency.ts";
+import { countedSamples, describeRequests, firstGood, longestGap, recovery, type Series, type Window } from "./samples.ts";
 
 /** All observations of one run. Times are on the monotonic clock. */
-export interface Observations {
-  /** When the first fault took effect. */
-  injected_ms: number;
+export interface Observations extends Window {
   /** When the run was over. */
   end_ms: number;
   series: readonly Series[];
@@ -13,7 +12,7 @@ export interface Observations {
   elections: readonly { component: string; hit_ms: number; elected_ms: number | "never" }[];
   /** When Kubernetes detected the node failure; undefined if no node failed, or not for long enough. */
   detected_ms: number | "never" | undefined;
-  /** When no Service sent requests to lost pods any more. */
+  /** When no lost pod was a ready endpoint any more. */
   unlisted_ms: number | "never" | undefined;
   /** When all deleted or lost pods had a ready replacement; undefined if no affected pod has a controller that replaces it. */
   rescheduled_ms: number | "never" | undefined;
@@ -27,15 +26,15 @@ export interface Metrics {
   detection?: number;
   /** From a hit on a leader until a new one is elected. With several, the longest. */
   election?: number;
-  /** Until no Service sends requests to a lost pod. */
+  /** Until no EndpointSlice lists a lost pod as ready. */
   endpoints?: number;
   /** Until writes to the API succeed again after the outage, or 0 if there was none. */
   firstWrite?: number;
-  /** Until HTTP requests get the expected response again after the outage, or 0 if there was none. */
+  /** Until HTTP requests get the expected response again and keep getting it, or 0 if they always did. */
   firstGoodRequest?: number;
   /** Until every deleted or lost pod has a ready replacement. */
   rescheduling?: number;
-  /** Until every steady-state probe succeeds and keeps succeeding. */
+  /** Until every probe and load succeeds and keeps succeeding. */
   recovery?: number;
   /** Longest time in which a load had no success, with several loads the worst. */
   longestGap?: number;
@@ -45,8 +44,14 @@ export interface Metrics {
   downtime?: number;
   /** From the acknowledgment of a workload's first lost write to that of its last (RPO). */
   dataLoss?: number;
-  /** Number of requests that failed, of all loads. */
+  /** Number of requests that failed, of all loads and workloads. */
   failedRequests?: number;
+  /** The percentage of failed requests. This and the latencies are those of the worst HTTP load and kind of connection. */
+  errorRate?: number;
+  latencyP50?: number;
+  latencyP90?: number;
+  latencyP95?: number;
+  latencyP99?: number;
   /** Number of nodes that became NotReady although no fault took them down. */
   notReadyNodes?: number;
   /** Failed nodes per second that were tainted for the eviction of their pods. */
@@ -68,34 +73,91 @@ export const METRICS: Record<MetricName, string> = {
   downtime: "downtime (RTO)",
   dataLoss: "window of lost data (RPO)",
   failedRequests: "failed requests",
+  errorRate: "error rate",
+  latencyP50: "latency (p50)",
+  latencyP90: "latency (p90)",
+  latencyP95: "latency (p95)",
+  latencyP99: "latency (p99)",
   notReadyNodes: "other nodes NotReady",
   evictionRate: "node eviction rate",
 };
 
-export const isDuration = (name: MetricName): boolean => !["failedRequests", "notReadyNodes", "evictionRate"].includes(name);
+export const LATENCY_METRICS = new Map([
+  ["latencyP50", "p50"],
+  ["latencyP90", "p90"],
+  ["latencyP95", "p95"],
+  ["latencyP99", "p99"],
+] as const);
 
-/** A metric is missing if it doesn't apply to the run, and Infinity if what it waits for never happened. */
+export const isDuration = (name: MetricName): boolean => !["failedRequests", "errorRate", "notReadyNodes", "evictionRate"].includes(name);
+
+/** Measures the times since the first fault. A metric is missing if it doesn't apply, and Infinity if what it waits for never happened. */
 export function measure(observations: Observations): Metrics {
-  const { injected_ms, end_ms, series } = observations;
+  const { injected_ms, series } = observations;
   const of = (...kinds: Series["kind"][]) => series.filter(({ kind }) => kinds.includes(kind));
   const worst = (values: (number | undefined)[]) =>
     values.length > 0 ? Math.max(...values.map((value) => value ?? Number.POSITIVE_INFINITY)) : undefined;
-  const loads = of("write", "read", "http", "etcd", "workload");
-  const probes = of("probe").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
-  const failures = loads.flatMap(({ samples }) => samples.filter(({ error, end_ms }) => error !== undefined && end_ms >= injected_ms));
-  const all: { [K in Exclude<MetricName, "downtime" | "dataLoss" | "notReadyNodes" | "evictionRate">]: number | undefined } = {
+  const recovering = of("probe", "write", "read", "http", "etcd").filter(({ phases }) => !phases?.every((phase) => phase === "before"));
+
+  const all: { [K in MetricName]?: number | undefined } = {
     detection: observations.detected_ms && since(injected_ms, observations.detected_ms),
     endpoints: observations.unlisted_ms && since(injected_ms, observations.unlisted_ms),
     election: worst(observations.elections.map(({ hit_ms, elected_ms }) => since(hit_ms, elected_ms))),
     firstWrite: worst(of("write").map(({ samples }) => firstGood(samples, injected_ms))),
-    firstGoodRequest: worst(of("http").map(({ samples }) => firstGood(samples, injected_ms))),
+    firstGoodRequest: worst(of("http").map((each) => measureHttpOutage(each, injected_ms))),
     rescheduling: observations.rescheduled_ms && since(injected_ms, observations.rescheduled_ms),
-    recovery: worst(probes.map(({ samples }) => recovery(samples, injected_ms))),
-    longestGap: worst(loads.map(({ samples }) => longestGap(samples, injected_ms, end_ms))),
+    recovery: worst(recovering.map(({ samples }) => recovery(samples, injected_ms))),
     staleness: observations.oldest_ms,
-    failedRequests: loads.length > 0 ? failures.length : undefined,
   };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+}
+
+/** While one pod of a Service is down, most requests succeed. So the outage lasts until the last request that fails has been sent. */
+function measureHttpOutage({ samples }: Series, injectedMs: number): number | undefined {
+  const asSent = samples.toSorted((a, b) => a.start_ms - b.start_ms);
+  const outageMs = recovery(asSent, injectedMs);
+  return outageMs === 0 ? firstGood(samples, injectedMs) : outageMs;
+}
+
+export interface RequestMetrics {
+  metrics: Metrics;
+  /** Whose requests each metric is about. */
+  sources: { [K in MetricName]?: string };
+}
+
+/** Measures the requests since the steady state, also if no fault followed. Latencies are only included if `limits` has them. */
+export function measureRequests(observations: Observations, limits: { [K in MetricName]?: unknown }): RequestMetrics {
+  const { steadyMs, end_ms } = observations;
+  const result: RequestMetrics = { metrics: {}, sources: {} };
+  const loads = observations.series.filter(({ kind }) => kind !== "probe");
+  if (loads.length === 0 || steadyMs >= end_ms) return result;
+
+  const keepWorst = (name: MetricName, value: number, source: string) => {
+    if (value <= (result.metrics[name] ?? -1)) return;
+    result.metrics[name] = value;
+    result.sources[name] = source;
+  };
+
+  const failures: { failed: number; text: string }[] = [];
+  for (const series of loads) {
+    const requests = describeRequests(series);
+    keepWorst("longestGap", longestGap(series.samples, steadyMs, end_ms), requests);
+
+    const summary = summarizeRequests(countedSamples(series, observations));
+    if (!summary) continue;
+    const { failed, count } = summary;
+    const text = `${failed} of ${count} ${requests}`;
+    if (failed > 0) failures.push({ failed, text });
+
+    // Other loads wait for their responses, so their rates and percentiles understate an outage.
+    if (series.kind !== "http") continue;
+    keepWorst("errorRate", (100 * failed) / count, text);
+    for (const [name, percentile] of LATENCY_METRICS) if (limits[name]) keepWorst(name, summary[percentile], requests);
+  }
+
+  const total = failures.reduce((sum, { failed }) => sum + failed, 0);
+  keepWorst("failedRequests", total, failures.map(({ text }) => text).join(", "));
+  return result;
 }
 
 const since = (start_ms: number, end_ms: number | "never"): number => (end_ms === "never" ? Number.POSITIVE_INFINITY : end_ms - start_ms);

@@ -1,4 +1,4 @@
-import type { Phase } from "../experiment/types.ts";
+import type { Connections, Phase } from "../experiment/types.ts";
 
 /** One request of a load, or one check of a probe. Times are on the monotonic clock. */
 export interface Sample {
@@ -6,7 +6,7 @@ export interface Sample {
   end_ms: number;
   /** Why it failed; undefined if it worked. */
   error: string | undefined;
-  /** What a failed attempt has printed. Of several failures in a row, only the first and the last keep it. */
+  /** What a failed attempt has printed. Of several failures close together, only the first and the last keep it. */
   output?: string | undefined;
 }
 
@@ -16,8 +16,41 @@ export interface Series {
   kind: "write" | "read" | "http" | "etcd" | "workload" | "probe";
   /** When a probe must work. */
   phases?: readonly Phase[];
+  /** An HTTP load has a series for each kind of connection. */
+  connections?: Connections;
   samples: Sample[];
 }
+
+/** The part of a run that is judged. Times are on the monotonic clock, and are the end of the run if it didn't get that far. */
+export interface Window {
+  /** When the steady state was reached. */
+  steadyMs: number;
+  /** When the first fault took effect. */
+  injected_ms: number;
+}
+
+export const isFailure = ({ error }: Sample): boolean => error !== undefined;
+
+/** The name under which reports show a series, such as "customers (new connections)". */
+export const seriesLabel = ({ name, connections }: Omit<Series, "samples">): string =>
+  connections ? `${name} (${connections} connections)` : name;
+
+/** Says whose requests a series has, so that nobody takes requests to Kubernetes for those to their application. */
+export function describeRequests({ kind, name, connections }: Omit<Series, "samples">): string {
+  const descriptions: Record<Series["kind"], string> = {
+    write: "writes to the Kubernetes API",
+    read: "reads from the Kubernetes API",
+    etcd: "requests to the cluster's etcd",
+    http: `HTTP requests of the load ${name}${connections ? ` on ${connections} connections` : ""}`,
+    workload: `operations of the workload ${name}`,
+    probe: `attempts of the probe ${name}`,
+  };
+  return descriptions[kind];
+}
+
+/** The attempts that began in the steady state or later, or that a fault may have hit. */
+export const countedSamples = ({ samples }: Series, { steadyMs, injected_ms }: Window): Sample[] =>
+  samples.filter(({ start_ms, end_ms }) => start_ms >= steadyMs || (end_ms >= injected_ms && steadyMs < injected_ms));
 
 /** The longest time without a success between `from_ms` and `to_ms`. */
 export function longestGap(samples: readonly Sample[], from_ms: number, to_ms: number): number {

@@ -3,7 +3,7 @@ import type { History, HistoryVerdict, ModelName, WorkloadVerdict } from "@floti
 import { type LoadSummary, loadText } from "@flotilla/process";
 import type { Expectations } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
-import { isDuration, METRICS, type MetricName, type Metrics, type Observations } from "./metrics.ts";
+import { isDuration, METRICS, type MetricName, type Metrics, type Observations, type RequestMetrics } from "./metrics.ts";
 import { unsyncedWrites } from "./power.ts";
 
 export type Verdict = "passed" | "failed" | "inconclusive" | "aborted";
@@ -58,6 +58,7 @@ export interface Finding {
 export interface RunResult {
   seed: number;
   metrics: Metrics;
+  sources?: RequestMetrics["sources"];
   /** What was done to each target, with the proof that it took effect. */
   proofs: Proof[];
   /** Acknowledged API writes that were missing at the end. */
@@ -84,7 +85,7 @@ export interface Evaluation {
 /** The abort reason when the user interrupts a run. */
 export const INTERRUPTED = "interrupted";
 
-/** Computes a run's verdict from its worst finding. A run without an effective fault is inconclusive, regardless of its metrics. */
+/** Computes a run's verdict from its worst finding. A run without an effective fault never passes. */
 export function evaluateRun(run: RunResult, expect: Expectations): Evaluation {
   const { aborted, load } = run;
   const found = (kind: Finding["kind"]) => run.findings.filter((finding) => finding.kind === kind).map(({ reason }) => reason);
@@ -143,6 +144,7 @@ export function limits(expect: Expectations): [MetricName, number][] {
   return (Object.keys(METRICS) as MetricName[]).flatMap((name): [MetricName, number][] => {
     const limit = expect[name];
     if (typeof limit === "object") return [[name, limit.max]];
+    if (name === "errorRate" && expect.errorRate) return [[name, Number.parseFloat(expect.errorRate)]];
     return limit === undefined ? [] : [[name, typeof limit === "number" ? limit : durationToMs(limit)]];
   });
 }
@@ -150,7 +152,7 @@ export function limits(expect: Expectations): [MetricName, number][] {
 /** The lowest value that a metric may have. */
 export const minimumOf = (expect: Expectations, name: MetricName): number => (name === "evictionRate" && expect.evictionRate?.min) || 0;
 
-function exceeded({ metrics, stuck, waited_ms }: RunResult, expect: Expectations): string[] {
+function exceeded({ metrics, sources, stuck, waited_ms }: RunResult, expect: Expectations): string[] {
   // Without a limit of their own, lost pods must be replaced by the end of the run.
   const isStuck = expect.rescheduling === undefined && metrics.rescheduling === Number.POSITIVE_INFINITY && stuck.length > 0;
   const overLimit = limits(expect).flatMap(([name, limit]) => {
@@ -162,15 +164,16 @@ function exceeded({ metrics, stuck, waited_ms }: RunResult, expect: Expectations
     if (value !== undefined && minimum > 0 && value < minimum)
       return [`${METRICS[name]}: ${format(name, value)}, and the minimum is ${format(name, minimum)}`];
     if (value === undefined || value <= limit) return [];
-    const which = name === "rescheduling" && stuck.length > 0 ? ` (${stuck.join(", ")})` : "";
-    return [`${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which}`];
+    const which = name === "rescheduling" ? stuck.join(", ") : sources?.[name];
+    return [`${METRICS[name]}: ${format(name, value)}, and the limit is ${format(name, limit)}${which ? ` (${which})` : ""}`];
   });
   return isStuck ? [...overLimit, `pods without a ready replacement: ${stuck.join(", ")}`] : overLimit;
 }
 
-/** Formats a metric: "231 ms", "12.4 s", "never", "0.095/s", or a plain count. */
+/** Formats a metric: "231 ms", "12.4 s", "never", "0.095/s", "12.5%", or a plain count. */
 export function format(name: MetricName, value: number): string {
   if (name === "evictionRate") return `${Number(value.toPrecision(3))}/s`;
+  if (name === "errorRate") return `${Number(value.toPrecision(3))}%`;
   if (!isDuration(name)) return String(value);
   if (value === Number.POSITIVE_INFINITY) return "never";
   return value < 1000 ? `${Math.round(value)} ms` : `${(value / 1000).toFixed(1)} s`;

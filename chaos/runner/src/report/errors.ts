@@ -1,4 +1,5 @@
 import { groupBy } from "@flotilla/base";
+import { seriesLabel } from "../measure/samples.ts";
 import type { Run } from "../run/run-once.ts";
 import { escapeXml as e } from "./escape.ts";
 import { seconds } from "./page.ts";
@@ -8,7 +9,9 @@ const ERROR_LENGTH_MAX = 300;
 
 /** Why the requests of loads and workloads failed, the most frequent reason first. */
 export function errorsHtml({ observations: { series, injected_ms }, redact }: Run): string {
-  const groups = series.flatMap(({ name, kind, samples }) => {
+  const groups = series.flatMap((each) => {
+    const { kind, samples } = each;
+    const name = seriesLabel(each);
     const failures = kind === "probe" ? [] : samples.filter(({ error }) => error !== undefined);
     // Errors that only differ in a port or a duration are the same.
     return [...groupBy(failures, ({ error = "" }) => error.replace(/\d{4,}/g, "")).values()].map((members) => ({ name, members }));

@@ -14,6 +14,7 @@ const KEY_METRICS: readonly MetricName[] = [
   "downtime",
   "evictionRate",
   "election",
+  "errorRate",
   "longestGap",
   "failedRequests",
   "recovery",

@@ -43,7 +43,7 @@ const outcome = {
       waited_ms: {},
       evidence: { entries: [], total: 0, gaps: [], images: [] },
       redact: (text: string) => text,
-      observations: { injected_ms: 150, end_ms: 400, series: [{ name: "writes", kind: "write", samples }], elections: [] },
+      observations: { steadyMs: 0, injected_ms: 150, end_ms: 400, series: [{ name: "writes", kind: "write", samples }], elections: [] },
     },
   ],
 } as unknown as Outcome;

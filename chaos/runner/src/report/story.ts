@@ -1,4 +1,6 @@
 // What every format of the report says first.
+import { groupBy } from "@flotilla/base";
+import { countedSamples, describeRequests, isFailure } from "../measure/samples.ts";
 import { correctnessFailures, type Evaluation, evaluateRun, format, INTERRUPTED, type WorkloadResult } from "../measure/verdict.ts";
 import type { Outcome } from "../run/run-all.ts";
 import type { Run } from "../run/run-once.ts";
@@ -56,15 +58,32 @@ function whatHeld(runs: readonly Run[]): string {
   const tolerated = workloads.find(({ toleratedLoss }) => toleratedLoss)?.toleratedLoss;
   if (tolerated) return `${tolerated}, which is within the limit`;
   if (workloads.length > 0) return `${whatWorkloadsShow(workloads)}${faults()}`;
-  const requests = runs.flatMap(({ observations: { series, injected_ms } }) =>
-    series.flatMap(({ kind, samples }) => (kind === "probe" ? [] : samples.filter(({ end_ms }) => end_ms >= injected_ms))),
-  );
+
+  const loads = countRequests(runs);
+  const failing = loads.filter(({ failed }) => failed > 0);
   const hadElection = runs.some(({ metrics }) => metrics.election !== undefined);
-  const isUnnoticed = requests.length > 0 && requests.every(({ error }) => error === undefined);
-  if (isUnnoticed && !hadElection) return `none of ${requests.length} requests failed${faults()}`;
+  if (loads.length > 0 && failing.length === 0 && !hadElection) {
+    return `none of ${loads.map(({ text }) => text).join(" and ")} failed${faults()}`;
+  }
+
+  const failures = failing.length > 0 ? `; ${failing.map(({ failed, text }) => `${failed} of ${text}`).join(" and ")} failed` : "";
   const slowest_ms = Math.max(0, ...runs.flatMap(({ metrics }) => RECOVERY_METRICS.map((name) => metrics[name] ?? 0)));
-  if (slowest_ms === 0 || slowest_ms === Infinity) return `all expectations were met${faults()}`;
-  return `the cluster recovered within ${format("recovery", slowest_ms)}${faults("after")}`;
+  if (slowest_ms === 0 || slowest_ms === Infinity) return `all expectations were met${faults()}${failures}`;
+  return `the cluster recovered within ${format("recovery", slowest_ms)}${faults("after")}${failures}`;
+}
+
+/** Counts the requests of all runs by whose they are. A text is, for example, "120 writes to the Kubernetes API". */
+function countRequests(runs: readonly Run[]): { failed: number; text: string }[] {
+  const loads = runs.flatMap(({ observations }) =>
+    observations.series
+      .filter(({ kind }) => kind !== "probe")
+      .map((series) => ({ ...series, samples: countedSamples(series, observations) })),
+  );
+
+  return [...groupBy(loads, ({ kind, name }) => describeRequests({ kind, name }))].flatMap(([requests, members]) => {
+    const samples = members.flatMap((series) => series.samples);
+    return samples.length > 0 ? [{ failed: samples.filter(isFailure).length, text: `${samples.length} ${requests}` }] : [];
+  });
 }
 
 function whatWorkloadsShow(workloads: readonly WorkloadResult[]): string {

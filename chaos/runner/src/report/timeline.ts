@@ -1,7 +1,7 @@
 // Everything that happened in a run, on one time axis. The HTML report and the dashboard both show this drawing.
 import { groupBy, type NonEmpty } from "@flotilla/base";
 import type { Anomaly, ClientOperation, Period } from "@flotilla/checkers";
-import type { Series } from "../measure/samples.ts";
+import { type Series, seriesLabel } from "../measure/samples.ts";
 import { format, type WorkloadProgress } from "../measure/verdict.ts";
 import { holdersText, type RoleHistory } from "../roles/tracker.ts";
 import type { RunProgress } from "../run/run-once.ts";
@@ -55,7 +55,7 @@ export function timeline(run: RunProgress, until_ms = run.observations.end_ms): 
       .filter(({ kind }) => kind !== "probe")
       .map((each) => {
         const workload = each.kind === "workload" ? run.workloads.find(({ name }) => name === each.name) : undefined;
-        const heading = `${e(each.name)} <small>${workload ? `${workload.model} workload` : "load"}</small>`;
+        const heading = `${e(seriesLabel(each))} <small>${workload ? `${workload.model} workload` : "load"}</small>`;
         return group(heading, clientLanes(axis, each, workload, relative));
       }),
     group(
@@ -71,11 +71,16 @@ ${eventList(numbered, marks.length - numbered.length)}`;
 
 type Relative = (from_ms: number, to_ms: number) => Period;
 
-function startOf({ observations: { series, injected_ms, end_ms }, faults, workloads }: RunProgress): number {
+function startOf({ observations: { series, injected_ms, end_ms, steadyMs = injected_ms }, faults, workloads }: RunProgress): number {
   const first_ms = Math.min(injected_ms, ...series.flatMap(({ samples }) => samples[0]?.start_ms ?? [])) - injected_ms;
   if (faults.length === 0) return first_ms;
   const anomalies_ms = workloads.flatMap(({ anomalies }) => anomalies.flatMap(({ period }) => period?.from_ms ?? []));
-  const from_ms = Math.min(-BASELINE_MS, -0.1 * (end_ms - injected_ms), ...anomalies_ms.map((at_ms) => at_ms - 1000));
+  const from_ms = Math.min(
+    -BASELINE_MS,
+    steadyMs - injected_ms,
+    -0.1 * (end_ms - injected_ms),
+    ...anomalies_ms.map((at_ms) => at_ms - 1000),
+  );
   return Math.max(first_ms, from_ms);
 }
 

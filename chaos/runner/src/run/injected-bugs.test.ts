@@ -101,6 +101,15 @@ function alertRules(state: "inactive" | "pending" | "firing", more: object = {})
   return { status: 200, body: JSON.stringify({ data: { groups: [{ rules: [{ name: "NodeDown", alerts: active, ...more }] }] } }) };
 }
 
+const slowResponses = (percentile: number): InjectedBug => ({
+  spec: { load: [customers] },
+  expect: { [`latencyP${percentile}`]: "500ms" },
+  injectBug(cluster, isBroken) {
+    cluster.serve = () => ({ status: 200, delay_ms: isBroken && cluster.state !== "untouched" ? 900 : 100 });
+  },
+  reason: new RegExp(`^latency \\(p${percentile}\\): 900 ms, and the limit is 500 ms`),
+});
+
 const INJECTED_BUGS: Record<string, InjectedBug> = {
   "alerts: an alert stays pending for too long": {
     expect: { alerts },
@@ -226,6 +235,20 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
     injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? 500 : 0),
     reason: /failed requests: \d, and the limit is 0/,
   },
+  "errorRate: every third request hangs": {
+    spec: { load: [{ ...customers, perSecond: 40 }] },
+    expect: { errorRate: "5%" },
+    injectBug(cluster, isBroken) {
+      const isDown = outage(cluster, isBroken ? 5000 : 500);
+      let count = 0;
+      cluster.serve = () => ({ status: 200, delay_ms: isDown() && count++ % 3 === 0 ? 60_000 : 1 });
+    },
+    reason: /^error rate: 1\d(\.\d)?%, and the limit is 5% \(3\d of \d+ HTTP requests of the load customers on [-\w]+ connections\)$/,
+  },
+  "latencyP50: responses are slow": slowResponses(50),
+  "latencyP90: responses are slow": slowResponses(90),
+  "latencyP95: responses are slow": slowResponses(95),
+  "latencyP99: responses are slow": slowResponses(99),
   "notReadyNodes: another node misses its heartbeats for a while": {
     expect: { notReadyNodes: 0 },
     injectBug(cluster, isBroken) {
@@ -257,7 +280,7 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
   "recovery: a load never works again": {
     spec: { load: [customers] },
     injectBug: (cluster, isBroken) => httpOutage(cluster, isBroken ? Number.POSITIVE_INFINITY : 7000),
-    reason: /load customers still fails after the faults: HTTP 503/,
+    reason: /load customers \([-\w]+ connections\) still fails after the faults: HTTP 503/,
   },
   "recovery: every other request keeps failing": {
     spec: { load: [customers] },
@@ -265,7 +288,7 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
       let count = 0;
       cluster.serve = () => ({ status: isBroken && cluster.state !== "untouched" && count++ % 2 === 0 ? 502 : 200 });
     },
-    reason: /load customers still fails/,
+    reason: /load customers \([-\w]+ connections\) still fails/,
   },
   "after: a slow checker has read the data before it was lost": {
     spec: { steadyState: [probe({ timeout: "30s" })] },
@@ -288,7 +311,7 @@ const INJECTED_BUGS: Record<string, InjectedBug> = {
   "after: a load has the name of a probe that only counts before the fault": {
     spec: { steadyState: [{ name: "nodes", ready: { kind: "Node" } }, probe({ name: "customers", when: ["before"] })], load: [customers] },
     injectBug: losesData,
-    reason: /load customers still fails/,
+    reason: /load customers \([-\w]+ connections\) still fails/,
   },
   "continuous: the application is down for a moment": {
     spec: { steadyState: [probe({ when: ["continuous"] })] },
@@ -372,6 +395,36 @@ test("the verdict names the failed probe, and every report has its output", asyn
   assert.doesNotMatch(toJUnit(outcome) + toHtml(outcome, [], date), /<acknowledged>/);
 });
 
+test("failures between the steady state and the first fault count, also if no fault follows", async () => {
+  for (const faults of [serial(wait), serial(wait, pause("worker1"))]) {
+    const cluster = new SimulatedCluster();
+    const startMs = cluster.clock.monotonic();
+    cluster.serve = () => ({ status: Math.abs(cluster.clock.monotonic() - startMs - 5000) < 500 ? 503 : 200 });
+
+    const { verdict, reasons } = await run(cluster, { load: [customers], faults }, { failedRequests: 0 });
+    assert.equal(verdict, "failed");
+    assert.match(reasons.join(), /^failed requests: 5,/);
+  }
+});
+
+test("the steady state isn't reached while some requests still fail, and those don't count", async () => {
+  const cluster = new SimulatedCluster();
+  const startMs = cluster.clock.monotonic();
+  let count = 0;
+  cluster.serve = () => ({ status: cluster.clock.monotonic() < startMs + 5000 && ++count % 3 === 0 ? 503 : 200 });
+
+  assert.deepEqual((await run(cluster, { load: [{ ...customers, perSecond: 20 }] }, { failedRequests: 0 })).reasons, []);
+});
+
+test("a headline says whose requests it counts, and doesn't hide those that failed", async () => {
+  const unnoticed = await run(new SimulatedCluster(), { load: [writes, customers] });
+  assert.match(summary(unnoticed), /^PASSED: none of \d+ writes to the Kubernetes API and \d+ HTTP requests of the load customers failed/);
+
+  const cluster = new SimulatedCluster();
+  httpOutage(cluster, 2000);
+  assert.match(summary(await run(cluster, { load: [customers] })), /^PASSED: .*; 10 of \d+ HTTP requests of the load customers failed/);
+});
+
 const schedule = {
   name: "yearly",
   templateType: "Schedule",
@@ -392,7 +445,10 @@ const INCONCLUSIVE: Record<string, [spec: object, reason: RegExp]> = {
     { steadyState: [probe({ when: ["continuous"], interval: "1m" })] },
     /probe checker made no attempt/,
   ],
-  "a load sleeps through the fault": [{ load: [{ ...customers, perSecond: 0.1 }] }, /load customers made no attempt/],
+  "a load sleeps through the fault": [
+    { load: [{ ...customers, perSecond: 0.1 }] },
+    /load customers \([-\w]+ connections\) made no attempt/,
+  ],
   "a limit has no data": [{ expect: { failedRequests: 0 } }, /"failedRequests"/],
 };
 

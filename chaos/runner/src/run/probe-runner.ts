@@ -1,29 +1,29 @@
 import { setMaxListeners } from "node:events";
-import type { Node } from "@flotilla/api";
 import type { Clock, Logger, Random } from "@flotilla/base";
-import type { ApiClient, Lister } from "@flotilla/client";
+import type { ApiClient } from "@flotilla/client";
 import type { Experiment, Load } from "../experiment/types.ts";
 import { ApiWatches } from "../histories/api-watches.ts";
 import { EtcdHistory } from "../histories/etcd-history.ts";
 import { etcdMembers } from "../histories/etcd-members.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import { HOLD_MS } from "../measure/checks.ts";
-import type { Sample, Series } from "../measure/samples.ts";
-import type { HistoryResult } from "../measure/verdict.ts";
+import { isFailure, type Sample, type Series, seriesLabel } from "../measure/samples.ts";
+import type { Finding, HistoryResult } from "../measure/verdict.ts";
 import type { Attempt, RequestDeps } from "../watch/attempt.ts";
+import { createHttpClient } from "../watch/http.ts";
 import { type LoadClient, loadClients } from "../watch/loads.ts";
-import { probeAttempt } from "../watch/probes.ts";
+import { runOpenLoop } from "../watch/open-loop.ts";
+import { type ProbeCaches, probeAttempt } from "../watch/probes.ts";
 import { type RepeatOptions, repeat } from "../watch/repeat.ts";
 import type { Control } from "./control.ts";
 
-export interface ProbeRunnerDeps {
+export interface ProbeRunnerDeps extends ProbeCaches {
   clock: Clock;
   random: Random;
   log: Logger;
   api: ApiClient;
   control: Control;
   requests: RequestDeps;
-  nodes: Lister<Node>;
   /** Called when a load or probe begins to fail, or works again. */
   onChange: (text: string, at_ms: number) => void;
 }
@@ -36,8 +36,9 @@ export class ProbeRunner {
   private readonly recovering = new AbortController();
   private readonly loops: Promise<void>[] = [];
   private readonly clients: LoadClient[] = [];
-  /** The start time of each load client's in-flight request. */
-  private readonly waitingSince_ms = new Map<Attempt, number>();
+  /** The start time of each request in flight. */
+  private readonly waitingSince_ms = new Map<unknown, number>();
+  private readonly skips: { atMs: number; count: number }[] = [];
   private readonly histories: { check(): Promise<HistoryResult> }[] = [];
 
   constructor(deps: ProbeRunnerDeps) {
@@ -46,12 +47,12 @@ export class ProbeRunner {
   }
 
   async start(experiment: Experiment): Promise<void> {
-    const { requests, nodes } = this.deps;
+    const { requests } = this.deps;
     const { spec, metadata } = experiment;
     for (const probe of spec.steadyState) {
       const record = this.add({ name: probe.name, kind: "probe", phases: probe.when });
       const period_ms = durationToMs(probe.interval);
-      this.loop(await probeAttempt(probe, requests, nodes), record, {
+      this.loop(await probeAttempt(probe, requests, this.deps), record, {
         period_ms,
         timeout_ms: durationToMs(probe.timeout),
         speedUp: { signal: this.recovering.signal, period_ms: Math.min(period_ms, HOLD_MS) },
@@ -60,11 +61,16 @@ export class ProbeRunner {
     }
     const histories = await this.startHistories(experiment);
     for (const load of spec.load) {
+      if (load.http) {
+        await this.startHttpLoad(load, load.http);
+        continue;
+      }
+
       const clients =
         histories.get(load.name)?.clients() ?? (await loadClients(load, metadata.name, { ...requests, clock: this.deps.clock }));
       this.clients.push(...clients);
       const attempts = clients.map(({ attempt }) => attempt);
-      this.runClients(load.etcd ? "etcd" : (load.api?.verb ?? "http"), load, attempts);
+      this.runClients(load.api?.verb ?? "etcd", load, attempts);
     }
   }
 
@@ -91,6 +97,14 @@ export class ProbeRunner {
   /** The start time of the oldest in-flight load request; Infinity if there is none. */
   oldestPending_ms(): number {
     return Math.min(...this.waitingSince_ms.values());
+  }
+
+  /** Reports the HTTP requests that weren't sent since this time. An outage may have gone unnoticed then. */
+  findSkippedRequests(sinceMs: number): Finding[] {
+    const skipped = this.skips.reduce((sum, { atMs, count }) => (atMs > sinceMs ? sum + count : sum), 0);
+    return skipped > 0
+      ? [{ kind: "unproven", reason: `${skipped} HTTP requests were not sent, because the experiment's process stalled` }]
+      : [];
   }
 
   /** Call it when the last fault has ended. Each probe then makes an attempt at once, and at least one every `HOLD_MS`. */
@@ -139,6 +153,51 @@ export class ProbeRunner {
       this.histories.push(watches);
     }
     return histories;
+  }
+
+  private async startHttpLoad({ name, perSecond, clients, timeout }: Load, http: NonNullable<Load["http"]>): Promise<void> {
+    const { clock, requests } = this.deps;
+    const kinds = http.connections === "both" ? (["new", "keep-alive"] as const) : [http.connections];
+
+    for (const [i, connections] of kinds.entries()) {
+      const client = await createHttpClient(http, connections === "new" ? 0 : clients, requests);
+      const record = this.addHttp({ name, kind: "http", connections });
+      const options = {
+        startMs: clock.monotonic() + (1000 * i) / perSecond,
+        periodMs: (1000 * kinds.length) / perSecond,
+        timeoutMs: durationToMs(timeout),
+        onSkip: (count: number) => void this.skips.push({ atMs: clock.monotonic(), count }),
+        onStart: (scheduledMs: number) => {
+          const request = Symbol();
+          this.waitingSince_ms.set(request, scheduledMs);
+          return (sample: Sample) => {
+            this.waitingSince_ms.delete(request);
+            record(sample);
+          };
+        },
+      };
+      this.loops.push(runOpenLoop(clock, client.attempt, options, this.stopped.signal).finally(client.close));
+    }
+  }
+
+  /** Successes and failures alternate while one pod of a Service is down, so failures that are close together are one event. */
+  private addHttp(description: Omit<Series, "samples">): (sample: Sample) => void {
+    const record = this.add(description, false);
+    const announce = (text: string, { end_ms }: Sample) => this.deps.onChange(`${seriesLabel(description)}: ${text}`, end_ms);
+    let outage: { failed: number; last: Sample } | undefined;
+
+    return (sample) => {
+      record(sample);
+
+      if (isFailure(sample)) {
+        if (!outage) announce(`${sample.error}`, sample);
+        else if (outage.failed > 1) delete outage.last.output;
+        outage = { failed: (outage?.failed ?? 0) + 1, last: sample };
+      } else if (outage && sample.end_ms >= outage.last.end_ms + HOLD_MS) {
+        announce(`has worked for ${HOLD_MS / 1000} s, after ${outage.failed} failed`, sample);
+        outage = undefined;
+      }
+    };
   }
 
   private add(description: Omit<Series, "samples">, reportsChanges = true): (sample: Sample) => void {

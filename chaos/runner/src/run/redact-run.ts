@@ -5,8 +5,8 @@ type Quoting = Pick<RunResult, "findings" | "workloads" | "aborted"> & { events:
 
 /** Returns the results that quote a client, a probe or a check, with all of that redacted. */
 export function redactResults({ findings, workloads, aborted, events }: Quoting, redact: (text: string) => string): Quoting {
-  const redactFinding = ({ kind, reason, output }: Finding) => ({
-    kind,
+  const redactFinding = ({ reason, output, ...finding }: Finding) => ({
+    ...finding,
     reason: redact(reason),
     ...(output && { output: redact(output) }),
   });

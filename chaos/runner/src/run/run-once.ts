@@ -3,11 +3,11 @@ import type { ApiClient } from "@flotilla/client";
 import { type CpuStats, HostLoad } from "@flotilla/process";
 import { type Evidence, EvidenceCollector } from "../evidence/collector.ts";
 import type { Role } from "../experiment/roles.ts";
-import type { Experiment } from "../experiment/types.ts";
+import type { Expectations, Experiment } from "../experiment/types.ts";
 import { durationToMs } from "../kinds/duration.ts";
 import type { Injection } from "../kinds/fault-kind.ts";
-import { afterFaults, brokenContinuous, countsIn, failingNow, recoveredLate, unobservedDuring } from "../measure/checks.ts";
-import { measure, type Observations } from "../measure/metrics.ts";
+import { afterFaults, beforeFaults, brokenContinuous, countsIn, failingNow, recoveredLate, unobservedDuring } from "../measure/checks.ts";
+import { type Metrics, measure, measureRequests, type Observations, type RequestMetrics } from "../measure/metrics.ts";
 import type { Series } from "../measure/samples.ts";
 import { type Finding, INTERRUPTED, type RunResult, type WorkloadProgress } from "../measure/verdict.ts";
 import { type RoleHistory, RoleTracker } from "../roles/tracker.ts";
@@ -60,7 +60,7 @@ export interface Run extends RunResult {
 
 /** What a run's timeline shows. Before the first fault, `injected_ms` is the start of the run. */
 export interface RunProgress extends Pick<Run, "events" | "roles" | "faults"> {
-  observations: Pick<Observations, "injected_ms" | "end_ms" | "series">;
+  observations: Pick<Observations, "injected_ms" | "end_ms" | "series"> & { steadyMs?: number };
   workloads: readonly WorkloadProgress[];
 }
 
@@ -95,7 +95,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   };
   const progress = (text: string, at_ms = clock.monotonic()) => recordEvent(true)(text, at_ms);
   const runFinished = new AbortController();
-  const probeRunner = new ProbeRunner({ ...deps, nodes: view.nodes.lister, onChange: recordEvent(false) });
+  const probeRunner = new ProbeRunner({ ...deps, nodes: view.nodes.lister, stalePods: view.stalePods, onChange: recordEvent(false) });
   const etcdLeader = () => control.leader("etcd");
   const observer = new RecoveryObserver({ clock, log: deps.log, view, etcdLeader, progress, over: runFinished.signal });
   const load = new HostLoad(clock, deps.cpuStats);
@@ -113,6 +113,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   let proofs: RunResult["proofs"] = [];
   let recovery: Recovery | undefined;
   let aborted: string | undefined;
+  let steadyMs: number | undefined;
   const owner = `experiment ${metadata.name}`;
   deps.onStart?.(progressOf(clock, { events, series, observer, roleTracker, workloads }));
   try {
@@ -125,6 +126,7 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
     await workloads.start((workload, attempts) => probeRunner.runClients("workload", workload, attempts));
     findings.push(...(await waitForSteadyState(series, clock, signal)));
     if (findings.length > 0) throw new Error("the steady state was not reached before the fault");
+    steadyMs = clock.monotonic();
     const alertDeps = { ...deps, progress, injected_ms: () => observer.injected_ms, signal: AbortSignal.any([signal, runFinished.signal]) };
     const alerts = (spec.expect.alerts ?? []).map((alert) => new AlertWatch(alert, alertDeps));
     for (const alert of alerts) await alert.prepare();
@@ -158,33 +160,45 @@ export async function runOnce(experiment: Experiment, seed: number, deps: RunDep
   } catch (error) {
     aborted = signal.aborted ? INTERRUPTED : errorMessage(error);
   }
+  const endMs = clock.monotonic();
   await probeRunner.stop();
   runFinished.abort();
   load.stop();
-  const { injected_ms } = observer;
-  const observations = await observationsUntil(clock.monotonic(), probeRunner, observer);
+  const observations = await observationsUntil(endMs, steadyMs, probeRunner, observer);
   const checked = await workloads.finish(observations.injected_ms, recovery);
   if (checked.isInterrupted) aborted = INTERRUPTED;
   findings.unshift(...checked.findings);
   const histories = await probeRunner.check();
-  findings.push(...brokenContinuous(series, observations.injected_ms));
+  findings.push(...brokenContinuous(series, observations), ...probeRunner.findSkippedRequests(observations.steadyMs));
   const lostWrites = await findLostWrites(probeRunner, report);
   await Promise.all(preparations.map((preparation) => preparation.release()));
   await trackingRoles;
   const roles = roleTracker.histories();
   events.sort((a, b) => a.at_ms - b.at_ms);
-  const metrics = injected_ms === undefined ? {} : { ...measure(observations), ...observer.nodeMetrics(spec.expect), ...checked.metrics };
-  const { faults } = workloads;
+  const measured = measureRun(observations, observer, spec.expect, checked.metrics);
   const evidence = await collector.finish(momentsOf(observations.injected_ms, checked.results, events));
-  const results = { seed, metrics, waited_ms: observations.waited_ms, proofs, lostWrites, stuck: recovery?.stuck ?? [], histories };
+  const results = { seed, ...measured, waited_ms: observations.waited_ms, proofs, lostWrites, stuck: recovery?.stuck ?? [], histories };
   const redacted = redactResults({ findings, workloads: checked.results, aborted, events }, redact);
-  return { ...results, ...redacted, load: load.summary(), observations, roles, faults, evidence, redact };
+  return { ...results, ...redacted, load: load.summary(), observations, roles, faults: workloads.faults, evidence, redact };
+}
+
+function measureRun(observations: Observations, observer: RecoveryObserver, expect: Expectations, ofWorkloads: Metrics): RequestMetrics {
+  const { metrics, sources } = measureRequests(observations, expect);
+  if (observer.injected_ms === undefined) return { metrics, sources };
+
+  return { metrics: { ...measure(observations), ...metrics, ...observer.nodeMetrics(expect), ...ofWorkloads }, sources };
 }
 
 /** Collects what was observed. In a run without a fault, the time of the fault is the end. */
-async function observationsUntil(end_ms: number, probeRunner: ProbeRunner, observer: RecoveryObserver): Promise<Observations> {
+async function observationsUntil(
+  end_ms: number,
+  steadyMs: number | undefined,
+  probeRunner: ProbeRunner,
+  observer: RecoveryObserver,
+): Promise<Observations> {
   const injected_ms = observer.injected_ms ?? end_ms;
   return {
+    steadyMs: steadyMs ?? end_ms,
     injected_ms,
     end_ms,
     series: probeRunner.series,
@@ -340,12 +354,10 @@ async function poll<T>(decide: () => T | undefined, clock: Clock, signal: AbortS
 /** Waits for the steady state before the faults. Resolves to the remaining failures on timeout. */
 function waitForSteadyState(series: readonly Series[], clock: Clock, signal: AbortSignal): Promise<Finding[]> {
   const end_ms = clock.monotonic() + STEADY_STATE_TIMEOUT_MS;
-  const counted = series.filter((each) => countsIn(each, "before"));
   const decide = () => {
-    const failing = failingNow(counted);
-    if (failing.length > 0) return clock.monotonic() > end_ms ? failing : undefined;
     // The first attempt has its own timeout.
-    return counted.every(({ samples }) => samples.length > 0) ? [] : undefined;
+    const failing = beforeFaults(series);
+    return failing?.length === 0 || clock.monotonic() > end_ms ? failing : undefined;
   };
   return poll(decide, clock, signal);
 }

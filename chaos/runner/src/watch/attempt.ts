@@ -1,5 +1,5 @@
 import type { ApiClient } from "@flotilla/client";
-import type { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
+import type { createHttpConnection } from "./http-connection.ts";
 
 /** Does one request or check. Rejects with the reason if it failed. */
 export type Attempt = (signal: AbortSignal) => Promise<void>;
@@ -18,8 +18,7 @@ export interface RequestDeps {
   api: ApiClient;
   /** Opens another API connection, which the load balancer may route to another server. */
   connectApi: () => ApiClient;
-  /** Opens connections to an HTTP server. */
-  connectHttp: typeof createNodeHttp;
+  connectHttp: typeof createHttpConnection;
   /** The URLs at which a Service is reachable from the host, one per port. */
   serviceUrls: (namespace: string, name: string) => Promise<string[]>;
   /** Returns a Unix socket that forwards to an address in the cluster network, such as "10.96.0.10:53". */

@@ -13,6 +13,7 @@ import {
 } from "@flotilla/api";
 import type { Clock, Logger, Random, Timer } from "@flotilla/base";
 import { type ApiClient, createInformerFactory, type Informer } from "@flotilla/client";
+import { StalePods } from "./stale-pods.ts";
 
 /** A condition may read all pods and nodes. With more than this, it isn't evaluated for every change. */
 const OBJECTS_MAX = 500;
@@ -29,6 +30,7 @@ export class ClusterView {
   readonly slices: Informer<EndpointSlice>;
   /** The leader election Leases. */
   readonly leases: Informer<Lease>;
+  readonly stalePods = new StalePods(() => this.pods.lister.list());
   /** What `when` waits for. */
   private readonly conditions = new Set<() => void>();
 

@@ -1,11 +1,14 @@
 import { ignoreNotFound, type Service, Services } from "@flotilla/api";
 import { assert } from "@flotilla/base";
+import type { HttpTransport } from "@flotilla/client/rest/http-transport.ts";
 import type { HttpTarget, ServicePort } from "../experiment/types.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { CheckError } from "./output.ts";
 
 /** The rest of a longer response is read and dropped. */
 const BODY_BYTES_MAX = 8 * 1024 * 1024;
+/** Probes and loads only keep a body to show it with an unexpected status, and a load may have thousands in flight. */
+const MAX_ERROR_BODY_BYTES = 64 * 1024;
 
 /** Names of Services as pods use them: "web.shop", "web.shop.svc" or "web.shop.svc.cluster.local". */
 const SERVICE_NAME = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(\.cluster\.local)?)?$/;
@@ -15,6 +18,8 @@ export interface HttpCall {
   method: "GET" | "POST";
   headers: Record<string, string>;
   body?: string;
+  /** How much of the response to keep. */
+  maxBodyBytes?: number;
 }
 
 /** The destination of HTTP requests. */
@@ -33,7 +38,10 @@ export async function reachableUrl(text: string, deps: RequestDeps, signal?: Abo
   return service ? resolveServicePort(service, url, deps) : { url };
 }
 
-/** Resolves a Service port to its node port, or else to a socket that forwards to its cluster IP. */
+/**
+ * Resolves a Service port to a socket that forwards to its cluster IP, or to the endpoints of a headless Service. The forwarded node port
+ * isn't used, because it retries a refused connection on the other nodes.
+ */
 async function resolveServicePort({ metadata, spec }: Service, url: URL, { serviceUrls, openTunnel }: RequestDeps): Promise<Destination> {
   const { name = "", namespace = "" } = metadata;
   const number = Number(url.port || (url.protocol === "https:" ? 443 : 80));
@@ -41,7 +49,7 @@ async function resolveServicePort({ metadata, spec }: Service, url: URL, { servi
   const port = ports.find((each) => each.port === number);
   if (!port) throw new Error(`the service ${namespace}/${name} has no port ${number}`);
   const { clusterIP = "None" } = spec ?? {};
-  if (!port.nodePort && clusterIP !== "None") {
+  if (clusterIP !== "None") {
     return { url, socketPath: await openTunnel(clusterIP.includes(":") ? `[${clusterIP}]:${number}` : `${clusterIP}:${number}`) };
   }
   const at = (await serviceUrls(namespace, name))[ports.indexOf(port)];
@@ -63,30 +71,66 @@ export async function targetUrl(
   return resolveServicePort(service, new URL(path, `http://${name}.${namespace}:${first}`), deps);
 }
 
-/** Repeats the same request over the same connection. Resolves to the status and the body. */
-export function httpCaller(
-  { destination: { url, socketPath }, method, headers, body }: HttpCall,
-  { connectHttp }: RequestDeps,
-): (signal: AbortSignal) => Promise<{ status: number; text: string }> {
-  const http = connectHttp(url.origin, {}, socketPath);
-  return async (signal) => {
-    const request = { method, path: url.pathname + url.search, headers, timeout_ms: 0, signal };
-    const response = await http.request(body === undefined ? request : { ...request, body: Buffer.from(body) });
-    const chunks: Uint8Array[] = [];
-    let bytes = 0;
-    // Drain the body, so that the connection can be reused.
-    for await (const chunk of response.body) {
-      if (bytes < BODY_BYTES_MAX) chunks.push(chunk);
-      bytes += chunk.length;
-    }
-    return { status: response.status, text: Buffer.concat(chunks).toString("utf8") };
+interface HttpResult {
+  status: number;
+  text: string;
+}
+
+async function send(connection: HttpTransport, call: HttpCall, signal: AbortSignal): Promise<HttpResult> {
+  const { destination, method, headers, body } = call;
+  const request = { method, path: destination.url.pathname + destination.url.search, headers, timeout_ms: 0, signal };
+  const response = await connection.request(body === undefined ? request : { ...request, body: Buffer.from(body) });
+
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of response.body) {
+    if (bytes < (call.maxBodyBytes ?? BODY_BYTES_MAX)) chunks.push(chunk);
+    bytes += chunk.length;
+  }
+  return { status: response.status, text: Buffer.concat(chunks).toString("utf8") };
+}
+
+/** Returns a function that sends a request on a new connection, as the kubelet's probes do. */
+export function httpCaller(call: HttpCall, { connectHttp }: RequestDeps): (signal: AbortSignal) => Promise<HttpResult> {
+  const { url, socketPath } = call.destination;
+  return (signal) => {
+    const connection = connectHttp(url.origin, socketPath);
+    return send(connection, call, signal).finally(() => connection.close());
   };
 }
 
-export async function httpAttempt(target: HttpTarget, deps: RequestDeps): Promise<Attempt> {
-  const call = httpCaller({ destination: await targetUrl(target, deps), method: "GET", headers: {} }, deps);
-  return async (signal) => {
-    const { status, text } = await call(signal);
-    if (status !== target.status) throw new CheckError(`HTTP ${status}`, text);
+/**
+ * Creates a client that sends GET requests to a target. They use its idle connections in turn, and open another one if all are busy.
+ *
+ * @param keptAlive how many idle connections it keeps. With 0, every request has a new connection
+ * @throws Error if there is no such Service
+ */
+export async function createHttpClient(
+  target: HttpTarget,
+  keptAlive: number,
+  deps: RequestDeps,
+): Promise<{ attempt: Attempt; close: () => void }> {
+  const destination = await targetUrl(target, deps);
+  const call: HttpCall = { destination, method: "GET", headers: {}, maxBodyBytes: MAX_ERROR_BODY_BYTES };
+  const connect = () => deps.connectHttp(destination.url.origin, destination.socketPath);
+  const idle = Array.from({ length: keptAlive }, connect);
+
+  return {
+    async attempt(signal) {
+      const connection = idle.shift() ?? connect();
+      const { status, text } = await send(connection, call, signal).catch((error) => {
+        connection.close();
+        if (idle.length < keptAlive) idle.push(connect());
+        throw error;
+      });
+
+      if (idle.length < keptAlive) idle.push(connection);
+      else connection.close();
+
+      if (status !== target.status) throw new CheckError(`HTTP ${status}`, text);
+    },
+    close() {
+      for (const connection of idle.splice(0)) connection.close();
+    },
   };
 }

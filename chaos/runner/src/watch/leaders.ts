@@ -3,6 +3,10 @@ import type { ClusterView } from "./cluster-view.ts";
 
 /** With `--failover fast`, etcd elects a leader within a fraction of a second. */
 const PERIOD_MS = 20;
+const MAX_CLOCK_SKEW_MS = 1000;
+
+/** Returns the Raft term in an identity such as "cp1_7", or NaN if it has none. */
+const parseTerm = (identity: string): number => Number(identity.split("_")[1]);
 
 export interface NextLeader {
   at_ms: number;
@@ -30,7 +34,10 @@ export async function nextLeader(component: string, old: string, deps: LeaderDep
   const { clock, view } = deps;
   if (component !== "etcd") {
     const identity = () => holderOf(component, view);
-    const at_ms = await view.when(view.leases, () => identity() !== "" && identity() !== old, signal);
+    // A watch that lags may still deliver an election from before the fault.
+    const earliestMs = clock.now() - MAX_CLOCK_SKEW_MS;
+    const isEarlier = () => Date.parse(view.leases.lister.get(component, "kube-system")?.spec?.acquireTime ?? "") < earliestMs;
+    const at_ms = await view.when(view.leases, () => identity() !== "" && identity() !== old && !isEarlier(), signal);
     return at_ms === "never" ? at_ms : { at_ms, identity: identity() };
   }
   if (signal.aborted) return "never";
@@ -41,7 +48,9 @@ export async function nextLeader(component: string, old: string, deps: LeaderDep
       deps.log.debug("failed to get the etcd leader", { error: errorMessage(error) });
       return "";
     });
-    if (identity !== "" && identity !== old) found.resolve({ at_ms: clock.monotonic(), identity });
+    // A partitioned member may still claim to lead an earlier term.
+    const isDeposed = parseTerm(identity) < parseTerm(old);
+    if (identity !== "" && identity !== old && !isDeposed) found.resolve({ at_ms: clock.monotonic(), identity });
   };
   const timer = clock.setInterval(() => void poll(), PERIOD_MS);
   const aborted = untilAborted(signal).then(() => "never" as const);

@@ -4,7 +4,6 @@ import type { ApiClient } from "@flotilla/client";
 import type { Load } from "../experiment/types.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { type CachedRead, cachedReads } from "./cached-reads.ts";
-import { httpAttempt } from "./http.ts";
 
 export const NAMESPACE = "default";
 /** Label with the name of the experiment that owns a ConfigMap. */
@@ -57,10 +56,9 @@ export async function countingWriter(experiment: string, load: string, client: n
   };
 }
 
-/** Creates the clients of an API or HTTP load. */
+/** Creates the clients of an API load. */
 export async function loadClients(load: Load, experiment: string, deps: RequestDeps & { clock: Clock }): Promise<LoadClient[]> {
   const { api, connectApi } = deps;
-  const plain = (attempt: Attempt): LoadClient => ({ attempt, finish: async () => undefined });
   const clients = Array.from({ length: load.clients }, (_, client) => client);
   if (load.api?.verb === "write") return Promise.all(clients.map((client) => countingWriter(experiment, load.name, client, api)));
   if (load.api?.resourceVersion === "0") {
@@ -68,15 +66,12 @@ export async function loadClients(load: Load, experiment: string, deps: RequestD
     const objectOf = (client: number) => ({ name: `chaos-${experiment}-${load.name}-${client}`, namespace: NAMESPACE, labels });
     return Promise.all(clients.map((client) => cachedReads(objectOf(client), deps)));
   }
-  if (load.api) {
-    // Each client has a separate connection, to spread the reads over the API servers.
-    return clients.map(() => {
-      const reader = connectApi();
-      return {
-        attempt: async (signal) => void (await reader.get(ConfigMaps, "kube-root-ca.crt", { namespace: NAMESPACE, signal })),
-        finish: async () => void reader.close(),
-      };
-    });
-  }
-  return Promise.all(clients.map(async () => plain(await httpAttempt(load.http!, deps))));
+  // Each client has a separate connection, to spread the reads over the API servers.
+  return clients.map(() => {
+    const reader = connectApi();
+    return {
+      attempt: async (signal) => void (await reader.get(ConfigMaps, "kube-root-ca.crt", { namespace: NAMESPACE, signal })),
+      finish: async () => void reader.close(),
+    };
+  });
 }

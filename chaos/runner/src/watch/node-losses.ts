@@ -1,13 +1,15 @@
-import { isConditionTrue, type Node } from "@flotilla/api";
+import { findCondition, isConditionTrue, type Node } from "@flotilla/api";
 import type { Clock } from "@flotilla/base";
 import type { Informer } from "@flotilla/client";
 
 const EVICTION_TAINTS = ["node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"];
+const TIMESTAMP_RESOLUTION_MS = 1000;
 
 const isReady = ({ status }: Node): boolean => isConditionTrue(status?.conditions, "Ready");
+const getTransitionTime = ({ status }: Node) => findCondition(status?.conditions, "Ready")?.lastTransitionTime;
 /** The node lifecycle controller rate limits this taint. The deletion of the pods follows when their tolerations expire. */
-const isEvicted = ({ spec }: Node): boolean =>
-  (spec?.taints ?? []).some(({ key, effect }) => effect === "NoExecute" && EVICTION_TAINTS.includes(key));
+const findEvictionTaint = ({ spec }: Node) =>
+  spec?.taints?.find(({ key, effect }) => effect === "NoExecute" && EVICTION_TAINTS.includes(key));
 
 /** Records which nodes become NotReady after the first fault, and how fast the nodes that faults have taken down are evicted. */
 export class NodeLosses {
@@ -43,14 +45,24 @@ export class NodeLosses {
    */
   get evictionRate(): number | undefined {
     if (this.targets.size === 0) return undefined;
-    const [first_ms = 0, ...later] = this.evictions_ms;
+    const [first_ms = 0, ...later] = this.evictions_ms.toSorted((a, b) => a - b);
     return later.length === 0 ? 0 : (later.length * 1000) / ((this.healed_ms ?? this.clock.monotonic()) - first_ms);
   }
 
   private update(node: Node, old: Node): void {
     const name = node.metadata.name ?? "";
     if (!this.targets.has(name)) {
-      if (isReady(old) && !isReady(node)) this.bystanders.add(name);
-    } else if (this.healed_ms === undefined && isEvicted(node) && !isEvicted(old)) this.evictions_ms.push(this.clock.monotonic());
+      // After an interrupted watch, only the transition time shows that a node was NotReady meanwhile.
+      if (isReady(old) && (!isReady(node) || getTransitionTime(node) !== getTransitionTime(old))) this.bystanders.add(name);
+      return;
+    }
+
+    const taint = findEvictionTaint(node);
+    if (!taint || findEvictionTaint(old)) return;
+
+    // A watch that lags delivers the taints late and all at once.
+    const lagMs = taint.timeAdded ? Math.max(0, this.clock.now() - Date.parse(taint.timeAdded) - TIMESTAMP_RESOLUTION_MS) : 0;
+    const addedMs = this.clock.monotonic() - lagMs;
+    if (addedMs < (this.healed_ms ?? Infinity)) this.evictions_ms.push(addedMs);
   }
 }

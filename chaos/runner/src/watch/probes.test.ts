@@ -3,9 +3,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import type { ApiClient } from "@flotilla/client";
-import { createNodeHttp } from "@flotilla/client/rest/node-http.ts";
 import type { RequestDeps } from "./attempt.ts";
 import { reachableUrl } from "./http.ts";
+import { createHttpConnection } from "./http-connection.ts";
 import { probeAttempt } from "./probes.ts";
 import { prometheusAttempt } from "./prometheus.ts";
 
@@ -32,7 +32,7 @@ test("a Prometheus probe succeeds if every value meets the criteria", async (t) 
   t.after(() => server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/prometheus/`;
   const probeOnce = async (query: string, criteria: "==" | "!=" | ">", value: number) =>
-    (await prometheusAttempt({ url, query, criteria, value }, { connectHttp: createNodeHttp } as RequestDeps))(signal);
+    (await prometheusAttempt({ url, query, criteria, value }, { connectHttp: createHttpConnection } as RequestDeps))(signal);
   await probeOnce("up", "==", 1);
   await probeOnce("scalar(5)", ">", 4);
   await assert.rejects(probeOnce("some", "==", 1), /some is 0, and not == 1/);
@@ -65,14 +65,17 @@ test("a condition is read as kubectl wait does it", async () => {
   assert.deepEqual(listed[0], { group: "apps", version: "v1", resource: "deployments", kind: "deployments", namespaced: true });
 });
 
-test("a Service name resolves to its node port on the host, or else to a socket into the cluster", async () => {
+test("a Service name resolves to a socket to its cluster IP, or to a forwarded port if it is headless", async () => {
   const ports = [{ port: 80, nodePort: 30080 }, { port: 8080 }, { port: 9090, nodePort: 30090 }];
   const metadata = { name: "web", namespace: "shop" };
-  const api = { get: async () => ({ metadata, spec: { ports, clusterIP: "10.96.0.7" } }) } as unknown as ApiClient;
+  const spec = { ports, clusterIP: "10.96.0.7" };
+  const api = { get: async () => ({ metadata, spec }) } as unknown as ApiClient;
   const serviceUrls = async () => ["http://127.0.0.1:1080", "http://127.0.0.1:1085", "http://127.0.0.1:1090"];
   const requests = { api, serviceUrls, openTunnel: async (address: string) => `socket to ${address}` } as unknown as RequestDeps;
   const openTunnel = (url: string) => reachableUrl(url, requests).then(({ url: { href }, socketPath }) => socketPath ?? href);
   assert.equal(await openTunnel("http://web.shop:8080/"), "socket to 10.96.0.7:8080");
+  assert.equal(await openTunnel("http://web.shop/"), "socket to 10.96.0.7:80");
+  spec.clusterIP = "None";
   assert.equal(await openTunnel("http://web.shop.svc:9090/health?x=1"), "http://127.0.0.1:1090/health?x=1");
   assert.equal(await openTunnel("http://web.shop/"), "http://127.0.0.1:1080/");
   assert.equal(await openTunnel("http://172.30.0.21:30080/"), "http://172.30.0.21:30080/");

@@ -5,6 +5,7 @@ import {
   findCondition,
   isConditionTrue,
   type KubeObject,
+  matchesLabelSelector,
   type Node,
   Nodes,
   Pods,
@@ -18,22 +19,29 @@ import { nameList } from "../kinds/name-list.ts";
 import type { Attempt, RequestDeps } from "./attempt.ts";
 import { commandAttempt } from "./command.ts";
 import { dnsAttempt } from "./dns.ts";
-import { httpAttempt } from "./http.ts";
+import { createHttpClient } from "./http.ts";
 import { prometheusAttempt } from "./prometheus.ts";
+import type { StalePods } from "./stale-pods.ts";
 import { isReady, unreadyPod } from "./unready.ts";
 
 /** A probe doesn't list more objects than this with each attempt, because that would be much of the API server's load. */
 const LISTED_MAX = 200;
+const STALE = "has not recovered from the power failure, although its status is Ready";
 
-/** @param nodes an informer's cache, which replaces the list of all nodes in a large cluster */
-export async function probeAttempt(probe: Probe, deps: RequestDeps, nodes?: Lister<Node>): Promise<Attempt> {
-  if (probe.http) return httpAttempt(probe.http, deps);
+export interface ProbeCaches {
+  /** An informer's cache, which replaces the list of all nodes in a large cluster. */
+  nodes?: Lister<Node>;
+  stalePods?: Pick<StalePods, "list">;
+}
+
+export async function probeAttempt(probe: Probe, deps: RequestDeps, caches: ProbeCaches = {}): Promise<Attempt> {
+  if (probe.http) return (await createHttpClient(probe.http, 0, deps)).attempt;
   if (probe.tcp) return tcpAttempt(probe.tcp);
   if (probe.command) return commandAttempt(probe.command, deps.env);
   if (probe.dns) return dnsAttempt(probe.dns, deps);
   if (probe.condition) return conditionAttempt(probe.condition, deps.api);
   if (probe.prometheus) return prometheusAttempt(probe.prometheus, deps);
-  return readyAttempt(probe.ready!, deps.api, nodes);
+  return readyAttempt(probe.ready!, deps.api, caches);
 }
 
 const tcpAttempt =
@@ -75,15 +83,19 @@ async function listNodes(api: ApiClient, options: ReturnType<typeof fromCache>, 
 function readyAttempt(
   { kind, namespace, name, labelSelector }: NonNullable<Probe["ready"]>,
   api: ApiClient,
-  nodes?: Lister<Node>,
+  { nodes, stalePods }: ProbeCaches,
 ): Attempt {
   return async (signal) => {
     const options = fromCache(labelSelector, signal);
+    const stale = stalePods?.list() ?? [];
     const missing: string[] = [];
+
     if (kind === "Node" || kind === "Pod") {
       const items = kind === "Node" ? await listNodes(api, options, nodes) : (await api.list(Pods, { ...options, namespace })).items;
+      const staleIds = new Set(stale.map((pod) => (kind === "Node" ? pod.spec?.nodeName : pod.metadata.uid)));
       for (const { metadata, status } of select<(typeof items)[number]>(items, name, kind)) {
         if (!isConditionTrue(status?.conditions, "Ready")) missing.push(`${metadata.name} is not ready`);
+        else if (staleIds.has(kind === "Node" ? metadata.name : metadata.uid)) missing.push(`${metadata.name} ${STALE}`);
       }
     } else {
       const { items } = await api.list(WORKLOADS[kind] as typeof Deployments, { ...options, namespace });
@@ -91,7 +103,14 @@ function readyAttempt(
         const { desiredNumberScheduled, numberReady } = (status ?? {}) as { desiredNumberScheduled?: number; numberReady?: number };
         const [ready, desired] =
           kind === "DaemonSet" ? [numberReady ?? 0, desiredNumberScheduled ?? 0] : [status?.readyReplicas ?? 0, spec?.replicas ?? 1];
-        if (ready >= desired) continue;
+        if (ready >= desired) {
+          const dead = stale.filter(
+            (pod) => pod.metadata.namespace === metadata.namespace && matchesLabelSelector(spec?.selector, pod.metadata.labels),
+          );
+          missing.push(...dead.map((pod) => `${pod.metadata.name} ${STALE}`));
+          continue;
+        }
+
         const labels = Object.entries(spec?.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
         const selecting = { ...fromCache(labels.join(), signal), namespace: metadata.namespace ?? namespace };
         const pods = desired > LISTED_MAX ? [] : (await api.list(Pods, selecting)).items;

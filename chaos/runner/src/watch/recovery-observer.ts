@@ -38,7 +38,7 @@ export class RecoveryObserver {
   private readonly deps: RecoveryObserverDeps;
   /** Set by the first injection. */
   private losses: NodeLosses | undefined;
-  private readonly replacements = new Replacements();
+  private readonly replacements = new Replacements((pod) => this.deps.view.stalePods.has(pod));
   private readonly elections: Promise<Election | undefined>[] = [];
   private readonly detections: Promise<EventTime>[] = [];
   private readonly unlistings: Promise<EventTime>[] = [];
@@ -69,8 +69,9 @@ export class RecoveryObserver {
         this.unlistings.push(this.timeOf("endpoints", "the affected endpoints were removed", view.when(view.slices, areUnlisted, ended)));
       if (this.replacements.any) this.reschedulings.push(view.when(view.pods, () => this.replacements.areReady(pods()), over));
     }
-    if (hits.nodes.length > 0) {
-      const isLost = (name: string) => !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
+    const isLost = (name: string) => !isConditionTrue(view.nodes.lister.get(name)?.status?.conditions, "Ready");
+    // A status that was NotReady before the fault doesn't show that it was detected.
+    if (!hits.nodes.every(isLost)) {
       const what = `${nameList(hits.nodes)} ${hits.nodes.length > 1 ? "are" : "is"} NotReady`;
       this.detections.push(
         this.timeOf(
@@ -85,6 +86,7 @@ export class RecoveryObserver {
         const at_ms = clock.monotonic() - (clock.now() - unix_ms);
         this.injected_ms = Math.min(this.injected_ms ?? at_ms, at_ms);
         injected.resolve(at_ms);
+        if (hits.isPowerFailure) view.stalePods.recordPowerFailure(hits.nodes);
         return at_ms;
       },
       healed: () => {

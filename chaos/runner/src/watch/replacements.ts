@@ -24,6 +24,12 @@ export class Replacements {
   private readonly nodes = new Set<string>();
   /** How many ready pods each owner had before. */
   private readonly desired = new Map<string, number>();
+  private readonly isStale: (pod: Pod) => boolean;
+
+  /** @param isStale whether a pod is dead although its status is Ready */
+  constructor(isStale: (pod: Pod) => boolean = () => false) {
+    this.isStale = isStale;
+  }
 
   /** Adds the targets of an injection. `pods` is the state before the injection. */
   expect(pods: readonly Pod[], hits: Hits): void {
@@ -65,7 +71,7 @@ export class Replacements {
     });
   }
 
-  /** Whether no Service sends requests to what was lost. @param slices of all Services */
+  /** Whether no lost pod is a ready endpoint. @param slices of all Services */
   areUnlisted(slices: readonly EndpointSlice[], pods: readonly Pod[]): boolean {
     const lost = new Set([...this.lost, ...pods.filter((pod) => this.isLost(pod)).map(({ metadata }) => metadata.uid)]);
     return !slices.some(({ endpoints }) =>
@@ -73,7 +79,8 @@ export class Replacements {
     );
   }
 
-  private isLost({ metadata, spec }: Pod): boolean {
-    return (metadata.uid !== undefined && this.lost.has(metadata.uid)) || this.nodes.has(spec?.nodeName ?? "");
+  private isLost(pod: Pod): boolean {
+    const { metadata, spec } = pod;
+    return (metadata.uid !== undefined && this.lost.has(metadata.uid)) || this.nodes.has(spec?.nodeName ?? "") || this.isStale(pod);
   }
 }

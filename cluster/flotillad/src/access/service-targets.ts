@@ -14,6 +14,7 @@ export class ServiceTargets {
   private readonly clock: Clock;
   private cached: readonly string[] = [];
   private resolved_ms = Number.NEGATIVE_INFINITY;
+  private calls = 0;
 
   constructor(service: ServicePort, client: () => ApiClient, clock: Clock) {
     this.service = service;
@@ -21,12 +22,15 @@ export class ServiceTargets {
     this.clock = clock;
   }
 
-  /** Returns the last known addresses if the API is unavailable. */
+  /** Each call starts with the next address, as round-robin DNS does. Returns the last known addresses if the API is unavailable. */
   async list(): Promise<readonly string[]> {
-    if (this.clock.monotonic() - this.resolved_ms < CACHE_TTL_MS) return this.cached;
-    this.cached = await this.resolve().catch(() => this.cached);
-    this.resolved_ms = this.clock.monotonic();
-    return this.cached;
+    if (this.clock.monotonic() - this.resolved_ms >= CACHE_TTL_MS) {
+      this.cached = await this.resolve().catch(() => this.cached);
+      this.resolved_ms = this.clock.monotonic();
+    }
+
+    const first = this.calls++ % (this.cached.length || 1);
+    return [...this.cached.slice(first), ...this.cached.slice(0, first)];
   }
 
   private async resolve(): Promise<string[]> {

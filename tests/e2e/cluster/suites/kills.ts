@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { test } from "node:test";
 import type { Pod, Stored } from "@flotilla/api";
 import { eventually } from "@flotilla/testing";
@@ -62,20 +62,22 @@ export function killsSuite(cluster: TestCluster): void {
     },
     { name: "etcd-leader-hangs", proof: /paused etcd-cp\d \(pid \d+\)/, judged: /etcd: linearizable/ },
     { name: "api-server-killed", proof: /killed kube-apiserver-cp\d/, judged: /API server watches: watches complete and in order/ },
+    { name: "dockercoins/coins-page-killed", proof: /webui-/, judged: /; [1-9]\d* of \d+ HTTP requests of the load visitors failed/ },
   ];
   for (const { name, proof, judged } of EXPERIMENTS) {
-    test(`the experiment ${name} confirms its fault, checks consistency, and passes`, async () => {
+    test(`the experiment ${name} confirms its fault, judges its load, and passes`, async () => {
       const dir = mkdtempSync(join(tmpdir(), "flotilla-chaos-"));
       try {
         // The examples' limits assume an otherwise idle host.
         const example = readFileSync(join(import.meta.dirname, `../../../../examples/chaos/${name}.yaml`), "utf8");
         const file = join(dir, "experiment.yaml");
-        writeFileSync(file, example.replaceAll(/(election|firstWrite|longestGap|recovery): \d+[sm]$/gm, "$1: 5m"));
+        const relaxed = example.replaceAll(/(election|firstWrite|longestGap|rescheduling|recovery): \d+[sm]$/gm, "$1: 5m");
+        writeFileSync(file, relaxed.replaceAll(/(namespaces?: \[?)default/g, `$1${cluster.namespace}`));
         const printed = await cluster.flotilla(["chaos", "run", file, "--runs", "1", "--report", dir]);
         assert.match(printed, proof);
         assert.match(printed, judged);
         assert.match(printed, /Failover shortcuts: early-election, /);
-        const report = readdirSync(dir).find((each) => each.startsWith(name) && each.endsWith(".json"))!;
+        const report = readdirSync(dir).find((each) => each.startsWith(basename(name)) && each.endsWith(".json"))!;
         assert.equal(JSON.parse(readFileSync(join(dir, report), "utf8")).verdict, "passed");
       } finally {
         rmSync(dir, { recursive: true });
