@@ -51,7 +51,7 @@ services:
     # Only this service builds it: Compose 2 builds all services at once, and the same image name twice fails.
     build: { context: ., dockerfile: deploy/Dockerfile }
     hostname: flotilla
-    command: ["up", "--control-planes=${FLOTILLA_CONTROL_PLANES:-3}", "--failover=${FLOTILLA_FAILOVER:-default}", "--api-port=${FLOTILLA_API_PORT:-6443}", "--services-port=${FLOTILLA_SERVICES_PORT:-7080}"]
+    command: ["up", "--control-planes=${FLOTILLA_CONTROL_PLANES:-3}", "--failover=${FLOTILLA_FAILOVER:-default}", "--api-port=${FLOTILLA_API_PORT:-6443}", "--services-port=${FLOTILLA_SERVICES_PORT:-7080}", "--registry=${FLOTILLA_REGISTRY_PORT:-5001}", "--node-ports=${FLOTILLA_NODE_PORTS:-30000}"]
     environment:
       FLOTILLAD_COMPOSE_CLUSTER: flotilla
       FLOTILLAD_DASHBOARD_PORT: ${FLOTILLA_DASHBOARD_PORT:-7069}
@@ -69,6 +69,9 @@ services:
       - "127.0.0.1:${FLOTILLA_API_PORT:-6443}:${FLOTILLA_API_PORT:-6443}"
       - "127.0.0.1:${FLOTILLA_DASHBOARD_PORT:-7069}:${FLOTILLA_DASHBOARD_PORT:-7069}"
       - "127.0.0.1:${FLOTILLA_SERVICES_PORT:-7080}:${FLOTILLA_SERVICES_PORT:-7080}"
+      - "127.0.0.1:${FLOTILLA_REGISTRY_PORT:-5001}:${FLOTILLA_REGISTRY_PORT:-5001}"
+      # A NodePort or a range, such as 30080-30082. By default, Docker picks a free host port for 30000, so projects don't collide.
+      - "127.0.0.1:${FLOTILLA_NODE_PORTS:-}:${FLOTILLA_NODE_PORTS:-30000}"
 
   # The remaining services only start with the profile `monitoring`. This one writes their configuration and credentials, and exits.
   monitoring-setup:

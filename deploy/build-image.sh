@@ -59,6 +59,13 @@ if redis=$(examples/dockercoins/find-redis.sh "$PWD/examples/dockercoins/dist/re
   take "$redis" /usr/bin/redis-server
   unset LD_LIBRARY_PATH
 else echo "redis-server not found: in containers of this image, the lab about DockerCoins won't work" >&2; fi
+# The registry's package is only unpacked, because installing it would start a service on this host.
+if ! registry=$(command -v docker-registry); then
+  (cd "$work" && apt-get download -qq docker-registry && dpkg-deb --extract docker-registry_*.deb registry) >&2 ||
+    { echo "docker-registry (CNCF Distribution) is not on the PATH, and its package could not be downloaded" >&2; exit 1; }
+  registry=$work/registry/usr/bin/docker-registry
+fi
+take "$registry" /usr/bin/docker-registry
 # Disk faults load libfuse at run time.
 set -- /usr/lib/*/libfuse3.so.[34]
 if [ -e "$1" ]; then take "$1" "$1"

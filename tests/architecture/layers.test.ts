@@ -37,7 +37,7 @@ const FLOTILLAD: readonly string[][] = [
   ["daemon"],
   ["doctor", "faults", "snapshots"],
   ["cluster"],
-  ["egress", "service-proxy"],
+  ["egress", "registry", "service-proxy"],
   ["access"],
   ["nodes"],
   ["certificates"],

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { isNonEmpty } from "@flotilla/base";
 import { parseDocument } from "yaml";
+import { isStdin } from "./input-file.ts";
 
 /** Runs a process. With `inherit` it is attached to the user's terminal, and its output isn't captured. */
 export type RunProcess = (argv: readonly string[], inherit?: boolean) => Promise<{ code: number; output: string }>;
@@ -90,7 +91,7 @@ export async function runInDocker(argv: readonly string[], deps: DockerDeps): Pr
   const copies: string[] = [];
   const args: string[] = [];
   for (const arg of argv) {
-    if (!READS_FILES.test(`${argv.join(" ")} `) || !/[./]/.test(arg) || !existsSync(arg)) {
+    if (!READS_FILES.test(`${argv.join(" ")} `) || !/[./]/.test(arg) || isStdin(arg) || !existsSync(arg)) {
       args.push(arg);
       continue;
     }

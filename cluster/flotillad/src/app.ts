@@ -82,7 +82,8 @@ export async function createFlotillad(deps: FlotilladDeps, config: FlotilladConf
   }
   const { driver, uplink } = createDriver(layout, deps, config);
   const watchdog = createWatchdog(layout, install, command, deps);
-  const tools = { install, cniBinDir, isRoot, connectDocker: createDocker, registries: config, bindAddress };
+  const registries = { ...config, isInContainer: bindAddress === "0.0.0.0" };
+  const tools = { install, cniBinDir, isRoot, connectDocker: createDocker, registries, bindAddress };
   const flotillad = await serveCluster(
     layout,
     { ...deps, ...tools, driver, uplink, watchdog },

@@ -4,13 +4,14 @@ import type { ClusterFile } from "./cluster-file.ts";
 import type { Failover } from "./failover.ts";
 import { COMPONENT_NAMES, type ComponentFlags, type ComponentName } from "./flags.ts";
 import { planPools } from "./hollow-pools.ts";
+import { changeHostPorts, type HostPortsRequest } from "./host-ports.ts";
 import { familiesOf } from "./network.ts";
 import { changeResources, resourcesOf } from "./resources.ts";
 import type { GrpcTransport, NodeResources } from "./spec.ts";
 import { type CloudSpec, type ClusterSpec, controlPlanesOf, type NodeSpec, type Runtime, withNode, workersOf } from "./spec.ts";
 
 /** The settings requested by `flotilla up`. A field is undefined if neither the command line nor the cluster file sets it. */
-export interface ChangeRequest {
+export interface ChangeRequest extends HostPortsRequest {
   file?: ClusterFile;
   controlPlanes?: number;
   workers?: number;
@@ -26,6 +27,8 @@ export interface ChangeRequest {
   cloud?: CloudSpec;
   federation?: true;
   nodeResources?: NodeResources;
+  /** Forbids downloading missing binaries. */
+  noInstall?: boolean;
   flags: readonly FlagChange[];
 }
 
@@ -85,7 +88,7 @@ export function planChange(before: ClusterSpec, request: ChangeRequest): Change 
   const hollow = planPools(before.hollowPools ?? [], file?.hollowPools, request.hollowNodes);
   refused.push(...hollow.refused);
   const spec: ClusterSpec = {
-    ...before,
+    ...changeHostPorts(before, request),
     nodes,
     ...((before.hollowPools || hollow.pools.length > 0) && { hollowPools: hollow.pools }),
     failover: request.failover ?? file?.failover ?? before.failover,

@@ -31,6 +31,7 @@ export interface ClusterFile {
   etcdBinary?: string;
   grpcTransport?: GrpcTransport;
   tracing?: TracingSettings;
+  registry?: { port?: number };
   cloud?: CloudSpec;
   network: NetworkOptions;
   flags: ComponentFlags;
@@ -64,6 +65,7 @@ interface ClusterDoc {
   etcdBinary?: string;
   grpcTransport?: GrpcTransport;
   tracing?: Partial<TracingSettings>;
+  registry?: ClusterFile["registry"];
   cloud?: CloudDoc;
   networking?: Partial<Ranges> & { ipFamily?: NetworkOptions["ipFamily"]; apiServerPort?: number; servicesPort?: number };
   featureGates?: Record<string, boolean>;
@@ -108,6 +110,7 @@ function complete(doc: ClusterDoc, host: Host, errors: FieldErrors): ClusterFile
     ...(doc.etcdBinary ? { etcdBinary: resolve(host.dir, doc.etcdBinary) } : {}),
     ...(doc.grpcTransport && { grpcTransport: doc.grpcTransport }),
     ...(doc.tracing && { tracing: tracingFrom(doc.tracing, errors) }),
+    ...(doc.registry && { registry: doc.registry }),
     ...(doc.cloud ? { cloud: cloudFrom(doc.cloud) } : {}),
     network: networkOf(networking, errors),
     flags: flagsOf(doc, errors),

@@ -6,6 +6,7 @@ export { type ClusterFile, parseClusterFile } from "./cluster-file.ts";
 export { activeShortcuts, FAILOVER_MODES, type Failover, failoverArgs, failoverFlags } from "./failover.ts";
 export { COMPONENT_NAMES, COMPONENTS, type ComponentName, type FlagCheck, type FlagValues, flagProblem, withFlags } from "./flags.ts";
 export { planPools } from "./hollow-pools.ts";
+export { changeHostPorts, parseNodePorts, parseRegistryOption } from "./host-ports.ts";
 export {
   bundleOf,
   componentCommand,

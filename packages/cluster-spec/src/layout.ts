@@ -20,10 +20,14 @@ export interface Layout {
   servicesSocket: string;
   /** Directory with the records and volumes of the simulated cloud. */
   cloud: string;
+  /** Directory with the images and the configuration of the cluster's own registry. */
+  registry: string;
   /** Socket through which nodes connect to registries, which their own network can't reach. */
   registrySocket: string;
   /** Socket of the registry mirror from which containerd on each node pulls images. */
   mirrorSocket: string;
+  /** File with the token that the mirror requires. */
+  mirrorToken: string;
   /** Pulled images, shared by all clusters in the same parent directory. */
   imageStore: string;
   /** Directory with the slots that limit concurrent container starts, shared by all nodes of all clusters. */
@@ -91,8 +95,10 @@ export function clusterLayout(state: string): Layout {
     resolvConf: join(run, "resolv.conf"),
     servicesSocket: join(run, "services.sock"),
     cloud: join(state, "cloud"),
+    registry: join(state, "registry"),
     registrySocket: join(run, "registry.sock"),
     mirrorSocket: join(run, "mirror.sock"),
+    mirrorToken: join(state, "mirror-token"),
     imageStore: join(dirname(state), ".images"),
     starts: startSlotsDir(),
     registriesFile: join(dirname(state), "registries.yaml"),

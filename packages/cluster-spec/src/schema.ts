@@ -135,6 +135,10 @@ export const CLUSTER_SCHEMA: JsonSchema = object(
         }),
       }),
     ),
+    registry: described(
+      "Runs an [image registry](../guides/images.md#the-clusters-registry) for the cluster. `registry: {}` uses the default port.",
+      object({ port: described("The registry's port on 127.0.0.1. Defaults to 5001.", port) }),
+    ),
     cloud: described(
       "Creates the cluster with the simulated cloud provider (experimental).",
       object({

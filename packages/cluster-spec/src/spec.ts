@@ -28,6 +28,10 @@ export interface ClusterSpec {
   apiPort: number;
   /** Port of the Service proxy on 127.0.0.1. Undefined until a free one is found. */
   servicesPort?: number;
+  /** Port of the cluster's image registry on 127.0.0.1. Undefined if it has none. */
+  registryPort?: number;
+  /** The NodePorts that are also open on 127.0.0.1, in ascending order. */
+  nodePorts?: number[];
   /** The address at which nodes reach the API servers' load balancer. */
   loadBalancer: string;
   dockerEndpoint: string;

@@ -97,7 +97,9 @@ export function serveDial(dial: Dial): Server {
         client.pipe(upstream);
         upstream.pipe(client);
       },
-      (error: Error) => client.end(`HTTP/1.1 502 ${error.message.replace(/[^\x20-\x7e]/g, " ")}\r\n\r\n`),
+      // If a name has several addresses, the error has only a code.
+      ({ message, code = "" }: NodeJS.ErrnoException) =>
+        client.end(`HTTP/1.1 502 ${(message || code).replace(/[^\x20-\x7e]/g, " ")}\r\n\r\n`),
     );
   });
   return server;

@@ -5,7 +5,7 @@ export { type Credentials, matchingAuths } from "./docker-config.ts";
 export { ImageError, type ImageErrorKind } from "./errors.ts";
 export { collectByDiskUse, DEFAULT_IMAGE_GC_POLICY, type ImageGCPolicy, prune } from "./image-gc.ts";
 export { imageFromBinary } from "./in-memory-image.ts";
-export { serveMirror } from "./mirror.ts";
+export { MIRROR_TOKEN_HEADER, serveMirror } from "./mirror.ts";
 export { type Proxies, proxiesOf } from "./proxy.ts";
 export { type PullConfig, type PullProgress, pullImage } from "./pull.ts";
 export { canonicalName, parseImageReference } from "./reference.ts";

@@ -6,19 +6,20 @@ import { join } from "node:path";
 import { after, before, beforeEach, test } from "node:test";
 import { dialDirectly } from "./dial.ts";
 import { imageFromBinary } from "./in-memory-image.ts";
-import { serveMirror } from "./mirror.ts";
+import { MIRROR_TOKEN_HEADER, serveMirror } from "./mirror.ts";
 import { proxiesOf } from "./proxy.ts";
 import { digestOf, imageOf, layerOf } from "./testing/images.ts";
 import { startRegistry, type TestRegistry } from "./testing/registry.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "flotilla-mirror-"));
+const TOKEN = "the-token";
 let registry: TestRegistry;
 let mirror: ReturnType<typeof serveMirror>;
 before(async () => {
   registry = await startRegistry();
   const config = { registriesFile: join(dir, "registries.yaml"), dockerConfigFile: "" };
   const images = new Map([["made.example/pause", await imageFromBinary(["/pause"], Buffer.from("program"), process.arch)]]);
-  mirror = serveMirror({ dial: dialDirectly(proxiesOf({})), config, builtin: images });
+  mirror = serveMirror({ dial: dialDirectly(proxiesOf({})), token: TOKEN, config, builtin: images });
   await new Promise<void>((resolve) => mirror.listen(0, "127.0.0.1", resolve));
 });
 after(() => {
@@ -29,7 +30,24 @@ after(() => {
 beforeEach(() => Object.assign(registry, { requests: [], login: { kind: "none", user: "" } }));
 
 const get = (path: string, init: RequestInit = {}, ns = registry.host) =>
-  fetch(`http://127.0.0.1:${(mirror.address() as AddressInfo).port}/v2/${path}?ns=${ns}`, init);
+  fetch(`http://127.0.0.1:${(mirror.address() as AddressInfo).port}/v2/${path}?ns=${ns}`, {
+    ...init,
+    headers: { [MIRROR_TOKEN_HEADER]: TOKEN, ...init.headers },
+  });
+
+test("a client without the token gets nothing, not even from the cache, and no registry is contacted for it", async () => {
+  const image = imageOf([await layerOf(["private"])]);
+  registry.push("private:1", image);
+  const { url, status } = await get("private/manifests/1");
+  assert.equal(status, 200);
+  registry.requests.length = 0;
+
+  for (const path of ["manifests/1", `manifests/${digestOf(image.manifest)}`, `blobs/${image.id}`]) {
+    assert.equal((await fetch(url.replace("manifests/1", path))).status, 403);
+    assert.equal((await get(`private/${path}`, { headers: { [MIRROR_TOKEN_HEADER]: "wrong" } })).status, 403);
+  }
+  assert.deepEqual(registry.requests, []);
+});
 
 test("manifests and blobs are proxied from the upstream registry, and a manifest is fetched only once", async () => {
   const image = imageOf([await layerOf(["bin/sh", "shell"])]);

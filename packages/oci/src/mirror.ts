@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { createHash, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { deleteOldest } from "@flotilla/base";
 import type { Dial } from "./dial.ts";
@@ -13,10 +13,15 @@ import { Repository } from "./registry.ts";
 
 export interface MirrorOptions {
   dial: Dial;
+  /** What clients must send in MIRROR_TOKEN_HEADER. The mirror pulls with its owner's credentials, and from its owner's network. */
+  token: string;
   config: Pick<PullConfig, "registriesFile" | "dockerConfigFile">;
   /** Images that exist in no registry, by their registry and repository, such as "flotilla.dev/pause". They have every tag. */
   builtin: ReadonlyMap<string, InMemoryImage>;
 }
+
+/** Authorization can't carry the token, because it has the client's credentials for the upstream registry. */
+export const MIRROR_TOKEN_HEADER = "flotilla-mirror-token";
 
 /** The cache size for repositories and manifests. containerd requests each manifest two or three times. */
 const CACHE_SIZE_MAX = 100;
@@ -67,6 +72,8 @@ export function serveMirror(options: MirrorOptions): Server {
   }
 
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (!hasToken(request, options.token)) return void response.writeHead(403, "the mirror's token is missing or wrong").end();
+
     const url = new URL(request.url ?? "/", "http://mirror");
     const [, repository = "", kind, name = ""] = /^\/v2\/(.+)\/(manifests|blobs)\/([^/]+)$/.exec(url.pathname) ?? [];
     if (!kind) return void response.writeHead(url.pathname === "/v2/" ? 200 : 404).end();
@@ -105,6 +112,12 @@ export function serveMirror(options: MirrorOptions): Server {
       response.writeHead(status, error.message.replace(/[^\x20-\x7e]/g, " "), headers).end();
     });
   });
+}
+
+function hasToken({ headers }: IncomingMessage, token: string): boolean {
+  const presented = headers[MIRROR_TOKEN_HEADER];
+  const hash = (text: string) => createHash("sha256").update(text).digest();
+  return typeof presented === "string" && timingSafeEqual(hash(presented), hash(token));
 }
 
 function send(request: IncomingMessage, response: ServerResponse, mediaType: string, digest: string, bytes: Buffer): void {

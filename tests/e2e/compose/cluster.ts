@@ -54,8 +54,8 @@ export async function startCluster(
   services?: string[],
 ): Promise<StartedFlotillaContainer> {
   Object.assign(env, variables);
-  const ports = await freePorts(3);
-  for (const [index, name] of ["API", "DASHBOARD", "SERVICES"].entries())
+  const ports = await freePorts(4);
+  for (const [index, name] of ["API", "DASHBOARD", "SERVICES", "REGISTRY"].entries())
     Object.assign(env, { [`FLOTILLA_${name}_PORT`]: String(ports[index]) });
   if (!process.env["FLOTILLA_IMAGE"]) await ok("sh", ["deploy/build-image.sh"], { env: { KUBECTL: clients.kubectl() } });
   const project = new DockerComposeEnvironment(ROOT, ["docker-compose.yml", ...overrides])

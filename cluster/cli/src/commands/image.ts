@@ -9,6 +9,7 @@ import { type Context, withControl } from "../context.ts";
 import type { Control } from "../control.ts";
 import { dockerConfigDir } from "../docker-context.ts";
 import { UsageError } from "../errors.ts";
+import { isStdin, withInputFile } from "../input-file.ts";
 import { common } from "./common.ts";
 
 const collect = (value: string, before: string[]) => [...before, value];
@@ -85,18 +86,28 @@ export function imageCommands(program: Command, context: Context): void {
 
   common(image.command("load <archive>"))
     .summary("load an archive of `docker save` or an OCI layout: into the cluster's runtime, which may be this host's Docker")
+    .description("Loads the images in an archive. With - it reads standard input: `docker save IMAGE | flotilla image load -`.")
     .action((archive: string, options) => {
-      if (!existsSync(archive)) throw new UsageError(`${archive}: there is no such file`);
-      return withControl(context, options, async ({ control }) => {
-        const endpoint = await dockerEndpointOf(control);
-        if (endpoint) {
-          process.exitCode = await docker(context.hostEnv, endpoint, "load", "-i", archive);
-          return;
-        }
-        const { images } = await control.call(ControlService.loadImages, { path: resolve(archive) });
-        for (const { name } of images) context.print(`Loaded image: ${name}\n`);
-      });
+      if (!isStdin(archive) && !existsSync(archive)) {
+        throw new UsageError(
+          `${archive}: there is no such file. To load an image of Docker, pipe \`docker save IMAGE\` into \`image load -\``,
+        );
+      }
+      return withControl(context, options, ({ control, settings }) =>
+        withInputFile(archive, { directory: settings.stateDir, stdin: () => process.stdin }, (path) => load(context, control, path)),
+      );
     });
+}
+
+async function load(context: Context, control: Control, path: string): Promise<void> {
+  const endpoint = await dockerEndpointOf(control);
+  if (endpoint) {
+    process.exitCode = await docker(context.hostEnv, endpoint, "load", "-i", path);
+    return;
+  }
+
+  const { images } = await control.call(ControlService.loadImages, { path });
+  for (const { name } of images) context.print(`Loaded image: ${name}\n`);
 }
 
 const size = (bytes: number): string => (bytes >= 1e9 ? `${(bytes / 1e9).toFixed(2)} GB` : `${(bytes / 1e6).toFixed(1)} MB`);

@@ -51,6 +51,7 @@ function toJson(status: StatusReply): object {
       restarts,
       leader,
     })),
+    ...(config?.registry && { registry: `localhost:${config.registry}` }),
     ...(warnings.length > 0 ? { warnings } : {}),
   };
 }
@@ -87,6 +88,7 @@ function toText(status: StatusReply): string {
   ]);
   return [
     `Cluster "${status.config?.name}" (${status.state}), API at ${status.server}${services && `, Services at ${services}`}\n`,
+    status.config?.registry ? `Registry: localhost:${status.config.registry}\n` : "",
     `Failover shortcuts: ${status.failoverShortcuts.join(", ") || "none"}\n\n`,
     table([["NODE", "ROLE", "ADDRESS", "STATE", "RUNTIME"], ...nodes]),
     "\n",

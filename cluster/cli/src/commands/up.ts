@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { ControlService } from "@flotilla/rpc/control";
 import { type Command, Option } from "commander";
+import { isInstallDisabled } from "../../bin/system-packages.mjs";
 import { display } from "../command-context.ts";
 import { type Context, withControl } from "../context.ts";
 import { addContext } from "../context-files.ts";
@@ -69,6 +70,8 @@ export function upCommand(program: Command, context: Context): void {
       "port on 127.0.0.1 that proxies to all Services and Ingresses (default: 7080, or the next free one)",
       count(1, 65535),
     )
+    .option("--registry [port]", "run an image registry on this port of 127.0.0.1 (default: 5001), or off")
+    .option("--node-ports <range>", "publish these TCP NodePorts on 127.0.0.1, such as 30080 or 30080-30082, or off")
     .option("--no-install", "don't install missing system packages with apt-get when run as root (or set FLOTILLA_NO_INSTALL=1)")
     .option("--timeout <seconds>", "how long to wait for the cluster", count(1, 86_400), 120)
     .action((options) => {
@@ -93,6 +96,9 @@ export function configOf(context: Context, clusterName: string, options: any, cl
     failover: options.failover ?? "",
     apiPort: options.apiPort ?? 0,
     servicesPort: options.servicesPort ?? 0,
+    registry: options.registry === true ? "on" : (options.registry ?? ""),
+    nodePorts: options.nodePorts ?? "",
+    noInstall: isInstallDisabled(),
     etcdBinary: options.etcdBinary ?? "",
     grpcTransport: options.grpcTransport ?? "",
     tracing: options.tracing === true ? "on" : (options.tracing ?? ""),

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type Clock, joinHostPort } from "@flotilla/base";
-import { type ClusterSpec, nodeAddress, type PortMapping } from "@flotilla/cluster-spec";
+import { type ClusterSpec, type NodeSpec, nodeAddress, type PortMapping } from "@flotilla/cluster-spec";
 import { forwardServer } from "@flotilla/forwarding/tunnel.ts";
 import { forwardDatagrams } from "@flotilla/forwarding/udp-tunnel.ts";
 
@@ -8,22 +8,38 @@ interface Listener {
   close(): void;
 }
 
-/** Forwards host ports to node ports, for `extraPortMappings` in a cluster file. */
+/** A mapping without a node leads to any node that is running. */
+interface Mapping {
+  port: PortMapping;
+  node?: NodeSpec;
+}
+
+interface PortMappingsDeps {
+  clock: Clock;
+  bindAddress: string;
+}
+
+/** Forwards host ports to node ports, for `extraPortMappings` in a cluster file and for `--node-ports`. */
 export class PortMappings {
   private readonly servers = new Map<string, Listener>();
   private readonly forwardSocket: string;
-  private readonly clock: Clock;
+  private readonly deps: PortMappingsDeps;
+  private readonly listRunningNodes: () => NodeSpec[];
 
-  constructor(forwardSocket: string, clock: Clock) {
+  constructor(forwardSocket: string, deps: PortMappingsDeps, listRunningNodes: () => NodeSpec[]) {
     this.forwardSocket = forwardSocket;
-    this.clock = clock;
+    this.deps = deps;
+    this.listRunningNodes = listRunningNodes;
   }
 
   /** Listens on the ports in the spec and closes all others. @throws Error that names a port that can't be bound */
   async set(spec: ClusterSpec): Promise<void> {
-    const desired = new Map(
-      spec.nodes.flatMap((node) => (node.ports ?? []).map((port) => [`${JSON.stringify(port)} ${node.address}`, { node, port }])),
-    );
+    const mappings: Mapping[] = [
+      ...spec.nodes.flatMap((node) => (node.ports ?? []).map((port) => ({ node, port }))),
+      ...(spec.nodePorts ?? []).map((port) => ({ port: { hostPort: port, targetPort: port, listenAddress: this.deps.bindAddress } })),
+    ];
+    const desired = new Map(mappings.map((mapping) => [JSON.stringify([mapping.port, mapping.node?.address]), mapping]));
+
     for (const [key, server] of this.servers) {
       if (desired.has(key)) continue;
       server.close();
@@ -31,10 +47,13 @@ export class PortMappings {
     }
     for (const [key, { node, port }] of desired) {
       if (this.servers.has(key)) continue;
-      const server = await this.listen(port, joinHostPort(nodeAddress(spec, node), port.targetPort)).catch((error: Error) => {
-        throw new Error(`port ${port.hostPort} for ${node.name} can't be bound on ${port.listenAddress}: ${error.message}`, {
-          cause: error,
-        });
+      const server = await this.listen(spec, { node, port }).catch((error: Error) => {
+        throw new Error(
+          `port ${port.hostPort} for ${node?.name ?? "--node-ports"} can't be bound on ${port.listenAddress}: ${error.message}`,
+          {
+            cause: error,
+          },
+        );
       });
       this.servers.set(key, server);
     }
@@ -45,11 +64,15 @@ export class PortMappings {
     this.servers.clear();
   }
 
-  private async listen({ hostPort, listenAddress, protocol }: PortMapping, target: string): Promise<Listener> {
+  private async listen(spec: ClusterSpec, { node, port }: Mapping): Promise<Listener> {
+    const { hostPort, listenAddress, protocol, targetPort } = port;
+    const toTarget = (each: NodeSpec) => joinHostPort(nodeAddress(spec, each), targetPort);
+    const listTargets = () => (node ? [node] : this.listRunningNodes()).map(toTarget);
+
     const server =
-      protocol === "UDP"
-        ? forwardDatagrams(this.clock, this.forwardSocket, listenAddress, target).bind(hostPort, listenAddress)
-        : forwardServer(this.forwardSocket, () => [target]).listen(hostPort, listenAddress);
+      node && protocol === "UDP"
+        ? forwardDatagrams(this.deps.clock, this.forwardSocket, listenAddress, toTarget(node)).bind(hostPort, listenAddress)
+        : forwardServer(this.forwardSocket, listTargets).listen(hostPort, listenAddress);
     try {
       await once(server, "listening");
       return server;

@@ -37,6 +37,7 @@ import {
   type PrepareResult,
   type ProvisionerDeps,
 } from "../nodes/index.ts";
+import { LocalRegistry } from "../registry/index.ts";
 import { ServiceProxy } from "../service-proxy/index.ts";
 import { EtcdLeaderFinder } from "./leaders.ts";
 
@@ -75,6 +76,7 @@ export class Cluster {
   readonly forwards: ServiceForwards;
   readonly tunnels: TunnelSockets;
   private readonly mappings: PortMappings;
+  private readonly registry: LocalRegistry;
   readonly serviceProxy: ServiceProxy;
   /** The API's port on the host, reserved from its allocation until the relay listens on it. */
   private heldPort: HeldPort | undefined;
@@ -105,7 +107,10 @@ export class Cluster {
     this.etcdLeader = new EtcdLeaderFinder(deps.clock);
     this.forwards = new ServiceForwards(layout.forwardSocket, () => this.apiClient(), deps);
     this.tunnels = new TunnelSockets(layout.run, (address) => forwardServer(layout.forwardSocket, () => [address]));
-    this.mappings = new PortMappings(layout.forwardSocket, deps.clock);
+    this.mappings = new PortMappings(layout.forwardSocket, deps, () =>
+      this.all().flatMap(({ state, context }) => (state === "running" ? [context.node] : [])),
+    );
+    this.registry = new LocalRegistry(layout, deps);
     const { forwardSocket } = layout;
     this.serviceProxy = new ServiceProxy({ ...deps, forwardSocket, spec: () => this.spec, client: () => this.apiClient() });
     this.hostServices = new HostServices(layout, deps);
@@ -260,14 +265,20 @@ export class Cluster {
     return result;
   }
 
-  /** Opens the host ports for the Service proxy and the port mappings. @throws Error if one can't be bound */
+  /** Opens the host ports for the Service proxy, the registry and the port mappings. @throws Error if one can't be bound */
   async openPorts(): Promise<void> {
     const port = await this.serviceProxy.open(this.deps.bindAddress, this.spec.servicesPort);
     if (port !== this.spec.servicesPort) {
       this.spec.servicesPort = port;
       this.save();
     }
-    await this.mappings.set(this.spec);
+    await this.setFixedPorts(this.spec);
+  }
+
+  /** Opens the host ports of a spec for which no other port can stand in, and closes those that it doesn't have. */
+  async setFixedPorts(spec: ClusterSpec): Promise<void> {
+    await this.mappings.set(spec);
+    await this.registry.set(spec.registryPort);
   }
 
   /** Returns the components of all nodes, or of those that match `predicate`. */
@@ -313,7 +324,7 @@ export class Cluster {
     await Promise.all(this.all().map((node) => node.powerOff(PowerRequest_Action.QUIESCE)));
     await Promise.all(this.all().map((node) => node.powerOff(PowerRequest_Action.SHUT_DOWN)));
     await Promise.all(this.all().map((node) => node.stopAgent()));
-    await Promise.all([this.relay.stop(1000), this.cloud.stop(1000)]);
+    await Promise.all([this.relay.stop(1000), this.cloud.stop(1000), this.registry.stop()]);
     this.release();
     await this.deps.uplink?.close(this.spec.network);
     await this.deps.driver.destroy();
@@ -337,6 +348,7 @@ export class Cluster {
     this.etcdLeader.close();
     this.forwards.close();
     this.mappings.close();
+    this.registry.release();
     this.serviceProxy.close();
     this.heldPort?.release();
     this.heldPort = undefined;

@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { hasErrorCode } from "@flotilla/base";
 import { allRangesOf, DNS_DOMAIN, type Network } from "@flotilla/cluster-spec";
-import { type Proxies, proxiesOf } from "@flotilla/oci";
+import { type Dial, dialDirectly, type Proxies, proxiesOf } from "@flotilla/oci";
 import { replaceFile } from "@flotilla/process";
 import { readOptionalJson } from "@flotilla/process/optional-json.ts";
 
@@ -12,6 +12,24 @@ export interface RegistryAccess {
   dockerConfig: string;
   /** Proxy settings from the environment of the user who started flotillad. */
   proxies: Proxies;
+  /** Whether flotillad runs in Flotilla's image, where localhost is not the user's host. */
+  isInContainer?: boolean;
+}
+
+const NOT_THE_HOST =
+  "connection refused: localhost is Flotilla's container, which can't reach the loopback address of your host. " +
+  "Push the image to the cluster's registry (`flotilla status` shows it), or use `flotilla image load`";
+
+/** Returns the function with which flotillad connects to registries. */
+export function dialRegistries({ proxies, isInContainer }: RegistryAccess): Dial {
+  const dial = dialDirectly(proxies);
+
+  return (host, port, secure) =>
+    dial(host, port, secure).catch((error) => {
+      const meansHost = isInContainer && ["localhost", "127.0.0.1", "::1"].includes(host);
+      // Without IPv6, connecting to ::1 fails with the second code.
+      throw meansHost && hasErrorCode(error, "ECONNREFUSED", "EADDRNOTAVAIL") ? new Error(NOT_THE_HOST, { cause: error }) : error;
+    });
 }
 
 /** Adds the cluster's CIDRs and DNS domains to NO_PROXY, since a proxy can't reach them. */

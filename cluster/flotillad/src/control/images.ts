@@ -3,10 +3,10 @@ import type { Clock } from "@flotilla/base";
 import { isWithin, type Layout } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { addImage, createUnpackDir, listImages, type ProcessImage, removeImage } from "@flotilla/cri/images.ts";
-import { dialDirectly, ImageStore, loadArchive, type PullProgress, prune, pullImage, type StoredImage } from "@flotilla/oci";
+import { ImageStore, loadArchive, type PullProgress, prune, pullImage, type StoredImage } from "@flotilla/oci";
 import { run } from "@flotilla/process/command.ts";
 import type { AddImageRequest, Image, PruneImagesReply } from "@flotilla/rpc/control";
-import type { RegistryAccess } from "../config/index.ts";
+import { dialRegistries, type RegistryAccess } from "../config/index.ts";
 import type { Driver } from "../nodes/index.ts";
 import type { ContainerdImages } from "./containerd-images.ts";
 
@@ -76,7 +76,7 @@ export class Images {
     if (this.containerd) return this.containerd.pull(name);
     const { registries, clock } = this.deps;
     const config = { registriesFile: this.layout.registriesFile, dockerConfigFile: registries.dockerConfig, arch: process.arch };
-    const deps = { clock, dial: dialDirectly(registries.proxies) };
+    const deps = { clock, dial: dialRegistries(registries) };
     return fromStore(await pullImage(this.store, deps, config, name, undefined, onProgress));
   }
 

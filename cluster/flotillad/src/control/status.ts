@@ -67,7 +67,20 @@ export function configOf(cluster: Cluster): StatusReply["config"] {
   );
   const cloudZones = spec.cloud?.zones ?? [];
   const tracing = spec.tracing?.endpoint ?? "";
-  const extra = { tracing, configFile: "", configDir: "", flags, etcdBinary, cloudZones, federation: spec.federation === true };
+  const registry = String(spec.registryPort ?? "");
+  const nodePorts = spec.nodePorts?.length ? `${spec.nodePorts[0]}-${spec.nodePorts.at(-1)}` : "";
+  const extra = {
+    tracing,
+    registry,
+    nodePorts,
+    noInstall: false,
+    configFile: "",
+    configDir: "",
+    flags,
+    etcdBinary,
+    cloudZones,
+    federation: spec.federation === true,
+  };
   const nodeResources = { ...spec.nodeResources };
   return { name, controlPlanes, workers, runtime, failover, apiPort, servicesPort, dockerEndpoint, grpcTransport, nodeResources, ...extra };
 }

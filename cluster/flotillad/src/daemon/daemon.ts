@@ -31,6 +31,7 @@ import { DISK_FULL_BYTES, type Finding, formatFinding, isProblem } from "../doct
 import { DamagedFileError } from "../errors.ts";
 import { type ClusterFaults, clusterFaults } from "../faults/index.ts";
 import { checkResources, chooseNodeStorage, ENGINE_POOLS, freeSpace_bytes, manifestWriter, nodeShell, thisHost } from "../nodes/index.ts";
+import { ensureRegistryBinary } from "../registry/index.ts";
 import {
   type CloneSource,
   discardStaged,
@@ -393,6 +394,8 @@ export class Daemon {
     const disabled = await Promise.all(cluster.all().map((node) => node.startServices()));
     for (const message of disabled.flat()) steps.info(message);
     await cluster.openPorts();
+    const { registryPort } = cluster.spec;
+    if (registryPort) steps.info(`Registry: push images to localhost:${registryPort}/NAME, and use the same name in pods`);
     // Thousands of registrations would delay the real nodes, so hollow ones start last. They do so even if a real one isn't Ready.
     await waitUntilReady(cluster, { ...this.deps, signal }, steps, waitTimeout_ms, toRemove).finally(() => cluster.hollow.start());
     await waitForHollowNodes(cluster, { ...this.deps, signal }, steps, waitTimeout_ms);
@@ -431,6 +434,7 @@ export class Daemon {
     spec.nodeStorage = await chooseNodeStorage(this.layout, spec, this.deps.driver.kind, this.deps.log);
     checkResources(spec, thisHost(this.layout));
     await checkFlags(spec, this.deps.install, this.layout);
+    if (spec.registryPort) await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
     claimSharedImages(this.layout);
     if (spec.etcd) steps.info(`Using upstream etcd ${spec.etcd.version} (${spec.etcd.binary})`);
     steps.info(`Runtime: ${spec.runtime}${runtimeNote && ` (${runtimeNote})`}`);
@@ -473,6 +477,7 @@ export class Daemon {
     checkResources(spec, thisHost(this.layout));
     if ((requested.apiPort ?? spec.apiPort) !== spec.apiPort) steps.info(`The API stays on port ${spec.apiPort}`);
     await Promise.all([checkFlags(spec, this.deps.install, this.layout, cluster.spec), this.warnAboutHost(cluster, steps)]);
+    if (spec.registryPort) await ensureRegistryBinary(this.layout, this.deps, { noInstall: requested.noInstall, steps });
     const joining = spec.nodes.length - cluster.spec.nodes.length;
     if (joining > 0) steps.info(`Adding ${joining} worker(s)`);
     await rollOut(cluster, this.deps.clock, spec, steps, waitTimeout_ms);

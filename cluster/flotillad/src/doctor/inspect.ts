@@ -105,7 +105,7 @@ function inspectDisk(dir: string): HostFacts["disk"] {
 
 type Port = Omit<PortFacts, "error">;
 
-function portsOf({ apiPort, nodes }: ClusterSpec, bindAddress: string): Port[] {
+function portsOf({ apiPort, nodes, registryPort, nodePorts = [] }: ClusterSpec, bindAddress: string): Port[] {
   const mappings = nodes.flatMap(({ name, ports = [] }) =>
     ports.map(({ hostPort, listenAddress, protocol = "TCP" }) => ({
       port: hostPort,
@@ -115,7 +115,11 @@ function portsOf({ apiPort, nodes }: ClusterSpec, bindAddress: string): Port[] {
       hasFallback: false,
     })),
   );
-  return [{ port: apiPort, address: bindAddress, protocol: "TCP", setting: "--api-port", hasFallback: true }, ...mappings];
+  const fixed = (port: number, setting: string): Port => ({ port, address: bindAddress, protocol: "TCP", setting, hasFallback: false });
+  const published = nodePorts.map((port) => fixed(port, "--node-ports"));
+  if (registryPort) published.push(fixed(registryPort, "the port with --registry PORT"));
+
+  return [{ port: apiPort, address: bindAddress, protocol: "TCP", setting: "--api-port", hasFallback: true }, ...mappings, ...published];
 }
 
 function bindError({ port, address, protocol }: Port): Promise<string | undefined> {

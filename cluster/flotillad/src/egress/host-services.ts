@@ -1,10 +1,10 @@
 import type { Clock, Logger, Random } from "@flotilla/base";
 import type { ApiClient } from "@flotilla/client";
 import type { ClusterSpec, Layout } from "@flotilla/cluster-spec";
-import { dialDirectly, serveDial } from "@flotilla/oci";
+import { serveDial } from "@flotilla/oci";
 import { listenUnix } from "@flotilla/process/unix-socket.ts";
 import { publishLoadBalancers } from "../access/index.ts";
-import { type RegistryAccess, withClusterNoProxy } from "../config/index.ts";
+import { dialRegistries, type RegistryAccess, withClusterNoProxy } from "../config/index.ts";
 import { serveHostDns } from "./host-dns.ts";
 import { openMirror } from "./registry-mirror.ts";
 
@@ -38,10 +38,10 @@ export class HostServices {
     const { layout, deps } = this;
     try {
       this.running.push(await serveHostDns(layout.dnsSocket, deps.clock, hostAddress));
-      const dial = serveDial(dialDirectly(withClusterNoProxy(network, deps.registries.proxies)));
+      const dial = serveDial(dialRegistries({ ...deps.registries, proxies: withClusterNoProxy(network, deps.registries.proxies) }));
       this.running.push(dial);
       await listenUnix(dial, layout.registrySocket);
-      if (runtime === "containerd") this.running.push(await openMirror(layout, deps.registries));
+      if (runtime === "containerd") this.running.push(await openMirror(layout, deps.registries, deps.random));
       if (cloud) return; // the cloud provider sends the load balancer rules to the relay itself
       const balancers = publishLoadBalancers(deps, client, layout.servicesSocket, network);
       this.running.push({ close: () => balancers.stop() });

@@ -1,8 +1,9 @@
 import { accessSync, constants, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { joinHostPort, shellQuote, unlessErrorCode } from "@flotilla/base";
-import type { NodeLayout } from "@flotilla/cluster-spec";
+import { joinHostPort, type Random, shellQuote, unlessErrorCode } from "@flotilla/base";
+import type { Layout, NodeLayout } from "@flotilla/cluster-spec";
 import { gatewayOf, type Install, type Network, nodeCommand } from "@flotilla/cluster-spec";
+import { MIRROR_TOKEN_HEADER } from "@flotilla/oci";
 import { lowestOomScoreAdj, replaceFile } from "@flotilla/process";
 
 /** The address of the registry mirror (`serveMirror`) in the node network. */
@@ -40,15 +41,26 @@ export function findBinary(name: string, path: string): string | undefined {
     });
 }
 
+/** Returns the token with which containerd authenticates to the mirror, generating it on the first call. */
+export function ensureMirrorToken(layout: Layout, random: Random): string {
+  const stored = unlessErrorCode(["ENOENT"], () => readFileSync(layout.mirrorToken, "utf8"));
+  if (stored) return stored;
+
+  const token = Buffer.from(random.bytes(24)).toString("base64url");
+  replaceFile(layout.mirrorToken, token, 0o600);
+  return token;
+}
+
 /** Writes a node's containerd configuration and CNI plugins. */
-export function writeContainerdFiles(layout: NodeLayout, install: Install, cniBinDir: string, network: Network): void {
+export function writeContainerdFiles(layout: NodeLayout, install: Install, cniBinDir: string, network: Network, mirrorToken: string): void {
   const paths = containerdPaths(layout);
   const write = (file: string, text: string) => {
     mkdirSync(dirname(file), { recursive: true });
-    replaceFile(file, text, file.startsWith(paths.cniBin) ? 0o755 : 0o666);
+    replaceFile(file, text, file.startsWith(paths.cniBin) ? 0o755 : 0o600);
   };
   write(paths.config, config(paths, findBinary("runc", install.path) ?? "runc"));
-  write(join(paths.registries, "_default/hosts.toml"), `server = "http://${mirrorOf(network)}"\n\n[host]\n`);
+  const header = `${MIRROR_TOKEN_HEADER} = "${mirrorToken}"`;
+  write(join(paths.registries, "_default/hosts.toml"), `server = "http://${mirrorOf(network)}"\n\n[header]\n${header}\n\n[host]\n`);
   const plugin = { type: "flotilla", capabilities: { portMappings: true }, confDir: layout.cniConf, binDirs: cniBinDir.split(":") };
   write(join(paths.cniConf, "flotilla.conflist"), JSON.stringify({ cniVersion: "1.0.0", name: "flotilla", plugins: [plugin] }));
   const quoted = nodeCommand(install, "cni").map(shellQuote);

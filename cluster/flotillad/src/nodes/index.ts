@@ -1,7 +1,7 @@
 /** Node provisioning. Start with `provisioner.ts`. */
 export { clusterLabels, type NodeContext, nodeContainerLabels, viewOf } from "./components.ts";
 export { ContainerDriver, ENGINE_POOLS } from "./container-driver.ts";
-export { containerdPaths, findBinary, mirrorOf, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
+export { containerdPaths, ensureMirrorToken, findBinary, mirrorOf, PAUSE, removeContainerdLeftovers } from "./containerd.ts";
 export { currentContainerId } from "./current-container.ts";
 export { chooseNodeStorage, freeSpace_bytes, powerFailureLimit } from "./disk-support.ts";
 export { drain, removeNode } from "./drain.ts";

@@ -9,7 +9,7 @@ import { NodeDisk, removeCgroups, removeContainers, unmountForRemoval } from "@f
 import { loadCas } from "../certificates/index.ts";
 import type { RegistryAccess } from "../config/index.ts";
 import { kubeletConfig, type NodeContext, nodeContainerLabels } from "./components.ts";
-import { removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
+import { ensureMirrorToken, removeContainerdLeftovers, writeContainerdFiles } from "./containerd.ts";
 import type { Driver } from "./driver.ts";
 import { NodeHandle, type NodeHandleDeps } from "./node-handle.ts";
 import { type PrepareResult, prepareNode } from "./prepare.ts";
@@ -61,7 +61,9 @@ export class NodeProvisioner {
     const { install, cniBinDir } = this.deps;
     const spec = this.spec();
     const layout = this.layout.node(name);
-    if (spec.runtime === "containerd") writeContainerdFiles(layout, install, cniBinDir, spec.network);
+    if (spec.runtime === "containerd") {
+      writeContainerdFiles(layout, install, cniBinDir, spec.network, ensureMirrorToken(this.layout, this.deps.random));
+    }
     const context = this.context(name);
     writeSystemFiles(context);
     // `docker compose exec` opens a shell without asking flotillad.

@@ -112,6 +112,7 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
     file.runtime ||
     file.apiPort ||
     file.servicesPort ||
+    file.registry ||
     file.nodes.some(({ ports }) => ports)
   ) {
     throw new Error("its cluster has settings that no export has");

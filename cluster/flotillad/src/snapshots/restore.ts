@@ -5,7 +5,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, withTimeout } from "@flotilla/base";
-import { type ClusterSpec, controlPlanesOf, type NodeSpec, resourcesOf, STAGING } from "@flotilla/cluster-spec";
+import { type ClusterSpec, changeHostPorts, controlPlanesOf, type NodeSpec, resourcesOf, STAGING } from "@flotilla/cluster-spec";
 import type { Steps } from "@flotilla/control";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { formatKeyLines, type KeyLine } from "@flotilla/rpc/etcd/key-lines";
@@ -41,7 +41,13 @@ function isSameNode(current: ClusterSpec, saved: ClusterSpec, node: NodeSpec): b
  */
 export function restoredSpec(current: ClusterSpec, saved: ClusterSpec, keepsNodes: boolean): ClusterSpec {
   const added = keepsNodes ? current.nodes.filter((node) => !saved.nodes.some(({ name }) => name === node.name)) : [];
-  return { ...saved, nodes: [...saved.nodes, ...added], apiPort: current.apiPort, servicesPort: current.servicesPort };
+  const ports = { registry: current.registryPort ?? ("off" as const), nodePorts: current.nodePorts };
+  return {
+    ...changeHostPorts(saved, ports),
+    nodes: [...saved.nodes, ...added],
+    apiPort: current.apiPort,
+    servicesPort: current.servicesPort,
+  };
 }
 
 /** Restores one snapshot. */

@@ -27,6 +27,7 @@ import { ClusterTaintPolicies, failoverPolicy, federationApi } from "./federatio
 import { gatewayApi } from "./gateway-api/definitions.ts";
 import { GatewayClasses, gatewayClass, ingressClass, ingressDeployment, ingressService, ingressServiceAccount } from "./ingress.ts";
 import { kubeadmConfig } from "./kubeadm.ts";
+import { describeRegistry, removeRegistryDescription } from "./local-registry.ts";
 import { HOST_ACCOUNTS, podNetwork, proxierBinding, proxyConfig } from "./multi-host.ts";
 import { type AddonConfig, configMap, corefile, dnsDeployment, dnsService, kubeProxy, runtimeClass } from "./objects.ts";
 import { planAddon } from "./plan.ts";
@@ -124,6 +125,7 @@ export async function applyAddons(
   await Promise.all([
     overwrite(configMap("cluster-info", "kube-public", { kubeconfig: info.kubeconfig })),
     overwrite(kubeadmConfig(config.spec)),
+    config.spec.registryPort ? overwrite(describeRegistry(config.spec.registryPort)) : removeRegistryDescription(client),
     overwrite(configMap("flotilla-config", SYSTEM, { ClusterConfiguration: info.config })),
     overwrite(configMap(ADDON_RECORD, SYSTEM, written)),
   ]);

@@ -23,6 +23,7 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
   cluster.change(spec);
   const touched: string[] = [];
   try {
+    if (running.length > 0) await cluster.setFixedPorts(spec);
     await configureAll();
     for (const { name } of controlPlanesOf(spec)) {
       const node = running.find((other) => other.name === name);
@@ -45,6 +46,7 @@ export async function rollOut(cluster: Cluster, clock: Clock, spec: ClusterSpec,
     for (const name of touched) cluster.prepare(name, false);
     for (const node of running)
       if (settings.get(node) !== node.kubeletSettings) await node.call(NodeAgentService.services, RESTART_KUBELET);
+    if (running.length > 0) await cluster.setFixedPorts(before);
     throw new Error(`${(error as Error).message}. The change was rolled back`, { cause: error });
   }
 }

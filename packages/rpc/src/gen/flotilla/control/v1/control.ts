@@ -131,6 +131,9 @@ export interface ClusterConfig {
   tracing: string;
   nodeResources: { [key: string]: string };
   hollowNodes?: number | undefined;
+  registry: string;
+  nodePorts: string;
+  noInstall: boolean;
 }
 
 export interface ClusterConfig_NodeResourcesEntry {
@@ -1989,6 +1992,9 @@ function createBaseClusterConfig(): ClusterConfig {
     tracing: "",
     nodeResources: {},
     hollowNodes: undefined,
+    registry: "",
+    nodePorts: "",
+    noInstall: false,
   };
 }
 
@@ -2047,6 +2053,15 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
     });
     if (message.hollowNodes !== undefined) {
       writer.uint32(168).int32(message.hollowNodes);
+    }
+    if (message.registry !== "") {
+      writer.uint32(178).string(message.registry);
+    }
+    if (message.nodePorts !== "") {
+      writer.uint32(186).string(message.nodePorts);
+    }
+    if (message.noInstall !== false) {
+      writer.uint32(192).bool(message.noInstall);
     }
     return writer;
   },
@@ -2211,6 +2226,30 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
             message.hollowNodes = reader.int32();
             continue;
           }
+          case 22: {
+            if (tag !== 178) {
+              break;
+            }
+
+            message.registry = reader.string();
+            continue;
+          }
+          case 23: {
+            if (tag !== 186) {
+              break;
+            }
+
+            message.nodePorts = reader.string();
+            continue;
+          }
+          case 24: {
+            if (tag !== 192) {
+              break;
+            }
+
+            message.noInstall = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2254,6 +2293,9 @@ export const ClusterConfig: MessageFns<ClusterConfig> = {
       {},
     );
     message.hollowNodes = object.hollowNodes ?? undefined;
+    message.registry = object.registry ?? "";
+    message.nodePorts = object.nodePorts ?? "";
+    message.noInstall = object.noInstall ?? false;
     return message;
   },
 };
