@@ -1,5 +1,6 @@
 // What tests require on the host. Only the requirements of the selected tests are installed, so most workspaces can be tested without root.
-import { installPackages, onPath } from "../../cluster/cli/bin/system-packages.mjs";
+import { spawnSync } from "node:child_process";
+import { installPackages, isInstallDisabled, isRoot, onPath } from "../../cluster/cli/bin/system-packages.mjs";
 import { type Log, run } from "../lib/command.ts";
 import { allowTunAccess, type Commands, ensureDocker, installClusterTools, installCommands, type Stop } from "../lib/host.ts";
 
@@ -68,6 +69,17 @@ export function requirementsOf(files: string[]): Map<string, Requirement> {
   return new Map(Object.entries(REQUIREMENTS).filter(([, requirement]) => isRequired(requirement)));
 }
 
+/** Installs only the binary. Debian's package would also start a registry on all addresses of the host. */
+async function installRegistry(log: Log): Promise<void> {
+  if (onPath("docker-registry") || !isRoot || !onPath("apt-get") || isInstallDisabled()) return;
+
+  log("unpacking docker-registry into /usr/local/bin");
+  const { unpackRegistry } = await import("../../cluster/flotillad/src/registry/index.ts");
+  // If some source is unreachable, the package lists that the host has may still do.
+  spawnSync("apt-get", ["update", "-qq"], { stdio: "inherit" });
+  await unpackRegistry("/usr/local/bin");
+}
+
 /**
  * Installs and starts what these test files require.
  * @returns a function that stops what was started, if anything was
@@ -86,6 +98,7 @@ export async function prepareHost(files: string[], log: Log): Promise<Stop | und
     log("installing kubectl and Helm, unless they are cached");
     run(process.execPath, ["packages/testing/src/clients.ts"]);
   }
+  if (files.some((file) => CLUSTER_TESTS.test(file) || file.startsWith("cluster/flotillad/src/registry/"))) await installRegistry(log);
   if (required.has("network")) allowTunAccess(log);
   return required.has("docker") ? ensureDocker(log) : undefined;
 }

@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { eventually } from "@flotilla/testing";
+import { eventually, freePort } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { inNamespace } from "../../support/groups.ts";
 import { BUSYBOX, buildBusybox } from "../../support/images.ts";
@@ -16,6 +16,7 @@ import { failingPodsSuite } from "./suites/failing-pods.ts";
 import { wrongInputSuite } from "./suites/invalid-input.ts";
 import { podFieldsSuite } from "./suites/pod-fields.ts";
 import { podsSuite } from "./suites/pods.ts";
+import { registrySuite } from "./suites/registry.ts";
 import { storageSuite } from "./suites/storage.ts";
 import { workloadsSuite } from "./suites/workloads.ts";
 
@@ -29,7 +30,16 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
     await buildBusybox();
     const archive = join(cluster.home, "busybox.tar");
     await ok("docker", ["save", BUSYBOX, "-o", archive]);
-    await cluster.flotilla(["up", "--runtime", "containerd", "--control-planes", "1", "--workers", all ? "2" : "1"]);
+    await cluster.flotilla([
+      "up",
+      `--registry=${await freePort()}`,
+      "--runtime",
+      "containerd",
+      "--control-planes",
+      "1",
+      "--workers",
+      all ? "2" : "1",
+    ]);
     assert.equal((await cluster.flotilla(["image", "load", archive])).trim(), `Loaded image: ${BUSYBOX}`);
     rmSync(archive);
   });
@@ -53,6 +63,8 @@ describe("a cluster with containerd", { concurrency: 1, skip }, () => {
     );
     assert.equal(await cluster.kubectl("logs", "web"), "up\n");
   });
+
+  registrySuite(cluster);
 
   if (all) {
     podsSuite(cluster, BUSYBOX);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { freePort } from "@flotilla/testing";
 import { kubectl } from "@flotilla/testing/clients.ts";
 import { TestCluster } from "../../support/cluster.ts";
 import { GROUP_CONCURRENCY, inNamespace } from "../../support/groups.ts";
@@ -19,6 +20,7 @@ import { labSolutions, labsSuite } from "./suites/labs.ts";
 import { nodesSuite } from "./suites/nodes.ts";
 import { podFieldsSuite } from "./suites/pod-fields.ts";
 import { podsSuite } from "./suites/pods.ts";
+import { registrySuite } from "./suites/registry.ts";
 import { storageSuite } from "./suites/storage.ts";
 import { workloadsSuite } from "./suites/workloads.ts";
 
@@ -53,7 +55,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
     await buildBusybox();
     // Labs and the dashboard's terminals use the kubectl that `up` found.
     const env = { PATH: `${dirname(kubectl())}:${process.env["PATH"]}` };
-    await cluster.flotilla(["up", "--config", "-"], { stdin: CONFIG, env });
+    await cluster.flotilla(["up", `--registry=${await freePort()}`, "--config", "-"], { stdin: CONFIG, env });
     cluster.prioritize();
   });
   after(() => cluster.destroy());
@@ -79,6 +81,7 @@ describe("a cluster on Docker", { concurrency: 1 }, () => {
     inNamespace(cluster, "pod-fields", BUSYBOX, podFieldsSuite);
     inNamespace(cluster, "workloads", BUSYBOX, batchSuite, workloadsSuite);
     inNamespace(cluster, "tools", BUSYBOX, diagnoseSuite, storageSuite);
+    inNamespace(cluster, "registry", BUSYBOX, registrySuite);
     inNamespace(cluster, "wrong-input", BUSYBOX, wrongInputSuite);
   });
 

@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
+import { freePort } from "@flotilla/testing";
 import { TestCluster } from "../../support/cluster.ts";
 import { GROUP_CONCURRENCY, inNamespace, type Suite } from "../../support/groups.ts";
 import { busyboxRootfs } from "../../support/images.ts";
@@ -19,6 +20,7 @@ import { ingressSuite } from "./suites/ingress.ts";
 import { networkSuite } from "./suites/network.ts";
 import { nodeShellSuite } from "./suites/node-shell.ts";
 import { processesSuite } from "./suites/processes.ts";
+import { registrySuite } from "./suites/registry.ts";
 import { sourceAddressSuite } from "./suites/source-address.ts";
 import { storageSuite } from "./suites/storage.ts";
 
@@ -44,7 +46,7 @@ function suite(uid: number | undefined): void {
     const proxyMode = uid === undefined ? "userspace" : "nftables";
     // Cap the restart backoff of control plane components at one second, instead of 10 seconds and more.
     const options = [...size, "--kube-proxy-flag", `proxy-mode=${proxyMode}`, "--kubelet-flag", "max-container-restart-period=1s"];
-    await cluster.flotilla(["up", "--runtime", "process", ...options, "--config", "-"], { stdin });
+    await cluster.flotilla(["up", `--registry=${await freePort()}`, "--runtime", "process", ...options, "--config", "-"], { stdin });
     await cluster.flotilla(["image", "add", IMAGE, "--path", rootfs]);
   });
   after(async () => {
@@ -69,6 +71,7 @@ function suite(uid: number | undefined): void {
     });
     group("source-address", sourceAddressSuite);
     group("network", networkSuite);
+    group("registry", registrySuite);
     group("faults", faultsSuite);
     group("storage", storageSuite, ...(uid === undefined ? [dualStackSuite, ingressSuite] : []));
   });

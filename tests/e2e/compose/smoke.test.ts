@@ -6,6 +6,7 @@ import type { StartedFlotillaContainer } from "@flotilla/testcontainers";
 import { eventually } from "@flotilla/testing";
 import { ok } from "../../support/run.ts";
 import { killLeaderFromDashboard } from "../cluster/suites/dashboard-browser.ts";
+import { registrySuite } from "../cluster/suites/registry.ts";
 import {
   areReady,
   compose,
@@ -43,6 +44,8 @@ describe("a cluster in Docker", { concurrency: 1 }, () => {
       for (const { Name } of Mounts) assert.ok(Name.startsWith(PROJECT), "docker-compose down would leave a volume without a name");
     }
   });
+
+  registrySuite({ kubectl });
 
   killLeaderFromDashboard(dashboardCluster(() => cluster));
 

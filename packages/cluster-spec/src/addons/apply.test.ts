@@ -8,10 +8,17 @@ import { DEFAULT_NETWORK } from "../network.ts";
 import { type ClusterSpec, defaultNodes } from "../spec.ts";
 import { applyAddons } from "./apply.ts";
 
-const apply = (api: FakeApiClient, clock: FakeClock) => {
+const apply = (api: FakeApiClient, clock: FakeClock, registryPort?: number) => {
   const spec = { name: "c", loadBalancer: "172.30.0.1", nodes: defaultNodes(1, 1), network: DEFAULT_NETWORK, flags: {} } as ClusterSpec;
   const image = (name: string) => `i/${name}`;
-  const config = { spec, nodesDir: "/m", image, dnsReplicas: 1, installDirs: ["/i"], upstreamDns: "172.30.0.1:53" };
+  const config = {
+    spec: { ...spec, registryPort },
+    nodesDir: "/m",
+    image,
+    dnsReplicas: 1,
+    installDirs: ["/i"],
+    upstreamDns: "172.30.0.1:53",
+  };
   return applyAddons(api, clock, config, { kubeconfig: "k", config: "c" });
 };
 
@@ -50,4 +57,20 @@ test("kubeadm-config has the cluster's CIDRs, and cluster-info is public", async
     binding.subjects?.map(({ name }) => name),
     ["system:anonymous"],
   );
+});
+
+test("local-registry-hosting follows the registry, but a user's own is never deleted", async () => {
+  const clock = new FakeClock();
+  const api = new FakeApiClient(clock);
+  const metadata = { name: "local-registry-hosting", namespace: "kube-public" };
+  const applyAndRead = async (registryPort?: number) => {
+    await apply(api, clock, registryPort);
+    return api.all(ConfigMaps).find((map) => map.metadata.name === metadata.name)?.data?.["localRegistryHosting.v1"];
+  };
+
+  for (const port of [5001, 5002]) assert.equal(await applyAndRead(port), `host: "localhost:${port}"\n`);
+  assert.equal(await applyAndRead(), undefined);
+
+  api.seed(ConfigMaps, { metadata, data: { "localRegistryHosting.v1": "host: mine" } });
+  assert.equal(await applyAndRead(), "host: mine");
 });

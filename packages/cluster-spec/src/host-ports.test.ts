@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseClusterFile } from "./cluster-file.ts";
+import { changeHostPorts, parseNodePorts, parseRegistryOption } from "./host-ports.ts";
+
+const REGISTRY_CASES: { before?: number; option?: string; file?: string; after: number | undefined }[] = [
+  { after: undefined },
+  { option: "on", after: 5001 },
+  { file: "registry: {}", after: 5001 },
+  { before: 6000, after: 6000 },
+  { before: 6000, option: "on", after: 6000 },
+  { before: 6000, option: "off", file: "registry: {}", after: undefined },
+  { before: 6000, file: "", after: undefined },
+  { before: 6000, file: "registry: {port: 6001}", after: 6001 },
+  { option: "6002", file: "registry: {port: 6001}", after: 6002 },
+];
+
+test("--registry takes precedence over the cluster file, and that over the cluster's current port", () => {
+  for (const each of REGISTRY_CASES) {
+    const text = `kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n${each.file}`;
+    const registry = parseRegistryOption(each.option ?? "", each.file === undefined ? undefined : parseClusterFile(text, "/"));
+    assert.equal(changeHostPorts({ registryPort: each.before }, { registry }).registryPort, each.after, JSON.stringify(each));
+  }
+});
+
+test("--node-ports is a port or a range", () => {
+  assert.deepEqual(["", "off", "30080", "30080-30082"].map(parseNodePorts), [undefined, [], [30080], [30080, 30081, 30082]]);
+});
+
+test("invalid ports are rejected", () => {
+  for (const text of ["0", "65536", "1e3", "yes", "30002-30001", "30000-30100", "30000,30001"]) {
+    assert.throws(() => parseRegistryOption(text, undefined), /--registry/);
+    assert.throws(() => parseNodePorts(text), /--node-ports/);
+  }
+});
