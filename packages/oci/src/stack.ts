@@ -1,5 +1,6 @@
-import { lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { lstatSync, mkdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
+import { encodePath, readNames } from "@flotilla/process/raw-paths.ts";
 import { isWhiteout } from "./layer.ts";
 import { lstatIfExists, resolveInside } from "./symlinks.ts";
 
@@ -22,7 +23,7 @@ function lookUp(layer: string, parts: readonly string[]): string | "hidden" | un
   let at = layer;
   for (const [i, part] of parts.entries()) {
     at = join(at, part);
-    const stats = lstatIfExists(at);
+    const stats = lstatIfExists(encodePath(at));
     if (!stats) return undefined;
     if (isWhiteout(stats)) return "hidden";
     if (i < parts.length - 1 && !stats.isDirectory()) return "hidden";
@@ -62,8 +63,8 @@ export function namesIn(layers: readonly string[], dir: string): string[] {
   for (const layer of layers) {
     const at = lookUp(layer, parts);
     if (at === undefined) continue;
-    if (at === "hidden" || !lstatIfExists(at)?.isDirectory()) break;
-    for (const name of readdirSync(at)) if (!shown.has(name)) shown.set(name, !isWhiteout(lstatSync(join(at, name))));
+    if (at === "hidden" || !lstatIfExists(encodePath(at))?.isDirectory()) break;
+    for (const name of readNames(at)) if (!shown.has(name)) shown.set(name, !isWhiteout(lstatSync(encodePath(join(at, name)))));
   }
   return [...shown].filter(([, visible]) => visible).map(([name]) => name);
 }

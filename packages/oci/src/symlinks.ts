@@ -31,7 +31,7 @@ export function resolveInside(path: string, linkOf: (path: string) => string | u
 }
 
 /** Returns undefined on ENOENT or ENOTDIR. */
-export function lstatIfExists(path: string): Stats | undefined {
+export function lstatIfExists(path: string | Buffer): Stats | undefined {
   try {
     return lstatSync(path);
   } catch (error) {

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 
 export interface CommandOptions {
-  stdin?: string | undefined;
+  stdin?: string | Buffer | undefined;
   cwd?: string | undefined;
   /** The complete environment. By default, the child inherits ours. */
   env?: Record<string, string> | undefined;

@@ -42,7 +42,8 @@ export function snapshotCommands(program: Command, context: Context): void {
     .summary("List the cluster's snapshots")
     .action((options) =>
       withControl(context, options, async ({ control, settings }) => {
-        const { snapshots } = await control.call(ControlService.listSnapshots, {});
+        const { snapshots, damaged } = await control.call(ControlService.listSnapshots, {});
+        for (const { message } of damaged) context.printErr(`Warning: ${message}\n`);
         if (settings.output === "json") {
           const items = snapshots.map(({ name, createdMs, sizeBytes, nodes }) => ({ name, created: rfc3339(createdMs), sizeBytes, nodes }));
           return context.print(`${JSON.stringify(items, null, 2)}\n`);

@@ -11,14 +11,18 @@ export function snapshotHandlers(daemon: Daemon): Handlers<typeof ControlService
     saveSnapshot: streamHandler((request, send, canceled) => daemon.saveSnapshot(request, new Steps(clock, send), canceled)),
     restoreSnapshot: streamHandler((request, send, canceled) => daemon.restoreSnapshot(request, new Steps(clock, send), canceled)),
     exportSnapshot: streamHandler((request, send, canceled) => daemon.exportSnapshot(request, new Steps(clock, send), canceled)),
-    listSnapshots: unaryHandler(() => ({
-      snapshots: daemon.snapshots.store.list().map(({ name, created_ms, size_bytes, spec }) => ({
-        name,
-        createdMs: created_ms,
-        sizeBytes: size_bytes,
-        nodes: spec.nodes.length,
-      })),
-    })),
+    listSnapshots: unaryHandler(() => {
+      const { snapshots, damaged } = daemon.snapshots.store.list();
+      return {
+        snapshots: snapshots.map(({ name, created_ms, size_bytes, spec }) => ({
+          name,
+          createdMs: created_ms,
+          sizeBytes: size_bytes,
+          nodes: spec.nodes.length,
+        })),
+        damaged: damaged.map(({ snapshot, message }) => ({ name: snapshot, message })),
+      };
+    }),
     removeSnapshot: unaryHandler(async ({ name }) => {
       await daemon.removeSnapshot(name);
       return {};

@@ -84,7 +84,7 @@ export class Daemon {
     // A new cluster must not be created on top of the certificates and the etcd data of an old one.
     else if (existsSync(join(layout.state, "nodes"))) throw new DamagedFileError(layout.clusterFile, new Error("it is missing"));
     this.faults = clusterFaults(layout, () => this.cluster(), deps);
-    this.snapshots = { ...deps, layout, store: new SnapshotStore(layout.snapshots), etcdClient: this.faults.etcdClient };
+    this.snapshots = { ...deps, layout, store: new SnapshotStore(layout.snapshots, deps.install), etcdClient: this.faults.etcdClient };
   }
 
   /**
@@ -251,7 +251,7 @@ export class Daemon {
     const { signal } = this.starting;
     return this.mutex.runExclusive(async () => {
       const cluster = this.cluster();
-      const restore = new Restore(this.snapshots, cluster, name);
+      const restore = await Restore.open(this.snapshots, cluster, name, steps, canceled);
       try {
         await restore.stage(steps, AbortSignal.any([canceled, signal, this.released.signal]));
         await this.faults.controller.stop(STOP_GRACE_MS);
@@ -351,7 +351,9 @@ export class Daemon {
   /** Completes a restore that was interrupted. */
   private async finishRestore(cluster: Cluster, steps: Steps): Promise<void> {
     const { restoring } = cluster.state;
-    if (restoring) await new Restore(this.snapshots, cluster, restoring).finish(steps);
+    if (!restoring) return;
+    const restore = await Restore.open(this.snapshots, cluster, restoring, steps);
+    await restore.finish(steps);
   }
 
   /** Completes a restore that is committed, and waits for the cluster and its pods. */
@@ -420,7 +422,7 @@ export class Daemon {
     const { name, spec, chaos } = await importSnapshot(this.snapshots, source, requested, plan, steps);
     this.current = this.newCluster({ spec, desired: "running", down: [], forwards: [], chaos, restoring: name, clonedFrom: source.path });
     this.current.save();
-    await this.bringUpRestored(new Restore(this.snapshots, this.current, name), timeout_ms, steps, signal);
+    await this.bringUpRestored(await Restore.open(this.snapshots, this.current, name, steps), timeout_ms, steps, signal);
   }
 
   /** Chooses the spec of a new cluster, and checks that this host can run it. */

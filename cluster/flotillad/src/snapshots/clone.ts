@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage, unlessErrorCode, zip } from "@flotilla/base";
 import {
@@ -17,14 +17,14 @@ import { UsageError } from "@flotilla/control/errors.ts";
 import { removeTree } from "@flotilla/process";
 import { formatKeyLines, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
 import { loadCas } from "../certificates/index.ts";
-import { DESCRIPTION } from "./archive/format.ts";
+import { DESCRIPTION, MANIFEST } from "./archive/format.ts";
 import { clonedKeys } from "./cloned-keys.ts";
 import type { SnapshotDeps } from "./deps.ts";
 import { ETCD_BYTES_MAX } from "./etcd.ts";
 import { type ExportFile, parseExportFile } from "./export-file.ts";
 import { clusterHostAccess, objectHostAccess } from "./host-access.ts";
 import { requireReadable } from "./objects.ts";
-import { runUnpack } from "./run-archive.ts";
+import { runUnpack, runVerify } from "./run-archive.ts";
 import { usableSpace_bytes } from "./space.ts";
 import { type Snapshot, snapshotPaths } from "./store.ts";
 
@@ -96,6 +96,9 @@ async function unpack({ install }: SnapshotDeps, input: string, target: string, 
   // The nodes get a second copy, and base64 makes etcd's keys a third larger.
   const limits = { bytes_max: Math.max(0, usableSpace_bytes(target) / 2), entries_max: ENTRIES_MAX, keys_bytes_max: 1.5 * ETCD_BYTES_MAX };
   const { nodeFiles, diskImages } = await runUnpack(install, { input, target, ...limits }, canceled);
+  const { damage } = await runVerify(install, { directory: target, coversAttributes: false }, canceled);
+  if (damage) throw new Error(`it is damaged: ${damage}`);
+  rmSync(join(target, MANIFEST));
   const exported = parseExportFile(readFileSync(join(target, DESCRIPTION), "utf8"));
   const keys = parseKeyLines(readFileSync(paths.keys));
   requireReadable(keys);

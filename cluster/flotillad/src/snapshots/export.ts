@@ -23,6 +23,7 @@ export async function exportSnapshot(deps: SnapshotDeps, name: string, file: str
   if (hollowCountOf(spec) > 0) throw new UsageError("a snapshot with hollow nodes can't be exported. Remove them, and save another one");
   if (!file.startsWith("/") || !existsSync(dirname(file))) throw new UsageError(`${dirname(file)}: there is no such directory`);
   if (existsSync(file)) throw new UsageError(`${file} exists; choose another file`);
+  await steps.step("verify", `Verifying snapshot "${name}"`, () => store.verify(name, canceled));
   const imageStore = new ImageStore(layout.imageStore, clock);
   const sources = [
     ...images.registered.map(({ image, isCopied }, index) => ({ image, layers: [isCopied ? paths.image(index) : image.rootfs] })),
@@ -52,10 +53,10 @@ export async function exportSnapshot(deps: SnapshotDeps, name: string, file: str
   const job = { output, description: JSON.stringify(description, null, 2), keys: paths.keys, trees };
   try {
     rmSync(output, { force: true });
-    const { devices } = await steps.step("export", `Writing ${file}`, () =>
+    const { omitted } = await steps.step("export", `Writing ${file}`, () =>
       withDiskSpaceGuard(clock, dirname(file), canceled, (signal) => runPack(install, job, signal)),
     );
-    if (devices.length > 0) steps.info(`Warning: ${devices.length} device file(s) were left out, such as ${devices[0]}`);
+    if (omitted.length > 0) steps.info(`Warning: ${omitted.length} item(s) were left out, such as ${JSON.stringify(omitted[0])}`);
     renameSync(output, file);
   } finally {
     rmSync(output, { force: true });

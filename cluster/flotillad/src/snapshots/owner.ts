@@ -13,7 +13,7 @@ export const TIED_TO_PARENT = ["setpriv", "--pdeathsig=KILL"];
  */
 export async function runAsOwner(
   argv: readonly string[],
-  { stdin = "", signal }: { stdin?: string; signal?: AbortSignal } = {},
+  { stdin = "", signal }: { stdin?: string; signal?: AbortSignal | undefined } = {},
 ): Promise<string> {
   const [program = "", ...args] = [...TIED_TO_PARENT, ...argv];
   const child = process.getuid?.() === 0 ? spawn(program, args) : await startMapped([program, ...args]);

@@ -60,8 +60,17 @@ export class Restore {
   /** Undefined until `stage` has chosen it. */
   private revision: number | undefined;
 
-  /** @throws UsageError if there is no such snapshot, or DamagedFileError */
-  constructor(deps: SnapshotDeps, cluster: Cluster, name: string) {
+  /**
+   * Verifies a snapshot. There is no other way to begin a restore.
+   * @throws UsageError if there is no such snapshot, or DamagedSnapshotError
+   */
+  static async open(deps: SnapshotDeps, cluster: Cluster, name: string, steps: Steps, canceled?: AbortSignal): Promise<Restore> {
+    const restore = new Restore(deps, cluster, name);
+    await steps.step("verify", `Verifying snapshot "${name}"`, () => deps.store.verify(name, canceled));
+    return restore;
+  }
+
+  private constructor(deps: SnapshotDeps, cluster: Cluster, name: string) {
     this.deps = deps;
     this.cluster = cluster;
     this.snapshot = deps.store.get(name);

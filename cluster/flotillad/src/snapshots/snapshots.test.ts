@@ -34,7 +34,7 @@ const HEADER = "kind: Cluster\napiVersion: flotilla.dev/v1alpha1\n";
 
 test("a snapshot that failed or was interrupted doesn't exist, and names can't escape their directory", async (t) => {
   const dir = scratch(t);
-  const store = new SnapshotStore(dir);
+  const store = new SnapshotStore(dir, { node: process.execPath, dist: dir, path: "" });
   await assert.rejects(
     store.add("failed", () => Promise.reject(new Error("full"))),
     /full/,
@@ -52,7 +52,7 @@ test("a snapshot that failed or was interrupted doesn't exist, and names can't e
 test("an import keeps the snapshots in a state directory that has lost its cluster", async (t) => {
   const dir = scratch(t);
   const layout = clusterLayout(join(dir, "state"));
-  const store = new SnapshotStore(layout.snapshots);
+  const store = new SnapshotStore(layout.snapshots, { node: process.execPath, dist: dir, path: "" });
   mkdirSync(store.paths("base").directory, { recursive: true });
   writeFileSync(join(store.paths("base").directory, "snapshot.json"), "{}");
   writeFileSync(join(dir, "snapshot-archive.mjs"), `import ${JSON.stringify(import.meta.resolve("./archive/main.ts"))};`);

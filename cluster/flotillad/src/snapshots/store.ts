@@ -1,15 +1,17 @@
+import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { unlessErrorCode } from "@flotilla/base";
-import { type ClusterSpec, SpecError } from "@flotilla/cluster-spec";
+import { errorMessage, unlessErrorCode } from "@flotilla/base";
+import { type ClusterSpec, type Install, SpecError } from "@flotilla/cluster-spec";
 import { UsageError } from "@flotilla/control/errors.ts";
 import type { ProcessImage } from "@flotilla/cri/images.ts";
 import type { StoredImage } from "@flotilla/oci";
 import { removeTree, replaceFile } from "@flotilla/process";
 import { run } from "@flotilla/process/command.ts";
 import { type KeyLine, parseKeyLines } from "@flotilla/rpc/etcd/key-lines";
-import { DamagedFileError } from "../errors.ts";
+import { MANIFEST, SUMMARY } from "./archive/format.ts";
 import { runAsOwner } from "./owner.ts";
+import { runChecksum, runVerify } from "./run-archive.ts";
 
 export interface SnapshotImages {
   /** Those of `flotilla image add`. If `isCopied`, the files are in the snapshot. Otherwise they are in a directory of the user. */
@@ -20,7 +22,7 @@ export interface SnapshotImages {
   docker: Record<string, string>;
 }
 
-/** The contents of a snapshot's snapshot.json. */
+/** The contents of a snapshot's snapshot.json, which also has their checksum. */
 export interface Snapshot {
   name: string;
   created_ms: number;
@@ -42,7 +44,22 @@ export interface SnapshotPaths {
 }
 
 export const SNAPSHOT_NAME = /^[a-zA-Z0-9][-._a-zA-Z0-9]{0,62}$/;
-const MANIFEST = "snapshot.json";
+
+/** A snapshot isn't as it was saved. */
+export class DamagedSnapshotError extends UsageError {
+  override name = "DamagedSnapshotError";
+  readonly snapshot: string;
+
+  constructor(snapshot: string, damage: string, options?: ErrorOptions) {
+    super(
+      `snapshot "${snapshot}" is damaged: ${damage}. Replace it with a backup, or remove it with \`flotilla snapshot rm ${snapshot}\``,
+      options,
+    );
+    this.snapshot = snapshot;
+  }
+}
+
+const checksumSummary = (snapshot: Snapshot): string => hash("sha256", JSON.stringify(snapshot));
 
 export const snapshotPaths = (directory: string): SnapshotPaths => ({
   directory,
@@ -53,14 +70,17 @@ export const snapshotPaths = (directory: string): SnapshotPaths => ({
 
 /**
  * A cluster's snapshots. Owns `<state>/snapshots`. Invariants:
- * 1. snapshot.json is written last, when all other files are durable, and is deleted first. A directory without it is garbage.
- * 2. A snapshot never changes.
+ * 1. The manifest and snapshot.json are written last, when all other files are durable, and are deleted first. A directory with neither is
+ *    garbage. One that has lost only one of them is damaged, and stays.
+ * 2. A snapshot never changes. `verify` finds out if it has.
  */
 export class SnapshotStore {
   private readonly directory: string;
+  private readonly install: Install;
 
-  constructor(directory: string) {
+  constructor(directory: string, install: Install) {
     this.directory = directory;
+    this.install = install;
   }
 
   /** @throws SpecError if the name is invalid */
@@ -69,33 +89,56 @@ export class SnapshotStore {
     throw new SpecError(`snapshot "${name}": use up to 63 letters, digits, "-", "." and "_", beginning with a letter or digit`);
   }
 
-  /** Returns the snapshots, the oldest first. */
-  list(): Snapshot[] {
-    const all = this.names().map((name) => this.get(name));
-    return all.sort((a, b) => a.created_ms - b.created_ms);
+  /** Returns the snapshots, the oldest first, and an error for each whose snapshot.json is damaged. It doesn't read their other files. */
+  list(): { snapshots: Snapshot[]; damaged: DamagedSnapshotError[] } {
+    const snapshots: Snapshot[] = [];
+    const damaged: DamagedSnapshotError[] = [];
+    for (const name of this.names()) {
+      try {
+        snapshots.push(this.get(name));
+      } catch (error) {
+        if (!(error instanceof DamagedSnapshotError)) throw error;
+        damaged.push(error);
+      }
+    }
+
+    return { snapshots: snapshots.sort((a, b) => a.created_ms - b.created_ms), damaged };
   }
 
   has(name: string): boolean {
     return this.names().includes(name);
   }
 
-  /** @throws UsageError if there is no such snapshot, or DamagedFileError */
+  /** @throws UsageError if there is no such snapshot, or DamagedSnapshotError */
   get(name: string): Snapshot {
-    const file = this.manifestOf(name);
+    const file = join(this.requireDirectory(name), SUMMARY);
     try {
-      return JSON.parse(readFileSync(file, "utf8"));
+      const { checksum, ...snapshot } = JSON.parse(readFileSync(file, "utf8"));
+      if (checksum !== checksumSummary(snapshot)) throw new Error("wrong checksum");
+      // The directory may be a copy of another snapshot's.
+      return { ...snapshot, name };
     } catch (error) {
-      throw new DamagedFileError(file, error as Error);
+      throw new DamagedSnapshotError(name, `${SUMMARY} can't be read (${errorMessage(error)})`, { cause: error });
     }
   }
 
-  /** @throws DamagedFileError */
+  /**
+   * Reads all of a snapshot's files, and compares them with its manifest.
+   * @throws UsageError if there is no such snapshot, or DamagedSnapshotError
+   */
+  async verify(name: string, canceled?: AbortSignal): Promise<void> {
+    this.get(name);
+    const { damage } = await runVerify(this.install, { directory: this.paths(name).directory, coversAttributes: true }, canceled);
+    if (damage) throw new DamagedSnapshotError(name, damage);
+  }
+
+  /** @throws DamagedSnapshotError */
   keys(name: string): KeyLine[] {
     const file = this.paths(name).keys;
     try {
       return parseKeyLines(readFileSync(file));
     } catch (error) {
-      throw new DamagedFileError(file, error as Error);
+      throw new DamagedSnapshotError(name, `${file} can't be read (${errorMessage(error)})`, { cause: error });
     }
   }
 
@@ -104,7 +147,11 @@ export class SnapshotStore {
    * @param write fills the new directory
    * @throws UsageError if the name is taken
    */
-  async add(name: string, write: (paths: SnapshotPaths) => Promise<Omit<Snapshot, "name" | "size_bytes">>): Promise<Snapshot> {
+  async add(
+    name: string,
+    write: (paths: SnapshotPaths) => Promise<Omit<Snapshot, "name" | "size_bytes">>,
+    canceled?: AbortSignal,
+  ): Promise<Snapshot> {
     const paths = this.paths(name);
     const { directory } = paths;
     if (this.has(name)) throw new UsageError(`snapshot "${name}" exists; remove it with: flotilla snapshot rm ${name}`);
@@ -113,8 +160,9 @@ export class SnapshotStore {
       mkdirSync(directory, { recursive: true, mode: 0o700 });
       const contents = await write(paths);
       const [usage] = await Promise.all([runAsOwner(["du", "-s", "-B1", directory]), run(["sync", "--file-system", directory])]);
+      await runChecksum(this.install, { directory, coversAttributes: true }, canceled);
       const snapshot = { name, size_bytes: Number.parseInt(usage, 10), ...contents };
-      replaceFile(join(directory, MANIFEST), `${JSON.stringify(snapshot, null, 2)}\n`);
+      replaceFile(join(directory, SUMMARY), `${JSON.stringify({ ...snapshot, checksum: checksumSummary(snapshot) }, null, 2)}\n`);
       return snapshot;
     } catch (error) {
       await removeTree(directory);
@@ -124,8 +172,9 @@ export class SnapshotStore {
 
   /** @throws UsageError if there is no such snapshot */
   async remove(name: string): Promise<void> {
-    rmSync(this.manifestOf(name));
-    await removeTree(this.paths(name).directory);
+    const directory = this.requireDirectory(name);
+    for (const file of [SUMMARY, MANIFEST]) rmSync(join(directory, file), { force: true });
+    await removeTree(directory);
   }
 
   /** Deletes what a killed flotillad has left. No snapshot may be being added. */
@@ -133,9 +182,9 @@ export class SnapshotStore {
     for (const name of this.directories()) if (!this.isComplete(name)) await removeTree(join(this.directory, name));
   }
 
-  private manifestOf(name: string): string {
-    const file = join(this.paths(name).directory, MANIFEST);
-    if (existsSync(file)) return file;
+  private requireDirectory(name: string): string {
+    const { directory } = this.paths(name);
+    if (this.isComplete(name)) return directory;
     const names = this.names();
     const hint = names.length > 0 ? `the cluster has ${names.join(", ")}` : "create one with: flotilla snapshot save NAME";
     throw new UsageError(`there is no snapshot "${name}"; ${hint}`);
@@ -148,10 +197,10 @@ export class SnapshotStore {
   }
 
   private isComplete(name: string): boolean {
-    return existsSync(join(this.directory, name, MANIFEST));
+    return SNAPSHOT_NAME.test(name) && [SUMMARY, MANIFEST].some((file) => existsSync(join(this.directory, name, file)));
   }
 
   private names(): string[] {
-    return this.directories().filter((name) => SNAPSHOT_NAME.test(name) && this.isComplete(name));
+    return this.directories().filter((name) => this.isComplete(name));
   }
 }

@@ -1,10 +1,11 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmdirSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, renameSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, type Logger, Mutex } from "@flotilla/base";
 import { UsageError } from "@flotilla/control/errors.ts";
 import { createImage, mkfs, VOLUME_IMAGE } from "@flotilla/linux/disk-image.ts";
 import { removeTree } from "@flotilla/process";
 import { CommandError, run } from "@flotilla/process/command.ts";
+import { encodePath, readNames } from "@flotilla/process/raw-paths.ts";
 import {
   FileSelection,
   NodeStatus_Power,
@@ -31,15 +32,17 @@ const ISOLATED = [
   "-ec",
 ];
 const COPY = "cp --archive --reflink=auto";
+/** Paths come from stdin, because arguments from Node.js are always UTF-8. One `cp` should get all of them, to preserve hard links. */
+const XARGS = ["xargs", "--null", "--no-run-if-empty", "--max-chars=1000000"];
 /** A bind mount that isn't recursive hides what is mounted in the directory: Secrets, claims, NFS shares and subPaths. */
-const COPY_PATHS = `mount -n --bind "$1" "$1"; cd "$1"; target=$2; shift 2; ${COPY} --parents --target-directory="$target" -- "$@"`;
+const COPY_PATHS = `mount -n --bind "$1" "$1"; cd "$1"; ${XARGS.join(" ")} ${COPY} --parents --target-directory="$2" --`;
 const MOUNT = "mount -n -t ext4 -o loop,noatime,noinit_itable";
 /** If a pod has the image mounted, this is the same file system, with the writes that are still cached. It may be read-only. */
 const COPY_FROM_IMAGE = `${MOUNT} "$1" "$2" 2>/dev/null || ${MOUNT},ro "$1" "$2"; ${COPY} --no-target-directory "$2" "$3"`;
 const COPY_TO_IMAGE = `${MOUNT} "$1" "$2"; rmdir "$2/lost+found"; ${COPY} --no-target-directory "$3" "$2"; sync --file-system "$2"`;
 
 /** For the thousands of files of a node, Node.js's asynchronous `rm` takes many times as long. */
-const REMOVE_PATHS = ["setpriv", "--pdeathsig=KILL", "rm", "-rf", "--"];
+const REMOVE_PATHS = ["setpriv", "--pdeathsig=KILL", ...XARGS, "setpriv", "--pdeathsig=KILL", "rm", "-rf", "--"];
 
 /** Only the CNI plugins remove the rules for a pod's host ports, and the node's pod CIDR may change. Most of these don't exist. */
 const RESET_POD_NETWORK = `ip link delete cni0
@@ -100,7 +103,7 @@ export class NodeFiles {
       if (config.cgroup) await removeCgroups(deps.clock, config.cgroup.name);
       mkdirSync(paths.staging, { recursive: true });
       const exclude = [...files.exclude, paths.staging.slice(root.length + 1)];
-      await run([...REMOVE_PATHS, ...selectPaths(root, { ...files, exclude })], { cwd: root });
+      await run(REMOVE_PATHS, { cwd: root, stdin: encodePath(selectPaths(root, { ...files, exclude }).join("\0")) });
       moveEntries(paths.staging, root);
       await run(["sync", "--file-system", root]);
     });
@@ -116,12 +119,12 @@ export class NodeFiles {
 async function copyPaths(root: string, selection: FileSelection, target: string, signal: AbortSignal): Promise<void> {
   mkdirSync(target, { recursive: true });
   const paths = selectPaths(root, selection);
-  if (paths.length > 0) await runScript(COPY_PATHS, [root, target, ...paths], signal);
+  if (paths.length > 0) await runScript(COPY_PATHS, [root, target], signal, encodePath(paths.join("\0")));
 }
 
 /** @throws Error with the first line that the script has printed */
-async function runScript(script: string, args: readonly string[], signal: AbortSignal): Promise<void> {
-  await run([...ISOLATED, script, "sh", ...args], { signal }).catch((error) => {
+async function runScript(script: string, args: readonly string[], signal: AbortSignal, stdin?: Buffer): Promise<void> {
+  await run([...ISOLATED, script, "sh", ...args], { signal, stdin }).catch((error) => {
     if (!(error instanceof CommandError) || !error.printed) throw error;
     throw new Error(error.printed.split("\n")[0], { cause: error });
   });
@@ -129,11 +132,12 @@ async function runScript(script: string, args: readonly string[], signal: AbortS
 
 /** Moves all entries of a directory, and removes it. Directories that exist in the target stay, because they may be mounted elsewhere. */
 function moveEntries(source: string, target: string): void {
-  for (const entry of readdirSync(source, { withFileTypes: true })) {
-    const from = join(source, entry.name);
-    const to = join(target, entry.name);
-    if (entry.isDirectory() && lstatSync(to, { throwIfNoEntry: false })?.isDirectory()) moveEntries(from, to);
-    else renameSync(from, to);
+  const isDirectory = (path: string) => lstatSync(encodePath(path), { throwIfNoEntry: false })?.isDirectory();
+  for (const name of readNames(source)) {
+    const from = join(source, name);
+    const to = join(target, name);
+    if (isDirectory(from) && isDirectory(to)) moveEntries(from, to);
+    else renameSync(encodePath(from), encodePath(to));
   }
-  rmdirSync(source);
+  rmdirSync(encodePath(source));
 }

@@ -1,5 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { decodePath, encodePath } from "@flotilla/process/raw-paths.ts";
 import type { FileSelection } from "@flotilla/rpc/node";
 
 /**
@@ -12,8 +13,8 @@ export function selectPaths(root: string, { exclude, include }: FileSelection): 
     ...include.map((pattern) => ({ names: pattern.split("/"), selects: true })),
   ];
   const visit = (parents: readonly string[], inherited: boolean): string[] =>
-    readdirSync(join(root, ...parents), { withFileTypes: true }).flatMap((entry) => {
-      const path = [...parents, entry.name];
+    readdirSync(encodePath(join(root, ...parents)), { withFileTypes: true, encoding: "buffer" }).flatMap((entry) => {
+      const path = [...parents, decodePath(entry.name)];
       const matching = rules.filter(({ names }) => path.every((name, at) => names[at] === name || names[at] === "*"));
       // Of two patterns with the same length, the one that excludes comes first.
       const isSelected = matching.find(({ names }) => names.length === path.length)?.selects ?? inherited;

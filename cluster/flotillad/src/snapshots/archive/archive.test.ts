@@ -92,7 +92,15 @@ const ATTACKS: Record<string, [entries: (outside: string) => TestEntry[], error:
   "a hard link to the host": [(outside) => [link("link", `${VOLUME}/out`, `${outside}/victim`)], /outside of its volume/],
   "a hard link to etcd's keys": [() => [["etcd.jsonl", ""], link("link", `${VOLUME}/out`, "etcd.jsonl")], /outside of its volume/],
   "a device": [() => [[{ name: `${VOLUME}/disk`, type: "block-device", devmajor: 8 }]], /is a block-device/],
-  "a named pipe": [() => [[{ name: `${VOLUME}/pipe`, type: "fifo" }]], /is a fifo/],
+  "a named pipe among a node's files": [() => [[{ name: "nodes/cp1/pipe", type: "fifo" }]], /must be a regular file or a directory/],
+  "a raw path with ..": [
+    () => [[{ name: `${VOLUME}/a`, pax: { "FLOTILLA.path": btoa("../outside/victim") } }, "x"]],
+    /not a valid relative path/,
+  ],
+  "an attribute of overlayfs": [
+    () => [[{ name: `${VOLUME}/a`, pax: { [`FLOTILLA.xattr.${btoa("trusted.overlay.redirect")}`]: btoa("/etc") } }, "x"]],
+    /extended attribute that belongs to the host/,
+  ],
   "a snapshot.json": [() => [["snapshot.json", "{}"]], /doesn't belong/],
   "too many keys": [() => [["etcd.jsonl", "x".repeat(1001)]], /is larger than/],
   "too many files": [() => Array.from({ length: 100 }, (_, n): TestEntry => [`${VOLUME}/${n}`, ""]), /more than 100 files/],

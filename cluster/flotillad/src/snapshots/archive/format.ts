@@ -4,6 +4,7 @@
 //   etcd.jsonl           etcd's keys
 //   images/INDEX/…       the root file system of each image
 //   nodes/NAME/…         each node's volumes, and the files that users have added or edited
+//   manifest.jsonl       the checksums of all of the above (manifest.ts)
 //
 // A directory comes before its entries.
 
@@ -11,6 +12,14 @@ import { VOLUME_IMAGE } from "@flotilla/linux/disk-image.ts";
 
 export const DESCRIPTION = "export.json";
 export const KEYS = "etcd.jsonl";
+export const MANIFEST = "manifest.jsonl";
+/** Describes a snapshot in a cluster's state directory. An archive doesn't have it. */
+export const SUMMARY = "snapshot.json";
+export const PATH_BYTES_MAX = 3072;
+
+/** Whether an extended attribute belongs to the file. Others belong to the host, such as SELinux labels and overlayfs' redirects. */
+export const isPortableXattr = (name: string): boolean =>
+  /^(user\.(?!overlay\.)[^\0]+|security\.capability|system\.posix_acl_(access|default))$/.test(name);
 
 const CLAIM_VOLUMES = "var/lib/volumes/*";
 export const EMPTY_DIR_VOLUMES = "var/lib/kubelet/pods/*/volumes/kubernetes.io~empty-dir/*";

@@ -1,10 +1,14 @@
-import { createReadStream, createWriteStream, lstatSync, readlinkSync, type Stats } from "node:fs";
+import { type BigIntStats, createReadStream, createWriteStream, constants as fsConstants, lstatSync } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createZstdCompress } from "node:zlib";
+import { readXattrs } from "@flotilla/linux/files.ts";
 import { locate, namesIn } from "@flotilla/oci/stack.ts";
-import { type Header, type Pack, pack } from "tar-stream";
-import { DESCRIPTION, KEYS, zoneOf } from "./format.ts";
+import { encodePath, readLink } from "@flotilla/process/raw-paths.ts";
+import { type Pack, pack } from "tar-stream";
+import { DESCRIPTION, isPortableXattr, KEYS, MANIFEST, PATH_BYTES_MAX, zoneOf } from "./format.ts";
+import { encodeHeader, type FileHeader } from "./headers.ts";
+import { checksumContents, checksumFile, formatManifest } from "./manifest.ts";
 
 export interface PackJob {
   output: string;
@@ -25,19 +29,19 @@ export interface Tree {
 }
 
 export interface PackResult {
-  /** The paths of the device files, which an archive can't have. */
-  devices: string[];
+  /** What an archive can't have: device files, and the host's extended attributes. */
+  omitted: string[];
 }
 
 interface Entry {
   path: string;
   source: string;
-  stats: Stats;
+  stats: BigIntStats;
 }
 
 const CHUNK_BYTES = 2 ** 20;
 
-/** Writes an archive to a new file that only its owner can read. Sockets and named pipes are left out, since they hold no data. */
+/** Writes an archive to a new file that only its owner can read. Sockets are left out, since nothing can listen on them again. */
 export async function packArchive({ output, description, keys, trees }: PackJob): Promise<PackResult> {
   const archive = pack();
   const compress = createZstdCompress({ chunkSize: CHUNK_BYTES, params: { [constants.ZSTD_c_checksumFlag]: 1 } });
@@ -45,20 +49,27 @@ export async function packArchive({ output, description, keys, trees }: PackJob)
   const packer = new Packer(archive);
   const add = async () => {
     archive.entry({ name: DESCRIPTION }, description);
-    await packer.add({ path: KEYS, source: keys, stats: lstatSync(keys) });
-    for (const name of ["images", "nodes"]) archive.entry({ name, type: "directory" });
+    packer.checksums.set(DESCRIPTION, checksumContents(fsConstants.S_IFREG, Buffer.from(description)));
+    await packer.add({ path: KEYS, source: keys, stats: lstatSync(keys, { bigint: true }) });
+
+    for (const name of ["images", "nodes"]) {
+      archive.entry({ name, type: "directory" });
+      packer.checksums.set(name, checksumContents(fsConstants.S_IFDIR));
+    }
     for (const tree of trees) for (const entry of walk(tree, "")) await packer.add(entry);
+
+    archive.entry({ name: MANIFEST }, formatManifest(packer.checksums));
     archive.finalize();
   };
   await Promise.all([writing, add().catch((error) => archive.destroy(error))]);
-  return { devices: packer.devices };
+  return { omitted: packer.omitted };
 }
 
 /** Outside of volumes and images, it skips what belongs to the host or to Flotilla: symlinks, and directories without files. */
 function* walk(tree: Tree, path: string): Generator<Entry> {
   const source = locate(tree.layers, path);
   if (source === undefined || tree.exclude.includes(path)) return;
-  const entry = { path: join(tree.path, path), source, stats: lstatSync(source) };
+  const entry = { path: join(tree.path, path), source, stats: lstatSync(encodePath(source), { bigint: true }) };
   const zone = zoneOf(entry.path);
   if (!entry.stats.isDirectory()) {
     if (zone === "content" || (zone === "node-file" && entry.stats.isFile())) yield entry;
@@ -76,7 +87,8 @@ function* walk(tree: Tree, path: string): Generator<Entry> {
 }
 
 class Packer {
-  readonly devices: string[] = [];
+  readonly omitted: string[] = [];
+  readonly checksums = new Map<string, string>();
   private readonly archive: Pack;
   /** The first path of each file that has hard links, by its volume or image and its inode. */
   private readonly linked = new Map<string, string>();
@@ -86,23 +98,58 @@ class Packer {
     this.archive = archive;
   }
 
-  async add({ path, source, stats }: Entry): Promise<void> {
-    const header = { name: path, mode: stats.mode & 0o7777, uid: stats.uid, gid: stats.gid, mtime: stats.mtime };
-    const zone = zoneOf(path);
-    if (zone === "root") this.root = path;
-    if (stats.isDirectory()) return this.addHeader({ ...header, type: "directory" });
-    if (stats.isSymbolicLink()) return this.addHeader({ ...header, type: "symlink", linkname: readlinkSync(source) });
-    if (stats.isCharacterDevice() || stats.isBlockDevice()) this.devices.push(path);
-    if (!stats.isFile()) return;
-    const inode = `${this.root} ${stats.dev} ${stats.ino}`;
-    const first = zone === "content" ? this.linked.get(inode) : undefined;
+  async add(entry: Entry): Promise<void> {
+    const { path, source, stats } = entry;
+    if (stats.isSocket()) return;
+    if (stats.isCharacterDevice() || stats.isBlockDevice()) return void this.omitted.push(`the device file ${path}`);
+    if (encodePath(path).length > PATH_BYTES_MAX) throw new Error(`${path.slice(0, 200)}… is longer than ${PATH_BYTES_MAX} bytes`);
+
+    const header = this.readHeader(entry);
+    const first = this.findFirstLink(entry);
+    this.checksums.set(path, this.checksums.get(first ?? path) ?? checksumFile(source, false));
+
     if (first) return this.addHeader({ ...header, type: "link", linkname: first });
-    if (zone === "content" && stats.nlink > 1) this.linked.set(inode, path);
-    const sink = this.archive.entry({ ...header, size: stats.size });
-    await pipeline(createReadStream(source, { highWaterMark: Math.min(CHUNK_BYTES, stats.size + 1) }), sink as NodeJS.WritableStream);
+    if (stats.isDirectory()) return this.addHeader({ ...header, type: "directory" });
+    if (stats.isSymbolicLink()) return this.addHeader({ ...header, type: "symlink", linkname: readLink(source) });
+    if (stats.isFIFO()) return this.addHeader({ ...header, type: "fifo" });
+
+    const size = Number(stats.size);
+    const sink = this.archive.entry(encodeHeader({ ...header, type: "file", size }));
+    await pipeline(createReadStream(encodePath(source), { highWaterMark: Math.min(CHUNK_BYTES, size + 1) }), sink as NodeJS.WritableStream);
   }
 
-  private addHeader(header: Partial<Header> & { name: string }): Promise<void> {
-    return new Promise((resolve, reject) => void this.archive.entry(header, (error) => (error ? reject(error) : resolve())));
+  private readHeader({ path, source, stats }: Entry): Omit<FileHeader, "type"> {
+    const xattrs = readXattrs(encodePath(source));
+    for (const [name] of xattrs) {
+      // With SELinux, every file has a label, and gets a new one wherever it is unpacked.
+      if (!isPortableXattr(name) && name !== "security.selinux") this.omitted.push(`the attribute ${name} of ${path}`);
+    }
+
+    return {
+      name: path,
+      linkname: "",
+      size: 0,
+      mode: Number(stats.mode) & 0o7777,
+      uid: Number(stats.uid),
+      gid: Number(stats.gid),
+      mtimeNs: stats.mtimeNs,
+      xattrs: xattrs.filter(([name]) => isPortableXattr(name)),
+    };
+  }
+
+  /** Returns the earlier path in this volume or image that an entry is a hard link to. It must be called for each entry in turn. */
+  private findFirstLink({ path, stats }: Entry): string | undefined {
+    const zone = zoneOf(path);
+    if (zone === "root") this.root = path;
+    if (zone !== "content" || stats.isDirectory() || stats.nlink === 1n) return undefined;
+
+    const inode = `${this.root} ${stats.dev} ${stats.ino}`;
+    const first = this.linked.get(inode);
+    if (!first) this.linked.set(inode, path);
+    return first;
+  }
+
+  private addHeader(header: FileHeader): Promise<void> {
+    return new Promise((resolve, reject) => void this.archive.entry(encodeHeader(header), (error) => (error ? reject(error) : resolve())));
   }
 }

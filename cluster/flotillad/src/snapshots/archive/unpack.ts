@@ -5,7 +5,6 @@ import {
   ftruncateSync,
   lchownSync,
   linkSync,
-  lutimesSync,
   mkdirSync,
   openSync,
   symlinkSync,
@@ -15,8 +14,11 @@ import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createZstdDecompress } from "node:zlib";
 import { siBytes, unlessErrorCode } from "@flotilla/base";
-import { extract, type Header } from "tar-stream";
-import { DESCRIPTION, isVolumeImage, KEYS, zoneOf } from "./format.ts";
+import { createFifo, setTimes, setXattr } from "@flotilla/linux/files.ts";
+import { encodePath } from "@flotilla/process/raw-paths.ts";
+import { extract } from "tar-stream";
+import { DESCRIPTION, isPortableXattr, isVolumeImage, KEYS, MANIFEST, PATH_BYTES_MAX, zoneOf } from "./format.ts";
+import { decodeHeader, type FileHeader } from "./headers.ts";
 
 export interface UnpackJob {
   input: string;
@@ -38,15 +40,15 @@ export interface UnpackResult {
 const DESCRIPTION_BYTES_MAX = 2 ** 20;
 const BLOCK_BYTES = 4096;
 const CHUNK_BYTES = 2 ** 20;
-const PATH_BYTES_MAX = 3072;
+const MAX_MANIFEST_BYTES = 256 * 2 ** 20;
 const REPORTED_PATHS_MAX = 20;
-const ZEROS = Buffer.alloc(CHUNK_BYTES);
+const ZEROS = Buffer.alloc(BLOCK_BYTES);
 
 /**
  * Unpacks an untrusted archive. Invariants:
  * 1. An entry's parent is a directory that an earlier entry has created, and no entry replaces another. So no symlink is ever followed.
- * 2. Only volumes and images have symlinks and hard links, and a hard link stays inside its volume or image.
- * 3. There are no device files, sockets or named pipes.
+ * 2. Only volumes and images have named pipes, symlinks and hard links, and a hard link stays inside its volume or image.
+ * 3. There are no device files or sockets, and no extended attributes that belong to the host.
  * @throws Error that names the entry
  */
 export async function unpackArchive(job: UnpackJob): Promise<UnpackResult> {
@@ -61,7 +63,7 @@ export async function unpackArchive(job: UnpackJob): Promise<UnpackResult> {
   const source = createReadStream(job.input, { highWaterMark: CHUNK_BYTES });
   const reading = pipeline(source, createZstdDecompress({ chunkSize: CHUNK_BYTES }), counted, archive as NodeJS.WritableStream);
   const add = async () => {
-    for await (const entry of archive) await unpacker.add(entry.header, entry as AsyncIterable<Buffer>);
+    for await (const entry of archive) await unpacker.add(decodeHeader(entry.header), entry as AsyncIterable<Buffer>);
   };
   // If an entry is rejected, reading fails too, with a message that says nothing.
   const [added, read] = await Promise.allSettled([add(), reading]);
@@ -71,10 +73,10 @@ export async function unpackArchive(job: UnpackJob): Promise<UnpackResult> {
 
 class Unpacker {
   private readonly job: UnpackJob;
-  private readonly directories = new Map<string, Header>();
+  private readonly directories = new Map<string, FileHeader>();
   private readonly nodeFiles: string[] = [];
   private readonly diskImages: string[] = [];
-  /** The volume or image that is being unpacked, and its regular files. */
+  /** The volume or image that is being unpacked, and its files other than directories. */
   private content = { root: "", files: new Set<string>() };
   private size_bytes = 0;
   private entries = 0;
@@ -89,46 +91,53 @@ class Unpacker {
       throw new Error(`it needs more than the ${siBytes(this.job.bytes_max)} that the disk has room for`);
   }
 
-  async add(header: Header, data: AsyncIterable<Buffer>): Promise<void> {
+  async add(header: FileHeader, data: AsyncIterable<Buffer>): Promise<void> {
     const path = header.type === "directory" ? header.name.replace(/\/$/, "") : header.name;
     if (++this.entries > this.job.entries_max) throw new Error(`it has more than ${this.job.entries_max} files`);
     this.count(BLOCK_BYTES);
     const problem = this.problemOf(path, header);
     if (problem) throw new Error(`${JSON.stringify(path.slice(0, 200))} ${problem}`);
     const zone = zoneOf(path);
-    const full = join(this.job.target, path);
+    const full = this.locate(path);
     if (zone === "root") this.content = { root: path, files: new Set() };
     if (zone === "node-file") this.noteNodeFile(path);
     if (isVolumeImage(path) && this.diskImages.length < REPORTED_PATHS_MAX) this.diskImages.push(path);
-    if (header.type === "link") return linkSync(join(this.job.target, header.linkname ?? ""), full);
+    if (header.type === "link") return linkSync(this.locate(header.linkname), full);
     if (header.type === "directory") {
       mkdirSync(full, 0o755);
       this.directories.set(path, header);
       return;
     }
-    if (header.type === "symlink") symlinkSync(header.linkname ?? "", full);
+    if (header.type === "symlink") symlinkSync(encodePath(header.linkname), full);
+    else if (header.type === "fifo") createFifo(full);
     else await writeSparse(full, data);
-    if (header.type === "file" && zone === "content") this.content.files.add(path);
+    if (zone === "content") this.content.files.add(path);
     if (zone !== "unknown") setAttributes(full, header);
   }
 
   /** Directories get their attributes last, because adding entries changes their times. */
   finish(): UnpackResult {
     for (const [path, header] of [...this.directories].reverse()) {
-      if (zoneOf(path) !== "parent") setAttributes(join(this.job.target, path), header);
+      if (zoneOf(path) !== "parent") setAttributes(this.locate(path), header);
     }
     return { nodeFiles: this.nodeFiles, diskImages: this.diskImages };
   }
 
-  private problemOf(path: string, { type, size = 0, linkname }: Header): string | undefined {
+  private locate(path: string): Buffer {
+    return encodePath(join(this.job.target, path));
+  }
+
+  private problemOf(path: string, { type, size, linkname, xattrs }: FileHeader): string | undefined {
     const isNormal = path.split("/").every((name) => name !== "" && name !== "." && name !== "..");
-    if (!isNormal || path.includes("\0") || Buffer.byteLength(path) > PATH_BYTES_MAX) return "is not a valid relative path";
+    if (!isNormal || path.includes("\0") || encodePath(path).length > PATH_BYTES_MAX) return "is not a valid relative path";
     if (path.includes("/") && !this.directories.has(dirname(path))) return "is not in a directory of the archive";
     if (type !== "file" && size > 0) return "has data, but is not a regular file";
+    if (!xattrs.every(([name]) => isPortableXattr(name))) return "has an extended attribute that belongs to the host";
     switch (zoneOf(path)) {
       case "unknown": {
         const bytes_max = new Map([
           [DESCRIPTION, DESCRIPTION_BYTES_MAX],
+          [MANIFEST, MAX_MANIFEST_BYTES],
           [KEYS, this.job.keys_bytes_max],
         ]).get(path);
         if (bytes_max === undefined || type !== "file") return "doesn't belong in a snapshot";
@@ -141,8 +150,8 @@ class Unpacker {
         return type === "directory" || type === "file" ? undefined : "must be a regular file or a directory";
       case "content":
         if (!path.startsWith(`${this.content.root}/`)) return "is out of order";
-        if (type === "link") return this.content.files.has(linkname ?? "") ? undefined : "is a hard link to a file outside of its volume";
-        return type === "directory" || type === "file" || type === "symlink" ? undefined : `is a ${type ?? "special file"}`;
+        if (type === "link") return this.content.files.has(linkname) ? undefined : "is a hard link to a file outside of its volume";
+        return ["directory", "file", "symlink", "fifo"].includes(type) ? undefined : `is a ${type ?? "special file"}`;
     }
   }
 
@@ -153,14 +162,15 @@ class Unpacker {
   }
 }
 
-/** Writes a new file. Chunks of zeros become holes, since the original may have been sparse. */
-async function writeSparse(file: string, data: AsyncIterable<Buffer>): Promise<void> {
+/** Writes a new file. Blocks of zeros become holes, since the original may have been sparse. */
+async function writeSparse(file: Buffer, data: AsyncIterable<Buffer>): Promise<void> {
   const fd = openSync(file, "wx", 0o600);
   try {
     let offset = 0;
     for await (const chunk of data) {
-      const isHole = chunk.equals(ZEROS.subarray(0, chunk.length));
-      for (let done = 0; !isHole && done < chunk.length; ) done += writeSync(fd, chunk, done, chunk.length - done, offset + done);
+      for (const { start, end } of findDataRanges(chunk, offset)) {
+        for (let at = start; at < end; ) at += writeSync(fd, chunk, at, end - at, offset + at);
+      }
       offset += chunk.length;
     }
     ftruncateSync(fd, offset);
@@ -169,10 +179,25 @@ async function writeSparse(file: string, data: AsyncIterable<Buffer>): Promise<v
   }
 }
 
-function setAttributes(path: string, { type, uid = 0, gid = 0, mode = 0o644, mtime = new Date(0) }: Header): void {
+/** Returns the ranges of a chunk that aren't blocks of zeros. The chunk is at `offset` in its file. */
+function findDataRanges(chunk: Buffer, offset: number): { start: number; end: number }[] {
+  const ranges: { start: number; end: number }[] = [];
+  for (let start = 0, end = 0; start < chunk.length; start = end) {
+    end = Math.min(chunk.length, start + BLOCK_BYTES - ((offset + start) % BLOCK_BYTES));
+    if (ZEROS.compare(chunk, start, end, 0, end - start) === 0) continue;
+
+    const last = ranges.at(-1);
+    if (last?.end === start) last.end = end;
+    else ranges.push({ start, end });
+  }
+  return ranges;
+}
+
+function setAttributes(path: Buffer, { type, uid, gid, mode, mtimeNs, xattrs }: FileHeader): void {
   // EINVAL: the user namespace doesn't have this user, so no container can run as it either.
   unlessErrorCode(["EINVAL"], () => lchownSync(path, uid, gid));
-  // chown clears the setuid bit.
-  if (type !== "symlink") chmodSync(path, mode & 0o7777);
-  lutimesSync(path, mtime, mtime);
+  // chown clears the setuid bit and file capabilities.
+  for (const [name, value] of xattrs) setXattr(path, name, value);
+  if (type !== "symlink") chmodSync(path, mode);
+  setTimes(path, mtimeNs);
 }

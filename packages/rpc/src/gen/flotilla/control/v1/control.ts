@@ -36,6 +36,12 @@ export interface ListSnapshotsRequest {
 
 export interface ListSnapshotsReply {
   snapshots: SnapshotInfo[];
+  damaged: DamagedSnapshot[];
+}
+
+export interface DamagedSnapshot {
+  name: string;
+  message: string;
 }
 
 export interface SnapshotInfo {
@@ -894,13 +900,16 @@ export const ListSnapshotsRequest: MessageFns<ListSnapshotsRequest> = {
 };
 
 function createBaseListSnapshotsReply(): ListSnapshotsReply {
-  return { snapshots: [] };
+  return { snapshots: [], damaged: [] };
 }
 
 export const ListSnapshotsReply: MessageFns<ListSnapshotsReply> = {
   encode(message: ListSnapshotsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.snapshots) {
       SnapshotInfo.encode(v!, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.damaged) {
+      DamagedSnapshot.encode(v!, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -926,6 +935,14 @@ export const ListSnapshotsReply: MessageFns<ListSnapshotsReply> = {
             message.snapshots.push(SnapshotInfo.decode(reader, reader.uint32()));
             continue;
           }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.damaged.push(DamagedSnapshot.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -944,6 +961,74 @@ export const ListSnapshotsReply: MessageFns<ListSnapshotsReply> = {
   fromPartial(object: DeepPartial<ListSnapshotsReply>): ListSnapshotsReply {
     const message = createBaseListSnapshotsReply();
     message.snapshots = object.snapshots?.map((e) => SnapshotInfo.fromPartial(e)) || [];
+    message.damaged = object.damaged?.map((e) => DamagedSnapshot.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseDamagedSnapshot(): DamagedSnapshot {
+  return { name: "", message: "" };
+}
+
+export const DamagedSnapshot: MessageFns<DamagedSnapshot> = {
+  encode(message: DamagedSnapshot, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.message !== "") {
+      writer.uint32(18).string(message.message);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DamagedSnapshot {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDamagedSnapshot();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.message = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<DamagedSnapshot>): DamagedSnapshot {
+    return DamagedSnapshot.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<DamagedSnapshot>): DamagedSnapshot {
+    const message = createBaseDamagedSnapshot();
+    message.name = object.name ?? "";
+    message.message = object.message ?? "";
     return message;
   },
 };
